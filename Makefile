@@ -15,7 +15,7 @@ SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
 
 ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts
 
-.PHONY: demo test test-projects test-arm64 clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures
+.PHONY: demo test test-projects test-arm64 test-fleet clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -32,6 +32,11 @@ test-projects: build
 test-arm64: build
 	@scripts/debian-packages.sh
 	@$(BUN) scripts/test.ts $(ARM64_TESTS)
+
+# Stories of kept services on clusters of real agents, or only STORIES="./test/fleet/NAME.story.ts"; `.ci/run` runs it, too.
+STORIES ?= $(wildcard ./test/fleet/*.story.ts)
+test-fleet: build
+	@$(BUN) scripts/test.ts $(STORIES)
 
 # The generated clients of all languages, or of LANGUAGES="go c", against one suite. Takes minutes; `.ci/run` runs it.
 clients: build

@@ -7,6 +7,17 @@ export { answerWithin } from "./answer_within.ts";
 export { Bell } from "./bell.ts";
 export { ByteReader } from "./byte_reader.ts";
 export { ByteWriter } from "./byte_writer.ts";
+export {
+  BUILT_IN_LABELS,
+  LABEL_RULE,
+  type Labels,
+  LABELS_BYTES_MAX,
+  LABELS_MAX,
+  labelWord,
+  parseConditions,
+  unmetCondition,
+  withBuiltInLabels,
+} from "./conditions.ts";
 export { CONTROLS, escapeControl } from "./controls.ts";
 export { decodeText, type TextEncoding, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { durationMs, TIMER_MS_MAX } from "./duration.ts";

@@ -59,7 +59,16 @@ function node(name: string, network: Partial<NetworkSettings> = {}, id = name) {
   const lines: string[] = [];
   const cluster = new Cluster({
     keys,
-    settings: { id, region: "r", zone: "z", weight: 1, heartbeatMs: 1000, network: { ...NETWORK, ...network } },
+    settings: {
+      id,
+      region: "r",
+      zone: "z",
+      weight: 1,
+      labels: {},
+      capacity: 1,
+      heartbeatMs: 1000,
+      network: { ...NETWORK, ...network },
+    },
     version: "1.2.3",
     node: NODE,
     tell: (isOnline) => told.push(isOnline),

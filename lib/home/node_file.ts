@@ -1,11 +1,12 @@
 import { readFileSync } from "node:fs";
 import { CellError, durationMs, errorCode, MINUTE, MS, SECOND, textEncodingOf } from "../base/mod.ts";
 import { NETWORK_DEFAULTS, type NetworkSettings, readNetwork } from "./network_settings.ts";
+import { type NodeOffer, readOffer } from "./node_offer.ts";
 import { NodeTable } from "./node_table.ts";
 import { TomlFile } from "./toml_file.ts";
 
 /** The settings in `node.toml`. */
-export interface NodeSettings {
+export interface NodeSettings extends NodeOffer {
   /** The node's name among others. */
   readonly id: string;
   /** Where the node is, for callers that prefer what is near. @default "default" */
@@ -44,7 +45,7 @@ const ID_RULE = "1 to 63 letters, digits, dots, hyphens and underscores, the fir
 /** Both are in every entry of the catalog. */
 const PLACE_PATTERN = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,30}[A-Za-z0-9])?$/;
 const PLACE_RULE = ID_RULE.replace("63", "32");
-const KEYS = ["id", "region", "zone", "weight", "heartbeat"];
+const KEYS = ["id", "region", "zone", "weight", "heartbeat", "labels", "capacity"];
 
 /** Throws INVALID_ARGUMENT unless `id` may be a node's id. */
 export function assertNodeId(id: string): void {
@@ -72,6 +73,10 @@ ${place("zone", zone)}
 
 # With 2, its instances get twice the calls of those on other nodes; 0 lets them stand by. No restart is needed.
 # weight = 1
+
+# For services that the cluster keeps (docs/fleet.md). A capacity of 0 takes none; the default is min(cores, GiB).
+# labels = { disk = "ssd" }
+# capacity = 2
 
 # How often instances say how they are. One that hangs is noticed after three times this.
 heartbeat = "5s"
@@ -131,6 +136,7 @@ export function parseNodeFile(path: string, text: string): NodeSettings {
     zone: node.value("zone", place, matching(PLACE_PATTERN), PLACE_DEFAULT),
     weight: node.value("weight", `a number from 0 to ${WEIGHT_MAX}`, readWeight, 1),
     heartbeatMs: node.value("heartbeat", 'text from "100ms" to "5m"', readHeartbeat, HEARTBEAT_MS_DEFAULT),
+    ...readOffer(node),
     network: readNetwork(document.table("network")),
   };
 }

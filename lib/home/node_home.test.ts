@@ -18,6 +18,8 @@ test("a home gets its directories and the node's id, and the second time nothing
     region: "default",
     zone: "default",
     weight: 1,
+    labels: {},
+    capacity: first.capacity,
     heartbeatMs: 5000,
     network: NETWORK_DEFAULTS,
   };

@@ -141,7 +141,8 @@ export function isTable(value: unknown): value is Table {
   return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 }
 
-function show(value: unknown): string {
+/** A value of a TOML document as an error shows it. */
+export function show(value: unknown): string {
   if (Array.isArray(value)) return "a list";
   if (isTable(value)) return "a table";
   if (typeof value === "object") return `the date ${String(value)}`;

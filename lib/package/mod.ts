@@ -35,6 +35,7 @@
 export { readArchive, storeArchive } from "./archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
+export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./cluster_config.ts";
 export { checkEnvironment, parseEnvironment } from "./environment.ts";
 export { MANIFEST_FILE, type PackageManifest } from "./manifest.ts";
 export { assertRunsHere } from "./native_platform.ts";

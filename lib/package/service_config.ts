@@ -2,6 +2,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, decodeText, didYouMean } from "../base/mod.ts";
 import type { ServiceRouting } from "../service/mod.ts";
+import { CLUSTER_KEYS, type ClusterConfig, readCluster } from "./cluster_config.ts";
 import { checkEnvironment } from "./environment.ts";
 import { ConfigReader } from "./config_reader.ts";
 import { CONFIG_BYTES_MAX } from "./package_limits.ts";
@@ -38,9 +39,11 @@ export interface ServiceConfig {
   isPublic?: true;
   /** `[cell.routing]` */
   routing?: ServiceRouting;
+  /** `[cell.cluster]` */
+  cluster?: ClusterConfig;
 }
 
-const TABLES = ["biology", "env", "access", "routing"];
+const TABLES = ["biology", "env", "access", "routing", "cluster"];
 const CELL_KEYS = ["name", "entry", "swap", "public", "external", "files", ...TABLES];
 const BIOLOGY_KEYS = ["min_replicas", "max_replicas", "cpu_target", "idle_after"];
 const ACCESS_KEYS = ["allow"];
@@ -124,12 +127,14 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
     ...(allow === undefined ? {} : { allow }),
     ...(reader.isPublic(cell["public"]) && { isPublic: true }),
     ...(cell["routing"] === undefined ? {} : { routing: readRouting(reader, cell["routing"]) }),
+    ...(cell["cluster"] === undefined ? {} : { cluster: readCluster(reader, cell["cluster"]) }),
   };
 }
 
 /** Where a key belongs that stands in the wrong table; empty for one that nobody knows. */
 function placeOf(key: string): string {
   if (ACCESS_KEYS.includes(key)) return " Write it below [cell.access].";
+  if (CLUSTER_KEYS.includes(key)) return " Write it below [cell.cluster].";
   if (ROUTING_KEYS.includes(key)) return " Write it below [cell.routing].";
   return BIOLOGY_KEYS.includes(key) ? " Write it below [cell.biology]." : "";
 }

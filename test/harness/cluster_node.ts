@@ -23,6 +23,8 @@ export interface ClusterNodeOptions {
   region?: string;
   /** @default what node.toml has when it says nothing */
   zone?: string;
+  /** Further lines for [node]: `capacity = 2`. */
+  node?: string[];
   /** Lines for [network], beside or instead of those that keep the node on loopback: `port = 20001`. */
   network?: string[];
   /** What its agent finds in its environment. */
@@ -67,7 +69,7 @@ export class ClusterNode extends CommandMachine {
   }
 
   /** Writes node.toml anew; the agent reads it when it starts. */
-  configure({ region, zone, network = [] }: ClusterNodeOptions = this.options): void {
+  configure({ region, zone, node = [], network = [] }: ClusterNodeOptions = this.options): void {
     const place = Object.entries({ region, zone }).filter(([, value]) => value !== undefined);
     const given = new Set(network.map((line) => line.split("=")[0]!.trim()));
     const loopback = this.options.host === undefined ? NETWORK : { preset: NETWORK.preset };
@@ -77,6 +79,7 @@ export class ClusterNode extends CommandMachine {
       `id = "${this.name}"`,
       'heartbeat = "500ms"',
       ...place.map(([key, value]) => `${key} = "${value}"`),
+      ...node,
       "[network]",
       ...defaults.map(([key, value]) => `${key} = ${value}`),
       ...network,
