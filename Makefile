@@ -15,7 +15,7 @@ SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
 
 ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts
 
-.PHONY: demo test test-projects test-arm64 test-fleet clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures
+.PHONY: demo test test-projects test-arm64 test-fleet test-gateway clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -37,6 +37,11 @@ test-arm64: build
 STORIES ?= $(wildcard ./test/fleet/*.story.ts)
 test-fleet: build
 	@$(BUN) scripts/test.ts $(STORIES)
+
+# The gateway with real clients: Prometheus, HAProxy, nginx, dig and others. `.ci/run` runs it. TESTS names some files.
+test-gateway: build
+	@$(BUN) test/gateway/clients/install.ts
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(addprefix ./,$(wildcard test/gateway/*.story.ts)))
 
 # The generated clients of all languages, or of LANGUAGES="go c", against one suite. Takes minutes; `.ci/run` runs it.
 clients: build
