@@ -1,0 +1,208 @@
+/** The agent's methods for kept services: part of `NucleusApi`. */
+import type { DeployRequest } from "./api.ts";
+
+/** How many replicas the cluster keeps. */
+export type Keep = number | "every-node" | "exactly-one";
+
+/** The places that replicas are spread over. */
+export type Spread = "region" | "zone" | "node";
+
+/** A deploy to the cluster. A setting that is not given stays as it is. `replicas` counts as a number in `keep`. */
+export interface KeepRequest extends DeployRequest {
+  keep?: Keep;
+  spread?: Spread;
+  /** Conditions on the labels of a node: "key=value" or "key!=value". */
+  where?: string[];
+  /** How long a missing node is waited for; null for ever. */
+  replaceAfterMs?: number | null;
+}
+
+/** The result of `keep` and `rollback`. */
+export interface KeepAnswer {
+  service: string;
+  release: number;
+  species: string;
+  /** "created": the name was not kept before. "swapping": a new release rolls out. "configured": only its size changed. */
+  action: "created" | "swapping" | "configured" | "unchanged";
+  /** The release whose code a rollback brings back. */
+  again: number | null;
+}
+
+/** One of the releases that the cluster remembers. */
+export interface KeptRelease {
+  number: number;
+  species: string;
+  /** SHA-256 of the package. */
+  package: string;
+  createdAt: Date;
+  /** The release whose code a rollback brought back under this number. */
+  again: number | null;
+}
+
+/** A release that failed on one node and was given up on all. */
+export interface UndoneRelease {
+  release: number;
+  /** The name of the node where it failed. */
+  node: string;
+  reason: string;
+}
+
+/**
+ * - "up": the node runs its share of the current release, or lets it sleep.
+ * - "waiting": its turn in the roll-out has not come, or the lease is another node's.
+ * - "starting": it fetches, starts or observes the current release.
+ * - "skipped": the node cannot take the release now, such as with a full disk, or is silent. It tries again.
+ * - "failed": the code fails there.
+ * - "missing": the node is off, and its replicas are not replaced yet.
+ * - "leaving": the node has no share any more, and ends its instances when the others are up.
+ */
+export type HolderState = "up" | "waiting" | "starting" | "skipped" | "failed" | "missing" | "leaving" | "stopped";
+
+/** A node's part in a kept service. */
+export interface KeptHolder {
+  node: string;
+  nodeId: string;
+  state: HolderState;
+  /** Why it is skipped or has failed. */
+  reason: string | null;
+  /** Its share of the replicas. */
+  wanted: number;
+  /** Instances that answer calls. */
+  up: number;
+  /** The release that it runs; null for none, and for one that was deployed by hand. */
+  release: number | null;
+  /** Whether the service has files in the node's `data/`. */
+  hasData: boolean;
+  /** Whether the name was deployed there by hand before it was kept. */
+  isTakenOver: boolean;
+  /** Of a missing node: the time until its replicas are replaced; null for never, and in every other state. */
+  replacedInMs: number | null;
+}
+
+/** A node that gets no replica of a service. */
+export interface UnfitNode {
+  node: string;
+  /** Continues the node's name: "is drained", "has capacity 0". */
+  reason: string;
+}
+
+/** A change that lost against another one made at the same time. */
+export interface LostChange {
+  /** The name of the node where it was made. */
+  node: string;
+  /** "release 4", "keep 5". */
+  change: string;
+  at: Date;
+}
+
+/** A kept service, as this node knows it. */
+export interface KeptService {
+  name: string;
+  keep: Keep;
+  spread: Spread;
+  where: string[];
+  replaceAfterMs: number | null;
+  minReplicas: number | null;
+  maxReplicas: number | null;
+  isStopped: boolean;
+  /** Replicas in the whole cluster. */
+  wanted: number;
+  /** Instances that answer on live nodes, of any release. */
+  up: number;
+  /** The release that shall run; null when the first one was undone. */
+  release: number | null;
+  isRollingOut: boolean;
+  /** Newest first, five at most beside one that rolls out. */
+  releases: KeptRelease[];
+  /** The last release, if it was undone. */
+  undone: UndoneRelease | null;
+  /** Sorted by name. */
+  holders: KeptHolder[];
+  unfit: UnfitNode[];
+  conflicts: LostChange[];
+  /** Everything that is not as it was asked for, one line each without the service's name: "cid is missing, replaced in 12 s". */
+  problems: string[];
+  /** Facts that are no failure: a conflict, an undone release, a replacement that started without data. */
+  notes: string[];
+}
+
+/** A member, as placement sees it. */
+export interface FleetNode {
+  name: string;
+  id: string;
+  isLive: boolean;
+  /** False for a node that has published no record: its binary is too old for kept services. The rest is empty then. */
+  canKeep: boolean;
+  labels: { [key: string]: string };
+  capacity: number;
+  managers: string[];
+  /** Of its gossip. */
+  preset: string;
+  isDrained: boolean;
+}
+
+/** Records that this agent has dropped since it began, by reason. */
+export interface RecordRefusals {
+  malformed: number;
+  oversized: number;
+  forged: number;
+  future: number;
+  /** The writer is removed, or no member. */
+  stranger: number;
+  /** There was no room for more. */
+  surplus: number;
+}
+
+/** The desired state of the cluster, and how far it holds. */
+export interface FleetStatus {
+  /** Sorted by name. */
+  services: KeptService[];
+  /** Sorted by name. */
+  nodes: FleetNode[];
+  refused: RecordRefusals;
+}
+
+/** One step of a change to a kept service. */
+export interface KeptProgress {
+  /** The last step has this set: nothing more happens by itself soon. `service` tells how the change has ended. */
+  isSettled: boolean;
+  /** Null once the service is removed and no live node runs it. */
+  service: KeptService | null;
+}
+
+/** One step of a drain. */
+export interface DrainProgress {
+  /** Kept services that still run on the node. The last step has none. */
+  remaining: string[];
+  /** Services that were deployed there by hand: a drain leaves them alone. */
+  byHand: string[];
+}
+
+/**
+ * The methods of the service `nucleus` that are about kept services. For a kept name `deploy`, `scale`, `stop`, `restart`,
+ * `remove` and `follow` mean the cluster, too.
+ */
+export interface FleetApi {
+  /** All kept services and nodes. */
+  fleet(): Promise<FleetStatus>;
+  /** One kept service; null for a name that is not kept. */
+  kept(service: string): Promise<KeptService | null>;
+  /**
+   * Records a release or a size for the whole cluster; the package is in `packages/` of this node. Throws
+   * FAILED_PRECONDITION with `data.unfit` when no node fits, and as `deploy` does when the schema breaks callers.
+   */
+  keep(request: KeepRequest): Promise<KeepAnswer>;
+  /** Brings back the code of an earlier release under a new number, by default of the one before. Throws NOT_FOUND. */
+  rollback(service: string, to?: number): Promise<KeepAnswer>;
+  /** Gives the replicas of one node to another. Throws FAILED_PRECONDITION where data would stay behind, or `to` does not fit. */
+  move(service: string, from: string, to: string, leaveData: boolean): Promise<void>;
+  /** The steps of a kept service until it has settled. An undone release and a skipped node are results, not errors. */
+  followKept(service: string): AsyncGenerator<KeptProgress, void, void>;
+  /**
+   * Moves the kept services off this node, which takes no more. Throws FAILED_PRECONDITION where data would stay behind, and
+   * with `data.unfit` where no other node has room.
+   */
+  drain(leaveData: boolean): AsyncGenerator<DrainProgress, void, void>;
+  /** Lets this node take kept services again. */
+  undrain(): Promise<void>;
+}

@@ -1,0 +1,41 @@
+/** The parts of the agent that the fleet uses and does not contain. */
+import type { Release } from "./core/fleet_records.ts";
+
+/** A release, as far as its package and settings go. */
+export interface Shipment extends Pick<Release, "package" | "settings"> {
+  readonly service: string;
+  /** The conditions of the service: settings are sealed for nodes that meet them. */
+  readonly where: readonly string[];
+}
+
+/** Brings packages and sealed settings to the nodes that need them. */
+export interface CargoSeam {
+  /**
+   * Runs on the writer before it publishes a release: stores the package on enough nodes, and seals the settings.
+   * `shipment.settings` are those that the release continues, `current` those of the release that runs; they differ in a
+   * rollback. `env` replaces the environment. Returns the hash of the new settings, the same one if nothing has changed.
+   */
+  prepare(
+    shipment: Shipment,
+    change: { readonly env: Readonly<Record<string, string>> | undefined; readonly current: string | undefined },
+  ): Promise<string | undefined>;
+  /**
+   * Runs on a holder before it starts a release: fetches the package and the settings. Returns the variables to store with
+   * the local release. An error skips the node, which tries again later.
+   */
+  obtain(shipment: Shipment): Promise<Readonly<Record<string, string>>>;
+  /** Tells all releases that the cluster remembers, whenever they or the nodes have changed. */
+  retain(shipments: readonly Shipment[]): void;
+}
+
+/** Decides whether this node may run the instance of an `exactly-one` service. */
+export interface LeaseSeam {
+  /** Throws FAILED_PRECONDITION where the cluster has no Raft store. */
+  assertPossible(service: string): Promise<void>;
+  /** Tells whether this node is the chosen holder. */
+  want(service: string, isWanted: boolean): void;
+  /** `Fleet.look` is to be called when this changes. */
+  holds(service: string): boolean;
+  /** Why the lease cannot be had, for `cell health --all`. */
+  problem(service: string): string | undefined;
+}
