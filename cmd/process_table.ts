@@ -1,5 +1,5 @@
 import { MIB } from "../lib/base/mod.ts";
-import type { ProcessState, ServiceProcess } from "../lib/machine/mod.ts";
+import type { ProcessState, RecentProcess, ServiceProcess } from "../lib/machine/mod.ts";
 import type { Style } from "./color.ts";
 import { formatDuration, formatMicros } from "./duration_text.ts";
 import { type Column, titledTable } from "./table.ts";
@@ -23,20 +23,25 @@ const COLUMNS: readonly Column[] = [
 const UNKNOWN = "-";
 /** Where figures change every second, columns that are as wide as what mostly comes do not jump. */
 const STEADY_WIDTHS: { [title: string]: number } = { STATE: 8, UP: 9, "CALLS/S": 7, P50: 7, P99: 7, MEMORY: 9, CPU: 5 };
-const STEADY_COLUMNS = COLUMNS.map((column) => ({ ...column, widthMin: STEADY_WIDTHS[column.title] ?? 0 }));
+const ERRORS_AT = COLUMNS.findIndex(({ title }) => title === "P50");
+const STEADY_COLUMNS = COLUMNS.toSpliced(ERRORS_AT, 0, { title: "ERR/S", align: "right", leftOut: 7.5 })
+  .map((column) => ({ ...column, widthMin: STEADY_WIDTHS[column.title] ?? 0 }));
 
 /**
  * Processes as a table: its titles, then a line for each. `width` is that of the terminal; undefined leaves nothing out.
- * With `isSteady` columns stay as wide as they are when figures change.
+ * With `isSteady` columns stay as wide as they are when figures change, and errors per second have one.
  */
 export function processTable(
-  processes: readonly ServiceProcess[],
+  processes: readonly RecentProcess[],
   width: number | undefined,
   style: Style,
   isSteady = false,
 ): string[] {
   const columns = isSteady ? STEADY_COLUMNS : COLUMNS;
-  const rows = processes.map((process) => row(process, style));
+  const rows = processes.map((process) => {
+    const cells = row(process, style);
+    return isSteady ? cells.toSpliced(ERRORS_AT, 0, or(process.errorsPerSecond ?? null, formatRate)) : cells;
+  });
   return titledTable(columns, rows, style, width);
 }
 

@@ -1,6 +1,6 @@
 import { SECOND } from "../lib/base/mod.ts";
 import { NUCLEUS } from "../lib/home/mod.ts";
-import { Rates, type Snapshot, takeSnapshot } from "../lib/machine/mod.ts";
+import { readProcesses, RecentWork, type Snapshot, takeSnapshot, withRecentFigures } from "../lib/machine/mod.ts";
 import { stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { EventInbox } from "./event_inbox.ts";
@@ -27,7 +27,8 @@ export function command(): AnyCommand {
     ],
     notes: "Keys: q or Ctrl-C quits; c sorts by CPU, m by memory, s by calls per second, n\n" +
       "by name; arrows scroll. The terminal must be able to move its cursor, which one\n" +
-      "with TERM=dumb is not.",
+      "with TERM=dumb is not. Rates and latencies are those of the last five seconds,\n" +
+      "as on the dashboard of `cell gateway`; --once shows the figures of `cell ps`.",
   })
     .argument("[service]", "only this service", parseServiceName)
     .option("--once", "print one frame and end")
@@ -53,13 +54,16 @@ async function snapshotOf(service: string | undefined): Promise<Snapshot> {
 async function watch(service: string | undefined): Promise<void> {
   const inbox = new EventInbox<Event>();
   using screen = openScreen(inbox);
-  const rates = new Rates();
+  const work = new RecentWork();
   const look = async (): Promise<void> => {
     try {
-      const snapshot = await snapshotOf(service);
+      const [snapshot] = await Promise.all([
+        snapshotOf(service),
+        readProcesses().then((readings) => work.add(readings, performance.now())),
+      ]);
       inbox.push({
         kind: "snapshot",
-        snapshot: { ...snapshot, processes: rates.update(snapshot.processes, performance.now()) },
+        snapshot: { ...snapshot, processes: withRecentFigures(snapshot.processes, work.last()) },
       });
     } catch (error) {
       inbox.push({ kind: "failure", error });

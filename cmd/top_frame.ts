@@ -1,4 +1,4 @@
-import type { ServiceProcess, Snapshot } from "../lib/machine/mod.ts";
+import type { RecentProcess, Snapshot } from "../lib/machine/mod.ts";
 import type { Style } from "./color.ts";
 import { formatDuration } from "./duration_text.ts";
 import { formatMemory, formatRate, formatShare, processTable } from "./process_table.ts";
@@ -77,19 +77,24 @@ function countsLine({ processes, node }: Snapshot, style: Style): string {
 }
 
 function totalsLine({ snapshot: { processes }, history }: TopState, width: number | undefined, style: Style): string {
+  const errors = sum(processes, "errorsPerSecond");
   const text = [
     `calls/s ${formatRate(sum(processes, "callsPerSecond"))}`,
     `in flight ${sum(processes, "inFlight")}`,
     `CPU ${formatShare(sum(processes, "cpuShare"))}`,
     `memory ${formatMemory(sum(processes, "memoryBytes"))}`,
+    ...(errors === 0 ? [] : [style.red(`errors/s ${formatRate(errors)}`)]),
   ].join(GAP);
-  const left = (width ?? 0) - text.length - GAP.length;
+  const left = (width ?? 0) - Bun.stringWidth(text) - GAP.length;
   return left < CURVE_WIDTH_MIN || history.length < 2
     ? text
     : `${text}${GAP}${style.cyan(curve(history.slice(-left)))}`;
 }
 
-function sum(processes: readonly ServiceProcess[], key: "callsPerSecond" | "inFlight" | "cpuShare" | "memoryBytes") {
+function sum(
+  processes: readonly RecentProcess[],
+  key: "callsPerSecond" | "errorsPerSecond" | "inFlight" | "cpuShare" | "memoryBytes",
+): number {
   return processes.reduce((total, process) => total + (process[key] ?? 0), 0);
 }
 

@@ -1,8 +1,9 @@
 import type { AgentApi } from "./api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
+import type { ReadingsApi } from "./readings_api.ts";
 
 /** The methods of the service `nucleus`. */
-export type NucleusApi = AgentApi & ClusterApi;
+export type NucleusApi = AgentApi & ClusterApi & ReadingsApi;
 
 /** What holds for a method besides its types. */
 interface Use {
@@ -43,6 +44,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   members: { idempotent: true, remote: true, process: true },
   portNews: { idempotent: true, remote: true },
   reach: { idempotent: true, process: true },
+  readings: { idempotent: true, remote: true },
   register: { idempotent: true, process: true },
   remove: { remote: true },
   removeMember: { idempotent: true },

@@ -17,6 +17,7 @@ export { agentCalls, type AgentConnection } from "./agent_calls.ts";
 export * from "./api.ts";
 export * from "./cluster_api.ts";
 export type * from "./fleet_api.ts";
+export type * from "./readings_api.ts";
 export { findMember, isIdOf, shortNodeId } from "./find_member.ts";
 export { CANARY_VARIABLE } from "./canary_variable.ts";
 export { HELD_VARIABLE } from "./held_variable.ts";

@@ -8,7 +8,10 @@
  * - Memory is the process's own anonymous memory. Turned down: resident size, which counts the binary's pages once for
  *   every instance that shares them.
  * - Rates are those of the last heartbeat. Measuring them for a listing would make it as slow as the measurement.
- *   `rates.ts` measures for callers that look again and again.
+ *
+ * **What it does** (`process_readings.ts`, `recent_work.ts`), for readers that look again and again: `cell top`, the
+ * dashboard and `/metrics`. A reading has the counters of one process since its start. Two readings give an increase
+ * (`reading_increase.ts`), and increases add up over time, processes and machines. Percentiles come from added buckets.
  *
  * **What it lacks** (`checks/`). One file per question that a new machine raises: can a home be made here, do sockets
  * work, are there enough file descriptors? A check puts back everything that it changes, never throws, and says what to
@@ -17,5 +20,17 @@
 export { type Finding, type FindingStatus } from "./finding.ts";
 export { examineMachine } from "./examine.ts";
 export { mergeProcesses, type ProcessState, type ServiceProcess } from "./service_processes.ts";
-export { Rates } from "./rates.ts";
+export { DurationSum } from "./duration_sum.ts";
+export { readProcesses } from "./process_readings.ts";
+export { type Increase, Increases } from "./reading_increase.ts";
+export {
+  type Figures,
+  figuresOf,
+  RECENT_MS,
+  RECENT_MS_MAX,
+  type RecentProcess,
+  RecentWork,
+  withRecentFigures,
+  type Work,
+} from "./recent_work.ts";
 export { listProcesses, type Snapshot, takeSnapshot } from "./process_snapshot.ts";

@@ -2,6 +2,7 @@ import type { InstanceStatus, NodeStatus } from "../agent_api/mod.ts";
 import { connectNucleus } from "../agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../base/mod.ts";
 import { listInstances } from "../service/mod.ts";
+import type { RecentProcess } from "./recent_work.ts";
 import { mergeProcesses, type ServiceProcess } from "./service_processes.ts";
 
 /** An agent that takes longer is shown as silent; what runs is listed without it. */
@@ -14,7 +15,7 @@ export interface Snapshot {
   /** What the agent says of itself and its services; null unless it runs. */
   node: NodeStatus | null;
   /** Sorted by service and number. */
-  processes: ServiceProcess[];
+  processes: RecentProcess[];
 }
 
 /** Asks every live instance, and the agent if there is one. */

@@ -3,7 +3,6 @@ import type { InstanceLoad, InstanceStatus } from "../agent_api/mod.ts";
 import type { ServerStats } from "../rpc/mod.ts";
 import type { Instance } from "../service/mod.ts";
 import { mergeProcesses } from "./service_processes.ts";
-import { Rates } from "./rates.ts";
 
 const LOAD: InstanceLoad = {
   inFlight: 1,
@@ -152,18 +151,4 @@ test("instances are sorted by service and number", () => {
     instance
   );
   expect(names).toEqual(["hello@2", "hello@3", "hello@10"]);
-});
-
-test("rates are those since the reading before, of the same process", () => {
-  const rates = new Rates();
-  const at = (calls: number, cpuMs: number, pid = 7) =>
-    mergeProcesses([{ ...found(1, stats({ calls })), pid }], [status(1)], () => ({ memoryBytes: 1, cpuMs }));
-  expect(rates.update(at(20, 1000), 0)[0]).toMatchObject({ callsPerSecond: 2.5, cpuShare: 0.25 });
-  expect(rates.update(at(120, 1500), 1000)[0]).toMatchObject({ callsPerSecond: 100, cpuShare: 0.5 });
-  // Too soon to say anything; the reading before counts on.
-  expect(rates.update(at(121, 1500), 1050)[0]).toMatchObject({ callsPerSecond: 2.5 });
-  expect(rates.update(at(320, 1500), 2000)[0]).toMatchObject({ callsPerSecond: 200, cpuShare: 0 });
-  // Another process in its place has counters of its own.
-  expect(rates.update(at(5, 10, 8), 3000)[0]).toMatchObject({ callsPerSecond: 2.5, cpuShare: 0.25 });
-  expect(rates.update(at(15, 20, 8), 4000)[0]).toMatchObject({ callsPerSecond: 10, cpuShare: 0.01 });
 });

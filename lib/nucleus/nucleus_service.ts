@@ -6,7 +6,9 @@ import type {
   Heartbeat,
   InstanceStatus,
   NodeStatus,
+  ProcessReading,
   Progress,
+  ReadingsApi,
   Registration,
   RegistrationAnswer,
 } from "../agent_api/mod.ts";
@@ -61,7 +63,7 @@ export interface AgentProcess {
  * What the agent answers calls with. Everything that changes something checks what it is asked, stores it, and only then
  * tells the supervisor: what was acknowledged survives, and what could not be stored has changed nothing.
  */
-export class NucleusService implements Omit<AgentApi, "reach"> {
+export class NucleusService implements Omit<AgentApi, "reach">, ReadingsApi {
   constructor(private readonly local: LocalServices, private readonly agent: AgentProcess) {}
 
   status(): Promise<NodeStatus> {
@@ -70,6 +72,10 @@ export class NucleusService implements Omit<AgentApi, "reach"> {
 
   instances(): Promise<InstanceStatus[]> {
     return Promise.resolve(this.local.instances());
+  }
+
+  async readings(): Promise<ProcessReading[]> {
+    return await (await import("../machine/mod.ts")).readProcesses();
   }
 
   health(): Promise<Health> {

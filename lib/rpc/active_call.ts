@@ -1,4 +1,4 @@
-import { CellError, CODES, toCellError } from "../base/mod.ts";
+import { CellError, type Code, CODES, toCellError } from "../base/mod.ts";
 import type { Link, Peer } from "../net/mod.ts";
 import type { Priority } from "../wire/mod.ts";
 import { callerOf } from "./caller.ts";
@@ -40,6 +40,8 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
   declare isTimed: true | undefined;
   /** When the handler of a call was called that had to wait for its turn. */
   declare ranAt: number | undefined;
+  /** How it ended, if it failed. */
+  declare errorCode: Code | undefined;
   declare private abortReason: CellError | undefined;
   declare private controller: AbortController | undefined;
   declare private children: Set<Child> | undefined;
@@ -112,6 +114,11 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
 
   get caller(): ServerCall["caller"] {
     return callerOf(this.link.peer, this.callerService ?? this.connection.serviceBehind);
+  }
+
+  /** The service that the caller has proved or claimed to be. Unlike `caller`, it never looks at the caller's process. */
+  get namedCaller(): string | undefined {
+    return callerOf(this.link.peer, this.callerService).service;
   }
 
   get trace(): string {
@@ -189,7 +196,7 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
     else if (!this.hasStarted && !this.served.gate?.withdraw(this)) {
       this.connection.server.slices?.queue.withdraw(this, performance.now());
     }
-    this.close(isError);
+    this.close(isError ? error.code : undefined);
     this.incoming?.fail(error);
     this.controller?.abort(error);
     const { children } = this;
@@ -222,10 +229,11 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
   }
 
   /** The caller has its last frame, or never gets one. */
-  close(isError: boolean): void {
+  close(errorCode: Code | undefined): void {
+    if (errorCode !== undefined) this.errorCode = errorCode;
     this.isOver = true;
     this.args = undefined;
-    this.connection.forget(this, isError);
+    this.connection.forget(this, errorCode);
     this.outgoing?.stop();
     if (this.abortReason === undefined) this.incoming?.end();
   }

@@ -41,7 +41,8 @@ export interface RpcClient {
   schema(): Promise<Schema>;
   /** The schema that the server has now, whether or not one is pinned. */
   servedSchema(): Promise<Schema>;
-  stats(): Promise<ServerStats>;
+  /** With "totals" the answer has the bucket counts, too. */
+  stats(detail?: "totals"): Promise<ServerStats>;
   /**
    * Says hello anew, and asks for CPU and memory too. It has no deadline, and does not keep the process alive. One at a
    * time.
@@ -185,8 +186,8 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     return this.setup.servedSchema();
   }
 
-  async stats(): Promise<ServerStats> {
-    return await this.reflect("stats", Reflection.stats, []) as ServerStats;
+  async stats(detail?: "totals"): Promise<ServerStats> {
+    return await this.reflect("stats", Reflection.stats, detail === undefined ? [] : [detail]) as ServerStats;
   }
 
   async ping(): Promise<Hello> {

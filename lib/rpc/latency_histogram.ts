@@ -1,3 +1,5 @@
+import type { Durations } from "../wire/mod.ts";
+
 /** Each power of two is cut into this many buckets of equal width, so a percentile is at most 1/8 too high. */
 const BUCKETS_PER_POWER = 8;
 /** Longer durations than 2^31 microseconds (36 minutes) count as that. */
@@ -11,6 +13,7 @@ const MICROS_MAX = 2 ** POWERS - 1;
 export class LatencyHistogram {
   private readonly counts = new Float64Array(POWERS * BUCKETS_PER_POWER);
   private count = 0;
+  private sumMicros = 0;
   maxMicros = 0;
 
   /** Counts `calls` calls of one duration. */
@@ -18,6 +21,7 @@ export class LatencyHistogram {
     const whole = Math.min(micros, MICROS_MAX) | 0;
     this.counts[bucketOf(whole)]! += calls;
     this.count += calls;
+    this.sumMicros += micros * calls;
     if (whole > this.maxMicros) this.maxMicros = whole;
   }
 
@@ -35,6 +39,25 @@ export class LatencyHistogram {
   /** The buckets that are not empty, ascending: the longest duration of each, and its count. */
   buckets(): [micros: number, calls: number][] {
     return [...this.counts].flatMap((calls, bucket) => calls === 0 ? [] : [[upperBound(bucket), calls]]);
+  }
+
+  /** The counts as they travel. */
+  durations(): Durations {
+    const durations: Durations = { upperMicros: [], counts: [], sumMicros: this.sumMicros };
+    for (let bucket = 0, last = bucketOf(this.maxMicros); bucket <= last; bucket++) {
+      if (this.counts[bucket] === 0) continue;
+      durations.upperMicros.push(upperBound(bucket));
+      durations.counts.push(this.counts[bucket]!);
+    }
+    return durations;
+  }
+
+  /** Counts the calls of `other`, too. */
+  add(other: LatencyHistogram): void {
+    for (let bucket = 0; bucket < this.counts.length; bucket++) this.counts[bucket]! += other.counts[bucket]!;
+    this.count += other.count;
+    this.sumMicros += other.sumMicros;
+    this.maxMicros = Math.max(this.maxMicros, other.maxMicros);
   }
 }
 

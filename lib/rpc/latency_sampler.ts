@@ -42,6 +42,14 @@ export class LatencySampler {
     return represented;
   }
 
+  /** Returns how many calls were passed over and have no timed call to stand for them yet. The next one will not. */
+  takePassed(): number {
+    const { passed } = this;
+    this.toPass = Math.max(0, this.toPass - passed);
+    this.passed = 0;
+    return passed;
+  }
+
   /** A call waits that was to be passed over: those that follow are timed until many are fast and wait for nothing. */
   timeNext(): void {
     this.toPass = this.fastCalls = 0;

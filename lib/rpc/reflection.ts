@@ -1,3 +1,5 @@
+import type { CallTotals } from "../wire/mod.ts";
+
 /** Version of the protocol that this code speaks; `docs/protocol.md` says what may change within one. */
 export const PROTOCOL_VERSION = 1;
 
@@ -69,6 +71,8 @@ export interface ServerStats {
   shed?: number;
   draining: boolean;
   methods: { [name: string]: MethodStats };
+  /** Only for a request with an argument. Older servers have none. */
+  totals?: CallTotals;
 }
 
 /** What each answer of a server says about its load. */

@@ -1,6 +1,6 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, type Code } from "../base/mod.ts";
 import { compileMethod, type Method, type MethodCodec, type Schema } from "../schema/mod.ts";
-import { type Gene, geneOf } from "../wire/mod.ts";
+import { type Gene, geneOf, type OutcomeTotals } from "../wire/mod.ts";
 import { LatencyHistogram } from "./latency_histogram.ts";
 import { LatencySampler } from "./latency_sampler.ts";
 import { DEFAULT_TIMEOUT_MS, type ServerLimits } from "./call_limits.ts";
@@ -54,7 +54,11 @@ export class ServedMethod {
 
   /** Of calls that are over when their handler returns. */
   private readonly sampler = new LatencySampler();
+  /** Of calls that succeeded. */
   private histogram: LatencyHistogram | undefined;
+  private failures: Map<Code, LatencyHistogram> | undefined;
+  /** The time of the last timed call that succeeded at once. It stands for calls that were not timed. */
+  private lastMicros = 0;
   private compiled: MethodCodec | undefined;
 
   constructor(
@@ -117,19 +121,36 @@ export class ServedMethod {
     return performance.now();
   }
 
-  /** A call ended that was not timed. */
+  /** A call succeeded that was not timed. */
   passOver(): void {
     this.sampler.passOver();
   }
 
-  /** A timed call ended; whether it had been over when its handler returned. */
-  record(micros: number, wasAtOnce: boolean): void {
-    this.histogram ??= new LatencyHistogram();
-    this.histogram.record(micros, wasAtOnce ? this.sampler.take(micros) : 1);
+  /** A timed call succeeded; whether it had been over when its handler returned. Returns how many calls it stands for. */
+  record(micros: number, wasAtOnce: boolean): number {
+    const calls = wasAtOnce ? this.sampler.take(this.lastMicros = micros) : 1;
+    (this.histogram ??= new LatencyHistogram()).record(micros, calls);
+    return calls;
+  }
+
+  /** A call failed, or a request was refused. Each is counted under its own code, timed or not. */
+  recordFailure(code: Code, micros = this.lastMicros): void {
+    this.failures ??= new Map();
+    if (!this.failures.has(code)) this.failures.set(code, new LatencyHistogram());
+    this.failures.get(code)!.record(micros);
+  }
+
+  /** Every call that has ended is in exactly one of these. */
+  totals(): OutcomeTotals[] {
+    const { name: method, hasStreams, histogram, failures = [] } = this;
+    histogram?.record(this.lastMicros, this.sampler.takePassed());
+    const outcomes = [...(histogram === undefined ? [] : [["OK", histogram] as const]), ...failures];
+    return outcomes.map(([code, calls]) => ({ method, code, hasStreams, durations: calls.durations() }));
   }
 
   stats(): MethodStats {
-    const { calls, errors, inFlight, abandoned, histogram } = this;
+    const { calls, errors, inFlight, abandoned } = this;
+    const histogram = this.allDurations();
     const limit = this.gate?.limit ?? Infinity;
     const micros = (share: number) => histogram?.percentileMicros(share) ?? 0;
     return {
@@ -143,5 +164,12 @@ export class ServedMethod {
       p99Micros: micros(0.99),
       maxMicros: histogram?.maxMicros ?? 0,
     };
+  }
+
+  private allDurations(): LatencyHistogram | undefined {
+    if (this.failures === undefined) return this.histogram;
+    const all = new LatencyHistogram();
+    for (const part of [this.histogram, ...this.failures.values()]) if (part !== undefined) all.add(part);
+    return all;
   }
 }

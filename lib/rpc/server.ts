@@ -1,9 +1,11 @@
-import { CellError, SECOND } from "../base/mod.ts";
+import { CellError, type Code, SECOND } from "../base/mod.ts";
 import { NUCLEUS } from "../home/mod.ts";
 import type { Link, Peer } from "../net/mod.ts";
 import type { Schema } from "../schema/mod.ts";
+import type { CallTotals } from "../wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import { callerOf } from "./caller.ts";
+import { CallerTallies } from "./caller_tallies.ts";
 import { DeadlineQueue } from "./deadline_queue.ts";
 import { DeadlineSweep, UNFIXED } from "./deadline_sweep.ts";
 import { HandlerSlices } from "./handler_slices.ts";
@@ -20,6 +22,9 @@ const LATENCY_STALE_MS = 2 * SECOND;
 
 /** What the header's field for the latency holds. */
 const LATENCY_MICROS_MAX = 0xffffffff;
+
+/** Refusals that count as failed calls. After the others a client negotiates, or goes to another instance. */
+const COUNTED_REFUSALS: ReadonlySet<Code> = new Set(["INVALID_ARGUMENT", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED"]);
 
 /** Something that the service's log should hold. */
 export interface ServerLogEntry {
@@ -69,6 +74,8 @@ export interface RpcServer {
    */
   drain(graceMs: number): Promise<void>;
   stats(): ServerStats;
+  /** The durations of the calls that have ended, by method and code, and by caller. */
+  totals(): CallTotals;
   readonly draining: boolean;
 }
 
@@ -93,6 +100,7 @@ export class Server implements RpcServer, LoadReport {
   readonly deadlines = new DeadlineQueue();
   private readonly sweep = new DeadlineSweep(this.deadlines, () => this.callsInFlight());
   readonly reflection = new ServerReflection(this);
+  readonly callers = new CallerTallies();
   draining = false;
   inFlight = 0;
   latencyMicros = 0;
@@ -100,8 +108,6 @@ export class Server implements RpcServer, LoadReport {
   /** By index. */
   private readonly methods: ServedMethod[];
   private readonly connections = new Set<ServerConnection>();
-  private calls = 0;
-  private errors = 0;
   private lastTimedAt = -Infinity;
   private onAllClosed: (() => void) | undefined;
 
@@ -162,7 +168,7 @@ export class Server implements RpcServer, LoadReport {
   }
 
   stats(): ServerStats {
-    const { schema, instance, connections, inFlight, calls, errors, draining, methods, uptimeMs, slices } = this;
+    const { schema, instance, connections, inFlight, draining, methods, uptimeMs, slices } = this;
     const gates = methods.flatMap(({ gate }) => gate ?? []);
     return {
       service: schema.name,
@@ -170,13 +176,17 @@ export class Server implements RpcServer, LoadReport {
       uptimeMs,
       connections: connections.size,
       inFlight,
-      calls,
-      errors,
+      calls: methods.reduce((sum, { calls }) => sum + calls, 0),
+      errors: methods.reduce((sum, { errors }) => sum + errors, 0),
       queued: gates.reduce((sum, gate) => sum + gate.queuedCalls, slices?.queue.size ?? 0),
       shed: gates.reduce((sum, gate) => sum + gate.shedCalls, slices?.queue.shedCalls ?? 0),
       draining,
       methods: Object.fromEntries(methods.map((served) => [served.name, served.stats()])),
     };
+  }
+
+  totals(): CallTotals {
+    return { outcomes: this.methods.flatMap((served) => served.totals()), callers: this.callers.totals() };
   }
 
   /**
@@ -221,7 +231,6 @@ export class Server implements RpcServer, LoadReport {
 
   onCallStarted(call: ActiveCall): void {
     const { served } = call;
-    this.calls++;
     this.inFlight++;
     served.calls++;
     served.inFlight++;
@@ -230,17 +239,25 @@ export class Server implements RpcServer, LoadReport {
   }
 
   /** A call has its last answer, or nobody waits for one any more. */
-  onCallEnded(call: ActiveCall, isError: boolean): void {
+  onCallEnded(call: ActiveCall, errorCode: Code | undefined): void {
     const { served, arrivedAt } = call;
+    const caller = call.connection.caller!;
     this.inFlight--;
     served.inFlight--;
-    if (isError) {
-      this.errors++;
+    caller.calls++;
+    if (errorCode !== undefined) {
+      caller.errors++;
       served.errors++;
     }
-    if (arrivedAt === UNTIMED) served.passOver();
-    else this.record(call, performance.now());
+    if (arrivedAt !== UNTIMED) this.record(call, errorCode, performance.now());
+    else if (errorCode === undefined) served.passOver();
+    else served.recordFailure(errorCode);
     if (call.queueEntry !== undefined) this.deadlines.remove(call);
+  }
+
+  /** A request did not become a call. */
+  onRefused(method: number, code: Code): void {
+    if (COUNTED_REFUSALS.has(code)) this.methods[method]?.recordFailure(code, 0);
   }
 
   onConnectionClosed(connection: ServerConnection): void {
@@ -249,15 +266,17 @@ export class Server implements RpcServer, LoadReport {
   }
 
   /** A timed call has ended. How long a stream lasts says nothing of the server's load. */
-  private record(call: ActiveCall, now: number): void {
+  private record(call: ActiveCall, errorCode: Code | undefined, now: number): void {
     const { served, arrivedAt, ranAt = arrivedAt, hasStarted, hasWaited } = call;
     const micros = Math.min((now - arrivedAt) * 1000, LATENCY_MICROS_MAX);
-    served.record(micros, !hasWaited);
+    if (errorCode !== undefined) served.recordFailure(errorCode, micros);
+    const calls = errorCode === undefined ? served.record(micros, !hasWaited) : 1;
     if (call.isTimed) {
       const queueMicros = hasStarted ? (ranAt - arrivedAt) * 1000 : micros;
       call.connection.timing = { queueMicros, handlerMicros: micros - queueMicros };
     }
     if (served.hasStreams) return;
+    call.connection.caller!.histogram.record(micros, calls);
     const weight = Math.min(1, Math.max(LATENCY_WEIGHT, (now - this.lastTimedAt) / LATENCY_STALE_MS));
     this.latencyMicros += (micros - this.latencyMicros) * weight;
     this.lastTimedAt = now;

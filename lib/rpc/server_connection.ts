@@ -1,4 +1,4 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, type Code } from "../base/mod.ts";
 import { describePeer, type Link, type LinkReceiver } from "../net/mod.ts";
 import {
   CANCEL_OVERTAKEN,
@@ -12,6 +12,7 @@ import {
 } from "../wire/mod.ts";
 import { ActiveCall, handlerError } from "./active_call.ts";
 import { CallTable } from "./call_table.ts";
+import type { CallerTally } from "./caller_tallies.ts";
 import { SWEPT_FROM_MS } from "./deadline_sweep.ts";
 import { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
 import { notStarted } from "./not_started.ts";
@@ -31,6 +32,8 @@ const OPEN = { refusal: undefined };
 export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   /** Of the last call that asked to be timed. */
   timing: CallTiming | undefined;
+  /** Of the service that made the first call. */
+  caller: CallerTally | undefined = undefined;
   /** By call id. */
   private readonly calls = new CallTable<ActiveCall>();
   /** By method index, the gene of the client's own signature that was found compatible. */
@@ -200,9 +203,9 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   }
 
   /** The call has left; when it was the last one of a connection that is being given up, so has the connection. */
-  forget(call: ActiveCall, isError: boolean): void {
+  forget(call: ActiveCall, errorCode: Code | undefined): void {
     this.calls.delete(call.id);
-    this.server.onCallEnded(call, isError);
+    this.server.onCallEnded(call, errorCode);
     if (this.goawaySent && !this.isBusy) this.lingerThenClose();
   }
 
@@ -212,7 +215,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     } catch (thrown) {
       return this.failCall(call, thrown);
     }
-    this.finish(call, false);
+    this.finish(call, undefined);
   }
 
   /** Sends one item of a result stream; returns what it takes from the credit. Throws INTERNAL when it does not fit. */
@@ -224,7 +227,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
 
   sendEnd(call: ActiveCall): void {
     this.frames.end(call);
-    this.finish(call, false);
+    this.finish(call, undefined);
   }
 
   /** Lets the caller send `bytes` more of its stream. */
@@ -253,7 +256,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
       error: thrown instanceof Error ? thrown : error,
     });
     this.frames.failure(call, error);
-    this.finish(call, true);
+    this.finish(call, error.code);
   }
 
   /** Ends a call before its handler has: its handler learns it from its signal, its caller from the answer. */
@@ -291,8 +294,10 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
       if (method >= REFLECTION_FIRST) this.reflect(frame);
       else this.startCall(frame);
     } catch (thrown) {
-      this.calls.get(callId)?.close(true);
       const error = thrown instanceof CellError ? thrown : new CellError("INTERNAL", (thrown as Error).message);
+      const call = this.calls.get(callId);
+      if (call === undefined) this.server.onRefused(method, error.code);
+      else call.close(error.code);
       if (error.code === "INTERNAL") {
         this.server.log({ level: "error", message: error.message, error: thrown as Error });
       }
@@ -331,6 +336,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     if (priority !== undefined) call.priority = priority;
     if (isTimed !== undefined) call.isTimed = isTimed;
     if (!isSwept) call.fixDeadline(arrivedAt);
+    this.caller ??= server.callers.of(call.namedCaller);
     this.calls.add(call);
     server.onCallStarted(call);
     this.keepAlive.onCall();
@@ -379,8 +385,8 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   }
 
   /** The last frame of a call is written. */
-  private finish(call: ActiveCall, isError: boolean): void {
-    call.close(isError);
+  private finish(call: ActiveCall, errorCode: Code | undefined): void {
+    call.close(errorCode);
     this.commit();
   }
 

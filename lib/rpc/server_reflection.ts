@@ -44,7 +44,7 @@ export class ServerReflection {
       case Reflection.negotiate:
         return this.negotiate(this.args(bytes, start, end)[0], negotiated);
       case Reflection.stats:
-        return this.server.stats();
+        return end - start > 1 ? { ...this.server.stats(), totals: this.server.totals() } : this.server.stats();
       default:
         throw new CellError(
           "NOT_FOUND",

@@ -12,21 +12,29 @@ export interface Instance extends Holder {
   readonly answer: { readonly hello: Hello; readonly stats: ServerStats } | undefined;
 }
 
-/** The live instances, sorted by service and number. What crashed processes left behind is removed on the way. */
-export function listInstances(): Promise<Instance[]> {
-  return Promise.all(holders().map(instanceOf));
+/** How instances are asked. */
+export interface ListOptions {
+  /** "totals" asks for the bucket counts, too. @default without them */
+  readonly detail?: "totals" | undefined;
+  /** @default 2_000 */
+  readonly withinMs?: number;
 }
 
-async function instanceOf(holder: Holder): Promise<Instance> {
-  const answer = await ask(holder.socket);
+/** The live instances, sorted by service and number. What crashed processes left behind is removed on the way. */
+export function listInstances(options: ListOptions = {}): Promise<Instance[]> {
+  return Promise.all(holders().map((holder) => instanceOf(holder, options)));
+}
+
+async function instanceOf(holder: Holder, options: ListOptions): Promise<Instance> {
+  const answer = await ask(holder.socket, options);
   return { ...holder, pid: answer?.hello.pid ?? holder.pid, answer };
 }
 
-async function ask(socket: string): Promise<Instance["answer"]> {
+async function ask(socket: string, { detail, withinMs = ANSWER_MS_MAX }: ListOptions): Promise<Instance["answer"]> {
   try {
     const client = createClient(await dialUnix(socket));
     try {
-      const [hello, stats] = await answerWithin(Promise.all([client.hello(), client.stats()]), ANSWER_MS_MAX) ?? [];
+      const [hello, stats] = await answerWithin(Promise.all([client.hello(), client.stats(detail)]), withinMs) ?? [];
       return hello === undefined || stats === undefined ? undefined : { hello, stats };
     } finally {
       await client.close();

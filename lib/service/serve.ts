@@ -9,6 +9,7 @@ import { parseAccessList } from "./access_list.ts";
 import { authorizer } from "./authorize.ts";
 import { directoryFor } from "./directory_for.ts";
 import { DHT_SERVICE, Exposure } from "./federation/mod.ts";
+import { leaveLastReading } from "./last_readings.ts";
 import { logLine } from "./server_log_line.ts";
 import { localAgent, NetworkPresence, type NodeAgent } from "./network/mod.ts";
 import { adviser, type ServiceRouting } from "./service_routing.ts";
@@ -233,6 +234,7 @@ class Served implements RunningService {
     const drained = this.parts.server.drain(graceMs);
     this.parts.options.onDraining?.();
     await drained;
+    leaveLastReading(this.parts.claim, this.parts.server);
     unmark();
     this.#stopSurviving();
     this.#resolveStopped();

@@ -23,6 +23,7 @@
  * the reader holds only the bytes of an incomplete one. `pause` takes effect between two frames, not between two
  * chunks.
  */
+export type { CallerTotals, CallTotals, Durations, OutcomeTotals } from "./call_totals.ts";
 export { CANCEL_OVERTAKEN, Flag, type Frame, HEADER_BYTES, Kind } from "./frame.ts";
 export { FrameReader, type FrameSink } from "./frame_reader.ts";
 export { type Gene, geneOf } from "./gene.ts";
