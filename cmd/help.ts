@@ -66,6 +66,7 @@ export const ENVIRONMENT_TEXT = `Environment variables
                             QUIC, else TLS, else TLS through their agent
   CELL_UDP            what receives datagrams: runtime (default), or uring
   DHT_PORT, ...       the options of cell dht, in capitals
+  GATEWAY_HTTP, ...   the options of cell gateway, likewise
   CELL_LOG            debug: cell discover says where it looked
   NO_COLOR, FORCE_COLOR, TERM=dumb
                       whether output has colours

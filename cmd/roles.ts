@@ -73,4 +73,21 @@ export const ROLES: readonly RoleEntry[] = [{
   idempotent: ["get", "route", "distance", "stats"],
   schema: async () => (await import("../lib/nearness/role_schema.json")).default as never,
   load: async () => new (await import("../lib/nearness/mod.ts")).VivaldiRole(),
+}, {
+  name: "gateway",
+  summary: "HTTP, dashboard, metrics, Consul API and DNS",
+  example: "cell call gateway status",
+  swap: "after",
+  isApart: true,
+  options: [
+    { flags: "--http <address>", description: "default: 127.0.0.1:8080; or false", variable: "GATEWAY_HTTP" },
+    { flags: "--consul <address>", description: "default: 127.0.0.1:8500; or false", variable: "GATEWAY_CONSUL" },
+    { flags: "--dns <address>", description: "default: 127.0.0.1:8600; or false", variable: "GATEWAY_DNS" },
+    { flags: "--hosts <names>", description: "names under which clients reach it", variable: "GATEWAY_HOSTS" },
+    { flags: "--origins <urls>", description: "origins of web pages that may call", variable: "GATEWAY_ORIGINS" },
+    { flags: "--tokens", description: "ask for tokens on loopback, too", variable: "GATEWAY_TOKENS" },
+  ],
+  idempotent: ["status"],
+  schema: async () => (await import("../lib/gateway/role_schema.json")).default as never,
+  load: async () => new (await import("../lib/gateway/mod.ts")).GatewayRole(),
 }];

@@ -48,6 +48,7 @@ export {
   stateFile,
   swapsFile,
 } from "./home.ts";
+export { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings, type ListenAddress } from "./gateway_table.ts";
 export { meaningsOf, parseHostPort } from "./host_port.ts";
 export { initHome, type InitOptions, type InitResult, isHomeReadOnly, nodeIdOfHost } from "./init_home.ts";
 export {

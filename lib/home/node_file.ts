@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { CellError, durationMs, errorCode, MINUTE, MS, SECOND, textEncodingOf } from "../base/mod.ts";
+import { type GatewaySettings, readGateway } from "./gateway_table.ts";
 import { NETWORK_DEFAULTS, type NetworkSettings, readNetwork } from "./network_settings.ts";
 import { type NodeOffer, readOffer } from "./node_offer.ts";
 import { NodeTable } from "./node_table.ts";
@@ -18,6 +19,8 @@ export interface NodeSettings extends NodeOffer {
   /** How often instances report. @default 5_000 */
   readonly heartbeatMs: number;
   readonly network: NetworkSettings;
+  /** Present if the agent shall keep a gateway running. */
+  readonly gateway?: GatewaySettings | undefined;
 }
 
 /** The values of a new `node.toml`. */
@@ -125,7 +128,7 @@ export function parseNodeFile(path: string, text: string): NodeSettings {
   } catch (error) {
     throw new CellError("FAILED_PRECONDITION", `reading ${(error as Error).message}`, { cause: error });
   }
-  document.refuseOthers("table", ["node", "network"]);
+  document.refuseOthers("table", ["node", "network", "gateway"]);
   const node = document.table("node");
   if (node === undefined) throw document.unusable("expected a table [node]");
   node.refuseOthers("key", KEYS);
@@ -138,6 +141,7 @@ export function parseNodeFile(path: string, text: string): NodeSettings {
     heartbeatMs: node.value("heartbeat", 'text from "100ms" to "5m"', readHeartbeat, HEARTBEAT_MS_DEFAULT),
     ...readOffer(node),
     network: readNetwork(document.table("network")),
+    gateway: readGateway(document.table("gateway")),
   };
 }
 

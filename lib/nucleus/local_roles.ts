@@ -28,7 +28,7 @@ export class LocalRoles {
 
   constructor({ roles, memoryBytes }: RolesOptions) {
     this.#table = roles;
-    this.inside = memoryBytes < APART_BYTES_MIN ? roles ?? [] : [];
+    this.inside = memoryBytes < APART_BYTES_MIN ? roles?.filter(({ isApart }) => !isApart) ?? [] : [];
   }
 
   /** Whether a stored service is left alone because this agent plays no roles. */

@@ -18,6 +18,8 @@ export interface RoleEntry {
   readonly summary: string;
   /** How a new process takes the place of an old one: "after" its end where both cannot have the role's files. @default beside it */
   readonly swap?: "after";
+  /** Whether it needs a process of its own on a small node, too: inside the agent it would call as the agent. @default false */
+  readonly isApart?: boolean;
   /** Methods whose second execution changes nothing: a call that may have run is made again. @default none */
   readonly idempotent?: readonly string[];
   /** What a process of its own has in its environment, for what is read before any code runs. @default nothing */

@@ -1,0 +1,145 @@
+import type { CatalogInstance, Member } from "../agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../agent_client/mod.ts";
+import { Bell, SECOND } from "../base/mod.ts";
+import { holderOf, holders, type NodeSettings, NUCLEUS } from "../home/mod.ts";
+
+/** Members have no stream of changes, and neither has a node without an agent: both are looked at this often. */
+const LOOK_MS = 1 * SECOND;
+const ASK_MS_MAX = 5 * SECOND;
+/** The id of a node whose agent does not run. */
+const NO_ID = "0".repeat(32);
+
+/** The cluster at one moment. Never changed: a change makes a new object. */
+export interface ClusterState {
+  /** False while no agent answers. The state then has this node alone, with the instances that hold a name here. */
+  readonly hasAgent: boolean;
+  readonly self: Member;
+  /** Sorted by name, this node included. */
+  readonly members: readonly Member[];
+  /** Of all nodes, roles included, sorted by service, node and instance. */
+  readonly instances: readonly CatalogInstance[];
+  /** Services that are deployed on this node and not stopped. They may have no instance until a call starts one. */
+  readonly deployed: readonly string[];
+}
+
+/** The one view of the cluster that all parts of the gateway read. */
+export class ClusterView {
+  /** Rings when `state` is another one. The age of a member's state (`sinceMs`) does not count as a change. */
+  readonly changed: Bell = new Bell();
+  #state: ClusterState;
+  #text = "";
+  #agent: NucleusClient | undefined;
+  /** The last list of the agent's stream. */
+  #watched: readonly CatalogInstance[] | undefined;
+  readonly #wake = new Bell();
+
+  constructor(private readonly node: NodeSettings, private readonly stopping: AbortSignal) {
+    this.#state = this.#alone();
+  }
+
+  get state(): ClusterState {
+    return this.#state;
+  }
+
+  /** The connection to this node's agent, shared by all parts; undefined while none answers. Never offered to clients. */
+  get agent(): NucleusClient | undefined {
+    return this.#agent;
+  }
+
+  /** Resolves after the first look, and goes on looking until the gateway stops. */
+  async follow(): Promise<void> {
+    let seen = this.#wake.count;
+    await this.#look();
+    void (async () => {
+      while (!this.stopping.aborted) {
+        await this.#wake.after(seen, this.stopping, LOOK_MS);
+        seen = this.#wake.count;
+        if (!this.stopping.aborted) await this.#look();
+      }
+      await this.#agent?.close();
+    })();
+  }
+
+  async #look(): Promise<void> {
+    try {
+      const agent = this.#agent ??= await this.#connect();
+      this.#publish(agent === undefined ? this.#alone() : await this.#ask(agent));
+    } catch {
+      // An agent that restarts or hangs leaves the last state standing; the next look tells whether it has ended.
+      void this.#agent?.close();
+      this.#agent = undefined;
+    }
+  }
+
+  async #connect(): Promise<NucleusClient | undefined> {
+    if (holderOf({ service: NUCLEUS, number: undefined }) === undefined) return undefined;
+    const agent = await connectNucleus({ timeoutMs: ASK_MS_MAX });
+    this.#watched = undefined;
+    void this.#watch(agent);
+    return agent;
+  }
+
+  async #watch(agent: NucleusClient): Promise<void> {
+    try {
+      for await (const instances of agent.watch()) {
+        this.#watched = instances;
+        this.#wake.ring();
+      }
+    } catch {
+      // The next look connects again.
+    }
+    if (this.#agent === agent) this.#agent = undefined;
+    await agent.close();
+  }
+
+  async #ask(agent: NucleusClient): Promise<ClusterState> {
+    const [members, { services }] = await Promise.all([agent.members(), agent.status()]);
+    return {
+      hasAgent: true,
+      self: members.find(({ isSelf }) => isSelf)!,
+      members,
+      instances: this.#watched ?? await agent.discover(),
+      deployed: services.filter(({ state }) => state !== "stopped").map(({ name }) => name),
+    };
+  }
+
+  #alone(): ClusterState {
+    const { id: node, region, zone } = this.node;
+    const nodeId = this.#state?.self.id ?? NO_ID;
+    const instances = holders().filter(({ service }) => service !== NUCLEUS).map((holder): CatalogInstance => ({
+      service: holder.service,
+      instance: holder.instance,
+      species: holder.species ?? "",
+      release: holder.release ?? null,
+      node,
+      nodeId,
+      region,
+      zone,
+      health: holder.broken === undefined ? "up" : "down",
+      load: 0,
+      endpoints: [`uds:${holder.socket}`],
+    }));
+    const self: Member = {
+      name: node,
+      id: nodeId,
+      address: "",
+      state: "alive",
+      sinceMs: 0,
+      region,
+      zone,
+      version: "",
+      instances: instances.length,
+      isAuthority: false,
+      isSelf: true,
+    };
+    return { hasAgent: false, self, members: [self], instances, deployed: [] };
+  }
+
+  #publish(state: ClusterState): void {
+    const text = JSON.stringify(state, (key, value: unknown) => key === "sinceMs" ? undefined : value);
+    if (text === this.#text) return;
+    this.#text = text;
+    this.#state = state;
+    this.changed.ring();
+  }
+}

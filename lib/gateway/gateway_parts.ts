@@ -1,0 +1,7 @@
+import type { GatewayPart } from "./gateway.ts";
+import { serveHttp } from "./http/mod.ts";
+
+/** The parts in the order of their start. `serveHttp` is the last: routes cannot be added after the first request. */
+export const GATEWAY_PARTS: readonly GatewayPart[] = [
+  serveHttp,
+];

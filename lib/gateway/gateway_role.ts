@@ -1,0 +1,65 @@
+import { Hono } from "hono";
+import { initHome } from "../home/mod.ts";
+import type { Role, RoleHost } from "../role/mod.ts";
+import { outsideCalls } from "../rpc/mod.ts";
+import { setOwnService } from "../service/mod.ts";
+import { ClusterView } from "./cluster_view.ts";
+import { Gate } from "./gate.ts";
+import type { Gateway, RouteEnv, StartedPart } from "./gateway.ts";
+import { GATEWAY_PARTS } from "./gateway_parts.ts";
+import { gatewaySettings } from "./gateway_settings.ts";
+import { addressText, isLoopback, type ListenerName, Listeners } from "./listeners.ts";
+import type { Status } from "./role_api.ts";
+
+/** The role `gateway`. */
+export class GatewayRole implements Role {
+  readonly #stopping = new AbortController();
+  readonly #started: StartedPart[] = [];
+  #listeners: Listeners | undefined;
+
+  start(host: RoleHost): Promise<readonly object[]> {
+    return outsideCalls(() => this.#start(host)).catch(async (error: unknown) => {
+      await this.stop();
+      throw error;
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#listeners?.close();
+    await Promise.all(this.#started.map((part) => part.stop?.()));
+  }
+
+  async #start({ claim, env, log }: RoleHost): Promise<readonly object[]> {
+    const node = initHome();
+    const settings = gatewaySettings(env, node.gateway);
+    // Other nodes know a caller by the service in its certificate.
+    setOwnService(claim.name, claim.instance);
+    const stopping = this.#stopping.signal;
+    const listeners = this.#listeners = new Listeners(settings, log);
+    const view = new ClusterView(node, stopping);
+    await view.follow();
+    const gateway: Gateway = {
+      name: claim.name,
+      settings,
+      env,
+      view,
+      routes: new Hono<RouteEnv>(),
+      listeners,
+      stopping,
+      gateAt: ({ host }) => new Gate(settings.tokens || !isLoopback(host)),
+      log,
+    };
+    for (const start of GATEWAY_PARTS) this.#started.push(await start(gateway) ?? {});
+    listeners.assertAny();
+    return [{ status: () => statusOf(listeners) }, ...this.#started.flatMap(({ methods }) => methods ?? [])];
+  }
+}
+
+function statusOf(listeners: Listeners): Status {
+  const at = (name: ListenerName): string | null => {
+    const address = listeners.addressOf(name);
+    return address === undefined ? null : addressText(address);
+  };
+  return { http: at("http"), consul: at("consul"), dns: at("dns"), warnings: listeners.warnings };
+}

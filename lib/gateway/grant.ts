@@ -1,0 +1,29 @@
+import { CellError } from "../base/mod.ts";
+
+/** The rights of a request that has passed the gate. */
+export interface Grant {
+  /** Whether it may read the dashboard, logs, metrics and the catalogue. */
+  readonly observes: boolean;
+  /** Whether the service appears in these. */
+  maySee(service: string): boolean;
+  mayCall(service: string): boolean;
+  /** Aborts when its token is revoked or expires: streams that were opened with it end. */
+  readonly revoked: AbortSignal;
+}
+
+/** The rights of a request that needs no token. */
+export const OPEN_GRANT: Grant = {
+  observes: true,
+  maySee: () => true,
+  mayCall: () => true,
+  revoked: new AbortController().signal,
+};
+
+/** Throws PERMISSION_DENIED unless the request may read the dashboard, logs, metrics and the catalogue. */
+export function assertObserves(grant: Grant): void {
+  if (grant.observes) return;
+  throw new CellError(
+    "PERMISSION_DENIED",
+    "this token is for calls only. For the dashboard, logs, metrics and the catalogue: cell gateway token create --observe",
+  );
+}
