@@ -19,7 +19,7 @@ const LAYERS = [
   ["lib/service"],
   ["lib/agent_client", "lib/role", "lib/package", "lib/logs", "lib/state", "lib/reach"],
   ["lib/backup", "lib/cluster", "lib/worker", "lib/project", "lib/json", "lib/load", "lib/machine", "lib/watch"],
-  ["lib/consensus", "lib/store_client", "lib/dht", "lib/nearness", "lib/gateway"],
+  ["lib/consensus", "lib/store_client", "lib/dht", "lib/nearness", "lib/cargo", "lib/gateway"],
   ["lib/fleet"],
   ["lib/nucleus"],
   ["sdk"],

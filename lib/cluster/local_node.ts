@@ -1,5 +1,6 @@
 import type { Health } from "../gossip/catalog/mod.ts";
 import type { Link } from "../net/mod.ts";
+import type { CargoHost } from "./cargo_peer.ts";
 
 /** How an instance does. */
 export interface Condition {
@@ -10,6 +11,8 @@ export interface Condition {
 
 /** What other machines want of this node's agent, apart from what it says of the cluster. */
 export interface LocalNode {
+  /** The packages and sealed settings of kept services. */
+  readonly cargo?: CargoHost | undefined;
   /** Whether a service of this name is deployed here. Throws FAILED_PRECONDITION where it is stopped. */
   has(service: string): boolean;
   /** Whether a call of it starts one here: it is deployed, and does not fail to start. */

@@ -70,6 +70,7 @@
  * process holds its lock. What others are told of an instance ends with its process. No call passes through this room,
  * except those that are relayed.
  */
+export { type CargoHost, type CargoPeer, SEALED_FILE_BYTES_MAX } from "./cargo_peer.ts";
 export { Cluster, type ClusterOptions } from "./cluster.ts";
 export { ClusterService } from "./cluster_service.ts";
 export type { Condition, LocalNode } from "./local_node.ts";

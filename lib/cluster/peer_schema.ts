@@ -1,6 +1,7 @@
 import { EXCHANGE_BYTES_MAX } from "../gossip/mod.ts";
 import { NODE_REQUEST_BYTES_MAX } from "../net/identity/mod.ts";
 import { finishSchema, type Schema, type Type } from "../schema/mod.ts";
+import { CARGO_METHODS, type CargoPeer } from "./cargo_peer.ts";
 
 /** One piece of what a pipe carries. */
 export const PIECE_BYTES_MAX = 256 * 1024;
@@ -23,7 +24,7 @@ const secret: Type = { kind: "bytes", maxLength: 64 };
 const pem: Type = { kind: "string", maxLength: 16 * 1024 };
 
 /** What the agents of two nodes say to each other, each with its certificate. */
-export interface PeerApi {
+export interface PeerApi extends CargoPeer {
   /** What the caller knows of the cluster, for what this node knows that the caller does not. */
   exchange(request: Uint8Array): Promise<Uint8Array>;
   /** Whether this node lives: asked when datagrams got no answer. */
@@ -79,6 +80,7 @@ export const PEER_SCHEMA: Schema = finishSchema({
       result: piece,
       resultStream: true,
     },
+    ...CARGO_METHODS,
     isBehindRouter: { params: [], result: answer, idempotent: true },
     tether: { params: [{ name: "bytes", type: piece, stream: true }], result: piece, resultStream: true },
     agent: { params: [{ name: "bytes", type: piece, stream: true }], result: piece, resultStream: true },

@@ -5,6 +5,7 @@ import { shortId } from "../net/identity/mod.ts";
 import type { Link, RemotePeer } from "../net/mod.ts";
 import { pipeToTcp } from "../net/tls/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
+import type { CargoHost } from "./cargo_peer.ts";
 import { hostOfCaller } from "./host_of_caller.ts";
 import type { LocalNode } from "./local_node.ts";
 import type { PeerApi } from "./peer_schema.ts";
@@ -87,6 +88,27 @@ export class PeerService implements PeerApi {
 
   renew(request: Uint8Array): Promise<string> {
     return this.options.renew(request, assertAgent("renew"));
+  }
+
+  async holdLoad(service: string, sha256: string, settings: string): Promise<void> {
+    const node = assertAgent("holdLoad");
+    if (!this.options.isManager(node)) throw refusal(node, this.options.nameOf(node));
+    await this.#cargo().hold({ service, package: sha256, settings: settings || undefined }, node);
+  }
+
+  async *keptPackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
+    assertAgent("keptPackage");
+    yield* this.#cargo().lendPackage(sha256);
+  }
+
+  sealedFile(id: string): Promise<Uint8Array> {
+    return Promise.resolve(this.#cargo().lendFile(id, assertAgent("sealedFile")));
+  }
+
+  #cargo(): CargoHost {
+    const { cargo } = this.options.node;
+    if (cargo === undefined) throw new CellError("UNIMPLEMENTED", "this node keeps no services for the cluster");
+    return cargo;
   }
 
   async *relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {

@@ -223,6 +223,18 @@ export class PeerCalls implements PeerApi {
     return this.#stream("pass", [node, instance, bytes]);
   }
 
+  holdLoad(service: string, sha256: string, settings: string): Promise<void> {
+    return this.#ask("holdLoad", [service, sha256, settings]);
+  }
+
+  keptPackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("keptPackage", [sha256]);
+  }
+
+  sealedFile(id: string): Promise<Uint8Array> {
+    return this.#ask("sealedFile", [id]);
+  }
+
   isBehindRouter(): Promise<boolean> {
     return this.#ask("isBehindRouter", [], { timeoutMs: PROBE_MS_MAX });
   }

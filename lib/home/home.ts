@@ -71,6 +71,11 @@ export function swapsFile(): string {
   return join(home(), "swaps.json");
 }
 
+/** The folder of the home with the encrypted variables and secrets of kept services. It need not exist. */
+export function sealedFolder(): string {
+  return join(home(), "sealed");
+}
+
 /** Which folder lies at a path, whatever it is called. */
 export interface Place {
   readonly device: number;

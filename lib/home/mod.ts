@@ -45,6 +45,7 @@ export {
   logsDirectory,
   packagesDirectory,
   runDirectory,
+  sealedFolder,
   stateFile,
   swapsFile,
 } from "./home.ts";

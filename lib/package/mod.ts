@@ -39,7 +39,15 @@ export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./cluster_conf
 export { checkEnvironment, parseEnvironment } from "./environment.ts";
 export { MANIFEST_FILE, type PackageManifest } from "./manifest.ts";
 export { assertRunsHere } from "./native_platform.ts";
-export { openPackage, type Package, packageManifest, packageSchema, verifiedPackage } from "./open_package.ts";
+export {
+  openPackage,
+  type Package,
+  packageManifest,
+  packagePath,
+  packageSchema,
+  verifiedPackage,
+} from "./open_package.ts";
+export { storedState } from "./package_draft.ts";
 export { prunePackages } from "./prune_packages.ts";
 export { readServiceConfig, type ServiceConfig } from "./service_config.ts";
 export { packRole, roleOf, type RoleSource } from "./role_package.ts";

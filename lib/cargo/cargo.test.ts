@@ -1,0 +1,211 @@
+import { afterEach, beforeEach, describe, expect, test } from "bun:test";
+import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { SECRETS_MAX } from "./box_list.ts";
+import { holderOrder } from "./holder_order.ts";
+import type { Load, SettingsChange } from "./mod.ts";
+import { Shelf } from "./shelf.ts";
+import { SmallCluster, type SmallNode } from "./testing/small_cluster.ts";
+
+let cluster: SmallCluster;
+let ann: SmallNode, bob: SmallNode, cid: SmallNode;
+
+beforeEach(() => {
+  cluster = new SmallCluster();
+  [ann, bob, cid] = [cluster.join("ann"), cluster.join("bob"), cluster.join("cid")];
+});
+afterEach(() => cluster[Symbol.dispose]());
+
+/** The next release, as its writer makes it before the record. */
+async function write(node: SmallNode, before: Load | undefined, change: Partial<SettingsChange> = {}): Promise<Load> {
+  const settings = await node.cargo.settings.seal({ service: "hello", before, readers: cluster.readers, ...change });
+  const load = { service: "hello", package: before?.package ?? node.build("code"), settings };
+  await node.cargo.spread(load);
+  return load;
+}
+
+async function start(node: SmallNode, load: Load): Promise<object> {
+  await node.cargo.obtain(load);
+  return node.cargo.settings.open("hello", load.settings!);
+}
+
+const secret = (name: string, value?: string) => ({ secret: { name, value } });
+const holdersOf = (load: Load) => cluster.nodes.filter((node) => node.state === "up" && node.has(load.package));
+
+describe("packages", () => {
+  test("three of six nodes hold a package before its record is written, and the others fetch it", async () => {
+    for (const name of ["dan", "eve", "fay"]) cluster.join(name);
+    const load = await write(ann, undefined);
+    expect(holdersOf(load)).toHaveLength(3);
+    ann.state = "dead";
+    for (const node of cluster.nodes.slice(1)) await node.cargo.obtain(load);
+    expect(holdersOf(load)).toHaveLength(5);
+  });
+
+  test("a node that is full or silent is passed over, and named", async () => {
+    cluster.join("dan");
+    bob.isFull = true;
+    cid.state = "silent";
+    const { holders, refusals } = await ann.cargo.spread({ service: "hello", package: ann.build("code") });
+    expect(holders).toEqual(["ann", "dan"]);
+    expect(refusals.map(({ node, reason }) => `${node}: ${reason}`).sort())
+      .toEqual(["bob: the disk is full", "cid: it does not answer"]);
+  });
+
+  test("lost holders are replaced, one after the other", async () => {
+    for (const name of ["dan", "eve", "fay", "gus"]) cluster.join(name);
+    const load = await write(ann, undefined);
+    for (let lost = 0; lost < 4; lost++) {
+      holdersOf(load)[0]!.state = "dead";
+      await cluster.publish(load);
+      expect(holdersOf(load).length).toBeGreaterThanOrEqual(3);
+    }
+  });
+
+  test("a damaged copy is replaced from the node whose copy is right", async () => {
+    const load = await write(ann, undefined);
+    for (const node of [ann, bob]) node.packages.set(load.package, new Uint8Array(3));
+    await ann.cargo.obtain(load);
+    expect(ann.isWhole(load.package)).toBe(true);
+  });
+
+  test("a package that nobody has is an error that names the silent nodes", async () => {
+    bob.state = "silent";
+    await expect(ann.cargo.obtain({ service: "hello", package: "ab".repeat(32) })).rejects
+      .toThrow("fetching the package abababababab: no node that answers has a copy (bob: it does not answer)");
+  });
+
+  test("each node is the first holder of about its share of the packages", () => {
+    const firsts = Array.from(
+      { length: 900 },
+      (_, index) => holderOrder(ann.build(`${index}`), cluster.readers)[0]!.name,
+    );
+    for (const names of Object.values(Object.groupBy(firsts, (name) => name))) {
+      expect(names!.length).toBeWithin(240, 360);
+    }
+  });
+});
+
+describe("settings", () => {
+  test("a secret wins over a variable, and no file has either in clear", async () => {
+    const first = await write(ann, undefined, { env: { MODE: "a=b\nplain-value", DB: "plain-value" } });
+    const load = await write(bob, first, secret("DB", "hunter2-value"));
+    expect(await start(cid, load)).toEqual({ MODE: "a=b\nplain-value", DB: "hunter2-value" });
+    for (const { folder } of cluster.nodes) {
+      for (const name of readdirSync(folder)) {
+        expect(readFileSync(join(folder, name), "latin1")).not.toContain("-value");
+      }
+    }
+  });
+
+  test("a node outside of the conditions holds and changes settings, and cannot read them", async () => {
+    cluster.allowed = ["bob"];
+    const first = await write(ann, undefined, secret("A", "1"));
+    const load = await write(cid, first, secret("B", "2"));
+    await cluster.publish(first, load);
+    expect(await start(bob, load)).toEqual({ A: "1", B: "2" });
+    await expect(start(cid, load)).rejects.toThrow("the settings of hello are not sealed for this node yet");
+    expect(() => ann.cargo.settings.open("hello", load.settings!)).toThrow("not sealed for this node");
+  });
+
+  test("a node that was off during the deploy reads from a holder that cannot", async () => {
+    cluster.allowed = ["ann", "cid"];
+    cid.state = "dead";
+    const load = await write(ann, undefined, secret("A", "1"));
+    [ann.state, cid.state] = ["dead", "up"];
+    expect(await start(cid, load)).toEqual({ A: "1" });
+  });
+
+  test("a node that joins gets the keys at once, and starts after all earlier readers are gone", async () => {
+    const load = await write(ann, undefined, secret("A", "1"));
+    const dan = cluster.join("dan");
+    await cluster.publish(load);
+    for (const node of [ann, bob, cid]) node.state = "dead";
+    expect(dan.cargo.settings.open("hello", load.settings!)).toEqual({ A: "1" });
+  });
+
+  test("the boxes of a removed service are not shared with the readers of its successor", async () => {
+    cluster.allowed = ["ann"];
+    const old = await write(ann, undefined, secret("A", "1"));
+    cluster.allowed = undefined;
+    await cluster.publish(await write(ann, undefined, secret("B", "2")));
+    const id = new Shelf(ann.folder).list(old.settings!)!.secrets[0]!.box;
+    expect(ann.cargo.lendFile(id, bob.reader.id)).toEqual(new Shelf(ann.folder).read(id)!);
+  });
+
+  test("the same values again are the same settings, and none are no settings", async () => {
+    const load = await write(ann, await write(ann, undefined, { env: { A: "1", B: "2" } }), secret("S", "3"));
+    expect(await write(bob, load, { env: { B: "2", A: "1" }, ...secret("S", "3") })).toEqual(load);
+    expect((await write(bob, load, { env: {}, ...secret("S") })).settings).toBeUndefined();
+  });
+
+  test("a rollback brings the old variables back, with today's secrets", async () => {
+    const first = await write(ann, undefined, { env: { A: "old" }, ...secret("S", "leaked") });
+    const second = await write(ann, first, { env: { A: "new" }, ...secret("S", "fresh") });
+    expect(await start(bob, await write(cid, second, { envOf: first }))).toEqual({ A: "old", S: "fresh" });
+  });
+
+  test("the readers of a secret include one that another node has let in, until the value changes", async () => {
+    cluster.allowed = ["bob"];
+    const load = await write(ann, await write(ann, undefined, secret("A", "1")), secret("B", "2"));
+    const dan = cluster.join("dan");
+    cluster.allowed = ["bob", "dan"];
+    await cluster.publish(load);
+    dan.state = "dead";
+    cluster.allowed = ["bob"];
+    const secrets = await ann.cargo.settings.secretsOf(await write(ann, load, secret("B", "3")));
+    expect(secrets.map(({ name, readers }) => `${name}: ${readers.map(({ name }) => name)}`)).toEqual([
+      "A: bob,dan",
+      "B: bob",
+    ]);
+  });
+
+  test("damaged files are fetched again, and settings do not open for another service", async () => {
+    const load = await write(ann, undefined, secret("A", "1"));
+    for (const name of readdirSync(bob.folder)) writeFileSync(join(bob.folder, name), "torn");
+    expect(await start(bob, load)).toEqual({ A: "1" });
+    expect(() => bob.cargo.settings.open("other", load.settings!)).toThrow("not sealed for this node");
+    await expect(bob.cargo.obtain({ ...load, service: "other" })).rejects.toThrow("they are those of hello");
+    expect(bob.cargo.lendFile("../ann", "id-cid")).toHaveLength(0);
+  });
+
+  test("pruning spares the files of kept releases, and young ones", async () => {
+    const first = await write(ann, undefined, secret("A", "1"));
+    const second = await write(ann, first, secret("A", "2"));
+    for (const name of readdirSync(ann.folder)) utimesSync(join(ann.folder, name), 0, 0);
+    const young = await write(ann, undefined, secret("A", "3"));
+    new Shelf(ann.folder).prune(new Set([second.settings!]));
+    expect(readdirSync(ann.folder)).toHaveLength(4);
+    expect([second, young].map(({ settings }) => ann.cargo.settings.open("hello", settings!))).toEqual([{ A: "2" }, {
+      A: "3",
+    }]);
+  });
+
+  test.each([
+    ["1A", "hunter2", "is no name of a variable"],
+    ["CELL_FENCE", "hunter2", "belong to cell itself"],
+    ["A".repeat(129), "hunter2", "expected at most 128"],
+    ["A", "hunter2\0", "cannot hold a NUL"],
+    ["A", "hunter2".repeat(20_000), "131072 at most"],
+  ])("a wrong secret is refused without its value: %#", async (name, value, message) => {
+    const error = await write(ann, undefined, secret(name, value)).catch((error) => error);
+    expect(error.message).toContain(message);
+    expect(error.message).not.toContain("hunter2");
+  });
+
+  test("an unknown secret is refused with a near name", async () => {
+    const load = await write(ann, undefined, secret("DB_PASSWORD", "1"));
+    await expect(write(bob, load, secret("DB_PASWORD"))).rejects.toThrow(/no secret "DB_PASWORD".*DB_PASSWORD/);
+  });
+
+  test("secrets are bounded in size and in number", async () => {
+    const large = "x".repeat(100_000);
+    const two = await write(ann, await write(ann, undefined, secret("A", large)), secret("B", large));
+    await expect(write(ann, two, secret("C", large))).rejects.toThrow("expected at most 262144");
+    const shelf = new Shelf(ann.folder);
+    const list = shelf.list(two.settings!)!;
+    const secrets = Array.from({ length: SECRETS_MAX }, (_, index) => ({ ...list.secrets[0]!, name: `S${index}` }));
+    const full = { ...two, settings: shelf.putList({ ...list, secrets }) };
+    await expect(write(ann, full, secret("C", "1"))).rejects.toThrow("128 secrets already");
+  });
+});
