@@ -391,7 +391,7 @@ test("ps --all asks every node that is there, and says by its exit code that one
   const listed = await cluster.cell(["ps", "--all"]);
   expect(listed.exit).toBe(1);
   expect(listed.stdout).not.toContain("removed");
-  expect(listed.stdout).toMatch(/^NODE +SERVICE +INSTANCE +PID/);
+  expect(listed.stdout).toMatch(/^NODE +SERVICE +INSTANCE +PID.* RELEASE\nboard .* 1\n/);
   expect(listed.stdout).toMatch(/^board +hello +hello@2 +1 +up +a7474d0577529b8c +5 s +0 +0 +1\.0 +120 us/m);
   expect(listed.stdout).toMatch(/^vps +clock +clock +- +degraded/m);
   expect(listed.stdout).toMatch(/^vps +mute +mute +- +no answer/m);
@@ -582,6 +582,27 @@ test("when a node fails, the error says which and why, and what was done on the 
   expect(broken.exit).toBe(1);
   expect(broken.stdout).toMatch(/^board +eu\/cellar +1 +1 +failed: hello@1 is crash-looping$/m);
   expect(broken.stderr).toContain("It stays deployed on board: `cell rm hello --on NODE` forgets it.");
+});
+
+test("after a failed roll-out the error says where the old release answers, and never advises to remove it", async () => {
+  for (const name of ["pi", "board", "vps"]) {
+    cluster.agent(name).services.set("hello", 1);
+    cluster.agent(name).answers.follow = () => {
+      throw new CellError("ABORTED", "hello@2 exited with code 1");
+    };
+  }
+  const failed = await cluster.cell(["deploy", "hello.ts", "--spread", "node", "-i", "3"]);
+  expect(failed.exit).toBe(1);
+  expect(failed.stderr).toContain("the old release answers on all three.");
+  expect(failed.stderr).not.toMatch(/cell rm|on none/);
+});
+
+test("a roll-out that skips nodes names them, and is no success", async () => {
+  cluster.agent("pi").services.set("hello", 1);
+  const rolled = await cluster.cell(["deploy", "hello.ts", "--spread", "node", "-i", "3", "--json"]);
+  expect(rolled.exit).toBe(1);
+  expect(JSON.parse(rolled.stdout).skipped).toMatchObject([{ node: "mute" }, { node: "dead", reason: "failed" }]);
+  expect(rolled.stderr).toContain("but the roll-out skipped mute and dead.");
 });
 
 test("what a new version breaks on every node is said once", async () => {

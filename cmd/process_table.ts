@@ -45,14 +45,14 @@ export function processTable(
   return titledTable(columns, rows, style, width);
 }
 
-/** The same for processes of several nodes, with the node of each in the first column. */
+/** The same for processes of several nodes, with the node of each in the first column and its release in the last. */
 export function clusterTable(
   processes: readonly (ServiceProcess & { readonly node: string })[],
   width: number | undefined,
   style: Style,
 ): string[] {
-  const columns: Column[] = [{ title: "NODE", align: "left" }, ...COLUMNS];
-  const rows = processes.map((process) => [process.node, ...row(process, style)]);
+  const columns: Column[] = [{ title: "NODE", align: "left" }, ...COLUMNS, { title: "RELEASE", align: "right" }];
+  const rows = processes.map((process) => [process.node, ...row(process, style), or(process.release, String)]);
   return titledTable(columns, rows, style, width);
 }
 

@@ -1,7 +1,7 @@
 import type { DeployRequest, Member } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError } from "../lib/base/mod.ts";
-import { NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
+import { askNodes, NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
 import { stderrStyle, stdoutStyle } from "./color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
@@ -17,7 +17,7 @@ import {
 } from "./release_steps.ts";
 import { settleRole } from "./settle_role.ts";
 import { spread, type SpreadBy } from "./spread.ts";
-import { assertAll, type Outcome, outcomeLines } from "./spread_outcome.ts";
+import { assertAll, assertNoneSkipped, type Outcome, outcomeLines } from "./spread_outcome.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
 import { UsageError } from "./usage_error.ts";
@@ -62,8 +62,10 @@ export async function spreadRelease(
   assertBetween(replicas, min, max);
   const shares = sharesOf(alive, by, replicas, min, max);
   const outcomes = await deployAll(release, shares, options);
-  if (options.json) await printJson({ service, species, package: sha256, nodes: outcomes });
+  const skipped = away.map(({ name, id, state }) => ({ node: name, nodeId: id, reason: state }));
+  if (options.json) await printJson({ service, species, package: sha256, nodes: outcomes, skipped });
   else await printLines(outcomeLines(outcomes, stdoutStyle()));
+  assertAll(service, outcomes);
   const others = await nodesWithout(nucleus, service, shares);
   if (others.length > 0) {
     const style = stderrStyle();
@@ -72,8 +74,8 @@ export async function spreadRelease(
         `cell rm ${service} --on NODE`,
     );
   }
-  assertAll(service, outcomes);
   if (!options.detach) await settleRole(source, service, replicas);
+  assertNoneSkipped(service, outcomes, away.map(({ name }) => name));
 }
 
 function assertBetween(replicas: number, min: number | undefined, max: number | undefined): void {
@@ -158,6 +160,7 @@ async function deployShare(
     action: null,
     up: null,
     error: null,
+    oldRelease: null,
   };
   try {
     await using nucleus = await connectNucleus({ node: id });
@@ -170,8 +173,16 @@ async function deployShare(
   } catch (error) {
     if (!(error instanceof CellError)) throw error;
     outcome.error = { code: error.code, message: error.message };
+    outcome.oldRelease = await oldReleaseOn(share.member, release.built.service, outcome.release);
   }
   return outcome;
+}
+
+/** The release that answers on a node where `failed` did not take over; null if none does, or the node does not say. */
+async function oldReleaseOn(member: Member, service: string, failed: number | null): Promise<number | null> {
+  const [answer] = await askNodes([member], (nucleus) => nucleus.status());
+  const found = answer?.value?.services.find(({ name, up, state }) => name === service && (up > 0 || state === "idle"));
+  return found?.releases.findLast(({ role, number }) => role === "active" && number !== failed)?.number ?? null;
 }
 
 function requestFor(
