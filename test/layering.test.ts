@@ -15,7 +15,7 @@ const LAYERS = [
   ["lib/home"],
   ["lib/shm", "lib/gossip", "lib/agent_api", "lib/raft", "lib/kv"],
   ["lib/rpc"],
-  ["lib/routing"],
+  ["lib/routing", "lib/tracing"],
   ["lib/service"],
   ["lib/agent_client", "lib/role", "lib/package", "lib/logs", "lib/state", "lib/reach"],
   ["lib/backup", "lib/cluster", "lib/worker", "lib/project", "lib/json", "lib/load", "lib/machine", "lib/watch"],

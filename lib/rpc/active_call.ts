@@ -13,7 +13,7 @@ import { isStreamSource, OutgoingStream, type OutgoingStreamOwner } from "./outg
 import { type ServedMethod, UNTIMED } from "./served_method.ts";
 import { runAs, type ServerCall } from "./server_call.ts";
 import type { ServerConnection } from "./server_connection.ts";
-import { continueTrace } from "./trace.ts";
+import { continueTrace, type Span } from "./trace.ts";
 
 /** Something that ends early when the call that set it off does. */
 export interface Child {
@@ -42,6 +42,8 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
   declare ranAt: number | undefined;
   /** How it ended, if it failed. */
   declare errorCode: Code | undefined;
+  /** Of a call that its server's tracer has sampled. */
+  declare span: Span | undefined;
   declare private abortReason: CellError | undefined;
   declare private controller: AbortController | undefined;
   declare private children: Set<Child> | undefined;
@@ -64,7 +66,7 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
     public arrivedAt: number,
     /** The call's time; Infinity without a limit. */
     private readonly limitMs: number,
-    private readonly receivedTrace: string | undefined,
+    readonly receivedTrace: string | undefined,
     private readonly callerService: string | undefined,
   ) {
     this.fixedAt = limitMs === Infinity ? Infinity : UNFIXED;
@@ -122,7 +124,9 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
   }
 
   get trace(): string {
-    return this.ownTrace ??= continueTrace(this.receivedTrace);
+    // A tracer has decided when the call arrived.
+    const sampled = this.connection.server.tracer === undefined ? undefined : false;
+    return this.ownTrace ??= this.span?.traceparent ?? continueTrace(this.receivedTrace, sampled);
   }
 
   /** A nested call that is to end when this one is aborted. */

@@ -69,4 +69,14 @@ export { maybeStarted, notStarted } from "./not_started.ts";
 export { markNested } from "./nested_error.ts";
 export type { Caller } from "./caller.ts";
 export { currentCall, openCall, outsideCalls, type ServerCall } from "./server_call.ts";
-export { continueTrace } from "./trace.ts";
+export {
+  childContext,
+  continueTrace,
+  isSampled,
+  readTraceparent,
+  SAMPLED_SHARE,
+  type Span,
+  type TraceContext,
+  type Tracer,
+  writeTraceparent,
+} from "./trace.ts";

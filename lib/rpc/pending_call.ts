@@ -12,6 +12,7 @@ import { TIMEOUT_MS_MAX } from "./call_limits.ts";
 import { notStarted } from "./not_started.ts";
 import { type Context, outsideCalls, runAs } from "./server_call.ts";
 import { isStreamSource, OutgoingStream, type OutgoingStreamOwner, type StreamSource } from "./outgoing_stream.ts";
+import type { Span } from "./trace.ts";
 
 /** The client that a call belongs to. */
 export interface PendingCallOwner {
@@ -73,6 +74,8 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   declare queueEntry: QueueEntry | undefined;
   /** Tells the attempt that runs beside this one. */
   declare private onOver: ((error: CellError | undefined) => void) | undefined;
+  /** Of a call that is part of a sampled one. */
+  declare private span: Span | undefined;
   declare private signal: AbortSignal | undefined;
   /** What the caller or the client said about the call's time. */
   declare private givenMs: number | undefined;
@@ -108,9 +111,9 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     return this.client.connection.link;
   }
 
-  /** `traceparent` of the call that this one is part of. */
+  /** `traceparent` of its own span, else of the call that this one is part of. */
   get trace(): string | undefined {
-    return this.parent?.trace;
+    return this.span?.traceparent ?? this.parent?.trace;
   }
 
   get priority(): Priority | undefined {
@@ -142,6 +145,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     const { parent, options } = this;
     const givenMs = options?.timeoutMs ?? this.client.timeoutMs;
     const signal = options?.signal;
+    if (parent?.span !== undefined) this.span = parent.span.call(this.client.service, this.name);
     if (givenMs !== undefined) {
       if (!(givenMs >= 0)) {
         return this.fail(
@@ -322,6 +326,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     this.outgoing?.stop();
     if (this.timedAt !== UNOBSERVED) this.client.observer!.onEnd(this, error);
     this.client.forget(this);
+    this.span?.end(error?.code);
     this.onOver?.(error);
     return true;
   }

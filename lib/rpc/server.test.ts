@@ -767,7 +767,7 @@ testOverTransports("text in metadata that is no trace context is dropped, a prop
   const continued = await client.result(1) as string;
   expect(continued).toMatch(/^00-4bf92f3577b34da6a3ce929d0e0e4736-[0-9a-f]{16}-01$/);
   expect(continued).not.toBe(parent);
-  for (const callId of [2, 3]) expect(await client.result(callId)).toMatch(/^00-[0-9a-f]{32}-[0-9a-f]{16}-01$/);
+  for (const callId of [2, 3]) expect(await client.result(callId)).toMatch(/^00-[0-9a-f]{32}-[0-9a-f]{16}-0[01]$/);
 });
 
 testOverTransports(

@@ -14,6 +14,7 @@ import { type LoadReport, REFLECTION_FIRST, type ServerStats } from "./reflectio
 import { type Handler, ServedMethod, UNTIMED } from "./served_method.ts";
 import { drainingError, ServerConnection } from "./server_connection.ts";
 import { ServerReflection } from "./server_reflection.ts";
+import type { Tracer } from "./trace.ts";
 
 /** Weight of one timed call in the moving average of latencies: 1/16. */
 const LATENCY_WEIGHT = 1 / 16;
@@ -62,6 +63,8 @@ export interface ServerOptions {
   shedsLoad?: boolean;
   /** What `hello` tells callers that choose between instances. */
   advice?: () => object;
+  /** @default no call is recorded */
+  tracer?: Tracer | undefined;
 }
 
 /** Answers calls on any number of links. */
@@ -93,6 +96,7 @@ export class Server implements RpcServer, LoadReport {
   readonly authorize: ServerOptions["authorize"];
   readonly serviceOfProcess: ServerOptions["serviceOfProcess"];
   readonly advice: ServerOptions["advice"];
+  readonly tracer: Tracer | undefined;
   readonly slices: HandlerSlices | undefined;
   /** For people. The time of day may be changed while the server runs. */
   readonly startedAt = Date.now();
@@ -120,6 +124,7 @@ export class Server implements RpcServer, LoadReport {
     this.authorize = authorize;
     this.serviceOfProcess = serviceOfProcess;
     this.advice = options.advice;
+    this.tracer = options.tracer;
     this.slices = shedsLoad ? new HandlerSlices(schema.name, this.limits.queuedCallsMax) : undefined;
     this.methods = Object.keys(schema.methods).sort().map((name, index) => {
       const handler = Object.hasOwn(handlers, name) ? handlers[name] : undefined;
@@ -234,6 +239,7 @@ export class Server implements RpcServer, LoadReport {
     this.inFlight++;
     served.calls++;
     served.inFlight++;
+    if (this.tracer !== undefined) call.span = this.tracer.serve(this.schema.name, served.name, call.receivedTrace);
     if (call.fixedAt === UNFIXED) this.sweep.onCall();
     else this.deadlines.add(call, call.arrivedAt);
   }
@@ -253,6 +259,7 @@ export class Server implements RpcServer, LoadReport {
     else if (errorCode === undefined) served.passOver();
     else served.recordFailure(errorCode);
     if (call.queueEntry !== undefined) this.deadlines.remove(call);
+    call.span?.end(errorCode);
   }
 
   /** A request did not become a call. */

@@ -126,6 +126,7 @@ async function runService(
       isPublic,
       routing,
       shedsLoad: true,
+      isTraced: true,
     });
     guard.onServing();
     service.stopped.then(() => process.off("exit", release));

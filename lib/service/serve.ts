@@ -5,6 +5,7 @@ import { createServer, type Handler, type RpcServer, type ServerStats } from "..
 import type { Canary } from "../routing/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { listenLocal } from "../shm/mod.ts";
+import { openTracer, type OtlpTracer } from "../tracing/mod.ts";
 import { parseAccessList } from "./access_list.ts";
 import { authorizer } from "./authorize.ts";
 import { directoryFor } from "./directory_for.ts";
@@ -52,6 +53,8 @@ export interface ServeOptions {
   routing?: ServiceRouting | undefined;
   /** Whether it protects itself from overload, unless `routing` says no. Roles have limits of their own. @default false */
   shedsLoad?: boolean;
+  /** Whether it sends traces where the environment names a collector. @default false */
+  isTraced?: boolean;
   /** The share of calls that it asks for while an older release runs beside it. @default no canary */
   canary?: Canary | undefined;
   /** Who certifies and announces the instance to other nodes. @default the agent of this home */
@@ -77,11 +80,20 @@ export async function serve(
 ): Promise<RunningService> {
   const { allow, routing, shedsLoad = false, canary } = options;
   const authorize = authorizer(claim.name, allow);
+  const traced = {
+    service: claim.name,
+    instance: claim.instance,
+    release: claim.origin?.release,
+    env: process.env,
+    log,
+  };
+  const tracer = options.isTraced ? await openTracer(traced) : undefined;
   const server = createServer({
     schema,
     handlers,
     ...(authorize === undefined ? {} : { authorize }),
     serviceOfProcess: serviceBehind,
+    tracer,
     shedsLoad: shedsLoad && routing?.shed !== false,
     ...(claim.name !== NUCLEUS && { advice: adviser(routing, canary) }),
     instance: claim.number === undefined ? `${claim.name}-${crypto.randomUUID().slice(0, 8)}` : claim.instance,
@@ -101,7 +113,7 @@ export async function serve(
   const presence = presenceOf(schema, claim, server, log, options, clusters);
   const who = { service: claim.name, instance: claim.instance };
   const exposure = clusters && new Exposure(directoryFor(DHT_SERVICE, "auto", who), claim.name, [...clusters]);
-  return new Served({ schema, claim, server, listen, listener, presence, exposure, log, options });
+  return new Served({ schema, claim, server, listen, listener, presence, exposure, tracer, log, options });
 }
 
 /** The service that a process speaks for, as handlers are told it. */
@@ -143,6 +155,7 @@ interface Parts {
   readonly listener: Listener;
   readonly presence: NetworkPresence | undefined;
   readonly exposure: Exposure | undefined;
+  readonly tracer: OtlpTracer | undefined;
   readonly log: (line: string) => void;
   readonly options: ServeOptions;
 }
@@ -235,6 +248,7 @@ class Served implements RunningService {
     this.parts.options.onDraining?.();
     await drained;
     leaveLastReading(this.parts.claim, this.parts.server);
+    await this.parts.tracer?.close();
     unmark();
     this.#stopSurviving();
     this.#resolveStopped();

@@ -100,6 +100,7 @@ async function start(
     isPublic: manifest.isPublic,
     routing: manifest.routing,
     shedsLoad: true,
+    isTraced: true,
     canary,
   };
   if (Object.keys(schema.methods).length === 0) {
