@@ -20,6 +20,8 @@ export interface ClusterState {
   readonly instances: readonly CatalogInstance[];
   /** Services that are deployed on this node and not stopped. They may have no instance until a call starts one. */
   readonly deployed: readonly string[];
+  /** The deployed services that have no instance because nobody calls them. */
+  readonly sleeping: readonly string[];
 }
 
 /** The one view of the cluster that all parts of the gateway read. */
@@ -100,6 +102,7 @@ export class ClusterView {
       members,
       instances: this.#watched ?? await agent.discover(),
       deployed: services.filter(({ state }) => state !== "stopped").map(({ name }) => name),
+      sleeping: services.filter(({ state }) => state === "idle").map(({ name }) => name),
     };
   }
 
@@ -132,7 +135,7 @@ export class ClusterView {
       isAuthority: false,
       isSelf: true,
     };
-    return { hasAgent: false, self, members: [self], instances, deployed: [] };
+    return { hasAgent: false, self, members: [self], instances, deployed: [], sleeping: [] };
   }
 
   #publish(state: ClusterState): void {

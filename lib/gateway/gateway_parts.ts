@@ -1,7 +1,9 @@
+import { serveCatalog } from "./catalog/mod.ts";
 import type { GatewayPart } from "./gateway.ts";
 import { serveHttp } from "./http/mod.ts";
 
 /** The parts in the order of their start. `serveHttp` is the last: routes cannot be added after the first request. */
 export const GATEWAY_PARTS: readonly GatewayPart[] = [
+  serveCatalog,
   serveHttp,
 ];

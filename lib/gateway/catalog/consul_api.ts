@@ -1,0 +1,119 @@
+import { answerWithin, CellError, KIB, SECOND, toCellError } from "../../base/mod.ts";
+import type { ListenAddress } from "../../home/mod.ts";
+import { HTTP_STATUS } from "../error_response.ts";
+import type { Gateway } from "../gateway.ts";
+import { assertObserves, type Grant } from "../grant.ts";
+import type { Listener } from "../listeners.ts";
+import { BlockingQueries, type Indexed } from "./blocking_queries.ts";
+import { answererOf, SelectedListing } from "./consul_answers.ts";
+import { readConsulQuery } from "./consul_query.ts";
+import type { LiveListing } from "./live_listing.ts";
+import { prometheusTargets, TARGETS_PATH } from "./prometheus_targets.ts";
+
+/** A connection ends when it is silent for so long and no query of it is held. */
+const IDLE_SECONDS = 30;
+/** Enough for the body of a write, which gets its 405. */
+const BODY_BYTES_MAX = 512 * KIB;
+const CLOSE_MS_MAX = 1 * SECOND;
+
+/** Serves the Consul-compatible API. */
+export function listenConsul(address: ListenAddress, gateway: Gateway, listing: LiveListing): Listener {
+  const gate = gateway.gateAt(address);
+  const queries = new BlockingQueries(listing.changed, gateway.stopping);
+
+  const answer = async (request: Request, server: Bun.Server<unknown>): Promise<Response> => {
+    const grant = gate.admit(request);
+    assertObserves(grant);
+    if (request.method !== "GET" && request.method !== "HEAD") return readOnly();
+    const url = urlOf(request);
+    if (url.pathname === TARGETS_PATH) return Response.json(prometheusTargets(listing.current));
+    const answerer = answererOf(decoded(url.pathname));
+    const { selection, index, waitMs, isPretty } = readConsulQuery(url.searchParams);
+    const key = keyOf([url.pathname, selection, isPretty], grant);
+    const render = (): string => {
+      const selected = new SelectedListing(listing.current, selection, (service) => grant.maySee(service));
+      return JSON.stringify(answerer(selected, server.port!), undefined, isPretty ? 2 : undefined);
+    };
+    if (index === 0) return indexedResponse(queries.read(key, render));
+
+    server.timeout(request, 0);
+    try {
+      const signal = AbortSignal.any([request.signal, grant.revoked]);
+      const next = await queries.next(key, render, { index, waitMs, signal });
+      if (next === undefined) throw new CellError("UNAUTHENTICATED", "the token was revoked or has expired");
+      return indexedResponse(next);
+    } finally {
+      server.timeout(request, IDLE_SECONDS);
+    }
+  };
+
+  const server = Bun.serve({
+    hostname: address.host,
+    port: address.port,
+    development: false,
+    idleTimeout: IDLE_SECONDS,
+    maxRequestBodySize: BODY_BYTES_MAX,
+    fetch: (request, server) => answer(request, server).catch(plainError),
+  });
+  return {
+    port: server.port!,
+    async close(): Promise<void> {
+      await answerWithin(server.stop(), CLOSE_MS_MAX);
+      await server.stop(true);
+    },
+  };
+}
+
+const grantNumbers = new WeakMap<Grant, number>();
+let grantsSeen = 0;
+
+/** A short name for an answer. Tokens see different services, so they share no answers. */
+function keyOf(question: unknown, grant: Grant): string {
+  if (!grantNumbers.has(grant)) grantNumbers.set(grant, ++grantsSeen);
+  return Bun.SHA256.hash(JSON.stringify([question, grantNumbers.get(grant)]), "base64");
+}
+
+/** A request of HTTP/1.0 may have no Host. */
+function urlOf(request: Request): URL {
+  const url = URL.parse(request.url, "http://localhost");
+  if (url === null) throw new CellError("INVALID_ARGUMENT", "the request has no valid URL");
+  return url;
+}
+
+function decoded(path: string): string {
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    throw new CellError("INVALID_ARGUMENT", "the path has a % that encodes no character");
+  }
+}
+
+/** Without X-Consul-LastContact the Go client does not read the other headers. */
+function indexedResponse({ body, index }: Indexed): Response {
+  return new Response(body, {
+    headers: {
+      "Content-Type": "application/json",
+      "X-Consul-Index": String(index),
+      "X-Consul-KnownLeader": "true",
+      "X-Consul-LastContact": "0",
+    },
+  });
+}
+
+function readOnly(): Response {
+  return plainText(405, "This catalogue is read-only. Services enter it by cell run and cell deploy.", {
+    Allow: "GET, HEAD",
+  });
+}
+
+/** Consul's errors are plain text, which its clients show as it is. */
+function plainError(thrown: unknown): Response {
+  const { code, message } = toCellError(thrown, "INTERNAL");
+  if (code === "RESOURCE_EXHAUSTED") return plainText(429, message, { "Retry-After": "5", Connection: "close" });
+  return plainText(HTTP_STATUS[code], message, code === "UNAUTHENTICATED" ? { "WWW-Authenticate": "Bearer" } : {});
+}
+
+function plainText(status: number, text: string, headers: Record<string, string>): Response {
+  const plain = { "Content-Type": "text/plain; charset=utf-8", "X-Content-Type-Options": "nosniff" };
+  return new Response(`${text}\n`, { status, headers: { ...plain, ...headers } });
+}

@@ -1,0 +1,241 @@
+/** DNS on the wire: RFC 1035, with EDNS (RFC 6891), SRV (RFC 2782) and AAAA (RFC 3596). No I/O. */
+import { ifWellFormed, MalformedError, packIp } from "../../base/mod.ts";
+
+/** The types of records and questions that are told apart. */
+export const TYPE = { A: 1, NS: 2, CNAME: 5, SOA: 6, AAAA: 28, SRV: 33, OPT: 41, IXFR: 251, AXFR: 252, ANY: 255 };
+
+/** Response codes. BADVERS has its upper bits in the OPT record. */
+export const RCODE = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5, BADVERS: 16 };
+
+/** The size of a datagram for a client without EDNS. */
+export const PLAIN_BYTES_MAX = 512;
+/** A datagram of this size is not fragmented on any IPv6 path. */
+export const UNFRAGMENTED_BYTES_MAX = 1232;
+
+const HEADER_BYTES = 12;
+const NAME_BYTES_MAX = 255;
+const LABEL_BYTES_MAX = 63;
+const POINTER = 0xc000;
+const POINTER_OFFSET_MAX = 0x3fff;
+const CLASS = { IN: 1, ANY: 255 };
+const FLAG = { response: 0x8000, opcode: 0x7800, authoritative: 0x400, truncated: 0x200, recursionDesired: 0x100 };
+
+/** A name as its labels, from the left. Each character is one byte. */
+export type Name = readonly string[];
+
+/** A record. Its time to live is always 0. */
+export type DnsRecord =
+  & { readonly name: Name }
+  & (
+    | { readonly type: "A" | "AAAA"; readonly address: string }
+    | { readonly type: "NS" | "CNAME"; readonly target: Name }
+    | { readonly type: "SRV"; readonly port: number; readonly target: Name }
+    | { readonly type: "SOA"; readonly server: Name; readonly mailbox: Name; readonly serial: number }
+  );
+
+/** A record of the answer section, with the records that belong to it in the additional section. */
+export type Answer = DnsRecord & { readonly additional?: readonly DnsRecord[] };
+
+/** A question, in the letter case in which it was asked. */
+export interface Question {
+  readonly name: Name;
+  readonly type: number;
+  readonly class: number;
+}
+
+/** A message that gets a reply. */
+export interface Query {
+  readonly id: number;
+  readonly flags: number;
+  readonly question?: Question;
+  /** The largest datagram that the client takes; absent without EDNS. */
+  readonly payloadBytes?: number;
+  /** The response code, if the message itself decides it. */
+  readonly refusal?: number;
+}
+
+/** The content of a reply. */
+export interface Reply {
+  readonly rcode: number;
+  readonly answers?: readonly Answer[];
+  readonly authority?: DnsRecord;
+}
+
+/** Reads a query. Undefined for a response and for less than a header: replies to these could go back and forth for ever. */
+export function readQuery(bytes: Uint8Array): Query | undefined {
+  if (bytes.length < HEADER_BYTES) return undefined;
+  const reader = new MessageReader(bytes);
+  const header = { id: reader.uint16(), flags: reader.uint16() };
+  if ((header.flags & FLAG.response) !== 0) return undefined;
+  const body = ifWellFormed(() => readSections(reader)) ?? { refusal: RCODE.FORMERR };
+  return { ...header, ...body, ...((header.flags & FLAG.opcode) !== 0 && { refusal: RCODE.NOTIMP }) };
+}
+
+function readSections(reader: MessageReader): Omit<Query, "id" | "flags"> {
+  if (reader.uint16() !== 1) throw new MalformedError("a query has one question");
+  const records = reader.uint16() + reader.uint16() + reader.uint16();
+  const question = { name: reader.name(), type: reader.uint16(), class: reader.uint16() };
+  let edns: { payloadBytes: number; version: number } | undefined;
+  for (let index = 0; index < records; index++) {
+    const isRoot = reader.skipName();
+    const [type, payloadBytes, version] = [reader.uint16(), reader.uint16(), reader.uint16() & 0xff];
+    reader.uint16();
+    reader.skip(reader.uint16());
+    if (type !== TYPE.OPT) continue;
+    if (edns !== undefined || !isRoot) {
+      throw new MalformedError("a query has at most one OPT record, named by the root");
+    }
+    edns = { payloadBytes: Math.max(payloadBytes, PLAIN_BYTES_MAX), version };
+  }
+  const query = { question, ...(edns && { payloadBytes: edns.payloadBytes }) };
+  if (edns !== undefined && edns.version !== 0) return { ...query, refusal: RCODE.BADVERS };
+  return question.class === CLASS.IN || question.class === CLASS.ANY ? query : { ...query, refusal: RCODE.REFUSED };
+}
+
+/** Reads big-endian fields, never past the end. No pointer is followed, so none can loop. */
+class MessageReader {
+  #offset = 0;
+
+  constructor(private readonly bytes: Uint8Array) {}
+
+  skip(count: number): number {
+    const start = this.#offset;
+    if (start + count > this.bytes.length) throw new MalformedError("the message ends too early");
+    this.#offset += count;
+    return start;
+  }
+
+  uint16(): number {
+    return this.#uint8() << 8 | this.#uint8();
+  }
+
+  /** The first name of a message, which has nothing to point to. */
+  name(): Name {
+    const labels: string[] = [];
+    let total = 1;
+    for (let length = this.#uint8(); length > 0; length = this.#uint8()) {
+      total += 1 + length;
+      if (length > LABEL_BYTES_MAX || total > NAME_BYTES_MAX) throw new MalformedError("a name is too long");
+      const start = this.skip(length);
+      labels.push(String.fromCharCode(...this.bytes.subarray(start, start + length)));
+    }
+    return labels;
+  }
+
+  /** Passes over a name, and says whether it was the root. */
+  skipName(): boolean {
+    const start = this.#offset;
+    let length = this.#uint8();
+    for (; length > 0 && length <= LABEL_BYTES_MAX; length = this.#uint8()) this.skip(length);
+    if (length >= POINTER >> 8) this.skip(1);
+    else if (length > 0) throw new MalformedError("a label is too long");
+    return this.#offset === start + 1;
+  }
+
+  #uint8(): number {
+    return this.bytes[this.skip(1)]!;
+  }
+}
+
+/**
+ * Writes the reply to a query in at most `bytesMax`. A reply that is too long keeps its first answers, each with its
+ * addresses, and is marked as truncated: most clients ask again over TCP, and HAProxy uses the part.
+ */
+export function writeReply(query: Query, reply: Reply, bytesMax: number): Uint8Array {
+  const total = reply.answers?.length ?? 0;
+  // No answer has fewer bytes than a header.
+  let tooMany = Math.min(total, Math.floor(bytesMax / HEADER_BYTES));
+  const whole = writeMessage(query, reply, tooMany);
+  if (whole.length <= bytesMax) return whole;
+  let fitting = 0;
+  while (tooMany - fitting > 1) {
+    const middle = (fitting + tooMany) >> 1;
+    if (writeMessage(query, reply, middle).length <= bytesMax) fitting = middle;
+    else tooMany = middle;
+  }
+  return writeMessage(query, reply, fitting);
+}
+
+function writeMessage(query: Query, { rcode, answers: all = [], authority }: Reply, count: number): Uint8Array {
+  const { id, flags, question, payloadBytes } = query;
+  const answers = all.slice(0, count);
+  const additional = answers.flatMap((answer) => answer.additional ?? []);
+  const isAuthoritative = rcode === RCODE.NOERROR || rcode === RCODE.NXDOMAIN;
+  const writer = new MessageWriter();
+  writer.uint16(
+    id,
+    FLAG.response | flags & (FLAG.opcode | FLAG.recursionDesired) | rcode & 0xf |
+      (isAuthoritative ? FLAG.authoritative : 0) | (count < all.length ? FLAG.truncated : 0),
+    Number(question !== undefined),
+    answers.length,
+    Number(authority !== undefined),
+    additional.length + Number(payloadBytes !== undefined),
+  );
+  if (question !== undefined) writer.name(question.name).uint16(question.type, question.class);
+  for (const record of [...answers, ...authority ? [authority] : [], ...additional]) writer.record(record);
+  if (payloadBytes !== undefined) writer.name([]).uint16(TYPE.OPT, UNFRAGMENTED_BYTES_MAX, rcode >> 4 << 8, 0, 0);
+  return Uint8Array.from(writer.bytes);
+}
+
+class MessageWriter {
+  readonly bytes: number[] = [];
+  /** The offsets of names that later ones can point to. */
+  readonly #written = new Map<string, number>();
+
+  uint16(...values: number[]): this {
+    for (const value of values) this.bytes.push(value >> 8 & 0xff, value & 0xff);
+    return this;
+  }
+
+  name(name: Name, mayPoint = true): this {
+    for (const [index, label] of name.entries()) {
+      const rest = name.slice(index).join("\u0100");
+      const earlier = this.#written.get(rest);
+      if (earlier !== undefined && mayPoint) return this.uint16(POINTER | earlier);
+      if (this.bytes.length <= POINTER_OFFSET_MAX) this.#written.set(rest, this.bytes.length);
+      this.bytes.push(label.length);
+      this.#text(label);
+    }
+    this.bytes.push(0);
+    return this;
+  }
+
+  record(record: DnsRecord): void {
+    this.name(record.name).uint16(TYPE[record.type], CLASS.IN, 0, 0, 0);
+    const start = this.bytes.length;
+    this.#data(record);
+    const length = this.bytes.length - start;
+    this.bytes[start - 2] = length >> 8;
+    this.bytes[start - 1] = length & 0xff;
+  }
+
+  #data(record: DnsRecord): unknown {
+    switch (record.type) {
+      case "A":
+      case "AAAA":
+        return this.#text(packIp(record.address));
+      case "NS":
+      case "CNAME":
+        return this.name(record.target);
+      case "SRV":
+        // Priority and weight are 1. RFC 2782 forbids a pointer in the target.
+        return this.uint16(1, 1, record.port).name(record.target, false);
+      case "SOA":
+        this.name(record.server).name(record.mailbox).uint16(record.serial >>> 16, record.serial);
+        // Refresh, retry and expiry concern secondaries, and there are none. Denials are cached for 0 s.
+        return this.uint16(0, 3600, 0, 600, 0, 43200, 0, 0);
+    }
+  }
+
+  #text(text: string): void {
+    for (let index = 0; index < text.length; index++) this.bytes.push(text.charCodeAt(index));
+  }
+}
+
+/** The name that a text with dots spells; undefined if DNS cannot hold it. */
+export function nameOf(text: string): Name | undefined {
+  const labels = text.split(".");
+  const fits = text.length + 2 <= NAME_BYTES_MAX &&
+    labels.every(({ length }) => length > 0 && length <= LABEL_BYTES_MAX);
+  return fits ? labels : undefined;
+}

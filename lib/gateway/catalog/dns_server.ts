@@ -1,0 +1,168 @@
+import { errorCode, KIB, SECOND } from "../../base/mod.ts";
+import type { ListenAddress } from "../../home/mod.ts";
+import { isLoopback, type Listener } from "../listeners.ts";
+import {
+  PLAIN_BYTES_MAX,
+  type Query,
+  type Question,
+  readQuery,
+  type Reply,
+  UNFRAGMENTED_BYTES_MAX,
+  writeReply,
+} from "./dns_message.ts";
+
+/** More TCP connections close the one that has been quiet for longest. */
+export const DNS_CONNECTIONS_MAX = 256;
+/** No real query comes near this length. */
+export const QUERY_BYTES_MAX = 4 * KIB;
+/** A connection ends when it has not completed a query for so long (RFC 7766, 6.2.3). */
+const IDLE_MS = 10 * SECOND;
+const TCP_BYTES_MAX = 0xffff;
+/** Datagrams to loopback are not fragmented and amplify nothing. HAProxy asks for this much and does not use TCP. */
+const LOOPBACK_BYTES_MAX = 8 * KIB;
+/** Queries of one connection that are answered before other work gets a turn. */
+const QUERIES_PER_TURN = 32;
+/** Port 0 has to be free for UDP and for TCP. */
+const PORT_TRIES = 16;
+
+type Resolve = (question: Question) => Reply;
+
+/** Serves DNS on one port, over UDP and TCP. */
+export async function listenDns(address: ListenAddress, resolve: Resolve): Promise<Listener> {
+  for (let tries = 1;; tries++) {
+    const tcp = listenTcp(address, resolve);
+    try {
+      const udp = await listenUdp({ host: address.host, port: tcp.port }, resolve);
+      return { port: tcp.port, close: () => [tcp, udp].forEach((listener) => listener.close()) };
+    } catch (error) {
+      await tcp.close();
+      if (address.port !== 0 || errorCode(error) !== "EADDRINUSE" || tries === PORT_TRIES) throw error;
+    }
+  }
+}
+
+function replyTo(query: Query, resolve: Resolve, bytesMax: number): Uint8Array {
+  return writeReply(query, query.refusal === undefined ? resolve(query.question!) : { rcode: query.refusal }, bytesMax);
+}
+
+function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promise<Listener> {
+  return Bun.udpSocket({
+    hostname: host,
+    port,
+    socket: {
+      data(socket, bytes, fromPort, from): void {
+        const query = bytes.length > QUERY_BYTES_MAX ? undefined : readQuery(bytes);
+        if (query === undefined) return;
+        const pathBytes = isLoopback(from) ? LOOPBACK_BYTES_MAX : UNFRAGMENTED_BYTES_MAX;
+        const reply = replyTo(query, resolve, Math.min(query.payloadBytes ?? PLAIN_BYTES_MAX, pathBytes));
+        try {
+          socket.send(reply, fromPort, from);
+        } catch {
+          // The error may belong to an earlier reply, whose client had left. This client asks again.
+        }
+      },
+      // A client that has left before its reply is no failure of the server.
+      error(): void {},
+    },
+  });
+}
+
+function listenTcp({ host, port }: ListenAddress, resolve: Resolve): Listener {
+  /** The one that has been quiet for longest comes first. */
+  const connections = new Set<DnsConnection>();
+  const listener = Bun.listen<DnsConnection>({
+    hostname: host,
+    port,
+    allowHalfOpen: true,
+    socket: {
+      open(socket): void {
+        if (connections.size >= DNS_CONNECTIONS_MAX) connections.values().next().value!.close();
+        socket.data = new DnsConnection(socket, connections, resolve);
+      },
+      data: (socket, bytes) => socket.data.receive(bytes),
+      drain: (socket) => socket.data.proceed(),
+      end: (socket) => socket.data.onEnd(),
+      close: (socket) => socket.data.forget(),
+      error: (socket) => socket.data.close(),
+    },
+  });
+  return { port: listener.port, close: () => listener.stop(true) };
+}
+
+/** Messages behind their length, in any number and cut anywhere (RFC 7766). */
+class DnsConnection {
+  #received: Buffer = Buffer.alloc(0);
+  #unsent: Buffer = Buffer.alloc(0);
+  #hasEnded = false;
+  #isResting = false;
+  readonly #idle = setTimeout(() => this.close(), IDLE_MS).unref();
+
+  constructor(
+    private readonly socket: Bun.Socket<DnsConnection>,
+    private readonly open: Set<DnsConnection>,
+    private readonly resolve: Resolve,
+  ) {
+    open.add(this);
+  }
+
+  receive(bytes: Uint8Array): void {
+    this.#received = Buffer.concat([this.#received, bytes]);
+    this.proceed();
+  }
+
+  /** The client sends no more, and may still read. */
+  onEnd(): void {
+    this.#hasEnded = true;
+    this.proceed();
+  }
+
+  /** Sends and answers as far as the client reads. Nothing more is read from it meanwhile. */
+  proceed(): void {
+    if (this.#isResting) return;
+    for (let answered = 0; this.open.has(this); answered++) {
+      if (this.#unsent.length > 0) this.#unsent = this.#unsent.subarray(Math.max(this.socket.write(this.#unsent), 0));
+      if (this.#unsent.length > 0) return void this.socket.pause();
+      if (answered === QUERIES_PER_TURN) return this.#rest();
+      if (this.#answerNext()) continue;
+      return void (this.#hasEnded ? this.socket.end() : this.socket.resume());
+    }
+  }
+
+  close(): void {
+    this.forget();
+    this.socket.terminate();
+  }
+
+  forget(): void {
+    clearTimeout(this.#idle);
+    this.open.delete(this);
+  }
+
+  #rest(): void {
+    this.#isResting = true;
+    this.socket.pause();
+    setImmediate(() => {
+      this.#isResting = false;
+      this.proceed();
+    });
+  }
+
+  /** False if no whole query waits. */
+  #answerNext(): boolean {
+    if (this.#received.length < 2) return false;
+    const length = this.#received.readUInt16BE(0);
+    if (length <= QUERY_BYTES_MAX && this.#received.length < 2 + length) return false;
+    const query = length > QUERY_BYTES_MAX ? undefined : readQuery(this.#received.subarray(2, 2 + length));
+    this.#received = this.#received.subarray(2 + length);
+    if (query === undefined) {
+      this.close();
+      return true;
+    }
+    const reply = replyTo(query, this.resolve, TCP_BYTES_MAX);
+    this.#unsent = Buffer.concat([Uint8Array.of(reply.length >> 8, reply.length & 0xff), reply]);
+    this.#idle.refresh();
+    this.open.delete(this);
+    this.open.add(this);
+    return true;
+  }
+}

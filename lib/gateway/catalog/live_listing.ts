@@ -1,0 +1,39 @@
+import { Bell } from "../../base/mod.ts";
+import type { Gateway } from "../gateway.ts";
+import { type Listing, listingOf } from "./listing.ts";
+import { OtherGateways } from "./other_gateways.ts";
+
+/** The listing of this moment. It is computed when it is read, so a catalogue that nobody asks costs little. */
+export class LiveListing {
+  /** Rings when the listing may have changed. */
+  readonly changed: Bell = new Bell();
+  readonly #others: OtherGateways;
+  #last: { readonly listing: Listing; readonly version: string } | undefined;
+
+  constructor(private readonly gateway: Gateway) {
+    this.#others = new OtherGateways(gateway, () => this.changed.ring());
+    void this.#follow();
+  }
+
+  get current(): Listing {
+    const { view, listeners, name } = this.gateway;
+    const own = listeners.addressOf("http");
+    const version = `${view.changed.count} ${this.changed.count} ${own?.port}`;
+    if (this.#last?.version !== version) {
+      const gateways = this.#others.addresses();
+      if (own !== undefined) gateways.set(view.state.self.id, own);
+      this.#last = { listing: listingOf(view.state, gateways, name), version };
+    }
+    return this.#last.listing;
+  }
+
+  async #follow(): Promise<void> {
+    const { view, stopping } = this.gateway;
+    while (!stopping.aborted) {
+      const seen = view.changed.count;
+      this.#others.update(view.state);
+      this.changed.ring();
+      await view.changed.after(seen, stopping);
+    }
+  }
+}

@@ -1,0 +1,25 @@
+import { addressText } from "../listeners.ts";
+import { GATEWAYS_SERVICE, type Listing, statusOf } from "./listing.ts";
+
+/** The path of Prometheus's HTTP discovery, on both HTTP listeners. */
+export const TARGETS_PATH = "/sd/prometheus";
+
+/** A group of targets, as `http_sd_configs` and `file_sd_configs` read it. */
+export interface TargetGroup {
+  readonly targets: readonly string[];
+  readonly labels: Record<string, string>;
+}
+
+/** One group for each gateway, also for one in bad health: its `up` has to say so. */
+export function prometheusTargets({ services }: Listing): TargetGroup[] {
+  return (services.get(GATEWAYS_SERVICE) ?? []).map((entry) => ({
+    targets: [addressText({ host: entry.node.host, port: entry.port })],
+    labels: {
+      __meta_cell_node: entry.node.name,
+      __meta_cell_node_id: entry.node.id,
+      __meta_cell_region: entry.node.region,
+      __meta_cell_zone: entry.node.zone,
+      __meta_cell_health: statusOf(entry),
+    },
+  }));
+}
