@@ -1,0 +1,121 @@
+import { type Amounts, amounts, METRICS, type Policy } from "./scaling_policy.ts";
+
+/** The load that one node has measured of one service. */
+export interface Measured {
+  /** Sums over the node's instances, as means over each window. */
+  readonly calm: Amounts;
+  readonly alarm: Amounts;
+  /** Over the alarm window: the 99th percentile, and the calls a second that took longer than the latency target. */
+  readonly p99Ms: number;
+  readonly slowPerSecond: number;
+  /** The mean latency over the calm window; 0 without calls. */
+  readonly latencyMs: number;
+  /** Instances that answer calls. */
+  readonly serving: number;
+  /** An instance has not reported yet, or its custom metric has failed. */
+  readonly isUnknown: boolean;
+}
+
+/** The record that a node publishes for each scaled service. */
+export interface Demand extends Measured {
+  /** Instances that the node runs or starts, of one release. */
+  readonly running: number;
+  /** The cluster's number as this node has decided it; 0 from a node without instances. */
+  readonly wanted: number;
+  /** The node's weight for new instances: its free cores, or its free GiB if they are fewer. */
+  readonly weight: number;
+  /** Further instances that the node has memory for. */
+  readonly room: number;
+  /** A swap or a restart goes on. */
+  readonly isChanging: boolean;
+  readonly isCrashLooping: boolean;
+}
+
+const FIGURES = ["p99Ms", "slowPerSecond", "latencyMs", "weight"] as const;
+const COUNTS = ["serving", "running", "wanted", "room"] as const;
+const FLAGS = ["isUnknown", "isChanging", "isCrashLooping"] as const;
+const FORMAT = 1;
+const FLOAT32_MAX = 3e38;
+/** No node runs more instances of a service. */
+const COUNT_MAX = 1000;
+
+/** The length of a record: the format, the flags, the counts as 16 bits, all other figures as 32-bit floats. */
+export const DEMAND_BYTES = 2 + 2 * COUNTS.length + 4 * (FIGURES.length + 2 * METRICS.length);
+
+/** The bytes of a record, little-endian. */
+export function encodeDemand(demand: Demand): Uint8Array {
+  const view = new DataView(new ArrayBuffer(DEMAND_BYTES));
+  view.setUint8(0, FORMAT);
+  view.setUint8(1, FLAGS.reduce((bits, flag, index) => bits | (Number(demand[flag]) << index), 0));
+  COUNTS.forEach((count, index) => view.setUint16(2 + 2 * index, Math.min(demand[count], COUNT_MAX), true));
+  const floats = [
+    ...FIGURES.map((figure) => demand[figure]),
+    ...METRICS.flatMap((metric) => [demand.calm[metric], demand.alarm[metric]]),
+  ];
+  floats.forEach((value, index) => view.setFloat32(floatOffset(index), Math.min(value, FLOAT32_MAX), true));
+  return new Uint8Array(view.buffer);
+}
+
+/** Undefined for bytes that are no record, or hold a negative or infinite figure. Later versions may append fields. */
+export function decodeDemand(bytes: Uint8Array): Demand | undefined {
+  if (bytes.length < DEMAND_BYTES || bytes[0] !== FORMAT) return undefined;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, DEMAND_BYTES);
+  const counts = COUNTS.map((_, index) => view.getUint16(2 + 2 * index, true));
+  const floats = Array.from(
+    { length: FIGURES.length + 2 * METRICS.length },
+    (_, index) => view.getFloat32(floatOffset(index), true),
+  );
+  if (counts.some((count) => count > COUNT_MAX) || !floats.every((value) => value >= 0 && value < Infinity)) {
+    return undefined;
+  }
+  const window = (place: number) => amounts((metric) => floats[FIGURES.length + 2 * METRICS.indexOf(metric) + place]!);
+  return {
+    ...named(FLAGS, (index) => (bytes[1]! & (1 << index)) !== 0),
+    ...named(COUNTS, (index) => counts[index]!),
+    ...named(FIGURES, (index) => floats[index]!),
+    calm: window(0),
+    alarm: window(1),
+  };
+}
+
+/** A sum is published again when it has moved by this share of itself, or of one instance's target. */
+const NEWS_SHARE = 0.02;
+/** The figures that order the nodes are published again when they have moved by this factor. */
+const ORDER_FACTOR = 1.5;
+
+/**
+ * The record to publish after `before`: `before` itself if nothing has changed that matters, so a quiet service sends
+ * nothing. The figures that order the nodes keep their old value while they are near it, so that all nodes see one order.
+ */
+export function nextRecord(before: Demand | undefined, fresh: Demand, { targets, p99Ms }: Policy): Demand {
+  if (before === undefined) return fresh;
+  const steady = (figure: "weight" | "latencyMs" | "room"): number =>
+    isWithin(ORDER_FACTOR, before[figure], fresh[figure]) ? before[figure] : fresh[figure];
+  const next = { ...fresh, weight: steady("weight"), latencyMs: steady("latencyMs"), room: steady("room") };
+  const hasMoved = (window: "calm" | "alarm"): boolean =>
+    METRICS.some((metric) => {
+      const [old, now] = [before[window][metric], next[window][metric]];
+      // The latency rule reads calls and CPU, whether or not they have a target.
+      const unit = targets[metric] ?? (p99Ms !== undefined && (metric === "rps" || metric === "cpu") ? 1 : Infinity);
+      return Math.abs(now - old) > NEWS_SHARE * Math.max(old, unit);
+    });
+  const isSlowerOrFaster = p99Ms !== undefined &&
+    !(isWithin(ORDER_FACTOR, before.p99Ms, next.p99Ms) && before.slowPerSecond === next.slowPerSecond);
+  const exact = [...COUNTS, ...FLAGS, "weight", "latencyMs"] as const;
+  return exact.some((field) => before[field] !== next[field]) || hasMoved("calm") || hasMoved("alarm") ||
+      isSlowerOrFaster
+    ? next
+    : before;
+}
+
+function isWithin(factor: number, a: number, b: number): boolean {
+  return a <= b * factor && b <= a * factor;
+}
+
+function floatOffset(index: number): number {
+  return 2 + 2 * COUNTS.length + 4 * index;
+}
+
+function named<Name extends string, T>(names: readonly Name[], valueAt: (index: number) => T): Record<Name, T> {
+  return Object.fromEntries(names.map((name, index) => [name, valueAt(index)])) as Record<Name, T>;
+}

@@ -1,0 +1,41 @@
+/**
+ * Decides how many instances of a service run, and on which nodes. No I/O, no clock, no randomness: the agent gives it the
+ * reports of its instances and the records of other nodes, and applies the number that comes out.
+ *
+ * **Every node decides, and no node leads.** Each runs one `Autoscaler` per service, and looks every 2 seconds:
+ *
+ *     reports of instances ──▶ DemandMeter ──▶ Demand ◀──gossip──▶ the other nodes' Demand
+ *                                                 │
+ *                         readingOf: the sums, in instances
+ *                                                 │
+ *                         Governor: the cluster's number
+ *                                                 │
+ *                         sharesOf: this node's part of it
+ *
+ * **The size follows total demand** (`reading.ts`): the sum of a metric, divided by its target. A ratio times a count would
+ * multiply old news by a new count. Each node publishes its own means over both windows, so a late or lost record changes
+ * the sum only a little, and the demand of a lost node leaves the sum at once.
+ *
+ * **The number moves by rules** (`governor.ts`): a tolerance, two windows, limits on speed, a cooldown. They follow the
+ * published rules of Kubernetes' horizontal pod autoscaler and of Knative's pod autoscaler; `testing/peer_rules.ts` has both as models.
+ *
+ * **Shares are a function, not a race** (`shares.ts`). All nodes hand out the missing instances in one order, and each takes
+ * only its own. A node that has not yet heard of another node's start still assigns that start to the other node. So late news
+ * starts nothing twice. Nodes may disagree about the number for a while: a node grows by its own number, and shrinks only to
+ * the greatest number that any node with instances wants.
+ *
+ * **Invariants**, checked at every step of the simulation (`testing/world.ts`):
+ * - nodes that see each other never run more than the maximum together;
+ * - a service that crash-loops gets no further instance because of its load;
+ * - the autoscaler never takes the last instance, and never wakes a sleeping service but for its minimum.
+ *
+ * `docs/decisions/0072-every-node-computes-the-shares.md` has the alternatives.
+ */
+export { Autoscaler, type Outcome, type Situation } from "./autoscaler.ts";
+export { decodeDemand, type Demand, DEMAND_BYTES, encodeDemand } from "./demand.ts";
+export type { MeteredInstance, Sample } from "./demand_meter.ts";
+export type { Decision, Explanation, NodeShare } from "./explanation.ts";
+export { LOOK_MS, REPORT_MS } from "./pace.ts";
+export { COOLDOWN_MS_DEFAULT, MAX_DEFAULT, type Metric, type Policy } from "./scaling_policy.ts";
+export type { Member } from "./shares.ts";
+export { type Hours, isTimeZone, minimumAt, parseHours } from "./timetable.ts";
