@@ -62,6 +62,7 @@ export function requestOf(
     maxReplicas: options.max ?? config.maxReplicas,
     idleMs: options.idle ?? config.idleMs,
     cpuTarget: config.cpuTarget,
+    scaling: config.scaling,
     env: env === undefined ? config.env : { ...config.env, ...env },
     parallel: options.parallel,
     force: options.force,

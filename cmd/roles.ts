@@ -90,4 +90,11 @@ export const ROLES: readonly RoleEntry[] = [{
   idempotent: ["status"],
   schema: async () => (await import("../lib/gateway/role_schema.json")).default as never,
   load: async () => new (await import("../lib/gateway/mod.ts")).GatewayRole(),
+}, {
+  name: "autoscaler",
+  summary: "reads and sets how services scale",
+  example: "cell call autoscaler policy hello",
+  idempotent: ["registerPolicy", "policy", "status"],
+  schema: async () => (await import("../lib/scaling_role/role_schema.json")).default as never,
+  load: async () => new (await import("../lib/scaling_role/mod.ts")).AutoscalerRole(),
 }];

@@ -1,35 +1,71 @@
-import { connectNucleus } from "../lib/agent_client/mod.ts";
+import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
+import { stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import type { Program } from "./commands.ts";
 import { parseInstances } from "./count.ts";
 import { dismissRole } from "./dismiss_role.ts";
 import { countInstances, followService } from "./follow_service.ts";
-import { ON_NODE, onNode } from "./on_node.ts";
+import { ON_NODE, onNode, onOption } from "./on_node.ts";
+import { boundsText, scalingLines } from "./scaling_lines.ts";
 import { parseDeployedName } from "./service_name.ts";
 import { say } from "./stderr.ts";
+import { printJson, printLines } from "./stdout.ts";
+import { UsageError } from "./usage_error.ts";
 import { sayingWhere } from "./where_else.ts";
 
 /** `cell scale` */
 export function command(program: Program): AnyCommand {
   return createCommand("scale", {
     description: "Change how many instances of a deployed service run. New ones start; of those that are " +
-      "too many the least busy finish their calls and end: no call fails.",
+      "too many the least busy finish their calls and end: no call fails. A service with a target in cell.toml " +
+      "follows its load until a count fixes its number.",
     examples: [
       ["cell scale hello 5", "returns when five answer"],
       ["cell scale hello 0", "none; the next call starts one"],
       ["cell scale hello 50 --detach", "returns at once"],
+      ["cell scale hello --auto", "the load decides again"],
+      ["cell scale hello --why", "the load, the target, the last decisions"],
     ],
   })
     .argument("<service>", "a deployed service", parseDeployedName)
-    .argument("<count>", "how many instances", parseInstances)
+    .argument("[count]", "how many instances", parseInstances)
+    .option("--auto", "let the load decide the number again")
+    .option("--why", "explain the number")
+    .option("--json", "with --why: print { service, mode, wanted, gauges, ... }")
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
-    .action(async (service, count, { detach, on }) => {
+    .action(async (service, count, { auto, why, json, detach, on }) => {
+      if ([count !== undefined, auto, why].filter(Boolean).length !== 1) {
+        throw new UsageError(`expected one of a count, --auto and --why, such as: cell scale ${service} 3`);
+      }
+      if (json && !why) throw new UsageError("--json belongs to --why");
+      if (count === undefined) return await (why ? explain(service, on, json) : free(service, on));
       await using nucleus = await connectNucleus({ node: on });
       // With none, a role is only stopped: its instances come back.
       if (count > 0) await dismissRole(program, nucleus, service, on, count);
       await sayingWhere(service, on, () => nucleus.scale(service, count));
       if (!detach) await followService(nucleus, service);
       say(`${service}: ${countInstances(count)}${detach ? " wanted" : ""}${onNode(on)}`);
+      await tellIfFixed(nucleus, service, on);
     });
+}
+
+async function explain(service: string, on: string | undefined, isJson: boolean | undefined): Promise<void> {
+  await using nucleus = await connectNucleus({ node: on });
+  const report = await sayingWhere(service, on, () => nucleus.scaling(service));
+  await (isJson ? printJson(report) : printLines(scalingLines(report, stdoutStyle(), new Date())));
+}
+
+async function free(service: string, on: string | undefined): Promise<void> {
+  await using nucleus = await connectNucleus({ node: on });
+  await sayingWhere(service, on, () => nucleus.scaleByLoad(service));
+  say(`${service} follows its load${onNode(on)}: ${boundsText(await nucleus.scaling(service))}`);
+}
+
+/** An agent of an earlier version has no answer, and scales nothing by load. */
+async function tellIfFixed(nucleus: NucleusClient, service: string, on: string | undefined): Promise<void> {
+  const report = await nucleus.scaling(service).catch(() => undefined);
+  if (report?.mode === "fixed") {
+    say(`The number is fixed. To follow the load again: cell scale ${service} --auto${onOption(on)}`);
+  }
 }

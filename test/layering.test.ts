@@ -8,7 +8,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
  */
 const LAYERS = [
   ["lib/base"],
-  ["lib/sys", "lib/sim", "lib/vivaldi", "lib/node_bundle"],
+  ["lib/sys", "lib/sim", "lib/vivaldi", "lib/node_bundle", "lib/autoscaler"],
   ["lib/trust"],
   ["lib/wire", "lib/schema"],
   ["lib/net", "lib/codegen"],
@@ -19,7 +19,7 @@ const LAYERS = [
   ["lib/service"],
   ["lib/agent_client", "lib/role", "lib/package", "lib/logs", "lib/state", "lib/reach"],
   ["lib/backup", "lib/cluster", "lib/worker", "lib/project", "lib/json", "lib/load", "lib/machine", "lib/watch"],
-  ["lib/consensus", "lib/store_client", "lib/dht", "lib/nearness", "lib/cargo", "lib/gateway"],
+  ["lib/consensus", "lib/store_client", "lib/dht", "lib/nearness", "lib/cargo", "lib/gateway", "lib/scaling_role"],
   ["lib/fleet"],
   ["lib/nucleus"],
   ["sdk"],
@@ -42,6 +42,7 @@ const PURE = [
   "lib/dht/core",
   "lib/routing/core",
   "lib/vivaldi",
+  "lib/autoscaler",
 ];
 
 const root = resolve(import.meta.dir, "..");

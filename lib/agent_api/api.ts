@@ -3,7 +3,9 @@
  * types are its schema.
  */
 
+import type { ScalingRules } from "../autoscaler/rules/mod.ts";
 import type { NetworkCondition } from "./cluster_api.ts";
+import type { Sampling } from "./scaling_api.ts";
 
 /** Where an instance is in its life. */
 export type InstanceState = "starting" | "up" | "degraded" | "draining" | "down" | "crash-looping";
@@ -110,6 +112,8 @@ export interface DeployRequest {
   idleMs?: number;
   /** Share of one core, 0.6 for 60 %; for the autoscaler. */
   cpuTarget?: number;
+  /** The autoscaler's other rules. A request that names a target replaces all targets. */
+  scaling?: ScalingRules;
   /** Replaces the environment of before; another one makes a new release, also of the same code. */
   env?: { [name: string]: string };
   /** Keeps the releases that are active running beside the new one. */
@@ -147,11 +151,15 @@ export interface Registration {
   species: string;
   pid: number;
   startedAt: Date;
+  /** Its private memory when it began to serve. */
+  idleMemoryBytes?: number;
 }
 
 /** What the agent answers to a registration. */
 export interface RegistrationAnswer {
   heartbeatMs: number;
+  /** Present while the service is scaled by its load. */
+  sampling?: Sampling;
 }
 
 /** What a worker says every `heartbeatMs`. */
@@ -176,7 +184,7 @@ export interface AgentApi {
   deploy(request: DeployRequest): Promise<DeployAnswer>;
   /** Like `deploy`. The new release gets only `share` of the calls, above 0 and at most 1, while it is watched. */
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer>;
-  /** How many instances shall run. 0 stops all of them; the next call starts one. */
+  /** How many instances shall run. 0 stops all of them; the next call starts one. It ends scaling by load. */
   scale(service: string, replicas: number): Promise<void>;
   /** Drains all instances; calls fail until `restart`, `scale` or `deploy`. */
   stop(service: string): Promise<void>;

@@ -7,7 +7,12 @@ import { readService } from "../schema/typescript/mod.ts";
 import { METHODS, type NucleusApi } from "./methods.ts";
 
 /** The files that declare the methods, and the interfaces in them. */
-const INTERFACES = { "api.ts": "AgentApi", "cluster_api.ts": "ClusterApi", "readings_api.ts": "ReadingsApi" };
+const INTERFACES = {
+  "api.ts": "AgentApi",
+  "scaling_api.ts": "ScalingApi",
+  "cluster_api.ts": "ClusterApi",
+  "readings_api.ts": "ReadingsApi",
+};
 
 /** The texts of `schema.json`, which has every method, and of `process_schema.json`, which has those of `process`. */
 export async function generateSchemas(): Promise<{ readonly [file: string]: string }> {

@@ -1,9 +1,10 @@
 import type { AgentApi } from "./api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import type { ReadingsApi } from "./readings_api.ts";
+import type { ScalingApi } from "./scaling_api.ts";
 
 /** The methods of the service `nucleus`. */
-export type NucleusApi = AgentApi & ClusterApi & ReadingsApi;
+export type NucleusApi = AgentApi & ScalingApi & ClusterApi & ReadingsApi;
 
 /** What holds for a method besides its types. */
 interface Use {
@@ -48,9 +49,12 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   register: { idempotent: true, process: true },
   remove: { remote: true },
   removeMember: { idempotent: true },
+  reportLoad: { process: true },
   restart: { remote: true },
   revokeToken: { idempotent: true },
   scale: { idempotent: true, remote: true },
+  scaleByLoad: { idempotent: true, remote: true },
+  scaling: { idempotent: true, remote: true },
   services: { idempotent: true, process: true },
   shutdown: { remote: true },
   speciesSchema: { idempotent: true, remote: true, process: true },

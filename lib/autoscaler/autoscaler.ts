@@ -52,6 +52,7 @@ export class Autoscaler {
   /** To be called every `LOOK_MS`. */
   look(situation: Situation, now: number): Outcome {
     const { policy, running, weight, room, isChanging, isCrashLooping } = situation;
+    if (running < (this.#share ?? 0)) this.meter.forget();
     const measured = this.meter.look(situation.instances, policy);
     const fresh = { ...measured, running, weight, room, isChanging, isCrashLooping, wanted: this.#record?.wanted ?? 0 };
     // This node reads its own demand as the others will.
@@ -84,7 +85,11 @@ export class Autoscaler {
   }
 
   /** Callers wait on this node for a service without instances: the number to start here, at least `running`. */
-  wake(waiting: number, { policy, running, room }: Pick<Situation, "policy" | "running" | "room">, now: number): number {
+  wake(
+    waiting: number,
+    { policy, running, room }: Pick<Situation, "policy" | "running" | "room">,
+    now: number,
+  ): number {
     const others = sumOf([...this.#heard], ([node, count]) => node === this.node ? 0 : count);
     const max = Math.min(policy.max - others, running + room);
     const share = this.#governor.wake(running, waiting, { ...policy, max }, now);
@@ -116,8 +121,9 @@ export class Autoscaler {
       this.#governor.hold("nodes have joined", now);
       this.#decide(Math.max(this.#wanted, all), "nodes have joined", now);
     }
-    if (running < this.#share || (all === 0 && lost === 0)) this.#decide(all, "instances were idle", now);
-    else if (running > this.#share || this.#wanted === 0) {
+    if (running < this.#share || (all === 0 && lost === 0)) {
+      this.#decide(all, "idleness or a command has ended instances", now);
+    } else if (running > this.#share || this.#wanted === 0) {
       this.#decide(Math.max(this.#wanted, all), "a call or a command has started instances", now);
     }
   }

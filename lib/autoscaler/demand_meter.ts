@@ -62,6 +62,11 @@ export class DemandMeter {
     });
   }
 
+  /** Empties the windows: the service has been idle, whatever they still hold. */
+  forget(): void {
+    this.#looks.length = 0;
+  }
+
   /** The recent mean latency of an instance; 0 without recent calls. */
   latencyMsOf(key: string): number {
     return meanLatencyMs([this.#reports.get(key)].filter((reports) => reports !== undefined));
@@ -106,7 +111,8 @@ export class DemandMeter {
     const samples = reports.fresh.length > 0 ? reports.fresh : [reports.last];
     const spanMs = sumOf(samples, (one) => one.spanMs);
     // Before a new instance's first report the others did its work, and have reported that.
-    return sumOf(samples, (one) => (one[metric] ?? 0) * one.spanMs) / (reports.isNew ? Math.max(spanMs, LOOK_MS) : spanMs);
+    return sumOf(samples, (one) => (one[metric] ?? 0) * one.spanMs) /
+      (reports.isNew ? Math.max(spanMs, LOOK_MS) : spanMs);
   }
 
   #mean(looks: number): Amounts {

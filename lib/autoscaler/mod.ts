@@ -35,7 +35,6 @@ export { Autoscaler, type Outcome, type Situation } from "./autoscaler.ts";
 export { decodeDemand, type Demand, DEMAND_BYTES, encodeDemand } from "./demand.ts";
 export type { MeteredInstance, Sample } from "./demand_meter.ts";
 export type { Decision, Explanation, NodeShare } from "./explanation.ts";
-export { LOOK_MS, REPORT_MS } from "./pace.ts";
+export { LOOK_MS } from "./pace.ts";
 export { COOLDOWN_MS_DEFAULT, MAX_DEFAULT, type Metric, type Policy } from "./scaling_policy.ts";
 export type { Member } from "./shares.ts";
-export { type Hours, isTimeZone, minimumAt, parseHours } from "./timetable.ts";

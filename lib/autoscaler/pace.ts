@@ -1,7 +1,5 @@
 import { MINUTE, SECOND } from "../base/mod.ts";
 
-/** A busy instance reports this often. */
-export const REPORT_MS = 1 * SECOND;
 /** A node decides this often, and publishes its demand no more often. */
 export const LOOK_MS = 2 * SECOND;
 /** The long window. Its mean ignores bursts. */

@@ -42,7 +42,8 @@ export function sharesOf(members: readonly Member[], total: number, max: number)
       count > members[index]!.base ? -count * slownessOf(index) / weightOf(index) : Infinity;
     return handOut(running, gap, rank);
   }
-  const roomOf = (index: number, unknown: number): number => running[index]! + (members[index]!.demand?.room ?? unknown);
+  const roomOf = (index: number, unknown: number): number =>
+    running[index]! + (members[index]!.demand?.room ?? unknown);
   const limits = handOut(
     running,
     max - total + gap,

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { home, stateFile, swapsFile } from "../home/mod.ts";
+import { home, scalingFile, stateFile, swapsFile } from "../home/mod.ts";
 import { MANIFEST_FILE, verifiedPackage } from "../package/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { unusableBackup } from "./backup_error.ts";
@@ -8,11 +8,12 @@ import type { BackupEntry, BackupStore } from "./backup_store.ts";
 
 const STATE = "state.db";
 const SWAPS = "swaps.json";
+const SCALING = "scaling.json";
 const PACKAGES = "packages";
 
 /** What is deployed, and the packages that its releases run. */
 export const SERVICES: BackupStore = {
-  names: [STATE, `${STATE}-wal`, `${STATE}-shm`, SWAPS, PACKAGES],
+  names: [STATE, `${STATE}-wal`, `${STATE}-shm`, SWAPS, SCALING, PACKAGES],
 
   *entries(scratch): Generator<BackupEntry, void, void> {
     if (!existsSync(stateFile())) return;
@@ -24,6 +25,7 @@ export const SERVICES: BackupStore = {
     const needed = packagesOf(copy);
     yield { path: STATE, source: copy };
     if (existsSync(swapsFile())) yield { path: SWAPS, source: swapsFile() };
+    if (existsSync(scalingFile())) yield { path: SCALING, source: scalingFile() };
     if (existsSync(join(home(), PACKAGES))) yield { path: PACKAGES, source: join(home(), PACKAGES) };
     for (const sha256 of needed) {
       const folder = join(home(), PACKAGES, sha256);

@@ -76,6 +76,11 @@ export function sealedFolder(): string {
   return join(home(), "sealed");
 }
 
+/** The file of the home with the scaling rules of its services, as far as `state.db` has no column for them. */
+export function scalingFile(): string {
+  return join(home(), "scaling.json");
+}
+
 /** Which folder lies at a path, whatever it is called. */
 export interface Place {
   readonly device: number;

@@ -4,7 +4,7 @@
  *     node.toml     who this node is: id, name, place, network settings      node_file.ts
  *     run/          a lock and a socket for each name that is served         name_lock.ts, claim.ts, holders.ts
  *     keys/         the user's secret and the node's identity                local_secret.ts
- *     packages/ logs/ data/ cache/ state.db swaps.json                       home.ts has the paths
+ *     packages/ logs/ data/ cache/ state.db swaps.json scaling.json          home.ts has the paths
  *
  * **A name is a lock.** A process that serves NAME holds a lock (flock) on `run/NAME.lock`. The kernel gives it to exactly
  * one of any number of processes that start at the same instant, and takes it back from a process that dies in any way.
@@ -45,6 +45,7 @@ export {
   logsDirectory,
   packagesDirectory,
   runDirectory,
+  scalingFile,
   sealedFolder,
   stateFile,
   swapsFile,

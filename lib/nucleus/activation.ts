@@ -26,6 +26,11 @@ export class Activations {
     return [...this.#waiters.keys()];
   }
 
+  /** The number of callers that wait for a service. */
+  countOf(service: string): number {
+    return this.#waiters.get(service)?.size ?? 0;
+  }
+
   /** Resolves to the number of instances; ends with `signal` too, and then nobody waits any more. */
   wait(service: string, signal: AbortSignal | undefined): Promise<number> {
     const waiters = this.#waiters.get(service) ?? new Set();

@@ -1,7 +1,16 @@
 import type { NodeStatus } from "../agent_api/mod.ts";
 import { answerWithin, CellError, SECOND, toCellError } from "../base/mod.ts";
 import { Cluster, ClusterService } from "../cluster/mod.ts";
-import { closeSecrets, home, initHome, type InitResult, keysDirectory, stateFile, swapsFile } from "../home/mod.ts";
+import {
+  closeSecrets,
+  home,
+  initHome,
+  type InitResult,
+  keysDirectory,
+  scalingFile,
+  stateFile,
+  swapsFile,
+} from "../home/mod.ts";
 import { BridgeProcesses, ReachService } from "../reach/mod.ts";
 import type { Role, RoleHost } from "../role/mod.ts";
 import { findWorkers } from "./adoption.ts";
@@ -13,6 +22,7 @@ import { LocalServices } from "./local_services.ts";
 import type { RunNucleusOptions } from "./run_nucleus_options.ts";
 import { reapPassedOn, replaceFormerAgents } from "./process/mod.ts";
 import { NucleusService } from "./nucleus_service.ts";
+import { RuleStore, ScalingService } from "./scaling/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { Supervisor } from "./supervisor.ts";
 import { SwapModes } from "./swap_modes.ts";
@@ -71,6 +81,7 @@ export class Agent implements Role {
     const supervisor = new Supervisor({
       store,
       swapModes,
+      rules: new RuleStore(scalingFile(), log),
       rolesInside: roles.inside,
       isOff: (service) => roles.isOff(service),
       workerCommand,
@@ -100,6 +111,7 @@ export class Agent implements Role {
       log,
     });
     parts.push(new ClusterService(this.#cluster), new ReachService(this.#bridges));
+    parts.push(new ScalingService(this.services, () => this.#cluster!.name));
     return parts;
   }
 

@@ -1,9 +1,11 @@
 import type { DeployAnswer, DeployRequest } from "../agent_api/mod.ts";
+import { rulesAfter } from "../autoscaler/rules/mod.ts";
 import { CellError } from "../base/mod.ts";
 import { holders } from "../home/mod.ts";
 import { assertRunsHere, openPackage, packageSchema } from "../package/mod.ts";
 import { isStopped } from "./activation.ts";
 import { type Code, type Deployment, planDeployment, type ReleaseRequest } from "./deployment.ts";
+import { assertRulesFit, rulesOfRequest } from "./scaling/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 import type { Supervisor } from "./supervisor.ts";
 
@@ -30,6 +32,7 @@ export async function deploy(
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
   const before = supervisor.catalog.get(service);
   const plan = await planDeployment(before, asked, code, packageSchema);
+  const hasOtherRules = keepRules(request, code, plan, supervisor);
   if (code.swap !== undefined) supervisor.swapModes.set(service, code.swap);
   const release = keep(store, service, code, plan, before);
   // Also where nothing has changed: how the deploy before ended is no news of this one.
@@ -37,7 +40,23 @@ export async function deploy(
   if (request.replicas !== undefined) supervisor.rescale(service);
   // Whoever deploys the same again means it: what had been given up is tried again.
   if (plan.action === "unchanged" && supervisor.core.service(service)?.state === "down") supervisor.restart(service);
-  return { service, release, action: plan.action, species: code.species };
+  const action = plan.action === "unchanged" && hasOtherRules ? "configured" : plan.action;
+  return { service, release, action, species: code.species };
+}
+
+/** Checks and stores the scaling rules that hold after a deploy. Says whether they have changed. */
+function keepRules(
+  request: DeployRequest,
+  { schema }: Code,
+  plan: Deployment,
+  { scaled, catalog }: Supervisor,
+): boolean {
+  const { service } = request;
+  const before = catalog.get(service);
+  const rules = rulesAfter(before === undefined ? {} : scaled.rules.rulesOf(before), rulesOfRequest(request));
+  const idleMemoryBytes = plan.release === undefined ? undefined : scaled.idleMemoryBytes(service);
+  assertRulesFit(rules, { schema, maxReplicas: plan.settings.maxReplicas, idleMemoryBytes });
+  return scaled.rules.set(service, rules, before === undefined ? undefined : scaled.rules.fixedAfter(service));
 }
 
 /** Makes a plan durable; returns the number of the release that it is about. */

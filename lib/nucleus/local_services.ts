@@ -59,10 +59,15 @@ export class LocalServices {
   }
 
   statuses(): ServiceStatus[] {
-    const { core, catalog } = this.supervisor;
+    const { core, catalog, scaled } = this.supervisor;
     return catalog.all().flatMap((stored) => {
       const view = core.service(stored.name);
-      return view === undefined ? [] : [serviceStatus(stored, view)];
+      if (view === undefined) return [];
+      // The number that the load has led to is the one that was asked for.
+      const target = scaled.rules.modeOf(stored) === "auto"
+        ? core.scaling(stored.name, this.supervisor.now())!.target
+        : 0;
+      return [{ ...serviceStatus(stored, view), ...target > 0 && { replicas: target } }];
     });
   }
 

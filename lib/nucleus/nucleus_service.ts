@@ -12,7 +12,7 @@ import type {
   Registration,
   RegistrationAnswer,
 } from "../agent_api/mod.ts";
-import { CellError, didYouMean } from "../base/mod.ts";
+import { CellError } from "../base/mod.ts";
 import {
   assertUserServiceName,
   formatInstanceId,
@@ -21,7 +21,6 @@ import {
   isHomeReadOnly,
   NUCLEUS,
   parseInstanceId,
-  servedNames,
 } from "../home/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import { endingError, isStopped, stoppedError } from "./activation.ts";
@@ -36,6 +35,7 @@ import type { LocalServices } from "./local_services.ts";
 import { assertCount, assertTogether } from "./service_settings.ts";
 import type { StoredService } from "../state/mod.ts";
 import { healthOf, withError } from "./service_status.ts";
+import { unknownService } from "./unknown_service.ts";
 
 /** Every service has a row, a schema and at least a release: this many fit into any machine's memory. */
 export const SERVICES_MAX = 1000;
@@ -113,6 +113,8 @@ export class NucleusService implements Omit<AgentApi, "reach">, ReadingsApi {
     assertCount(`scaling ${service}`, replicas);
     await this.#change(`scaling ${service}`, service, (stored) => {
       assertTogether({ ...stored, replicas });
+      const { rules } = this.#supervisor.scaled;
+      if (rules.modeOf(stored) === "auto") rules.set(service, rules.rulesOf(stored), stored.replicas);
       this.local.store.configure(service, { replicas, stopped: staysStopped(stored) });
     });
     this.#supervisor.rescale(service);
@@ -204,13 +206,15 @@ export class NucleusService implements Omit<AgentApi, "reach">, ReadingsApi {
 
   register(registration: Registration): Promise<RegistrationAnswer> {
     this.#supervisor.onRegistered(this.#meet(registration), registration.pid, registration.species);
-    return Promise.resolve({ heartbeatMs: this.agent.heartbeatMs });
+    const sampling = this.#supervisor.scaled.onRegistered(registration);
+    return Promise.resolve({ heartbeatMs: this.agent.heartbeatMs, ...sampling && { sampling } });
   }
 
   heartbeat({ instance, pid, load }: Heartbeat): Promise<void> {
     const { service, number } = parseInstanceId(instance) ?? {};
     if (service !== undefined && number !== undefined) {
-      if (this.#supervisor.onHeartbeat({ service, number }, pid, load) === "known") return Promise.resolve();
+      const isKnown = this.#supervisor.onHeartbeat({ service, number }, pid, load) === "known";
+      if (isKnown && this.#supervisor.scaled.onHeartbeat(service, pid, load) === "known") return Promise.resolve();
     }
     throw new CellError("NOT_FOUND", `a heartbeat of ${instance}, pid ${pid}: this agent does not know it; register`);
   }
@@ -277,11 +281,7 @@ export class NucleusService implements Omit<AgentApi, "reach">, ReadingsApi {
   }
 
   #unknown(attempted: string, service: string, advice = ""): CellError {
-    const names = [...this.#catalog.all().map(({ name }) => name), ...servedNames()];
-    const near = didYouMean(service, new Set(names.filter((name) => name !== service)));
-    return new CellError("NOT_FOUND", `${attempted}no service named ${service} is deployed here.${near || advice}`, {
-      data: { started: false },
-    });
+    return unknownService(attempted, service, this.#catalog, advice);
   }
 }
 

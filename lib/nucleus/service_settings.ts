@@ -1,4 +1,5 @@
 import { type DeployRequest, IDLE_MS_MIN } from "../agent_api/mod.ts";
+import { CPU_TARGET_MAX, hasTarget } from "../autoscaler/rules/mod.ts";
 import { CellError, MINUTE, SECOND } from "../base/mod.ts";
 import { INSTANCES_MAX } from "../home/mod.ts";
 import { checkEnvironment } from "../package/mod.ts";
@@ -28,8 +29,6 @@ const DEFAULTS: Settings = {
 /** Timers of the runtime hold no longer time: 24.8 days. */
 const IDLE_MS_MAX = 2 ** 31 - 1;
 const OBSERVE_MS_MAX = 60 * MINUTE;
-/** A core has 100 %, and a service may be let use several. */
-const CPU_TARGET_MAX = 64;
 /** How long old and new run side by side where nobody says. */
 export const OBSERVE_MS_DEFAULT = 2 * SECOND;
 
@@ -80,9 +79,12 @@ function checkBounds({ replicas, minReplicas, maxReplicas, idleMs, observeMs, cp
 }
 
 /** Only the settings that the request has. */
-function given({ minReplicas, maxReplicas, idleMs, cpuTarget }: DeployRequest): Partial<Settings> {
-  const all = { minReplicas, maxReplicas, idleMs, cpuTarget };
-  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
+function given({ minReplicas, maxReplicas, idleMs, cpuTarget, scaling = {} }: DeployRequest): Partial<Settings> {
+  const all = Object.entries({ minReplicas, maxReplicas, idleMs, cpuTarget }).filter(([, value]) =>
+    value !== undefined
+  );
+  // The targets are replaced together.
+  return { ...hasTarget(scaling) && { cpuTarget: scaling.cpuTarget }, ...Object.fromEntries(all) };
 }
 
 function clamp(count: number, minimum: number, maximum = INSTANCES_MAX): number {

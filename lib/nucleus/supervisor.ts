@@ -14,6 +14,7 @@ import { LostPorts } from "./lost_ports.ts";
 import { MemoryWatch } from "./memory_watch.ts";
 import { ping, type Pong, Processes } from "./process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
+import { type RuleStore, ScaledServices } from "./scaling/mod.ts";
 import type { RoleEntry } from "../role/mod.ts";
 import { keptReleases, type StateStore, type StoredService } from "../state/mod.ts";
 import type { SwapModes } from "./swap_modes.ts";
@@ -31,6 +32,7 @@ const KILLED_MS_MAX = 2 * SECOND;
 export interface SupervisorOptions {
   readonly store: StateStore;
   readonly swapModes: SwapModes;
+  readonly rules: RuleStore;
   /** Roles that are played in this process. */
   readonly rolesInside: readonly RoleEntry[];
   /** Services that are left alone as if they were not deployed. */
@@ -56,6 +58,7 @@ export class Supervisor {
   readonly turns = new WorkerTurns();
   readonly swapModes: SwapModes;
   readonly lostPorts: LostPorts;
+  readonly scaled: ScaledServices;
   readonly #restarts: RestartCounts;
   readonly #queue: Effect[] = [];
   #isApplying = false;
@@ -72,6 +75,7 @@ export class Supervisor {
     this.core = new SupervisorCore({ heartbeatMs }, Math.random, () => this.#memory.roomForStarts());
     for (const { name } of this.catalog.all()) this.core.setRestarts(name, this.#restarts.read(name));
     this.lostPorts = new LostPorts(this.core, this.swapModes, (effects) => this.apply(effects));
+    this.scaled = new ScaledServices(this, options.rules, heartbeatMs, log);
     this.processes = new Processes({
       workerCommand,
       rolesInside,
@@ -94,6 +98,7 @@ export class Supervisor {
 
   /** Begins: what is wanted and does not run is started. */
   begin(): void {
+    this.scaled.review();
     for (const service of this.catalog.all()) this.apply(this.core.setSpec(this.#specOf(service), this.now()));
     this.tick();
   }
@@ -101,9 +106,11 @@ export class Supervisor {
   /** The settings of a service have just been stored, or it was removed. */
   reload(name: string): void {
     const service = this.catalog.reload(name);
+    this.scaled.review();
     if (service !== undefined) return this.apply(this.core.setSpec(this.#specOf(service), this.now()));
     this.#restarts.forget(name);
     this.#attempt(`forgetting how ${name} is replaced`, () => this.swapModes.set(name, "auto"));
+    this.#attempt(`forgetting how ${name} scales`, () => this.scaled.rules.set(name, {}, undefined));
     this.apply(this.core.removeService(name, this.now()));
     this.#forget(name);
   }
@@ -122,6 +129,7 @@ export class Supervisor {
   async wake(service: string, signal: AbortSignal | undefined): Promise<number> {
     const answer = this.activations.wait(service, signal);
     this.apply(this.core.demand(service, this.now()));
+    this.scaled.onWaiting(service, this.activations.countOf(service));
     return await answer;
   }
 
@@ -153,7 +161,7 @@ export class Supervisor {
 
   /** Why the last thing that was asked for has failed; what was undone has failed when all is as it was before. */
   failureOf(service: string, isSettled: boolean): CellError | undefined {
-    const undone = isSettled ? this.catalog.failureOf(service) : undefined;
+    const undone = isSettled ? this.catalog.failureOf(service) ?? this.scaled.memoryRefusal(service) : undefined;
     const blockage = this.#blockageOf(service);
     return undone ?? (blockage === undefined ? undefined : this.#failure("ABORTED", service, blockage));
   }
@@ -184,6 +192,7 @@ export class Supervisor {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#onAllEnded = resolve;
     this.#isEnding = true;
+    this.scaled.end();
     this.apply(this.core.drainAll(this.now()));
     if (this.processes.size === 0) resolve();
     const killing = setTimeout(() => this.processes.killAll(), timeoutMs);
@@ -287,6 +296,7 @@ export class Supervisor {
   #onExit(id: InstanceId, pid: number, status: ExitStatus): void {
     const upMs = this.#upMsOf(id);
     this.workers.ended(id, pid);
+    this.scaled.onExit(id.service, pid);
     this.#attempt("the end of a worker", () => {
       const exclusion = exclusionOf(id, status, upMs, this.core.instances());
       const isOutOfMemory = this.#memory.hasEnded(status);
@@ -311,7 +321,9 @@ export class Supervisor {
         : keptReleases(service.releases, release).map(({ number }) => number);
       return { ...release, beside };
     });
-    return { ...service, swap, releases, minReplicas: Math.min(service.minReplicas, service.replicas) };
+    const mode = this.scaled.rules.modeOf(service);
+    const minReplicas = Math.min(mode === "fixed" ? Infinity : service.minReplicas, service.replicas);
+    return { ...service, swap, releases, minReplicas, isScaled: mode === "auto" };
   }
 
   /** Nothing is kept of a service that was removed and whose last instance has ended, but its data. */

@@ -1,5 +1,5 @@
 import { IDLE_MS_MIN } from "../agent_api/mod.ts";
-import { CellError, didYouMean, durationMs, shareOf, TIMER_MS_MAX, toCellError } from "../base/mod.ts";
+import { CellError, didYouMean, durationMs, TIMER_MS_MAX, toCellError } from "../base/mod.ts";
 import { assertUserServiceName, INSTANCES_MAX, TomlFile, type TomlTable as Table } from "../home/mod.ts";
 import { parseAccessList } from "../service/mod.ts";
 
@@ -80,13 +80,6 @@ export class ConfigReader {
     const count = typeof value === "string" && /^\d+$/.test(value) ? Number(value) : value;
     if (typeof count === "number" && Number.isInteger(count) && count >= min && count <= INSTANCES_MAX) return count;
     throw this.#biology(key, `a whole number from ${min} to ${INSTANCES_MAX}`, value);
-  }
-
-  share(key: string, value: unknown): number | undefined {
-    if (value === undefined) return undefined;
-    const share = typeof value === "string" ? shareOf(value) : value;
-    if (typeof share === "number" && share > 0 && share <= 1) return share;
-    throw this.#biology(key, 'a share of one core such as "60%" or 0.6', value);
   }
 
   idleTime(key: string, value: unknown): number | undefined {

@@ -103,8 +103,8 @@ test.each([
   ["[cell.biology]\ncpu_target = 60", 'cpu_target: expected a share of one core such as "60%" or 0.6, found 60'],
   ["[cell.biology]\ncpu_target = '0%'", 'cpu_target: expected a share of one core such as "60%" or 0.6, found "0%"'],
   [
-    "[cell.biology]\ncpu_target = '150%'",
-    'cpu_target: expected a share of one core such as "60%" or 0.6, found "150%"',
+    "[cell.biology]\ncpu_target = '6500%'",
+    'cpu_target: expected a share of one core such as "60%" or 0.6, found "6500%"',
   ],
   ["[cell.biology]\nidle_after = 300", 'idle_after: expected a duration in quotes such as "30s", "5m" or "1h"'],
   ["[cell.biology]\nidle_after = 'five minutes'", 'found "five minutes"'],

@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
+import type { ScalingRules } from "../autoscaler/rules/mod.ts";
 import { CellError, decodeText, didYouMean } from "../base/mod.ts";
 import type { ServiceRouting } from "../service/mod.ts";
 import { CLUSTER_KEYS, type ClusterConfig, readCluster } from "./cluster_config.ts";
@@ -7,6 +8,7 @@ import { checkEnvironment } from "./environment.ts";
 import { ConfigReader } from "./config_reader.ts";
 import { CONFIG_BYTES_MAX } from "./package_limits.ts";
 import { readRouting, ROUTING_KEYS } from "./routing_config.ts";
+import { readScaling, SCALING_KEYS } from "./scaling_config.ts";
 
 /** The file beside a service's source that says how it is deployed. */
 export const CONFIG_FILE = "cell.toml";
@@ -29,6 +31,8 @@ export interface ServiceConfig {
   maxReplicas?: number;
   /** `[cell.biology] cpu_target`: share of one core, 0.6 for "60%". */
   cpuTarget?: number;
+  /** The other keys of `[cell.biology]` that scale by load. */
+  scaling?: ScalingRules;
   /** `[cell.biology] idle_after` */
   idleMs?: number;
   /** `[cell.env]` */
@@ -45,7 +49,7 @@ export interface ServiceConfig {
 
 const TABLES = ["biology", "env", "access", "routing", "cluster"];
 const CELL_KEYS = ["name", "entry", "swap", "public", "external", "files", ...TABLES];
-const BIOLOGY_KEYS = ["min_replicas", "max_replicas", "cpu_target", "idle_after"];
+const BIOLOGY_KEYS = ["min_replicas", "max_replicas", "idle_after", ...SCALING_KEYS];
 const ACCESS_KEYS = ["allow"];
 
 /**
@@ -101,7 +105,7 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
   const files = reader.texts("files", cell["files"], '["templates/**"]');
   const minReplicas = reader.count("min_replicas", biology["min_replicas"], 0);
   const maxReplicas = reader.count("max_replicas", biology["max_replicas"], 1);
-  const cpuTarget = reader.share("cpu_target", biology["cpu_target"]);
+  const { cpuTarget, ...scaling } = readScaling(reader, biology, maxReplicas);
   const idleMs = reader.idleTime("idle_after", biology["idle_after"]);
   const env = cell["env"] === undefined ? undefined : reader.environment(cell["env"]);
   // A table without the key, or a misspelt one, must not pass for a service that answers everybody.
@@ -122,6 +126,7 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
     ...(minReplicas === undefined ? {} : { minReplicas }),
     ...(maxReplicas === undefined ? {} : { maxReplicas }),
     ...(cpuTarget === undefined ? {} : { cpuTarget }),
+    ...(Object.keys(scaling).length > 0 && { scaling }),
     ...(idleMs === undefined ? {} : { idleMs }),
     ...(env === undefined ? {} : { env }),
     ...(allow === undefined ? {} : { allow }),

@@ -3,6 +3,7 @@ import { type Claim, claimName } from "../home/mod.ts";
 import type { Handler, ServerStats } from "../rpc/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { type RunningService, serve } from "../service/mod.ts";
+import type { CallTotals } from "../wire/mod.ts";
 import type { Role, RoleHost } from "./role.ts";
 
 /** How long calls that are in flight when a role has stopped may take. */
@@ -91,6 +92,10 @@ class HostedRole implements RunningService {
 
   stats(): ServerStats {
     return this.service.stats();
+  }
+
+  totals(): CallTotals {
+    return this.service.totals();
   }
 
   drain(graceMs = DRAIN_MS_MAX): Promise<void> {

@@ -6,6 +6,7 @@ import type { Canary } from "../routing/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { listenLocal } from "../shm/mod.ts";
 import { openTracer, type OtlpTracer } from "../tracing/mod.ts";
+import type { CallTotals } from "../wire/mod.ts";
 import { parseAccessList } from "./access_list.ts";
 import { authorizer } from "./authorize.ts";
 import { directoryFor } from "./directory_for.ts";
@@ -30,6 +31,8 @@ export interface RunningService {
   readonly inFlight: number;
   /** What it has done so far. */
   stats(): ServerStats;
+  /** The durations of the calls that have ended. */
+  totals(): CallTotals;
   /**
    * Gives the name up at once, so that a successor can start; refuses new calls in a way that callers make them again;
    * lets running ones finish for at most `graceMs`, then closes.
@@ -213,6 +216,10 @@ class Served implements RunningService {
 
   stats(): ServerStats {
     return this.parts.server.stats();
+  }
+
+  totals(): CallTotals {
+    return this.parts.server.totals();
   }
 
   drain(graceMs = DRAIN_GRACE_MS): Promise<void> {

@@ -1,6 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type InstanceLoad, PROCESS_SCHEMA, type Registration, type RegistrationAnswer } from "../agent_api/mod.ts";
+import {
+  type InstanceLoad,
+  type LoadSample,
+  PROCESS_SCHEMA,
+  type Registration,
+  type RegistrationAnswer,
+  type Sampling,
+} from "../agent_api/mod.ts";
 import { assert, CellError, type Code, MS, SECOND, toCellError } from "../base/mod.ts";
 import { NUCLEUS, runDirectory } from "../home/mod.ts";
 import { dialUnix } from "../net/mod.ts";
@@ -23,6 +30,10 @@ const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "
 export class AgentLink {
   /** How often the agent wants to hear. */
   heartbeatMs = HEARTBEAT_MS;
+  /** Whether the agent wants reports for the autoscaler, and with which metric. */
+  sampling: Sampling | undefined;
+  #idleMemoryBytes: number | undefined;
+  #isSending = false;
   readonly #socket = join(runDirectory(), `${NUCLEUS}.sock`);
   readonly #startedAt = new Date();
   #client: RpcClient | undefined;
@@ -43,6 +54,7 @@ export class AgentLink {
   async report(load: InstanceLoad): Promise<void> {
     assert(!this.#isReporting, "a report waits for its answer already");
     this.#isReporting = true;
+    this.#idleMemoryBytes ??= load.memoryBytes;
     try {
       const client = await this.#connect();
       if (client !== undefined) await this.#tell(client, load);
@@ -53,6 +65,14 @@ export class AgentLink {
     } finally {
       this.#isReporting = false;
     }
+  }
+
+  /** Sends a report for the autoscaler, unless one is on its way. A lost one is made up for by the next. */
+  async send(sample: LoadSample): Promise<void> {
+    if (!this.#isRegistered || this.#isSending) return;
+    this.#isSending = true;
+    await this.#client?.call("reportLoad", [this.worker.instance, process.pid, sample]).catch(() => {});
+    this.#isSending = false;
   }
 
   /**
@@ -105,7 +125,9 @@ export class AgentLink {
   }
 
   async #register(client: RpcClient): Promise<void> {
-    const { heartbeatMs } = await client.call("register", [this.#registration()]) as RegistrationAnswer;
+    const registration = { ...this.#registration(), idleMemoryBytes: this.#idleMemoryBytes };
+    const { heartbeatMs, sampling } = await client.call("register", [registration]) as RegistrationAnswer;
+    this.sampling = sampling;
     this.#isRegistered = true;
     this.heartbeatMs = heartbeatMs;
   }

@@ -1,8 +1,10 @@
 import { toCellError } from "../base/mod.ts";
 import type { LogFile } from "../logs/mod.ts";
+import type { Handler } from "../rpc/mod.ts";
 import type { RunningService } from "../service/mod.ts";
 import { AgentLink } from "./agent_link.ts";
 import { LoadMeter } from "./load_meter.ts";
+import type { LoadSampler } from "./load_sampler.ts";
 import { isTidyTime } from "./tidy_time.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
@@ -13,10 +15,15 @@ export interface Heartbeat {
 
 /**
  * Registers with the agent and reports the load in every interval that it asks for. Without an agent it looks for one as
- * often. The timer keeps no process alive.
+ * often. The timer keeps no process alive. `handlers` has the method of a custom metric.
  */
-export function startHeartbeat(service: RunningService, worker: WorkerArguments, log: LogFile): Heartbeat {
-  const beat = new Beat(service, worker, log);
+export function startHeartbeat(
+  service: RunningService,
+  worker: WorkerArguments,
+  log: LogFile,
+  handlers: Record<string, Handler> = {},
+): Heartbeat {
+  const beat = new Beat(service, worker, log, handlers);
   beat.start();
   return beat;
 }
@@ -32,8 +39,16 @@ class Beat implements Heartbeat {
   /** The problem that was logged last: it is told once, not in every interval. */
   #told = "";
   #beats = 0;
+  #sampler: LoadSampler | undefined;
+  /** The metric that the sampler reads; undefined without a sampler. */
+  #metric: string | null | undefined;
 
-  constructor(private readonly service: RunningService, worker: WorkerArguments, private readonly log: LogFile) {
+  constructor(
+    private readonly service: RunningService,
+    worker: WorkerArguments,
+    private readonly log: LogFile,
+    private readonly handlers: Record<string, Handler>,
+  ) {
     this.#agent = new AgentLink(worker, service.schema.species);
   }
 
@@ -44,6 +59,7 @@ class Beat implements Heartbeat {
   stop(): void {
     this.#isStopped = true;
     clearTimeout(this.#timer);
+    this.#sampler?.stop();
     this.#agent.close();
   }
 
@@ -60,9 +76,20 @@ class Beat implements Heartbeat {
     const { heartbeatMs } = this.#agent;
     const problem = await this.#agent.report(load).then(() => undefined, toCellError);
     if (this.#agent.heartbeatMs !== heartbeatMs) this.#schedule();
+    if (this.#agent.sampling?.metric !== this.#metric) await this.#sample();
     if (problem === undefined || this.#isStopped || problem.message === this.#told) return;
     this.#told = problem.message;
     this.log.line("system", `reporting to the nucleus: ${problem.message}`);
+  }
+
+  /** Starts, changes or ends the reports for the autoscaler, as the agent has asked. */
+  async #sample(): Promise<void> {
+    const metric = this.#metric = this.#agent.sampling?.metric;
+    const { LoadSampler } = await import("./load_sampler.ts");
+    this.#sampler?.stop();
+    if (metric === undefined || this.#isStopped) return;
+    const handler = metric !== null && Object.hasOwn(this.handlers, metric) ? this.handlers[metric] : undefined;
+    this.#sampler = new LoadSampler(this.service, handler, (sample) => void this.#agent.send(sample));
   }
 
   #schedule(): void {

@@ -5,6 +5,7 @@ import { claimInstance, markDescendants } from "../home/mod.ts";
 import { LogFile } from "../logs/mod.ts";
 import { assertRunsHere, openPackage, type Package, roleOf, showFiles, withPaths } from "../package/mod.ts";
 import type { RoleEntry } from "../role/mod.ts";
+import type { Handler } from "../rpc/mod.ts";
 import {
   endProcess,
   guardStart,
@@ -54,10 +55,10 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const signals = handleSignals(note);
   watchSignalHandlers(note);
   const guard = guardStart(worker.instance, note, "ends the process");
-  const service = await start(worker, isHeld, options, note, guard.fail).catch(guard.fail);
+  const { service, handlers } = await start(worker, isHeld, options, note, guard.fail).catch(guard.fail);
   guard.onServing();
   signals.onServing(service);
-  const heartbeat = startHeartbeat(service, worker, log);
+  const heartbeat = startHeartbeat(service, worker, log, handlers);
   await service.stopped;
   heartbeat.stop();
   await endProcess(DRAIN_MS_MAX, note);
@@ -69,7 +70,7 @@ async function start(
   { sdk, threadPreload, roles }: WorkerOptions,
   note: (line: string) => void,
   fail: (error: unknown) => never,
-): Promise<RunningService> {
+): Promise<{ service: RunningService; handlers?: Record<string, Handler> }> {
   const { service, number, release } = worker;
   const opened = await openPackage(worker.package);
   const { entry, manifest, schema } = opened;
@@ -79,7 +80,7 @@ async function start(
   if (role !== undefined) {
     setOwnService(service, worker.instance);
     const { playRole } = await import("./play_role.ts");
-    return await playRole(worker, role, { roles, env: process.env, isHeld, log: note });
+    return { service: await playRole(worker, role, { roles, env: process.env, isHeld, log: note }) };
   }
   const claim = await claimInstance(service, number, { species: schema.species, release });
   // Whoever ends this process, user code included, leaves nothing behind.
@@ -107,12 +108,12 @@ async function start(
     // A program may await at its top level for as long as it runs.
     const loaded = importFile(entry, { log: () => {}, name: manifest.entry });
     await answerWithin(loaded.then((exports) => serveDefaultExport(exports, note)).catch(fail), WONDER_MS, () => {});
-    return await serve(schema, {}, claim, note, serving);
+    return { service: await serve(schema, {}, claim, note, serving) };
   }
   const exports = await importFile(entry, { log: note, name: manifest.entry });
   const { origins, defaultClass } = manifest;
   const handlers = handlersOf(manifest.entry, exports, { schema, origins, defaultClass });
-  return await serve(schema, handlers, claim, note, serving);
+  return { service: await serve(schema, handlers, claim, note, serving), handlers };
 }
 
 /** Has the runtime treat the files of a tree as `cell run` treats a project. A bundle is compiled, and starts no threads. */

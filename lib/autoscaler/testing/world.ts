@@ -128,7 +128,11 @@ class World {
     );
     const { share, record } = node.autoscaler.look({
       policy: this.#policy,
-      instances: node.pool.serving(second).map(({ key, upAt }) => ({ key, group: "1", upMs: (second - upAt) * SECOND })),
+      instances: node.pool.serving(second).map(({ key, upAt }) => ({
+        key,
+        group: "1",
+        upMs: (second - upAt) * SECOND,
+      })),
       members,
       running: node.pool.size,
       weight: node.weight,

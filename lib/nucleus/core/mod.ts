@@ -17,7 +17,8 @@
  *
  * **One service** compares its slots with what is wanted, and adds slots or gives them up. Nothing else does
  * (`Service.reconcile`). Wanted are `target` instances of each active release, and as many of a candidate. The target
- * is `replicas`, less the instances that had nothing to do, and never 0 while a caller waits.
+ * is `replicas` or the autoscaler's number (`advise`), less the instances that had nothing to do, and never 0 while a
+ * caller waits.
  *
  * **Failures are told apart.** A process that ends, one that never registers, one that hangs, and one that could not be
  * made at all: each has its own message, kept until the slot is up again.
@@ -65,6 +66,6 @@
 export type { Effect, Exclusion, ExitStatus, InstanceId } from "./effect.ts";
 export { type CoreOptions, DEFAULTS, START_TIMEOUT_MS } from "./core_options.ts";
 export type { FoundInstance } from "./slots.ts";
-export type { ReleaseSpec, ServiceSpec, SwapMode } from "./spec.ts";
+export type { ReleaseSpec, ScalingAdvice, ServiceSpec, SwapMode } from "./spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";
-export type { InstanceView, LoadReport, ServiceView } from "./view.ts";
+export type { InstanceView, LoadReport, ScalingView, ServiceView } from "./view.ts";

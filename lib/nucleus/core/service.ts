@@ -10,7 +10,7 @@ import { plan, relieved } from "./replacement.ts";
 import type { Slot } from "./slot.ts";
 import { type FoundInstance, Slots } from "./slots.ts";
 import { serviceView } from "./service_view.ts";
-import type { ServiceSpec } from "./spec.ts";
+import type { ScalingAdvice, ServiceSpec } from "./spec.ts";
 import { hasPredecessor, heirs } from "./succession.ts";
 import { Trial } from "./trial.ts";
 import type { Turn } from "./turn.ts";
@@ -50,6 +50,8 @@ export class Service {
     const { replicas } = this.wanted.spec ?? {};
     // An idle service that got a new release keeps what was started to try it, until that has been idle too.
     this.wanted.change(spec, (active) => active.some((release) => this.trial.hasProved(release)) ? 1 : 0);
+    // The agent before this one has started them for a reason.
+    if (replicas === undefined) this.wanted.keep(this.wanted.active.map(({ number }) => this.slots.of(number).length));
     this.failure = undefined;
     if (spec === undefined) return;
     const isTried = this.trial.setCandidate(this.wanted.candidate);
@@ -76,6 +78,14 @@ export class Service {
   /** Forgets what calls and idleness have made of the number of instances. */
   rescale(turn: Turn): void {
     this.wanted.reset();
+    this.reconcile(turn);
+  }
+
+  advise(advice: ScalingAdvice, turn: Turn): void {
+    for (const slot of this.slots.values()) slot.latencyMs = advice.latenciesMs.get(slot.id.number) ?? 0;
+    if (advice.count > this.wanted.target) this.#capacity.prove(this.slots);
+    // A caller that waits needs an instance, whatever the autoscaler has seen.
+    this.wanted.advise({ ...advice, count: Math.max(advice.count, Number(this.isAwaited)) });
     this.reconcile(turn);
   }
 
@@ -230,7 +240,9 @@ export class Service {
     const { wanted, slots } = this;
     const { spec, active, minimum } = wanted;
     if (spec === undefined || wanted.target <= minimum || slots.all().some(({ isStale }) => isStale)) return;
-    if (!wanted.reduce(idleSurplus(active.map(({ number }) => slots.of(number)), spec.idleMs))) return;
+    const surplus = idleSurplus(active.map(({ number }) => slots.of(number)), spec.idleMs);
+    // The autoscaler would replace one idle instance among busy ones.
+    if ((spec.isScaled === true && surplus < wanted.target) || !wanted.reduce(surplus)) return;
     turn.tell("info", this.name, `idle: ${wanted.target} of ${spec.replicas} instances stay`);
     this.reconcile(turn);
   }

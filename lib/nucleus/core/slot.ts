@@ -39,6 +39,8 @@ export class Slot {
   /** Why it is as it is. */
   reason: string | undefined;
   load: LoadReport | undefined;
+  /** Its recent mean latency, where the autoscaler measures it. */
+  latencyMs = 0;
   /** Its process goes for good. */
   isLeaving = false;
   /** A rolling restart shall replace it. */

@@ -16,8 +16,20 @@ export interface ServiceSpec {
   /** Nothing of it runs but a candidate, which was deployed after the stop. */
   readonly stopped: boolean;
   readonly swap: SwapMode;
+  /** The autoscaler sets the number; `replicas` is only its start. */
+  readonly isScaled?: boolean;
   /** By number, ascending. */
   readonly releases: readonly ReleaseSpec[];
+}
+
+/** The autoscaler's word on a service. */
+export interface ScalingAdvice {
+  /** How many instances of each active release. */
+  readonly count: number;
+  /** Idleness may not take the number below this. */
+  readonly least: number;
+  /** By the number of the instance. The slowest one ends first. */
+  readonly latenciesMs: ReadonlyMap<number, number>;
 }
 
 /** One version of a service's code. */

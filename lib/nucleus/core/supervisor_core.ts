@@ -1,15 +1,16 @@
 import type { Effect, ExitStatus, InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
 import { type CoreOptions, validateOptions } from "./core_options.ts";
+import { scalingView } from "./scaling_view.ts";
 import { Service } from "./service.ts";
 import { serviceView } from "./service_view.ts";
 import type { Slot } from "./slot.ts";
 import { slotView } from "./slot_view.ts";
 import type { FoundInstance } from "./slots.ts";
-import type { ServiceSpec } from "./spec.ts";
+import type { ScalingAdvice, ServiceSpec } from "./spec.ts";
 import { admit } from "./start_gate.ts";
 import { Turn } from "./turn.ts";
-import type { InstanceView, LoadReport, ServiceView } from "./view.ts";
+import type { InstanceView, LoadReport, ScalingView, ServiceView } from "./view.ts";
 
 /** An input that comes this much later than the time that was asked for: the agent was suspended, or its loop blocked. */
 export const SUSPENDED_MS = 1000;
@@ -134,6 +135,11 @@ export class SupervisorCore {
     return this.#turn(now, (turn) => this.#services.get(name)?.rescale(turn));
   }
 
+  /** The autoscaler has looked at a service. Its number counts only while the spec says `isScaled`. */
+  advise(name: string, advice: ScalingAdvice, now: number): Effect[] {
+    return this.#turn(now, (turn) => this.#services.get(name)?.advise(advice, turn));
+  }
+
   /** Every process of a service shall be a fresh one. Also ends a crash loop. */
   restart(name: string, now: number): Effect[] {
     return this.#turn(now, (turn) => this.#services.get(name)?.restart(turn));
@@ -179,6 +185,12 @@ export class SupervisorCore {
   service(name: string): ServiceView | undefined {
     const service = this.#services.get(name);
     return service === undefined ? undefined : serviceView(service);
+  }
+
+  /** The facts of a service that the autoscaler needs; undefined when there is no such service. */
+  scaling(name: string, now: number): ScalingView | undefined {
+    const service = this.#services.get(name);
+    return service === undefined ? undefined : scalingView(service, now);
   }
 
   /** Whether an instance of a service answers calls. */

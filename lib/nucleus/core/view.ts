@@ -45,3 +45,21 @@ export interface ServiceView {
   /** How long nothing answered because of the last change; undefined when something always did. */
   readonly gapMs: number | undefined;
 }
+
+/** One service, for the autoscaler. */
+export interface ScalingView {
+  /** How many instances of each active release are wanted. */
+  readonly target: number;
+  /** More instances have proved unable to run beside each other; Infinity otherwise. */
+  readonly ceiling: number;
+  readonly isChanging: boolean;
+  readonly isCrashLooping: boolean;
+  readonly serving: readonly {
+    readonly number: number;
+    readonly pid: number;
+    readonly release: number;
+    /** A restart is going to replace it. */
+    readonly isStale: boolean;
+    readonly upMs: number;
+  }[];
+}

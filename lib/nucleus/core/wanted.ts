@@ -1,10 +1,14 @@
-import type { ReleaseSpec, ServiceSpec } from "./spec.ts";
+import type { ReleaseSpec, ScalingAdvice, ServiceSpec } from "./spec.ts";
 
 /** What is wanted of one service now: what its spec asks for, less what had nothing to do. */
 export class Wanted {
   spec: ServiceSpec | undefined;
   /** How many instances of each active release: fewer than `replicas` when they had nothing to do. */
   target = 0;
+  /** More instances have proved unable to run beside each other. */
+  ceiling = Infinity;
+  /** The autoscaler's bound on idleness. */
+  #least = 0;
   #isClosed = false;
 
   /** Nothing is wanted any more, whatever the spec says. */
@@ -37,7 +41,14 @@ export class Wanted {
 
   /** How many stay however idle they are. */
   get minimum(): number {
-    return this.spec === undefined ? 0 : Math.min(this.spec.minReplicas, this.spec.replicas);
+    return this.spec === undefined ? 0 : Math.max(this.#least, Math.min(this.spec.minReplicas, this.spec.replicas));
+  }
+
+  /** Takes the autoscaler's number. */
+  advise({ count, least }: ScalingAdvice): void {
+    if (this.spec?.isScaled !== true) return;
+    this.target = Math.min(count, this.ceiling);
+    this.#least = Math.min(least, this.target);
   }
 
   isKnown(release: number): boolean {
@@ -53,8 +64,23 @@ export class Wanted {
     const before = this.spec;
     this.spec = spec;
     if (spec === undefined) return;
-    const isAnotherNumber = before?.replicas !== spec.replicas || (before.stopped && !spec.stopped);
-    this.target = Math.max(isAnotherNumber ? spec.replicas : this.target, this.minimum, least(this.active));
+    const isResumed = before?.stopped === true && !spec.stopped;
+    if (spec.isScaled !== true || isResumed) this.#least = 0;
+    if (before?.releases.at(-1)?.number !== spec.releases.at(-1)?.number) this.ceiling = Infinity;
+    // Instances that the load has asked for end by the autoscaler's rules only.
+    const isAnotherNumber = spec.isScaled === true
+      ? before === undefined || spec.replicas > Math.max(before.replicas, this.target)
+      : before?.replicas !== spec.replicas || before.isScaled === true;
+    this.target = Math.max(
+      isAnotherNumber || isResumed ? spec.replicas : this.target,
+      this.minimum,
+      least(this.active),
+    );
+  }
+
+  /** A scaled service keeps the instances that were found; `found` has their number for each active release. */
+  keep(found: readonly number[]): void {
+    if (this.spec?.isScaled === true) this.target = Math.max(this.target, ...found);
   }
 
   /** Instances have turned out to be unable to run beside each other. */
@@ -67,11 +93,13 @@ export class Wanted {
     if (this.spec === undefined) return;
     this.spec = { ...this.spec, replicas, minReplicas: Math.min(this.spec.minReplicas, replicas) };
     this.target = Math.min(this.target, replicas);
+    this.#least = Math.min(this.#least, replicas);
+    this.ceiling = replicas;
   }
 
   /** Forgets what calls and idleness have made of the number. */
   reset(): void {
-    this.target = this.spec?.replicas ?? 0;
+    this.target = Math.max(this.spec?.replicas ?? 0, this.spec?.isScaled === true ? this.target : 0);
   }
 
   /** Somebody waits for an instance. */

@@ -17,7 +17,9 @@ export function parseHours(text: string): Hours | undefined {
   const times = TIMES.exec(plain);
   const dayText = plain.slice(0, times?.index).trim();
   const days = dayText === "" && times !== null ? [...DAYS.keys()] : dayText.split(",").flatMap(daysOf);
-  const [from, until] = times === null ? [0, DAY_MINUTES] : [minuteOf(times[1], times[2]), minuteOf(times[3], times[4])];
+  const [from, until] = times === null
+    ? [0, DAY_MINUTES]
+    : [minuteOf(times[1], times[2]), minuteOf(times[3], times[4])];
   const isValid = !days.includes(-1) && from < DAY_MINUTES && until <= DAY_MINUTES && from !== until;
   return isValid ? { days: new Set(days), from, until } : undefined;
 }

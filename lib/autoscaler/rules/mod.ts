@@ -1,0 +1,14 @@
+/**
+ * The scaling rules as people write them, and their bounds. A room of its own, so that the reader of `cell.toml` does not load
+ * the autoscaler.
+ */
+export {
+  CPU_TARGET_MAX,
+  hasTarget,
+  type RuleFlaw,
+  ruleFlaw,
+  RULES,
+  rulesAfter,
+  type ScalingRules,
+} from "./scaling_rules.ts";
+export { minimumAt } from "./timetable.ts";

@@ -1,0 +1,125 @@
+import { MIB, MINUTE } from "../../base/mod.ts";
+import { isTimeZone, parseHours } from "./timetable.ts";
+
+/** The keys of `[cell.biology]` that scale a service by its load. Each target is per instance. */
+export interface ScalingRules {
+  /** Share of one core, 0.6 for 60 %. */
+  cpuTarget?: number;
+  /** Calls at once. */
+  inFlightTarget?: number;
+  /** Calls a second. */
+  rpsTarget?: number;
+  p99TargetMs?: number;
+  memoryTargetBytes?: number;
+  /** An exported method `() => number`. */
+  metric?: string;
+  metricTarget?: number;
+  /** Demand has to stay low for this long before instances end. */
+  cooldownMs?: number;
+  /** Higher minimums for spans of the week, such as "Mon-Fri 08:00-18:00". */
+  minReplicasAt?: { [hours: string]: number };
+  /** Of `minReplicasAt`; UTC without it. */
+  timeZone?: string;
+}
+
+/** A core has 100 %, and a service may use several. */
+export const CPU_TARGET_MAX = 64;
+/** An empty worker has more private memory than this. */
+const MEMORY_TARGET_MIN = 8 * MIB;
+const COOLDOWN_MS_MAX = 24 * 60 * MINUTE;
+/** The spans of a kept service travel in a record of bounded size. */
+const SPANS_MAX = 8;
+const MINIMUM_MAX = 1000;
+
+/** The name of a rule in `cell.toml`, its values for people, and its test. */
+interface Rule<Value> {
+  readonly key: string;
+  readonly expected: string;
+  isValid(value: Value): boolean;
+}
+
+const isPositive = (value: number): boolean => value > 0 && value < Infinity;
+
+/** Every rule. */
+export const RULES: { readonly [Name in keyof Required<ScalingRules>]: Rule<NonNullable<ScalingRules[Name]>> } = {
+  cpuTarget: {
+    key: "cpu_target",
+    expected: 'a share of one core such as "60%" or 0.6',
+    isValid: (share) => share > 0 && share <= CPU_TARGET_MAX,
+  },
+  inFlightTarget: { key: "in_flight_target", expected: "a number of calls above 0, such as 50", isValid: isPositive },
+  rpsTarget: { key: "rps_target", expected: "calls a second above 0, such as 200", isValid: isPositive },
+  p99TargetMs: { key: "p99_target", expected: 'a duration above 0 in quotes, such as "100ms"', isValid: isPositive },
+  memoryTargetBytes: {
+    key: "memory_target",
+    expected: 'a size in quotes above the use of an idle instance, such as "512MB"',
+    isValid: (bytes) => bytes >= MEMORY_TARGET_MIN && bytes < Infinity,
+  },
+  metric: {
+    key: "metric",
+    expected: 'the name of an exported method () => number, such as "backlog"',
+    isValid: (name) => /^\S+$/.test(name),
+  },
+  metricTarget: { key: "metric_target", expected: "a number above 0, such as 100", isValid: isPositive },
+  cooldownMs: {
+    key: "cooldown",
+    expected: 'a duration in quotes such as "60s", of 24 hours at most',
+    isValid: (ms) => ms >= 0 && ms <= COOLDOWN_MS_MAX,
+  },
+  minReplicasAt: {
+    key: "min_replicas_at",
+    expected: `up to ${SPANS_MAX} times with their minimums, such as { "Mon-Fri 08:00-18:00" = 5 }`,
+    isValid: (table) =>
+      Object.keys(table).length <= SPANS_MAX &&
+      Object.entries(table).every(([hours, count]) =>
+        parseHours(hours) !== undefined && Number.isInteger(count) && count >= 0 && count <= MINIMUM_MAX
+      ),
+  },
+  timeZone: { key: "time_zone", expected: 'a time zone such as "Europe/Berlin"', isValid: isTimeZone },
+};
+
+/** A rule that cannot be used. */
+export interface RuleFlaw {
+  readonly name: keyof ScalingRules;
+  readonly expected: string;
+}
+
+/** The first rule that is out of its bounds, or contradicts another one or the maximum. */
+export function ruleFlaw(rules: ScalingRules, maxReplicas = Infinity): RuleFlaw | undefined {
+  for (const name of Object.keys(RULES) as (keyof ScalingRules)[]) {
+    const { expected, isValid } = RULES[name] as Rule<unknown>;
+    if (rules[name] !== undefined && !isValid(rules[name])) return { name, expected };
+  }
+  if (rules.metric !== undefined && rules.metricTarget === undefined) {
+    return { name: "metric", expected: "a target beside it, such as metric_target = 100" };
+  }
+  if (rules.metric === undefined && rules.metricTarget !== undefined) {
+    return { name: "metricTarget", expected: 'a method beside it, such as metric = "backlog"' };
+  }
+  const isAboveMax = Object.values(rules.minReplicasAt ?? {}).some((count) => count > maxReplicas);
+  return isAboveMax ? { name: "minReplicasAt", expected: `at most max_replicas, which is ${maxReplicas}` } : undefined;
+}
+
+const TARGETS = [
+  "cpuTarget",
+  "inFlightTarget",
+  "rpsTarget",
+  "p99TargetMs",
+  "memoryTargetBytes",
+  "metric",
+  "metricTarget",
+] as const;
+
+/** Whether the rules name a target. */
+export function hasTarget(rules: ScalingRules): boolean {
+  return TARGETS.some((name) => rules[name] !== undefined);
+}
+
+/** The rules after a change. The targets are replaced together, so that one can be dropped. Other rules stay unless given. */
+export function rulesAfter(before: ScalingRules, given: ScalingRules): ScalingRules {
+  const isReplaced = (name: string): boolean => hasTarget(given) && TARGETS.some((target) => target === name);
+  const entries = (Object.keys(RULES) as (keyof ScalingRules)[]).map((name) =>
+    [name, isReplaced(name) ? given[name] : given[name] ?? before[name]] as const
+  );
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}

@@ -1,0 +1,85 @@
+import { readFileSync } from "node:fs";
+import { hasTarget, ruleFlaw, rulesAfter, type ScalingRules } from "../../autoscaler/rules/mod.ts";
+import { errorCode } from "../../base/mod.ts";
+import type { StoredService } from "../../state/mod.ts";
+import { replaceFile } from "../../sys/mod.ts";
+
+const FORMAT = 1;
+
+/** The part of a service's scaling that `state.db` has no column for. */
+interface Entry {
+  readonly rules: Omit<ScalingRules, "cpuTarget">;
+  /** Present while `cell scale` has fixed the number: the service's `replicas` before that. */
+  readonly fixedAfter?: number | undefined;
+}
+
+type Service = Pick<StoredService, "name" | "cpuTarget">;
+
+/**
+ * `scaling.json` of the home. Released versions refuse a `state.db` with more tables, so only `cpu_target` stands there. A file
+ * that cannot be read is told of, and its services keep their numbers until they are deployed again.
+ */
+export class RuleStore {
+  #entries: ReadonlyMap<string, Entry>;
+
+  constructor(private readonly path: string, log: (line: string) => void) {
+    this.#entries = read(path, log);
+  }
+
+  rulesOf({ name, cpuTarget }: Service): ScalingRules {
+    return { ...cpuTarget !== undefined && { cpuTarget }, ...this.#entries.get(name)?.rules };
+  }
+
+  /** The number before `cell scale` fixed it; undefined while it is not fixed. */
+  fixedAfter(name: string): number | undefined {
+    return this.#entries.get(name)?.fixedAfter;
+  }
+
+  /** "auto": the load decides. "fixed": it would, but for `cell scale`. "manual": there is neither a target nor a timetable. */
+  modeOf(service: Service): "auto" | "fixed" | "manual" {
+    return modeOf(this.rulesOf(service), this.fixedAfter(service.name) !== undefined);
+  }
+
+  /** Durably, and says whether anything has changed. Throws RESOURCE_EXHAUSTED or FAILED_PRECONDITION. */
+  set(name: string, { cpuTarget: _, ...rules }: ScalingRules, fixedAfter: number | undefined): boolean {
+    const entry = Object.keys(rules).length === 0 && fixedAfter === undefined ? undefined : { rules, fixedAfter };
+    if (JSON.stringify(entry) === JSON.stringify(this.#entries.get(name))) return false;
+    const entries = new Map(this.#entries);
+    if (entry === undefined) entries.delete(name);
+    else entries.set(name, entry);
+    const services = Object.fromEntries([...entries].sort(([a], [b]) => (a < b ? -1 : 1)));
+    replaceFile(this.path, `${JSON.stringify({ format: FORMAT, services }, null, 2)}\n`);
+    this.#entries = entries;
+    return true;
+  }
+}
+
+/** See `RuleStore.modeOf`. */
+export function modeOf(rules: ScalingRules, isFixed: boolean): "auto" | "fixed" | "manual" {
+  if (!hasTarget(rules) && Object.keys(rules.minReplicasAt ?? {}).length === 0) return "manual";
+  return isFixed ? "fixed" : "auto";
+}
+
+function read(path: string, log: (line: string) => void): Map<string, Entry> {
+  try {
+    const file = JSON.parse(readFileSync(path, "utf8")) as { format?: unknown; services?: Record<string, Entry> };
+    if (file.format !== FORMAT) throw new Error(`expected format ${FORMAT}, found ${JSON.stringify(file.format)}`);
+    return new Map(
+      Object.entries(file.services ?? {}).map(([name, { rules, fixedAfter }]) => {
+        const flaw = ruleFlaw(rules);
+        if (flaw !== undefined) throw new Error(`${name}: ${flaw.name}: expected ${flaw.expected}`);
+        return [name, {
+          rules: rulesAfter({}, rules),
+          fixedAfter: Number.isInteger(fixedAfter) ? fixedAfter : undefined,
+        }];
+      }),
+    );
+  } catch (error) {
+    if (errorCode(error) !== "ENOENT") {
+      log(
+        `warn: reading ${path}: ${(error as Error).message}. Deploy the scaled services again to restore their rules.`,
+      );
+    }
+    return new Map();
+  }
+}

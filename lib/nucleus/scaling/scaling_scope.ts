@@ -1,0 +1,73 @@
+import type { Member, Outcome } from "../../autoscaler/mod.ts";
+import type { DeployedCatalog } from "../deployed_catalog.ts";
+import { ALWAYS_ALL } from "../service_settings.ts";
+import type { ScalingSettings } from "./policy_at.ts";
+import type { RuleStore } from "./rule_store.ts";
+
+/** The nodes that share a service's number: this one alone, or all that may hold a kept service. */
+export interface Scope {
+  /** This node's key among the members. */
+  self(): string;
+  names(): readonly string[];
+  /** Undefined for a service of another scope. */
+  settingsOf(service: string): ScalingSettings | undefined;
+  /** Whether the service has rules, and may run. */
+  isMeasured(service: string): boolean;
+  members(service: string): readonly Member[];
+  nameOf(node: string): string;
+  /** The instances that count as this node's, given the supervisor's number. */
+  running(service: string, target: number): number;
+  /** Makes the outcome of a look known to the other nodes. */
+  publish(service: string, outcome: Outcome): void;
+  /** The service is no longer scaled. */
+  withdraw(service: string): void;
+}
+
+const SELF = "self";
+
+/** The scope of services that were deployed on this node by hand. Nobody else has to hear of them. */
+export class NodeScope implements Scope {
+  constructor(private readonly catalog: DeployedCatalog, private readonly rules: RuleStore) {}
+
+  self(): string {
+    return SELF;
+  }
+
+  names(): string[] {
+    return this.catalog.all().map(({ name }) => name);
+  }
+
+  settingsOf(service: string): ScalingSettings | undefined {
+    const stored = this.catalog.get(service);
+    if (stored === undefined) return undefined;
+    const { replicas, minReplicas, maxReplicas } = stored;
+    return {
+      mode: this.rules.modeOf(stored),
+      rules: this.rules.rulesOf(stored),
+      replicas,
+      minReplicas: minReplicas === ALWAYS_ALL ? undefined : minReplicas,
+      maxReplicas,
+    };
+  }
+
+  isMeasured(service: string): boolean {
+    const stored = this.catalog.get(service);
+    return stored !== undefined && !stored.stopped && this.rules.modeOf(stored) !== "manual";
+  }
+
+  members(): Member[] {
+    return [{ node: SELF, base: 0, capacity: 1, demand: undefined }];
+  }
+
+  nameOf(node: string): string {
+    return node;
+  }
+
+  running(_service: string, target: number): number {
+    return target;
+  }
+
+  publish(): void {}
+
+  withdraw(): void {}
+}
