@@ -13,11 +13,14 @@ test("the number is the total demand divided by the target, and the greatest of 
   expect(node.autoscaler.explain().gauges.map(({ text }) => text)).toEqual(["cpu 45% of 50%", "rps 62.5 of 100"]);
 });
 
-test.each([[1090, 10], [910, 10], [1120, 12], [880, 8]])("ten instances under %d calls a second become %d", (rps, count) => {
-  const node = new LoneNode(10);
-  node.play(300, { rps });
-  expect(node.count).toBe(count);
-});
+test.each([[1090, 10], [910, 10], [1120, 12], [880, 8]])(
+  "ten instances under %d calls a second become %d",
+  (rps, count) => {
+    const node = new LoneNode(10);
+    node.play(300, { rps });
+    expect(node.count).toBe(count);
+  },
+);
 
 test("four instances at 80 % of their target become three", () => {
   expect(new LoneNode(4).play(300, { rps: 320 })).toEqual([[60, 3]]);
@@ -125,7 +128,8 @@ test("a node without room says so", () => {
 test("a sleeping service stays asleep, and waiting callers start several instances", () => {
   const node = new LoneNode(0, { min: 0, max: 3, targets: { inFlight: 10 } });
   expect(node.play(100, {})).toEqual([]);
-  const wake = (waiting: number) => node.autoscaler.wake(waiting, { policy: node.policy, running: 1, room: 9 }, node.now);
+  const wake = (waiting: number) =>
+    node.autoscaler.wake(waiting, { policy: node.policy, running: 1, room: 9 }, node.now);
   expect([1, 10, 11, 500].map(wake)).toEqual([1, 1, 2, 3]);
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../base/mod.ts";
-import { type Demand, decodeDemand, DEMAND_BYTES, encodeDemand, nextRecord } from "./demand.ts";
+import { decodeDemand, type Demand, DEMAND_BYTES, encodeDemand, nextRecord } from "./demand.ts";
 import { amounts } from "./scaling_policy.ts";
 import { type Member, sharesOf } from "./shares.ts";
 

@@ -11,7 +11,11 @@ const ROUGH = { lateSeconds: 6, loss: 0.1, isUneven: true };
 
 /** Plays a scene with fixed seeds; `make soak` adds fresh ones. */
 function scene(name: string, play: (seed: number) => void, seeds = 20): void {
-  test(name, () => forEachSeed({ file: "lib/autoscaler/simulation", test: name, count: IS_SOAK ? seeds : 1 }, play), 3_600_000);
+  test(
+    name,
+    () => forEachSeed({ file: "lib/autoscaler/simulation", test: name, count: IS_SOAK ? seeds : 1 }, play),
+    3_600_000,
+  );
 }
 
 function countsOf(seconds: number, needed: Trace["needed"], options: Omit<WorldOptions, "first">): readonly number[] {
@@ -58,12 +62,16 @@ for (const nodes of IS_SOAK ? [3, 20, 100] : [3]) {
   }, nodes === 100 ? 2 : 10);
 }
 
-scene("plateaus cost no more than under either peer's rule, and fewer calls are slow than under the cheaper one", (seed) => {
-  for (const trace of [STEPS, RAMP, SINE]) {
-    const [calls, first] = [callsOf(trace, seed), Math.ceil(trace.needed(0))];
-    const own = runWorld(calls, { nodes: 1, seed, first });
-    const [kubernetes, knative] = [runPeer(kubernetesRule(), calls, first), runPeer(knativeRule(), calls, first)];
-    expect(instanceSeconds(own)).toBeLessThanOrEqual(Math.min(instanceSeconds(kubernetes), instanceSeconds(knative)));
-    expect(own.slowCalls).toBeLessThan(kubernetes.slowCalls);
-  }
-}, 4);
+scene(
+  "plateaus cost no more than under either peer's rule, and fewer calls are slow than under the cheaper one",
+  (seed) => {
+    for (const trace of [STEPS, RAMP, SINE]) {
+      const [calls, first] = [callsOf(trace, seed), Math.ceil(trace.needed(0))];
+      const own = runWorld(calls, { nodes: 1, seed, first });
+      const [kubernetes, knative] = [runPeer(kubernetesRule(), calls, first), runPeer(knativeRule(), calls, first)];
+      expect(instanceSeconds(own)).toBeLessThanOrEqual(Math.min(instanceSeconds(kubernetes), instanceSeconds(knative)));
+      expect(own.slowCalls).toBeLessThan(kubernetes.slowCalls);
+    }
+  },
+  4,
+);

@@ -34,14 +34,20 @@ test.each([
   ["rps_target = inf", "rps_target: expected calls a second above 0, such as 200, found Infinity"],
   ["p99_target = 100", 'p99_target: expected a duration above 0 in quotes, such as "100ms", found 100'],
   ["p99_target = '0ms'", "p99_target: expected a duration above 0"],
-  ["memory_target = 512", 'memory_target: expected a size in quotes above the use of an idle instance, such as "512MB"'],
+  [
+    "memory_target = 512",
+    'memory_target: expected a size in quotes above the use of an idle instance, such as "512MB"',
+  ],
   ["memory_target = '1MB'", "memory_target: expected a size in quotes above the use of an idle instance"],
   ["metric = 'backlog'", "metric: expected a target beside it, such as metric_target = 100"],
   ["metric_target = 5", 'metric_target: expected a method beside it, such as metric = "backlog"'],
   ["cooldown = 60", 'cooldown: expected a duration in quotes such as "60s"'],
   ["time_zone = 'Mars/Base'", 'time_zone: expected a time zone such as "Europe/Berlin"'],
   ["min_replicas_at = { noon = 2 }", "min_replicas_at: expected up to 8 times"],
-  ["min_replicas_at = { sat = 5 }\nmax_replicas = 3", 'min_replicas_at: expected at most max_replicas, which is 3, found "sat" = 5'],
+  [
+    "min_replicas_at = { sat = 5 }\nmax_replicas = 3",
+    'min_replicas_at: expected at most max_replicas, which is 3, found "sat" = 5',
+  ],
 ])("%s is refused", (lines, message) => {
   expect(() => parse(lines)).toThrow(`cell.toml:2: [cell.biology] ${message}`);
 });

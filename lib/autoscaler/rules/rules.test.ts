@@ -16,9 +16,12 @@ test.each([
   expect(minimumAt(TABLE, "Europe/Berlin", new Date(time))).toBe(minimum);
 });
 
-test.each(["", "8", "25:00-26:00", "08:60-09:00", "8-8", "Mo-Xy", "t", "mon-tue-wed", "mon,"])("%p is no span", (text) => {
-  expect(parseHours(text)).toBeUndefined();
-});
+test.each(["", "8", "25:00-26:00", "08:60-09:00", "8-8", "Mo-Xy", "t", "mon-tue-wed", "mon,"])(
+  "%p is no span",
+  (text) => {
+    expect(parseHours(text)).toBeUndefined();
+  },
+);
 
 test("a change replaces the targets together, and leaves the rules that it does not name", () => {
   const before = { cpuTarget: 0.5, rpsTarget: 9, cooldownMs: 5 };

@@ -18,7 +18,10 @@ export class LoneNode {
   }
 
   /** Lets seconds pass under a load, given as sums over all instances. Returns each new count with its second. */
-  play(seconds: number, load: Partial<Sample> | ((count: number) => Partial<Sample>)): [second: number, count: number][] {
+  play(
+    seconds: number,
+    load: Partial<Sample> | ((count: number) => Partial<Sample>),
+  ): [second: number, count: number][] {
     const changes: [number, number][] = [];
     for (let second = 2; second <= seconds; second += 2) {
       const before = this.count;

@@ -32,7 +32,9 @@ test("a new release comes up with the number that the load has led to", () => {
 
 test("a new agent keeps the instances that it finds", () => {
   const stage = new Stage();
-  for (const number of [1, 2, 3]) stage.core.adopt({ id: stage.id(number), release: 1, species: "s", pid: 100 + number }, 0);
+  for (const number of [1, 2, 3]) {
+    stage.core.adopt({ id: stage.id(number), release: 1, species: "s", pid: 100 + number }, 0);
+  }
   expect(stage.spec({ isScaled: true })).toEqual([]);
   expect(stage.core.scaling("hello", 0)?.target).toBe(3);
 });
