@@ -17,18 +17,16 @@ import { sayingWhere } from "./where_else.ts";
 export function command(program: Program): AnyCommand {
   return createCommand("scale", {
     description: "Change how many instances of a deployed service run. New ones start; of those that are " +
-      "too many the least busy finish their calls and end: no call fails. A service with a target in cell.toml " +
-      "follows its load until a count fixes its number.",
+      "too many the least busy finish their calls and end: no call fails.",
     examples: [
       ["cell scale hello 5", "returns when five answer"],
       ["cell scale hello 0", "none; the next call starts one"],
-      ["cell scale hello 50 --detach", "returns at once"],
-      ["cell scale hello --auto", "the load decides again"],
+      ["cell scale hello --auto", "follows its targets in cell.toml again"],
       ["cell scale hello --why", "the load, the target, the last decisions"],
     ],
   })
     .argument("<service>", "a deployed service", parseDeployedName)
-    .argument("[count]", "how many instances", parseInstances)
+    .argument("[count]", "how many instances; it ends scaling by load", parseInstances)
     .option("--auto", "let the load decide the number again")
     .option("--why", "explain the number")
     .option("--json", "with --why: print { service, mode, wanted, gauges, ... }")
