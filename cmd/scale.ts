@@ -33,9 +33,13 @@ export function command(program: Program): AnyCommand {
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
     .action(async (service, count, { auto, why, json, detach, on }) => {
-      if ([count !== undefined, auto, why].filter(Boolean).length !== 1) {
-        throw new UsageError(`expected one of a count, --auto and --why, such as: cell scale ${service} 3`);
+      const asked = [count !== undefined, auto, why].filter(Boolean).length;
+      if (asked === 0) {
+        throw new UsageError(
+          "missing required argument 'count'. Write `cell scale <service> <count>`, --auto or --why",
+        );
       }
+      if (asked > 1) throw new UsageError("a count, --auto and --why exclude each other: give one of them");
       if (json && !why) throw new UsageError("--json belongs to --why");
       if (count === undefined) return await (why ? explain(service, on, json) : free(service, on));
       await using nucleus = await connectNucleus({ node: on });

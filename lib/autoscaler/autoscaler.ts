@@ -2,7 +2,7 @@ import { type Demand, nextRecord } from "./demand.ts";
 import { DemandMeter, type MeteredInstance } from "./demand_meter.ts";
 import type { Decision, Explanation } from "./explanation.ts";
 import { Governor } from "./governor.ts";
-import { LISTEN_MS } from "./pace.ts";
+import { LISTEN_MS } from "./scaling_pace.ts";
 import { type Reading, readingOf } from "./reading.ts";
 import { type Policy, sumOf } from "./scaling_policy.ts";
 import { type Member, runningOn, sharesOf } from "./shares.ts";

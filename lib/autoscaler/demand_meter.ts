@@ -1,6 +1,6 @@
 import { SECOND } from "../base/mod.ts";
 import type { Measured } from "./demand.ts";
-import { ALARM_MS, CALM_MS, LOOK_MS, WARM_UP_MS } from "./pace.ts";
+import { ALARM_MS, CALM_MS, LOOK_MS, WARM_UP_MS } from "./scaling_pace.ts";
 import { type Amounts, amounts, type Metric, type Policy, sumOf } from "./scaling_policy.ts";
 
 /** A bucket of latencies: its longest duration, and its number of calls. */

@@ -1,5 +1,5 @@
 import { MINUTE, SECOND } from "../base/mod.ts";
-import { CALM_MS, HALVING_MS, STEP_MS } from "./pace.ts";
+import { CALM_MS, HALVING_MS, STEP_MS } from "./scaling_pace.ts";
 import type { Reading } from "./reading.ts";
 import { RecentValues } from "./recent_values.ts";
 import type { Policy } from "./scaling_policy.ts";

@@ -1,6 +1,6 @@
 import { MIB, SECOND } from "../base/mod.ts";
 import type { Demand } from "./demand.ts";
-import { ALARM_MS } from "./pace.ts";
+import { ALARM_MS } from "./scaling_pace.ts";
 import { type Metric, METRICS, type Policy, sumOf } from "./scaling_policy.ts";
 
 /** The CPU target that the latency rule assumes where the service names none. */

@@ -31,6 +31,11 @@ export class LocalRoles {
     this.inside = memoryBytes < APART_BYTES_MIN ? roles?.filter(({ isApart }) => !isApart) ?? [] : [];
   }
 
+  /** The advice for a caller of a role that is not deployed; empty for any other name. */
+  adviceFor(name: string): string {
+    return this.#table?.some((role) => role.name === name) === true ? ` It is a role: cell deploy ${name}` : "";
+  }
+
   /** Whether a stored service is left alone because this agent plays no roles. */
   isOff({ releases }: StoredService): boolean {
     return this.#table === undefined && releases.some((release) => roleOf(release.package) !== undefined);

@@ -178,7 +178,7 @@ export class NucleusService implements Omit<AgentApi, "reach">, ReadingsApi {
   async activate(service: string): Promise<{ instances: number }> {
     this.local.assertOpen(`waking ${service}`);
     const stored = this.#catalog.get(service);
-    if (stored === undefined) throw this.#unknown("", service);
+    if (stored === undefined) throw this.#unknown("", service, this.local.roles.adviceFor(service));
     if (isStopped(stored)) throw stoppedError(service);
     return { instances: await this.#supervisor.wake(service, currentCall()?.signal) };
   }
