@@ -74,6 +74,7 @@ export {
 export { openLocked } from "./name_lock.ts";
 export { parseToml } from "./parse_toml.ts";
 export { type NodeSettings, readNodeFile } from "./node_file.ts";
+export { type Permit, PermitFile } from "./permit_file.ts";
 export { markProcess } from "./process_mark.ts";
 export { systemHomes } from "./system_homes.ts";
 export { TomlFile, type TomlTable } from "./toml_file.ts";

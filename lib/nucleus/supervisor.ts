@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { InstanceLoad } from "../agent_api/mod.ts";
 import { CellError, type Code, SECOND, toCellError } from "../base/mod.ts";
+import type { Variables } from "../cargo/mod.ts";
 import { formatInstanceId, runDirectory } from "../home/mod.ts";
 import { appendSystemLine, removeLogs } from "../logs/mod.ts";
 import { Activations, type Availability, endingError, isStopped, stoppedError } from "./activation.ts";
@@ -37,6 +38,8 @@ export interface SupervisorOptions {
   readonly rolesInside: readonly RoleEntry[];
   /** Services that are left alone as if they were not deployed. */
   readonly isOff: (service: StoredService) => boolean;
+  /** The variables of a worker, from those that are stored with its release. An error fails its start. */
+  environmentOf?(service: string, stored: Variables): Variables;
   readonly workerCommand: readonly string[];
   readonly heartbeatMs: number;
   log(line: string): void;
@@ -235,7 +238,8 @@ export class Supervisor {
     try {
       if (code === undefined) throw new Error(`release ${release} is gone`);
       this.#memory.assertRoom();
-      pid = this.processes.spawn(id, { release, package: code.package, env: code.env, isHeld });
+      const env = this.options.environmentOf?.(id.service, code.env) ?? code.env;
+      pid = this.processes.spawn(id, { release, package: code.package, env, isHeld });
     } catch (error) {
       this.#queue.push(...this.core.onSpawnFailed(id, (error as Error).message, this.now()));
       return;

@@ -29,7 +29,7 @@ export { type Addition, type CountingOperation, countInTxn } from "./count_in_tx
 export { deleteAll } from "./delete_all.ts";
 export { KeptLease } from "./kept_lease.ts";
 export { restoreSnapshot, saveSnapshot } from "./snapshot_file.ts";
-export { STORE_TIMEOUT_MS, StoreClient, type StoreClientOptions } from "./store_client.ts";
+export { isSilence, STORE_TIMEOUT_MS, StoreClient, type StoreClientOptions } from "./store_client.ts";
 export { type LockOptions, takeLock } from "./store_lock.ts";
 export { watchKeys, type WatchOptions } from "./store_watch.ts";
 export type * from "../consensus/role_api.ts";

@@ -5,6 +5,7 @@
  * - A lock that dies with its holder, and who holds it.
  * - Where a process comes from, and how a child ended that the runtime did not start.
  * - Putting another program in the place of this one.
+ * - Killing this process at a certain time, whatever it does then.
  * - Giving two processes the same memory.
  * - Not hearing of datagrams that did not arrive, nor of some that did.
  * - Losing a datagram that the kernel refuses to send.
@@ -41,6 +42,7 @@
 export { anonymousFile } from "./anonymous_file.ts";
 export { closeToOthers } from "./close_to_others.ts";
 export { controlGroups } from "./control_group.ts";
+export { bootMs, dieAt } from "./death_timer.ts";
 export { ignoreDatagramErrors } from "./datagram_errors.ts";
 export { type Dispensable, dropDatagrams } from "./datagram_filter.ts";
 export { loseNextDatagram } from "./datagram_loss.ts";

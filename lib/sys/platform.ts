@@ -66,6 +66,10 @@ export interface Platform {
   datagrams: DatagramPlatform | undefined;
   /** A resource of setrlimit(2) whose limit is inherited and has no effect; undefined where each of them has one. */
   unusedLimit: number | undefined;
+  /** The clock of clock_gettime(2) that goes on while the machine sleeps. */
+  bootClock: number;
+  /** Tried in order for timer_create(2); undefined where there is none. */
+  timerLibraries: readonly string[] | undefined;
 }
 
 const UCRED: PeerQuery = { kind: "ucred", level: 1, /* SOL_SOCKET */ option: 17 /* SO_PEERCRED */ };
@@ -115,6 +119,8 @@ const PLATFORMS: { [platform: string]: Platform } = {
       segment: { level: 17, option: 103 },
     },
     unusedLimit: 10, // RLIMIT_LOCKS
+    bootClock: 7, // CLOCK_BOOTTIME
+    timerLibraries: LINUX_MEMORY.namedLibraries,
   },
   darwin: {
     libraries: DARWIN_LIBRARIES,
@@ -124,6 +130,8 @@ const PLATFORMS: { [platform: string]: Platform } = {
     memory: DARWIN_MEMORY,
     datagrams: undefined,
     unusedLimit: undefined,
+    bootClock: 6, // CLOCK_MONOTONIC
+    timerLibraries: undefined,
   },
 };
 
@@ -164,6 +172,10 @@ export const SIGNAL_SET_BYTES_MAX = 128;
 
 /** Room for the `struct sigaction` of any platform: the largest has 152 bytes. */
 export const SIGNAL_ACTION_BYTES_MAX = 256;
+
+/** `struct sigevent` of Linux, in which zeros mean `SIGEV_SIGNAL`, and `TIMER_ABSTIME` of timer_settime(2). */
+export const SIGNAL_EVENT = { bytes: 64, signalAt: 8 };
+export const TIMER_ABSOLUTE = 1;
 
 /** This machine's row of the table. Throws UNIMPLEMENTED on a platform without one. */
 export function currentPlatform(): Platform {

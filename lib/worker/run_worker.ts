@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CANARY_VARIABLE, HELD_VARIABLE } from "../agent_api/mod.ts";
+import { CANARY_VARIABLE, FENCE_VARIABLE, HELD_VARIABLE } from "../agent_api/mod.ts";
 import { answerWithin } from "../base/mod.ts";
 import { claimInstance, markDescendants } from "../home/mod.ts";
 import { LogFile } from "../logs/mod.ts";
@@ -55,7 +55,17 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const signals = handleSignals(note);
   watchSignalHandlers(note);
   const guard = guardStart(worker.instance, note, "ends the process");
-  const { service, handlers } = await start(worker, isHeld, options, note, guard.fail).catch(guard.fail);
+  const fence = process.env[FENCE_VARIABLE];
+  const untilAllowed = async (species: string): Promise<void> => {
+    if (isHeld) await untilTurn(worker, species);
+    if (fence === undefined) return;
+    const { obeyPermit } = await import("./obey_permit.ts");
+    const noteNow = (line: string): void => (note(line), log.flush());
+    await obeyPermit({ service: worker.service, fence: Number(fence), isEnding: signals.isDraining, note: noteNow });
+  };
+  const { service, handlers } = await start(worker, { isHeld, untilAllowed }, options, note, guard.fail).catch(
+    guard.fail,
+  );
   guard.onServing();
   signals.onServing(service);
   const heartbeat = startHeartbeat(service, worker, log, handlers);
@@ -64,9 +74,15 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   await endProcess(DRAIN_MS_MAX, note);
 }
 
+/** When the code of the service may run. */
+interface Turn {
+  readonly isHeld: boolean;
+  untilAllowed(species: string): Promise<void>;
+}
+
 async function start(
   worker: WorkerArguments,
-  isHeld: boolean,
+  { isHeld, untilAllowed }: Turn,
   { sdk, threadPreload, roles }: WorkerOptions,
   note: (line: string) => void,
   fail: (error: unknown) => never,
@@ -93,7 +109,7 @@ async function start(
   delete process.env[CANARY_VARIABLE];
   const schemas = new Map([...Object.entries(manifest.imports), [service, schema] as const]);
   installModules({ sdk, schemas, importedNames: manifest.remoteImports });
-  if (isHeld) await untilTurn(worker, schema.species);
+  await untilAllowed(schema.species);
   prepareTree(opened, threadPreload);
   showFiles(opened, release, note);
   const serving = {

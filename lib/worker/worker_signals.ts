@@ -8,6 +8,8 @@ const EXIT_TERMINATED = 143;
 
 /** What a worker does about signals. */
 export interface Signals {
+  /** Whether SIGTERM has come. */
+  isDraining(): boolean;
   /** From now on SIGTERM drains this service. */
   onServing(service: RunningService): void;
 }
@@ -39,6 +41,7 @@ export function handleSignals(note: (line: string) => void): Signals {
     });
   });
   return {
+    isDraining: () => isDraining,
     onServing(service) {
       callHandlersAfter(service.stopped);
       serving = service;

@@ -1,14 +1,12 @@
 import { encodeCommand, type KeyValueStore, LeaseClock } from "../mod.ts";
 import type { Asker, StoreMember } from "./asker.ts";
 
-const TICK_MS = 25;
-
 /** The part of the leases that drivers have: each runs a `LeaseClock` while its member leads, and for one term. */
 export class LeaseKeepers {
   readonly #clocks = new WeakMap<StoreMember, { readonly term: number; readonly clock: LeaseClock }>();
   #isOver = false;
 
-  constructor(private readonly asker: Asker) {
+  constructor(private readonly asker: Asker, private readonly tickMs = 25) {
     this.#tick();
   }
 
@@ -40,7 +38,7 @@ export class LeaseKeepers {
   #tick(): void {
     const { timeline, ids } = this.asker.group;
     if (this.#isOver) return;
-    timeline.after(TICK_MS, () => this.#tick());
+    timeline.after(this.tickMs, () => this.#tick());
     for (const id of ids) {
       this.asker.on(id, (member, nowMs) => {
         const leases = this.#clockOf(member, nowMs)?.takeExpired(nowMs) ?? [];
