@@ -96,11 +96,14 @@ export class ClusterView {
 
   async #ask(agent: NucleusClient): Promise<ClusterState> {
     const [members, { services }] = await Promise.all([agent.members(), agent.status()]);
+    const self = members.find(({ isSelf }) => isSelf)!;
+    // While the network is off, instances tell the agent nothing, and its stream is up to five seconds late.
+    const watched = self.address === "" ? undefined : this.#watched;
     return {
       hasAgent: true,
-      self: members.find(({ isSelf }) => isSelf)!,
+      self,
       members,
-      instances: this.#watched ?? await agent.discover(),
+      instances: watched ?? await agent.discover(),
       deployed: services.filter(({ state }) => state !== "stopped").map(({ name }) => name),
       sleeping: services.filter(({ state }) => state === "idle").map(({ name }) => name),
     };
