@@ -19,7 +19,6 @@ export const discovery: Case = {
   async measure(context) {
     const { resources, binary } = context;
     const [here, there] = [await ClusterHome.up(context), await ClusterHome.up(context)];
-    await there.cell("call", "nucleus", "join", await here.token());
     resources.start([binary, "gateway", "--http", ANY_PORT, "--consul", ANY_PORT, "--dns", ANY_PORT], {
       env: { CELL_HOME: here.home },
     });
@@ -29,7 +28,8 @@ export const discovery: Case = {
     const url = `http://${status.consul}/v1/health/service/hello?passing`;
 
     const measurements: Measurement[] = [];
-    for (const [home, place] of [[here, "this node"], [there, "another node"]] as const) {
+    for (const [home, place] of [[here, "a single node"], [there, "another node"]] as const) {
+      if (home !== here) await home.cell("call", "nucleus", "join", await here.token());
       await home.cell("deploy", home.writeHello("hello"));
       const { times } = await takeTurns(ROUNDS, {
         async times() {
@@ -55,7 +55,10 @@ export const discovery: Case = {
     const echoServer = resources.start([process.execPath, join(import.meta.dir, "../floor/datagram_echo.ts")]);
     using echo = await Asker.of((await echoServer.answer() as { port: number }).port);
     const latency = await interleave(ROUNDS, () => dns.p50Micros(), () => echo.p50Micros());
-    return [...measurements, compare(latency, { metric: "p50 of an SRV query", unit: "us", reference: "raw Bun UDP echo" })];
+    return [
+      ...measurements,
+      compare(latency, { metric: "p50 of an SRV query", unit: "us", reference: "raw Bun UDP echo" }),
+    ];
   },
 };
 

@@ -13,6 +13,7 @@ import { codec } from "./codec.ts";
 import { CONSENSUS_CASES } from "./consensus/mod.ts";
 import { deploy } from "./deploy.ts";
 import { DHT_CASES } from "./dht/mod.ts";
+import { discovery } from "./discovery.ts";
 import { firstCall } from "./first_call.ts";
 import { fleet } from "./fleet.ts";
 import { idle } from "./idle.ts";
@@ -23,6 +24,7 @@ import { ROUTING_CASES } from "./routing/mod.ts";
 import { SHM_CASES } from "./shm/mod.ts";
 import { start } from "./start.ts";
 import { throughput } from "./throughput.ts";
+import { traces } from "./traces.ts";
 import { udp } from "./udp.ts";
 import { unixLatency } from "./unix_latency.ts";
 import { VIVALDI_CASES } from "./vivaldi/mod.ts";
@@ -49,6 +51,8 @@ export const CASES: readonly Case[] = [
   ...VIVALDI_CASES,
   ...CLUSTER_CASES,
   ...CONSENSUS_CASES,
+  discovery,
+  traces,
   udp,
   ...DHT_CASES,
 ];

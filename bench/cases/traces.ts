@@ -23,6 +23,8 @@ export const traces: Case = {
     };
     const traced = await callerOf("traced", "--env", `OTEL_EXPORTER_OTLP_ENDPOINT=${collector.url}`);
     const comparison = await interleave(ROUNDS, traced, await callerOf("plain"));
-    return [compare(comparison, { metric: "p50 of a call, 1 % sampled", unit: "us", reference: "without a collector" })];
+    return [
+      compare(comparison, { metric: "p50 of a call, 1 % sampled", unit: "us", reference: "without a collector" }),
+    ];
   },
 };

@@ -4,3 +4,4 @@ const { port } = await Bun.udpSocket({
   socket: { data: (socket, bytes, fromPort, from) => void socket.send(bytes, fromPort, from) },
 });
 console.log(JSON.stringify({ port }));
+export {};
