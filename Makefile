@@ -12,6 +12,7 @@ PREFIX ?= /usr/local
 SOURCES := main.ts $(shell find cmd sdk lib -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
 # The runtimes of generated clients are embedded as text.
 SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
+SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
 
 ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts
 
@@ -40,6 +41,7 @@ test-fleet: build
 
 # The gateway with real clients: Prometheus, HAProxy, nginx, dig and others. `.ci/run` runs it. TESTS names some files.
 test-gateway: build
+	@scripts/debian-packages.sh chromium
 	@$(BUN) test/gateway/clients/install.ts
 	@$(BUN) scripts/test.ts $(or $(TESTS),$(addprefix ./,$(wildcard test/gateway/*.story.ts)))
 
@@ -56,6 +58,7 @@ $(OUT): node_modules/.installed $(SOURCES) package.json scripts/build.ts
 check: node_modules/.installed
 	@$(BUN) check
 	@$(BUN) check -p examples
+	@$(BUN) check -p lib/gateway/dashboard/page
 	@scripts/check-cores.sh
 
 fmt: node_modules/.installed

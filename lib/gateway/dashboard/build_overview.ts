@@ -1,0 +1,151 @@
+import type { CatalogInstance, KeptService } from "../../agent_api/mod.ts";
+import { NUCLEUS } from "../../home/mod.ts";
+import { RECENT_MS, RECENT_MS_MAX } from "../../machine/mod.ts";
+import type { NodeFacts } from "../survey/mod.ts";
+import { callRows, methodRows, ratesOf } from "./call_rows.ts";
+import { callTroubles, type PlacedWork } from "./call_troubles.ts";
+import { instanceTroubles, keptTroubles, nodeTroubles } from "./find_troubles.ts";
+import { instanceRows, type Place, type PlacedInstance, placesOf } from "./instance_rows.ts";
+import type { Level, NodeRow, Overview, Rates, ServiceRow, Trouble } from "./overview_types.ts";
+
+/** The sources of an overview. */
+export interface OverviewSources {
+  readonly nodes: readonly NodeFacts[];
+  readonly catalog: readonly CatalogInstance[];
+  readonly kept: readonly KeptService[];
+  readonly rttMs: ReadonlyMap<string, number>;
+  readonly hasAgent: boolean;
+  usualP99Micros(service: string): number | undefined;
+}
+
+/** The cluster as a viewer sees it who may see these services. The agents are shown as nodes, not as a service. */
+export function buildOverview(sources: OverviewSources, maySee: (service: string) => boolean): Overview {
+  const { nodes, catalog, hasAgent } = sources;
+  const kept = new Map(sources.kept.filter(({ name }) => maySee(name)).map((service) => [service.name, service]));
+  const isShown = ({ service }: { service: string }) => service !== NUCLEUS && maySee(service);
+  // The cluster has replaced the replicas of a failed node once that node is no holder any more.
+  const isReplaced = ({ service, node, state }: Place | PlacedInstance) =>
+    state === "lost" && kept.get(service)?.holders.every((holder) => holder.node !== node) === true;
+  const perNode = nodes.map((facts) => {
+    const rows = instanceRows(facts, catalog).filter(isShown);
+    return { facts, rows, places: placesOf(facts, rows).filter(isShown) };
+  });
+  const rows = byService(perNode.flatMap(({ rows }) => rows).filter((row) => !isReplaced(row)));
+  const places = byService(perNode.flatMap(({ places }) => places).filter((place) => !isReplaced(place)));
+  const work = (spanMs: number): PlacedWork[] =>
+    nodes.flatMap((facts) => facts.work(spanMs).filter(isShown).map((one) => ({ ...one, node: facts.member.name })));
+  const allWork = work(RECENT_MS);
+  const [now, lately] = [byService(allWork), byService(work(RECENT_MS_MAX))];
+  const names = [...new Set([...places.keys(), ...kept.keys()])].sort();
+
+  const troubles = [
+    ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places, hasAgent))
+      .filter(({ service }) => service === null || (maySee(service) && !kept.has(service))),
+    ...[...kept.values()].flatMap(keptTroubles),
+    ...names.flatMap((name) => instanceTroubles(name, rows.get(name) ?? [], nodes)),
+    ...names.flatMap((name) =>
+      callTroubles(name, { now: now.get(name) ?? [], lately: lately.get(name) ?? [] }, sources.usualP99Micros(name))
+    ),
+  ].sort((a, b) => Number(b.level === "bad") - Number(a.level === "bad"));
+
+  const services = names.map((name) =>
+    serviceRow(name, {
+      rows: rows.get(name) ?? [],
+      places: places.get(name) ?? [],
+      work: now.get(name) ?? [],
+      kept: kept.get(name),
+      troubles: troubles.filter(({ service }) => service === name),
+    })
+  );
+  const levels = new Map(services.map(({ name, level }) => [name, level]));
+  return {
+    total: ratesOf(allWork),
+    troubles,
+    nodes: perNode.map(({ facts, rows }) => nodeRow(facts, rows, troubles, sources.rttMs.get(facts.member.id))),
+    services,
+    calls: callRows(nodes.flatMap(({ calls }) => calls), allWork, levels, maySee),
+  };
+}
+
+interface ServiceParts {
+  readonly rows: readonly PlacedInstance[];
+  readonly places: readonly Place[];
+  readonly work: readonly PlacedWork[];
+  readonly kept: KeptService | undefined;
+  readonly troubles: readonly Trouble[];
+}
+
+function serviceRow(name: string, { rows, places: reported, work, kept, troubles }: ServiceParts): ServiceRow {
+  const places = [...reported, ...emptyPlaces(kept, reported)];
+  const sum = (key: "up" | "wanted") => places.reduce((total, place) => total + place[key], 0);
+  const [up, wanted] = [sum("up"), kept === undefined ? sum("wanted") : kept.isStopped ? 0 : kept.wanted];
+  const isLacking = places.some(({ state }) => state === "lost");
+  return {
+    name,
+    level: worst(isLacking ? "warn" : up > 0 ? "ok" : "off", troubles),
+    up,
+    wanted,
+    keep: kept === undefined ? null : String(kept.keep),
+    notes: kept?.notes ?? [],
+    ...withOlderPercentiles(ratesOf(work), rows),
+    places: places.map(({ service: _, ...place }) => ({
+      ...place,
+      level: worst(place.level, troubles.filter(({ nodes }) => nodes.includes(place.node))),
+    })),
+    instances: rows.map(({ service: _, ...row }) => ({
+      ...row,
+      level: worst(row.level, troubles.filter(({ instances }) => instances.includes(`${row.node} ${row.instance}`))),
+    })),
+    methods: methodRows(work),
+  };
+}
+
+/** The nodes that should run a kept service and have nothing of it. */
+function emptyPlaces(kept: KeptService | undefined, reported: readonly Place[]): Place[] {
+  const holders = kept?.holders.filter(({ node, wanted }) =>
+    wanted > 0 && reported.every((place) => place.node !== node)
+  );
+  return (holders ?? []).map(({ node, state, wanted }) => (
+    { service: kept!.name, node, state, level: "off", up: 0, wanted, releases: [] }
+  ));
+}
+
+/** Where no instance has buckets, the highest percentiles of the instances stand for the service. */
+function withOlderPercentiles(rates: Rates, rows: readonly PlacedInstance[]): Rates {
+  const highest = (key: "p50Micros" | "p99Micros") => {
+    const told = rows.flatMap((row) => row[key] ?? []);
+    return rates[key] ?? (told.length === 0 ? null : Math.max(...told));
+  };
+  return { ...rates, p50Micros: highest("p50Micros"), p99Micros: highest("p99Micros") };
+}
+
+function nodeRow(
+  { member: { name, region, zone, state, version, isSelf }, error }: NodeFacts,
+  rows: readonly PlacedInstance[],
+  troubles: readonly Trouble[],
+  rttMs: number | undefined,
+): NodeRow {
+  const own = troubles.filter(({ service, nodes }) => service === null && nodes.includes(name));
+  return {
+    name,
+    region,
+    zone,
+    state,
+    level: worst(state === "left" ? "off" : "ok", own),
+    version,
+    isSelf,
+    rttMs: state === "alive" ? rttMs ?? null : null,
+    cpuShare: rows.reduce((sum, { cpuShare }) => sum + (cpuShare ?? 0), 0),
+    memoryBytes: rows.reduce((sum, { memoryBytes }) => sum + (memoryBytes ?? 0), 0),
+    note: error?.code === "PERMISSION_DENIED" ? "No figures: it is not managed from this node." : null,
+  };
+}
+
+function worst(level: Level, troubles: readonly Trouble[]): Level {
+  if (level === "bad" || troubles.some((trouble) => trouble.level === "bad")) return "bad";
+  return troubles.length > 0 ? "warn" : level;
+}
+
+function byService<T extends { readonly service: string }>(items: readonly T[]): Map<string, T[]> {
+  return Map.groupBy(items, ({ service }) => service);
+}

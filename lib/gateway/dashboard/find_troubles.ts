@@ -1,0 +1,97 @@
+import type { KeptService } from "../../agent_api/mod.ts";
+import { MINUTE, SECOND } from "../../base/mod.ts";
+import type { NodeFacts } from "../survey/mod.ts";
+import type { Place, PlacedInstance } from "./instance_rows.ts";
+import type { Trouble } from "./overview_types.ts";
+import { countText, durationText } from "./page/figure_text.ts";
+
+/** An instance that crashed and came back is worth a look for this long. */
+const RESTART_SHOWN_MS = 1 * MINUTE;
+/** A look may fail once, as while an agent restarts. */
+const UNANSWERED_MS = 3 * SECOND;
+const HEADLINES: { readonly [state: string]: string } = {
+  "crash-looping": "crashes again and again",
+  down: "is down",
+  degraded: "is degraded",
+  silent: "does not answer",
+};
+
+/** The troubles of a node as a whole. `places` are the services there that the viewer may see. */
+export function nodeTroubles(facts: NodeFacts, places: readonly Place[], hasAgent: boolean): Trouble[] {
+  const { member: { name, state, sinceMs, isSelf }, report, error, reportAgeMs } = facts;
+  const trouble = (
+    level: Trouble["level"],
+    headline: string,
+    detail: string | null,
+  ): Trouble[] => [{ level, service: null, nodes: [name], instances: [], headline, detail }];
+  if (state === "left") return [];
+  if (state === "failed") {
+    const lost = places.filter(({ wanted }) => wanted > 0).map(({ service }) => service);
+    const ran = lost.length === 0 ? "" : ` It ran ${lost.join(", ")}.`;
+    return trouble("bad", "has failed", `No sign of life for ${durationText(sinceMs)}.${ran}`);
+  }
+  if (state === "suspect") return trouble("warn", "does not answer", "The other nodes suspect that it has failed.");
+  if (error !== undefined) {
+    const isSilent = error.code !== "PERMISSION_DENIED" && reportAgeMs >= UNANSWERED_MS;
+    return isSilent ? trouble("warn", "does not answer", error.message) : [];
+  }
+  if (isSelf && !hasAgent && places.length > 0 && report?.readings.some(({ instance }) => instance.includes("@"))) {
+    return trouble("warn", "has no agent", "Nothing starts its instances again. cell up starts the agent.");
+  }
+  const services = new Set(report?.services.map((service) => service.name));
+  return (report?.problems ?? []).flatMap((line) => {
+    const [, first = "", rest] = /^([a-z0-9-]+)(?:: (.*)|@\d+ | is )/s.exec(line) ?? [];
+    if (!services.has(first)) return trouble("bad", "has a problem", line);
+    // The states of services and instances are told below. A line such as "shop: port 80 is closed" has no other place.
+    if (rest === undefined) return [];
+    return [{ level: "warn", service: first, nodes: [name], instances: [], headline: "has a problem", detail: rest }];
+  });
+}
+
+/** The troubles of the instances of one service: one for each state that is ill. A lost node is told once, as a node. */
+export function instanceTroubles(
+  service: string,
+  rows: readonly PlacedInstance[],
+  nodes: readonly NodeFacts[],
+): Trouble[] {
+  const about = (some: readonly PlacedInstance[]) => ({
+    service,
+    nodes: [...new Set(some.map(({ node }) => node))],
+    instances: some.map(({ node, instance }) => `${node} ${instance}`),
+  });
+  const isUp = rows.some(({ state }) => state === "up");
+  const ill = Map.groupBy(rows.filter(({ state }) => Object.hasOwn(HEADLINES, state)), ({ state }) => state);
+  const troubles = [...ill].map(([state, some]): Trouble => ({
+    level: some[0]!.level === "bad" || !isUp ? "bad" : "warn",
+    ...about(some),
+    headline: HEADLINES[state]!,
+    detail: some.map(({ instance, reason }) => reason === null ? instance : `${instance}: ${reason}`)[0]! +
+      (some.length > 1 ? ` (and ${some.length - 1} more)` : ""),
+  }));
+  const lost = rows.filter(({ state }) => state === "lost");
+  if (lost.length > 0 && lost.length === rows.length) {
+    troubles.push({ level: "bad", ...about(lost), headline: "has lost all its instances", detail: null });
+  }
+  const restartedMs = ({ node, instance }: PlacedInstance): number =>
+    nodes.find(({ member }) => member.name === node)?.restartedMs.get(instance) ?? Infinity;
+  const restarted = rows.filter((row) => row.level !== "bad" && restartedMs(row) < RESTART_SHOWN_MS);
+  if (restarted.length > 0 && troubles.length === 0) {
+    const detail = restarted.map((row) => `${row.instance} ${durationText(restartedMs(row))} ago`).join(", ");
+    troubles.push({ level: "warn", ...about(restarted), headline: "had to be started again", detail });
+  }
+  return troubles;
+}
+
+/** The trouble of a kept service that is not as it was asked for. */
+export function keptTroubles({ name, up, wanted, isStopped, holders, problems }: KeptService): Trouble[] {
+  if (problems.length === 0) return [];
+  const missing = isStopped ? 0 : wanted - up;
+  return [{
+    level: missing > 0 ? "bad" : "warn",
+    service: name,
+    nodes: holders.filter(({ state }) => ["missing", "failed", "skipped"].includes(state)).map(({ node }) => node),
+    instances: [],
+    headline: missing > 0 ? `misses ${missing} of ${countText(wanted, "replica")}` : "is not as it was asked for",
+    detail: problems.join("; "),
+  }];
+}

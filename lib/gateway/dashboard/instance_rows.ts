@@ -1,0 +1,90 @@
+import type { CatalogInstance } from "../../agent_api/mod.ts";
+import { SECOND } from "../../base/mod.ts";
+import { figuresOf } from "../../machine/mod.ts";
+import type { NodeFacts, NodeReport } from "../survey/mod.ts";
+import type { InstanceRow, Level, PlaceRow } from "./overview_types.ts";
+
+/** A busy process misses one look. One that has missed them for this long hangs. */
+const SILENT_MS = 2 * SECOND;
+const LEVELS: { readonly [state: string]: Level } = {
+  up: "ok",
+  starting: "off",
+  draining: "off",
+  idle: "off",
+  stopped: "off",
+  degraded: "warn",
+  silent: "warn",
+};
+const NO_WORK = { callsPerSecond: 0, errorsPerSecond: 0, p50Micros: null, p99Micros: null };
+
+/** The row of an instance, and its service. */
+export type PlacedInstance = InstanceRow & { readonly service: string };
+/** The row of a place, and its service. */
+export type Place = PlaceRow & { readonly service: string };
+
+/** The instances of one node. Without a report they are those of `catalog`, which has all nodes. */
+export function instanceRows(facts: NodeFacts, catalog: readonly CatalogInstance[]): PlacedInstance[] {
+  const { member: { id, name: node, state }, report } = facts;
+  if (state === "left") return [];
+  const rows = report === undefined
+    ? catalog.filter(({ nodeId }) => nodeId === id).map(({ service, instance, release, health }) => ({
+      ...unmeasured(service, instance, node, health),
+      release,
+    }))
+    : reportedRows(facts, report);
+  if (state !== "failed") return rows;
+  return rows.map(({ service, instance, release }) => ({ ...unmeasured(service, instance, node, "lost"), release }));
+}
+
+/** The services of one node: the deployed ones, asleep or not, and the ones of `cell run`. */
+export function placesOf({ member, report }: NodeFacts, rows: readonly PlacedInstance[]): Place[] {
+  if (member.state === "left") return [];
+  const deployed = new Map(report?.services.map((status) => [status.name, status]));
+  const running = Map.groupBy(rows, ({ service }) => service);
+  return [...new Set([...deployed.keys(), ...running.keys()])].map((service) => {
+    const [status, own] = [deployed.get(service), running.get(service) ?? []];
+    const up = own.filter(({ state }) => state === "up").length;
+    const isResting = status?.state === "idle" || status?.state === "stopped";
+    const state = member.state === "failed" && !isResting ? "lost" : status?.state ?? own[0]!.state;
+    const releases = status?.releases.map(({ number }) => number) ??
+      [...new Set(own.flatMap((row) => row.release ?? []))];
+    const wanted = isResting ? 0 : Math.max(status?.replicas ?? own.length, Math.min(1, own.length));
+    return { service, node: member.name, state, level: levelOf(state), up, wanted, releases };
+  });
+}
+
+function reportedRows(facts: NodeFacts, { readings, instances, problems }: NodeReport): PlacedInstance[] {
+  const live = new Map(readings.map((reading) => [reading.instance, reading]));
+  const known = new Map(instances.map((status) => [status.instance, status]));
+  const work = Map.groupBy(facts.work(), ({ instance }) => instance);
+  return [...new Set([...known.keys(), ...live.keys()])].map((instance) => {
+    const [reading, status] = [live.get(instance), known.get(instance)];
+    const told = status?.state ?? "up";
+    const state = told === "up" && (facts.silentMs.get(instance) ?? 0) >= SILENT_MS ? "silent" : told;
+    const { cpuShare, ...rates } = figuresOf(work.get(instance) ?? []);
+    // A worker of the released version has no buckets. Its heartbeat has the percentiles since its start.
+    const load = reading?.counters?.totals === null && rates.callsPerSecond > 0 ? status?.load : undefined;
+    // The line of `cell health` has the error from the instance's log, too.
+    const lead = `${instance} is ${told}: `;
+    return {
+      ...unmeasured((status ?? reading)!.service, instance, facts.member.name, state),
+      ...rates,
+      ...(load != null && { p50Micros: load.p50Micros, p99Micros: load.p99Micros }),
+      reason: problems.find((line) => line.startsWith(lead))?.slice(lead.length) ?? status?.reason ?? null,
+      release: status?.release ?? null,
+      uptimeMs: reading?.counters?.uptimeMs ?? status?.uptimeMs ?? null,
+      restarts: status?.restarts ?? 0,
+      cpuShare: reading === undefined ? null : reading.cpuMs === null ? status?.load?.cpuShare ?? null : cpuShare,
+      memoryBytes: reading?.memoryBytes ?? null,
+    };
+  });
+}
+
+function unmeasured(service: string, instance: string, node: string, state: string): PlacedInstance {
+  const unknown = { reason: null, release: null, uptimeMs: null, restarts: 0, cpuShare: null, memoryBytes: null };
+  return { service, instance, node, state, level: levelOf(state), ...unknown, ...NO_WORK };
+}
+
+function levelOf(state: string): Level {
+  return LEVELS[state] ?? "bad";
+}

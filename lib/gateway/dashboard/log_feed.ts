@@ -1,0 +1,132 @@
+import type { LogQuery, Member, RemoteLogLine } from "../../agent_api/mod.ts";
+import { CONTROLS, escapeControl, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { NUCLEUS } from "../../home/mod.ts";
+import type { NodeFacts } from "../survey/mod.ts";
+import type { LogBatch, LogRow } from "./overview_types.ts";
+
+/** Lines are sent this often. */
+export const BATCH_MS = 250 * MS;
+/** Nobody reads more, and a page would stall. Of a flood the newest lines are kept. */
+export const BATCH_ROWS_MAX = 250;
+/** Logs that one page follows at once, one for each service and node. */
+export const FOLLOWED_MAX = 48;
+/** Each log begins with its last lines. A filter looks further back. */
+const LAST_LINES = 40;
+const LAST_LINES_FILTERED = 2000;
+const TEXT_LENGTH_MAX = 2000;
+/** A log that could not be followed is tried again after this time. */
+const RETRY_MS = 3 * SECOND;
+const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");
+
+/** The lines that a page wants. */
+export interface LogFilter {
+  /** Undefined for all services. The agents' logs come only by name. */
+  readonly service: string | undefined;
+  /** Words that a line has to have, in any case, in its text, instance or node. "-word" is one that it must not have. */
+  readonly match: string;
+  maySee(service: string): boolean;
+}
+
+/** The part of the survey that a feed needs. */
+export interface LogSource {
+  nodes(): readonly Pick<NodeFacts, "member" | "report">[];
+  logs(member: Member, query: LogQuery, signal: AbortSignal): AsyncIterable<RemoteLogLine>;
+}
+
+interface Followed {
+  readonly ending: AbortController;
+  /** Undefined while it is followed. */
+  retryAtMs: number | undefined;
+  /** The time of its last line. */
+  lastTime: number | undefined;
+  isRefused: boolean;
+}
+
+/** The logs of all nodes for one page. Services and nodes that come later are followed, too. */
+export class LogFeed implements Disposable {
+  readonly #followed = new Map<string, Followed>();
+  readonly #words: readonly string[];
+  #rows: LogRow[] = [];
+  #skipped = 0;
+  #batches = 0;
+
+  constructor(private readonly source: LogSource, private readonly filter: LogFilter) {
+    this.#words = filter.match.toLowerCase().split(/\s+/).filter((word) => word !== "" && word !== "-");
+  }
+
+  /** The lines since the last batch. `nowMs` is monotonic. */
+  take(nowMs: number): LogBatch {
+    const unfollowed = this.#followAll(nowMs);
+    this.#trim();
+    // The old lines that each log begins with are no flood.
+    const batch = { rows: this.#rows, skipped: this.#batches++ * BATCH_MS < SECOND ? 0 : this.#skipped, unfollowed };
+    this.#rows = [];
+    this.#skipped = 0;
+    return batch;
+  }
+
+  [Symbol.dispose](): void {
+    for (const { ending } of this.#followed.values()) ending.abort();
+  }
+
+  /** Returns how many logs are left out. */
+  #followAll(nowMs: number): number {
+    const { service: only, maySee } = this.filter;
+    const wanted = this.source.nodes().flatMap(({ member, report }) => {
+      if (report === undefined || member.state === "left") return [];
+      const names = new Set([...report.services.map(({ name }) => name), ...(only === NUCLEUS ? [NUCLEUS] : [])]);
+      return [...names].filter((name) => maySee(name) && (only ?? name) === name)
+        .map((service) => ({ key: `${member.id} ${service}`, member, service }));
+    });
+    const chosen = new Map(wanted.slice(0, FOLLOWED_MAX).map((log) => [log.key, log]));
+    for (const [key, { ending }] of this.#followed) {
+      if (chosen.has(key)) continue;
+      ending.abort();
+      this.#followed.delete(key);
+    }
+    for (const { key, member, service } of chosen.values()) {
+      const followed = this.#followed.get(key) ??
+        { ending: new AbortController(), retryAtMs: nowMs, lastTime: undefined, isRefused: false };
+      this.#followed.set(key, followed);
+      if (member.state !== "failed" && nowMs >= (followed.retryAtMs ?? Infinity)) {
+        void this.#follow(member, service, followed, nowMs);
+      }
+    }
+    return wanted.length - [...this.#followed.values()].filter(({ isRefused }) => !isRefused).length;
+  }
+
+  async #follow(member: Member, service: string, followed: Followed, nowMs: number): Promise<void> {
+    const { lastTime, ending } = followed;
+    const last = this.#words.length > 0 ? LAST_LINES_FILTERED : LAST_LINES;
+    const query = { service, last, follow: true, ...(lastTime !== undefined && { since: new Date(lastTime + 1) }) };
+    followed.retryAtMs = undefined;
+    followed.isRefused = false;
+    try {
+      for await (const line of this.source.logs(member, query, ending.signal)) {
+        followed.lastTime = line.time.getTime();
+        this.#add(member.name, line);
+      }
+    } catch (error) {
+      // A node that does not answer is among the troubles, and a service without a log has no lines yet.
+      followed.isRefused = toCellError(error).code === "RESOURCE_EXHAUSTED";
+    }
+    followed.retryAtMs = nowMs + RETRY_MS;
+  }
+
+  #add(node: string, { instance, time, stream, text: raw }: RemoteLogLine): void {
+    const plain = Bun.stripANSI(raw);
+    if (this.#words.length > 0) {
+      const searched = `${node} ${instance} ${stream} ${plain}`.toLowerCase();
+      const fits = (word: string) => word.startsWith("-") ? !searched.includes(word.slice(1)) : searched.includes(word);
+      if (!this.#words.every(fits)) return;
+    }
+    const cut = plain.length > TEXT_LENGTH_MAX ? `${plain.slice(0, TEXT_LENGTH_MAX).toWellFormed()}…` : plain;
+    const text = cut.replaceAll("\t", "  ").replace(CONTROL, escapeControl);
+    if (this.#rows.push({ time: time.getTime(), node, instance, stream, text }) >= 2 * BATCH_ROWS_MAX) this.#trim();
+  }
+
+  #trim(): void {
+    this.#skipped += Math.max(0, this.#rows.length - BATCH_ROWS_MAX);
+    this.#rows = this.#rows.sort((a, b) => a.time - b.time).slice(-BATCH_ROWS_MAX);
+  }
+}

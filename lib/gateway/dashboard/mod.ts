@@ -1,0 +1,16 @@
+/**
+ * The dashboard at `/`: a person sees within five seconds that something is wrong, and where.
+ *
+ * **The gateway judges, the page draws.** Every second the gateway turns its survey into an `Overview`
+ * (`build_overview.ts`) with a list of troubles (`find_troubles.ts`). Both are pure functions. The page puts the troubles
+ * first, and marks their service and node in every picture.
+ *
+ * **Two streams of JSON lines**: `/_cell/live` has the history and then an overview a second, `/_cell/logs` the lines of all
+ * nodes. The page reads them with `fetch`, because an EventSource cannot send a token. Both have only the services that the
+ * token may see. The files of the page hold no data and need no token.
+ *
+ * **The page is plain modules** (`page/`), type-checked against the DOM. A macro strips their types while Cell is built.
+ * `page/elements.ts` is the one place that touches the document, and it writes text and attributes only. The page's policy
+ * forbids HTML from strings, so a name or a log line cannot become markup.
+ */
+export { serveDashboard } from "./serve_dashboard.ts";

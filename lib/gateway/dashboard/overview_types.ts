@@ -1,0 +1,143 @@
+/** The lines that the gateway sends to the page. It imports nothing: the page is checked without the runtime's types. */
+
+/** "off": it does not run, and need not. */
+export type Level = "ok" | "off" | "warn" | "bad";
+
+/** Rates and percentiles of the last seconds. */
+export interface Rates {
+  callsPerSecond: number;
+  errorsPerSecond: number;
+  p50Micros: number | null;
+  p99Micros: number | null;
+}
+
+/** Something that is wrong, and where. */
+export interface Trouble {
+  level: "warn" | "bad";
+  /** Null for a trouble of a whole node. */
+  service: string | null;
+  /** Names; empty when the trouble has no place. */
+  nodes: string[];
+  /** The instances that it is about, as "NODE INSTANCE". */
+  instances: string[];
+  /** Continues the name of the service, or of the node: "crashes again and again". */
+  headline: string;
+  detail: string | null;
+}
+
+/** An instance, or the place of one that is missing. */
+export interface InstanceRow extends Rates {
+  instance: string;
+  node: string;
+  /** The state of `cell ps`, or "lost" on a node that has failed. */
+  state: string;
+  level: Level;
+  reason: string | null;
+  release: number | null;
+  uptimeMs: number | null;
+  restarts: number;
+  cpuShare: number | null;
+  memoryBytes: number | null;
+}
+
+/** A service on one node. */
+export interface PlaceRow {
+  node: string;
+  /** Such as "up", "idle", "stopped", "lost". */
+  state: string;
+  level: Level;
+  up: number;
+  wanted: number;
+  releases: number[];
+}
+
+/** The calls of one method in the whole cluster. */
+export interface MethodRow extends Rates {
+  method: string;
+  /** Of its errors, the most frequent first. */
+  codes: string[];
+}
+
+/** A service in the whole cluster. */
+export interface ServiceRow extends Rates {
+  name: string;
+  level: Level;
+  up: number;
+  wanted: number;
+  /** How the cluster keeps it: "3", "every-node". Null for a service that was deployed or run by hand. */
+  keep: string | null;
+  notes: string[];
+  places: PlaceRow[];
+  instances: InstanceRow[];
+  methods: MethodRow[];
+}
+
+/** A member of the cluster. */
+export interface NodeRow {
+  name: string;
+  region: string;
+  zone: string;
+  state: string;
+  level: Level;
+  version: string;
+  isSelf: boolean;
+  /** From the gateway's node. */
+  rttMs: number | null;
+  /** Of the instances that are shown. */
+  cpuShare: number;
+  memoryBytes: number;
+  /** Why it has no figures, where that is no trouble. */
+  note: string | null;
+}
+
+/** The calls of one service to another, as the called one has timed them. */
+export interface CallRow extends Rates {
+  /** Empty for commands and scripts, "*" for services that are not told apart. */
+  from: string;
+  to: string;
+  level: Level;
+}
+
+/** The cluster at one moment. Lists are sorted by name, troubles by their weight. */
+export interface Overview {
+  total: Rates;
+  troubles: Trouble[];
+  nodes: NodeRow[];
+  services: ServiceRow[];
+  calls: CallRow[];
+}
+
+/** One step of a service's graphs: calls and errors a second, p50 and p99 in microseconds. */
+export type Point = [calls: number, errors: number, p50: number | null, p99: number | null];
+
+/** The newest points of each service. All lists end at the same time. */
+export interface HistoryPart {
+  stepMs: number;
+  pointsMax: number;
+  points: [service: string, points: Point[]][];
+}
+
+/** A line of `/_cell/live`. The first has the whole history, later ones the points that are new. */
+export interface LiveLine {
+  overview: Overview;
+  history: HistoryPart;
+}
+
+/** One line of a log. */
+export interface LogRow {
+  /** Epoch milliseconds. */
+  time: number;
+  node: string;
+  instance: string;
+  stream: string;
+  text: string;
+}
+
+/** A line of `/_cell/logs`. */
+export interface LogBatch {
+  rows: LogRow[];
+  /** Lines that were left out because too many came. */
+  skipped: number;
+  /** Logs that are not followed because there are too many. */
+  unfollowed: number;
+}

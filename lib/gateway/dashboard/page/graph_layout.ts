@@ -1,0 +1,154 @@
+/**
+ * A layered drawing of a directed graph (Sugiyama, Tagawa and Toda): callers before the services that they call. Boxes stand
+ * in every second layer. An arrow has a slot of its own in each layer that it crosses, and its label takes the first one, so
+ * no label covers a box, a label or another arrow.
+ */
+
+/** Sweeps that sort the layers, and sweeps that straighten the arrows. */
+const SWEEPS = 8;
+/** The room of an arrow that only passes a layer. */
+const PASSING = 8;
+
+/** An extent in the direction of the calls, and across it. */
+export interface Size {
+  readonly along: number;
+  readonly across: number;
+}
+
+/** The middle of something in the drawing. */
+export type Spot = Size;
+
+/** The graph to draw. Both ends of each arrow are among the boxes, and differ. */
+export interface Graph {
+  readonly boxes: ReadonlyMap<string, Size>;
+  readonly arrows: readonly { readonly from: string; readonly to: string; readonly label: Size }[];
+  /** Between neighbours. */
+  readonly gap: Size;
+}
+
+/** The drawing. */
+export interface Layout {
+  readonly size: Size;
+  readonly boxes: ReadonlyMap<string, Spot>;
+  /** In the graph's order. `way` leads from the edge of the caller's box to that of the called one. */
+  readonly arrows: readonly { readonly way: readonly Spot[]; readonly label: Spot }[];
+}
+
+interface Slot {
+  readonly size: Size;
+  readonly before: Slot[];
+  readonly after: Slot[];
+  readonly layer: number;
+  across: number;
+}
+
+/** The same graph always gets the same drawing. */
+export function layOut({ boxes, arrows, gap }: Graph): Layout {
+  const ranks = ranksOf([...boxes.keys()], arrows);
+  const layers: Slot[][] = [];
+  const add = (layer: number, size: Size): Slot => {
+    const slot = { size, before: [], after: [], layer, across: 0 };
+    (layers[layer] ??= []).push(slot);
+    return slot;
+  };
+  const slots = new Map([...boxes].map(([name, size]) => [name, add(2 * ranks.get(name)!, size)]));
+  const chains = arrows.map(({ from, to, label }) => {
+    const [first, last] = [slots.get(from)!, slots.get(to)!].sort((a, b) => a.layer - b.layer) as [Slot, Slot];
+    const chain = [first];
+    for (let layer = first.layer + 1; layer <= last.layer; layer++) {
+      const slot = layer === last.layer ? last : add(layer, chain.length === 1 ? label : { along: 0, across: PASSING });
+      chain.at(-1)!.after.push(slot);
+      slot.before.push(chain.at(-1)!);
+      chain.push(slot);
+    }
+    return { chain, isBack: first !== slots.get(from) };
+  });
+  arrange(layers, gap.across);
+
+  const depths = layers.map((layer) => Math.max(...layer.map(({ size }) => size.along)));
+  const starts = depths.map((_, layer) => depths.slice(0, layer).reduce((sum, depth) => sum + depth + gap.along, 0));
+  const all = layers.flat();
+  const least = Math.min(...all.map(({ across, size }) => across - size.across / 2));
+  const spot = ({ layer, across }: Slot, offset = 0): Spot => (
+    { along: starts[layer]! + depths[layer]! / 2 + offset, across: across - least }
+  );
+  return {
+    size: {
+      along: starts.at(-1)! + depths.at(-1)!,
+      across: Math.max(...all.map(({ across, size }) => across + size.across / 2)) - least,
+    },
+    boxes: new Map([...slots].map(([name, slot]) => [name, spot(slot)])),
+    arrows: chains.map(({ chain, isBack }) => {
+      const through = chain.slice(1, -1).flatMap((slot) =>
+        [-1, 1].map((side) => spot(slot, side * depths[slot.layer]! / 2))
+      );
+      const [first, last] = [chain[0]!, chain.at(-1)!];
+      const way = [spot(first, first.size.along / 2), ...through, spot(last, -last.size.along / 2)];
+      return { way: isBack ? way.reverse() : way, label: spot(chain[1]!) };
+    }),
+  };
+}
+
+/** The longest way to each box. An arrow that closes a circle counts as pointing the other way. */
+function ranksOf(names: readonly string[], arrows: Graph["arrows"]): Map<string, number> {
+  const called = Map.groupBy(arrows, ({ from }) => from);
+  const order: string[] = [];
+  const seen = new Set<string>();
+  const visit = (name: string): void => {
+    if (seen.has(name)) return;
+    seen.add(name);
+    for (const { to } of called.get(name) ?? []) visit(to);
+    order.unshift(name);
+  };
+  for (const name of [...names.filter((name) => arrows.every(({ to }) => to !== name)), ...names]) visit(name);
+  const ranks = new Map<string, number>();
+  for (const name of order) {
+    const neighbours = arrows.flatMap(({ from, to }) => to === name ? [from] : from === name ? [to] : []);
+    ranks.set(name, Math.max(-1, ...neighbours.map((other) => ranks.get(other) ?? -1)) + 1);
+  }
+  // A box that nobody calls moves up to the first one that it calls.
+  for (const name of order.filter((one) => ranks.get(one) === 0 && called.has(one))) {
+    const neighbours = arrows.flatMap(({ from, to }) => to === name ? [from] : from === name ? [to] : []);
+    ranks.set(name, Math.min(...neighbours.map((other) => ranks.get(other)!)) - 1);
+  }
+  return ranks;
+}
+
+/** Moves each slot towards the middle of its neighbours: first in the order of its layer, then only in its place. */
+function arrange(layers: Slot[][], gap: number): void {
+  for (const layer of layers) place(layer, layer.map(() => 0), gap);
+  for (let sweep = 0; sweep < 2 * SWEEPS; sweep++) {
+    const [isDown, sorts] = [sweep % 2 === 0, sweep < SWEEPS];
+    for (const layer of isDown ? layers : layers.toReversed()) {
+      const wish = ({ before, after, across }: Slot): number => {
+        const neighbours = sorts ? (isDown ? before : after) : [...before, ...after];
+        return neighbours.length === 0
+          ? across
+          : neighbours.reduce((sum, one) => sum + one.across, 0) / neighbours.length;
+      };
+      if (sorts) layer.sort((a, b) => wish(a) - wish(b));
+      place(layer, layer.map(wish), gap);
+    }
+  }
+}
+
+/** Puts the slots as near to their wishes as their order and room allow: neighbours that collide move as one. */
+function place(layer: readonly Slot[], wishes: readonly number[], gap: number): void {
+  const offsets = layer.map((slot, at) =>
+    layer.slice(0, at).reduce((sum, { size }) => sum + size.across + gap, slot.size.across / 2)
+  );
+  const groups: { count: number; shift: number }[] = [];
+  for (const [at, wish] of wishes.entries()) {
+    let group = { count: 1, shift: wish - offsets[at]! };
+    while (groups.length > 0 && groups.at(-1)!.shift > group.shift) {
+      const { count, shift } = groups.pop()!;
+      group = {
+        count: count + group.count,
+        shift: (shift * count + group.shift * group.count) / (count + group.count),
+      };
+    }
+    groups.push(group);
+  }
+  const shifts = groups.flatMap(({ count, shift }) => new Array<number>(count).fill(shift));
+  for (const [at, slot] of layer.entries()) slot.across = offsets[at]! + shifts[at]!;
+}

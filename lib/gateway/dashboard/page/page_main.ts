@@ -1,0 +1,180 @@
+/** The page's state and its events. Every event changes the state and draws all of it again. */
+import type { LiveLine, LogBatch } from "../overview_types.ts";
+import { show } from "./elements.ts";
+import { iconUrl } from "./level_marks.ts";
+import { followLines } from "./live_lines.ts";
+import { withBatch } from "./log_view.ts";
+import { type Graphs, type PageState, withHistory } from "./page_state.ts";
+import { pageView } from "./page_view.ts";
+import { needsToken, verdictOf } from "./verdict_view.ts";
+
+const [TOKEN_KEY, THEME_KEY] = ["cell-token", "cell-theme"];
+/** The gateway sends an overview every second, and a batch of logs at least every ten. */
+const [LIVE_SILENT_MS, LOGS_SILENT_MS] = [4000, 25_000];
+/** A filter is applied when the typing pauses for this long. */
+const TYPING_MS = 250;
+/** The padding of a card on both sides. */
+const CARD_PADDING = 34;
+const NO_GRAPHS: Graphs = { stepMs: 0, points: new Map() };
+
+const state: PageState = {
+  overview: undefined,
+  receivedAt: 0,
+  outage: undefined,
+  hasToken: false,
+  graphs: NO_GRAPHS,
+  pointer: undefined,
+  selected: selectedByAddress(),
+  showsAllTroubles: false,
+  pictureWidth: 0,
+  logs: { lines: [], match: "", isPaused: false, skipped: 0, unfollowed: 0, outage: undefined },
+};
+let token: string | undefined;
+let stopLive = (): void => {};
+let stopLogs = (): void => {};
+let typing: ReturnType<typeof setTimeout> | undefined;
+
+function find<Found extends Element = HTMLElement>(selector: string): Found | null {
+  return document.querySelector<Found>(selector);
+}
+
+function selectedByAddress(): string | undefined {
+  return /^#\/([a-z0-9-]+)$/.exec(location.hash)?.[1];
+}
+
+/** A browser may refuse its storage; the value then lasts as long as the page. Null removes it, undefined only reads. */
+function stored(storage: "localStorage" | "sessionStorage", key: string, value?: string | null): string | undefined {
+  try {
+    if (value === null) globalThis[storage].removeItem(key);
+    else if (value !== undefined) globalThis[storage].setItem(key, value);
+    return globalThis[storage].getItem(key) ?? undefined;
+  } catch {
+    return value ?? undefined;
+  }
+}
+
+function draw(): void {
+  const { level, text } = verdictOf(state);
+  document.title = `${text} · Cell`;
+  const icon = find<HTMLLinkElement>("link[rel=icon]")!;
+  if (icon.href !== iconUrl(level)) icon.href = iconUrl(level);
+  if (document.hidden) return;
+  const before = find("#log-lines");
+  const followsEnd = before === null || before.scrollHeight - before.scrollTop - before.clientHeight < 24;
+  show(find("#page")!, pageView(state));
+  if (followsEnd) find("#log-lines")?.scrollTo({ top: 1e9 });
+  const choice = find<HTMLSelectElement>("#log-service");
+  if (choice !== null && choice.value !== (state.selected ?? "")) choice.value = state.selected ?? "";
+  const width = (find("#calls")?.offsetWidth ?? CARD_PADDING) - CARD_PADDING;
+  if (width === state.pictureWidth) return;
+  state.pictureWidth = width;
+  show(find("#page")!, pageView(state));
+}
+
+/** The token is kept for this tab only. */
+function connect(given?: string | null): void {
+  token = stored("sessionStorage", TOKEN_KEY, given);
+  state.hasToken = token !== undefined;
+  stopLive();
+  stopLive = followLines<LiveLine>({ url: "_cell/live", token, silentMs: LIVE_SILENT_MS }, {
+    onLine({ overview, history }, isFirst) {
+      const graphs = withHistory(isFirst ? NO_GRAPHS : state.graphs, history);
+      Object.assign(state, { overview, graphs, receivedAt: Date.now(), outage: undefined });
+      if (isFirst) followLogs();
+      draw();
+    },
+    onOutage(outage) {
+      state.outage = outage;
+      stopLogs();
+      if (needsToken(outage)) {
+        Object.assign(state, { overview: undefined, logs: { ...state.logs, lines: [], match: "" } });
+      }
+      draw();
+    },
+  });
+}
+
+/** Follows the logs that the controls ask for. A page that is paused or hidden follows none. */
+function followLogs(): void {
+  stopLogs();
+  if (state.logs.isPaused || document.hidden || state.overview === undefined) return;
+  const query = new URLSearchParams({ match: state.logs.match, ...(state.selected && { service: state.selected }) });
+  stopLogs = followLines<LogBatch>({ url: `_cell/logs?${query}`, token, silentMs: LOGS_SILENT_MS }, {
+    onLine(batch, isFirst) {
+      state.logs = withBatch(isFirst ? { ...state.logs, lines: [], skipped: 0 } : state.logs, batch);
+      draw();
+    },
+    onOutage(outage) {
+      state.logs = { ...state.logs, outage, ...(outage.status !== undefined && { lines: [] }) };
+      draw();
+    },
+  });
+}
+
+function setTheme(theme: string | undefined): void {
+  if (theme !== undefined) document.documentElement.dataset["theme"] = theme;
+}
+
+const BUTTONS: { readonly [id: string]: () => void } = {
+  theme() {
+    const now = document.documentElement.dataset["theme"];
+    const isDark = now === undefined ? matchMedia("(prefers-color-scheme: dark)").matches : now === "dark";
+    setTheme(stored("localStorage", THEME_KEY, isDark ? "light" : "dark"));
+  },
+  "forget-token": () => connect(null),
+  "all-troubles": () => void (state.showsAllTroubles = !state.showsAllTroubles),
+  "log-pause"() {
+    state.logs.isPaused = !state.logs.isPaused;
+    followLogs();
+  },
+};
+
+addEventListener("click", ({ target }) => {
+  BUTTONS[(target as Element).closest("button")?.id ?? ""]?.();
+  draw();
+});
+addEventListener("submit", (event) => {
+  event.preventDefault();
+  // A header takes only these characters, and a pasted token often brings others along.
+  connect(find<HTMLInputElement>("#token")!.value.replace(/[^!-~]/g, ""));
+});
+addEventListener("input", ({ target }) => {
+  const { id, value } = target as HTMLInputElement;
+  if (id === "log-service") location.hash = `#/${value}`;
+  if (id !== "log-match") return;
+  state.logs.match = value.trim();
+  clearTimeout(typing);
+  typing = setTimeout(followLogs, TYPING_MS);
+});
+addEventListener("hashchange", () => {
+  state.selected = selectedByAddress();
+  followLogs();
+  draw();
+  if (document.activeElement?.id !== "log-service") find("tr.details")?.scrollIntoView({ block: "nearest" });
+});
+addEventListener("keydown", (event) => {
+  if (event.target instanceof HTMLInputElement || event.ctrlKey || event.metaKey || event.altKey) return;
+  if (event.key === "Escape") location.hash = "#/";
+  if (event.key !== "/") return;
+  event.preventDefault();
+  find("#log-match")?.focus();
+});
+for (const type of ["pointermove", "pointerout"] as const) {
+  addEventListener(type, ({ target, clientX, relatedTarget }) => {
+    const graph = ((type === "pointerout" ? relatedTarget : target) as Element | null)?.closest?.(".spark");
+    const { left = 0, width = 0 } = graph?.getBoundingClientRect() ?? {};
+    const pointer = width === 0 ? undefined : Math.min(1, Math.max(0, (clientX - left) / width));
+    if (pointer === state.pointer) return;
+    state.pointer = pointer;
+    draw();
+  });
+}
+addEventListener("resize", draw);
+document.addEventListener("visibilitychange", () => {
+  followLogs();
+  draw();
+});
+
+setTheme(stored("localStorage", THEME_KEY));
+draw();
+connect();

@@ -1,0 +1,60 @@
+import type { Overview } from "../overview_types.ts";
+import { callPicture } from "./call_picture.ts";
+import { type Child, h, type Shape } from "./elements.ts";
+import { logView } from "./log_view.ts";
+import { nodePicture } from "./node_picture.ts";
+import type { PageState } from "./page_state.ts";
+import { serviceTable } from "./service_table.ts";
+import { needsToken, tokenView, verdictView } from "./verdict_view.ts";
+
+/** The whole page. */
+export function pageView(state: PageState): Child {
+  const { overview, outage } = state;
+  const content = needsToken(outage)
+    ? tokenView(state)
+    : [verdictView(state), overview && clusterView(state, overview)];
+  return [topBar(state), h("main", { class: outage && "stale" }, content)];
+}
+
+function topBar({ overview, hasToken }: PageState): Shape {
+  const logo = h(
+    "svg",
+    { class: "logo", viewBox: "0 0 24 24", "aria-hidden": "true" },
+    h("circle", { class: "membrane", cx: 12, cy: 12, r: 10 }),
+    h("circle", { cx: 14.5, cy: 10, r: 3.6 }),
+  );
+  return h(
+    "header",
+    { id: "top" },
+    h("span", { class: "brand" }, logo, "cell"),
+    h("span", { class: "note" }, overview?.nodes.find(({ isSelf }) => isSelf)?.name),
+    hasToken && h("button", { key: "forget", id: "forget-token" }, "Forget token"),
+    h("button", { key: "theme", id: "theme" }, "Light / dark"),
+  );
+}
+
+function clusterView(state: PageState, overview: Overview): Child {
+  const { selected, pictureWidth } = state;
+  const heading = (title: string, note: string) =>
+    h("header", {}, h("h2", {}, title), h("span", { class: "note" }, note));
+  return [
+    h(
+      "div",
+      { key: "pictures", class: "pictures" },
+      h(
+        "section",
+        { id: "calls", class: "card" },
+        heading("Calls", "median time in the called service"),
+        callPicture(overview, selected, pictureWidth),
+      ),
+      h(
+        "section",
+        { id: "nodes", class: "card" },
+        heading("Nodes", "one sign for each instance"),
+        h("div", { class: "regions" }, nodePicture(overview, selected)),
+      ),
+    ),
+    h("section", { key: "services", id: "services", class: "card" }, serviceTable(state, overview.services)),
+    h("section", { key: "logs", id: "logs", class: "card" }, logView(state)),
+  ];
+}

@@ -1,0 +1,33 @@
+import { h, type Shape } from "./elements.ts";
+
+const [WIDTH, HEIGHT, PADDING] = [360, 30, 2];
+
+/** The values as a line above zero, the newest at the right edge. A null is a gap. `pointer` is from 0 to 1. */
+export function sparkline(values: readonly (number | null)[], label: string, pointer: number | undefined): Shape {
+  const most = Math.max(0, ...values.map((value) => value ?? 0));
+  const x = (at: number) => (at * WIDTH / (values.length - 1)).toFixed(1);
+  const y = (value: number) => (HEIGHT - PADDING - (most === 0 ? 0 : value / most) * (HEIGHT - 2 * PADDING)).toFixed(1);
+  const runs: number[][] = [];
+  for (const [at, value] of values.entries()) {
+    if (value === null) continue;
+    if (runs.at(-1)?.at(-1) === at - 1) runs.at(-1)!.push(at);
+    else runs.push([at]);
+  }
+  // The first point stands twice, so that a run of one point is a dot.
+  const points = (run: number[]) => [run[0]!, ...run].map((at) => `${x(at)} ${y(values[at]!)}`).join("L");
+  return h(
+    "svg",
+    {
+      class: most === 0 ? "spark flat" : "spark",
+      viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
+      preserveAspectRatio: "none",
+      role: "img",
+      "aria-label": label,
+    },
+    h("path", { class: "axis", d: `M0 ${y(0)}H${WIDTH}` }),
+    h("path", { class: "area", d: runs.map((run) => `M${points(run)}V${y(0)}H${x(run[0]!)}z`).join("") }),
+    h("path", { class: "curve", d: runs.map((run) => `M${points(run)}`).join("") }),
+    pointer !== undefined &&
+      h("path", { class: "pointer", d: `M${x(Math.round(pointer * (values.length - 1)))} 0v${HEIGHT}` }),
+  );
+}

@@ -1,0 +1,115 @@
+import { extname } from "node:path";
+import { CellError, SECOND } from "../../base/mod.ts";
+import { assertServiceName } from "../../home/mod.ts";
+import type { Gateway } from "../gateway.ts";
+import { assertObserves, type Grant } from "../grant.ts";
+import type { Survey } from "../survey/mod.ts";
+import { buildOverview } from "./build_overview.ts";
+import { pageFiles } from "./embed_page.ts" with { type: "macro" };
+import { type LineSource, lineStream } from "./line_stream.ts";
+import { BATCH_MS, LogFeed } from "./log_feed.ts";
+import type { LiveLine } from "./overview_types.ts";
+import { ServiceHistory, STEP_MS } from "./service_history.ts";
+
+/** Each open page has two. An overview is made for each, since tokens differ. */
+export const STREAMS_MAX = 32;
+const MATCH_LENGTH_MAX = 200;
+/** A quiet log sends an empty batch this often, so that proxies keep the stream open. */
+const QUIET_MS_MAX = 10 * SECOND;
+const TYPES: { readonly [extension: string]: string } = {
+  ".ts": "text/javascript",
+  ".css": "text/css",
+  ".html": "text/html",
+};
+/** Nothing from outside, no script or style in the text, no HTML from strings, no frame around it. */
+const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +
+  "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+
+/** Adds the page at `/` and its streams, and keeps the history until the gateway stops. */
+export function serveDashboard({ routes, view, stopping }: Gateway, survey: Survey): void {
+  const files = new Map(pageFiles());
+  const history = new ServiceHistory();
+  const timer = setInterval(() => history.add(survey.nodes().flatMap(({ work }) => work(STEP_MS))), STEP_MS);
+  stopping.addEventListener("abort", () => clearInterval(timer));
+
+  let streams = 0;
+  const stream = (grant: Grant, everyMs: number, open: () => LineSource): Response => {
+    if (streams >= STREAMS_MAX) {
+      throw new CellError("RESOURCE_EXHAUSTED", `${STREAMS_MAX / 2} dashboards are open at this gateway: close one`);
+    }
+    const source = open();
+    streams++;
+    const dispose = (): void => {
+      streams--;
+      source[Symbol.dispose]();
+    };
+    return lineStream({ next: source.next, [Symbol.dispose]: dispose }, everyMs, [grant.revoked, stopping]);
+  };
+
+  const live = ({ maySee }: Pick<Grant, "maySee">): LineSource => {
+    const watching = survey.watch();
+    let steps = 0;
+    const next = (): LiveLine => {
+      const { instances: catalog, hasAgent } = view.state;
+      const { kept, rttMs } = survey;
+      const usualP99Micros = (service: string) => history.usualP99Micros(service);
+      const overview = buildOverview({ nodes: survey.nodes(), catalog, kept, rttMs, hasAgent, usualP99Micros }, maySee);
+      const part = history.since(steps, maySee);
+      steps = history.steps;
+      return { overview, history: part };
+    };
+    return { next, [Symbol.dispose]: () => watching[Symbol.dispose]() };
+  };
+
+  routes.get("/", () => pageFile(files, "index.html"));
+  routes.get("/_cell/page/:name", (c) => pageFile(files, c.req.param("name")));
+  routes.get("/_cell/live", ({ env: { grant }, req }) => {
+    assertObserves(grant);
+    // The body of an answer to HEAD is never read, and never cancelled.
+    if (req.raw.method === "HEAD") return new Response();
+    return stream(grant, SECOND, () => live({ maySee: (service) => grant.maySee(service) }));
+  });
+  routes.get("/_cell/logs", ({ env: { grant }, req }) => {
+    assertObserves(grant);
+    const { service, match = "" } = req.query();
+    if (service !== undefined) assertServiceName(service);
+    if (service !== undefined && !grant.maySee(service)) {
+      throw new CellError("PERMISSION_DENIED", `this token is not for the service ${service}`);
+    }
+    if (match.length > MATCH_LENGTH_MAX) {
+      throw new CellError(
+        "INVALID_ARGUMENT",
+        `match: expected at most ${MATCH_LENGTH_MAX} characters, found ${match.length}`,
+      );
+    }
+    if (req.raw.method === "HEAD") return new Response();
+    const maySee = (name: string) => grant.maySee(name);
+    return stream(grant, BATCH_MS, () => batchesOf(new LogFeed(survey, { service, match, maySee })));
+  });
+}
+
+function batchesOf(feed: LogFeed): LineSource {
+  let sentAtMs = -Infinity;
+  const next = (): object | undefined => {
+    const nowMs = performance.now();
+    const batch = feed.take(nowMs);
+    if (batch.rows.length === 0 && nowMs - sentAtMs < QUIET_MS_MAX) return undefined;
+    sentAtMs = nowMs;
+    return batch;
+  };
+  return { next, [Symbol.dispose]: () => feed[Symbol.dispose]() };
+}
+
+function pageFile(files: ReadonlyMap<string, string>, name: string): Response {
+  const text = files.get(name);
+  if (text === undefined) throw new CellError("NOT_FOUND", "the dashboard has no such file");
+  return new Response(text, {
+    headers: {
+      "Content-Type": `${TYPES[extname(name)]}; charset=utf-8`,
+      "Content-Security-Policy": POLICY,
+      "X-Content-Type-Options": "nosniff",
+      "Referrer-Policy": "no-referrer",
+      "Cache-Control": "no-cache",
+    },
+  });
+}

@@ -1,0 +1,150 @@
+import type { KeptService, MemberState } from "../../agent_api/mod.ts";
+import { SECOND } from "../../base/mod.ts";
+import { NUCLEUS } from "../../home/mod.ts";
+import type { ProcessState } from "../../machine/mod.ts";
+import type { ClusterState } from "../cluster_view.ts";
+import type { NodeReport } from "../survey/mod.ts";
+import { boundText, type Family, type Sample } from "./exposition.ts";
+import { type Account, BOUNDS_MICROS } from "./ledger.ts";
+
+const MICROS_PER_SECOND = 1_000_000;
+const BOUNDS = [...BOUNDS_MICROS.map((micros) => boundText(micros / MICROS_PER_SECOND)), "+Inf"];
+/** Each has its line also at zero: an alert cannot compare a series that is missing. */
+const STATES: readonly ProcessState[] = ["starting", "up", "degraded", "draining", "down", "crash-looping", "silent"];
+const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "failed", "left"];
+
+/** The sources of one answer. `accounts` and `kept` have only the services that the request may see. */
+export interface MetricSources {
+  readonly accounts: readonly Account[];
+  readonly kept: readonly KeptService[];
+  readonly report: NodeReport;
+  readonly cluster: Pick<ClusterState, "self" | "members" | "hasAgent">;
+}
+
+/** Every metric. No label is named `instance` or `job`: Prometheus gives those to the target. */
+export function metricFamilies(sources: MetricSources): Family[] {
+  return [...serviceFamilies(sources), ...clusterFamilies(sources)];
+}
+
+function serviceFamilies({ accounts, report }: MetricSources): Family[] {
+  // The agent's calls are Cell's own talk, in which NOT_FOUND and CANCELLED are normal answers.
+  const called = accounts.filter(({ service }) => service !== NUCLEUS);
+  const each = (value: (account: Account) => number, some = accounts): Sample[] =>
+    some.map((account) => ({ labels: { service: account.service }, value: value(account) }));
+  const readings = Map.groupBy(report.readings, ({ service }) => service);
+  const sum = (service: string, value: (reading: NodeReport["readings"][number]) => number | null | undefined) =>
+    (readings.get(service) ?? []).reduce((total, reading) => total + (value(reading) ?? 0), 0);
+  const states = statesOf(report);
+  const deployed = new Map(report.services.map((status) => [status.name, status]));
+  return [{
+    name: "rpc_server_call_duration_seconds",
+    type: "histogram",
+    unit: "seconds",
+    help: "Time from the arrival of a call to its last answer.",
+    samples: called.flatMap(durationSamples),
+  }, {
+    name: "cell_calls",
+    type: "counter",
+    help: "Calls that have ended, also in workers that are too old to tell durations.",
+    samples: each(({ calls }) => calls, called),
+  }, {
+    name: "cell_call_errors",
+    type: "counter",
+    help: "Calls that have ended with an error of any code.",
+    samples: each(({ errors }) => errors, called),
+  }, {
+    name: "cell_calls_in_flight",
+    type: "gauge",
+    help: "Calls that are being answered.",
+    samples: each(({ service }) => sum(service, ({ counters }) => counters?.inFlight), called),
+  }, {
+    name: "cell_instances",
+    type: "gauge",
+    help: "Instances on this node by their state.",
+    samples: accounts.flatMap(({ service }) =>
+      STATES.map((state) => ({ labels: { service, state }, value: states.get(`${service} ${state}`)?.length ?? 0 }))
+    ),
+  }, {
+    name: "cell_instances_wanted",
+    type: "gauge",
+    help: "Instances that shall run on this node; 0 while a deployed service sleeps or is stopped.",
+    samples: accounts.flatMap(({ service }) => {
+      const { state, replicas } = deployed.get(service) ?? {};
+      if (replicas === undefined) return [];
+      return [{ labels: { service }, value: state === "idle" || state === "stopped" ? 0 : replicas }];
+    }),
+  }, {
+    name: "cell_cpu_seconds",
+    type: "counter",
+    unit: "seconds",
+    help: "CPU time of the instances, user and system.",
+    samples: each(({ cpuMs }) => cpuMs / SECOND),
+  }, {
+    name: "cell_memory_bytes",
+    type: "gauge",
+    unit: "bytes",
+    help: "Private memory of the instances.",
+    samples: each(({ service }) => sum(service, ({ memoryBytes }) => memoryBytes)),
+  }, {
+    name: "cell_restarts",
+    type: "counter",
+    help: "Times that the agent had to start an instance again.",
+    samples: each(({ restarts }) => restarts),
+  }];
+}
+
+function clusterFamilies({ kept, cluster: { self, members, hasAgent } }: MetricSources): Family[] {
+  const { name: node, region, zone, version } = self;
+  return [{
+    name: "cell_kept_replicas_wanted",
+    type: "gauge",
+    help: "Replicas that the whole cluster shall keep. Every node tells it.",
+    samples: kept.map(({ name, wanted, isStopped }) => ({ labels: { service: name }, value: isStopped ? 0 : wanted })),
+  }, {
+    name: "cell_kept_replicas_up",
+    type: "gauge",
+    help: "Replicas of a kept service that answer in the whole cluster. Every node tells it.",
+    samples: kept.map(({ name, up }) => ({ labels: { service: name }, value: up })),
+  }, {
+    name: "cell_nodes",
+    type: "gauge",
+    help: "Members of the cluster by their state, as this node sees them.",
+    samples: MEMBER_STATES
+      .map((state) => ({ labels: { state }, value: members.filter((member) => member.state === state).length })),
+  }, {
+    name: "cell_agent_up",
+    type: "gauge",
+    help: "1 while the agent of this node runs.",
+    samples: [{ labels: { node, region, zone, version }, value: hasAgent ? 1 : 0 }],
+  }];
+}
+
+function durationSamples({ service, outcomes }: Account): Sample[] {
+  return Object.keys(outcomes).sort().flatMap((key) => {
+    const { method, code, counts, sumMicros } = outcomes[key]!;
+    const labels = {
+      rpc_system_name: "cell",
+      rpc_method: `${service}/${method}`,
+      rpc_response_status_code: code,
+      service,
+    };
+    let calls = 0;
+    return [
+      ...BOUNDS.map((le, bucket) => ({
+        suffix: "_bucket",
+        labels: { ...labels, le },
+        value: calls += counts[bucket]!,
+      })),
+      { suffix: "_sum", labels, value: sumMicros / MICROS_PER_SECOND },
+      { suffix: "_count", labels, value: calls },
+    ];
+  });
+}
+
+/** Instances by service and state. The agent knows the state of a deployed one; another one is up if it answers. */
+function statesOf({ instances, readings }: NodeReport): Map<string, unknown[]> {
+  const known = new Set(instances.map(({ instance }) => instance));
+  const others = readings.filter(({ instance }) => !known.has(instance))
+    .map(({ service, counters }) => ({ service, state: counters === null ? "silent" : "up" }));
+  return Map.groupBy([...instances, ...others], ({ service, state }) => `${service} ${state}`);
+}

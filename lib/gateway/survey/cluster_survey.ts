@@ -1,0 +1,180 @@
+import type { KeptService, LogQuery, Member, ProcessReading, RemoteLogLine } from "../../agent_api/mod.ts";
+import { answerWithin, Bell, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { followLogs } from "../../logs/mod.ts";
+import { distanceMs } from "../../vivaldi/mod.ts";
+import type { ClusterView } from "../cluster_view.ts";
+import { askDeployed, type NodeReport, NOTHING_DEPLOYED, readHere } from "./node_report.ts";
+import { type NodeFacts, NodeSurvey } from "./node_survey.ts";
+import { RemoteNode } from "./remote_node.ts";
+
+/** Between two looks at a node while a dashboard is open. */
+const WATCHED_MS = 1 * SECOND;
+/** Between two looks at this node otherwise. A process that is killed takes the calls of this time with it. */
+const HERE_MS = 5 * SECOND;
+/** Between two looks at another node otherwise: one point of the graphs. */
+const THERE_MS = 10 * SECOND;
+/** Each costs a connection. Further nodes are shown as gossip knows them, without figures. */
+export const SURVEYED_NODES_MAX = 64;
+/** The counters of this node's processes do not wait longer for an agent that hangs. */
+const AGENT_MS_MAX = 2 * SECOND;
+
+/** Hears of every report of this node. `ended` are the last readings of processes that are gone. */
+export type ReportListener = (report: NodeReport, ended: readonly ProcessReading[], nowMs: number) => void;
+
+interface Other {
+  readonly remote: RemoteNode;
+  readonly survey: NodeSurvey;
+  askedAtMs: number;
+  isAsked: boolean;
+}
+
+/** Looks at all nodes again and again until the gateway stops. */
+export class Survey {
+  /** The services that the cluster keeps. */
+  kept: readonly KeptService[] = [];
+  /** By node id, the estimated round trip from this node. */
+  rttMs: ReadonlyMap<string, number> = new Map();
+  readonly #here = new NodeSurvey(performance.now());
+  readonly #others = new Map<string, Other>();
+  readonly #listeners: ReportListener[] = [];
+  readonly #wake = new Bell();
+  #members: readonly Member[] = [];
+  #watchers = 0;
+  #looking: Promise<NodeReport> | undefined;
+  #nextLook: Promise<NodeReport> | undefined;
+
+  constructor(private readonly view: ClusterView, private readonly stopping: AbortSignal) {}
+
+  /** How many dashboards are open. */
+  get watchers(): number {
+    return this.#watchers;
+  }
+
+  onReport(listener: ReportListener): void {
+    this.#listeners.push(listener);
+  }
+
+  begin(): void {
+    void this.#run();
+  }
+
+  /** Has every node looked at each second until the result is disposed of. */
+  watch(): Disposable {
+    if (this.#watchers++ === 0) this.#wake.ring();
+    return { [Symbol.dispose]: () => void this.#watchers-- };
+  }
+
+  /** Every member, sorted by name. */
+  nodes(): NodeFacts[] {
+    const nowMs = performance.now();
+    // The view keeps the age that a member's state had when it changed.
+    const fresh = new Map(this.#members.map((member) => [`${member.id} ${member.state}`, member]));
+    return this.view.state.members.map((member) => {
+      const survey = member.isSelf ? this.#here : this.#others.get(member.id)?.survey ?? new NodeSurvey(nowMs);
+      return survey.facts(fresh.get(`${member.id} ${member.state}`) ?? member, nowMs);
+    });
+  }
+
+  /** A report of this node that begins after this call. Callers share it, so any number of them costs two looks at most. */
+  lookHere(): Promise<NodeReport> {
+    if (this.#looking === undefined) return this.#looking = this.#lookHere().finally(() => this.#looking = undefined);
+    return this.#nextLook ??= this.#looking.catch(() => {}).then(() => {
+      this.#nextLook = undefined;
+      return this.#looking ?? this.lookHere();
+    });
+  }
+
+  /** Follows the log of a service on one node until `signal` aborts. */
+  logs({ id, name, isSelf }: Member, query: LogQuery, signal: AbortSignal): AsyncIterable<RemoteLogLine> {
+    const { service, last, since } = query;
+    if (isSelf) return followLogs(service, { last, signal, ...(since !== undefined && { sinceMs: since.getTime() }) });
+    const other = this.#others.get(id);
+    if (other === undefined) throw new CellError("UNAVAILABLE", `node ${name} is not surveyed`);
+    return other.remote.logs(query, signal);
+  }
+
+  async #run(): Promise<void> {
+    let hereAtMs = -Infinity;
+    while (!this.stopping.aborted) {
+      const seen = this.#wake.count;
+      const nowMs = performance.now();
+      const isWatched = this.#watchers > 0;
+      // Timers come a little early or late.
+      const isDue = (atMs: number, everyMs: number) =>
+        nowMs - atMs > (isWatched ? WATCHED_MS : everyMs) - WATCHED_MS / 2;
+      if (isDue(hereAtMs, HERE_MS)) {
+        hereAtMs = nowMs;
+        this.lookHere().catch((error: unknown) => this.#here.onError(toCellError(error)));
+      }
+      for (const other of this.#reachable(nowMs)) {
+        if (!other.isAsked && isDue(other.askedAtMs, THERE_MS)) void this.#lookThere(other, nowMs);
+      }
+      await this.#wake.after(seen, this.stopping, isWatched ? WATCHED_MS : HERE_MS);
+    }
+    for (const { remote } of this.#others.values()) remote.close();
+  }
+
+  /** Brings the list of other nodes up to date. A failed one stays in it: its last report tells what was lost. */
+  #reachable(nowMs: number): Other[] {
+    const members = this.view.state.members.filter(({ isSelf, state }) => !isSelf && state !== "left");
+    for (const [id, { remote }] of this.#others) {
+      const member = members.find((one) => one.id === id);
+      if (member === undefined || member.state === "failed") remote.close();
+      if (member === undefined) this.#others.delete(id);
+    }
+    return members.filter(({ state }) => state !== "failed").flatMap(({ id }) => {
+      if (!this.#others.has(id) && this.#others.size < SURVEYED_NODES_MAX) {
+        const survey = new NodeSurvey(nowMs);
+        this.#others.set(id, { remote: new RemoteNode(id), survey, askedAtMs: -Infinity, isAsked: false });
+      }
+      return this.#others.get(id) ?? [];
+    });
+  }
+
+  async #lookThere(other: Other, nowMs: number): Promise<void> {
+    other.isAsked = true;
+    other.askedAtMs = nowMs;
+    try {
+      other.survey.onReport(await other.remote.report(), [], performance.now());
+    } catch (error) {
+      other.survey.onError(toCellError(error));
+    } finally {
+      other.isAsked = false;
+    }
+  }
+
+  async #lookHere(): Promise<NodeReport> {
+    const asked = answerWithin(this.#askAgent().catch(() => undefined), AGENT_MS_MAX);
+    const { live, ended } = await readHere();
+    const nowMs = performance.now();
+    const deployed = await asked;
+    // An agent that hangs or restarts leaves its last word standing.
+    const { services, instances, problems } = deployed ?? this.#here.report ?? NOTHING_DEPLOYED;
+    const report = { services, instances, problems, readings: live };
+    this.#here.onReport(report, ended, nowMs);
+    for (const listener of this.#listeners) listener(report, ended, nowMs);
+    return report;
+  }
+
+  /** Undefined while an agent holds its name and is not connected. */
+  async #askAgent(): Promise<Omit<NodeReport, "readings"> | undefined> {
+    const { agent, state } = this.view;
+    if (!state.hasAgent) this.kept = [];
+    if (agent === undefined) return state.hasAgent ? undefined : NOTHING_DEPLOYED;
+    const [deployed] = await Promise.all([
+      askDeployed(agent),
+      // An older agent lacks the last two.
+      Promise.allSettled([
+        agent.members().then((members) => this.#members = members),
+        agent.coordinates().then(({ nodes }) => {
+          const own = nodes.find(({ isSelf }) => isSelf)?.coordinate;
+          const others = own === undefined ? [] : nodes.filter(({ isSelf }) => !isSelf);
+          this.rttMs = new Map(
+            others.map((node) => [node.nodeId, node.measuredMs ?? distanceMs(own!, node.coordinate)]),
+          );
+        }),
+      ]),
+    ]);
+    return deployed;
+  }
+}

@@ -1,0 +1,70 @@
+import type { LogQuery, RemoteLogLine } from "../../agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../agent_client/mod.ts";
+import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
+import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats } from "./node_report.ts";
+
+/** A node that takes longer for a report does not answer. */
+export const REPORT_MS_MAX = 3 * SECOND;
+/** An agent follows 64 logs at once. Half of them are left to `cell logs`. */
+const FOLLOWED_LOGS_MAX = 32;
+
+/** The agent of another node, over one connection that is made again after a failure. */
+export class RemoteNode {
+  #agent: Promise<NucleusClient> | undefined;
+  #hasReadings = true;
+  #followedLogs = 0;
+
+  constructor(private readonly id: string) {}
+
+  /** Throws DEADLINE_EXCEEDED after `REPORT_MS_MAX`, and the errors of the way there. */
+  async report(): Promise<NodeReport> {
+    try {
+      const report = await answerWithin(this.#ask(), REPORT_MS_MAX);
+      if (report !== undefined) return report;
+      throw new CellError("DEADLINE_EXCEEDED", `no answer within ${REPORT_MS_MAX / SECOND} s`);
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  /** Follows a log until `signal` aborts. Throws RESOURCE_EXHAUSTED when too many are followed there. */
+  async *logs(query: LogQuery, signal: AbortSignal): AsyncGenerator<RemoteLogLine, void, void> {
+    const agent = await this.#connect();
+    if (signal.aborted) return;
+    if (this.#followedLogs >= FOLLOWED_LOGS_MAX) {
+      throw new CellError("RESOURCE_EXHAUSTED", `${FOLLOWED_LOGS_MAX} logs are followed there already`);
+    }
+    const lines = agent.logs(query);
+    const end = (): void => void lines.return().catch(() => {});
+    signal.addEventListener("abort", end);
+    this.#followedLogs++;
+    try {
+      yield* lines;
+    } finally {
+      this.#followedLogs--;
+      signal.removeEventListener("abort", end);
+    }
+  }
+
+  close(): void {
+    void this.#agent?.then((agent) => agent.close()).catch(() => {});
+    this.#agent = undefined;
+    // The node may come back with a newer version.
+    this.#hasReadings = true;
+  }
+
+  #connect(): Promise<NucleusClient> {
+    return this.#agent ??= connectNucleus({ node: this.id, timeoutMs: REPORT_MS_MAX });
+  }
+
+  async #ask(): Promise<NodeReport> {
+    const agent = await this.#connect();
+    const [deployed, readings] = await Promise.all([
+      askDeployed(agent),
+      this.#hasReadings ? askReadings(agent) : undefined,
+    ]);
+    this.#hasReadings = readings !== undefined;
+    return { ...deployed, readings: readings ?? readingsOfHeartbeats(deployed.instances) };
+  }
+}
