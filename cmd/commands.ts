@@ -400,6 +400,7 @@ export const COMMANDS: readonly CommandEntry[] = [
 const ROLE_ACTIONS: { readonly [role: string]: () => Promise<(program: Program) => AnyCommand[]> } = {
   consensus: async () => (await import("./consensus/actions.ts")).actions,
   dht: async () => (await import("./dht/actions.ts")).actions,
+  gateway: async () => (await import("./gateway/actions.ts")).actions,
 };
 
 /** Every command of a program. */

@@ -89,7 +89,7 @@ export const ROLES: readonly RoleEntry[] = [{
   ],
   idempotent: ["status"],
   schema: async () => (await import("../lib/gateway/role_schema.json")).default as never,
-  load: async () => new (await import("../lib/gateway/mod.ts")).GatewayRole(),
+  load: async () => new (await import("../lib/gateway/mod.ts")).GatewayRole(ROLES),
 }, {
   name: "autoscaler",
   summary: "reads and sets how services scale",

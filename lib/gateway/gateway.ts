@@ -1,10 +1,11 @@
 import type { Hono } from "hono";
 import type { GatewaySettings, ListenAddress } from "../home/mod.ts";
 import type { RoleHost } from "../role/mod.ts";
+import type { Gate } from "./access/mod.ts";
 import type { ClusterView } from "./cluster_view.ts";
-import type { Gate } from "./gate.ts";
 import type { Grant } from "./grant.ts";
 import type { Listeners } from "./listeners.ts";
+import type { UserServices } from "./user_services.ts";
 
 /** The context of a route: `c.env.grant` and `c.env.server`. */
 export interface RouteEnv {
@@ -18,6 +19,8 @@ export interface Gateway {
   readonly settings: GatewaySettings;
   readonly env: RoleHost["env"];
   readonly view: ClusterView;
+  /** The services of the view that are no roles. */
+  readonly services: UserServices;
   /**
    * The routes of the HTTP listener, beside the calls. A path has one segment, or begins with `/_cell/`, which is no service's
    * name. A thrown CellError becomes an answer with its status.

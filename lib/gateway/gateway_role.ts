@@ -1,21 +1,25 @@
 import { Hono } from "hono";
 import { initHome } from "../home/mod.ts";
-import type { Role, RoleHost } from "../role/mod.ts";
+import type { Role, RoleEntry, RoleHost } from "../role/mod.ts";
 import { outsideCalls } from "../rpc/mod.ts";
 import { setOwnService } from "../service/mod.ts";
+import { Gate, KnownHosts, TokenGrants } from "./access/mod.ts";
 import { ClusterView } from "./cluster_view.ts";
-import { Gate } from "./gate.ts";
 import type { Gateway, RouteEnv, StartedPart } from "./gateway.ts";
 import { GATEWAY_PARTS } from "./gateway_parts.ts";
 import { gatewaySettings } from "./gateway_settings.ts";
 import { addressText, isLoopback, type ListenerName, Listeners } from "./listeners.ts";
 import type { Status } from "./role_api.ts";
+import { UserServices } from "./user_services.ts";
 
 /** The role `gateway`. */
 export class GatewayRole implements Role {
   readonly #stopping = new AbortController();
   readonly #started: StartedPart[] = [];
   #listeners: Listeners | undefined;
+
+  /** `roles` are all that this program has. */
+  constructor(private readonly roles: readonly RoleEntry[]) {}
 
   start(host: RoleHost): Promise<readonly object[]> {
     return outsideCalls(() => this.#start(host)).catch(async (error: unknown) => {
@@ -39,15 +43,20 @@ export class GatewayRole implements Role {
     const listeners = this.#listeners = new Listeners(settings, log);
     const view = new ClusterView(node, stopping);
     await view.follow();
+    const services = await UserServices.of(view, this.roles, claim.name);
+    const hosts = new KnownHosts(settings.hosts, view, services);
+    const tokens = new TokenGrants(stopping);
     const gateway: Gateway = {
       name: claim.name,
       settings,
       env,
       view,
+      services,
       routes: new Hono<RouteEnv>(),
       listeners,
       stopping,
-      gateAt: ({ host }) => new Gate(settings.tokens || !isLoopback(host)),
+      gateAt: ({ host }) =>
+        new Gate({ hosts, tokens, origins: settings.origins, needsToken: settings.tokens || !isLoopback(host) }),
       log,
     };
     for (const start of GATEWAY_PARTS) this.#started.push(await start(gateway) ?? {});

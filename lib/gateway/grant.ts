@@ -19,11 +19,14 @@ export const OPEN_GRANT: Grant = {
   revoked: new AbortController().signal,
 };
 
+/** The rights of a request for the dashboard's own files, which hold no data. */
+export const EMPTY_GRANT: Grant = { ...OPEN_GRANT, observes: false, maySee: () => false, mayCall: () => false };
+
 /** Throws PERMISSION_DENIED unless the request may read the dashboard, logs, metrics and the catalogue. */
 export function assertObserves(grant: Grant): void {
   if (grant.observes) return;
   throw new CellError(
     "PERMISSION_DENIED",
-    "this token is for calls only. For the dashboard, logs, metrics and the catalogue: cell gateway token create --observe",
+    "this request may only call. The dashboard, logs, metrics and the catalogue need a token from: cell gateway token create --observe",
   );
 }

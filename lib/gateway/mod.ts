@@ -5,7 +5,8 @@
  * (`gateway_parts.ts`). Each part gets the same `Gateway`: it adds routes to the HTTP listener, or opens a listener of its
  * own. A port that is taken costs only its own listener.
  *
- * **Every request passes the gate** (`gate.ts`) before a route sees it. The gate checks Host, Origin and token, and gives
+ * **Every request passes the gate** (`access/`) before a route sees it. The gate checks Host, Origin and token, and gives
  * the route a `Grant`: the services that the request may call and see.
  */
+export { createToken, listTokens, revokeToken, type TokenRecord } from "./access/mod.ts";
 export { GatewayRole } from "./gateway_role.ts";

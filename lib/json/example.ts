@@ -10,6 +10,7 @@ import {
   type UnionPlan,
   unionPlan,
 } from "../schema/mod.ts";
+import { readArguments } from "./arguments.ts";
 import { fieldsParam } from "./params.ts";
 import { innerType } from "./place.ts";
 import { shellText } from "./shell_text.ts";
@@ -22,6 +23,8 @@ const WORDS_MAX = 16;
 const DEPTH_MAX = 4;
 /** Bytes come from a file. */
 const FILE = "@file";
+/** Bytes in JSON. */
+const BASE64 = "Ynl0ZXM=";
 /** In the middle of whatever the generator chooses from. */
 const CHANCE = 0.5;
 /** How far the next choice is from that, where values have to differ. */
@@ -32,6 +35,17 @@ const CHANCE_STEP = 0.13;
  * `greet({ name }: { name: string })` gives `["name=World"]`.
  */
 export function exampleWords(method: Method, definitions: Definitions): string[] {
+  return plainWords(method, definitions).slice(0, WORDS_MAX).map(quoted);
+}
+
+/** The same example as JSON by position, for a method without a stream parameter. Throws for types that have none. */
+export function exampleArguments(method: Method, definitions: Definitions): unknown[] {
+  const words = plainWords(method, definitions).map((word) => word.replace(/=@.*/s, `=${BASE64}`));
+  const { args } = readArguments(words, "the example", method, definitions);
+  return args.map((value, index) => toJson(value, method.params[index]!.type, definitions));
+}
+
+function plainWords(method: Method, definitions: Definitions): string[] {
   const words: string[] = [];
   const fieldsAt = fieldsParam(method, definitions);
   method.params.forEach((param, index) => {
@@ -39,7 +53,7 @@ export function exampleWords(method: Method, definitions: Definitions): string[]
     else if (param.optional || param.rest) return;
     else words.push(...wordsFor(param, index === fieldsAt, definitions));
   });
-  return words.slice(0, WORDS_MAX).map(quoted);
+  return words;
 }
 
 /** The fields of a parameter where these can stand alone, else the parts of the parameter by its name. */

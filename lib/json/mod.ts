@@ -26,10 +26,13 @@
  * array that can be a list is one. No value becomes a prototype: `__proto__` is a key like any other.
  */
 export { type CommandArguments, readArguments } from "./arguments.ts";
-export { exampleWords } from "./example.ts";
+export { exampleArguments, exampleWords } from "./example.ts";
 export { fromJson, type FromJsonOptions } from "./from_json.ts";
 export { type AssignableName, assignableNames, readNames } from "./assignable_names.ts";
 export { argumentsFromJson, FROM_PROGRAM } from "./json_arguments.ts";
+export { fieldsParam, wholeType } from "./params.ts";
+export { innerType, isList, isObjectLike, namesWithin } from "./place.ts";
+export { jsonOfText } from "./text.ts";
 export { parseJson } from "./parse_json.ts";
 export { type ShellQuote, shellText } from "./shell_text.ts";
 export { toJson } from "./to_json.ts";

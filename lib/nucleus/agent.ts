@@ -17,6 +17,7 @@ import { findWorkers } from "./adoption.ts";
 import { AgentNode } from "./agent_node.ts";
 import { settleHome } from "../backup/mod.ts";
 import { START_TIMEOUT_MS } from "./core/mod.ts";
+import { keepGateway } from "./keep_gateway.ts";
 import { LocalRoles } from "./local_roles.ts";
 import { LocalServices } from "./local_services.ts";
 import type { RunNucleusOptions } from "./run_nucleus_options.ts";
@@ -120,7 +121,8 @@ export class Agent implements Role {
     this.#isServing = true;
     const { supervisor, roles } = this.services;
     supervisor.begin();
-    void roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log);
+    void roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log)
+      .then(() => keepGateway(this.#home!.gateway, supervisor.catalog, this.#service!, this.options));
     this.services.prune();
     const { size } = supervisor.catalog;
     this.options.log(

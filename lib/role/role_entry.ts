@@ -63,5 +63,10 @@ export function findRole(roles: readonly RoleEntry[], name: string): RoleEntry {
 export async function roleSchema(entry: RoleEntry, service: string): Promise<Schema> {
   const schema = await entry.schema();
   const idempotent = (entry.idempotent ?? []).map((name) => [name, { ...schema.methods[name]!, idempotent: true }]);
-  return { ...schema, name: service, methods: { ...schema.methods, ...Object.fromEntries(idempotent) } };
+  return {
+    ...schema,
+    name: service,
+    role: entry.name,
+    methods: { ...schema.methods, ...Object.fromEntries(idempotent) },
+  };
 }

@@ -36,6 +36,8 @@ export interface RemoteCallOptions {
   signal?: AbortSignal;
   /** @default that of the call that this one is part of, else the client's */
   priority?: Priority;
+  /** The W3C `traceparent` that the call continues. @default that of the call that this one is part of */
+  trace?: string;
   /** For "consistent-hash": the call's key, in place of the one in its arguments. */
   key?: string;
   /** See `RoutingOptions`. */
@@ -64,6 +66,8 @@ export interface RemoteService {
   readonly service: string;
   /** The schema that calls are made with: the pinned one, else the server's. */
   schema(): Promise<Schema>;
+  /** The same without waiting, and without counting as a call; undefined while no instance is connected. */
+  connectedSchema(): Schema | undefined;
   hello(): Promise<Hello>;
   stats(): Promise<ServerStats>;
   /** Whether `method` is called with `stream`. Throws NOT_FOUND, with near names. */

@@ -53,6 +53,10 @@ export class ServiceClient implements RemoteService {
     return this.#ask("asking for the schema of", (client) => client.schema());
   }
 
+  connectedSchema(): Schema | undefined {
+    return this.#pool.lineup.preferred.find(({ client }) => !client.draining)?.schema;
+  }
+
   hello(): Promise<Hello> {
     return this.#ask("saying hello to", (client) => client.hello());
   }

@@ -32,6 +32,8 @@ export interface CallOptions {
   signal?: AbortSignal;
   /** @default that of the call that this one is part of, else "medium" */
   priority?: Priority;
+  /** The W3C `traceparent` that the call continues. @default that of the call that this one is part of */
+  trace?: string;
   /** Lets `RpcClient.timing` tell where this call's time went. */
   isTimed?: boolean;
 }
@@ -113,7 +115,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
 
   /** `traceparent` of its own span, else of the call that this one is part of. */
   get trace(): string | undefined {
-    return this.span?.traceparent ?? this.parent?.trace;
+    return this.span?.traceparent ?? this.options?.trace ?? this.parent?.trace;
   }
 
   get priority(): Priority | undefined {

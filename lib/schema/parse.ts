@@ -106,7 +106,8 @@ class DocumentReader {
       methods[name] = this.method((fields["methods"] as Fields)[name], `methods.${name}`);
     }
     const types = this.definitions(fields["types"], "types");
-    return { format: SCHEMA_FORMAT, name, ...doc(fields, ""), species, methods, types };
+    const role = fields["role"] === undefined ? {} : { role: text(fields["role"], "role", NAME_LENGTH_MAX) };
+    return { format: SCHEMA_FORMAT, name, ...doc(fields, ""), ...role, species, methods, types };
   }
 
   definitions(value: unknown, path: string): Definitions {

@@ -10,6 +10,8 @@ export interface Schema {
   /** The service's name at the time the schema was made. Not part of the fingerprint. */
   name: string;
   doc?: string;
+  /** The role of cell that answers, whatever its service is called; absent for users' code. Not part of the fingerprint. */
+  role?: string;
   /** 16 hex digits: the first 8 bytes of the SHA-256 of the canonical form. */
   species: string;
   /** By name. A method's index on the wire is its place in the sorted list of names. */

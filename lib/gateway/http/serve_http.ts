@@ -1,18 +1,110 @@
-import { errorResponse } from "../error_response.ts";
-import type { Gateway } from "../gateway.ts";
+import { answerWithin, SECOND } from "../../base/mod.ts";
+import type { Gate } from "../access/mod.ts";
+import { errorResponse, HttpError, quoted, refusal } from "../error_response.ts";
+import type { Gateway, StartedPart } from "../gateway.ts";
+import { EMPTY_GRANT } from "../grant.ts";
+import { serveOpenApi } from "../openapi/mod.ts";
+import { finishRoute } from "./compression.ts";
+import { allowOrigin, preflightResponse } from "./cors.ts";
+import { HttpCalls } from "./http_calls.ts";
+import { probeResponse } from "./probes.ts";
+import { ServiceClients } from "./service_clients.ts";
+import { SOCKET_HANDLER, type SocketCall } from "./socket_call.ts";
+
+/** Longer than the 60 s for which proxies keep an idle connection: the proxy closes first, and loses no request. */
+const IDLE_SECONDS = 65;
+/** Calls that run when the gateway stops have so long to end. */
+const DRAIN_MS_MAX = 8 * SECOND;
+const CALL_PATH = /^\/([a-z][a-z0-9-]*)\/([^/]+)\/?$/i;
+
+type Server = Bun.Server<SocketCall>;
 
 /** Opens the HTTP listener. */
-export async function serveHttp({ routes, listeners, gateAt }: Gateway): Promise<void> {
-  routes.get("/healthz", (c) => c.text("ok\n"));
-  routes.onError(errorResponse);
-  await listeners.open("http", (address) => {
-    const gate = gateAt(address);
+export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
+  const clients = new ServiceClients(gateway);
+  await gateway.listeners.open("http", (address) => {
+    const gate = gateway.gateAt(address);
+    serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);
+    const dispatcher = new Dispatcher(gateway, gate, new HttpCalls(clients, gateway.stopping));
     const server = Bun.serve({
       hostname: address.host,
       port: address.port,
-      fetch: (request, server) => routes.fetch(request, { grant: gate.admit(request), server }),
+      development: false,
+      reusePort: false,
+      idleTimeout: IDLE_SECONDS,
+      // A stream of JSON lines has no end; `request_body.ts` has the limits.
+      maxRequestBodySize: Number.MAX_SAFE_INTEGER,
+      fetch: (request, server) => dispatcher.answer(request, server),
+      websocket: SOCKET_HANDLER,
       error: errorResponse,
     });
-    return { port: server.port!, close: () => server.stop(true) };
+    return { port: server.port!, close: () => answerWithin(server.stop(), DRAIN_MS_MAX, () => void server.stop(true)) };
   });
+  return { stop: () => clients.close() };
+}
+
+/** Gives each request to the probes, the calls or the routes. */
+class Dispatcher {
+  /** The paths of routes win over those of calls. */
+  readonly #routed: ReadonlySet<string>;
+
+  constructor(private readonly gateway: Gateway, private readonly gate: Gate, private readonly calls: HttpCalls) {
+    const { routes } = gateway;
+    this.#routed = new Set(routes.routes.map(({ path }) => path));
+    routes.onError(errorResponse);
+    routes.notFound(({ req: { method, path } }) => {
+      if (!this.#routed.has(path) || method === "GET") return errorResponse(noSuchPath(path, "/SERVICE/METHOD"));
+      return errorResponse(new HttpError(405, "UNIMPLEMENTED", `${path} takes GET`, { Allow: "GET, HEAD" }));
+    });
+  }
+
+  /** Resolves to undefined for a request that has become a WebSocket. */
+  async answer(request: Request, server: Server): Promise<Response | undefined> {
+    const origin = this.gate.listedOrigin(request);
+    if (origin !== undefined && request.method === "OPTIONS") return preflightResponse(request, origin);
+    let response: Response | undefined;
+    try {
+      response = await this.#dispatch(request, server);
+    } catch (error) {
+      response = errorResponse(error);
+    }
+    return origin === undefined || response === undefined ? response : allowOrigin(response, origin);
+  }
+
+  #dispatch(request: Request, server: Server): Response | Promise<Response | undefined> {
+    const { gate, gateway, calls } = this;
+    const [path, query] = pathAndQuery(request.url);
+    // Health checks of proxies have no token, and often no Host.
+    if (path === "/healthz" || path === "/readyz") return probeResponse(path, gateway);
+    const inHost = gate.serviceInHost(request);
+    const isPage = inHost === undefined && (path === "/" || path.startsWith("/_cell/page/"));
+    const grant = isPage ? EMPTY_GRANT : gate.admit(request);
+    // A proxy that publishes one service publishes nothing else.
+    const isRepeated = inHost === undefined || path.startsWith(`/${inHost}/`);
+    const [, name, method] = CALL_PATH.exec(isRepeated ? path : `/${inHost}${path}`) ?? [];
+    if (name !== undefined && method !== undefined && (inHost !== undefined || !this.#routed.has(path))) {
+      return calls.answer({ request, server, grant, service: name.toLowerCase(), method: decoded(method), query });
+    }
+    if (inHost !== undefined) throw noSuchPath(path, "/METHOD");
+    return finishRoute(request, server, gateway.routes.fetch(request, { grant, server }));
+  }
+}
+
+/** The runtime has resolved dot segments. Without a usable Host, its URL is the path alone. */
+function pathAndQuery(url: string): [path: string, query: string] {
+  const start = url.startsWith("/") ? 0 : url.indexOf("/", "http://".length);
+  const mark = url.indexOf("?", start);
+  return mark === -1 ? [url.slice(start), ""] : [url.slice(start, mark), url.slice(mark + 1)];
+}
+
+function decoded(segment: string): string {
+  try {
+    return segment.includes("%") ? decodeURIComponent(segment) : segment;
+  } catch {
+    return segment;
+  }
+}
+
+function noSuchPath(path: string, form: string): Error {
+  return refusal("NOT_FOUND", `there is nothing at ${quoted(path)}: calls go to ${form}`);
 }

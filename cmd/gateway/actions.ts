@@ -1,0 +1,7 @@
+import type { AnyCommand } from "../command.ts";
+import { tokenCommand } from "./token.ts";
+
+/** The subcommands of `cell gateway`. */
+export function actions(): AnyCommand[] {
+  return [tokenCommand()];
+}

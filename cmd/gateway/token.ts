@@ -1,0 +1,106 @@
+import { Argument } from "@commander-js/extra-typings";
+import { SECOND } from "../../lib/base/mod.ts";
+import type { TokenRecord } from "../../lib/gateway/mod.ts";
+import { NUCLEUS } from "../../lib/home/mod.ts";
+import { stderrStyle, stdoutStyle } from "../color.ts";
+import { type AnyCommand, createSubcommand } from "../command.ts";
+import { parseCount } from "../count.ts";
+import { durationWithin, formatDuration } from "../duration_text.ts";
+import { parseServiceName } from "../service_name.ts";
+import { say } from "../stderr.ts";
+import { printJson, printLines } from "../stdout.ts";
+import { type Column, titledTable } from "../table.ts";
+import { UsageError } from "../usage_error.ts";
+
+const ACTIONS = ["create", "ls", "revoke"] as const;
+const RATE_DEFAULT = 1000;
+const RATE_MAX = 1_000_000;
+const TTL_MS_MAX = 100 * 365 * 24 * 3600 * SECOND;
+
+const COLUMNS: readonly Column[] = [
+  { title: "ID", align: "left" },
+  { title: "NAME", align: "left" },
+  { title: "CALLS", align: "left" },
+  { title: "OBSERVES", align: "left" },
+  { title: "RATE", align: "right" },
+  { title: "EXPIRES IN", align: "right" },
+];
+
+interface Terms {
+  service?: string[] | undefined;
+  observe?: true | undefined;
+  rate?: number | undefined;
+  ttl?: number | undefined;
+  name?: string | undefined;
+}
+
+/** `cell gateway token` */
+export function tokenCommand(): AnyCommand {
+  return createSubcommand("token", "make, list and revoke tokens for HTTP clients", {
+    description: "Make, list and revoke the tokens of this node's gateway. A token is shown once.",
+    examples: [
+      ["cell gateway token create --service hello", "may call hello"],
+      ["cell gateway token create --observe", "for the dashboard or Prometheus"],
+      ["cell gateway token revoke 3f9c2a71", "its streams end, too"],
+    ],
+  })
+    .addArgument(new Argument("<action>", "what to do").choices(ACTIONS))
+    .argument("[id]", "the token to revoke")
+    .option("-s, --service <name>", "may call this service; repeatable; '*' for all", addServices)
+    .option("--observe", "may read dashboard, logs, metrics and catalogue")
+    .option("--rate <count>", `requests a second (default: ${RATE_DEFAULT})`, (text) => parseCount(text, 1, RATE_MAX))
+    .option("--ttl <duration>", "how long it works (default: until revoked)", durationWithin(SECOND, TTL_MS_MAX))
+    .option("--name <text>", "a note for `ls`")
+    .option("--json", "print { token, id, ... }, or an array of { id, ... }")
+    .action(async (action, id, { json, ...terms }) => {
+      if ((action === "revoke") !== (id !== undefined)) {
+        throw new UsageError(
+          id === undefined ? "which token? `cell gateway token ls` shows the ids" : `${action} takes no id`,
+        );
+      }
+      if (action === "create") return await create(terms, json);
+      const [stray] = Object.keys(terms);
+      if (stray !== undefined) throw new UsageError(`--${stray} belongs to cell gateway token create`);
+      const { listTokens, revokeToken } = await import("../../lib/gateway/mod.ts");
+      if (action === "ls") return await list(listTokens(), json);
+      say(`token ${revokeToken(id!)} is revoked`);
+    });
+}
+
+async function create(
+  { service = [], observe, rate = RATE_DEFAULT, ttl, name = "" }: Terms,
+  json: true | undefined,
+): Promise<void> {
+  if (service.length === 0 && !observe) {
+    throw new UsageError("say what the token may do: --service NAME to call, --observe for the dashboard and metrics");
+  }
+  const { createToken } = await import("../../lib/gateway/mod.ts");
+  const expiresAtMs = ttl === undefined ? null : Date.now() + ttl;
+  const { token, record } = createToken({ services: service, observes: observe === true, rate, expiresAtMs, name });
+  if (json) return await printJson({ token, ...shown(record) });
+  await printLines([token]);
+  say(stderrStyle().dim(`token ${record.id} is not shown again. Send it as: Authorization: Bearer TOKEN`));
+}
+
+async function list(records: readonly TokenRecord[], json: true | undefined): Promise<void> {
+  if (json) return await printJson(records.map(shown));
+  if (records.length === 0) return say("this node has no tokens; `cell gateway token create --service NAME` makes one");
+  await printLines(titledTable(COLUMNS, records.map(row), stdoutStyle()));
+}
+
+function shown({ id, name, services, observes, rate, expiresAtMs }: TokenRecord): object {
+  return { id, name, services, observes, rate, expiresAt: expiresAtMs === null ? null : new Date(expiresAtMs) };
+}
+
+function row({ id, name, services, observes, rate, expiresAtMs }: TokenRecord): string[] {
+  const leftMs = (expiresAtMs ?? Infinity) - Date.now();
+  const end = leftMs === Infinity ? "never" : leftMs > 0 ? formatDuration(leftMs) : "expired";
+  const calls = services.join(",");
+  return [id, name || "-", calls || "-", observes ? calls || "*" : "-", `${rate}/s`, end];
+}
+
+function addServices(text: string, before: string[] | undefined): string[] {
+  const names = text.split(",").map((name) => name.trim()).map((name) => name === "*" ? name : parseServiceName(name));
+  if (names.includes(NUCLEUS)) throw new UsageError("the gateway never calls the agent, with any token");
+  return [...new Set([...before ?? [], ...names])];
+}

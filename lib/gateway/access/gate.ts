@@ -1,0 +1,82 @@
+import { quoted, refusal } from "../error_response.ts";
+import { type Grant, OPEN_GRANT } from "../grant.ts";
+import type { KnownHosts } from "./known_hosts.ts";
+import type { TokenGrants } from "./token_grants.ts";
+
+/** A listed page without a token calls, and reads no logs. */
+const PAGE_GRANT: Grant = { ...OPEN_GRANT, observes: false, maySee: () => false };
+/** A link on another site may lead to the dashboard or the metrics: that site cannot read them. It must not start a call. */
+const LINK_GRANT: Grant = { ...OPEN_GRANT, mayCall: () => false };
+
+/** The parts of a gate. */
+export interface GateOptions {
+  readonly hosts: Pick<KnownHosts, "serviceIn">;
+  readonly tokens: Pick<TokenGrants, "use">;
+  /** Origins of the pages that may call. */
+  readonly origins: readonly string[];
+  readonly needsToken: boolean;
+}
+
+/** Decides which requests an HTTP listener answers. */
+export class Gate {
+  constructor(private readonly options: GateOptions) {}
+
+  get needsToken(): boolean {
+    return this.options.needsToken;
+  }
+
+  /** The rights of a request. Throws UNAUTHENTICATED, PERMISSION_DENIED or RESOURCE_EXHAUSTED; see `errorResponse`. */
+  admit(request: Request): Grant {
+    this.serviceInHost(request);
+    const bySource = this.#grantOfSource(request);
+    const token = tokenIn(request);
+    // A token that is sent counts on loopback, too: a client behaves there as it will in production.
+    if (token !== undefined) return this.options.tokens.use(token);
+    if (!this.needsToken) return bySource;
+    throw refusal(
+      "UNAUTHENTICATED",
+      "this address needs a token: send `Authorization: Bearer TOKEN`. `cell gateway token create` makes one.",
+    );
+  }
+
+  /** The service that the Host names; undefined if it names the gateway. Throws PERMISSION_DENIED for an unknown Host. */
+  serviceInHost({ headers }: Request): string | undefined {
+    return this.options.hosts.serviceIn(headers.get("host"));
+  }
+
+  /** The Origin of a request if it is listed: such a request gets the headers of CORS. */
+  listedOrigin({ headers }: Request): string | undefined {
+    const { origins } = this.options;
+    const origin = origins.length === 0 ? null : headers.get("origin");
+    return origin !== null && origins.includes(origin) ? origin : undefined;
+  }
+
+  /** Browsers send no Origin with images, scripts and links; Sec-Fetch-Site tells where those come from. */
+  #grantOfSource(request: Request): Grant {
+    const { headers } = request;
+    const origin = headers.get("origin");
+    if (origin === null) {
+      const site = headers.get("sec-fetch-site");
+      if (site !== "cross-site" && site !== "same-site") return OPEN_GRANT;
+      if (request.method === "GET" && headers.get("sec-fetch-dest") === "document") return LINK_GRANT;
+      throw refusal("PERMISSION_DENIED", "a page of another site made this request, and did not say its Origin");
+    }
+    if (origin.replace(/^https?:\/\//, "") === headers.get("host")?.toLowerCase()) return OPEN_GRANT;
+    if (this.options.origins.includes(origin)) return PAGE_GRANT;
+    throw refusal(
+      "PERMISSION_DENIED",
+      `pages of ${quoted(origin)} may not use this gateway. ` +
+        "If they should, add the origin to origins in [gateway] of node.toml, or to --origins.",
+    );
+  }
+}
+
+/** EventSource and WebSocket cannot set headers, so the query may have the token. Older Consul clients call it `token`. */
+function tokenIn({ headers, url }: Request): string | undefined {
+  const [, bearer] = /^bearer\s+(\S+)/i.exec(headers.get("authorization") ?? "") ?? [];
+  const inHeader = bearer ?? (headers.get("x-consul-token") || undefined);
+  if (inHeader !== undefined || !url.includes("token=")) return inHeader;
+  const { pathname, searchParams } = new URL(url, "http://localhost");
+  const isConsul = /^\/v1\/(?:agent|catalog|health|status)\//.test(pathname);
+  return searchParams.get("access_token") || (isConsul && searchParams.get("token")) || undefined;
+}

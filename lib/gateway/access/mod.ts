@@ -1,0 +1,16 @@
+/**
+ * Which requests the gateway answers, and with which rights.
+ *
+ * **A loopback address keeps machines out, not web pages.** Any page that the user opens can send requests to localhost. So
+ * the gate refuses an unknown Host (DNS rebinding), an Origin that is not listed, and requests that the browser marks as
+ * coming from another site. A listed page may call, and may not read logs.
+ *
+ * **Other addresses need tokens.** A token names its services, and separately whether it observes. It is random, and the node
+ * stores only its hash, in a file of its own. Commands write these files: the role has no method that makes tokens, because
+ * every member of the cluster could call it. Turned down: cookies and Basic authentication, which a browser adds to a foreign
+ * page's requests too; signed tokens, which need a list of revoked ones anyway.
+ */
+export { Gate } from "./gate.ts";
+export { KnownHosts } from "./known_hosts.ts";
+export { createToken, listTokens, revokeToken, type TokenRecord } from "./token_files.ts";
+export { TokenGrants } from "./token_grants.ts";

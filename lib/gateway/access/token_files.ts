@@ -1,0 +1,91 @@
+import { hash, randomBytes } from "node:crypto";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { home, keysDirectory } from "../../home/mod.ts";
+import { createFile, syncPath } from "../../sys/mod.ts";
+
+/** The prefix lets scanners for secrets find a token. The id follows, then 256 random bits. */
+const TOKEN = /^cellgw_([0-9a-f]{8})_[0-9a-f]{64}$/;
+const FILE = /^gateway-([0-9a-f]{8})\.token$/;
+
+/** The rights and limits of a token. */
+export interface TokenTerms {
+  /** The services that it may call; "*" stands for all. */
+  readonly services: readonly string[];
+  /** Whether it may read the dashboard, logs, metrics and the catalogue: of its services, or of all if it has none. */
+  readonly observes: boolean;
+  /** Requests a second, and also the largest burst. */
+  readonly rate: number;
+  /** Epoch milliseconds; null for never. */
+  readonly expiresAtMs: number | null;
+  /** A note for people. */
+  readonly name: string;
+}
+
+/** The content of `keys/gateway-ID.token`. */
+export interface TokenRecord extends TokenTerms {
+  readonly id: string;
+  /** Of the whole token, in hexadecimal. */
+  readonly sha256: string;
+}
+
+/** Makes a token and stores its hash. */
+export function createToken(terms: TokenTerms): { token: string; record: TokenRecord } {
+  keysDirectory();
+  for (;;) {
+    const id = randomBytes(4).toString("hex");
+    const token = `cellgw_${id}_${randomBytes(32).toString("hex")}`;
+    const record = { id, sha256: hashOfToken(token), ...terms };
+    if (createFile(tokenPath(id), `${JSON.stringify(record, undefined, 2)}\n`)) return { token, record };
+  }
+}
+
+/** The tokens of this node, expired ones included, by id. */
+export function listTokens(): TokenRecord[] {
+  return storedIds().flatMap((id) => readToken(id) ?? []);
+}
+
+/** Removes a token, given by its id or whole, and returns the id. Throws NOT_FOUND. */
+export function revokeToken(idOrToken: string): string {
+  const id = idOfToken(idOrToken) ?? idOrToken.toLowerCase();
+  if (!storedIds().includes(id)) {
+    throw new CellError("NOT_FOUND", "this node has no such token: `cell gateway token ls` shows the ids");
+  }
+  rmSync(tokenPath(id));
+  syncPath(keysDirectory());
+  return id;
+}
+
+/** Undefined if the file is missing or damaged: such a token allows nothing. */
+export function readToken(id: string): TokenRecord | undefined {
+  try {
+    const record = JSON.parse(readFileSync(tokenPath(id), "utf8")) as TokenRecord;
+    const { sha256, services, observes, rate, expiresAtMs, name } = record;
+    const isWhole = record.id === id && typeof sha256 === "string" && typeof name === "string" &&
+      Array.isArray(services) && typeof observes === "boolean" && rate >= 1 &&
+      (expiresAtMs === null || Number.isFinite(expiresAtMs));
+    return isWhole ? record : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Undefined for text that is no token. */
+export function idOfToken(text: string): string | undefined {
+  return TOKEN.exec(text)?.[1];
+}
+
+/** A token is random, so a fast hash is enough, and the time of comparing hashes tells nothing about it. */
+export function hashOfToken(token: string): string {
+  return hash("sha256", token);
+}
+
+/** The file of the token with this id. */
+export function tokenPath(id: string): string {
+  return join(home(), "keys", `gateway-${id}.token`);
+}
+
+function storedIds(): string[] {
+  return readdirSync(keysDirectory()).flatMap((name) => FILE.exec(name)?.[1] ?? []).sort();
+}

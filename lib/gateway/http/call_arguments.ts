@@ -1,0 +1,91 @@
+import { didYouMean } from "../../base/mod.ts";
+import {
+  argumentsFromJson,
+  fieldsParam,
+  FROM_PROGRAM,
+  fromJson,
+  innerType,
+  jsonOfText,
+  namesWithin,
+  parseJson,
+  wholeType,
+} from "../../json/mod.ts";
+import type { Definitions, Method, Type } from "../../schema/mod.ts";
+import { bodyForms } from "../argument_forms.ts";
+import { quoted, refusal } from "../error_response.ts";
+
+/** The gate's token, and the name with which browsers' libraries get past caches. */
+const NO_ARGUMENTS: readonly string[] = ["access_token", "_"];
+/** Integers from this length on may lose digits as numbers. */
+const LONG_INTEGER = /\d{16}/;
+
+/** Parses JSON like `parseJson`, which is several times slower, and is needed only for long integers and for errors. */
+export function parseBody(text: string, what: string): unknown {
+  try {
+    if (!LONG_INTEGER.test(text)) return JSON.parse(text);
+  } catch {
+    // The other parser words the error.
+  }
+  return parseJson(text, what);
+}
+
+/** The arguments in a JSON body; see `bodyForms`. Throws INVALID_ARGUMENT. */
+export function argumentsOfBody(text: string, method: Method, types: Definitions): unknown[] {
+  const json = parseBody(text, "the body");
+  const { only, byPosition, byName } = bodyForms(method, types);
+  if (only === undefined) return argumentsFromJson(json ?? [], method, types, "the body");
+  const read = (value: unknown): unknown[] =>
+    value === undefined ? [] : argumentsFromJson(value, method, types, "the body");
+  if (Array.isArray(json)) return byPosition ? [...read(json[0]), ...json.slice(1)] : read(json);
+  if (!byName || typeof json !== "object" || json === null) return read(json);
+  return read(Object.hasOwn(json, only.name) ? Reflect.get(json, only.name) : undefined);
+}
+
+/** The names in a query with their values, without those that are no arguments. */
+export function valuesOfQuery(query: string): Map<string, string[]> {
+  const params = new URLSearchParams(query);
+  const names = [...new Set(params.keys())].filter((name) => !NO_ARGUMENTS.includes(name));
+  return new Map(names.map((name) => [name, params.getAll(name)]));
+}
+
+/**
+ * The arguments in a query. Names are the fields of the only parameter if that is an object, else the parameters. Values
+ * are read like `key=value` of `cell call`, and never name a file. A stream's place stays empty. Throws INVALID_ARGUMENT.
+ */
+export function argumentsOfQuery(query: string, method: Method, types: Definitions): unknown[] {
+  const { params } = method;
+  const fieldsAt = fieldsParam(method, types);
+  const fieldsType = params[fieldsAt]?.type;
+  const json: unknown[] = [];
+  const fields: Record<string, unknown> = Object.create(null);
+  for (const [name, texts] of valuesOfQuery(query)) {
+    const fieldType = fieldsType && innerType(fieldsType, name, fields, types);
+    const at = params.findIndex((param) => param.name === name && !param.stream);
+    if (fieldType !== undefined) fields[name] = jsonOfTexts(name, texts, fieldType, types);
+    else if (at !== -1) json[at] = jsonOfTexts(name, texts, wholeType(params[at]!), types);
+    else throw unknownName(name, method, fieldsType && namesWithin(fieldsType, types));
+  }
+  // Without any field the codec can still say which are missing.
+  if (fieldsType !== undefined && (Object.keys(fields).length > 0 || !params[fieldsAt]!.optional)) {
+    json[fieldsAt] ??= fields;
+  }
+  return params.flatMap((param, at) => {
+    if (json[at] === undefined) return param.rest ? [] : [undefined];
+    const value = fromJson(json[at], wholeType(param), types, `args[${at}]`, FROM_PROGRAM);
+    return param.rest ? value : [value];
+  });
+}
+
+/** A name that is given again adds to a list. */
+function jsonOfTexts(name: string, texts: readonly string[], type: Type, types: Definitions): unknown {
+  const values = texts.map((text) => jsonOfText(text, type, types));
+  if (values.length === 1) return values[0];
+  if (values.every(Array.isArray)) return values.flat();
+  throw refusal("INVALID_ARGUMENT", `the query: ${quoted(name)} is given twice`);
+}
+
+function unknownName(name: string, { params }: Method, fields: readonly string[] | undefined): Error {
+  const names = fields ?? params.filter(({ stream }) => !stream).map((param) => param.name);
+  const hint = didYouMean(name, names) || ` It takes ${names.slice(0, 10).join(", ") || "no arguments"}.`;
+  return refusal("INVALID_ARGUMENT", `the query: the method has no ${quoted(name)}.${hint}`);
+}

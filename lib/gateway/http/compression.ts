@@ -1,0 +1,51 @@
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+import { KIB } from "../../base/mod.ts";
+
+/** A shorter answer fits one packet anyway. */
+const GZIP_BYTES_MIN = 1 * KIB;
+/** A longer answer is compressed in the thread pool: this much holds up other calls for about a millisecond. */
+const INLINE_BYTES_MAX = 64 * KIB;
+const STREAM_TYPE = /^(?:text\/event-stream|application\/x-ndjson)/;
+const TEXT_TYPE = /^text\/|json|javascript|svg|openmetrics/;
+
+const gzipInPool = promisify(gzip);
+
+/** An answer with `body`, compressed if it is long and the client takes gzip. */
+export function responseOf(
+  request: Request,
+  body: string | Uint8Array<ArrayBuffer>,
+  init: { status?: number; headers: Headers | Record<string, string> },
+): Response | Promise<Response> {
+  if (body.length < GZIP_BYTES_MIN) return new Response(body, init);
+  const headers = new Headers(init.headers);
+  headers.append("Vary", "Accept-Encoding");
+  if (!takesGzip(request)) return new Response(body, { ...init, headers });
+  headers.set("Content-Encoding", "gzip");
+  headers.delete("Content-Length");
+  const respond = (bytes: Uint8Array<ArrayBuffer>): Response => new Response(bytes, { ...init, headers });
+  return body.length <= INLINE_BYTES_MAX ? respond(Bun.gzipSync(body)) : gzipInPool(body).then(respond);
+}
+
+/** Compresses the answer of a route if it is finished text. A stream is left as it is, and may be silent for any time. */
+export async function finishRoute(
+  request: Request,
+  server: Bun.Server<unknown>,
+  answer: Response | Promise<Response>,
+): Promise<Response> {
+  const response = await answer;
+  const { status, headers, body } = response;
+  const type = headers.get("content-type") ?? "";
+  if (STREAM_TYPE.test(type)) server.timeout(request, 0);
+  else if (body !== null && TEXT_TYPE.test(type) && !headers.has("content-encoding")) {
+    return await responseOf(request, new Uint8Array(await response.arrayBuffer()), { status, headers });
+  }
+  return response;
+}
+
+function takesGzip({ headers }: Request): boolean {
+  const [isListed, quality = "1"] =
+    /(?:^|,)\s*gzip\s*(?:;\s*q=([\d.]+))?/i.exec(headers.get("accept-encoding") ?? "") ??
+      [];
+  return isListed !== undefined && Number(quality) > 0;
+}

@@ -1,0 +1,190 @@
+import { CellError, didYouMean, durationMs, SECOND } from "../../base/mod.ts";
+import type { RemoteCallOptions } from "../../routing/mod.ts";
+import { takesStream } from "../argument_forms.ts";
+import { HttpError, JSON_HEADERS, quoted, refusal } from "../error_response.ts";
+import type { Grant } from "../grant.ts";
+import { argumentsOfBody, argumentsOfQuery, parseBody, valuesOfQuery } from "./call_arguments.ts";
+import { responseOf } from "./compression.ts";
+import { assertArguments, beginStreaming, forClient, resultText, type Target, withExample } from "./method_call.ts";
+import { RequestBodies } from "./request_body.ts";
+import type { ServiceClients } from "./service_clients.ts";
+import { SocketCall } from "./socket_call.ts";
+import { itemsOf } from "./stream_items.ts";
+import { END_ID, JSON_LINES, serverSentEvents, streamResponse } from "./stream_response.ts";
+
+/** The deadline of a call without streams whose method has none. */
+const DEFAULT_TIMEOUT_MS = 30 * SECOND;
+/** The first four fields of W3C Trace Context; later versions may have more. */
+const TRACEPARENT = /^(?:00(-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2})|(?!00|ff)[0-9a-f]{2}(-[0-9a-f-]{52})(?:-.*)?)$/;
+
+/** A request for `/SERVICE/METHOD` that has passed the gate. */
+export interface CallRequest {
+  readonly request: Request;
+  readonly server: Bun.Server<SocketCall>;
+  readonly grant: Grant;
+  readonly service: string;
+  readonly method: string;
+  /** Without the question mark. */
+  readonly query: string;
+}
+
+/** Makes the calls that HTTP requests ask for. */
+export class HttpCalls {
+  readonly #bodies = new RequestBodies();
+
+  constructor(private readonly clients: ServiceClients, private readonly stopping: AbortSignal) {}
+
+  /** Resolves to undefined for a request that has become a WebSocket. Throws the error to answer with. */
+  async answer(asked: CallRequest): Promise<Response | undefined> {
+    const { request, server } = asked;
+    const target = await this.#targetOf(asked);
+    const { method, service, name } = target;
+    const isGet = request.method === "GET";
+    if (isGet && request.headers.get("upgrade")?.toLowerCase() === "websocket") return this.#upgrade(asked, target);
+    if (request.method !== "POST") assertGet(request, target);
+    if (method.resultStream || takesStream(method)) return await this.#stream(asked, target);
+    const args = argumentsOf(isGet ? "" : await this.#bodies.text(request), asked.query, target);
+    if ((method.timeoutMs ?? 0) > DEFAULT_TIMEOUT_MS) server.timeout(request, 0);
+    const options = optionsOf(request, target);
+    let result: unknown;
+    try {
+      result = await this.clients.clientOf(service).call(name, args, options);
+    } catch (error) {
+      throw forClient(error, target);
+    }
+    return await resultResponse(request, resultText(result, target), target);
+  }
+
+  /** The grant comes first: a token learns nothing about other services, not even whether they exist. */
+  async #targetOf({ service, method: name, grant }: CallRequest): Promise<Target> {
+    if (!grant.mayCall(service)) throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(service)}`);
+    const schema = await this.clients.schemaOf(service, grant);
+    if (Object.hasOwn(schema.methods, name)) return { service, name, method: schema.methods[name]!, schema, grant };
+    const names = Object.keys(schema.methods);
+    const hint = didYouMean(name, names) || ` It has ${names.slice(0, 10).join(", ") || "none"}.`;
+    throw refusal("NOT_FOUND", `${service} has no method ${quoted(name)}.${hint}`);
+  }
+
+  async #stream({ request, server, query }: CallRequest, target: Target): Promise<Response> {
+    const { method } = target;
+    const format = wantsEvents(request) ? serverSentEvents(method.idempotent === true) : JSON_LINES;
+    const lastId = request.headers.get("last-event-id");
+    if (lastId === END_ID) return new Response(null, { status: 204 });
+    if (lastId !== null && !method.idempotent) {
+      return new Response(format.failure(notRepeated(target)), {
+        headers: { ...JSON_HEADERS, "Content-Type": format.type },
+      });
+    }
+    const hasItems = takesStream(method);
+    const body = hasItems || request.method === "GET" ? "" : await this.#bodies.text(request);
+    const args = checkedArguments(body, query, target);
+    if (hasItems) server.timeout(request, 0);
+    const filled = hasItems ? withItems(args, await this.#itemTexts(request), "line", target) : args;
+    const call = beginStreaming(target, filled, optionsOf(request, target), this.clients, this.stopping);
+    return await (method.resultStream
+      ? streamResponse(call, format)
+      : resultResponse(request, (await call.next())!, target));
+  }
+
+  /** A body that calls itself JSON may be one indented array. */
+  async #itemTexts(request: Request): Promise<AsyncIterable<string> | string[]> {
+    const { headers } = request;
+    const isDocument = headers.has("content-length") && /^application\/json\b/i.test(headers.get("content-type") ?? "");
+    if (!isDocument) return this.#bodies.lines(request);
+    const text = await this.#bodies.text(request);
+    try {
+      parseBody(text, "the body");
+      return [text];
+    } catch {
+      return text.split("\n");
+    }
+  }
+
+  /** Browsers hide the status of a failed handshake, so wrong arguments are told on the open socket. */
+  #upgrade({ request, server, query }: CallRequest, target: Target): undefined {
+    const options = optionsOf(request, target);
+    const data = new SocketCall(takesStream(target.method), (messages, signal) => {
+      const args = withItems(checkedArguments("", query, target), messages, "message", target);
+      return beginStreaming(target, args, { ...options, signal }, this.clients, this.stopping);
+    });
+    if (!server.upgrade(request, { data })) throw refusal("INVALID_ARGUMENT", "the WebSocket handshake is not valid");
+    return undefined;
+  }
+}
+
+/** Links and caches repeat a GET, so it is for idempotent methods. EventSource has nothing else, and says what it is. */
+function assertGet(request: Request, { service, name, method }: Target): void {
+  const takesGet = !takesStream(method) && (method.idempotent || (method.resultStream && wantsEvents(request)));
+  if (takesGet && request.method === "GET") return;
+  const allowed = takesGet ? "GET, POST" : "POST";
+  const why = request.method === "GET" ? ": GET is for idempotent methods" : "";
+  throw new HttpError(405, "UNIMPLEMENTED", `${service}.${name} is called with ${allowed}${why}`, { Allow: allowed });
+}
+
+function wantsEvents({ headers }: Request): boolean {
+  return /\btext\/event-stream\b/i.test(headers.get("accept") ?? "");
+}
+
+/** The arguments stand in the body; without a body, in the query. */
+function argumentsOf(body: string, query: string, target: Target): unknown[] {
+  const { method, schema: { types } } = target;
+  try {
+    if (!/\S/.test(body)) return argumentsOfQuery(query, method, types);
+    if (query === "" || valuesOfQuery(query).size === 0) return argumentsOfBody(body, method, types);
+    throw refusal("INVALID_ARGUMENT", "expected the arguments in the body or in the query, found both");
+  } catch (error) {
+    throw error instanceof CellError ? withExample(error, target) : error;
+  }
+}
+
+function checkedArguments(body: string, query: string, target: Target): unknown[] {
+  const args = argumentsOf(body, query, target);
+  try {
+    assertArguments(args, target);
+  } catch (error) {
+    throw error instanceof CellError ? withExample(error, target) : error;
+  }
+  return args;
+}
+
+function withItems(
+  args: readonly unknown[],
+  texts: AsyncIterable<string> | string[],
+  unit: "line" | "message",
+  { method: { params }, schema }: Target,
+): readonly unknown[] {
+  const at = params.findIndex(({ stream }) => stream);
+  return at === -1 ? args : args.with(at, itemsOf(texts, unit, params[at]!, schema.types));
+}
+
+/** A client may shorten the method's deadline, and not lengthen it. */
+function optionsOf({ headers, signal }: Request, { method }: Target): RemoteCallOptions {
+  const options: RemoteCallOptions = { signal };
+  const traceparent = headers.get("traceparent");
+  const [, current, later] = traceparent === null ? [] : TRACEPARENT.exec(traceparent) ?? [];
+  if ((current ?? later) !== undefined) options.trace = `00${current ?? later}`;
+  const timeout = headers.get("cell-timeout");
+  if (timeout === null) return options;
+  const wantedMs = durationMs(timeout);
+  if (wantedMs === undefined) {
+    throw refusal(
+      "INVALID_ARGUMENT",
+      `Cell-Timeout: expected a duration such as 500ms or 2s, found ${quoted(timeout)}`,
+    );
+  }
+  const ownMs = method.timeoutMs ?? (method.resultStream || takesStream(method) ? Infinity : DEFAULT_TIMEOUT_MS);
+  return { ...options, timeoutMs: Math.min(wantedMs, ownMs) };
+}
+
+function resultResponse(request: Request, json: string, { method }: Target): Response | Promise<Response> {
+  if (method.result.kind === "undefined") {
+    return new Response(null, { status: 204, headers: { "Cache-Control": "no-store" } });
+  }
+  return responseOf(request, `${json}\n`, { headers: JSON_HEADERS });
+}
+
+/** EventSource reconnects by itself. A method that is not idempotent must not run twice for that, and the page is told so. */
+function notRepeated({ service, name }: Target): CellError {
+  const message = `the stream of ${service}.${name} was cut off. It is not idempotent, so it is not called again`;
+  return new CellError("ABORTED", message);
+}

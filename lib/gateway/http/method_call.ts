@@ -1,0 +1,99 @@
+import { CellError, jsonText, toCellError, Writer } from "../../base/mod.ts";
+import { toJson } from "../../json/mod.ts";
+import type { RemoteCallOptions } from "../../routing/mod.ts";
+import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
+import { exampleBody } from "../argument_forms.ts";
+import { HttpError } from "../error_response.ts";
+import type { Grant } from "../grant.ts";
+import { type ServiceClients, withoutInternals } from "./service_clients.ts";
+
+const codecs = new WeakMap<Method, MethodCodec>();
+
+/** The method that a request is for. */
+export interface Target {
+  readonly service: string;
+  readonly name: string;
+  readonly method: Method;
+  readonly schema: Schema;
+  readonly grant: Grant;
+}
+
+/** A call that takes or gives a stream. */
+export interface StreamingCall {
+  /** The JSON text of the next result; undefined after the last one. Throws the call's error. */
+  next(): Promise<string | undefined>;
+  /** Cancels the call unless it is over. */
+  cancel(): void;
+}
+
+/** The JSON text of a result, or of an item of a resulting stream. */
+export function resultText(value: unknown, { method, schema }: Target): string {
+  return jsonText(toJson(value, method.result, schema.types));
+}
+
+/** Throws INVALID_ARGUMENT unless the arguments fit. A stream's status is sent before its call could say so. */
+export function assertArguments(args: readonly unknown[], { name, method, schema }: Target): void {
+  const codec = codecs.get(method) ?? codecs.set(method, compileMethod(schema, name)).get(method)!;
+  codec.args.encode(args as unknown[], new Writer());
+}
+
+/** Begins a call with streams. It is cancelled when its client leaves, its token is revoked, or the gateway stops. */
+export function beginStreaming(
+  target: Target,
+  args: readonly unknown[],
+  options: RemoteCallOptions,
+  clients: ServiceClients,
+  stopping: AbortSignal,
+): StreamingCall {
+  const { service, name, method, grant } = target;
+  const { client, release } = clients.placeForStream(service, grant);
+  const ending = new AbortController();
+  const causes = [stopping, grant.revoked, options.signal].filter((cause) => cause !== undefined);
+  const cancel = (): void => {
+    if (ending.signal.aborted) return;
+    ending.abort();
+    for (const cause of causes) cause.removeEventListener("abort", cancel);
+    release();
+  };
+  for (const cause of causes) cause.addEventListener("abort", cancel);
+  if (causes.some(({ aborted }) => aborted)) cancel();
+  const results = (async function* () {
+    const bounded = { ...options, signal: ending.signal };
+    if (method.resultStream) yield* client.stream(name, args, bounded);
+    else yield await client.call(name, args, bounded);
+  })();
+  const next = async (): Promise<string | undefined> => {
+    try {
+      const { done, value } = await results.next();
+      if (done || !method.resultStream) cancel();
+      return done ? undefined : resultText(value, target);
+    } catch (error) {
+      cancel();
+      if (stopping.aborted) throw new CellError("UNAVAILABLE", "the gateway is stopping");
+      if (grant.revoked.aborted) throw new CellError("UNAUTHENTICATED", "the token was revoked, or has expired");
+      throw forClient(error, target);
+    }
+  };
+  return { next, cancel };
+}
+
+/** The error of a call as its HTTP client gets it. Errors that the method threw stay as they are. */
+export function forClient(thrown: unknown, target: Target): CellError {
+  const error = toCellError(thrown, "INTERNAL");
+  const isUnstarted = (error.data as { started?: unknown } | null | undefined)?.started === false;
+  if (!isUnstarted || error instanceof HttpError) return error;
+  if (error.code === "INVALID_ARGUMENT") return withExample(error, target);
+  const isAboutInstances = error.code !== "RESOURCE_EXHAUSTED" && error.code !== "CANCELLED";
+  return isAboutInstances ? withoutInternals(error, target.service, target.grant) : error;
+}
+
+/** Adds the signature and an example to an error about the arguments. */
+export function withExample(error: CellError, { name, method, schema }: Target): CellError {
+  const data = {
+    ...error.data as object | undefined,
+    started: false,
+    expected: describeMethod(name, method, schema.types),
+    example: exampleBody(method, schema.types),
+  };
+  return new CellError(error.code, error.message, { data });
+}

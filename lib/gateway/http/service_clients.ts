@@ -1,0 +1,118 @@
+import { type CellError, didYouMean, toCellError } from "../../base/mod.ts";
+import { isServiceName, NUCLEUS } from "../../home/mod.ts";
+import type { RemoteService } from "../../routing/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { openService } from "../../service/mod.ts";
+import { quoted, refusal } from "../error_response.ts";
+import type { Gateway } from "../gateway.ts";
+import type { Grant } from "../grant.ts";
+
+/** Each search for an unknown name asks the whole cluster. */
+export const SEARCHES_MAX = 16;
+/** A connection carries 1,024 calls at once; more would wait for a stream to end. */
+const STREAMS_PER_CLIENT = 1000;
+/** Half of the calls that one instance takes. */
+export const STREAMS_MAX = 8000;
+/** One token leaves room for the others. */
+export const STREAMS_PER_GRANT_MAX = 4000;
+
+/** A client with room for one stream. */
+export interface StreamPlace {
+  readonly client: RemoteService;
+  release(): void;
+}
+
+/** The gateway's clients of services. Streams have clients of their own, so that they never hold up plain calls. */
+export class ServiceClients {
+  readonly #clients = new Map<string, RemoteService>();
+  readonly #connecting = new Map<string, Promise<Schema>>();
+  readonly #forStreams = new Set<{ readonly client: RemoteService; open: number }>();
+  readonly #streams = new Map<Grant, number>();
+
+  constructor(private readonly gateway: Pick<Gateway, "name" | "services">) {}
+
+  /** The schema of a user's service; one that sleeps is started. Throws PERMISSION_DENIED for a role, and NOT_FOUND. */
+  async schemaOf(service: string, grant: Grant): Promise<Schema> {
+    if (service === NUCLEUS) throw notForHttp(service);
+    let schema = this.#clients.get(service)?.connectedSchema();
+    try {
+      schema ??= await this.#connect(service);
+    } catch (thrown) {
+      const error = toCellError(thrown);
+      throw error.code === "NOT_FOUND" ? this.#noService(service, grant) : withoutInternals(error, service, grant);
+    }
+    if (schema.role !== undefined) throw notForHttp(service);
+    return schema;
+  }
+
+  /** The client for plain calls, after `schemaOf`. */
+  clientOf(service: string): RemoteService {
+    return this.#clients.get(service) ?? this.#clients.set(service, this.#open(service)).get(service)!;
+  }
+
+  /** Throws RESOURCE_EXHAUSTED when too many streams are open. */
+  placeForStream(service: string, grant: Grant): StreamPlace {
+    const ofGrant = this.#streams.get(grant) ?? 0;
+    if (ofGrant >= STREAMS_PER_GRANT_MAX || this.#streams.values().reduce((sum, n) => sum + n, 0) >= STREAMS_MAX) {
+      throw refusal("RESOURCE_EXHAUSTED", `calling ${service}: too many streams are open at this gateway`);
+    }
+    const lanes = [...this.#forStreams].filter(({ client }) => client.service === service);
+    const lane = lanes.find(({ open }) => open < STREAMS_PER_CLIENT) ?? { client: this.#open(service), open: 0 };
+    this.#forStreams.add(lane);
+    lane.open++;
+    this.#streams.set(grant, ofGrant + 1);
+    const release = (): void => {
+      lane.open--;
+      const left = this.#streams.get(grant)! - 1;
+      if (left === 0) this.#streams.delete(grant);
+      else this.#streams.set(grant, left);
+    };
+    return { client: lane.client, release };
+  }
+
+  async close(): Promise<void> {
+    const clients = [...this.#clients.values(), ...this.#forStreams.values().map(({ client }) => client)];
+    await Promise.all(clients.map((client) => client.close()));
+  }
+
+  /** Requests for one service share the search. A name that nobody has leaves nothing behind. */
+  #connect(service: string): Promise<Schema> {
+    const running = this.#connecting.get(service);
+    if (running !== undefined) return running;
+    if (!isServiceName(service)) throw refusal("NOT_FOUND", "it is no name");
+    const { names } = this.gateway.services;
+    const searches = [...this.#connecting.keys()].filter((name) => !names.has(name)).length;
+    if (searches >= SEARCHES_MAX && !names.has(service)) throw refusal("NOT_FOUND", "the view does not have it");
+    const client = this.clientOf(service);
+    const connecting = client.schema().catch((error: unknown) => {
+      // Calls may still run on an instance that drains.
+      if (client.route().counters.connections === 0) {
+        this.#clients.delete(service);
+        void client.close();
+      }
+      throw error;
+    }).finally(() => this.#connecting.delete(service));
+    this.#connecting.set(service, connecting);
+    return connecting;
+  }
+
+  #open(service: string): RemoteService {
+    return openService(service, { callerService: this.gateway.name });
+  }
+
+  #noService(service: string, grant: Grant): CellError {
+    const near = didYouMean(service, [...this.gateway.services.names].filter((name) => grant.mayCall(name)));
+    return refusal("NOT_FOUND", `there is no service ${quoted(service)}.${near}`);
+  }
+}
+
+/** The reason why no instance answers may name nodes, paths and lines of a log. Only a request that observes gets it. */
+export function withoutInternals(error: CellError, service: string, grant: Grant): CellError {
+  if (grant.maySee(service)) return error;
+  if (error.code === "PERMISSION_DENIED") return refusal(error.code, `the access list of ${service} lacks the gateway`);
+  return refusal(error.code, `${service} is not available`);
+}
+
+function notForHttp(service: string): CellError {
+  return refusal("PERMISSION_DENIED", `${service} is a part of cell itself: the gateway calls only users' services`);
+}

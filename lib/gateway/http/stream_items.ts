@@ -1,0 +1,50 @@
+import { CellError, Writer } from "../../base/mod.ts";
+import { FROM_PROGRAM, fromJson, isList } from "../../json/mod.ts";
+import { type Codec, compileCodec, type Definitions, type Param, resolve } from "../../schema/mod.ts";
+import { parseBody } from "./call_arguments.ts";
+
+const codecs = new WeakMap<Param, Codec>();
+
+/**
+ * The items of a stream parameter, from texts that each hold one JSON value. An array that is no item holds several, as for
+ * `cell call`. Throws INVALID_ARGUMENT with the number of the line or message.
+ */
+export async function* itemsOf(
+  texts: AsyncIterable<string> | Iterable<string>,
+  unit: "line" | "message",
+  param: Param,
+  types: Definitions,
+): AsyncGenerator<unknown, void, void> {
+  const codec = codecs.get(param) ?? codecs.set(param, compileCodec(param.type, types, "item")).get(param)!;
+  const mayBeList = isList(param.type, types) || resolve(param.type, types).kind === "unknown";
+  const scratch = new Writer();
+  // The client encodes the item as well, but does not know the place to blame.
+  const read = (json: unknown, place: string): unknown => {
+    try {
+      const item = fromJson(json, param.type, types, "item", FROM_PROGRAM);
+      codec.encode(item, scratch);
+      return item;
+    } catch (error) {
+      throw error instanceof CellError ? new CellError(error.code, `${place}: ${error.message}`) : error;
+    } finally {
+      scratch.reset();
+    }
+  };
+  const isItem = (json: unknown): boolean => {
+    try {
+      read(json, "");
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  let number = 0;
+  for await (const text of texts) {
+    const place = `${unit} ${++number}`;
+    if (text.trim() === "") continue;
+    const json = parseBody(text, place);
+    const holdsItems = Array.isArray(json) && !isItem(json) && (!mayBeList || json.length === 0 || isItem(json[0]));
+    if (!holdsItems) yield read(json, place);
+    else for (const [index, item] of json.entries()) yield read(item, `${place}, item ${index}`);
+  }
+}

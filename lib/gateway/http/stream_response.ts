@@ -1,0 +1,85 @@
+import { answerWithin, type CellError, jsonText, SECOND, toCellError } from "../../base/mod.ts";
+import { errorBody, JSON_HEADERS } from "../error_response.ts";
+import type { StreamingCall } from "./method_call.ts";
+
+/** A silent stream says something this often, so that proxies keep it and a client that has left is noticed. */
+export const HEARTBEAT_MS = 15 * SECOND;
+/** The status waits so long for the first item: a call that fails at once gets the status of its error. */
+const STATUS_WAIT_MS = 1 * SECOND;
+/** The id of the last event. EventSource sends it back when it reconnects. */
+export const END_ID = "end";
+
+/** How the results of a call are written. */
+export interface StreamFormat {
+  readonly type: string;
+  /** The runtime sends the headers with the first bytes. */
+  readonly opening: string;
+  readonly heartbeat: string;
+  readonly end: string;
+  item(json: string): string;
+  failure(error: CellError): string;
+}
+
+/** One value a line. The heartbeat is a blank before the next value, since many readers fail at an empty line. */
+export const JSON_LINES: StreamFormat = {
+  type: "application/x-ndjson",
+  opening: "",
+  heartbeat: " ",
+  end: "",
+  item: (json) => `${json}\n`,
+  failure: (error) => `${jsonText({ error: errorBody(error) })}\n`,
+};
+
+/** Server-sent events. The first id marks a reconnect as one. An idempotent call that was cut off has no end: it may be made again. */
+export function serverSentEvents(isIdempotent: boolean): StreamFormat {
+  const end = `id: ${END_ID}\nevent: end\ndata: null\n\n`;
+  return {
+    type: "text/event-stream",
+    opening: "id: open\n\n",
+    heartbeat: ": waiting\n\n",
+    end,
+    item: (json) => `data: ${json}\n\n`,
+    failure: (error) =>
+      `event: error\ndata: ${jsonText(errorBody(error))}\n\n${isIdempotent && error.code === "UNAVAILABLE" ? "" : end}`,
+  };
+}
+
+/** The answer that carries a call's results. The call is asked for an item only when the client has taken the one before. */
+export async function streamResponse(
+  call: StreamingCall,
+  format: StreamFormat,
+  heartbeatMs: number = HEARTBEAT_MS,
+): Promise<Response> {
+  let first: Promise<string | undefined> | undefined = call.next();
+  const isSilent = await answerWithin(first.then(() => false), STATUS_WAIT_MS, () => true);
+  let heartbeat: ReturnType<typeof setInterval>;
+  let isCancelled = false;
+  const body = new ReadableStream<Uint8Array>({
+    start(controller): void {
+      const beat = (): void => controller.enqueue(Buffer.from(format.heartbeat));
+      if (format.opening !== "") controller.enqueue(Buffer.from(format.opening));
+      else if (isSilent) beat();
+      heartbeat = setInterval(() => controller.desiredSize! >= 0 && beat(), heartbeatMs);
+    },
+    async pull(controller): Promise<void> {
+      const next = first ?? call.next();
+      first = undefined;
+      const [text, isLast] = await next.then(
+        (json) => json === undefined ? [format.end, true] as const : [format.item(json), false] as const,
+        (error: unknown) => [format.failure(toCellError(error)), true] as const,
+      );
+      if (isCancelled) return;
+      if (text !== "") controller.enqueue(Buffer.from(text));
+      if (!isLast) return;
+      clearInterval(heartbeat);
+      controller.close();
+    },
+    cancel(): void {
+      isCancelled = true;
+      clearInterval(heartbeat);
+      call.cancel();
+    },
+  }, { highWaterMark: 0 });
+  // The last header keeps nginx from collecting the items.
+  return new Response(body, { headers: { ...JSON_HEADERS, "Content-Type": format.type, "X-Accel-Buffering": "no" } });
+}

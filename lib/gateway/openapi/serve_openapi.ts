@@ -1,0 +1,40 @@
+import { answerWithin, jsonText, SECOND, toCellError } from "../../base/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { JSON_HEADERS, quoted, refusal } from "../error_response.ts";
+import type { Gateway } from "../gateway.ts";
+import type { Grant } from "../grant.ts";
+import { openApiDocument } from "./openapi_document.ts";
+
+/** A service that does not answer within this is left out. */
+const SCHEMA_MS_MAX = 10 * SECOND;
+
+/** Adds `/openapi.json`. `?service=NAME`, which may be repeated, chooses services; each of these has to answer. */
+export function serveOpenApi(
+  { routes, services }: Gateway,
+  schemaOf: (service: string, grant: Grant) => Promise<Schema>,
+  needsToken: boolean,
+): void {
+  routes.get("/openapi.json", async ({ req, env: { grant } }) => {
+    const isShown = (service: string): boolean => grant.mayCall(service) || grant.maySee(service);
+    const chosen = req.queries("service");
+    const hidden = chosen?.find((service) => !isShown(service));
+    if (hidden !== undefined) throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(hidden)}`);
+    const silent: string[] = [];
+    const found = await Promise.all(
+      [...new Set(chosen ?? services.names)].filter(isShown).map(async (name) => {
+        try {
+          const schema = await answerWithin(schemaOf(name, grant), SCHEMA_MS_MAX, () => {
+            throw refusal("UNAVAILABLE", `${name} does not answer`);
+          });
+          return [{ ...schema, name }];
+        } catch (error) {
+          if (chosen !== undefined) throw error;
+          if (toCellError(error).code !== "PERMISSION_DENIED") silent.push(name);
+          return [];
+        }
+      }),
+    );
+    const document = openApiDocument(found.flat(), { needsToken, silent: silent.sort() });
+    return new Response(`${jsonText(document, 2)}\n`, { headers: JSON_HEADERS });
+  });
+}
