@@ -8,11 +8,12 @@ import { parseCount } from "../count.ts";
 import { durationWithin, formatDuration } from "../duration_text.ts";
 import { parseServiceName } from "../service_name.ts";
 import { say } from "../stderr.ts";
+import { stdinLines } from "../stdin_lines.ts";
 import { printJson, printLines } from "../stdout.ts";
 import { type Column, titledTable } from "../table.ts";
 import { UsageError } from "../usage_error.ts";
 
-const ACTIONS = ["create", "ls", "revoke"] as const;
+const ACTIONS = ["create", "add", "ls", "revoke"] as const;
 const RATE_DEFAULT = 1000;
 const RATE_MAX = 1_000_000;
 const TTL_MS_MAX = 100 * 365 * 24 * 3600 * SECOND;
@@ -41,6 +42,7 @@ export function tokenCommand(): AnyCommand {
     examples: [
       ["cell gateway token create --service hello", "may call hello"],
       ["cell gateway token create --observe", "for the dashboard or Prometheus"],
+      ["cell gateway token add --observe < FILE", "a token of another node"],
       ["cell gateway token revoke 3f9c2a71", "its streams end, too"],
     ],
   })
@@ -58,7 +60,7 @@ export function tokenCommand(): AnyCommand {
           id === undefined ? "which token? `cell gateway token ls` shows the ids" : `${action} takes no id`,
         );
       }
-      if (action === "create") return await create(terms, json);
+      if (action === "create" || action === "add") return await store(action, terms, json);
       const [stray] = Object.keys(terms);
       if (stray !== undefined) throw new UsageError(`--${stray} belongs to cell gateway token create`);
       const { listTokens, revokeToken } = await import("../../lib/gateway/mod.ts");
@@ -67,19 +69,29 @@ export function tokenCommand(): AnyCommand {
     });
 }
 
-async function create(
+async function store(
+  action: "create" | "add",
   { service = [], observe, rate = RATE_DEFAULT, ttl, name = "" }: Terms,
   json: true | undefined,
 ): Promise<void> {
   if (service.length === 0 && !observe) {
     throw new UsageError("say what the token may do: --service NAME to call, --observe for the dashboard and metrics");
   }
-  const { createToken } = await import("../../lib/gateway/mod.ts");
+  const { newToken, storeToken } = await import("../../lib/gateway/mod.ts");
   const expiresAtMs = ttl === undefined ? null : Date.now() + ttl;
-  const { token, record } = createToken({ services: service, observes: observe === true, rate, expiresAtMs, name });
+  const token = action === "create" ? newToken() : await tokenOfStdin();
+  const record = storeToken(token, { services: service, observes: observe === true, rate, expiresAtMs, name });
   if (json) return await printJson({ token, ...shown(record) });
+  if (action === "add") return say(`token ${record.id} works on this node, too`);
   await printLines([token]);
   say(stderrStyle().dim(`token ${record.id} is not shown again. Send it as: Authorization: Bearer TOKEN`));
+}
+
+/** On the command line other users of the machine could read it. */
+async function tokenOfStdin(): Promise<string> {
+  if (process.stdin.isTTY) say("Paste the token, then press Enter.");
+  for await (const { text } of stdinLines()) return text;
+  throw new UsageError("`cell gateway token add` reads the token from stdin, which is empty");
 }
 
 async function list(records: readonly TokenRecord[], json: true | undefined): Promise<void> {

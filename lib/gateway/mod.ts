@@ -8,5 +8,5 @@
  * **Every request passes the gate** (`access/`) before a route sees it. The gate checks Host, Origin and token, and gives
  * the route a `Grant`: the services that the request may call and see.
  */
-export { createToken, listTokens, revokeToken, type TokenRecord } from "./access/mod.ts";
+export { listTokens, newToken, revokeToken, storeToken, type TokenRecord } from "./access/mod.ts";
 export { GatewayRole } from "./gateway_role.ts";

@@ -1,5 +1,5 @@
 import type { Status } from "../../lib/gateway/role_api.ts";
-import { type ClusterNode, type Running } from "../harness/mod.ts";
+import type { ClusterNode, Running } from "../harness/mod.ts";
 
 /** Options that put every listener on a free port of loopback. */
 export const FREE_PORTS = ["--http", "127.0.0.1:0", "--consul", "127.0.0.1:0", "--dns", "127.0.0.1:0"];
@@ -33,6 +33,12 @@ export class TestGateway {
   /** A request to the HTTP listener. */
   fetch(path: string, init: RequestInit = {}): Promise<Response> {
     return fetch(`${this.url}${path}`, init);
+  }
+
+  /** Calls a method: `body` is sent as it is, with the Content-Type that curl gives it. */
+  post(path: string, body: RequestInit["body"] = "", headers: Record<string, string> = {}): Promise<Response> {
+    const type = { "content-type": "application/x-www-form-urlencoded" };
+    return this.fetch(path, { method: "POST", body, headers: { ...type, ...headers } });
   }
 
   /** A new token: `args` are those of `cell gateway token create`. */

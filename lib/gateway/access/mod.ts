@@ -12,5 +12,5 @@
  */
 export { Gate } from "./gate.ts";
 export { KnownHosts } from "./known_hosts.ts";
-export { createToken, listTokens, revokeToken, type TokenRecord } from "./token_files.ts";
+export { listTokens, newToken, revokeToken, storeToken, type TokenRecord } from "./token_files.ts";
 export { TokenGrants } from "./token_grants.ts";

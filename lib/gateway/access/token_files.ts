@@ -30,15 +30,19 @@ export interface TokenRecord extends TokenTerms {
   readonly sha256: string;
 }
 
-/** Makes a token and stores its hash. */
-export function createToken(terms: TokenTerms): { token: string; record: TokenRecord } {
+/** A new token, which no node knows yet. */
+export function newToken(): string {
+  return `cellgw_${randomBytes(4).toString("hex")}_${randomBytes(32).toString("hex")}`;
+}
+
+/** Stores the hash of a token with its terms. Throws INVALID_ARGUMENT for text that is no token, and ALREADY_EXISTS. */
+export function storeToken(token: string, terms: TokenTerms): TokenRecord {
+  const id = idOfToken(token);
+  if (id === undefined) throw new CellError("INVALID_ARGUMENT", "expected a token from `cell gateway token create`");
   keysDirectory();
-  for (;;) {
-    const id = randomBytes(4).toString("hex");
-    const token = `cellgw_${id}_${randomBytes(32).toString("hex")}`;
-    const record = { id, sha256: hashOfToken(token), ...terms };
-    if (createFile(tokenPath(id), `${JSON.stringify(record, undefined, 2)}\n`)) return { token, record };
-  }
+  const record = { id, sha256: hashOfToken(token), ...terms };
+  if (createFile(tokenPath(id), `${JSON.stringify(record, undefined, 2)}\n`)) return record;
+  throw new CellError("ALREADY_EXISTS", `this node has the token ${id} already. For other terms, revoke it first.`);
 }
 
 /** The tokens of this node, expired ones included, by id. */

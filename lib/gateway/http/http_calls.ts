@@ -1,9 +1,10 @@
-import { CellError, didYouMean, durationMs, SECOND } from "../../base/mod.ts";
-import type { RemoteCallOptions } from "../../routing/mod.ts";
+import { CellError, didYouMean } from "../../base/mod.ts";
+import type { Tracer } from "../../rpc/mod.ts";
 import { takesStream } from "../argument_forms.ts";
 import { HttpError, JSON_HEADERS, quoted, refusal } from "../error_response.ts";
 import type { Grant } from "../grant.ts";
 import { argumentsOfBody, argumentsOfQuery, parseBody, valuesOfQuery } from "./call_arguments.ts";
+import { PLAIN_TIMEOUT_MS, termsOf } from "./call_terms.ts";
 import { responseOf } from "./compression.ts";
 import { assertArguments, beginStreaming, forClient, resultText, type Target, withExample } from "./method_call.ts";
 import { RequestBodies } from "./request_body.ts";
@@ -11,11 +12,6 @@ import type { ServiceClients } from "./service_clients.ts";
 import { SocketCall } from "./socket_call.ts";
 import { itemsOf } from "./stream_items.ts";
 import { END_ID, JSON_LINES, serverSentEvents, streamResponse } from "./stream_response.ts";
-
-/** The deadline of a call without streams whose method has none. */
-const DEFAULT_TIMEOUT_MS = 30 * SECOND;
-/** The first four fields of W3C Trace Context; later versions may have more. */
-const TRACEPARENT = /^(?:00(-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2})|(?!00|ff)[0-9a-f]{2}(-[0-9a-f-]{52})(?:-.*)?)$/;
 
 /** A request for `/SERVICE/METHOD` that has passed the gate. */
 export interface CallRequest {
@@ -32,7 +28,11 @@ export interface CallRequest {
 export class HttpCalls {
   readonly #bodies = new RequestBodies();
 
-  constructor(private readonly clients: ServiceClients, private readonly stopping: AbortSignal) {}
+  constructor(
+    private readonly clients: ServiceClients,
+    private readonly stopping: AbortSignal,
+    private readonly tracer: Tracer | undefined,
+  ) {}
 
   /** Resolves to undefined for a request that has become a WebSocket. Throws the error to answer with. */
   async answer(asked: CallRequest): Promise<Response | undefined> {
@@ -44,14 +44,17 @@ export class HttpCalls {
     if (request.method !== "POST") assertGet(request, target);
     if (method.resultStream || takesStream(method)) return await this.#stream(asked, target);
     const args = argumentsOf(isGet ? "" : await this.#bodies.text(request), asked.query, target);
-    if ((method.timeoutMs ?? 0) > DEFAULT_TIMEOUT_MS) server.timeout(request, 0);
-    const options = optionsOf(request, target);
+    if ((method.timeoutMs ?? 0) > PLAIN_TIMEOUT_MS) server.timeout(request, 0);
+    const { options, span } = termsOf(request, target, this.tracer);
     let result: unknown;
     try {
       result = await this.clients.clientOf(service).call(name, args, options);
-    } catch (error) {
-      throw forClient(error, target);
+    } catch (thrown) {
+      const error = forClient(thrown, target);
+      span?.end(error.code);
+      throw error;
     }
+    span?.end(undefined);
     return await resultResponse(request, resultText(result, target), target);
   }
 
@@ -80,7 +83,7 @@ export class HttpCalls {
     const args = checkedArguments(body, query, target);
     if (hasItems) server.timeout(request, 0);
     const filled = hasItems ? withItems(args, await this.#itemTexts(request), "line", target) : args;
-    const call = beginStreaming(target, filled, optionsOf(request, target), this.clients, this.stopping);
+    const call = beginStreaming(target, filled, termsOf(request, target, this.tracer), this.clients, this.stopping);
     return await (method.resultStream
       ? streamResponse(call, format)
       : resultResponse(request, (await call.next())!, target));
@@ -102,10 +105,10 @@ export class HttpCalls {
 
   /** Browsers hide the status of a failed handshake, so wrong arguments are told on the open socket. */
   #upgrade({ request, server, query }: CallRequest, target: Target): undefined {
-    const options = optionsOf(request, target);
+    const { options, span } = termsOf(request, target, this.tracer);
     const data = new SocketCall(takesStream(target.method), (messages, signal) => {
       const args = withItems(checkedArguments("", query, target), messages, "message", target);
-      return beginStreaming(target, args, { ...options, signal }, this.clients, this.stopping);
+      return beginStreaming(target, args, { options: { ...options, signal }, span }, this.clients, this.stopping);
     });
     if (!server.upgrade(request, { data })) throw refusal("INVALID_ARGUMENT", "the WebSocket handshake is not valid");
     return undefined;
@@ -155,25 +158,6 @@ function withItems(
 ): readonly unknown[] {
   const at = params.findIndex(({ stream }) => stream);
   return at === -1 ? args : args.with(at, itemsOf(texts, unit, params[at]!, schema.types));
-}
-
-/** A client may shorten the method's deadline, and not lengthen it. */
-function optionsOf({ headers, signal }: Request, { method }: Target): RemoteCallOptions {
-  const options: RemoteCallOptions = { signal };
-  const traceparent = headers.get("traceparent");
-  const [, current, later] = traceparent === null ? [] : TRACEPARENT.exec(traceparent) ?? [];
-  if ((current ?? later) !== undefined) options.trace = `00${current ?? later}`;
-  const timeout = headers.get("cell-timeout");
-  if (timeout === null) return options;
-  const wantedMs = durationMs(timeout);
-  if (wantedMs === undefined) {
-    throw refusal(
-      "INVALID_ARGUMENT",
-      `Cell-Timeout: expected a duration such as 500ms or 2s, found ${quoted(timeout)}`,
-    );
-  }
-  const ownMs = method.timeoutMs ?? (method.resultStream || takesStream(method) ? Infinity : DEFAULT_TIMEOUT_MS);
-  return { ...options, timeoutMs: Math.min(wantedMs, ownMs) };
 }
 
 function resultResponse(request: Request, json: string, { method }: Target): Response | Promise<Response> {

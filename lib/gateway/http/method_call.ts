@@ -1,10 +1,10 @@
-import { CellError, jsonText, toCellError, Writer } from "../../base/mod.ts";
+import { CellError, type Code, jsonText, toCellError, Writer } from "../../base/mod.ts";
 import { toJson } from "../../json/mod.ts";
-import type { RemoteCallOptions } from "../../routing/mod.ts";
 import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
 import { exampleBody } from "../argument_forms.ts";
 import { HttpError } from "../error_response.ts";
 import type { Grant } from "../grant.ts";
+import type { CallTerms } from "./call_terms.ts";
 import { type ServiceClients, withoutInternals } from "./service_clients.ts";
 
 const codecs = new WeakMap<Method, MethodCodec>();
@@ -41,7 +41,7 @@ export function assertArguments(args: readonly unknown[], { name, method, schema
 export function beginStreaming(
   target: Target,
   args: readonly unknown[],
-  options: RemoteCallOptions,
+  { options, span }: CallTerms,
   clients: ServiceClients,
   stopping: AbortSignal,
 ): StreamingCall {
@@ -49,12 +49,14 @@ export function beginStreaming(
   const { client, release } = clients.placeForStream(service, grant);
   const ending = new AbortController();
   const causes = [stopping, grant.revoked, options.signal].filter((cause) => cause !== undefined);
-  const cancel = (): void => {
+  const end = (code: Code | undefined): void => {
     if (ending.signal.aborted) return;
     ending.abort();
     for (const cause of causes) cause.removeEventListener("abort", cancel);
     release();
+    span?.end(code);
   };
+  const cancel = (): void => end("CANCELLED");
   for (const cause of causes) cause.addEventListener("abort", cancel);
   if (causes.some(({ aborted }) => aborted)) cancel();
   const results = (async function* () {
@@ -65,10 +67,10 @@ export function beginStreaming(
   const next = async (): Promise<string | undefined> => {
     try {
       const { done, value } = await results.next();
-      if (done || !method.resultStream) cancel();
+      if (done || !method.resultStream) end(undefined);
       return done ? undefined : resultText(value, target);
     } catch (error) {
-      cancel();
+      end(toCellError(error).code);
       if (stopping.aborted) throw new CellError("UNAVAILABLE", "the gateway is stopping");
       if (grant.revoked.aborted) throw new CellError("UNAUTHENTICATED", "the token was revoked, or has expired");
       throw forClient(error, target);

@@ -1,4 +1,5 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
+import { openTracer } from "../../tracing/mod.ts";
 import type { Gate } from "../access/mod.ts";
 import { errorResponse, HttpError, quoted, refusal } from "../error_response.ts";
 import type { Gateway, StartedPart } from "../gateway.ts";
@@ -21,11 +22,13 @@ type Server = Bun.Server<SocketCall>;
 
 /** Opens the HTTP listener. */
 export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
+  const { name, env, log } = gateway;
   const clients = new ServiceClients(gateway);
+  const tracer = await openTracer({ service: name, instance: name, release: undefined, env, log });
   await gateway.listeners.open("http", (address) => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);
-    const dispatcher = new Dispatcher(gateway, gate, new HttpCalls(clients, gateway.stopping));
+    const dispatcher = new Dispatcher(gateway, gate, new HttpCalls(clients, gateway.stopping, tracer));
     const server = Bun.serve({
       hostname: address.host,
       port: address.port,
@@ -40,7 +43,7 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
     });
     return { port: server.port!, close: () => answerWithin(server.stop(), DRAIN_MS_MAX, () => void server.stop(true)) };
   });
-  return { stop: () => clients.close() };
+  return { stop: async () => void await Promise.all([clients.close(), tracer?.close()]) };
 }
 
 /** Gives each request to the probes, the calls or the routes. */
