@@ -11,7 +11,7 @@ export function roleCommand(entry: RoleEntry, actions: readonly AnyCommand[]): A
   const { name: role, summary } = entry;
   const command = createCommand(role, {
     description: `Run the role ${role} in the foreground: ${summary}.`,
-    examples: [
+    examples: entry.helpExamples ?? [
       [`cell ${role}`, "until SIGTERM or Ctrl-C"],
       [`cell deploy ${role}`, "the agent keeps it running"],
       [`cell deploy ${role} -i 3`, "three of them"],

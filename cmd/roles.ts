@@ -79,6 +79,11 @@ export const ROLES: readonly RoleEntry[] = [{
   example: "cell call gateway status",
   swap: "after",
   isApart: true,
+  helpExamples: [
+    ["cell gateway", "until SIGTERM or Ctrl-C"],
+    ["cell deploy gateway --dns false", "the agent keeps it running"],
+    [`curl localhost:8080/hello/greet -d '{"name":"W"}'`, "a call"],
+  ],
   options: [
     { flags: "--http <address>", description: "default: 127.0.0.1:8080; or false", variable: "GATEWAY_HTTP" },
     { flags: "--consul <address>", description: "default: 127.0.0.1:8500; or false", variable: "GATEWAY_CONSUL" },

@@ -96,11 +96,7 @@ heartbeat = "5s"
 # preset = "${NETWORK_DEFAULTS.preset}"                 # "lan", "wan" or "local": timings for the distance between nodes
 # managers = ["*"]               # nodes whose commands may look into this one and manage it; "*" for all
 
-# With this table the agent keeps a gateway running: HTTP for services, a dashboard, metrics; docs/gateway.md.
-# [gateway]
-# http = "127.0.0.1:8080"        # each takes an address or false
-# consul = "127.0.0.1:8500"
-# dns = "127.0.0.1:8600"
+# With a table [gateway] the agent keeps a gateway running: HTTP for services, a dashboard, metrics; docs/gateway.md.
 `;
 }
 

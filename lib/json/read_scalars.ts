@@ -2,6 +2,9 @@ import { type Definitions, nilMeaning, type Type } from "../schema/mod.ts";
 import { isDate, isDecimal } from "./forms.ts";
 import { mismatch } from "./found.ts";
 
+/** Far more than 64 bits need. Converting a million digits takes seconds. */
+const DIGITS_MAX = 100;
+
 /**
  * Whether JSON says that an optional element or argument is absent. Before others it has to say null, because JSON has no
  * other word.
@@ -15,6 +18,7 @@ export function readBigint(json: unknown, path: string): unknown {
   if (typeof json === "number" && Number.isSafeInteger(json)) return BigInt(json);
   if (typeof json !== "string") return json;
   if (!isDecimal(json)) throw mismatch(path, "an integer in decimal digits", json);
+  if (json.length > DIGITS_MAX) throw mismatch(path, "an integer of at most 64 bits", json);
   return BigInt(json);
 }
 

@@ -28,6 +28,8 @@ export interface RoleEntry {
   readonly options?: readonly RoleOption[];
   /** A command to try when it is deployed under its own name. @default a call of its first method */
   readonly example?: string;
+  /** The examples of `cell ROLE --help`, each with its explanation. @default how to run, deploy and describe it */
+  readonly helpExamples?: readonly (readonly [commandLine: string, explanation: string])[];
   /** Whether several instances go to as many nodes, where there are others. @default all are on one node */
   readonly isSpread?: boolean;
   /**

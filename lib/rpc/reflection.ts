@@ -30,6 +30,8 @@ export interface Hello {
   connectionCallsMax: number;
   /** For callers that choose between instances; `lib/routing` checks it. Older servers have none, strangers get none. */
   routing?: unknown;
+  /** The access list lacks this caller, a process of the same machine: it is told the schema, and its calls are refused. */
+  isRefused?: true;
 }
 
 /** How long a call has waited in the server and how long its handler ran: the answer to the reserved method 0xFFFB. */

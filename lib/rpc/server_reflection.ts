@@ -77,6 +77,7 @@ export class ServerReflection {
       messageBytesMax: messageBytesMaxOf(peer, limits),
       connectionCallsMax: limits.connectionCallsMax,
       ...(isKnown && { routing: { ...advice?.(), uptimeMs, ...usage() } }),
+      ...(peer.kind === "process" && this.server.authorize?.(peer) !== undefined && { isRefused: true }),
     };
   }
 

@@ -18,12 +18,11 @@ let gateway: TestGateway;
 
 beforeAll(async () => {
   node.write("closed/cell.toml", '[cell.access]\nallow = ["billing"]\n');
-  const hello = await node.serve("hello.ts", HELLO);
+  await node.serve("hello.ts", HELLO);
   await Promise.all([
     node.start(["run", "hello.ts", "--name", "other"]).serving(),
     node.serve("closed/closed.ts", "export const greet = () => 1;"),
     node.start(["vivaldi", "--name", "distances"]).serving(),
-    hello.serving(),
   ]);
   gateway = await TestGateway.start(node, ["--origins", `${PAGE}/`, "--hosts", "API.example.com"]);
 }, 120_000);
@@ -99,7 +98,9 @@ describe("without a token", () => {
     const link = { "sec-fetch-site": "same-site", "sec-fetch-dest": "document" };
     expect([await status("/hello/greet", link), await status("/openapi.json", link)]).toEqual([403, 200]);
     const socket = new TestSocket(`${gateway.url}/hello/wait`, { origin: "https://evil.example.com" });
-    expect([await socket.closed, socket.messages]).toEqual([1002, []]);
+    expect(await Promise.race([socket.opened.then(() => "opened"), socket.closed.then(() => "refused")])).toBe(
+      "refused",
+    );
     expect(await status("/hello/greet", { origin: gateway.url })).toBe(200);
   });
 

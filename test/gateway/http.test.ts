@@ -118,7 +118,7 @@ describe("calls", () => {
     expect(await who(`00-${traceId}-00f067aa0ba902b7-01`))
       .toEqual([200, {
         service: "gateway",
-        trace: expect.stringMatching(`^00-${traceId}-(?!00f067aa0ba902b7).{16}-01$`),
+        trace: expect.stringMatching(new RegExp(`^00-${traceId}-(?!00f067aa0ba902b7).{16}-01$`)),
       }]);
     expect(await who(`00-${traceId}-nonsense`)).toMatchObject([200, { trace: expect.not.stringContaining(traceId) }]);
   });

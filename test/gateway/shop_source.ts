@@ -5,7 +5,11 @@ import { CellError, context, method, type i32, type u8 } from "cell";
 
 /** One line of an order. */
 export interface Line {
-  /** The article. @pattern ^[a-z]+$ @maxLength 8 */
+  /**
+   * The article.
+   * @pattern ^[a-z]+$
+   * @maxLength 8
+   */
   sku: string;
   /** @minimum 1 @maximum 99 @default 1 */
   count?: u8;

@@ -51,6 +51,7 @@ export function listenConsul(address: ListenAddress, gateway: Gateway, listing: 
     hostname: address.host,
     port: address.port,
     development: false,
+    reusePort: false,
     idleTimeout: IDLE_SECONDS,
     maxRequestBodySize: BODY_BYTES_MAX,
     fetch: (request, server) => answer(request, server).catch(plainError),

@@ -7,27 +7,15 @@ import {
   innerType,
   jsonOfText,
   namesWithin,
-  parseJson,
   wholeType,
 } from "../../json/mod.ts";
 import type { Definitions, Method, Type } from "../../schema/mod.ts";
 import { bodyForms } from "../argument_forms.ts";
 import { quoted, refusal } from "../error_response.ts";
+import { parseBody } from "./parse_body.ts";
 
 /** The gate's token, and the name with which browsers' libraries get past caches. */
 const NO_ARGUMENTS: readonly string[] = ["access_token", "_"];
-/** Integers from this length on may lose digits as numbers. */
-const LONG_INTEGER = /\d{16}/;
-
-/** Parses JSON like `parseJson`, which is several times slower, and is needed only for long integers and for errors. */
-export function parseBody(text: string, what: string): unknown {
-  try {
-    if (!LONG_INTEGER.test(text)) return JSON.parse(text);
-  } catch {
-    // The other parser words the error.
-  }
-  return parseJson(text, what);
-}
 
 /** The arguments in a JSON body; see `bodyForms`. Throws INVALID_ARGUMENT. */
 export function argumentsOfBody(text: string, method: Method, types: Definitions): unknown[] {

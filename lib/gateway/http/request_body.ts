@@ -1,6 +1,15 @@
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
-import { type CellError, decodeText, errorCode, KIB, MIB, MINUTE } from "../../base/mod.ts";
+import {
+  answerWithin,
+  type CellError,
+  decodeText,
+  errorCode,
+  KIB,
+  MIB,
+  MINUTE,
+  textEncodingOf,
+} from "../../base/mod.ts";
 import { HttpError, quoted, refusal } from "../error_response.ts";
 
 /** The longest body, line of a stream, or message of a WebSocket. */
@@ -19,6 +28,8 @@ const utf8 = new TextDecoder("utf-8", { fatal: true });
 /** Reads the bodies of one listener's requests, within bounds on their size and time. */
 export class RequestBodies {
   #receivingBytes = 0;
+
+  constructor(private readonly receiveMsMax: number = RECEIVE_MS_MAX) {}
 
   /** The whole body. Throws errors with the status 400, 408, 413, 415 or 429. */
   async text(request: Request): Promise<string> {
@@ -48,7 +59,6 @@ export class RequestBodies {
       heldBytes += part.length;
       if (heldBytes > BODY_BYTES_MAX) throw tooLong(kind === "whole" ? "the body" : "a line");
       if (heldBytes <= SHORT_BYTES_MAX) return;
-      if (performance.now() - beganAtMs > RECEIVE_MS_MAX) throw tooSlow();
       this.#reserve(heldBytes - countedBytes);
       countedBytes = heldBytes;
     };
@@ -58,8 +68,14 @@ export class RequestBodies {
       [parts, heldBytes, countedBytes] = [[], 0, 0];
       return piece;
     };
+    const reader = body?.getReader();
+    const read = async (): Promise<Uint8Array | undefined> => {
+      if (reader === undefined || countedBytes === 0) return (await reader?.read())?.value;
+      const leftMs = Math.max(0, beganAtMs + this.receiveMsMax - performance.now());
+      return (await answerWithin(reader.read(), leftMs, tooSlow)).value;
+    };
     try {
-      for await (let chunk of body ?? []) {
+      for (let chunk; (chunk = await read()) !== undefined;) {
         for (let end; kind === "lines" && (end = chunk.indexOf(LINE_FEED)) !== -1; chunk = chunk.subarray(end + 1)) {
           hold(chunk.subarray(0, end));
           yield take();
@@ -103,8 +119,9 @@ function encodingOf({ headers }: Request): "gzip" | "identity" {
 
 /** UTF-8 or UTF-16, else the charset that Content-Type names. */
 function textOf(bytes: Uint8Array, { headers }: Request, what: string): string {
+  if (textEncodingOf(bytes) !== "utf-8") return decodeText(bytes, what);
   try {
-    return bytes[0] !== 0 && bytes[1] !== 0 ? utf8.decode(bytes) : decodeText(bytes, what);
+    return utf8.decode(bytes);
   } catch {
     const isLatin = /charset="?(?:iso-8859-1|latin1|windows-1252)\b/i.test(headers.get("content-type") ?? "");
     return isLatin ? new TextDecoder("windows-1252").decode(bytes) : decodeText(bytes, what);
@@ -116,6 +133,6 @@ function tooLong(what: string): CellError {
   return new HttpError(413, "RESOURCE_EXHAUSTED", message);
 }
 
-function tooSlow(): CellError {
-  return new HttpError(408, "DEADLINE_EXCEEDED", `the body did not arrive within ${RECEIVE_MS_MAX / MINUTE} minutes`);
+function tooSlow(): never {
+  throw new HttpError(408, "DEADLINE_EXCEEDED", `the body did not arrive within ${RECEIVE_MS_MAX / MINUTE} minutes`);
 }

@@ -4,8 +4,8 @@ import type { RemoteService } from "../../routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { openService } from "../../service/mod.ts";
 import { quoted, refusal } from "../error_response.ts";
-import type { Gateway } from "../gateway.ts";
 import type { Grant } from "../grant.ts";
+import type { UserServices } from "../user_services.ts";
 
 /** Each search for an unknown name asks the whole cluster. */
 export const SEARCHES_MAX = 16;
@@ -26,10 +26,12 @@ export interface StreamPlace {
 export class ServiceClients {
   readonly #clients = new Map<string, RemoteService>();
   readonly #connecting = new Map<string, Promise<Schema>>();
+  /** The schemas of connections whose instance answers the gateway. */
+  readonly #admitted = new WeakSet<Schema>();
   readonly #forStreams = new Set<{ readonly client: RemoteService; open: number }>();
   readonly #streams = new Map<Grant, number>();
 
-  constructor(private readonly gateway: Pick<Gateway, "name" | "services">) {}
+  constructor(private readonly gateway: { name: string; services: Pick<UserServices, "names"> }) {}
 
   /** The schema of a user's service; one that sleeps is started. Throws PERMISSION_DENIED for a role, and NOT_FOUND. */
   async schemaOf(service: string, grant: Grant): Promise<Schema> {
@@ -37,6 +39,7 @@ export class ServiceClients {
     let schema = this.#clients.get(service)?.connectedSchema();
     try {
       schema ??= await this.#connect(service);
+      if (!this.#admitted.has(schema)) await this.#admit(service, schema);
     } catch (thrown) {
       const error = toCellError(thrown);
       throw error.code === "NOT_FOUND" ? this.#noService(service, grant) : withoutInternals(error, service, grant);
@@ -94,6 +97,14 @@ export class ServiceClients {
     }).finally(() => this.#connecting.delete(service));
     this.#connecting.set(service, connecting);
     return connecting;
+  }
+
+  /** An instance tells its schema to every process of its machine. HTTP clients must not learn it past the access list. */
+  async #admit(service: string, schema: Schema): Promise<void> {
+    const { isRefused } = await this.clientOf(service).hello();
+    if (!isRefused) return void this.#admitted.add(schema);
+    const remedy = `add "${this.gateway.name}" to [cell.access] allow in its cell.toml, and deploy or run it again`;
+    throw refusal("PERMISSION_DENIED", `the access list of ${service} lacks the gateway. If that is wrong, ${remedy}.`);
   }
 
   #open(service: string): RemoteService {

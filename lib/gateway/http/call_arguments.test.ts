@@ -1,0 +1,50 @@
+import { expect, test } from "bun:test";
+import type { Method, Param, Type } from "../../schema/mod.ts";
+import { argumentsOfBody, argumentsOfQuery } from "./call_arguments.ts";
+
+const NUMBER: Type = { kind: "number" };
+const NUMBERS: Type = { kind: "array", items: NUMBER };
+const POINT: Type = { kind: "object", properties: { x: { type: NUMBER }, tags: { type: NUMBERS, optional: true } } };
+
+function taking(...params: Param[]): Method {
+  return { gene: "", params, result: NUMBER };
+}
+
+test.each<[Type, string, unknown[]]>([
+  [NUMBER, "100", [100]],
+  [NUMBER, "[100]", [100]],
+  [NUMBER, '{"value":100}', [100]],
+  [NUMBER, "[]", []],
+  [NUMBER, "[1,2]", [1, 2]],
+  [NUMBERS, "[100]", [[100]]],
+  [NUMBERS, '{"value":[100]}', [[100]]],
+  [POINT, '{"x":1,"later":2}', [{ x: 1 }]],
+  [POINT, '[{"x":1}]', [{ x: 1 }]],
+  [{ kind: "unknown" }, '[{"value":1}]', [[{ value: 1 }]]],
+  [{ kind: "map", key: NUMBER, value: NUMBER }, "[[1,2]]", [new Map([[1, 2]])]],
+])("the body for one parameter is its value where it can be: %j, %s", (type, body, args) => {
+  expect(argumentsOfBody(body, taking({ name: "value", type }), {})).toEqual(args);
+});
+
+test("digits without end are refused before they are converted", () => {
+  const method = taking({ name: "value", type: { kind: "bigint" } });
+  expect(() => argumentsOfBody(`"${"9".repeat(1000)}"`, method, {})).toThrow(
+    "args[0]: expected an integer of at most 64 bits",
+  );
+});
+
+test("a query names the fields of an only object, else the parameters", () => {
+  const point = taking({ name: "point", type: POINT });
+  expect(argumentsOfQuery("x=1&tags=2&tags=3&_=17&access_token=t", point, {})).toEqual([{ x: 1, tags: [2, 3] }]);
+  expect(argumentsOfQuery('point={"x":1}', point, {})).toEqual([{ x: 1 }]);
+  const several = taking({ name: "token", type: { kind: "string" } }, { name: "more", type: NUMBER, rest: true });
+  expect(argumentsOfQuery("more=[1,2]&token=007", several, {})).toEqual(["007", 1, 2]);
+  expect(() => argumentsOfQuery("tag=1", point, {})).toThrow('has no "tag". Did you mean tags?');
+  expect(() => argumentsOfQuery("x=1&x=2", point, {})).toThrow('"x" is given twice');
+});
+
+test("a name in a query is never a path or a prototype", () => {
+  const record = taking({ name: "all", type: { kind: "object", properties: {}, index: NUMBER } });
+  const [value] = argumentsOfQuery("__proto__=1&a.999999=2", record, {});
+  expect(Object.entries(value as object)).toEqual([["__proto__", 1], ["a.999999", 2]]);
+});

@@ -1,0 +1,51 @@
+import { parseJson } from "../../json/mod.ts";
+
+/** Shorter integers are exact as numbers, and longer ones fit no 64 bits. */
+const LONG_INTEGER = /(?<![\d.eE+-])-?\d{16,20}(?![\d.eE])/g;
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+
+/** Begins the text that stands for a long integer while it is parsed. No client can know it. */
+const MARK = `${crypto.randomUUID()}:`;
+
+/**
+ * Parses JSON like `parseJson`: an integer that a number cannot hold becomes a bigint. That one calls a function for each
+ * value, which takes seconds for a long body, and holds up every other call.
+ */
+export function parseBody(text: string, what: string): unknown {
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch {
+    return parseJson(text, what);
+  }
+  const marked = withMarks(text);
+  return marked === text ? json : withBigints(JSON.parse(marked));
+}
+
+/** Valid JSON with its long integers as marked strings. */
+function withMarks(text: string): string {
+  let [at, isInString] = [0, false];
+  return text.replace(LONG_INTEGER, (digits, start: number) => {
+    for (; at < start; at++) {
+      const code = text.charCodeAt(at);
+      if (code === BACKSLASH) at++;
+      else if (code === QUOTE) isInString = !isInString;
+    }
+    return isInString || Number.isSafeInteger(Number(digits)) ? digits : `"${MARK}${digits}"`;
+  });
+}
+
+/** No recursion: the depth of the value has not been checked yet. */
+function withBigints(json: unknown): unknown {
+  const root = [json];
+  const open: object[] = [root];
+  for (let holder; (holder = open.pop() as Record<string | number, unknown> | undefined) !== undefined;) {
+    for (const key of Array.isArray(holder) ? holder.keys() : Object.keys(holder)) {
+      const value = holder[key];
+      if (typeof value === "object" && value !== null) open.push(value);
+      else if (typeof value === "string" && value.startsWith(MARK)) holder[key] = BigInt(value.slice(MARK.length));
+    }
+  }
+  return root[0];
+}
