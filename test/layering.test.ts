@@ -41,6 +41,7 @@ const PURE = [
   "lib/raft/core",
   "lib/kv",
   "lib/dht/core",
+  "lib/fleet/core",
   "lib/routing/core",
   "lib/vivaldi",
   "lib/autoscaler",

@@ -11,6 +11,7 @@ const INTERFACES = {
   "api.ts": "AgentApi",
   "scaling_api.ts": "ScalingApi",
   "cluster_api.ts": "ClusterApi",
+  "fleet_api.ts": "FleetApi",
   "readings_api.ts": "ReadingsApi",
 };
 

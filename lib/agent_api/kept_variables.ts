@@ -9,3 +9,9 @@ export const LEASED_VARIABLE = "CELL_LEASED";
 
 /** Gives the worker of an `exactly-one` service a number that grows with each holder of the lease. */
 export const FENCE_VARIABLE = "CELL_FENCE";
+
+/**
+ * Stored with a release of a kept service: the cluster's number and id of the release, "7 0123456789abcdef". The node's own
+ * numbers only grow, so they differ from the cluster's after an undone release and after a take-over.
+ */
+export const KEPT_VARIABLE = "CELL_KEPT";

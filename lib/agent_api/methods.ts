@@ -1,10 +1,11 @@
 import type { AgentApi } from "./api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
+import type { FleetApi } from "./fleet_api.ts";
 import type { ReadingsApi } from "./readings_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
 
 /** The methods of the service `nucleus`. */
-export type NucleusApi = AgentApi & ScalingApi & ClusterApi & ReadingsApi;
+export type NucleusApi = AgentApi & ScalingApi & ClusterApi & FleetApi & ReadingsApi;
 
 /** What holds for a method besides its types. */
 interface Use {
@@ -31,18 +32,24 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   deploy: { remote: true },
   deployCanary: { remote: true },
   discover: { idempotent: true, remote: true, process: true },
+  drain: { remote: true },
   endsForPort: { idempotent: true, remote: true },
+  fleet: { idempotent: true, remote: true },
   follow: { remote: true },
+  followKept: { remote: true },
   gap: { idempotent: true, remote: true },
   health: { idempotent: true, remote: true },
   heartbeat: { idempotent: true, process: true },
   instances: { idempotent: true, remote: true },
   join: {},
+  keep: { remote: true },
+  kept: { idempotent: true, remote: true },
   leave: { idempotent: true },
   logs: { remote: true },
   lookup: { idempotent: true, process: true },
   measureRtt: { idempotent: true, remote: true },
   members: { idempotent: true, remote: true, process: true },
+  move: { remote: true },
   portNews: { idempotent: true, remote: true },
   reach: { idempotent: true, process: true },
   readings: { idempotent: true, remote: true },
@@ -52,6 +59,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   reportLoad: { process: true },
   restart: { remote: true },
   revokeToken: { idempotent: true },
+  rollback: { remote: true },
   scale: { idempotent: true, remote: true },
   scaleByLoad: { idempotent: true, remote: true },
   scaling: { idempotent: true, remote: true },
@@ -63,5 +71,6 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   storePackage: { remote: true },
   tokens: { idempotent: true },
   tunnel: {},
+  undrain: { idempotent: true, remote: true },
   watch: { remote: true, process: true },
 };

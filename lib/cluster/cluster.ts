@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { IssuedToken, NetworkCondition, TokenRequest } from "../agent_api/mod.ts";
-import { CellError, toCellError } from "../base/mod.ts";
+import { type Bell, CellError, toCellError } from "../base/mod.ts";
 import { seekKeyOf } from "../gossip/discovery/mod.ts";
 import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../home/mod.ts";
 import {
@@ -12,6 +12,7 @@ import {
   type NodeIdentity,
   parseToken,
   shortId,
+  type StoredIdentity,
 } from "../net/identity/mod.ts";
 import { Changes } from "./changes.ts";
 import { ClusterFile } from "./cluster_file.ts";
@@ -98,6 +99,16 @@ export class Cluster {
       // A file that cannot be read is a failure; nothing is read here before it was tried.
       memory: this.#hasBegun && this.#failure === undefined ? this.#file.memory : undefined,
     });
+  }
+
+  /** Rung whenever members, instances or the network change. */
+  get changed(): Bell {
+    return this.#changes.any;
+  }
+
+  /** Who this node is. Makes its keys at the first need. */
+  identity(): Promise<StoredIdentity> {
+    return this.#identity.get();
   }
 
   /** The network while it is on. */

@@ -58,14 +58,14 @@ export function localInstances(
   const found = wanted === undefined ? holders : holders.filter(({ service }) => service === wanted);
   return found.map(({ service, instance, species, release, socket }) => {
     const advertised = listening?.presences.of(instance);
-    const { health, load } = conditions.get(instance) ?? UNTOLD;
+    const { health, load, release: shown = release } = conditions.get(instance) ?? UNTOLD;
     const at = (transport: string, port: number | undefined) =>
       port === undefined || port === 0 ? [] : [`${transport}:${hostAndPort(listening!.instanceHost, port)}`];
     return {
       service,
       instance,
       species: advertised?.species ?? species ?? "",
-      release: release ?? null,
+      release: shown ?? null,
       node: name,
       nodeId: id,
       region,

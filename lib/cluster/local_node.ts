@@ -1,18 +1,23 @@
 import type { Health } from "../gossip/catalog/mod.ts";
 import type { Link } from "../net/mod.ts";
 import type { CargoHost } from "./cargo_peer.ts";
+import type { FleetListener } from "./fleet_link.ts";
 
 /** How an instance does. */
 export interface Condition {
   readonly health: Health;
   /** From 0 (idle) to 1. */
   readonly load: number;
+  /** The number of its release that others are told: of a kept service it is the cluster's. */
+  readonly release?: number;
 }
 
 /** What other machines want of this node's agent, apart from what it says of the cluster. */
 export interface LocalNode {
   /** The packages and sealed settings of kept services. */
   readonly cargo?: CargoHost | undefined;
+  /** The records of kept services. */
+  readonly fleet?: FleetListener | undefined;
   /** Whether a service of this name is deployed here. Throws FAILED_PRECONDITION where it is stopped. */
   has(service: string): boolean;
   /** Whether a call of it starts one here: it is deployed, and does not fail to start. */

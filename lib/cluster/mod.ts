@@ -75,3 +75,4 @@ export { Cluster, type ClusterOptions } from "./cluster.ts";
 export { ClusterService } from "./cluster_service.ts";
 export type { Condition, LocalNode } from "./local_node.ts";
 export { Seats } from "./seats.ts";
+export type { FleetLink, FleetListener } from "./fleet_link.ts";

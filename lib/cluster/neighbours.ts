@@ -14,7 +14,7 @@ export class Neighbours {
     private readonly gossip: () => Pick<GossipNode, "members" | "member" | "catalog" | "id">,
     private readonly peers: Pick<Peers, "of">,
     /** Members that this node knows and gossip does not, beside those that it does. */
-    private readonly missing: (present: ReadonlySet<string>) => readonly Member[] = () => [],
+    readonly missing: (present: ReadonlySet<string>) => readonly Member[] = () => [],
   ) {}
 
   members(): Member[] {

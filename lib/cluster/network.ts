@@ -20,6 +20,7 @@ import type { ClusterFile } from "./cluster_file.ts";
 import { CoordinateKeeper, measureRtt } from "./coordinates/mod.ts";
 import { dialAgent } from "./dial_agent.ts";
 import { Doorstep } from "./doorstep.ts";
+import { FleetLink } from "./fleet_link.ts";
 import { Gatekeeper } from "./gatekeeper.ts";
 import type { CredentialsIssuer } from "./issue_credentials.ts";
 import { KnownMembers } from "./known_members.ts";
@@ -99,6 +100,7 @@ export class Network implements CredentialsIssuer {
   #doorstep!: Doorstep;
   #gossip: GossipNode | undefined;
   #coordinates: CoordinateKeeper | undefined;
+  #fleet: FleetLink | undefined;
   #published!: Published;
   #renewal!: NodeRenewal;
   #upkeep: Upkeep | undefined;
@@ -194,6 +196,12 @@ export class Network implements CredentialsIssuer {
   /** Undefined until the gossip has begun. */
   get coordinates(): CoordinateKeeper | undefined {
     return this.#coordinates;
+  }
+
+  /** The same object for as long as the network is on. */
+  get fleet(): FleetLink {
+    const own = { identity: () => this.identity, trust: () => this.#trust };
+    return this.#fleet ??= new FleetLink(this.#begun(), this.neighbours, own);
   }
 
   /** See `ClusterApi.measureRtt`. `node` is the id of another node. */
@@ -312,6 +320,7 @@ export class Network implements CredentialsIssuer {
       changes,
       onMember: (member) => this.#onMember(member),
       onRevoked: (node) => this.#onRevoked(node),
+      onRecord: (record) => this.options.node.fleet?.onRecord(record),
       coordinates: {
         onRoundTrip: (node, rttMs, sample) => this.#coordinates?.onRoundTrip(node, rttMs, sample),
         onCoordinate: (statement) => this.#coordinates?.onCoordinate(statement),

@@ -2,6 +2,7 @@ import { EXCHANGE_BYTES_MAX } from "../gossip/mod.ts";
 import { NODE_REQUEST_BYTES_MAX } from "../net/identity/mod.ts";
 import { finishSchema, type Schema, type Type } from "../schema/mod.ts";
 import { CARGO_METHODS, type CargoPeer } from "./cargo_peer.ts";
+import { FLEET_METHODS } from "./fleet_link.ts";
 
 /** One piece of what a pipe carries. */
 export const PIECE_BYTES_MAX = 256 * 1024;
@@ -27,6 +28,8 @@ const pem: Type = { kind: "string", maxLength: 16 * 1024 };
 export interface PeerApi extends CargoPeer {
   /** What the caller knows of the cluster, for what this node knows that the caller does not. */
   exchange(request: Uint8Array): Promise<Uint8Array>;
+  /** One step of comparing the records of kept services. */
+  records(request: Uint8Array): Promise<Uint8Array>;
   /** Whether this node lives: asked when datagrams got no answer. */
   probe(): Promise<boolean>;
   /** Whether a service of this name is deployed here, even if no instance runs now. FAILED_PRECONDITION: it is stopped. */
@@ -81,6 +84,7 @@ export const PEER_SCHEMA: Schema = finishSchema({
       resultStream: true,
     },
     ...CARGO_METHODS,
+    ...FLEET_METHODS,
     isBehindRouter: { params: [], result: answer, idempotent: true },
     tether: { params: [{ name: "bytes", type: piece, stream: true }], result: piece, resultStream: true },
     agent: { params: [{ name: "bytes", type: piece, stream: true }], result: piece, resultStream: true },

@@ -61,6 +61,13 @@ export class PeerService implements PeerApi {
     return Promise.resolve(this.options.exchange(request, assertAgent("exchange")));
   }
 
+  records(request: Uint8Array): Promise<Uint8Array> {
+    assertAgent("records");
+    const { fleet } = this.options.node;
+    if (fleet === undefined) throw new CellError("UNIMPLEMENTED", "comparing records: this node keeps no services");
+    return Promise.resolve(fleet.answer(request));
+  }
+
   probe(): Promise<boolean> {
     assertAgent("probe");
     return Promise.resolve(true);

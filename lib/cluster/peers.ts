@@ -3,6 +3,7 @@ import { EXCHANGE_TIMEOUT_MS, type StreamTarget } from "../gossip/mod.ts";
 import { shortId } from "../net/identity/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { createClient, type RpcClient } from "../rpc/mod.ts";
+import { RECORDS_MS_MAX } from "./fleet_link.ts";
 import { PEER_SCHEMA, type PeerApi } from "./peer_schema.ts";
 
 /** Connections to other agents that are kept: beyond, of those without a call the one that was used longest ago is closed. */
@@ -189,6 +190,10 @@ export class PeerCalls implements PeerApi {
 
   exchange(request: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
     return this.#ask("exchange", [request], { timeoutMs: EXCHANGE_TIMEOUT_MS, signal });
+  }
+
+  records(request: Uint8Array): Promise<Uint8Array> {
+    return this.#ask("records", [request], { timeoutMs: RECORDS_MS_MAX });
   }
 
   probe(signal?: AbortSignal): Promise<boolean> {

@@ -54,13 +54,13 @@ export class Published {
 
   #publish(
     { service, instance, species, release, quicPort, tlsPort, isRestricted }: Advertisement,
-    { health, load }: Condition = UNTOLD,
+    { health, load, release: shown }: Condition = UNTOLD,
   ): void {
     this.gossip.publish({
       service,
       instance,
       species,
-      release: release ?? undefined,
+      release: shown ?? release ?? undefined,
       quicPort,
       tlsPort,
       load: Math.round(load * LOAD_MAX),

@@ -27,6 +27,7 @@ export interface AgentGossipOptions {
   /** Another node has come, gone, or changed. */
   onMember(member: ClusterMember): void;
   onRevoked(node: string): void;
+  onRecord(record: Uint8Array): void;
   readonly coordinates: Required<Pick<GossipEvents, "onRoundTrip" | "onCoordinate">>;
   /** Where other nodes may be found. */
   readonly contacts: readonly string[];
@@ -72,6 +73,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       onRevoked: (node) => options.onRevoked(node),
       onRoundTrip: (node, rttMs, sample) => options.coordinates.onRoundTrip(node, rttMs, sample),
       onCoordinate: (statement) => options.coordinates.onCoordinate(statement),
+      onRecord: (record) => options.onRecord(record),
       onKeys: (keys) => file.note({ gossipKeys: Buffer.from(keys).toString("base64") }),
       onRevocations: (bytes) => file.note({ revocations: Buffer.from(bytes).toString("base64") }),
       onContacts: (contacts) => file.note({ contacts }),

@@ -1,6 +1,47 @@
 /**
- * One desired state for the whole cluster: signed records that every node has, and from which every node computes the same
- * placement.
+ * One desired state for the whole cluster: which services it keeps, in which release, how often and where.
+ *
+ * **No leader.** The state is a set of signed records, and every node has all of them. Every node computes the same placement
+ * from them, and then does its own part only. Turned down: a scheduler led by Raft, which stops two boards exactly when one
+ * dies (docs/decisions/0062).
+ *
+ * **Records** (`core/fleet_records.ts`). A service has a *code* and a *size* record, so that a deploy and a scale on two sides
+ * of a partition both survive. Any node may write them; the later one wins. Each node also has its own records: an *offer*
+ * with labels, capacity and managers, and a *holding* for each service that it has. A record goes out as a gossip broadcast,
+ * and exchanges between two agents repair what that misses. Its writer's certificate travels with it.
+ *
+ * **Placement** (`core/placement.ts`) is weighted rendezvous hashing, with regions and zones before it. A missing node keeps
+ * its replicas for `replace_after`. Nodes with data are chosen first.
+ *
+ * **A roll-out** (`core/waves.ts`) goes through the chosen nodes in waves of 1, 2, 4. Each node reads the holdings of the nodes
+ * before it. One holding that says "failed" takes every node back to the release before. The writer then signs the outcome
+ * into the code record, and later failures undo nothing.
+ *
+ * **Invariants**, checked in the simulation:
+ * - A node carries out a record only if the writer is among its managers. Otherwise it leaves the service as it is.
+ * - An instance ends as surplus only after every chosen node has reported its own as up.
+ * - A node that starts runs no release before it has listened for newer records.
+ * - A change is on the writer's disk before any node or the caller hears of it.
+ * - Nodes that can reach each other come to the same records, and then to exactly the planned instances.
+ *
+ * **The parts.** `core/` decides, without I/O. `Fleet` connects it to the network and the disk, `FleetEditor` makes changes,
+ * and `FleetService` answers the agent's methods. Packages, secrets, leases and processes stand behind `seams.ts`.
  */
-export type * from "./core/fleet_records.ts";
-export type { CargoSeam, LeaseSeam, Shipment } from "./seams.ts";
+export {
+  type Candidate,
+  type FleetHost,
+  type LocalState,
+  NO_VERSION,
+  type Order,
+  place,
+  type Plan,
+  POLICY_BYTES_MAX,
+  type Release,
+  type RosterNode,
+  type Sizing,
+} from "./core/mod.ts";
+export { Fleet, type HeardNote } from "./fleet.ts";
+export { FleetEditor } from "./fleet_editor.ts";
+export { FleetService } from "./fleet_service.ts";
+export type { CargoSeam, DeploySeam, LeaseSeam, Shipment } from "./seams.ts";
+export { sha256OfText } from "./sha256_of_text.ts";

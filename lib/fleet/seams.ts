@@ -1,5 +1,6 @@
 /** The parts of the agent that the fleet uses and does not contain. */
-import type { Release } from "./core/fleet_records.ts";
+import type { KeepRequest } from "../agent_api/mod.ts";
+import type { FleetLeases, Release } from "./core/mod.ts";
 
 /** A release, as far as its package and settings go. */
 export interface Shipment extends Pick<Release, "package" | "settings"> {
@@ -29,13 +30,21 @@ export interface CargoSeam {
 }
 
 /** Decides whether this node may run the instance of an `exactly-one` service. */
-export interface LeaseSeam {
+export interface LeaseSeam extends FleetLeases {
   /** Throws FAILED_PRECONDITION where the cluster has no Raft store. */
   assertPossible(service: string): Promise<void>;
-  /** Tells whether this node is the chosen holder. */
-  want(service: string, isWanted: boolean): void;
-  /** `Fleet.look` is to be called when this changes. */
-  holds(service: string): boolean;
-  /** Why the lease cannot be had, for `cell health --all`. */
-  problem(service: string): string | undefined;
+}
+
+/** The checks of a deploy, and the services of this node. */
+export interface DeploySeam {
+  /** Checks a request as a deploy to one node does. Returns the species of its package. */
+  inspect(request: KeepRequest): Promise<string>;
+  /** Throws FAILED_PRECONDITION when the package breaks the callers of `current`, or of a deployment that it takes over. */
+  assertCompatible(request: KeepRequest, current: Release | undefined): Promise<void>;
+  /** The variables of a service that was deployed here by hand. */
+  environmentOf(service: string): Readonly<Record<string, string>> | undefined;
+  /** Whether a service has files in `data/`. */
+  hasData(service: string): boolean;
+  /** All services that are deployed here. */
+  names(): string[];
 }

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, ifWellFormed } from "../base/mod.ts";
 import type { ClusterKey } from "./seal/mod.ts";
 
-const Kind = { CATALOG: 1, REVOCATION: 2, KEY: 3, SAMPLE: 4, COORDINATE: 5 } as const;
+const Kind = { CATALOG: 1, REVOCATION: 2, KEY: 3, SAMPLE: 4, COORDINATE: 5, RECORD: 6 } as const;
 
 /** What nodes tell everybody. */
 export type BroadcastPayload =
@@ -11,6 +11,8 @@ export type BroadcastPayload =
   | { readonly kind: "sample"; readonly bytes: Uint8Array }
   /** A node's published coordinate, signed. */
   | { readonly kind: "coordinate"; readonly bytes: Uint8Array }
+  /** A signed record of kept services. */
+  | { readonly kind: "record"; readonly bytes: Uint8Array }
   /** That there is a key, by its id and time; never the key. */
   | { readonly kind: "key"; readonly id: number; readonly createdAtMs: number };
 
@@ -34,6 +36,11 @@ export function coordinatePayload(bytes: Uint8Array): Uint8Array {
   return new ByteWriter(bytes.length + 1).uint8(Kind.COORDINATE).raw(bytes).finish();
 }
 
+/** A record of kept services, as its writer signed it. */
+export function recordPayload(bytes: Uint8Array): Uint8Array {
+  return new ByteWriter(bytes.length + 1).uint8(Kind.RECORD).raw(bytes).finish();
+}
+
 /** That there is a new key. */
 export function keyPayload({ id, createdAtMs }: ClusterKey): Uint8Array {
   return new ByteWriter(16).uint8(Kind.KEY).uint32(id).uint48(createdAtMs).finish();
@@ -48,6 +55,7 @@ export function readPayload(payload: Uint8Array): BroadcastPayload | undefined {
     if (kind === Kind.REVOCATION) return { kind: "revocation", bytes: reader.rest() };
     if (kind === Kind.SAMPLE) return { kind: "sample", bytes: reader.rest() };
     if (kind === Kind.COORDINATE) return { kind: "coordinate", bytes: reader.rest() };
+    if (kind === Kind.RECORD) return { kind: "record", bytes: reader.rest() };
     if (kind !== Kind.KEY) return undefined;
     const key = { kind: "key", id: reader.uint32("a key's id"), createdAtMs: reader.uint48("a key's time") } as const;
     reader.finish("a key");

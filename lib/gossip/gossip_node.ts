@@ -205,6 +205,12 @@ export class GossipNode {
     this.#schedule();
   }
 
+  /** Broadcasts a record of kept services, in the place of one with the same key that still waits. */
+  tellRecord(key: string, record: Uint8Array): void {
+    this.#state.tellRecord(key, record);
+    this.#schedule();
+  }
+
   /** Whether a member, or this node, has signed these bytes with its node key. */
   isSignedBy(node: NodeId, bytes: Uint8Array, signature: Uint8Array): boolean {
     return this.#state.isSignedBy(node, bytes, signature);

@@ -42,6 +42,8 @@ export interface GossipEvents {
   onRoundTrip?(node: NodeId, rttMs: number, sample: Uint8Array | undefined): void;
   /** A broadcast of `tellCoordinate` has arrived, unchecked. The owner decides whether to pass it on. */
   onCoordinate?(statement: Uint8Array): void;
+  /** A broadcast of `tellRecord` has arrived, unchecked. The owner decides whether to pass it on. */
+  onRecord?(record: Uint8Array): void;
   /** To be kept for the next start, readable by this user only: what `keys` then is. */
   onKeys?(keys: Uint8Array): void;
   /** To be kept for the next start: what `RevocationSet.merge` then takes. */

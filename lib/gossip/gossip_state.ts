@@ -1,6 +1,6 @@
 import { SECOND } from "../base/mod.ts";
 import { type NodeId, type NodeIdentity, REVOCATION_BYTES, shortId, verifyNodeSignature } from "../net/identity/mod.ts";
-import { catalogPayload, coordinatePayload, keyPayload, readPayload } from "./broadcast_payload.ts";
+import { catalogPayload, coordinatePayload, keyPayload, readPayload, recordPayload } from "./broadcast_payload.ts";
 import { Catalog, hasMore, type Item, type OwnEntry } from "./catalog/mod.ts";
 import { ClockSkews } from "./clock_skew.ts";
 import { ClusterKeys } from "./cluster_keys.ts";
@@ -161,6 +161,10 @@ export class GossipState implements ExchangeState {
 
   tellCoordinate(node: NodeId, statement: Uint8Array): void {
     this.#broadcast(`coordinate ${node}`, coordinatePayload(statement));
+  }
+
+  tellRecord(key: string, record: Uint8Array): void {
+    this.#broadcast(`record ${key}`, recordPayload(record));
   }
 
   ping(node: NodeId): void {
@@ -382,6 +386,7 @@ export class GossipState implements ExchangeState {
     if (read?.kind === "revocation" && read.bytes.length === REVOCATION_BYTES) this.takeRevocations(read.bytes);
     if (read?.kind === "sample") this.#sample = read.bytes;
     if (read?.kind === "coordinate") this.options.events.onCoordinate?.(read.bytes);
+    if (read?.kind === "record") this.options.events.onRecord?.(read.bytes);
     const isNewKey = read?.kind === "key" && this.keyring.ring.lacks(read, wallMs);
     // Who tells of a key has it, and is nearer than whoever made it.
     if (isNewKey) this.#withTarget(this.#sender, (target) => this.hands.exchange(target));

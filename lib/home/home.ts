@@ -71,6 +71,11 @@ export function swapsFile(): string {
   return join(home(), "swaps.json");
 }
 
+/** The file with the records of kept services. It lies among the keys: it belongs to the membership, as they do. */
+export function recordsFile(): string {
+  return join(home(), "keys", "fleet.records");
+}
+
 /** The folder of the home with the encrypted variables and secrets of kept services. It need not exist. */
 export function sealedFolder(): string {
   return join(home(), "sealed");

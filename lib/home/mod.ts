@@ -44,6 +44,7 @@ export {
   keysDirectory,
   logsDirectory,
   packagesDirectory,
+  recordsFile,
   runDirectory,
   scalingFile,
   sealedFolder,

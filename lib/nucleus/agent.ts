@@ -14,6 +14,7 @@ import {
 import { BridgeProcesses, ReachService } from "../reach/mod.ts";
 import type { Role, RoleHost } from "../role/mod.ts";
 import { findWorkers } from "./adoption.ts";
+import { AgentFleet, heldBackOf } from "./agent_fleet.ts";
 import { AgentNode } from "./agent_node.ts";
 import { settleHome } from "../backup/mod.ts";
 import { START_TIMEOUT_MS } from "./core/mod.ts";
@@ -44,6 +45,7 @@ export class Agent implements Role {
   #services: LocalServices | undefined;
   #service: NucleusService | undefined;
   #cluster: Cluster | undefined;
+  #kept: AgentFleet | undefined;
   readonly #bridges: BridgeProcesses;
   #isServing = false;
   readonly #stopped = Promise.withResolvers<void>();
@@ -79,26 +81,29 @@ export class Agent implements Role {
     const swapModes = new SwapModes(swapsFile(), log);
     const { heartbeatMs } = this;
     const roles = new LocalRoles(this.options);
+    const { workers, leaving } = findWorkers(home(), START_TIMEOUT_MS);
+    const heldBack = heldBackOf(store.services(), workers.map(({ id }) => id.service));
     const supervisor = new Supervisor({
       store,
       swapModes,
       rules: new RuleStore(scalingFile(), log),
       rolesInside: roles.inside,
-      isOff: (service) => roles.isOff(service),
+      isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
+      environmentOf: (service, stored) => this.#kept!.environmentOf(service, stored),
+      onEvent: (service) => this.#kept?.fleet.look(service),
       workerCommand,
       heartbeatMs,
       log,
     });
     this.#services = new LocalServices(store, supervisor, roles, log);
-    const { workers, leaving } = findWorkers(home(), START_TIMEOUT_MS);
     for (const worker of workers) supervisor.adopt(worker);
     this.#leaving = leaving;
     if (isResumed(host.claim)) void reapPassedOn(new Set(workers.map(({ pid }) => pid)));
-    return this.#parts();
+    return this.#parts(heldBack);
   }
 
   /** What answers calls: about this node, and about the others. */
-  #parts(): readonly object[] {
+  #parts(heldBack: Set<string>): readonly object[] {
     const { log, version } = this.options;
     this.#service = new NucleusService(this.services, this);
     const parts: object[] = [this.#service];
@@ -111,6 +116,9 @@ export class Agent implements Role {
       tell: (isOnline) => this.#host!.claim.setOnline(isOnline),
       log,
     });
+    const around = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
+    node.kept = this.#kept = new AgentFleet({ ...around, heldBack, log });
+    parts.unshift(...this.#kept.parts);
     parts.push(new ClusterService(this.#cluster), new ReachService(this.#bridges));
     parts.push(new ScalingService(this.services, () => this.#cluster!.name));
     return parts;
@@ -120,6 +128,7 @@ export class Agent implements Role {
   serving(): void {
     this.#isServing = true;
     const { supervisor, roles } = this.services;
+    this.#kept!.tenures.begin();
     supervisor.begin();
     void roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log)
       .then(() => keepGateway(this.#home!.gateway, supervisor.catalog, this.#service!, this.options));
@@ -129,7 +138,7 @@ export class Agent implements Role {
       `nucleus is up: node ${this.#home!.id}, pid ${process.pid}, version ${this.options.version}, ` +
         `${size} ${size === 1 ? "service" : "services"}, home ${home()}`,
     );
-    void this.#cluster!.begin();
+    void this.#cluster!.begin().then(() => this.#kept!.begin());
   }
 
   async stop(lost?: CellError): Promise<void> {
@@ -141,7 +150,8 @@ export class Agent implements Role {
     this.options.log(`${lost === undefined ? "" : `error: ${lost.message}. `}nucleus is going down: services drain`);
     try {
       await Promise.all([
-        supervisor.end(SHUTDOWN_MS_MAX),
+        this.#kept!.end(),
+        this.#kept!.tenures.end(supervisor.end(SHUTDOWN_MS_MAX)),
         answerWithin(Promise.all(this.#leaving), SHUTDOWN_MS_MAX),
       ]);
       // After the workers, whose last calls may cross a bridge.
@@ -157,7 +167,8 @@ export class Agent implements Role {
   /** The agent that has this one's place looks after the workers, as after a crash. */
   async #giveWay({ message }: CellError): Promise<void> {
     this.options.log(`error: ${message}. This agent ends and leaves the services to that one`);
-    await Promise.all([this.#cluster!.pause(), this.services.supervisor.processes.guests.pause()]);
+    this.#kept!.tenures.close();
+    await Promise.all([this.#kept!.end(), this.#cluster!.pause(), this.services.supervisor.processes.guests.pause()]);
     this.services.store.close();
   }
 

@@ -7,6 +7,7 @@ import type { Link } from "../net/mod.ts";
 import { packageSchema } from "../package/mod.ts";
 import { roleHandlers } from "../role/mod.ts";
 import { createServer, type RpcServer } from "../rpc/mod.ts";
+import type { AgentFleet } from "./agent_fleet.ts";
 import { isStopped, stoppedError } from "./activation.ts";
 import type { LocalServices } from "./local_services.ts";
 
@@ -14,6 +15,8 @@ const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "deg
 
 /** The agent as the other machines' agents need it. */
 export class AgentNode implements LocalNode {
+  /** Set before the network is turned on. */
+  kept: AgentFleet | undefined;
   #server: RpcServer | undefined;
 
   /** `parts` answer the agent's methods; they are complete when the first connection comes. */
@@ -22,6 +25,14 @@ export class AgentNode implements LocalNode {
     private readonly parts: readonly object[],
     private readonly log: (line: string) => void,
   ) {}
+
+  get fleet(): LocalNode["fleet"] {
+    return this.kept?.fleet;
+  }
+
+  get cargo(): LocalNode["cargo"] {
+    return this.kept?.cargo.cargo;
+  }
 
   has(service: string): boolean {
     const deployed = this.services.supervisor.catalog.get(service);
@@ -50,9 +61,9 @@ export class AgentNode implements LocalNode {
 
   conditions(): ReadonlyMap<string, Condition> {
     return new Map(
-      this.services.instances().map(({ instance, state, load }) => [
+      this.services.instances().map(({ instance, state, load, release }) => [
         instance,
-        { health: HEALTHS[state] ?? "down", load: Math.min(1, load?.cpuShare ?? 0) },
+        { health: HEALTHS[state] ?? "down", load: Math.min(1, load?.cpuShare ?? 0), release },
       ]),
     );
   }

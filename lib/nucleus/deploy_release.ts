@@ -94,7 +94,7 @@ export function staysStopped(service: StoredService): boolean {
 }
 
 /** Somebody who serves the whole name with `cell run` would keep every instance from starting. */
-function refuseTaken(service: string): void {
+export function refuseTaken(service: string): void {
   const holder = holders().find((other) => other.service === service && other.number === undefined);
   if (holder === undefined) return;
   const who = holder.pid === undefined ? "a process" : `pid ${holder.pid}`;

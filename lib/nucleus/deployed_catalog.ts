@@ -1,5 +1,9 @@
 import type { CellError } from "../base/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
+import { markOf } from "./kept_mark.ts";
+
+/** Releases of one service whose numbers are remembered: the instances of those before have long ended. */
+const NUMBERS_KEPT = 8;
 
 /**
  * What is deployed, as the store says, and what has become of it since this program began. Kept in memory: every call that
@@ -12,9 +16,12 @@ export class DeployedCatalog {
   /** Services of which an instance has answered. */
   readonly #served = new Set<string>();
 
+  /** By service: the cluster's numbers of its latest kept releases, by this node's. */
+  readonly #keptNumbers = new Map<string, Map<number, number>>();
+
   /** Services for which `isOff` is true are left alone as if they were not deployed. */
   constructor(private readonly store: StateStore, isOff: (service: StoredService) => boolean) {
-    for (const service of store.services()) if (!isOff(service)) this.#services.set(service.name, service);
+    for (const service of store.services()) if (!isOff(service)) this.#put(service);
   }
 
   get size(): number {
@@ -41,12 +48,17 @@ export class DeployedCatalog {
   reload(name: string): StoredService | undefined {
     const service = this.store.service(name);
     this.#failures.delete(name);
-    if (service !== undefined) this.#services.set(name, service);
+    if (service !== undefined) this.#put(service);
     else {
       this.#services.delete(name);
       this.#served.delete(name);
     }
     return service;
+  }
+
+  /** The number of a release that people are told: of a kept service it is the cluster's. */
+  shownNumber(name: string, release: number): number {
+    return this.#keptNumbers.get(name)?.get(release) ?? release;
   }
 
   failed(name: string, error: CellError): void {
@@ -64,5 +76,12 @@ export class DeployedCatalog {
 
   isKnownToAnswer(name: string): boolean {
     return this.#served.has(name);
+  }
+
+  #put(service: StoredService): void {
+    const before = this.#services.has(service.name) ? this.#keptNumbers.get(service.name) ?? [] : [];
+    const now = service.releases.map((release) => [release.number, markOf(release)?.number ?? release.number] as const);
+    this.#keptNumbers.set(service.name, new Map([...new Map([...before, ...now])].slice(-NUMBERS_KEPT)));
+    this.#services.set(service.name, service);
   }
 }

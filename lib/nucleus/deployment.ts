@@ -1,6 +1,6 @@
 import { CellError } from "../base/mod.ts";
 import { type Change, compareSchemas, type Schema } from "../schema/mod.ts";
-import { CANARY_VARIABLE, type DeployAnswer, type DeployRequest } from "../agent_api/mod.ts";
+import { CANARY_VARIABLE, type DeployAnswer, type DeployRequest, KEPT_VARIABLE } from "../agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "./service_settings.ts";
 import type { StoredRelease, StoredService } from "../state/mod.ts";
 
@@ -51,10 +51,10 @@ export async function planDeployment(
   // What was stopped does not run again beside what is deployed.
   const parallel = isBeside && existing?.stopped !== true;
   const previous = previousOf(existing?.releases ?? [], code);
-  const env = withoutCanary(request.env ?? previous?.env ?? {});
+  const env = inherited(request.env ?? previous?.env ?? {});
   const plan = { settings, env, parallel, observeMs, release: undefined };
   if (existing === undefined) return { ...plan, action: "created" };
-  if (previous?.package === code.sha256 && isSameEnvironment(withoutCanary(previous.env), env) && !isBeside) {
+  if (previous?.package === code.sha256 && isSameEnvironment(inherited(previous.env), env) && !isBeside) {
     const isSame = !existing.stopped && isSameSettings(existing, settings);
     return { ...plan, action: isSame ? "unchanged" : "configured", release: previous };
   }
@@ -69,7 +69,10 @@ export async function planDeployment(
   return { ...plan, env: { ...env, [CANARY_VARIABLE]: [canary, ...replaced].join(" ") }, action: "swapping" };
 }
 
-function withoutCanary({ [CANARY_VARIABLE]: _, ...env }: StoredRelease["env"]): StoredRelease["env"] {
+/** The variables that the next release inherits: it is no canary, and one that is deployed by hand is not kept. */
+function inherited(
+  { [CANARY_VARIABLE]: _canary, [KEPT_VARIABLE]: _kept, ...env }: StoredRelease["env"],
+): StoredRelease["env"] {
   return env;
 }
 

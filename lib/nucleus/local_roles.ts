@@ -4,6 +4,7 @@ import { CellError, MIB, toCellError } from "../base/mod.ts";
 import { packageManifest, packRole, roleOf } from "../package/mod.ts";
 import { findRole, type RoleEntry, roleSchema } from "../role/mod.ts";
 import type { StoredService } from "../state/mod.ts";
+import { markOf } from "./kept_mark.ts";
 import type { Supervisor } from "./supervisor.ts";
 
 /** With less memory a node has no room for a process per role. */
@@ -84,7 +85,8 @@ export class LocalRoles {
       try {
         const entry = findRole(this.#table, role);
         const renewed = packRole({ role, schema: await roleSchema(entry, name), swap: entry.swap });
-        const isNew = renewed.sha256 !== sha256;
+        // The package of a kept role is the cluster's to change.
+        const isNew = renewed.sha256 !== sha256 && markOf(releases.at(-1)) === undefined;
         // The old types went with the old program: no process can answer their callers.
         if (isNew) await deploy({ service: name, package: renewed.sha256, mode: "deploy", force: true });
         else if (!pidsOf(name, supervisor).every(runsThisProgram)) supervisor.restart(name);

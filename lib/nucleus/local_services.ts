@@ -9,6 +9,8 @@ import type { Supervisor } from "./supervisor.ts";
 
 /** The services that are deployed on this node: what is stored of them, what runs of them, and the order of changes. */
 export class LocalServices {
+  /** Packages that stay although no release here needs them; undefined while that is not known. */
+  sparedPackages: () => readonly string[] | undefined = () => [];
   readonly #turns = new Map<string, Promise<unknown>>();
   #isEnding = false;
 
@@ -51,8 +53,10 @@ export class LocalServices {
   /** Removes packages that no release needs. A failure is logged: it must not fail the change that called this. */
   prune(): void {
     try {
+      const spared = this.sparedPackages();
+      if (spared === undefined) return;
       const needed = this.store.services().flatMap(({ releases }) => releases.map((release) => release.package));
-      for (const sha256 of prunePackages(new Set(needed))) this.log(`removed the package ${sha256}`);
+      for (const sha256 of prunePackages(new Set([...needed, ...spared]))) this.log(`removed the package ${sha256}`);
     } catch (error) {
       this.log(`warn: removing packages that nobody needs: ${toCellError(error).message}`);
     }
@@ -72,10 +76,11 @@ export class LocalServices {
   }
 
   instances(): InstanceStatus[] {
-    const { core, workers } = this.supervisor;
+    const { core, workers, catalog } = this.supervisor;
     const now = this.supervisor.now();
-    return core.instances().map((view) =>
-      instanceStatus(view, { load: workers.loadOf(view), uptimeMs: workers.uptimeMs(view, now) })
-    );
+    return core.instances().map((view) => ({
+      ...instanceStatus(view, { load: workers.loadOf(view), uptimeMs: workers.uptimeMs(view, now) }),
+      release: catalog.shownNumber(view.id.service, view.release),
+    }));
   }
 }

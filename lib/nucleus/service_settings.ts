@@ -17,12 +17,15 @@ export interface Settings {
 /** A minimum that is never below what is wanted. */
 export const ALWAYS_ALL = INSTANCES_MAX;
 
+/** How long an instance above the minimum may have nothing to do where nobody says. */
+export const IDLE_MS_DEFAULT = 5 * MINUTE;
+
 /** What a new service is given where its deploy says nothing. */
 const DEFAULTS: Settings = {
   replicas: 1,
   minReplicas: ALWAYS_ALL,
   maxReplicas: undefined,
-  idleMs: 5 * MINUTE,
+  idleMs: IDLE_MS_DEFAULT,
   cpuTarget: undefined,
 };
 
@@ -63,7 +66,10 @@ export function assertTogether({ replicas, minReplicas, maxReplicas = INSTANCES_
   }
 }
 
-function checkBounds({ replicas, minReplicas, maxReplicas, idleMs, observeMs, cpuTarget, env }: DeployRequest): void {
+/** Throws INVALID_ARGUMENT for a setting of a request that cannot be. */
+export function checkBounds(
+  { replicas, minReplicas, maxReplicas, idleMs, observeMs, cpuTarget, env }: DeployRequest,
+): void {
   if (replicas !== undefined) assertCount("instances", replicas);
   if (minReplicas !== undefined) assertCount("the minimum of instances", minReplicas);
   if (maxReplicas !== undefined) assertWhole("the maximum of instances", maxReplicas, 1, INSTANCES_MAX);

@@ -1,6 +1,7 @@
 import type { Health, InstanceLoad, InstanceStatus, NetworkCondition, ServiceStatus } from "../agent_api/mod.ts";
 import { formatInstanceId } from "../home/mod.ts";
 import type { InstanceView, ServiceView } from "./core/mod.ts";
+import { markOf } from "./kept_mark.ts";
 import { headlineOf } from "./last_words/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 
@@ -39,8 +40,8 @@ export function serviceStatus(stored: StoredService, view: ServiceView): Service
     maxReplicas: maxReplicas ?? null,
     idleMs,
     up: view.up,
-    releases: releases.map(({ number, species, package: sha256, role, createdAt }) => ({
-      number,
+    releases: releases.map(({ number, species, package: sha256, role, createdAt, env }) => ({
+      number: markOf({ env })?.number ?? number,
       species,
       package: sha256,
       role,

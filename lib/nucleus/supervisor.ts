@@ -40,6 +40,8 @@ export interface SupervisorOptions {
   readonly isOff: (service: StoredService) => boolean;
   /** The variables of a worker, from those that are stored with its release. An error fails its start. */
   environmentOf?(service: string, stored: Variables): Variables;
+  /** Something has happened to an instance of a service. */
+  onEvent?(service: string): void;
   readonly workerCommand: readonly string[];
   readonly heartbeatMs: number;
   log(line: string): void;
@@ -292,6 +294,7 @@ export class Supervisor {
     const text = `${instance ?? service}: ${message}`;
     this.options.log(level === "info" ? text : `${level}: ${text}`);
     if (instance !== undefined) appendSystemLine(instance, message);
+    this.options.onEvent?.(service);
     const view = this.core.service(service);
     if (view === undefined) return;
     this.followers.tell(service, { phase: view.phase, ...view.arrived, message: text });

@@ -52,7 +52,7 @@ export class StateStore implements Disposable {
     });
   }
 
-  /** Adds a service with its first release, number 1, which is active at once. Throws ALREADY_EXISTS. */
+  /** Adds a service with its first release, which is active at once. Throws ALREADY_EXISTS. */
   create(settings: NewService, release: NewRelease): void {
     const { name } = settings;
     this.#write(`deploying ${name}`, () => {
@@ -61,8 +61,9 @@ export class StateStore implements Disposable {
       }
       const createdAt = new Date();
       const stored = { ...settings, stopped: settings.stopped ?? false, createdAt, failure: undefined };
-      this.#putService(rowOf(stored, 1));
-      this.#putRelease(name, { ...release, number: 1, role: "active", parallel: false, observeMs: 0, createdAt });
+      const number = release.numberMin ?? 1;
+      this.#putService(rowOf(stored, number));
+      this.#putRelease(name, { ...release, number, role: "active", parallel: false, observeMs: 0, createdAt });
     });
   }
 
@@ -78,7 +79,7 @@ export class StateStore implements Disposable {
   addCandidate(name: string, candidate: NewCandidate): number {
     return this.#write(`deploying ${name}`, () => {
       const row = this.#known(name);
-      const number = row.last_release + 1;
+      const number = Math.max(row.last_release + 1, candidate.numberMin ?? 1);
       this.#database.run("DELETE FROM releases WHERE service = ? AND role = 'candidate'", [name]);
       this.#putService({ ...row, last_release: number, failure: null });
       this.#putRelease(name, { ...candidate, number, role: "candidate", createdAt: new Date() });

@@ -46,6 +46,8 @@ export interface NewService extends Omit<StoredSettings, "stopped"> {
 
 /** The code of a first release. */
 export interface NewRelease {
+  /** The release gets this number unless it has been given out before. @default 1 */
+  readonly numberMin?: number;
   readonly package: string;
   readonly species: string;
   readonly env: { readonly [name: string]: string };

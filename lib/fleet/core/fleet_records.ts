@@ -114,6 +114,9 @@ export interface Holding {
   readonly up: number;
   /** Whether all its replicas answer, sleep or are stopped as asked, and nothing is being replaced. */
   readonly isSettled: boolean;
+  /** Whether it takes itself for surplus. No node ends its instances for the sake of one that is leaving, too. */
+  readonly isLeaving: boolean;
+  readonly hasLease: boolean;
   readonly hasData: boolean;
   readonly isTakenOver: boolean;
   /** The node whose data this one started without; empty for none. */

@@ -1,0 +1,83 @@
+import { MIB, SECOND } from "../base/mod.ts";
+import type { GossipNode } from "../gossip/mod.ts";
+import { type NodeIdentity, readCertificate, type Trust, verifyNode } from "../net/identity/mod.ts";
+import type { Method, Type } from "../schema/mod.ts";
+import type { Neighbours } from "./neighbours.ts";
+
+/** One step of an exchange of records may take this long. */
+export const RECORDS_MS_MAX = 10 * SECOND;
+
+const exchanged: Type = { kind: "bytes", maxLength: 2 * MIB };
+
+/** The method by which two agents compare the records of kept services. Released agents do not have it. */
+export const FLEET_METHODS: { readonly records: Omit<Method, "gene"> } = {
+  records: { params: [{ name: "request", type: exchanged }], result: exchanged, idempotent: true },
+};
+
+/** The fleet of this node, as other agents reach it. */
+export interface FleetListener {
+  /** A broadcast record has arrived, unchecked. */
+  onRecord(bytes: Uint8Array): void;
+  /** Throws UNAVAILABLE while the fleet is not ready, and INVALID_ARGUMENT. */
+  answer(request: Uint8Array): Uint8Array;
+}
+
+/** A member, as the fleet needs it. */
+export interface LinkedMember {
+  readonly id: string;
+  readonly name: string;
+  readonly isLive: boolean;
+  /** For how long it has been in its state. */
+  readonly forMs: number;
+  /** When its agent joined the gossip, by its own clock; 0 for one that gossip does not know. */
+  readonly startedAtMs: number;
+}
+
+/** The network, as the fleet needs it. */
+export class FleetLink {
+  constructor(
+    private readonly gossip: GossipNode,
+    private readonly neighbours: Neighbours,
+    private readonly own: { identity(): NodeIdentity; trust(): Trust },
+  ) {}
+
+  get identity(): NodeIdentity {
+    return this.own.identity();
+  }
+
+  /** With this node, and with those that were missed since it began. */
+  members(): LinkedMember[] {
+    const known = this.gossip.members().map(({ id, state, forMs, record: { name, startedAtMs } }) => (
+      { id, name, isLive: state === "alive" || state === "suspect", forMs, startedAtMs }
+    ));
+    const missed = this.neighbours.missing(new Set(known.map(({ id }) => id)));
+    return [
+      ...known,
+      ...missed.map(({ id, name, sinceMs }) => ({ id, name, isLive: false, forMs: sinceMs, startedAtMs: 0 })),
+    ];
+  }
+
+  certificateOf(node: string): Uint8Array | undefined {
+    return node === this.identity.nodeId ? this.identity.certificate.der : this.gossip.member(node)?.record.certificate;
+  }
+
+  /** Whether the cluster has issued a node's certificate and has not removed the node. The certificate may have ended. */
+  vouchesFor(certificate: Uint8Array): boolean {
+    try {
+      const { notBeforeMs, notAfterMs } = readCertificate(certificate);
+      verifyNode(certificate, this.own.trust(), Math.min(Math.max(Date.now(), notBeforeMs), notAfterMs), "a writer");
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Tells all members, in the place of a broadcast with the same key that still waits. */
+  broadcast(key: string, record: Uint8Array): void {
+    this.gossip.tellRecord(key, record);
+  }
+
+  async exchange(node: string, request: Uint8Array): Promise<Uint8Array> {
+    return await this.neighbours.agentOf(node).records(request);
+  }
+}

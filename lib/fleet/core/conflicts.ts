@@ -1,0 +1,21 @@
+import type { CodeRecord, Conflict, Signed, SizeRecord } from "./fleet_records.ts";
+
+/**
+ * The conflict of a record with the one that replaces it; undefined if the winner may descend from it. Two versions with one
+ * parent conflict, and so do their descendants as far as the generations show it. `node` names the writer of the loser.
+ */
+export function conflictOf(
+  { body: loser, clock }: Signed,
+  { body: winner }: Signed,
+  node: string,
+): Conflict | undefined {
+  if ((loser.kind !== "code" && loser.kind !== "size") || winner.kind !== loser.kind) return undefined;
+  const mayDescend = winner.id === loser.id || winner.parent === loser.id || winner.generation > loser.generation + 1;
+  if (mayDescend) return undefined;
+  return { kind: `${loser.kind}-conflict`, winner: winner.id, node, change: changeOf(loser), atMs: clock };
+}
+
+function changeOf(body: CodeRecord | SizeRecord): string {
+  if (body.kind === "size") return body.isStopped ? "stop" : `keep ${body.keep}`;
+  return body.phase === "removed" ? "rm" : `release ${body.lastNumber}`;
+}

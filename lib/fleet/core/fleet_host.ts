@@ -1,0 +1,65 @@
+import type { Release, VersionId } from "./fleet_records.ts";
+
+/** A service as this node has it. */
+export interface LocalState {
+  /** The release that is active; `NO_VERSION` for one that was deployed by hand. */
+  readonly active: VersionId;
+  /** The cluster's number of it; 0 for one that was deployed by hand. */
+  readonly number: number;
+  /** The kept release that is on trial here. */
+  readonly candidate: VersionId | undefined;
+  readonly replicas: number;
+  /** Instances that answer calls. */
+  readonly up: number;
+  /** Whether the active release has all its instances, or sleeps or is stopped as asked. */
+  readonly isUp: boolean;
+  /** Whether no instance is starting or ending. */
+  readonly isSettled: boolean;
+  readonly isStopped: boolean;
+  /** Whether the agent has not started it since it began, because its release may be an old one. */
+  readonly isHeldBack: boolean;
+  /** Why the last order has not worked. `isOfNode`: the machine is at fault, not the code. */
+  readonly failure: { readonly reason: string; readonly isOfNode: boolean } | undefined;
+  readonly hasData: boolean;
+  /** When the node got the service, in milliseconds since 1970. */
+  readonly createdAtMs: number;
+}
+
+/** How a service shall run on this node. */
+export interface Order {
+  readonly release: Release;
+  readonly where: readonly string[];
+  /** How long a new release is watched beside the old one. */
+  readonly observeMs: number;
+  readonly replicas: number;
+  readonly minReplicas: number | undefined;
+  readonly maxReplicas: number | undefined;
+  readonly idleMs: number | undefined;
+  readonly isStopped: boolean;
+  /** Whether its instance needs the lease. */
+  readonly isLeased: boolean;
+  /** Whether all instances are replaced by fresh ones. */
+  readonly isRestart: boolean;
+}
+
+/** This node's supervisor. `done` is called later, with the reason if the node could not do it. */
+export interface FleetHost {
+  /** Undefined for a name that is not deployed here. */
+  view(service: string): LocalState | undefined;
+  /** Makes the order durable, and begins it. Carrying out an order twice changes nothing but a restart. */
+  carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void;
+  /** Ends and forgets a service; its data stays. With `sparesByHand`, a release that was deployed by hand goes on. */
+  remove(service: string, sparesByHand: boolean, done: (trouble: string | undefined) => void): void;
+  /** Starts a service that was held back, as it is. */
+  resume(service: string): void;
+}
+
+/** The leases of `exactly-one` services. */
+export interface FleetLeases {
+  /** Tells whether this node is the chosen holder. */
+  want(service: string, isWanted: boolean): void;
+  /** `Fleet.look` is to be called when this changes. */
+  holds(service: string): boolean;
+  /** Why the lease cannot be had, for `cell health --all`. */
+  problem(service: string): string | undefined;
+}

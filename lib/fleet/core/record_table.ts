@@ -1,0 +1,88 @@
+import type { RecordBody, Signed } from "./fleet_records.ts";
+import { fingerprintOf, keyOf } from "./signed_record.ts";
+
+/** Records are compared in this many groups. */
+export const BUCKETS = 256;
+const SUM_END = 2 ** 48;
+
+/** The body of one kind. */
+export type BodyOf<Kind extends RecordBody["kind"]> = RecordBody & { readonly kind: Kind };
+
+/** The newest record of each key, and the sums by which two nodes find their differences. Notes have no part in the sums. */
+export class RecordTable {
+  /** For each bucket the sum of its fingerprints. */
+  readonly sums = new Float64Array(BUCKETS);
+  /** The subjects of code records. */
+  readonly subjects = new Set<string>();
+  readonly #records = new Map<string, Signed>();
+  /** By kind and subject, then by writer. */
+  readonly #groups = new Map<string, Map<string, Signed>>();
+  readonly #buckets = new Map<number, Map<number, Signed>>();
+  readonly #counts = new Map<string, number>();
+
+  get<Kind extends RecordBody["kind"]>(kind: Kind, subject: string, writer = ""): Signed<BodyOf<Kind>> | undefined {
+    return this.#records.get(keyOf(kind, subject, writer)) as Signed<BodyOf<Kind>> | undefined;
+  }
+
+  /** The records that the nodes have written of one subject. */
+  group<Kind extends "node" | "holding" | "note">(kind: Kind, subject: string): Signed<BodyOf<Kind>>[] {
+    return [...this.#groups.get(`${kind} ${subject}`)?.values() ?? []] as Signed<BodyOf<Kind>>[];
+  }
+
+  all(): Iterable<Signed> {
+    return this.#records.values();
+  }
+
+  /** How many of the records a node has signed. */
+  countOf(writer: string): number {
+    return this.#counts.get(writer) ?? 0;
+  }
+
+  /** The records of a bucket, by fingerprint. */
+  bucket(index: number): ReadonlyMap<number, Signed> {
+    return this.#buckets.get(index) ?? new Map();
+  }
+
+  find(fingerprint: number): Signed | undefined {
+    return this.#buckets.get(fingerprint % BUCKETS)?.get(fingerprint);
+  }
+
+  /** Stores a record in the place of the one with its key. */
+  put(record: Signed): void {
+    const { body: { kind }, subject, writer } = record;
+    const before = this.get(kind, subject, writer);
+    if (before !== undefined) this.delete(before);
+    this.#records.set(keyOf(kind, subject, writer), record);
+    this.#counts.set(writer, this.countOf(writer) + 1);
+    mapAt(this.#groups, `${kind} ${subject}`).set(writer, record);
+    if (kind === "code") this.subjects.add(subject);
+    if (kind === "note") return;
+    const fingerprint = fingerprintOf(record);
+    mapAt(this.#buckets, fingerprint % BUCKETS).set(fingerprint, record);
+    this.#add(fingerprint % BUCKETS, fingerprint);
+  }
+
+  /** Takes out a record that the table has. */
+  delete(record: Signed): void {
+    const { body: { kind }, subject, writer } = record;
+    this.#records.delete(keyOf(kind, subject, writer));
+    this.#counts.set(writer, this.countOf(writer) - 1);
+    if (kind === "code") this.subjects.delete(subject);
+    const group = this.#groups.get(`${kind} ${subject}`)!;
+    if (group.delete(writer) && group.size === 0) this.#groups.delete(`${kind} ${subject}`);
+    if (kind === "note") return;
+    const fingerprint = fingerprintOf(record);
+    this.#buckets.get(fingerprint % BUCKETS)!.delete(fingerprint);
+    this.#add(fingerprint % BUCKETS, SUM_END - fingerprint);
+  }
+
+  #add(bucket: number, value: number): void {
+    this.sums[bucket] = (this.sums[bucket]! + value) % SUM_END;
+  }
+}
+
+function mapAt<Key, Inner>(maps: Map<Key, Map<Inner, Signed>>, key: Key): Map<Inner, Signed> {
+  const map = maps.get(key) ?? new Map<Inner, Signed>();
+  maps.set(key, map);
+  return map;
+}

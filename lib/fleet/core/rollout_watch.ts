@@ -1,0 +1,55 @@
+import type { CodeRecord } from "./fleet_records.ts";
+import { RELEASES_KEPT } from "./record_bodies.ts";
+import { attemptOf, hasPassed, type Plan, type Report } from "./service_plan.ts";
+import { type Headway, SILENCE_MS_MAX, Waves } from "./waves.ts";
+
+/** Follows how far the changes of one service have come on the chosen nodes: a release on trial, a restart, any other. */
+export class RolloutWatch {
+  readonly release = new Waves();
+  readonly restart = new Waves();
+  #change = "";
+  #changedAtMs = 0;
+
+  /** When time alone changes the result of `follow`. */
+  get nextAtMs(): number {
+    return Math.min(this.release.nextAtMs, this.restart.nextAtMs);
+  }
+
+  follow(plan: Plan, nowMs: number): void {
+    const { trial, size, reports, live } = plan;
+    const change = [plan.releases[0]?.id, trial?.id, size.id, ...live].join();
+    if (change !== this.#change) [this.#change, this.#changedAtMs] = [change, nowMs];
+    const ofRelease = (node: string): Headway => {
+      const state = attemptOf(reports.get(node), trial)?.state;
+      if (state === "skipped" || hasPassed(reports.get(node), trial)) return "over";
+      return state === undefined ? "unheard" : "busy";
+    };
+    this.release.follow(trial?.id ?? "", trial === undefined ? [] : live, ofRelease, nowMs);
+    const ofRestart = (node: string): Headway => restartHeadway(reports.get(node), size.restarts);
+    this.restart.follow(String(size.restarts), size.restarts === 0 ? [] : live, ofRestart, nowMs);
+  }
+
+  /** When a node that has said nothing of the last change counts as silent. */
+  get patienceEndsAtMs(): number {
+    return this.#changedAtMs + SILENCE_MS_MAX;
+  }
+
+  /** The code record with the end of its roll-out, once the reports show one. */
+  verdict({ code, trial, failure, reports, shares }: Plan): CodeRecord | undefined {
+    if (failure !== undefined) {
+      const why = { node: failure.node.name, reason: failure.holding.attempt!.reason };
+      return { ...code, phase: "undone", releases: code.releases.slice(1), failure: why };
+    }
+    // A release that every node has skipped has proved nothing.
+    const isProved = this.release.isOver && [...shares.keys()].some((node) => hasPassed(reports.get(node), trial));
+    return isProved ? { ...code, phase: "done", releases: code.releases.slice(0, RELEASES_KEPT) } : undefined;
+  }
+}
+
+function restartHeadway(report: Report | undefined, restarts: number): Headway {
+  // A node that gets the service now starts fresh instances anyway.
+  if (report?.holding.isHeld !== true) return "over";
+  const { holding } = report;
+  if (holding.attempt !== undefined) return "over";
+  return holding.restarts !== restarts ? "unheard" : holding.isSettled ? "over" : "busy";
+}

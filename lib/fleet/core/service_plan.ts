@@ -1,0 +1,165 @@
+import type { CodeRecord, Holding, Move, Release, Signed, SizeRecord } from "./fleet_records.ts";
+import { place, type Sha256 } from "./placement.ts";
+import type { RecordKeeper } from "./record_keeper.ts";
+import { type Author, type RosterNode, unfitness } from "./fleet_roster.ts";
+
+/** Everything that plans are made from. */
+export interface PlanContext {
+  readonly records: RecordKeeper;
+  readonly roster: ReadonlyMap<string, RosterNode>;
+  readonly sha256: Sha256;
+  /** By the steady clock. */
+  readonly nowMs: number;
+}
+
+/** A node's word on a service. */
+export interface Report {
+  readonly node: RosterNode;
+  readonly holding: Holding;
+  /** Whether the node lives, and has said this since its agent began. */
+  readonly isFresh: boolean;
+}
+
+/** The wishes for a service. */
+export interface Wishes {
+  readonly service: string;
+  readonly code: CodeRecord;
+  readonly size: SizeRecord;
+  /** The writers of the two records. A node has to obey both. */
+  readonly authors: readonly Author[];
+  /** The autoscaler's replicas by node, on top of a number in `size.keep`. */
+  readonly extras?: ReadonlyMap<string, number> | undefined;
+}
+
+/** Where a service shall run, and which release. Nodes with the same records and members make the same plan. */
+export interface Plan extends Wishes {
+  /** By node, of those that have the service or had it. */
+  readonly reports: ReadonlyMap<string, Report>;
+  /** The replicas of each chosen node, in the order of placement. One node has 0 when the service is scaled to 0. */
+  readonly shares: ReadonlyMap<string, number>;
+  /** The same without the autoscaler's. */
+  readonly ownShares: ReadonlyMap<string, number>;
+  /** The chosen nodes that live, in the order of placement. */
+  readonly live: readonly string[];
+  /** The nodes that were chosen from. */
+  readonly candidates: readonly RosterNode[];
+  readonly pins: readonly Move[];
+  /** The release on trial, unless it has failed. */
+  readonly trial: Release | undefined;
+  /** The report of the node where the release on trial has failed, until the code record says so. */
+  readonly failure: Report | undefined;
+  /** The releases that count, newest first: the first one shall run. */
+  readonly releases: readonly Release[];
+  /** When a missing node is waited for no longer. */
+  readonly nextAtMs: number;
+}
+
+/** The records of a service; undefined until both have come. */
+export function wishesOf(service: string, records: RecordKeeper): Wishes | undefined {
+  const [code, size] = [records.table.get("code", service), records.table.get("size", service)];
+  if (code === undefined || size === undefined) return undefined;
+  return { service, code: code.body, size: size.body, authors: [authorOf(code, records), authorOf(size, records)] };
+}
+
+/** The writer of a record. */
+export function authorOf({ writer }: Signed, records: RecordKeeper): Author {
+  return { id: writer, name: records.nameOf(writer) };
+}
+
+/** Places a service. */
+export function planOf(wishes: Wishes, context: PlanContext): Plan {
+  const { service, code, size, authors } = wishes;
+  const reports = reportsOf(service, context);
+  const newest = code.phase === "rolling" ? code.releases[0] : undefined;
+  const failure = [...reports.values()].find(({ holding: { attempt } }) =>
+    attempt?.state === "failed" && attempt.release === newest?.id
+  );
+  const releases = failure === undefined ? code.releases : code.releases.slice(1);
+  const pins = pinsOf(size, reports);
+
+  const fit = releases.length === 0 ? [] : [...context.roster.values()]
+    .filter((node) => unfitness(node, size.where, authors) === undefined);
+  const isAwaited = ({ id, goneSinceMs }: RosterNode): boolean =>
+    reports.get(id)?.holding.isHeld === true && context.nowMs < goneSinceMs + size.replaceAfterMs;
+  let candidates = fit.filter((node) => node.isLive || isAwaited(node));
+  let shares = sharesOf(wishes, pins, candidates, context.sha256);
+  const isLive = (id: string): boolean => context.roster.get(id)!.isLive;
+  if (size.replaceAfterMs !== Infinity && ![...shares.keys()].some(isLive)) {
+    // No instance is left, so waiting would be an outage.
+    candidates = fit.filter((node) => node.isLive);
+    shares = sharesOf(wishes, pins, candidates, context.sha256);
+  }
+  const ownShares = new Map(shares);
+  for (const [node, count] of typeof size.keep === "number" ? wishes.extras ?? [] : []) {
+    if (count > 0 && candidates.some(({ id }) => id === node)) shares.set(node, (shares.get(node) ?? 0) + count);
+  }
+  const live = [...shares.keys()].filter(isLive);
+  const missing = candidates.filter((node) => !node.isLive);
+  const nextAtMs = Math.min(...missing.map(({ goneSinceMs }) => goneSinceMs + size.replaceAfterMs));
+  const trial = failure === undefined ? newest : undefined;
+  return { ...wishes, reports, shares, ownShares, live, candidates, pins, trial, failure, releases, nextAtMs };
+}
+
+/** A node's part of a cluster-wide bound, such as `--min`. It is shared out like the replicas. */
+export function partOf({ service, size, pins, candidates }: Plan, count: number, node: string, sha256: Sha256): number {
+  return place({ service, spread: size.spread, pins }, candidates, count, sha256).filter((id) => id === node).length;
+}
+
+/** Whether a node runs a release, and it has proved itself there. */
+export function hasPassed(report: Report | undefined, release: Release | undefined): boolean {
+  return report?.isFresh === true && report.holding.isHeld && report.holding.release === release?.id &&
+    report.holding.attempt?.release !== release.id;
+}
+
+/** The state of a node's try of a release; undefined if it has not begun, or has passed. */
+export function attemptOf(report: Report | undefined, release: Release | undefined): Holding["attempt"] {
+  const attempt = report?.isFresh ? report.holding.attempt : undefined;
+  return attempt?.release === release?.id ? attempt : undefined;
+}
+
+/** Whether surplus instances may end: each chosen node runs its share of the current release, or only lacks the lease. */
+export function areChosenUp({ shares, reports, releases: [release], size }: Plan): boolean {
+  return shares.size > 0 && [...shares].every(([node, share]) => {
+    const report = reports.get(node);
+    if (report === undefined || report.holding.isLeaving || report.holding.size !== size.id) return false;
+    if (attemptOf(report, release)?.state === "standby") return true;
+    return hasPassed(report, release) && report.holding.isSettled && report.holding.replicas >= share;
+  });
+}
+
+function reportsOf(service: string, { records, roster }: PlanContext): Map<string, Report> {
+  const reports = new Map<string, Report>();
+  for (const { writer, clock, body } of records.table.group("holding", service)) {
+    const node = roster.get(writer);
+    if (node === undefined) continue;
+    reports.set(writer, { node, holding: body, isFresh: node.isLive && clock >= node.startedAtMs });
+  }
+  return reports;
+}
+
+/** Moves come first, then nodes with data, the oldest data first, then the node that has the lease. */
+function pinsOf({ moves }: SizeRecord, reports: ReadonlyMap<string, Report>): Move[] {
+  const settled = [...reports.values()]
+    .filter(({ holding, isFresh }) => holding.isHeld && (holding.hasData || (holding.hasLease && isFresh)))
+    .sort(({ holding: one, node: first }, { holding: other, node: second }) =>
+      Number(other.hasData) - Number(one.hasData) || one.sinceMs - other.sinceMs || (first.id < second.id ? -1 : 1)
+    );
+  return [...moves, ...settled.map(({ node }) => ({ node: node.id, replicas: 1 }))];
+}
+
+function sharesOf(
+  { service, size: { keep, spread } }: Wishes,
+  pins: readonly Move[],
+  nodes: readonly RosterNode[],
+  sha256: Sha256,
+): Map<string, number> {
+  if (keep === "every-node") {
+    return new Map(place({ service, spread: "node", pins: [] }, nodes, nodes.length, sha256).map((id) => [id, 1]));
+  }
+  const count = keep === "exactly-one" ? 1 : keep;
+  const shares = new Map<string, number>();
+  for (const id of place({ service, spread, pins }, nodes, Math.max(count, 1), sha256)) {
+    shares.set(id, (shares.get(id) ?? 0) + Math.sign(count));
+  }
+  return shares;
+}

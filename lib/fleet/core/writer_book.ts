@@ -1,0 +1,77 @@
+/** A node that signs records, as its certificate describes it. */
+export interface RecordWriter {
+  readonly id: string;
+  readonly name: string;
+  readonly certificate: Uint8Array;
+  /** The end of the certificate. Records from before it stay good. */
+  readonly notAfterMs: number;
+  /** Whether the cluster's authority has issued the certificate, and has not removed the node. */
+  readonly isVouched: boolean;
+  verify(bytes: Uint8Array, signature: Uint8Array): boolean;
+}
+
+/** This node's key, and its trust in others. */
+export interface FleetKeys {
+  /** The id of this node. */
+  readonly self: string;
+  sign(bytes: Uint8Array): Uint8Array;
+  /** The present certificate of this node or of a member that gossip knows. */
+  certificateOf(node: string): Uint8Array | undefined;
+  /** Reads a certificate; undefined for bytes that are none. */
+  identify(certificate: Uint8Array): RecordWriter | undefined;
+}
+
+/**
+ * The certificates of the nodes that have signed records. They are kept and passed on with the records, because a record
+ * outlives its writer's membership: the laptop that deployed a service is off when a new node has to check that.
+ */
+export class WriterBook {
+  readonly #writers = new Map<string, RecordWriter>();
+  /** The certificate of each member that was looked at last. */
+  readonly #seen = new Map<string, Uint8Array>();
+
+  /** `onNew` hears of each certificate that is to be stored. */
+  constructor(private readonly keys: FleetKeys, private readonly onNew: (certificate: Uint8Array) => void) {}
+
+  /** Takes a member's present certificate into account first. */
+  get(node: string): RecordWriter | undefined {
+    const certificate = this.keys.certificateOf(node);
+    if (certificate !== undefined && certificate !== this.#seen.get(node)) {
+      this.#seen.set(node, certificate);
+      this.offer(certificate);
+    }
+    return this.#writers.get(node);
+  }
+
+  all(): Iterable<RecordWriter> {
+    return this.#writers.values();
+  }
+
+  /** Takes a certificate that another node has sent, if it is vouched for and better than the known one. */
+  offer(certificate: Uint8Array): void {
+    const writer = this.keys.identify(certificate);
+    if (writer?.isVouched !== true) return;
+    const known = this.#writers.get(writer.id);
+    if (known?.isVouched === true && known.notAfterMs >= writer.notAfterMs) return;
+    this.#writers.set(writer.id, writer);
+    this.onNew(certificate);
+  }
+
+  /** Takes a certificate from this node's own file. One that is not vouched for any more still names its node. */
+  restore(certificate: Uint8Array): void {
+    const writer = this.keys.identify(certificate);
+    if (writer !== undefined) this.#writers.set(writer.id, writer);
+  }
+
+  /** Checks a node's certificate again, after a change of trust. */
+  review(node: string): void {
+    const known = this.#writers.get(node);
+    if (known !== undefined) this.restore(known.certificate);
+    this.#seen.delete(node);
+  }
+
+  forget(node: string): void {
+    this.#writers.delete(node);
+    this.#seen.delete(node);
+  }
+}

@@ -1,0 +1,104 @@
+import { CellError } from "../base/mod.ts";
+import type { Variables } from "../cargo/mod.ts";
+import type { Cluster } from "../cluster/mod.ts";
+import { Fleet, FleetEditor, FleetService } from "../fleet/mod.ts";
+import { type NodeSettings, recordsFile } from "../home/mod.ts";
+import { Tenures } from "../lease/mod.ts";
+import type { StoredService } from "../state/mod.ts";
+import { FleetCargo } from "./fleet_cargo.ts";
+import { KeptDeploys } from "./kept_deploys.ts";
+import { keptEnvironment } from "./kept_environment.ts";
+import { markOf } from "./kept_mark.ts";
+import { KeptRouting } from "./kept_routing.ts";
+import { KeptServices } from "./kept_services.ts";
+import type { LocalServices } from "./local_services.ts";
+import type { NucleusService } from "./nucleus_service.ts";
+
+/** The parts of the agent that the fleet is put together from. */
+export interface AgentFleetOptions {
+  readonly local: LocalServices;
+  readonly node: NucleusService;
+  readonly cluster: Cluster;
+  readonly settings: NodeSettings;
+  /** See `heldBackOf`. */
+  readonly heldBack: Set<string>;
+  log(line: string): void;
+}
+
+/** The kept services that a starting agent does not start before it has listened: all of which no worker runs. */
+export function heldBackOf(services: readonly StoredService[], running: readonly string[]): Set<string> {
+  const kept = services.filter(({ releases }) => releases.some((release) => markOf(release) !== undefined));
+  return new Set(kept.map(({ name }) => name).filter((name) => !running.includes(name)));
+}
+
+/** Puts the fleet together with this agent's supervisor, network, cargo and leases. */
+export class AgentFleet {
+  readonly fleet: Fleet;
+  readonly editor: FleetEditor;
+  readonly tenures: Tenures;
+  /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
+  readonly parts: readonly object[];
+  #cargo: FleetCargo | undefined;
+
+  constructor(private readonly options: AgentFleetOptions) {
+    const { local, node, cluster, settings, heldBack, log } = options;
+    const cargo = {
+      prepare: (...args: Parameters<FleetCargo["prepare"]>) => this.cargo.prepare(...args),
+      obtain: (...args: Parameters<FleetCargo["obtain"]>) => this.cargo.obtain(...args),
+      retain: (...args: Parameters<FleetCargo["retain"]>) => this.cargo.retain(...args),
+    };
+    const leases = this.tenures = new Tenures({
+      node: () => cluster.name,
+      onChange: (name) => this.fleet.look(name),
+      log,
+    });
+    const flush = async () => await this.fleet.session?.file.flush();
+    const host = new KeptServices({ local, cargo, heldBack, flush });
+    const sealKey = () => this.cargo.key.publicKey;
+    const fleet = this.fleet = new Fleet({ path: recordsFile(), cluster, settings, host, cargo, leases, sealKey, log });
+    const deploys = new KeptDeploys(local, cluster);
+    const editor = this.editor = new FleetEditor({ fleet, deploys, cargo, leases });
+    const service = new FleetService({ fleet, editor, deploys, members: () => cluster.overview.members() });
+    this.parts = [new KeptRouting({ node, fleet, editor, service, isHeldBack: (name) => heldBack.has(name) }), service];
+    local.sparedPackages = () => fleet.shipments()?.map((shipment) => shipment.package);
+  }
+
+  /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */
+  get cargo(): FleetCargo {
+    const { cluster, log } = this.options;
+    return this.#cargo ??= new FleetCargo({
+      self: () => this.fleet.session?.core.self ?? { id: "", name: cluster.name },
+      nodes: () =>
+        this.fleet.nodes().flatMap((node) =>
+          node.offer === undefined ? [] : [{ ...node, sealKey: node.offer.sealKey }]
+        ),
+      current: (service) => this.fleet.current(service),
+      peer: (node) => {
+        if (cluster.network === undefined) throw new CellError("UNAVAILABLE", "the network of this node is off");
+        return cluster.network.neighbours.agentOf(node);
+      },
+      log,
+    });
+  }
+
+  /** See `keptEnvironment`. */
+  environmentOf(service: string, stored: Variables): Variables {
+    return keptEnvironment(service, stored, {
+      open: (name, settings) => this.cargo.cargo.settings.open(name, settings),
+      fenceOf: (name) => this.tenures.fenceOf(name),
+    });
+  }
+
+  /** To be called when the cluster has looked whether its network is on. */
+  async begin(): Promise<void> {
+    const isUnread = this.fleet.shipments() === undefined;
+    await this.fleet.begin();
+    if (isUnread && !this.options.local.isEnding) this.options.local.prune();
+  }
+
+  /** Gives no more orders. */
+  async end(): Promise<void> {
+    await this.fleet.end();
+    this.#cargo?.cargo.close();
+  }
+}

@@ -1,0 +1,67 @@
+import { CANARY_VARIABLE, type KeepRequest } from "../agent_api/mod.ts";
+import { CellError } from "../base/mod.ts";
+import type { Cluster } from "../cluster/mod.ts";
+import type { DeploySeam, Release } from "../fleet/mod.ts";
+import { assertUserServiceName } from "../home/mod.ts";
+import { packageSchema, roleOf } from "../package/mod.ts";
+import { compareSchemas, parseSchema } from "../schema/mod.ts";
+import { codeOf } from "./deploy_release.ts";
+import { markOf } from "./kept_mark.ts";
+import { hasData } from "./kept_services.ts";
+import type { LocalServices } from "./local_services.ts";
+import { checkBounds } from "./service_settings.ts";
+
+/** Checks a deploy to the cluster as one to this node is checked. */
+export class KeptDeploys implements DeploySeam {
+  constructor(private readonly local: LocalServices, private readonly cluster: Cluster) {}
+
+  async inspect(request: KeepRequest): Promise<string> {
+    const { service } = request;
+    this.local.assertOpen(`deploying ${service}`);
+    assertUserServiceName(service);
+    checkBounds(request);
+    const { species } = await codeOf(request);
+    if (request.keep === "exactly-one" && roleOf(request.package) !== undefined) {
+      throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
+    }
+    await this.local.roles.assertFits(request, this.local.supervisor.catalog.get(service));
+    return species;
+  }
+
+  /** A schema that no live node has belongs to no instance that callers could be using. */
+  async assertCompatible({ service, package: sha256 }: KeepRequest, current: Release | undefined): Promise<void> {
+    const { overview } = this.cluster;
+    const schema = await packageSchema(sha256);
+    const running = current === undefined
+      ? (await overview.instances(service)).map(({ species, release }) => ({ species, number: release }))
+      : [current];
+    if (running.some(({ species }) => species === schema.species)) return;
+    for (const { species, number } of new Map(running.map((one) => [one.species, one])).values()) {
+      const text = await overview.speciesSchema(species).catch(() => undefined);
+      const changes = text === undefined ? [] : compareSchemas(parseSchema(JSON.parse(text)), schema);
+      const breaking = changes.filter(({ compatible }) => !compatible).length;
+      if (breaking === 0) continue;
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `replacing ${service}: ${breaking} ${breaking === 1 ? "change breaks" : "changes break"} its callers. ` +
+          "Deploy it under another name, or replace it nevertheless with --force.",
+        { data: { changes, release: number } },
+      );
+    }
+  }
+
+  environmentOf(service: string): Readonly<Record<string, string>> | undefined {
+    const release = this.local.supervisor.catalog.get(service)?.releases.at(-1);
+    if (release === undefined || markOf(release) !== undefined) return undefined;
+    const { [CANARY_VARIABLE]: _, ...env } = release.env;
+    return env;
+  }
+
+  hasData(service: string): boolean {
+    return hasData(service);
+  }
+
+  names(): string[] {
+    return this.local.supervisor.catalog.all().map(({ name }) => name);
+  }
+}

@@ -1,0 +1,194 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { LEASED_VARIABLE } from "../agent_api/mod.ts";
+import { toCellError } from "../base/mod.ts";
+import { type CargoSeam, type FleetHost, type LocalState, NO_VERSION, type Order } from "../fleet/mod.ts";
+import { home } from "../home/mod.ts";
+import type { StoredService, StoredSettings } from "../state/mod.ts";
+import { codeOf, refuseTaken } from "./deploy_release.ts";
+import type { Code } from "./deployment.ts";
+import { markOf, markVariable } from "./kept_mark.ts";
+import type { LocalServices } from "./local_services.ts";
+import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "./service_settings.ts";
+
+/** How the supervisor words a failure that is the machine's and not the code's. */
+const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
+
+/** The surroundings of `KeptServices`. */
+export interface KeptServicesOptions {
+  readonly local: LocalServices;
+  readonly cargo: CargoSeam;
+  /** Services that the supervisor has not been told of since this agent began. */
+  readonly heldBack: Set<string>;
+  /** Resolves when the records that led to an order are on the disk. */
+  flush(): Promise<void>;
+}
+
+/** Carries the fleet's orders out with this node's store and supervisor. A kept service is a deployed one with a mark. */
+export class KeptServices implements FleetHost {
+  /** Each change waits for the disk, so many of them take turns with the agent's other work. */
+  #paced: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly options: KeptServicesOptions) {}
+
+  heldBack(): string[] {
+    return [...this.options.heldBack];
+  }
+
+  view(service: string): LocalState | undefined {
+    const { supervisor } = this.options.local;
+    const stored = this.#stored(service);
+    if (stored === undefined) return undefined;
+    const active = markOf(stored.releases.findLast(({ role }) => role === "active"));
+    const view = supervisor.core.service(service);
+    const failure = view && supervisor.failureOf(service, true)?.message.replace(`${service}: `, "");
+    const hasArrived = view?.phase === "settled" || view?.phase === "draining";
+    return {
+      active: active?.id ?? NO_VERSION,
+      number: active?.number ?? 0,
+      candidate: markOf(stored.releases.find(({ role }) => role === "candidate"))?.id,
+      replicas: stored.replicas,
+      up: view?.up ?? 0,
+      isUp: hasArrived && view.up >= view.wanted,
+      isSettled: view?.phase === "settled" && !supervisor.lostPorts.isUndecided(service),
+      isStopped: stored.stopped,
+      isHeldBack: this.options.heldBack.has(service),
+      failure: failure === undefined ? undefined : { reason: failure, isOfNode: OF_NODE.test(failure.split("\n")[0]!) },
+      hasData: hasData(service),
+      createdAtMs: stored.createdAt.getTime(),
+    };
+  }
+
+  carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void {
+    this.#carryOut(service, order).then(() => done(undefined), (error) => done(toCellError(error).message));
+  }
+
+  remove(service: string, sparesByHand: boolean, done: (trouble: string | undefined) => void): void {
+    this.#remove(service, sparesByHand).then(() => done(undefined), (error) => done(toCellError(error).message));
+  }
+
+  resume(service: string): void {
+    if (this.options.heldBack.has(service) && !this.options.local.isEnding) this.#reload(service);
+  }
+
+  async #carryOut(service: string, order: Order): Promise<void> {
+    const { local, cargo } = this.options;
+    const { release, where } = order;
+    const isThere = this.#stored(service)?.releases.some((one) => isOrdered(one, order)) === true;
+    if (isThere && !this.options.heldBack.has(service)) {
+      return await this.#change(service, () => this.#configure(service, order));
+    }
+    const sealed = await cargo.obtain({ service, package: release.package, settings: release.settings, where });
+    const request = { service, package: release.package, mode: "deploy" } as const;
+    const code = await codeOf(request);
+    await local.roles.assertFits(request, this.#stored(service));
+    const env = { ...sealed, ...markVariable(release), ...(order.isLeased && { [LEASED_VARIABLE]: "1" }) };
+    await this.#change(
+      service,
+      () => (isThere ? this.#configure(service, order) : this.#install(service, order, code, env)),
+    );
+    local.prune();
+  }
+
+  /** A new release is tried beside the old one only where that runs. Elsewhere the old one must not start again. */
+  #install(service: string, order: Order, { sha256, species, swap }: Code, env: Record<string, string>): void {
+    const { store, supervisor } = this.options.local;
+    refuseTaken(service);
+    const before = this.#stored(service);
+    if (order.isLeased || swap !== undefined) supervisor.swapModes.set(service, order.isLeased ? "after" : swap!);
+    const release = { package: sha256, species, env, numberMin: order.release.number };
+    const isTried = before?.stopped === false && !order.isStopped && !this.options.heldBack.has(service);
+    store.atomically(() => {
+      if (before === undefined) return store.create({ name: service, ...settingsOf(order) }, release);
+      const number = store.addCandidate(service, { ...release, parallel: false, observeMs: order.observeMs });
+      if (!isTried) store.promote(service, number);
+      store.configure(service, settingsOf(order));
+    });
+    this.#reload(service);
+  }
+
+  /** The ordered release is here already. Every other one goes, but for the one that it is still tried against. */
+  #configure(service: string, order: Order): void {
+    const { store, supervisor } = this.options.local;
+    const before = this.#stored(service)!;
+    const ordered = before.releases.findLast((release) => isOrdered(release, order));
+    // The supervisor has given it up meanwhile. The steward sees that, and why.
+    if (ordered === undefined) return;
+    const isHeldBack = this.options.heldBack.has(service);
+    const isTried = ordered.role === "candidate" && !order.isStopped && !isHeldBack;
+    const settings = settingsOf(order);
+    const isSame = Object.entries(settings).every(([key, value]) => before[key as keyof StoredSettings] === value);
+    if (!isSame || isHeldBack || (!isTried && before.releases.length > 1)) {
+      store.atomically(() => {
+        store.configure(service, settings);
+        if (isTried) return;
+        if (ordered.role === "candidate") store.promote(service, ordered.number);
+        for (const { number, role, species } of store.service(service)!.releases) {
+          if (role === "candidate") store.abort(service, number, "the cluster has given it up");
+          else if (species !== ordered.species) store.removeSpecies(service, species);
+        }
+      });
+      this.#reload(service);
+    } else if (order.isRestart || supervisor.catalog.failureOf(service) !== undefined) this.#reload(service);
+    if (order.isRestart) supervisor.restart(service);
+  }
+
+  async #remove(service: string, sparesByHand: boolean): Promise<void> {
+    const { store, supervisor } = this.options.local;
+    await this.#change(service, () => {
+      const releases = this.#stored(service)?.releases ?? [];
+      const kept = releases.filter((release) => markOf(release) !== undefined);
+      if (sparesByHand && kept.every(({ role }) => role === "candidate")) {
+        for (const { number } of kept) store.abort(service, number, "the cluster has given it up");
+      } else if (releases.length > 0) store.remove(service);
+      this.#reload(service);
+    });
+    const isOver = () =>
+      supervisor.catalog.get(service) !== undefined || supervisor.core.service(service) === undefined;
+    await supervisor.followers.until(service, isOver);
+  }
+
+  async #change(service: string, change: () => void): Promise<void> {
+    const { local } = this.options;
+    await this.options.flush();
+    await (this.#paced = this.#paced.then(() => new Promise(setImmediate)));
+    await local.inTurn(service, () => {
+      local.assertOpen(`changing ${service}`);
+      return Promise.resolve(change());
+    });
+  }
+
+  #reload(service: string): void {
+    this.options.heldBack.delete(service);
+    this.options.local.supervisor.reload(service);
+  }
+
+  #stored(service: string): StoredService | undefined {
+    const { local, heldBack } = this.options;
+    return heldBack.has(service) ? local.store.service(service) : local.supervisor.catalog.get(service);
+  }
+}
+
+/** Whether a service has files in `data/`. A folder that cannot be read may have some. */
+export function hasData(service: string): boolean {
+  try {
+    return readdirSync(join(home(), "data", service)).length > 0;
+  } catch (error) {
+    return (error as { code?: string }).code !== "ENOENT";
+  }
+}
+
+function isOrdered(release: StoredService["releases"][number], { release: { id }, isLeased }: Order): boolean {
+  return markOf(release)?.id === id && (LEASED_VARIABLE in release.env) === isLeased;
+}
+
+function settingsOf({ replicas, minReplicas, maxReplicas, idleMs, isStopped }: Order): StoredSettings {
+  return {
+    replicas,
+    minReplicas: minReplicas ?? ALWAYS_ALL,
+    maxReplicas,
+    idleMs: idleMs ?? IDLE_MS_DEFAULT,
+    cpuTarget: undefined,
+    stopped: isStopped,
+  };
+}
