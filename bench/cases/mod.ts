@@ -16,6 +16,7 @@ import { DHT_CASES } from "./dht/mod.ts";
 import { discovery } from "./discovery.ts";
 import { firstCall } from "./first_call.ts";
 import { fleet } from "./fleet.ts";
+import { gateway } from "./gateway.ts";
 import { idle } from "./idle.ts";
 import { kill, scale, swap } from "./no_failed_call.ts";
 import { node } from "./node.ts";
@@ -53,6 +54,7 @@ export const CASES: readonly Case[] = [
   ...CONSENSUS_CASES,
   discovery,
   traces,
+  gateway,
   udp,
   ...DHT_CASES,
 ];

@@ -204,15 +204,28 @@ function bigintSchema({ format, minimum, maximum, checks }: Kind<"bigint">): Jso
 }
 
 function textSchema({ pattern, minLength, maxLength, checks }: Kind<"string">): JsonSchema {
-  const [first, ...further] = [...pattern === undefined ? [] : [pattern], ...checks?.patterns ?? []];
+  const all = [...pattern === undefined ? [] : [pattern], ...checks?.patterns ?? []];
+  const [first, ...further] = all.flatMap((one) => portablePattern(one) ?? []);
+  const told = all.filter((one) => portablePattern(one) === undefined).map((one) => `Matches \`/${one}/u\`.`);
   return {
     type: "string",
     format: checks?.format,
     minLength: tightest(Math.max, minLength, checks?.minLength),
     maxLength: tightest(Math.min, maxLength, checks?.maxLength),
+    description: told.join(" ") || undefined,
     pattern: first,
     allOf: further.length === 0 ? undefined : further.map((pattern) => ({ pattern })),
   };
+}
+
+/** Tools in Python and Go refuse a whole document for a pattern that only JavaScript reads. Undefined if it has no other form. */
+function portablePattern(pattern: string): string | undefined {
+  let isPortable = true;
+  const portable = pattern.replace(/\\.\{?|\[(?:\\.|[^\]\\])*\]|\(\?<[^=!>][^>]*>/gs, (part) => {
+    if (part === "[]" || /^(?:\\.|[^\\])*?\\(?:[pPu]\{|[ck])/s.test(part)) isPortable = false;
+    return part === "[^]" ? "[\\s\\S]" : part.startsWith("(") ? "(" : part;
+  });
+  return isPortable ? portable : undefined;
 }
 
 function bytesSchema({ minLength, maxLength, checks }: Kind<"bytes">): JsonSchema {
