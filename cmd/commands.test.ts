@@ -33,7 +33,7 @@ test("the help fits a screen of 80 by 24 and names every command; `help commands
 });
 
 /** Their help explains notations, or many options, and is a reference to scroll in. */
-const LONG_HELP = new Set(["call", "deploy", "swap"]);
+const LONG_HELP = new Set(["call", "deploy", "members", "swap"]);
 
 test("the help of each command has examples and fits a screen", async () => {
   await using machine = new CommandMachine();

@@ -25,6 +25,7 @@ export type Operand =
   | "token action"
   | "token"
   | "members action"
+  | "members operand"
   | "node"
   | "action"
   | "key"
@@ -262,9 +263,9 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "members",
     group: "Cluster",
-    usage: "members [remove NODE]",
-    summary: "list the nodes of the cluster, or cut one off",
-    operands: ["members action", "node"],
+    usage: "members [ACTION NODE]",
+    summary: "list the nodes; remove, promote or demote one",
+    operands: ["members action", "members operand"],
     load: () => import("./members.ts"),
   },
   {

@@ -9,6 +9,7 @@ import { type CommandEntry, commandsOf, type Operand, type Program } from "./com
 import { Deadline } from "./deadline.ts";
 import { countInstances } from "./follow_service.ts";
 import { TOPICS } from "./help.ts";
+import { MEMBERS_ACTIONS } from "./members_actions.ts";
 
 /** Somebody waits with a finger on the key: what is not known by then is left out. */
 const ANSWER_TIMEOUT_MS = 3 * SECOND;
@@ -144,7 +145,9 @@ async function operandCandidates(
     case "token":
       return { candidates: operands[0] === "revoke" ? await tokenCandidates() : [], files: false };
     case "members action":
-      return { candidates: [{ value: "remove", about: "cut a node off" }], files: false };
+      return { candidates: [...MEMBERS_ACTIONS], files: false };
+    case "members operand":
+      return await memberCompletion(operands[0]);
     case "node":
       return { candidates: await nodeCandidates(), files: false };
     case "key":
@@ -187,6 +190,14 @@ async function discoveredCandidates(): Promise<Candidate[]> {
     value,
     about: countInstances(length),
   }));
+}
+
+/** The operand behind an action of `cell members`. */
+async function memberCompletion(action: string | undefined): Promise<{ candidates: Candidate[]; files: boolean }> {
+  if (action === "recovery" || action === "holders") return { candidates: [], files: action === "recovery" };
+  if (action !== "demote") return { candidates: await nodeCandidates(), files: false };
+  const holders = await ask((nucleus) => nucleus.holders()) ?? [];
+  return { candidates: holders.map(({ name }) => ({ value: name })), files: false };
 }
 
 async function nodeCandidates(): Promise<Candidate[]> {

@@ -1,9 +1,11 @@
 import { Argument } from "@commander-js/extra-typings";
 import { type Member, type MemberState, shortNodeId } from "../lib/agent_api/mod.ts";
 import { connectNucleus } from "../lib/agent_client/mod.ts";
+import { SECOND } from "../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
-import { formatDuration } from "./duration_text.ts";
+import { formatDuration, parseDuration } from "./duration_text.ts";
+import { MEMBERS_ACTIONS } from "./members_actions.ts";
 import { networkNotes } from "./network_notes.ts";
 import { pollValues } from "./poll_values.ts";
 import { say } from "./stderr.ts";
@@ -24,27 +26,59 @@ const COLUMNS: readonly Column[] = [
   { title: "SINCE", align: "right", leftOut: 3 },
 ];
 
+/** Workers that are restarted meanwhile are waited for. */
+const WAIT_MS = 30 * SECOND;
+
+const WHICH_NODE = "which node? `cell members` lists them";
+const MISSING = {
+  remove: WHICH_NODE,
+  promote: WHICH_NODE,
+  demote: "which holder? `cell members holders` lists them",
+  recovery: "which file is the key to be written to? - prints it",
+};
+
+type Action = typeof MEMBERS_ACTIONS[number]["value"];
+
+interface MembersOptions {
+  watch?: true | undefined;
+  json?: true | undefined;
+  recovery?: string | undefined;
+  wait?: number | undefined;
+}
+
 /** `cell members` */
 export function command(): AnyCommand {
   return createCommand("members", {
-    description: "List the nodes of the cluster as this node sees them, or take a node's right to be one away.",
+    description: "List the nodes of the cluster as this node sees them, take a node's right to be one away, " +
+      "or choose the holders: the keys that admit, remove and renew nodes.",
     examples: [
-      ["cell members", "* is this node, + can make tokens"],
+      ["cell members", "* is this node, + is a holder"],
       ["cell members --watch", "live"],
       ["cell members --json | jq -r '.[].name'", "only the names"],
-      ["cell members remove pi-kitchen", "lost or stolen: cut it off everywhere"],
+      ["cell members remove pi-kitchen", "lost or stolen: cut it off"],
+      ["cell members promote vps", "vps admits nodes, too"],
+      ["cell members demote vps", "take its key back"],
+      ["cell members recovery key", "a holder on paper; - prints it"],
+      ["cell members remove pi --recovery key", "outvote a stolen holder"],
+      ["cell members holders", "who promoted whom; open votes"],
     ],
     notes: "A suspect node does not answer and is asked through others; then it has failed.\n" +
-      "SINCE: how long in its state. REGION has the zone after a slash. Tokens are\n" +
-      "made, and nodes removed, on a node with a +: it holds the key for that. One that\n" +
-      "was removed can join again only with a new token.",
+      "SINCE: how long in its state. REGION has the zone after a slash. A node that\n" +
+      "was removed can join again only with a new token.\n\n" +
+      "A holder is demoted by itself, by one that promoted it, directly or not, or by\n" +
+      "more than half of all holders: each runs the same command within a day. A node\n" +
+      "that is no holder asks one that has it among its managers.",
   })
-    .addArgument(new Argument("[action]", "remove: cut a node off").choices(["remove"] as const))
-    .argument("[node]", "its name or id")
+    .addArgument(new Argument("[action]", "what to do").choices(MEMBERS_ACTIONS.map(({ value }) => value)))
+    .argument("[node]", "its name or id; for recovery, the new file")
     .option("-w, --watch", "go on showing them as they change")
     .option("--json", "print an array of objects; with --watch one line for each change")
-    .action(async (action, node, { watch, json }) => {
-      if (action === "remove") return await remove(node, watch ?? json);
+    .option("--recovery <file>", "sign with this recovery key; - reads it from stdin")
+    .option("--wait <duration>", "promote, recovery: for outdated agents and workers (default: 30s)", parseDuration)
+    .action(async (action, node, options) => {
+      const { watch, json } = options;
+      assertFits(action, node, options);
+      if (action !== undefined) return await act(action, node!, options);
       if (!watch) {
         await using nucleus = await connectNucleus();
         const members = await nucleus.members();
@@ -67,15 +101,42 @@ function aloneAdvice({ isAuthority }: Member): string {
     : "no other node is seen from here; `cell join` comes back to the cluster, `cell join TOKEN` goes into another";
 }
 
-async function remove(node: string | undefined, isWrong: true | undefined): Promise<void> {
-  if (node === undefined) throw new UsageError("which node? `cell members` lists them");
-  if (isWrong) throw new UsageError("cell members remove prints nothing: it has neither --watch nor --json");
+/** Throws UsageError for an operand or an option that the action has no use for, or lacks. */
+function assertFits(action: Action | undefined, node: string | undefined, options: MembersOptions): void {
+  const { watch, json, recovery, wait } = options;
+  if (wait !== undefined && action !== "promote" && action !== "recovery") {
+    throw new UsageError("--wait belongs to cell members promote and recovery");
+  }
+  if (action === undefined || action === "holders") {
+    if (recovery !== undefined) throw new UsageError("--recovery belongs to remove, promote, demote and recovery");
+    if (action === "holders" && (node ?? watch) !== undefined) {
+      throw new UsageError("cell members holders takes neither a node nor --watch");
+    }
+  } else if (node === undefined || node === "") throw new UsageError(MISSING[action]);
+  else if (watch ?? json) {
+    throw new UsageError(`cell members ${action} prints no list: it has neither --watch nor --json`);
+  }
+}
+
+async function act(action: Action, operand: string, { json, recovery, wait }: MembersOptions): Promise<void> {
+  if (action === "remove") return await remove(operand, recovery);
+  const { demote, listHolders, makeRecoveryKey, promote } = await import("./holders.ts");
+  if (action === "holders") return await listHolders(json === true);
+  await { promote, demote, recovery: makeRecoveryKey }[action](operand, { recovery, waitMs: wait ?? WAIT_MS });
+}
+
+async function remove(node: string, recovery: string | undefined): Promise<void> {
+  const key = recovery === undefined
+    ? undefined
+    : await (await import("./recovery_file.ts")).readRecoveryFile(recovery);
   await using nucleus = await connectNucleus();
-  const { name, id } = await nucleus.removeMember(node);
+  const { name, id, isAuthority } =
+    await (key === undefined ? nucleus.removeMember(node) : nucleus.removeWithKey(node, key));
   say(
     `node ${name} (${shortNodeId(id)}) is removed: the others end its connections and take none again`,
   );
   say("what runs on it goes on there; it can join again with a new token");
+  if (isAuthority) say("its key is no holder any more. The holders that it promoted stay: check cell members holders");
 }
 
 /** What `cell members` prints. */

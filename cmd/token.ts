@@ -1,5 +1,5 @@
 import { Argument } from "@commander-js/extra-typings";
-import type { IssuedToken, OpenToken } from "../lib/agent_api/mod.ts";
+import { type IssuedToken, type OpenToken, shortNodeId } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { SECOND } from "../lib/base/mod.ts";
 import { stderrStyle, stdoutStyle } from "./color.ts";
@@ -22,6 +22,8 @@ const COLUMNS: readonly Column[] = [
   { title: "EXPIRES IN", align: "right" },
 ];
 
+const HOLDER: Column = { title: "HOLDER", align: "left" };
+
 interface TokenOptions {
   ttl?: number | undefined;
   uses?: number | undefined;
@@ -40,8 +42,8 @@ export function command(): AnyCommand {
       ["cell token ls", "those that can still be used"],
       ["cell token revoke 3f9c2a71", "make one worthless"],
     ],
-    notes: "Whoever has a token can join: send it as you would send a password. It holds\n" +
-      "the cluster's fingerprint and this node's addresses, so nobody else can answer.",
+    notes: "Whoever has a token can join: send it as you would send a password. A node\n" +
+      "that is no holder asks one for it; after cell leave it founds a new cluster.",
   })
     .addArgument(new Argument("<action>", "what to do").choices(ACTIONS))
     .argument("[id]", "which token to revoke, as `cell token ls` shows it")
@@ -61,18 +63,28 @@ export function command(): AnyCommand {
 async function create({ ttl, uses, json }: TokenOptions): Promise<void> {
   await ensureNucleus();
   await using nucleus = await connectNucleus();
+  const { state: before, cluster: left } = await nucleus.cluster();
   const issued = await nucleus.createToken({
     ...(ttl === undefined ? {} : { ttlMs: ttl }),
     ...(uses === undefined ? {} : { uses }),
   });
+  if (before === "left" || before === "removed") await tellOfFounding(nucleus, left);
   if (json) return await printJson(issued);
   await print(`${issued.token}\n`);
   for (const line of hint(issued, isTerminal(STDOUT))) say(stderrStyle().dim(line));
 }
 
+/** A node that is out of its cluster, and no holder, founds a new one with its next token. */
+async function tellOfFounding(nucleus: NucleusClient, before: string): Promise<void> {
+  const { cluster } = await nucleus.cluster();
+  if (cluster === before) return;
+  say(`this node was out of cluster ${shortNodeId(before)}, and has founded cluster ${shortNodeId(cluster)}`);
+  say("other nodes of the old one follow with cell leave, then cell join TOKEN");
+}
+
 /** What to do with a token. It is only repeated where it was shown: what goes into a pipe is kept from logs. */
 function hint(
-  { token, expiresAt, uses, addresses }: IssuedToken,
+  { token, expiresAt, uses, addresses, holder }: IssuedToken,
   isShown: boolean,
 ): string[] {
   const who = uses === 1 ? "another machine" : `up to ${uses} other machines`;
@@ -83,7 +95,8 @@ function hint(
     ? "it has no address: machines on the same LAN find this node, others need `cell join TOKEN HOST:PORT`"
     : `it has to be on the same LAN or to reach ${addresses.join(" or ")} (TCP and UDP)` +
       (addresses.every(isLoopback) ? ". That is this machine itself: it has no other address" : "");
-  return [`run on ${who} within ${within}: cell join ${isShown ? token : "TOKEN"}`, reach];
+  const maker = holder === undefined ? [] : [`node ${holder} has made it, and has to run until it is used`];
+  return [`run on ${who} within ${within}: cell join ${isShown ? token : "TOKEN"}`, reach, ...maker];
 }
 
 function isLoopback(address: string): boolean {
@@ -94,16 +107,10 @@ async function list(json: true | undefined): Promise<void> {
   await using nucleus = await connectNucleus();
   const tokens = await nucleus.tokens();
   if (json) return await printJson(tokens);
-  if (tokens.length === 0) return say(await whereFrom(nucleus));
-  await printLines(titledTable(COLUMNS, tokens.map((token) => row(token, Date.now())), stdoutStyle()));
-}
-
-/** Where a token is to be had. */
-async function whereFrom(nucleus: NucleusClient): Promise<string> {
-  const { authority } = await nucleus.cluster();
-  return authority
-    ? "no token can be used; `cell token create` makes one"
-    : "tokens are made, listed and revoked on the node where the cluster was made: `cell members` shows it with a +";
+  if (tokens.length === 0) return say("no token can be used; `cell token create` makes one");
+  const isAllHere = tokens.every(({ holder }) => holder === undefined);
+  const rows = tokens.map((token) => [...row(token, Date.now()), ...isAllHere ? [] : [token.holder ?? "this node"]]);
+  await printLines(titledTable(isAllHere ? COLUMNS : [...COLUMNS, HOLDER], rows, stdoutStyle()));
 }
 
 function row({ id, usesLeft, expiresAt }: OpenToken, nowMs: number): string[] {

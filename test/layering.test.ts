@@ -8,7 +8,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
  */
 const LAYERS = [
   ["lib/base"],
-  ["lib/sys", "lib/sim", "lib/vivaldi", "lib/node_bundle", "lib/autoscaler"],
+  ["lib/sys", "lib/sim", "lib/roots", "lib/vivaldi", "lib/node_bundle", "lib/autoscaler"],
   ["lib/trust"],
   ["lib/wire", "lib/schema"],
   ["lib/net", "lib/codegen"],
@@ -40,6 +40,7 @@ const PURE = [
   "lib/raft/membership",
   "lib/raft/core",
   "lib/kv",
+  "lib/roots",
   "lib/dht/core",
   "lib/fleet/core",
   "lib/routing/core",

@@ -15,7 +15,7 @@ export interface NetworkCondition {
 
 /** This node in its cluster. */
 export interface ClusterStatus {
-  /** Derived from the key of the cluster's authority, 32 hexadecimal digits. */
+  /** Derived from the founder's key, 32 hexadecimal digits. */
   cluster: string;
   /** Derived from the node's key, 32 hexadecimal digits. */
   nodeId: string;
@@ -28,7 +28,7 @@ export interface ClusterStatus {
   state: NetworkState;
   /** As in `NetworkCondition`. */
   problem: string | null;
-  /** Whether this node holds the authority's key: such a node makes tokens and lets others in. */
+  /** Whether this node is a holder: such a node makes tokens and lets others in. */
   authority: boolean;
   /** Hosts that other nodes reach this one at. */
   addresses: string[];
@@ -58,8 +58,10 @@ export interface Member {
   version: string;
   /** How many instances it offers. */
   instances: number;
-  /** Whether it holds the authority's key: tokens are made there. */
+  /** Whether it is a holder: it has a key that admits nodes. */
   isAuthority: boolean;
+  /** Whether that key is its own, and not the founder's. Absent is no. */
+  isPromoted?: boolean;
   /** Whether it is this node. */
   isSelf: boolean;
 }
@@ -144,10 +146,12 @@ export interface CredentialsRequest {
 export interface IssuedCredentials {
   cluster: string;
   nodeId: string;
-  /** PEM: the certificate of the process, then the node's. */
+  /** PEM: the certificate of the process, the node's, then the node's lineage. */
   chain: string;
-  /** PEM: the authority's certificate. */
+  /** PEM: the founder's certificate. */
   authority: string;
+  /** The signed list of roots; absent while the founder is the only one. */
+  roots?: Uint8Array;
   expiresAt: Date;
   /** Ids of nodes that were removed from the cluster: their certificates count no more. */
   revoked: string[];
@@ -189,6 +193,8 @@ export interface IssuedToken {
   uses: number;
   /** The addresses in it. */
   addresses: string[];
+  /** The name of the holder that made it and admits with it; absent for this node. */
+  holder?: string;
 }
 
 /** A token that was made and can still be used. */
@@ -196,6 +202,8 @@ export interface OpenToken {
   id: string;
   expiresAt: Date;
   usesLeft: number;
+  /** As in `IssuedToken`. */
+  holder?: string;
 }
 
 /** Which lines of logs are asked for. */
@@ -235,8 +243,12 @@ export interface ClusterApi {
   /** Measures the round trip to a node's agent, in milliseconds: the fastest of five calls. By name or id. */
   measureRtt(node: string): Promise<number>;
 
-  /** Lets others join, and turns the network on. Throws FAILED_PRECONDITION where the authority's key is not. */
+  /**
+   * Lets others join, and turns the network on. A member that is no holder asks one, and throws FAILED_PRECONDITION if none
+   * does it. A node that has left its cluster, and is no holder, founds a new one.
+   */
   createToken(request: TokenRequest): Promise<IssuedToken>;
+  /** Those of this node, and of the holders that let it look. */
   tokens(): Promise<OpenToken[]>;
   /** Makes a token worthless. Throws NOT_FOUND. */
   revokeToken(id: string): Promise<void>;
@@ -247,11 +259,13 @@ export interface ClusterApi {
   join(token?: string, address?: string): Promise<ClusterStatus>;
   /** Says goodbye to the others and turns the network off; what runs here goes on for callers of this machine. */
   leave(): Promise<void>;
-  /** Takes a node's right to be a member away: its connections end everywhere. By name or id. */
+  /** Takes a node's right to be a member away: its connections end everywhere. By name or id. A holder is demoted first. */
   removeMember(node: string): Promise<Member>;
 
   /** For processes of this node: who they are, anew before it expires and when a node was removed. */
   credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>;
+  /** The same for a process that reads `roots`. A promotion waits for the processes that call `credentials` instead. */
+  credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>;
   /** For instances of this node: they are in the catalog until this ends. Gives an item when they are in it. */
   advertise(advertisement: Advertisement): AsyncGenerator<boolean, void, void>;
   /**

@@ -1,19 +1,20 @@
 import type { AgentApi } from "./api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
+import type { HolderApi } from "./holder_api.ts";
 import type { ReadingsApi } from "./readings_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
 
 /** The methods of the service `nucleus`. */
-export type NucleusApi = AgentApi & ScalingApi & ClusterApi & FleetApi & ReadingsApi;
+export type NucleusApi = AgentApi & ScalingApi & ClusterApi & FleetApi & HolderApi & ReadingsApi;
 
 /** What holds for a method besides its types. */
 interface Use {
   /** A second execution changes nothing, so a call that may have run is made again. */
   readonly idempotent?: true;
   /**
-   * Commands at other nodes may call it. The other methods belong to this node's own processes, or decide who is a member:
-   * an agent that somebody has taken over must not reach them.
+   * Commands and agents of this node's managers may call it. The other methods belong to this node's own processes, or
+   * decide which cluster it is in.
    */
   readonly remote?: true;
   /** Every process of a service may need it: it stands in the small schema that workers load. */
@@ -23,12 +24,15 @@ interface Use {
 /** Every method of the agent. A new one needs a row here, its declaration, and `make vectors`. */
 export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   activate: { idempotent: true, remote: true, process: true },
+  addRecoveryKey: { remote: true },
   advertise: { process: true },
   awaitTurn: { idempotent: true, process: true },
   cluster: { idempotent: true, remote: true, process: true },
   coordinates: { idempotent: true, remote: true },
-  createToken: {},
+  createToken: { remote: true },
   credentials: { process: true },
+  credentialsWithRoots: { process: true },
+  demote: { remote: true },
   deploy: { remote: true },
   deployCanary: { remote: true },
   discover: { idempotent: true, remote: true, process: true },
@@ -40,6 +44,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   gap: { idempotent: true, remote: true },
   health: { idempotent: true, remote: true },
   heartbeat: { idempotent: true, process: true },
+  holders: { idempotent: true, remote: true },
   instances: { idempotent: true, remote: true },
   join: {},
   keep: { remote: true },
@@ -51,14 +56,16 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   members: { idempotent: true, remote: true, process: true },
   move: { remote: true },
   portNews: { idempotent: true, remote: true },
+  promote: { idempotent: true, remote: true },
   reach: { idempotent: true, process: true },
   readings: { idempotent: true, remote: true },
   register: { idempotent: true, process: true },
   remove: { remote: true },
-  removeMember: { idempotent: true },
+  removeMember: { idempotent: true, remote: true },
+  removeWithKey: { idempotent: true },
   reportLoad: { process: true },
   restart: { remote: true },
-  revokeToken: { idempotent: true },
+  revokeToken: { idempotent: true, remote: true },
   rollback: { remote: true },
   scale: { idempotent: true, remote: true },
   scaleByLoad: { idempotent: true, remote: true },
@@ -69,7 +76,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   status: { idempotent: true, remote: true },
   stop: { idempotent: true, remote: true },
   storePackage: { remote: true },
-  tokens: { idempotent: true },
+  tokens: { idempotent: true, remote: true },
   tunnel: {},
   undrain: { idempotent: true, remote: true },
   watch: { remote: true, process: true },

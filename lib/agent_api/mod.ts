@@ -19,6 +19,7 @@ export * from "./cluster_api.ts";
 export type * from "./fleet_api.ts";
 export type * from "./readings_api.ts";
 export * from "./scaling_api.ts";
+export type * from "./holder_api.ts";
 export { findMember, isIdOf, shortNodeId } from "./find_member.ts";
 export { CANARY_VARIABLE } from "./canary_variable.ts";
 export { HELD_VARIABLE } from "./held_variable.ts";

@@ -1,7 +1,7 @@
 import { CellError } from "../base/mod.ts";
-import { type Authority, type NodeId, nodeIdOf, readNodeRequest, shortId } from "../net/identity/mod.ts";
+import { type Authority, type NodeId, nodeIdOf, readNodeRequest, SECRET_BYTES, shortId } from "../net/identity/mod.ts";
 import { numbered } from "./numbered_name.ts";
-import type { JoinAnswer, JoinRequest } from "./peer_schema.ts";
+import { type JoinAnswer, type JoinRequest, KNOWS_ROOTS } from "./peer_schema.ts";
 import type { Tokens } from "./tokens.ts";
 import type { WrongTokens } from "./wrong_tokens.ts";
 
@@ -18,6 +18,8 @@ export interface Door {
   holderOf(name: string): NodeId | undefined;
   /** The keys of datagrams, encoded. */
   gossipKeys(): Uint8Array;
+  /** Whether the founder is not the only root. @default it is */
+  hasSeveralRoots?(): boolean;
   /** HOST:PORT of nodes that gossip. */
   contacts(): string[];
   /** A node of this name is being let in. */
@@ -30,9 +32,11 @@ export interface Door {
  * machine without a right one learns nothing else, and causes no more work than two hashes.
  *
  * Throws PERMISSION_DENIED as tokens do, INVALID_ARGUMENT for what is no request, ALREADY_EXISTS for a name that another
- * member has, with one that is `free`.
+ * member has, with one that is `free`, FAILED_PRECONDITION with `needsRoots` for a machine that has not said KNOWS_ROOTS.
  */
-export async function admit({ secret, request }: JoinRequest, address: string, door: Door): Promise<JoinAnswer> {
+export async function admit({ secret: shown, request }: JoinRequest, address: string, door: Door): Promise<JoinAnswer> {
+  const knowsRoots = shown.length === SECRET_BYTES + 1 && shown.at(-1) === KNOWS_ROOTS;
+  const secret = knowsRoots ? shown.subarray(0, SECRET_BYTES) : shown;
   try {
     door.tokens.assertRight(secret);
   } catch (error) {
@@ -41,6 +45,11 @@ export async function admit({ secret, request }: JoinRequest, address: string, d
   }
   const { publicKey, name } = readNodeRequest(request);
   const id = nodeIdOf(publicKey);
+  if (!knowsRoots && door.hasSeveralRoots?.()) {
+    const why =
+      "this cluster has several holders, and this machine's cell knows one only. Install the version of the others.";
+    throw new CellError("FAILED_PRECONDITION", `joining as ${name}: ${why}`, { data: { needsRoots: true } });
+  }
   assertAdmissible(id, name, door);
   door.tokens.redeem(secret);
   door.onAdmitted?.(name, id);

@@ -12,7 +12,7 @@ import {
 import { createClient } from "../rpc/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { isNumbered, numbered } from "./numbered_name.ts";
-import { JOIN_SCHEMA, type JoinAnswer } from "./peer_schema.ts";
+import { JOIN_SCHEMA, type JoinAnswer, KNOWS_ROOTS } from "./peer_schema.ts";
 
 /** For everything that is asked of a node that answers. */
 const ANSWER_MS_MAX = 10 * SECOND;
@@ -22,8 +22,8 @@ const NAMES_MAX = 32;
 
 /** How a machine that is nobody yet finds those that may let it in. */
 export interface Doors {
-  /** Connects to a node that must be of the cluster with this fingerprint. Throws what keeps it from that. */
-  dial(address: string, fingerprint: Uint8Array, signal: AbortSignal): Promise<Link>;
+  /** Connects to a node that must be of the cluster with this fingerprint, and `node` if one is named. */
+  dial(address: string, fingerprint: Uint8Array, signal: AbortSignal, node?: string): Promise<Link>;
   /** HOST:PORT of nodes on the LAN that know the token; empty after a while. */
   seek(token: JoinToken): Promise<string[]>;
 }
@@ -69,7 +69,7 @@ export async function askToJoin(attempt: JoinAttempt, doors: Doors): Promise<Joi
       if (tried.has(candidate)) continue;
       tried.add(candidate);
       signal.throwIfAborted();
-      const link = await dialOrTell(() => doors.dial(candidate, token.fingerprint, signal), failures);
+      const link = await dialOrTell(() => doors.dial(candidate, token.fingerprint, signal, token.node), failures);
       // The node that is asked takes a use of the token, so its answer is waited for even after `signal`.
       if (link !== undefined) return await ask(link, attempt);
     }
@@ -106,11 +106,20 @@ async function dialOrTell(dial: () => Promise<Link>, failures: CellError[]): Pro
 }
 
 async function ask(link: Link, attempt: JoinAttempt): Promise<Joined> {
-  const { token: { secret, fingerprint }, name, isChosen = true, key = createKeyPair() } = attempt;
+  const { token, token: { fingerprint }, name, isChosen = true, key = createKeyPair() } = attempt;
   const client = createClient(link, { schema: JOIN_SCHEMA, service: "the cluster", timeoutMs: ANSWER_MS_MAX });
   try {
-    const askAs = (name: string) =>
+    const askWith = (secret: Uint8Array, name: string) =>
       client.call("join", [{ secret, request: createNodeRequest(key, name) }]) as Promise<JoinAnswer>;
+    const marked = Uint8Array.of(...token.secret, KNOWS_ROOTS);
+    let secret = token.node === undefined ? token.secret : marked;
+    const askAs = (name: string) =>
+      askWith(secret, name).catch((error: unknown) => {
+        // The token was made before the first promotion.
+        const { needsRoots } = (toCellError(error).data ?? {}) as { needsRoots?: unknown };
+        if (needsRoots !== true || secret === marked) throw error;
+        return askWith(secret = marked, name);
+      });
     const answer = isChosen ? await askAs(name) : await askAsNext(name, askAs);
     const { certificate: certificatePem, authority: authorityPem, gossipKeys, contacts } = answer;
     const { trust, certificate } = new NodeIdentity(key, certificatePem, authorityPem);

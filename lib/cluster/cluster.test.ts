@@ -11,6 +11,7 @@ import { createClient } from "../rpc/mod.ts";
 import { fullDisk } from "../sys/testing/failing_disk.ts";
 import { Cluster } from "./cluster.ts";
 import { ClusterFile } from "./cluster_file.ts";
+import { HolderService } from "./holders/mod.ts";
 import type { LocalNode } from "./local_node.ts";
 
 const NETWORK: NetworkSettings = {
@@ -50,6 +51,10 @@ afterEach(async () => {
   else process.env["CELL_HOME"] = saved;
   rmSync(folder, { recursive: true, force: true });
 });
+
+function remove({ cluster }: { cluster: Cluster }, which: string) {
+  return new HolderService(cluster).removeMember(which);
+}
 
 /** A node of this name in this process, with what it told its processes and its log. */
 function node(name: string, network: Partial<NetworkSettings> = {}, id = name) {
@@ -247,9 +252,9 @@ test("a removal is on the disk when it is answered, and removing oneself is not 
   await until(async () => (await one.names()).length === 2, "the other node");
   const own = (await one.cluster.overview.status()).nodeId;
   for (const self of ["one", own, own.slice(0, 8)]) {
-    expect(() => one.cluster.network!.removeMember(self)).toThrow("cell leave");
+    await expect(remove(one, self)).rejects.toThrow("cell leave");
   }
-  const removed = one.cluster.network!.removeMember("two");
+  const removed = await remove(one, "two");
   expect(one.cluster.network!.revoked()).toEqual([removed.id]);
   const kept = JSON.parse(readFileSync(join(one.keys, "cluster.json"), "utf8")) as { revocations: string };
   expect(kept.revocations).not.toBe("");
@@ -265,10 +270,9 @@ test("a node that keeps quiet since the agent began is removed by its whole id, 
   await Promise.all([two.cluster.pause(), before.cluster.pause()]);
   const one = node("one");
   await one.cluster.begin();
-  const remove = (which: string) => one.cluster.network!.removeMember(which);
-  expect(() => remove("nobody")).toThrow("removed by its whole id");
-  expect(() => remove("f".repeat(8))).toThrow("removed by its whole id");
-  expect(remove(nodeId).id).toBe(nodeId);
+  await expect(remove(one, "nobody")).rejects.toThrow("removed by its whole id");
+  await expect(remove(one, "f".repeat(8))).rejects.toThrow("removed by its whole id");
+  expect((await remove(one, nodeId)).id).toBe(nodeId);
   expect(one.cluster.network!.revoked()).toEqual([nodeId]);
 });
 
@@ -307,7 +311,7 @@ test("a node that was removed says so after a restart too", async () => {
   const { token } = await one.cluster.createToken({});
   await two.cluster.join(token, undefined);
   await bothAlive(one, two);
-  one.cluster.network!.removeMember("two");
+  await remove(one, "two");
   await until(() => two.cluster.condition.state === "removed", "it to hear of that");
   const again = node("two");
   await again.cluster.begin();
@@ -361,7 +365,7 @@ test(
     await bothAlive(one, two);
     await two.cluster.leave();
     await until(async () => (await one.names()).join() === "one alive,two left", "it to leave");
-    one.cluster.network!.removeMember("two");
+    await remove(one, "two");
     await two.cluster.join(token, undefined);
     const after = await two.cluster.overview.status();
     expect(after.nodeId).not.toBe(nodeId);

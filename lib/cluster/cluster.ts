@@ -19,6 +19,7 @@ import { ClusterFile } from "./cluster_file.ts";
 import { Comeback } from "./comeback.ts";
 import { doorsOf } from "./doors.ts";
 import { askToJoin, type Doors, type JoinAttempt, type Joined } from "./ask_to_join.ts";
+import type { Holding } from "./holders/mod.ts";
 import { KnownMembers } from "./known_members.ts";
 import type { LocalNode } from "./local_node.ts";
 import { Network } from "./network.ts";
@@ -65,7 +66,7 @@ export class Cluster {
   constructor(private readonly options: ClusterOptions) {
     const { keys, log, settings, version, node } = options;
     this.#file = new ClusterFile(join(keys, "cluster.json"), log);
-    this.#identity = new OwnIdentity(keys, settings.id);
+    this.#identity = new OwnIdentity(keys, settings.id, log);
     this.#doors = doorsOf(settings.network);
     this.tokens = new Tokens(this.#file, seekKeyOf);
     this.overview = new Overview({
@@ -73,7 +74,7 @@ export class Cluster {
       version,
       node,
       changes: this.#changes,
-      who: () => this.#identity.get(),
+      who: () => this.#identity.standing(),
       network: () => this.#network,
       condition: () => this.condition,
     });
@@ -95,6 +96,7 @@ export class Cluster {
       knownAs,
       name: knownAs !== undefined && this.#isCalled(knownAs) ? knownAs : this.options.settings.id,
       skew: this.#network?.skew,
+      trouble: this.#network?.holders.trouble,
       failure: this.#failure,
       // A file that cannot be read is a failure; nothing is read here before it was tried.
       memory: this.#hasBegun && this.#failure === undefined ? this.#file.memory : undefined,
@@ -114,6 +116,19 @@ export class Cluster {
   /** The network while it is on. */
   get network(): Network | undefined {
     return this.#network;
+  }
+
+  /** The network. Throws FAILED_PRECONDITION, beginning with `what`, while it is off. */
+  networkFor(what: string): Network {
+    if (this.#network !== undefined) return this.#network;
+    const why = this.condition.problem ??
+      "the network of this node is off. Turn it on with cell token create, or join others with cell join TOKEN.";
+    throw new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
+  }
+
+  /** The list of roots, also while the network is off. */
+  holding(): Promise<Holding> {
+    return this.#identity.holding();
   }
 
   /**
@@ -166,23 +181,22 @@ export class Cluster {
     return undefined;
   }
 
+  /** Makes a token here. Throws FAILED_PRECONDITION on a member that is no holder. */
   createToken(request: TokenRequest): Promise<IssuedToken> {
     return this.#turns.take(async () => {
-      const { authority, node } = await this.#identity.get();
-      if (authority === undefined) {
-        throw new CellError(
-          "FAILED_PRECONDITION",
-          `making a token: this node joined cluster ${
-            shortId(node.clusterId)
-          } and does not hold its authority's key. ` +
-            "Make tokens on the node where the cluster was made: cell members shows it with a +.",
-        );
-      }
       // A request that is refused opens no port.
       this.tokens.assertRoom(request);
+      await this.#foundIfOut();
+      const { authority, node } = await this.#identity.standing();
+      if (authority === undefined) {
+        const why = this.condition.problem ?? "cell members shows the holders with a +.";
+        const what = `making a token: this node is no holder of cluster ${shortId(node.clusterId)}`;
+        throw new CellError("FAILED_PRECONDITION", `${what}; ${why}`);
+      }
       const network = await this.#turnOn();
       await network.untilSomewhere();
-      return this.tokens.create(request, { fingerprint: authority.fingerprint, addresses: network.hints });
+      const maker = network.holders.book.list.isEmpty ? undefined : node.nodeId;
+      return this.tokens.create(request, { fingerprint: authority.fingerprint, node: maker, addresses: network.hints });
     });
   }
 
@@ -204,6 +218,17 @@ export class Cluster {
       await this.#turnOff("goodbye");
       this.options.tell(false);
     });
+  }
+
+  /** A node that is out of its cluster, and cannot admit others to it, becomes the first of a new one. */
+  async #foundIfOut(): Promise<void> {
+    const { authority, node } = await this.#identity.standing();
+    const { departure } = this.#file.memory;
+    if (departure === "" || (departure === "left" && authority !== undefined)) return;
+    await this.#identity.refound();
+    const { clusterId } = (await this.#identity.get()).node;
+    this.#file.settle(clusterId);
+    this.options.log(`this node is out of cluster ${shortId(node.clusterId)}, and has founded ${shortId(clusterId)}`);
   }
 
   /** Goes on where the last program, or a join that was interrupted, has ended. */
@@ -269,10 +294,10 @@ export class Cluster {
    * Who this node was when it left the cluster of a token: it comes back as that, instead of leaving another gone member
    * behind each time. Undefined for who was removed, who has another name now, and who never was there.
    */
-  async #keptIdentity({ fingerprint }: JoinToken): Promise<NodeIdentity | undefined> {
+  async #keptIdentity({ fingerprint, node: maker }: JoinToken): Promise<NodeIdentity | undefined> {
     const { node, authority } = await this.#identity.get();
     const isSame = Buffer.compare(fingerprintOf(node.trust.authority.publicKey), fingerprint) === 0;
-    const isKept = isSame && authority === undefined && this.#isCalled(node.name) &&
+    const isKept = isSame && (authority === undefined || maker !== undefined) && this.#isCalled(node.name) &&
       this.#file.memory.departure === "left";
     return isKept ? node : undefined;
   }
@@ -307,7 +332,7 @@ export class Cluster {
     this.#file.prepare({ cluster, network: true, contacts, gossipKeys: Buffer.from(gossipKeys).toString("base64") });
     await this.#turnOff("goodbye");
     try {
-      this.#identity.adopt(identity);
+      this.#identity.join(identity);
     } catch (error) {
       this.#file.settle(before);
       if (wasOn) await this.#turnOn();
@@ -342,6 +367,7 @@ export class Cluster {
     this.#file.settle(stored.node.clusterId);
     const network = await Network.start({
       stored,
+      holding: await this.#identity.holding(),
       adopt: (identity) => this.#identity.adopt(identity),
       file: this.#file,
       membersFile: this.#membersFile,

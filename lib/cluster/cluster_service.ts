@@ -1,4 +1,3 @@
-import { CellError } from "../base/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import type {
   Advertisement,
@@ -8,24 +7,21 @@ import type {
   Coordinates,
   CredentialsRequest,
   IssuedCredentials,
-  IssuedToken,
   LogQuery,
   Member,
-  OpenToken,
   RemoteLogLine,
-  TokenRequest,
 } from "../agent_api/mod.ts";
 import { findMember } from "../agent_api/mod.ts";
 import { NO_COORDINATES } from "./coordinates/mod.ts";
 import { storeReceived } from "./received_package.ts";
 import { logLines } from "./remote_logs.ts";
 import type { Cluster } from "./cluster.ts";
+import type { MembershipApi } from "./holders/mod.ts";
 import { issueCredentials } from "./issue_credentials.ts";
 import { LocalProcess } from "./local_process.ts";
-import type { Network } from "./network.ts";
 
-/** What the agent answers about the other machines. */
-export class ClusterService implements ClusterApi {
+/** What the agent answers about the other machines; `HolderService` answers the rest. */
+export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
   constructor(private readonly clusterOfNode: Cluster) {}
 
   cluster(): Promise<ClusterStatus> {
@@ -54,20 +50,9 @@ export class ClusterService implements ClusterApi {
 
   async measureRtt(node: string): Promise<number> {
     const { id, isSelf } = findMember(await this.members(), node);
-    return isSelf ? 0 : await this.#network(`measuring the round trip to ${node.slice(0, 64)}`).measureRtt(id);
-  }
-
-  createToken(request: TokenRequest): Promise<IssuedToken> {
-    return this.clusterOfNode.createToken(request);
-  }
-
-  tokens(): Promise<OpenToken[]> {
-    return Promise.resolve(this.clusterOfNode.tokens.open());
-  }
-
-  revokeToken(id: string): Promise<void> {
-    this.clusterOfNode.tokens.revoke(id);
-    return Promise.resolve();
+    return isSelf
+      ? 0
+      : await this.clusterOfNode.networkFor(`measuring the round trip to ${node.slice(0, 64)}`).measureRtt(id);
   }
 
   async join(token?: string, address?: string): Promise<ClusterStatus> {
@@ -79,24 +64,31 @@ export class ClusterService implements ClusterApi {
     return this.clusterOfNode.leave();
   }
 
-  removeMember(node: string): Promise<Member> {
-    return Promise.resolve(this.#network(`removing ${node.slice(0, 64)}`).removeMember(node));
+  credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {
+    return this.#certify({ ...request, knowsRoots: false });
   }
 
-  async *credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {
+  credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {
+    return this.#certify({ ...request, knowsRoots: true });
+  }
+
+  async *#certify(
+    request: CredentialsRequest & { knowsRoots: boolean },
+  ): AsyncGenerator<IssuedCredentials, void, void> {
     const { service, instance } = request;
     const process = LocalProcess.calling(`certifying ${instance.slice(0, 128)}`);
     process.identify(service, instance);
     const { signal } = currentCall()!;
     const network = await this.clusterOfNode.whenOn(signal);
     if (network === undefined) return;
+    using _process = network.holders.processes.add(instance, request.knowsRoots);
     yield* issueCredentials(request, process, network, AbortSignal.any([signal, network.ended]));
   }
 
   async *advertise(advertisement: Advertisement): AsyncGenerator<boolean, void, void> {
     const { service, instance } = advertisement;
     const what = `offering ${instance.slice(0, 128)} to others`;
-    const network = this.#network(what);
+    const network = this.clusterOfNode.networkFor(what);
     LocalProcess.calling(what).assertInstance(service, instance);
     const { signal } = currentCall()!;
     const takeBack = network.presences.add(advertisement);
@@ -118,7 +110,7 @@ export class ClusterService implements ClusterApi {
   }
 
   tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    return this.#network(`reaching the agent of ${node.slice(0, 64)}`).tunnel(node, bytes);
+    return this.clusterOfNode.networkFor(`reaching the agent of ${node.slice(0, 64)}`).tunnel(node, bytes);
   }
 
   storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
@@ -127,13 +119,5 @@ export class ClusterService implements ClusterApi {
 
   logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void> {
     return logLines(query, currentCall()!.signal);
-  }
-
-  #network(what: string): Network {
-    const { network, condition } = this.clusterOfNode;
-    if (network !== undefined) return network;
-    const why = condition.problem ??
-      "the network of this node is off. Turn it on with cell token create, or join others with cell join TOKEN.";
-    throw new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
   }
 }

@@ -12,14 +12,15 @@ const SEEK_MS_MAX = 3 * SECOND;
 /** How a machine with these settings reaches nodes that may let it in. */
 export function doorsOf({ isMulticast, multicastPort }: NetworkSettings): Doors {
   return {
-    async dial(address, authorityFingerprint, signal) {
+    async dial(address, authorityFingerprint, signal, node) {
       const at = parseHostPort(address);
       if (at === undefined) {
         throw new CellError("INVALID_ARGUMENT", `${address.slice(0, 64)} is no HOST:PORT, such as 192.0.2.7:9043`);
       }
       const trust = { authorityFingerprint };
       // A service of the cluster that listens there is not to be shown the token: only agents admit.
-      return await dialTls({ ...at, trust, expect: { service: NUCLEUS }, timeoutMs: DIAL_MS_MAX, signal });
+      const expect = { service: NUCLEUS, ...(node !== undefined && { node }) };
+      return await dialTls({ ...at, trust, expect, timeoutMs: DIAL_MS_MAX, signal });
     },
     seek({ secret }) {
       if (!isMulticast) return Promise.resolve([]);

@@ -15,7 +15,7 @@ export const ARRIVING_MAX = 1024;
 
 /** The facts that a `Gatekeeper` decides by. */
 export interface GatekeeperOptions extends Omit<Door, "authority"> {
-  /** Undefined where this node does not hold the authority's key. */
+  /** Undefined where this node is no holder. */
   authority(): Authority | undefined;
   /** As its certificate says; undefined of a node that is not known. */
   nameOf(node: string): string | undefined;
@@ -30,7 +30,7 @@ export class Gatekeeper {
 
   constructor(private readonly options: GatekeeperOptions) {}
 
-  /** Throws as `admit` does, FAILED_PRECONDITION where the authority's key is not. */
+  /** Throws as `admit` does, FAILED_PRECONDITION on a node that is no holder. */
   async admit(request: JoinRequest, address: string): Promise<JoinAnswer> {
     const authority = this.#authority("joining", "ask the one that made the token");
     const holderOf = (name: string) => this.options.holderOf(name) ?? this.#arrivingAs(name);
@@ -38,7 +38,7 @@ export class Gatekeeper {
     return await admit(request, address, { ...this.options, authority, holderOf, onAdmitted });
   }
 
-  /** Throws as `renewFor` does, FAILED_PRECONDITION where the authority's key is not. */
+  /** Throws as `renewFor` does, FAILED_PRECONDITION on a node that is no holder. */
   async renew(request: Uint8Array, caller: string): Promise<string> {
     const authority = this.#authority("renewing a certificate", "ask one that does");
     return await renewFor(authority, request, { id: caller, name: this.options.nameOf(caller) });

@@ -20,6 +20,7 @@ async function issuer(): Promise<CredentialsIssuer & { removed: string[] }> {
   return {
     identity: new NodeIdentity(key, certificatePem, authority.certificatePem),
     removed,
+    roots: () => new Uint8Array(0),
     revoked: () => [...removed],
     host: "127.0.0.1",
     portFirst: 0,

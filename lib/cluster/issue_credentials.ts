@@ -1,4 +1,4 @@
-import { type Bell, MINUTE } from "../base/mod.ts";
+import { type Bell, CellError, MINUTE } from "../base/mod.ts";
 import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "../net/identity/mod.ts";
 import type { CredentialsRequest, IssuedCredentials } from "../agent_api/mod.ts";
 import type { LocalProcess } from "./local_process.ts";
@@ -14,20 +14,22 @@ export interface CredentialsIssuer {
   readonly identity: NodeIdentity;
   /** Ids of the nodes that were removed. */
   revoked(): string[];
+  /** The list of roots, encoded; empty while the founder is the only one. */
+  roots(): Uint8Array;
   /** Where processes of this node listen. */
   readonly host: string;
   readonly portFirst: number;
   readonly portLast: number;
-  /** Rung when nodes were removed, when the node's certificate was renewed, and when the clock has jumped. */
+  /** Rung when nodes were removed, when the roots have changed, when the node's certificate was renewed, and when the clock has jumped. */
   readonly renewed: Bell;
 }
 
 /**
  * Who a process is to others: at once, and anew before that expires and whenever `renewed` rings. Ends with `signal`. Throws
- * PERMISSION_DENIED when the process is not, or is no longer, what it says.
+ * PERMISSION_DENIED when the process is not, or is no longer, what it says, FAILED_PRECONDITION when it could not read its chain.
  */
 export async function* issueCredentials(
-  { service, instance, publicKey }: CredentialsRequest,
+  { service, instance, publicKey, knowsRoots }: CredentialsRequest & { readonly knowsRoots?: boolean },
   process: Pick<LocalProcess, "identify">,
   issuer: CredentialsIssuer,
   signal: AbortSignal,
@@ -36,13 +38,15 @@ export async function* issueCredentials(
     const { identity, renewed } = issuer;
     const seen = renewed.count;
     const certified = process.identify(service, instance);
-    const nowMs = Date.now();
+    if (!knowsRoots && identity.lineage.length > 0) throw tooOld(instance);
+    const [nowMs, roots] = [Date.now(), issuer.roots()];
     const { chainPem, notAfterMs } = await identity.issueInstance({ publicKey, ...certified }, nowMs);
     yield {
       cluster: identity.clusterId,
       nodeId: identity.nodeId,
       chain: chainPem,
       authority: identity.authorityPem,
+      ...(roots.length > 0 && { roots }),
       expiresAt: new Date(notAfterMs),
       revoked: issuer.revoked(),
       host: issuer.host,
@@ -52,4 +56,10 @@ export async function* issueCredentials(
     const delayMs = Math.max(RENEW_AFTER_MS_MIN, Math.min(RENEW_AFTER_MS, (notAfterMs - nowMs) / 2));
     await renewed.after(seen, signal, delayMs);
   }
+}
+
+function tooOld(instance: string): CellError {
+  const why = "it runs a version of cell that knows one holder only, and another one has certified this node";
+  const message = `certifying ${instance.slice(0, 128)}: ${why}. Restart it with this version; update its npm package.`;
+  return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
 }

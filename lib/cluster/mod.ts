@@ -39,7 +39,7 @@
  * each time after it has looked at the process that asks (`local_process.ts`, `issue_credentials.ts`). The agent itself
  * is such an instance (`agent_credentials.ts`). A process that serves, or that a service has started, gets that service's
  * certificate and not a command's, so access lists can name the service. Certificates are renewed long before they end,
- * and connections go on. Any node that holds the authority's key renews the node's own certificate (`node_renewal.ts`,
+ * and connections go on. Any holder renews the node's own certificate (`node_renewal.ts`,
  * `gatekeeper.ts`), for the same key and the same name, because managers are known by name.
  *
  * **Calls between agents.** `peer_schema.ts` declares them, `peer_service.ts` answers them: exchanging what both know,
@@ -62,7 +62,10 @@
  * somewhere and sleep. The agent asks the other nodes once for all callers that wait for it, for half a second, and a
  * node that has the service starts it.
  *
- * **Removing a node** is a statement that the authority signs and gossip spreads. Every agent that hears it closes what
+ * **Holders** (`holders/`). The founder can promote other nodes, which then admit, remove and renew as it does. Other nodes
+ * pass such calls on to a holder. Survivors without any holder leave, and found a new cluster with their next token.
+ *
+ * **Removing a node** is a statement that a holder signs and gossip spreads. Every agent that hears it closes what
  * is open to that node at once, and so does every process of its node, which is told with a new certificate. A node
  * that hears of its own removal turns its network off.
  *
@@ -73,6 +76,7 @@
 export { type CargoHost, type CargoPeer, SEALED_FILE_BYTES_MAX } from "./cargo_peer.ts";
 export { Cluster, type ClusterOptions } from "./cluster.ts";
 export { ClusterService } from "./cluster_service.ts";
+export { HolderService } from "./holders/mod.ts";
 export type { Condition, LocalNode } from "./local_node.ts";
 export { Seats } from "./seats.ts";
 export type { FleetLink, FleetListener } from "./fleet_link.ts";

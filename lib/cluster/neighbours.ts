@@ -66,11 +66,6 @@ export class Neighbours {
     return this.#living().map(({ id }) => id);
   }
 
-  /** Ids of those that hold the authority's key, and live. */
-  authorities(): string[] {
-    return this.#living().filter(({ record }) => record.isAuthority).map(({ id }) => id);
-  }
-
   /** The name that a member's certificate gives it; undefined of one that is not known. */
   nameOf(node: string): string | undefined {
     return this.gossip().member(node)?.record.name;

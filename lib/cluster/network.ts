@@ -1,4 +1,4 @@
-import { findMember, type Member } from "../agent_api/mod.ts";
+import { findMember } from "../agent_api/mod.ts";
 import { Bell, CellError, MS, SECOND, toCellError } from "../base/mod.ts";
 import type { ClusterMember, GossipNode } from "../gossip/mod.ts";
 import { NODE_PORT, type NodeSettings } from "../home/mod.ts";
@@ -22,6 +22,7 @@ import { dialAgent } from "./dial_agent.ts";
 import { Doorstep } from "./doorstep.ts";
 import { FleetLink } from "./fleet_link.ts";
 import { Gatekeeper } from "./gatekeeper.ts";
+import { Holders, type Holding } from "./holders/mod.ts";
 import type { CredentialsIssuer } from "./issue_credentials.ts";
 import { KnownMembers } from "./known_members.ts";
 import { portsToTry } from "./listen.ts";
@@ -39,7 +40,6 @@ import { Peers } from "./peers.ts";
 import { Presences } from "./presences.ts";
 import { Published } from "./published.ts";
 import { SpeciesSchemas } from "./species_schemas.ts";
-import { signRemoval } from "./sign_removal.ts";
 import { startGossip } from "./start_gossip.ts";
 import { Tethers } from "./tethers.ts";
 import type { Tokens } from "./tokens.ts";
@@ -56,6 +56,7 @@ const CONTACTS_MAX = 8;
 /** What a network is made from. */
 export interface NetworkOptions {
   readonly stored: StoredIdentity;
+  readonly holding: Holding;
   /** Keeps a renewed identity. */
   adopt(identity: AdoptedIdentity): StoredIdentity;
   readonly file: ClusterFile;
@@ -79,6 +80,7 @@ export interface NetworkOptions {
 export class Network implements CredentialsIssuer {
   readonly presences = new Presences((instance, advertisement) => this.#published.onPresence(instance, advertisement));
   readonly neighbours: Neighbours;
+  readonly holders: Holders;
   readonly schemas: SpeciesSchemas;
   readonly lookup: Lookup;
   readonly renewed = new Bell();
@@ -107,15 +109,15 @@ export class Network implements CredentialsIssuer {
   #tethers: Tethers | undefined;
 
   private constructor(private readonly options: NetworkOptions, readonly host: string) {
-    const { stored, settings: { network }, file } = options;
+    const { stored, holding: { book: roots }, settings: { network }, file } = options;
     this.#stored = stored;
     this.#addresses = ownAddresses(network);
     this.instanceHost = ANY_HOSTS.has(host) ? "127.0.0.1" : host;
     this.portFirst = network.instancePorts?.first ?? 0;
     this.portLast = network.instancePorts?.last ?? 0;
-    this.#revocations = new RevocationSet(stored.node.trust.authority.publicKey);
-    this.#revocations.merge(Buffer.from(file.memory.revocations, "base64"), Date.now());
-    this.#trust = createTrust(stored.node.authorityPem, (node) => this.#revocations.has(node));
+    this.#revocations = new RevocationSet(roots);
+    this.#revocations.restore(Buffer.from(file.memory.revocations, "base64"), Date.now());
+    this.#trust = { ...createTrust(stored.node.authorityPem, (node) => this.#revocations.has(node)), roots };
     this.#peers = new Peers(
       (target, signal) =>
         dialAgent(
@@ -136,6 +138,7 @@ export class Network implements CredentialsIssuer {
     this.#known = new KnownMembers(options.membersFile, this.identity.clusterId, options.log);
     const missing = (present: ReadonlySet<string>) => this.#known.missing(present, this.onForMs);
     this.neighbours = new Neighbours(() => this.#begun(), this.#peers, missing);
+    this.holders = this.#makeHolders();
     this.#gatekeeper = this.#makeGatekeeper();
     this.schemas = this.#makeSchemas();
     const { node, changes } = options;
@@ -213,18 +216,20 @@ export class Network implements CredentialsIssuer {
     return this.#revocations.nodes();
   }
 
+  roots(): Uint8Array {
+    return this.#trust.roots.encode();
+  }
+
   /** See `ClusterApi.tunnel`. */
   tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
     return this.neighbours.agentOf(findMember(this.neighbours.members(), node).id).agent(bytes);
   }
 
-  /** See `ClusterApi.removeMember`. */
-  removeMember(node: string): Member {
-    const removal = signRemoval(node, this.neighbours.members(), this.#stored);
-    this.#begun().revoke(removal.revocation);
-    // Whoever is told that a node is removed can pull the plug.
+  /** Shuts a node out, by a revocation that was signed here. Throws as `GossipNode.revoke`, and when it cannot be stored. */
+  revoke(revocation: Uint8Array): void {
+    this.#begun().revoke(revocation);
+    // The caller may pull the plug as soon as it has the answer.
     this.options.file.flush();
-    return removal.member;
   }
 
   /** Resolves when the network is turned off, or `signal` aborts. */
@@ -241,6 +246,7 @@ export class Network implements CredentialsIssuer {
   async stop(how: "goodbye" | "silently"): Promise<void> {
     const { file, log } = this.options;
     this.#ended.abort();
+    this.holders[Symbol.dispose]();
     this.#upkeep?.[Symbol.dispose]();
     this.#tethers?.[Symbol.dispose]();
     this.#renewal?.[Symbol.dispose]();
@@ -283,18 +289,20 @@ export class Network implements CredentialsIssuer {
     if (file.memory.nodePort !== nodePort || file.memory.gossipPort !== gossipPort) file.note({ nodePort, gossipPort });
     this.#published = new Published(this.#gossip, node, this.presences, log);
     this.#renewal = new NodeRenewal({
-      current: () => this.#stored,
-      authorities: () => this.neighbours.authorities().map((id) => this.neighbours.agentOf(id)),
+      current: () => this.#standing,
+      isDemoted: (root) => this.#trust.roots.list.isRoot(root) && !this.#trust.roots.list.isHolder(root),
+      authorities: () => this.holders.others().map(({ id }) => this.neighbours.agentOf(id)),
       adopt: (identity) => this.#adopt(identity),
       log,
     });
     void this.#renewal.check();
+    this.holders.reviewSoon();
     this.#tethers = this.#makeTethers();
     this.#upkeep = new Upkeep({
       network,
       addresses: () => this.#addresses,
       onAddresses: (addresses) => this.#move(addresses),
-      onClockJump: () => canRecertify(this.#stored, Date.now()) ? this.options.onOutlived(this) : this.#certifyAnew(),
+      onClockJump: () => canRecertify(this.#standing, Date.now()) ? this.options.onOutlived(this) : this.#certifyAnew(),
       refresh: () => this.#published.refresh(),
       log,
     });
@@ -308,7 +316,7 @@ export class Network implements CredentialsIssuer {
     const { settings, version, file, tokens, changes, log } = this.options;
     return startGossip({
       identity: this.identity,
-      isAuthority: this.#stored.authority !== undefined,
+      holders: this.holders,
       addresses: this.#addresses,
       nodePort: this.nodePort,
       settings,
@@ -352,10 +360,36 @@ export class Network implements CredentialsIssuer {
     });
   }
 
+  /** This node with its key as a holder. */
+  get #standing(): StoredIdentity {
+    return { node: this.identity, authority: this.holders.own };
+  }
+
+  #makeHolders(): Holders {
+    const { holding, file, changes, log } = this.options;
+    return new Holders({
+      holding,
+      revocations: this.#revocations,
+      neighbours: this.neighbours,
+      known: this.#known,
+      stored: () => this.#stored,
+      gossip: () => this.#gossip,
+      onOusted: (node) => this.#shutOut(node, "has its certificate from a holder that was demoted"),
+      onChange: () => {
+        this.renewed.ring();
+        changes.ring();
+        void this.#renewal?.check();
+      },
+      onRevocations: () => file.note({ revocations: Buffer.from(this.#revocations.encode()).toString("base64") }),
+      log,
+    });
+  }
+
   #makeGatekeeper(): Gatekeeper {
     const { tokens, settings, log } = this.options;
     return new Gatekeeper({
-      authority: () => this.#stored.authority,
+      authority: () => this.holders.own,
+      hasSeveralRoots: () => !this.holders.book.list.isEmpty,
       tokens,
       wrongTokens: new WrongTokens(log),
       isRevoked: (node) => this.#revocations.has(node),
@@ -398,6 +432,7 @@ export class Network implements CredentialsIssuer {
       cluster: this.identity.clusterId,
       instanceHost: this.instanceHost,
       peers: this.#peers,
+      holders: this.holders,
       nodePort: () => this.nodePort,
       isBehindRouter: (caller, host) => isBehindRouter(this.#begun().member(caller), host),
       exchange: (request, caller) => this.#begun().answerExchange(request, caller),
@@ -449,7 +484,7 @@ export class Network implements CredentialsIssuer {
     this.#tethers?.lookSoon();
     if (isSelf) return;
     this.#coordinates?.onMember(member);
-    this.#known.see(memberOf(member, 0));
+    this.#known.see(memberOf(member, 0), record.knowsRoots);
     if (state === "failed" || state === "left") this.#peers.drop(id, gone(record.name, state));
     else this.#peers.dropMoved(id);
   }
@@ -462,18 +497,23 @@ export class Network implements CredentialsIssuer {
   }
 
   #onRevoked(node: string): void {
-    const { options: { log, changes }, identity } = this;
-    log(`node ${shortId(node)} was removed from the cluster`);
-    const error = new CellError("UNAUTHENTICATED", `node ${shortId(node)} was removed from the cluster`);
+    this.#shutOut(node, "was removed from the cluster");
+    this.holders.reviewSoon();
+    if (node === this.identity.nodeId) this.options.onRemoved(this);
+  }
+
+  #shutOut(node: string, why: string): void {
+    const { log, changes } = this.options;
+    const error = new CellError("UNAUTHENTICATED", `node ${shortId(node)} ${why}`);
+    log(error.message);
     closeQuicLinksOf(node);
     this.#links.closeWhere((peer) => peer.node === node, error);
-    this.#doorstep.closeConnectionsOf(node, error);
+    this.#doorstep?.closeConnectionsOf(node, error);
     this.#peers.drop(node, error);
     this.#known.forget(node);
     this.#coordinates?.forget(node);
     this.renewed.ring();
     changes.ring();
-    if (node === identity.nodeId) this.options.onRemoved(this);
   }
 }
 

@@ -20,6 +20,8 @@ export interface NetworkFacts {
   /** The name that it should have, by node.toml. */
   readonly name: string;
   readonly skew: SkewFacts | undefined;
+  /** Why the others refuse this node's certificate. */
+  readonly trouble?: string | undefined;
   /** What kept it from being turned on when that was tried last. */
   readonly failure: string | undefined;
   /** What is remembered of it; undefined before that was looked at. */
@@ -27,9 +29,10 @@ export interface NetworkFacts {
 }
 
 /** Whether this node is among others; where it is not although somebody may think so, with the reason and what to do. */
-export function networkCondition({ knownAs, name, skew, failure, memory }: NetworkFacts): NetworkCondition {
+export function networkCondition({ knownAs, name, skew, trouble, failure, memory }: NetworkFacts): NetworkCondition {
   if (knownAs !== undefined) {
-    return { state: "on", problem: null, warning: skew === undefined ? renamed(knownAs, name) : skewed(skew) };
+    const warning = trouble ?? (skew === undefined ? renamed(knownAs, name) : skewed(skew));
+    return { state: "on", problem: null, warning };
   }
   if (failure !== undefined) return withProblem("failed", `the network is off and should be on: ${failed(failure)}`);
   if (memory === undefined || memory.network) return { state: "starting", problem: null, warning: null };

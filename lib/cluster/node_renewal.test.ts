@@ -26,11 +26,13 @@ async function world(answers: (authority: Authority) => ((request: Uint8Array) =
       node: new NodeIdentity(key, certificatePem, authority.certificatePem),
       authority: undefined,
     } as StoredIdentity,
+    demoted: new Set<string>(),
     adopted: 0,
     lines: [] as string[],
   };
   const renewal = new NodeRenewal({
     current: () => state.stored,
+    isDemoted: (root) => state.demoted.has(root),
     authorities: () => answers(authority).map((renew) => ({ renew }) as unknown as PeerCalls),
     adopt: ({ key, certificatePem, authorityPem }: AdoptedIdentity) => {
       state.adopted++;

@@ -1,7 +1,8 @@
-import { CellError, MINUTE, toCellError } from "../base/mod.ts";
+import { CellError, MINUTE, SECOND, toCellError } from "../base/mod.ts";
 import {
   type AdoptedIdentity,
   createNodeRequest,
+  issuerOf,
   NODE_LIFETIME_MS,
   NodeIdentity,
   type StoredIdentity,
@@ -10,22 +11,28 @@ import type { PeerCalls } from "./peers.ts";
 
 /** How often the age of the certificate is looked at. */
 const CHECK_MS = 10 * MINUTE;
+/** A node whose root was demoted asks again after this, and twice as late each further time. */
+const RETRY_FIRST_MS = 2 * SECOND;
 /** How old it is before a new one is asked for; then there is a third of its life to get one. */
 export const RENEW_NODE_AFTER_MS = NODE_LIFETIME_MS * 2 / 3;
 
 /** The parts of a `NodeRenewal`. */
 export interface NodeRenewalOptions {
+  /** `authority` is this node's key as a holder. */
   current(): StoredIdentity;
-  /** Agents that hold the authority's key and live, in any order. */
+  isDemoted(root: string): boolean;
+  /** The agents of the other holders that live, in any order. */
   authorities(): PeerCalls[];
   /** Keeps the renewed identity. */
   adopt(identity: AdoptedIdentity): void;
   log(line: string): void;
 }
 
-/** Gets this node a new certificate before its own expires. The node keeps its key, and so its id. */
+/** Gets this node a new certificate before its own expires, and when the root that signed it is demoted. The node keeps its key, and so its id. */
 export class NodeRenewal implements Disposable {
   readonly #timer: ReturnType<typeof setInterval>;
+  #retry: ReturnType<typeof setTimeout> | undefined;
+  #retryMs = RETRY_FIRST_MS;
   #isRunning = false;
   #isEnded = false;
 
@@ -38,7 +45,8 @@ export class NodeRenewal implements Disposable {
   async check(): Promise<void> {
     const { current, log } = this.options;
     const leftMs = current().node.notAfterMs - Date.now();
-    if (this.#isRunning || this.#isEnded || leftMs > NODE_LIFETIME_MS - RENEW_NODE_AFTER_MS) return;
+    const isDue = leftMs <= NODE_LIFETIME_MS - RENEW_NODE_AFTER_MS || this.#isOrphan(current().node);
+    if (this.#isRunning || this.#isEnded || !isDue) return;
     this.#isRunning = true;
     try {
       await this.#renew(current());
@@ -47,6 +55,7 @@ export class NodeRenewal implements Disposable {
       if (!this.#isEnded) log(`error: ${failure(leftMs, toCellError(error).message)}`);
     } finally {
       this.#isRunning = false;
+      this.#retryIfOrphan();
     }
   }
 
@@ -54,6 +63,21 @@ export class NodeRenewal implements Disposable {
   [Symbol.dispose](): void {
     this.#isEnded = true;
     clearInterval(this.#timer);
+    clearTimeout(this.#retry);
+  }
+
+  #isOrphan({ certificate }: NodeIdentity): boolean {
+    return this.options.isDemoted(issuerOf(certificate));
+  }
+
+  #retryIfOrphan(): void {
+    clearTimeout(this.#retry);
+    const isOver = this.#isEnded || !this.#isOrphan(this.options.current().node);
+    this.#retryMs = isOver ? RETRY_FIRST_MS : this.#retryMs;
+    if (isOver || this.#retryMs >= CHECK_MS) return;
+    this.#retry = setTimeout(() => void this.check(), this.#retryMs);
+    this.#retry.unref();
+    this.#retryMs *= 2;
   }
 
   async #renew({ node, authority }: StoredIdentity): Promise<void> {
@@ -65,15 +89,17 @@ export class NodeRenewal implements Disposable {
     this.options.adopt({ key: node.key, certificatePem, authorityPem: node.authorityPem });
   }
 
-  /** Asks one agent after the other, and checks each answer: an agent may be wrong about holding the authority's key. */
-  async #ask(request: Uint8Array, { key, authorityPem, notAfterMs }: NodeIdentity): Promise<string> {
+  /** Asks one agent after the other, and checks each answer: an agent may be wrong about being a holder. */
+  async #ask(request: Uint8Array, node: NodeIdentity): Promise<string> {
+    const { key, authorityPem, notAfterMs } = node;
     const failures: string[] = [];
     for (const agent of this.options.authorities()) {
       try {
         const certificatePem = await agent.renew(request);
         const renewed = new NodeIdentity(key, certificatePem, authorityPem);
-        if (renewed.notAfterMs > notAfterMs) return certificatePem;
-        failures.push("a certificate came that is good for no longer than this one");
+        if (this.#isOrphan(renewed)) failures.push("a certificate came from a holder that is demoted");
+        else if (renewed.notAfterMs > notAfterMs || this.#isOrphan(node)) return certificatePem;
+        else failures.push("a certificate came that is good for no longer than this one");
       } catch (error) {
         failures.push(toCellError(error).message);
       }

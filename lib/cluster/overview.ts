@@ -16,6 +16,7 @@ export interface OverviewOptions {
   readonly version: string;
   readonly node: LocalNode;
   readonly changes: Changes;
+  /** `authority` is this node's key as a holder. */
   who(): Promise<StoredIdentity>;
   /** While it is on. */
   network(): Network | undefined;
@@ -60,8 +61,11 @@ export class Overview {
 
   async members(): Promise<Member[]> {
     const own = await this.#self(this.#look.now());
-    const others = this.options.network()?.neighbours.members() ?? [];
-    return [own, ...others].sort((a, b) => compare(a.name, b.name) || compare(a.id, b.id));
+    const network = this.options.network();
+    const all = network === undefined
+      ? [own]
+      : [own, ...network.neighbours.members()].map((one) => network.holders.marked(one));
+    return all.sort((a, b) => compare(a.name, b.name) || compare(a.id, b.id));
   }
 
   /** All that can be called, here and elsewhere; of one service when it is named. */

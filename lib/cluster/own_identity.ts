@@ -5,16 +5,24 @@ import {
   createNodeRequest,
   initIdentity,
   loadIdentity,
+  NodeIdentity,
   recertify,
+  refoundIdentity,
   type StoredIdentity,
 } from "../net/identity/mod.ts";
+import { Holding } from "./holders/mod.ts";
 
 /** Who this node is, read once and made at the first need: making it takes some 50 ms. */
 export class OwnIdentity {
   #stored: Promise<StoredIdentity> | undefined;
+  #holding: Holding | undefined;
 
   /** `keys` is the folder of keys; a new node is called `name`. */
-  constructor(private readonly keys: string, private readonly name: string) {}
+  constructor(
+    private readonly keys: string,
+    private readonly name: string,
+    private readonly log: (line: string) => void,
+  ) {}
 
   /** Throws as `loadIdentity` and `initIdentity`. */
   get(): Promise<StoredIdentity> {
@@ -22,6 +30,32 @@ export class OwnIdentity {
       this.#stored = undefined;
       throw error;
     });
+  }
+
+  /** The list of roots, and this node's own key as a holder. Throws as `get` and `Holding`. */
+  async holding(): Promise<Holding> {
+    const { node } = await this.get();
+    return this.#holding ??= new Holding(this.keys, node, this.log);
+  }
+
+  /** This node with the key by which it admits others now, if it is a holder. Throws as `holding`. */
+  async standing(): Promise<StoredIdentity> {
+    const holding = await this.holding();
+    const stored = await this.get();
+    return { node: stored.node, authority: holding.authorityOf(stored) };
+  }
+
+  /** Becomes the member that a cluster has let in. Throws as `adopt`. */
+  join(adopted: AdoptedIdentity): void {
+    Holding.forgetIfContrary(this.keys, new NodeIdentity(adopted.key, adopted.certificatePem, adopted.authorityPem));
+    this.#holding = undefined;
+    this.adopt(adopted);
+  }
+
+  /** Becomes the first node of a new cluster. Throws as `refoundIdentity`; then it is who it was. */
+  async refound(): Promise<void> {
+    this.#stored = Promise.resolve(await refoundIdentity(this.keys, this.name, Date.now()));
+    this.#holding = undefined;
   }
 
   /** Throws as `adoptIdentity`; then it is who it was. */
@@ -33,15 +67,15 @@ export class OwnIdentity {
 
   /** The same with certificates that are valid now, where this node can make them by itself. */
   async certified(): Promise<StoredIdentity> {
-    const stored = await this.get();
+    const standing = await this.standing();
     const nowMs = Date.now();
-    return canRecertify(stored, nowMs) ? this.adopt(await recertify(stored, nowMs)) : stored;
+    return canRecertify(standing, nowMs) ? this.adopt(await recertify(standing, nowMs)) : await this.get();
   }
 
-  /** The same node under the name that it is to have now; only the holder of the authority's key can say so. */
+  /** The same node under the name that it is to have now; only a holder can say so. */
   async rename(): Promise<StoredIdentity> {
     const stored = await this.certified();
-    const { node: { key, authorityPem, name }, authority } = stored;
+    const { node: { key, authorityPem, name }, authority } = await this.standing();
     if (authority === undefined || name === this.name) return stored;
     const { certificatePem } = await authority.issueNode(createNodeRequest(key, this.name), Date.now());
     return this.adopt({ key, certificatePem, authorityPem });

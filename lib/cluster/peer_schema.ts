@@ -3,6 +3,7 @@ import { NODE_REQUEST_BYTES_MAX } from "../net/identity/mod.ts";
 import { finishSchema, type Schema, type Type } from "../schema/mod.ts";
 import { CARGO_METHODS, type CargoPeer } from "./cargo_peer.ts";
 import { FLEET_METHODS } from "./fleet_link.ts";
+import { ROOT_METHODS, type RootPeer } from "./root_peer.ts";
 
 /** One piece of what a pipe carries. */
 export const PIECE_BYTES_MAX = 256 * 1024;
@@ -25,7 +26,7 @@ const secret: Type = { kind: "bytes", maxLength: 64 };
 const pem: Type = { kind: "string", maxLength: 16 * 1024 };
 
 /** What the agents of two nodes say to each other, each with its certificate. */
-export interface PeerApi extends CargoPeer {
+export interface PeerApi extends CargoPeer, RootPeer {
   /** What the caller knows of the cluster, for what this node knows that the caller does not. */
   exchange(request: Uint8Array): Promise<Uint8Array>;
   /** One step of comparing the records of kept services. */
@@ -40,7 +41,7 @@ export interface PeerApi extends CargoPeer {
   speciesSchema(species: string): Promise<string>;
   /** The signed coordinates that this node knows, its own included. */
   coordinates(): Promise<Uint8Array[]>;
-  /** A new certificate for the calling node, which made the request: answered where the authority's key is. PEM. */
+  /** A new certificate for the calling node, which made the request: answered by holders. PEM, with its lineage. */
   renew(request: Uint8Array): Promise<string>;
   /** Bytes between the caller and an instance of this node, or its agent, which encrypt what they say. For every member's processes. */
   relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
@@ -85,6 +86,7 @@ export const PEER_SCHEMA: Schema = finishSchema({
     },
     ...CARGO_METHODS,
     ...FLEET_METHODS,
+    ...ROOT_METHODS,
     isBehindRouter: { params: [], result: answer, idempotent: true },
     tether: { params: [{ name: "bytes", type: piece, stream: true }], result: piece, resultStream: true },
     agent: { params: [{ name: "bytes", type: piece, stream: true }], result: piece, resultStream: true },
@@ -97,9 +99,15 @@ export interface JoinApi {
   join(request: JoinRequest): Promise<JoinAnswer>;
 }
 
+/**
+ * A machine says by this byte behind the secret that it understands several roots. The schema of joining cannot get a property
+ * for it: strangers do not negotiate, so released machines would no longer join.
+ */
+export const KNOWS_ROOTS = 1;
+
 /** Who wants to join, and why it may. */
 export interface JoinRequest {
-  /** Of the token. */
+  /** Of the token, with KNOWS_ROOTS behind it where the cluster asks for that. */
   secret: Uint8Array;
   /** The node's public key and name, and proof that it has the private key. */
   request: Uint8Array;
@@ -107,7 +115,7 @@ export interface JoinRequest {
 
 /** What a new member needs. */
 export interface JoinAnswer {
-  /** PEM. */
+  /** PEM: the node's with its lineage, and the founder's. */
   certificate: string;
   authority: string;
   /** The keys that datagrams are sealed under, as the gossip room encodes them. */

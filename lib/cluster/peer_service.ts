@@ -6,11 +6,13 @@ import type { Link, RemotePeer } from "../net/mod.ts";
 import { pipeToTcp } from "../net/tls/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import type { CargoHost } from "./cargo_peer.ts";
+import type { Holders } from "./holders/mod.ts";
 import { hostOfCaller } from "./host_of_caller.ts";
 import type { LocalNode } from "./local_node.ts";
 import type { PeerApi } from "./peer_schema.ts";
 import type { Peers } from "./peers.ts";
 import type { Presences } from "./presences.ts";
+import type { RootsMessage } from "./root_peer.ts";
 import { Seats } from "./seats.ts";
 
 /** Connections that are carried to instances of this node at once, and how many of them from one node. */
@@ -30,6 +32,7 @@ export interface PeerServiceOptions {
   /** Where instances of this node listen, as seen from here. */
   readonly instanceHost: string;
   readonly peers: Pick<Peers, "takeTether" | "tethered">;
+  readonly holders: Pick<Holders, "spreading" | "holding" | "processes">;
   /** The port of this agent. */
   nodePort(): number;
   /** Whether a node that connects from this host is behind a router. */
@@ -116,6 +119,22 @@ export class PeerService implements PeerApi {
     const { cargo } = this.options.node;
     if (cargo === undefined) throw new CellError("UNIMPLEMENTED", "this node keeps no services for the cluster");
     return cargo;
+  }
+
+  roots(message: RootsMessage): Promise<RootsMessage> {
+    assertAgent("roots");
+    return Promise.resolve(this.options.holders.spreading.answer(message));
+  }
+
+  holderKey(): Promise<Uint8Array> {
+    const node = assertAgent("holderKey");
+    if (!this.options.isManager(node)) throw refusal(node, this.options.nameOf(node));
+    return Promise.resolve(this.options.holders.holding.makeKey());
+  }
+
+  outdated(): Promise<string[]> {
+    assertAgent("outdated");
+    return Promise.resolve(this.options.holders.processes.outdated());
   }
 
   async *relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {

@@ -5,6 +5,7 @@ import type { Link } from "../net/mod.ts";
 import { createClient, type RpcClient } from "../rpc/mod.ts";
 import { RECORDS_MS_MAX } from "./fleet_link.ts";
 import { PEER_SCHEMA, type PeerApi } from "./peer_schema.ts";
+import type { RootsMessage } from "./root_peer.ts";
 
 /** Connections to other agents that are kept: beyond, of those without a call the one that was used longest ago is closed. */
 export const PEER_CONNECTIONS_MAX = 64;
@@ -218,6 +219,18 @@ export class PeerCalls implements PeerApi {
 
   renew(request: Uint8Array): Promise<string> {
     return this.#ask("renew", [request], { timeoutMs: RENEW_MS_MAX });
+  }
+
+  roots(message: RootsMessage): Promise<RootsMessage> {
+    return this.#ask("roots", [message], { timeoutMs: EXCHANGE_TIMEOUT_MS });
+  }
+
+  holderKey(): Promise<Uint8Array> {
+    return this.#ask("holderKey", [], { timeoutMs: RENEW_MS_MAX });
+  }
+
+  outdated(): Promise<string[]> {
+    return this.#ask("outdated", [], { timeoutMs: PROBE_MS_MAX });
   }
 
   relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {

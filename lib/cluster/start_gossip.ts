@@ -1,9 +1,11 @@
+import { toCellError } from "../base/mod.ts";
 import { LAN, LOCAL, WAN } from "../gossip/core/mod.ts";
 import { type ClusterMember, type GossipEvents, GossipNode, type GossipStreams } from "../gossip/mod.ts";
 import { GOSSIP_PORT, type NodeSettings } from "../home/mod.ts";
 import type { NodeIdentity, RevocationSet } from "../net/identity/mod.ts";
 import type { Changes } from "./changes.ts";
 import type { ClusterFile } from "./cluster_file.ts";
+import type { Holders } from "./holders/mod.ts";
 import { portsToTry } from "./listen.ts";
 import type { Peers } from "./peers.ts";
 import type { Tokens } from "./tokens.ts";
@@ -13,7 +15,7 @@ const PRESETS = { lan: LAN, wan: WAN, local: LOCAL };
 /** What an agent's gossip is made from. */
 export interface AgentGossipOptions {
   readonly identity: NodeIdentity;
-  readonly isAuthority: boolean;
+  readonly holders: Pick<Holders, "book" | "own" | "spreading">;
   readonly addresses: readonly string[];
   /** UDP and TCP. */
   readonly nodePort: number;
@@ -52,7 +54,7 @@ export async function startGossip(options: AgentGossipOptions): Promise<GossipNo
 }
 
 function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode> {
-  const { identity, isAuthority, addresses, nodePort, settings, version, revocations, file, tokens, log } = options;
+  const { identity, holders, addresses, nodePort, settings, version, revocations, file, tokens, log } = options;
   const { network, region, zone } = settings;
   return GossipNode.start({
     identity,
@@ -64,9 +66,10 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       zone,
       version,
       startedAtMs: Date.now(),
-      isAuthority,
+      isAuthority: holders.own !== undefined,
+      knowsRoots: true,
     },
-    streams: streamsOver(options.peers),
+    streams: streamsOver(options),
     events: {
       onMember: (_change, member) => options.onMember(member),
       onCatalog: (service) => options.changes.ring(service),
@@ -80,8 +83,9 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       log,
     },
     revocations,
+    roots: holders.book,
     keys: Buffer.from(file.memory.gossipKeys, "base64"),
-    waitsForKeys: !isAuthority,
+    waitsForKeys: holders.own?.id !== identity.clusterId,
     host: network.host,
     port,
     seeds: network.seeds,
@@ -93,9 +97,16 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
   });
 }
 
-function streamsOver(peers: Pick<Peers, "of">): GossipStreams {
+function streamsOver({ peers, holders }: AgentGossipOptions): GossipStreams {
   return {
-    exchange: (target, request, signal) => peers.of(target).exchange(request, signal),
+    async exchange(target, request, signal) {
+      const agent = peers.of(target);
+      // Records and removals may rest on roots that one side has not heard of. A released agent has no such method.
+      await holders.spreading.compare(agent).catch((error: unknown) => {
+        if (toCellError(error).code !== "NOT_FOUND") throw error;
+      });
+      return await agent.exchange(request, signal);
+    },
     probe: async (target, signal) => void await peers.of(target).probe(signal),
   };
 }

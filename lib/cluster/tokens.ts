@@ -15,8 +15,10 @@ const FINGERPRINT_BYTES = 32;
 
 /** The cluster and the addresses in a new token. */
 export interface TokenTarget {
-  /** Of the cluster's authority. */
+  /** Of the founder's key. */
   readonly fingerprint: Uint8Array;
+  /** This node, in a cluster with several roots. */
+  readonly node?: string | undefined;
   /** HOST:PORT where joining nodes are answered. */
   readonly addresses: readonly string[];
 }

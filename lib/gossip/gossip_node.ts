@@ -233,6 +233,18 @@ export class GossipNode {
     this.#schedule();
   }
 
+  /** Takes revocations as if another node had told them: they spread, and no key is made at once. */
+  takeRevocations(revocations: Uint8Array): void {
+    this.#state.takeRevocations(revocations);
+    this.#schedule();
+  }
+
+  /** Forgets a node whose root was demoted without it. Other nodes do so when they hear of the demotion. */
+  oust(node: NodeId): void {
+    this.#state.oust(node);
+    this.#schedule();
+  }
+
   /** Gets in touch with nodes at HOST:PORT or HOST:PORT/NODEPORT. Throws INVALID_ARGUMENT for what is neither. */
   contact(contacts: readonly string[]): void {
     const [wrong] = this.#knocker.knockAt(contacts);

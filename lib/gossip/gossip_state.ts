@@ -70,7 +70,8 @@ export class GossipState implements ExchangeState {
     this.self = identity.nodeId;
     this.description = new SelfDescription(identity, { ...options.facts, gossipPort });
     this.quietLog = new QuietLog((line) => events.log(line));
-    this.book = new RecordBook({ ...identity.trust, isRevoked: (node) => revocations.has(node) });
+    const roots = options.roots ?? identity.trust.roots;
+    this.book = new RecordBook({ ...identity.trust, roots, isRevoked: (node) => revocations.has(node) });
     const keys = {
       kept: decodeKeys(options.keys),
       waits: options.waitsForKeys,
@@ -86,7 +87,6 @@ export class GossipState implements ExchangeState {
     };
     this.#shuttingOut = new ShuttingOut(
       revocations,
-      identity.trust.authority.publicKey,
       this.keyring,
       events,
       shutOutHands,
@@ -183,6 +183,13 @@ export class GossipState implements ExchangeState {
   /** Shuts a node out, with a revocation that was decided here. Throws INVALID_ARGUMENT, RESOURCE_EXHAUSTED. */
   revoke(bytes: Uint8Array): void {
     this.#shuttingOut.revoke(bytes, this.options.clocks.wallMs());
+  }
+
+  /** Forgets a node whose certificate counts no more. It knows the keys, so another one will follow. */
+  oust(node: NodeId): void {
+    const [wallMs] = this.#now();
+    this.keyring.ring.retire(wallMs, wallMs);
+    this.#shutOut(node);
   }
 
   /** All members that are remembered, this node first. */

@@ -15,6 +15,7 @@ const PORT_MAX = 65_535;
 /** Bits of the roles; those that a later version adds are passed over. */
 const ROLE_AUTHORITY = 1;
 const ROLE_BEHIND_ROUTER = 2;
+const ROLE_KNOWS_ROOTS = 4;
 const SIGNATURE_BYTES = 64;
 /** Stands before what is signed, so that it is taken for nothing else that a node signs. */
 const LABEL = new TextEncoder().encode("cell node record 1\0");
@@ -35,10 +36,12 @@ export interface NodeFacts {
   /** Of its binary. */
   readonly version: string;
   readonly startedAtMs: number;
-  /** Whether it holds the authority's key: it makes tokens and renews certificates. */
+  /** Whether it is a holder: it makes tokens and renews certificates. */
   readonly isAuthority: boolean;
   /** Whether its addresses are hidden behind a router, so that other members carry connections to it. @default false */
   readonly isBehindRouter?: boolean;
+  /** Whether its agent understands several roots. @default false */
+  readonly knowsRoots?: boolean;
 }
 
 /** A node as it describes itself, checked. */
@@ -72,7 +75,10 @@ export interface UnverifiedRecord {
 export function encodeRecord(facts: NodeFacts, incarnation: number, identity: NodeIdentity): Uint8Array {
   assertFacts(facts);
   const writer = new ByteWriter(NODE_RECORD_BYTES_MAX).uint8(FORMAT).uint53(incarnation).uint48(facts.startedAtMs)
-    .uint8((facts.isAuthority ? ROLE_AUTHORITY : 0) | (facts.isBehindRouter ? ROLE_BEHIND_ROUTER : 0));
+    .uint8(
+      (facts.isAuthority ? ROLE_AUTHORITY : 0) | (facts.isBehindRouter ? ROLE_BEHIND_ROUTER : 0) |
+        (facts.knowsRoots ? ROLE_KNOWS_ROOTS : 0),
+    );
   for (const port of [facts.nodePort, facts.tlsPort, facts.gossipPort]) writer.uint16(port);
   writer.uint8(facts.addresses.length);
   for (const address of facts.addresses) writer.ascii(address);
@@ -98,6 +104,7 @@ export function decodeRecord(reader: ByteReader, bytes: Uint8Array): UnverifiedR
   const roles = {
     isAuthority: (bits & ROLE_AUTHORITY) !== 0,
     ...((bits & ROLE_BEHIND_ROUTER) !== 0 ? { isBehindRouter: true } : {}),
+    ...((bits & ROLE_KNOWS_ROOTS) !== 0 ? { knowsRoots: true } : {}),
   };
   const [nodePort, tlsPort, gossipPort] = [reader.uint16("a port"), reader.uint16("a port"), reader.uint16("a port")];
   const count = reader.uint8("the number of addresses");

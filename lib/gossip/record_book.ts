@@ -22,7 +22,7 @@ interface KnownNode {
 
 /**
  * Reads and checks the records of nodes, and remembers what it has checked: a signature costs 60 us, and the same record comes
- * many times. What can change without the bytes (the time, revocations) is looked at every time.
+ * many times. What can change without the bytes (the time, revocations, roots) is looked at every time.
  */
 export class RecordBook {
   /** The one that changed least recently comes first. */
@@ -90,7 +90,7 @@ export class RecordBook {
   #isStillGood({ certificate, record }: KnownNode, nowMs: number): boolean {
     const { notBeforeMs, notAfterMs } = certificate;
     const isInTime = nowMs >= notBeforeMs - CLOCK_TOLERANCE_MS && nowMs <= notAfterMs + CLOCK_TOLERANCE_MS;
-    return isInTime && !this.trust.isRevoked(record.nodeId);
+    return isInTime && !this.trust.isRevoked(record.nodeId) && this.trust.roots.vouchesFor(certificate, nowMs);
   }
 
   #keep(node: KnownNode): void {

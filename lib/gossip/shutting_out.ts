@@ -1,5 +1,5 @@
 import { CellError } from "../base/mod.ts";
-import { type NodeId, readRevocation, type Revocation, type RevocationSet } from "../net/identity/mod.ts";
+import type { NodeId, Revocation, RevocationSet } from "../net/identity/mod.ts";
 import { revocationPayload } from "./broadcast_payload.ts";
 import type { ClusterKeys } from "./cluster_keys.ts";
 import type { GossipEvents } from "./gossip_options.ts";
@@ -19,7 +19,6 @@ export interface ShuttingOutHands {
 export class ShuttingOut {
   constructor(
     private readonly set: RevocationSet,
-    private readonly authorityKey: Uint8Array,
     private readonly keyring: ClusterKeys,
     private readonly events: GossipEvents,
     private readonly hands: ShuttingOutHands,
@@ -31,7 +30,7 @@ export class ShuttingOut {
 
   /** Shuts a node out that was revoked here. Throws INVALID_ARGUMENT, RESOURCE_EXHAUSTED. */
   revoke(bytes: Uint8Array, wallMs: number): void {
-    const revocation = readRevocation(bytes, this.authorityKey);
+    const revocation = this.set.read(bytes);
     if (revocation === undefined) {
       throw new CellError(
         "INVALID_ARGUMENT",

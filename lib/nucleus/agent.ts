@@ -1,6 +1,6 @@
 import type { NodeStatus } from "../agent_api/mod.ts";
 import { answerWithin, CellError, SECOND, toCellError } from "../base/mod.ts";
-import { Cluster, ClusterService } from "../cluster/mod.ts";
+import { Cluster, ClusterService, HolderService } from "../cluster/mod.ts";
 import {
   closeSecrets,
   home,
@@ -119,7 +119,7 @@ export class Agent implements Role {
     const around = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
     node.kept = this.#kept = new AgentFleet({ ...around, heldBack, log });
     parts.unshift(...this.#kept.parts);
-    parts.push(new ClusterService(this.#cluster), new ReachService(this.#bridges));
+    parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new ReachService(this.#bridges));
     parts.push(new ScalingService(this.services, () => this.#cluster!.name));
     return parts;
   }

@@ -21,9 +21,9 @@ function world() {
 
 test("a command at another node gets what is meant for it, and not what is this node's processes' own", async () => {
   const { called, client } = world();
-  await expect(client.call("tokens", [])).rejects.toThrow("only this node's own processes may");
+  await expect(client.call("leave", [])).rejects.toThrow("only this node's own processes may");
   const own = { lookup: ["hello"], services: [] };
-  const membership = { createToken: [{}], join: [], leave: [], removeMember: ["a"], revokeToken: ["a"] };
+  const membership = { join: [], leave: [] };
   for (const [method, args] of Object.entries({ ...own, ...membership })) {
     await expect(client.call(method, args), method).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
   }

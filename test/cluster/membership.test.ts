@@ -80,13 +80,13 @@ test.concurrent(
   },
 );
 
-test.concurrent("only the node that holds the authority's key makes tokens and removes nodes", async () => {
-  await using cluster = await TestCluster.start(2);
-  const two = cluster.node("node-2");
-  const token = await two.cell(["call", "nucleus", "createToken", "{}"]);
-  expect(token.stderr).toContain("does not hold its authority's key");
-  const removal = await two.cell(["call", "nucleus", "removeMember", "node-1"]);
-  expect(removal.stderr).toContain("does not hold the authority's key");
+test.concurrent("a node that is no holder, and no manager of one, makes no tokens and removes no nodes", async () => {
+  await using cluster = await TestCluster.start({ one: { network: ["managers = []"] }, two: {} });
+  const two = cluster.node("two");
+  for (const args of [["token", "create"], ["members", "remove", "f".repeat(32)], ["members", "promote", "two"]]) {
+    const stderr = expect.stringContaining("Node one does not have two among the managers");
+    expect(await two.cell(args)).toMatchObject({ exit: 1, stdout: "", stderr });
+  }
   await cluster.untilAgreed();
 });
 

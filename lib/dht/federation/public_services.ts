@@ -164,7 +164,7 @@ export class PublicServices {
 /** Throws FAILED_PRECONDITION unless a role runs where records can be signed. */
 async function assertAuthorityHasRole({ service }: Who): Promise<void> {
   const [members, roles] = await Promise.all([localAgent().members(), localAgent().discover(service)]);
-  const authority = members.filter(({ isAuthority }) => isAuthority);
+  const authority = members.filter(({ isAuthority, isPromoted }) => isAuthority && !isPromoted);
   if (authority.some(({ id }) => roles.some(({ nodeId }) => nodeId === id))) return;
   const advice = `cell deploy dht --on ${authority[0]?.name ?? "NODE"}`;
   throw new CellError("FAILED_PRECONDITION", `only the node with the cluster's key can sign their records: ${advice}`);

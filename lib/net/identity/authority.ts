@@ -1,5 +1,7 @@
 import { assert, CellError, MINUTE } from "../../base/mod.ts";
+import type { DemotionDraft, RootId } from "../../roots/mod.ts";
 import { type Certificate, readCertificate } from "./certificate.ts";
+import { type GrantContent, issueGrant } from "./grant_certificate.ts";
 import { formatNodeUri } from "./identity_uri.ts";
 import { issueCertificate } from "./issue_certificate.ts";
 import { createKeyPair, type KeyPair } from "./key_pair.ts";
@@ -9,6 +11,7 @@ import { readNodeRequest } from "./node_request.ts";
 import { formatPem } from "./pem.ts";
 import { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 import { encodeRevocation } from "./revocation.ts";
+import { signDemotion, signVote } from "./root_statement.ts";
 import { createTrust, fingerprintOf } from "./trust.ts";
 
 const DAY = 24 * 60 * MINUTE;
@@ -18,27 +21,39 @@ export const AUTHORITY_LIFETIME_MS = 3652 * DAY;
 /** How long a node's certificate lasts. */
 export const NODE_LIFETIME_MS = 90 * DAY;
 
-/** What the first node of a cluster holds beside its own key: the key that makes machines members. */
+/** A root's key, which makes machines members: the founder's, that of a promoted node, or a recovery key. */
 export class Authority {
   readonly clusterId: NodeId;
-  /** SHA-256 of the public key's DER form, 32 bytes: what a join token pins. */
+  /** Of this key. The founder's is the cluster's id. */
+  readonly id: RootId;
+  /** SHA-256 of the founder's public key's DER form, 32 bytes: what a join token pins. */
   readonly fingerprint: Uint8Array;
+  /** The founder's. */
   private readonly certificate: Certificate;
 
-  /** Throws INVALID_ARGUMENT when the certificate is not that of an authority with this key. */
-  constructor(readonly key: KeyPair, readonly certificatePem: string) {
+  /**
+   * `certificatePem` is the founder's. `lineage` has the grants from this key up to the founder, as DER. Throws
+   * INVALID_ARGUMENT when the first of them all is not for this key.
+   */
+  constructor(
+    readonly key: KeyPair,
+    readonly certificatePem: string,
+    private readonly lineage: readonly Uint8Array[] = [],
+  ) {
     this.certificate = createTrust(certificatePem).authority;
-    if (Buffer.compare(this.certificate.publicKey, key.publicKey) !== 0) {
+    const own = lineage[0] === undefined ? this.certificate : readCertificate(lineage[0]);
+    if (Buffer.compare(own.publicKey, key.publicKey) !== 0) {
       throw new CellError("INVALID_ARGUMENT", "reading the authority: its certificate is not for its key");
     }
-    this.clusterId = nodeIdOf(key.publicKey);
-    this.fingerprint = fingerprintOf(key.publicKey);
+    this.id = nodeIdOf(key.publicKey);
+    this.clusterId = nodeIdOf(this.certificate.publicKey);
+    this.fingerprint = fingerprintOf(this.certificate.publicKey);
   }
 
   /**
-   * Makes a node a member: gives the PEM certificate for what `createNodeRequest` wrote. Whether the node may be one is the
-   * caller's question: its token, or that it was one before, and that it is not revoked. Throws INVALID_ARGUMENT when the
-   * request is none or its sender has not the key.
+   * Makes a node a member: gives the PEM certificate for what `createNodeRequest` wrote, with this key's lineage behind
+   * it. The caller has decided that the node may be one: by its token, or because it was one before. Throws INVALID_ARGUMENT
+   * when the request is none or its sender has not the key.
    */
   async issueNode(
     request: Uint8Array,
@@ -47,7 +62,7 @@ export class Authority {
     const { publicKey, name } = readNodeRequest(request);
     assertNodeName(name);
     const id = nodeIdOf(publicKey);
-    if (id === this.clusterId) {
+    if (id === this.clusterId || id === this.id) {
       throw new CellError(
         "INVALID_ARGUMENT",
         "admitting a node: it uses the authority's own key; a node needs another one",
@@ -61,7 +76,23 @@ export class Authority {
       pathLength: 0,
       uri: formatNodeUri(this.clusterId, id),
     }, { name: this.certificate.name, key: this.key });
-    return { id, certificatePem: formatPem("CERTIFICATE", certificate.der) };
+    const chain = [certificate.der, ...this.lineage];
+    return { id, certificatePem: chain.map((der) => formatPem("CERTIFICATE", der)).join("") };
+  }
+
+  /** The grant that makes another key a root, below this one. */
+  grant(content: GrantContent): Promise<Uint8Array> {
+    return issueGrant(content, this.certificate, this.key);
+  }
+
+  /** This holder's vote against another one. */
+  vote(target: RootId, nowMs: number): Uint8Array {
+    return signVote(this.clusterId, this.key, target, nowMs);
+  }
+
+  /** Signs what `draftDemotion` gave for this holder. */
+  demote(draft: DemotionDraft): Uint8Array {
+    return signDemotion(this.clusterId, this.key, draft);
   }
 
   /** The signed word, for every node, that `node` is no member any more; `by` is the node at which it was decided. */

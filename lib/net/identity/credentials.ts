@@ -25,7 +25,7 @@ export interface Credentials {
   readonly privateKeyPem: string;
   /** DER of the instance's own certificate. */
   readonly certificate: Uint8Array;
-  /** The instance's certificate, then its node's. */
+  /** The instance's certificate, its node's, then the node's lineage. */
   readonly chainPem: string;
   readonly authorityPem: string;
   readonly notAfterMs: number;
@@ -41,8 +41,9 @@ export function createCredentials(
   authorityPem: string,
   nowMs: number,
 ): Credentials {
-  const [certificate] = readPem(issued.chainPem, "CERTIFICATE");
+  const [certificate, , ...lineage] = readPem(issued.chainPem, "CERTIFICATE");
   const trust: Trust = createTrust(authorityPem);
+  trust.roots.learn(lineage);
   const identity = verifyIdentity(certificate, trust, nowMs, "this instance");
   const { publicKey, notAfterMs } = readCertificate(certificate ?? new Uint8Array());
   if (Buffer.compare(publicKey, key.publicKey) !== 0) {

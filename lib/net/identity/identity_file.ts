@@ -12,14 +12,13 @@ import { readKeyFile } from "./read_key_file.ts";
 const FILE_NAME = "identity.pem";
 const PRIVATE_KEY = "PRIVATE KEY";
 const CERTIFICATE = "CERTIFICATE";
-/** In this order: the node's key and certificate, the authority's certificate, and its key where this node has it. */
-const LABELS = [PRIVATE_KEY, CERTIFICATE, CERTIFICATE, PRIVATE_KEY];
-const LABELS_MIN = 3;
+/** The node's key and certificate, its lineage, the founder's certificate, and the founder's key where this node has it. */
+const LAYOUT = /^PRIVATE KEY(?:, CERTIFICATE){2,}(?:, PRIVATE KEY)?$/;
 
 /** This machine in its cluster, as its file says. */
 export interface StoredIdentity {
   readonly node: NodeIdentity;
-  /** Only where this node holds the authority's key: it can admit and revoke nodes. */
+  /** Only where this node has the founder's key. The list of roots says whether that still counts. */
   readonly authority: Authority | undefined;
 }
 
@@ -57,11 +56,7 @@ export function loadIdentity(folder: string): StoredIdentity | undefined {
 export async function initIdentity(folder: string, name: string, nowMs: number): Promise<StoredIdentity> {
   const found = loadIdentity(folder);
   if (found !== undefined) return found;
-  const key = createKeyPair();
-  const request = createNodeRequest(key, name);
-  const authority = await createAuthority(nowMs);
-  const { certificatePem } = await authority.issueNode(request, nowMs);
-  const made = { node: new NodeIdentity(key, certificatePem, authority.certificatePem), authority };
+  const made = await createFounder(name, nowMs);
   const path = join(folder, FILE_NAME);
   if (createFile(path, format(made))) return made;
   const winner = loadIdentity(folder);
@@ -85,6 +80,27 @@ export function adoptIdentity(folder: string, adopted: AdoptedIdentity): StoredI
   const stored = { node, authority };
   replaceFile(path, format(stored));
   return stored;
+}
+
+/**
+ * Makes this machine the first of a new cluster, as a new node. The file that it had stays as `identity-CLUSTER.pem`. Throws as
+ * `initIdentity`; then it is who it was.
+ */
+export async function refoundIdentity(folder: string, name: string, nowMs: number): Promise<StoredIdentity> {
+  const path = join(folder, FILE_NAME);
+  const made = await createFounder(name, nowMs);
+  const before = loadIdentity(folder);
+  if (before !== undefined) keep(path, join(folder, `identity-${before.node.clusterId}.pem`));
+  replaceFile(path, format(made));
+  return made;
+}
+
+async function createFounder(name: string, nowMs: number): Promise<StoredIdentity> {
+  const key = createKeyPair();
+  const request = createNodeRequest(key, name);
+  const authority = await createAuthority(nowMs);
+  const { certificatePem } = await authority.issueNode(request, nowMs);
+  return { node: new NodeIdentity(key, certificatePem, authority.certificatePem), authority };
 }
 
 /** Gives a file a second name, which keeps its content when the first is replaced. A taken second name stays as it is. */
@@ -117,16 +133,16 @@ function format({ node, authority }: StoredIdentity): string {
 /** Throws INVALID_ARGUMENT unless the pieces are what `format` writes, and belong together. */
 function parse(blocks: PemBlock[]): StoredIdentity {
   const labels = blocks.map(({ label }) => label).join(", ");
-  const [key, certificate, authorityCertificate, authorityKey] = blocks;
-  const isInOrder = blocks.length >= LABELS_MIN && labels === LABELS.slice(0, blocks.length).join(", ");
-  if (!isInOrder || key === undefined || certificate === undefined || authorityCertificate === undefined) {
+  const [key, authorityKey] = blocks.filter(({ label }) => label === PRIVATE_KEY);
+  if (!LAYOUT.test(labels) || key === undefined) {
+    const expected = [PRIVATE_KEY, CERTIFICATE, CERTIFICATE, PRIVATE_KEY].join(", ");
     throw new CellError(
       "INVALID_ARGUMENT",
-      `expected ${LABELS.join(", ")} (the last if it has it), found ${labels || "nothing"}`,
+      `expected ${expected} (the last if it has it), found ${labels || "nothing"}`,
     );
   }
-  const [nodePem, authorityPem] = [certificate, authorityCertificate].map(({ bytes }) => formatPem(CERTIFICATE, bytes));
-  const node = new NodeIdentity(readPrivateKey(pemOf(key)), nodePem ?? "", authorityPem ?? "");
+  const certificates = blocks.filter(({ label }) => label === CERTIFICATE).map(pemOf);
+  const node = new NodeIdentity(readPrivateKey(pemOf(key)), certificates.slice(0, -1).join(""), certificates.at(-1)!);
   if (authorityKey === undefined) return { node, authority: undefined };
   return { node, authority: new Authority(readPrivateKey(pemOf(authorityKey)), node.authorityPem) };
 }

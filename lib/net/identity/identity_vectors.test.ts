@@ -77,7 +77,7 @@ const WORDS: { readonly [reason: string]: RegExp } = {
   "cut off": /it is cut off/,
   checksum: /checksum is not right/,
   character: /which is in no token/,
-  version: /it is of version 2/,
+  version: /it is of version 3/,
   content: /its content is not a token's/,
 };
 

@@ -113,8 +113,8 @@ test("a token is read as chats and mails show it", () => {
 });
 
 test("a token of a newer version asks for a newer cell", () => {
-  const bytes = [2, 60, 0, ...new Array(60).fill(1)];
-  expect(() => parseToken(checked(...bytes))).toThrow("it is of version 2; this cell knows version 1");
+  const bytes = [3, 60, 0, ...new Array(60).fill(1)];
+  expect(() => parseToken(checked(...bytes))).toThrow("it is of version 3; this cell knows versions 1 and 2");
 });
 
 test("a token whose checksum is right and whose content is not is refused", () => {

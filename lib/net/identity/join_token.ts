@@ -10,11 +10,14 @@ export const ADDRESSES_MAX = 8;
 
 const PREFIX = "cell-";
 const VERSION = 1;
+/** A cluster with several roots makes this version, which releases that know one root refuse by its number. */
+const VERSION_WITH_NODE = 2;
+const NODE_BYTES = 16;
 const CHECKSUM_BYTES = 4;
 /** Version, and how long the content is. */
 const HEADER_BYTES = 3;
 const ADDRESS_LENGTH_MAX = 255;
-const CONTENT_BYTES_MAX = FINGERPRINT_BYTES + SECRET_BYTES + 1 + ADDRESSES_MAX * (1 + ADDRESS_LENGTH_MAX);
+const CONTENT_BYTES_MAX = NODE_BYTES + FINGERPRINT_BYTES + SECRET_BYTES + 1 + ADDRESSES_MAX * (1 + ADDRESS_LENGTH_MAX);
 /** More than the longest token of this version has, so that a longer one of a later version is called by its name. */
 const TEXT_LENGTH_MAX = 8192;
 
@@ -27,14 +30,16 @@ export interface JoinToken {
   readonly secret: Uint8Array;
   /** Where nodes of the cluster were when it was made: "192.0.2.7:9043", "[2001:db8::7]:9043", "node.example:9043". */
   readonly addresses: readonly string[];
+  /** The id of the only node that may answer. The fingerprint alone would let a demoted holder stand in for the cluster. */
+  readonly node?: string | undefined;
 }
 
 /**
  * A token as one word that survives being copied: "cell-" and base64url of version (1 byte), length of the content (2
  * bytes), content, and the first 4 bytes of the SHA-256 of all that. Content: fingerprint, secret, number of
- * addresses, and each address with its length before it. Throws INVALID_ARGUMENT for what does not fit.
+ * addresses, and each address with its length before it. Version 2 has the node first. Throws INVALID_ARGUMENT for what does not fit.
  */
-export function formatToken({ fingerprint, secret, addresses }: JoinToken): string {
+export function formatToken({ fingerprint, secret, addresses, node }: JoinToken): string {
   if (fingerprint.length !== FINGERPRINT_BYTES || secret.length !== SECRET_BYTES) {
     throw new CellError("INVALID_ARGUMENT", `making a token: expected ${FINGERPRINT_BYTES} and ${SECRET_BYTES} bytes`);
   }
@@ -52,12 +57,14 @@ export function formatToken({ fingerprint, secret, addresses }: JoinToken): stri
     );
   }
   const content = Buffer.concat([
+    Buffer.from(node ?? "", "hex"),
     fingerprint,
     secret,
     Buffer.from([addresses.length]),
     ...addresses.map((address) => Buffer.concat([Buffer.from([address.length]), Buffer.from(address, "latin1")])),
   ]);
-  const checked = Buffer.concat([Buffer.from([VERSION, content.length & 0xff, content.length >> 8]), content]);
+  const version = node === undefined ? VERSION : VERSION_WITH_NODE;
+  const checked = Buffer.concat([Buffer.from([version, content.length & 0xff, content.length >> 8]), content]);
   return PREFIX + Buffer.concat([checked, checksumOf(checked)]).toString("base64url");
 }
 
@@ -86,14 +93,15 @@ export function parseToken(text: string): JoinToken {
     checksumOf(checked).equals(bytes.subarray(-CHECKSUM_BYTES));
   if (!isIntact) throw damaged(bytes.length, expected);
   const version = bytes.readUInt8(0);
-  if (version !== VERSION) {
+  if (version !== VERSION && version !== VERSION_WITH_NODE) {
     throw unusable(
-      `it is of version ${version}; this cell knows version ${VERSION}. Use the same release of cell on both machines.`,
+      `it is of version ${version}; this cell knows versions 1 and 2. Use the same release of cell on both machines.`,
     );
   }
-  const content = readContent(checked.subarray(HEADER_BYTES));
+  const start = HEADER_BYTES + (version === VERSION ? 0 : NODE_BYTES);
+  const content = readContent(checked.subarray(start));
   if (content === undefined) throw unusable(`its content is not a token's. ${NEW_TOKEN}`);
-  return content;
+  return version === VERSION ? content : { ...content, node: checked.toString("hex", HEADER_BYTES, start) };
 }
 
 /** Without what chats and mails put into a long word: blanks, line breaks, quotes around it, and dashes for hyphens. */

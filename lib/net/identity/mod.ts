@@ -20,6 +20,11 @@
  * instance's URI must be the one whose key signed it. X.509 has no such rule (name constraints are not defined for
  * these URIs). So `verifyIdentity` checks the whole chain itself and relies on no stack below.
  *
+ * **Several roots.** The founder's key can make other keys roots, and they can make more (`root_book.ts`; `lib/roots` has
+ * the rules). Each holder certifies nodes as the founder does. A node's chain then has the root's grants behind it, its
+ * lineage (`grant_certificate.ts`). The lineage satisfies the QUIC stack, and over TLS it tells a peer of roots that it
+ * has not heard of. Only the list says which roots still count.
+ *
  * **One certificate is enough.** An instance's certificate carries its node's, as a data URI in the field that X.509
  * has for the issuer's address. That costs 680 bytes in a handshake. Both certificates then have 1.6 KB: two datagrams,
  * well below what a QUIC server may send before it knows the address. The reason is what the runtime tells of a peer:
@@ -56,7 +61,7 @@
  * it an instance that holds the connection's key. Then it shows the secret, and a request signed with its new key. The
  * cluster keeps a hash of the secret. 128 bits cannot be guessed, and a wrong secret costs a node two hashes.
  *
- * **Stopping to be one.** The holder of the authority's key signs that a node is revoked. Every node can check that,
+ * **Stopping to be one.** A holder signs that a node is revoked. Every node can check that,
  * passes it on, and refuses the node from then on. Entries leave the list by themselves: after 90 days the node's
  * certificate has run out, and the entry is not needed.
  *
@@ -82,7 +87,7 @@ export { Authority, AUTHORITY_LIFETIME_MS, createAuthority, NODE_LIFETIME_MS } f
 export { type Certificate, CERTIFICATE_BYTES_MAX, readCertificate } from "./certificate.ts";
 export { createCredentials, createInstanceKey, type Credentials, type InstanceKey } from "./credentials.ts";
 export { formatIdentity, type Identity, parseIdentity, type VerifiedIdentity } from "./identity_uri.ts";
-export { ADDRESSES_MAX, formatToken, type JoinToken, parseToken } from "./join_token.ts";
+export { ADDRESSES_MAX, formatToken, type JoinToken, parseToken, SECRET_BYTES } from "./join_token.ts";
 export {
   createKeyPair,
   type KeyPair,
@@ -107,6 +112,7 @@ export {
   adoptIdentity,
   initIdentity,
   loadIdentity,
+  refoundIdentity,
   type StoredIdentity,
 } from "./identity_file.ts";
 export { isNodeId, type NodeId, nodeIdOf, shortId } from "./node_id.ts";
@@ -127,6 +133,9 @@ export {
   type TokenOptions,
   type TokenRecord,
 } from "./token_record.ts";
+export { formatRecoveryKey, parseRecoveryKey, RECOVERY_SEED_BYTES } from "./recovery_key.ts";
+export { issuerOf, RootBook, ROOTS_BYTES_MAX } from "./root_book.ts";
+export { memberTagOf } from "./root_statement.ts";
 export { canRecertify, recertify } from "./recertify.ts";
 export { createPinnedTrust, createTrust, fingerprintOf, type Trust } from "./trust.ts";
 export { verifyIdentity } from "./verify_identity.ts";

@@ -17,7 +17,7 @@ const SIGNED_LABEL = Buffer.from("cell node signature 1\0");
 
 /** An instance's certificate, with its node's behind it. */
 export interface IssuedInstance {
-  /** The instance's certificate, then its node's. */
+  /** The instance's certificate, its node's, then the node's lineage. */
   readonly chainPem: string;
   readonly notAfterMs: number;
 }
@@ -31,19 +31,28 @@ export class NodeIdentity {
   /** When its certificate ends; a member is given a new one before. */
   readonly notAfterMs: number;
   readonly certificate: Certificate;
-  /** Trusts the node's authority and revokes nobody. */
+  /** The grants from the root that signed the certificate up to the founder, as DER; none if the founder signed it. */
+  readonly lineage: readonly Uint8Array[];
+  /** Knows the founder and the lineage, and revokes nobody. Other nodes are checked with the network's trust. */
   readonly trust: Trust;
 
   /**
+   * `certificatePem` has the node's certificate, then its lineage.
+   *
    * Throws INVALID_ARGUMENT when the certificates do not fit the key, UNAUTHENTICATED when they do not fit each other. An
    * expired one is taken: what to do about it is the caller's matter.
    */
   constructor(readonly key: KeyPair, readonly certificatePem: string, readonly authorityPem: string) {
     this.trust = createTrust(authorityPem);
-    const [der, ...more] = readPem(certificatePem, "CERTIFICATE");
-    if (der === undefined || more.length > 0) {
-      throw new CellError("INVALID_ARGUMENT", "reading a node's certificate: expected one in PEM");
+    const [der, ...lineage] = readPem(certificatePem, "CERTIFICATE");
+    this.trust.roots.learn(lineage);
+    if (der === undefined || this.trust.roots.list.roots().length !== 1 + lineage.length) {
+      throw new CellError(
+        "INVALID_ARGUMENT",
+        "reading a node's certificate: expected one in PEM, and grants behind it",
+      );
     }
+    this.lineage = lineage;
     // At a time when it was valid: everything else is checked as others will.
     const { id, name, certificate } = verifyNode(der, this.trust, readCertificate(der).notBeforeMs, "this node");
     if (Buffer.compare(certificate.publicKey, key.publicKey) !== 0) {
@@ -90,7 +99,8 @@ export class NodeIdentity {
       uri: formatIdentity({ cluster: this.clusterId, node: this.nodeId, service, instance: instance.instance }),
       nodeCertificate: this.certificate.der,
     }, { name: this.certificate.name, key: this.key });
-    return { chainPem: formatPem("CERTIFICATE", der) + formatPem("CERTIFICATE", this.certificate.der), notAfterMs };
+    const chain = [der, this.certificate.der, ...this.lineage];
+    return { chainPem: chain.map((one) => formatPem("CERTIFICATE", one)).join(""), notAfterMs };
   }
 }
 

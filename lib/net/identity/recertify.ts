@@ -3,13 +3,15 @@ import type { AdoptedIdentity, StoredIdentity } from "./identity_file.ts";
 import { createNodeRequest } from "./node_request.ts";
 
 /**
- * Whether a certificate is not valid that this node can make anew by itself, for it holds the authority's key. So it is on a
+ * Whether a certificate is not valid that this node can make anew by itself, for it is a holder. So it is on a
  * board without a battery clock that was set up in 1970, on one that was off for months, and after a clock was ahead. At a time
  * before the authority's certificate begins the clock is wrong, and no other certificate would help.
  */
 export function canRecertify({ node, authority }: StoredIdentity, nowMs: number): boolean {
   const { notBeforeMs, notAfterMs } = node.trust.authority;
   if (authority === undefined || nowMs < notBeforeMs) return false;
+  // Only the founder can make its own certificate anew.
+  if (nowMs >= notAfterMs && authority.id !== node.clusterId) return false;
   return nowMs >= Math.min(node.notAfterMs, notAfterMs) || nowMs < node.certificate.notBeforeMs;
 }
 

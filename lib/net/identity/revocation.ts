@@ -13,7 +13,7 @@ export const REVOCATION_BYTES = CONTENT_BYTES + SIGNATURE_BYTES;
 /** That a node is no member of the cluster any more. */
 export interface Revocation {
   readonly node: NodeId;
-  /** The node at which it was decided: one that holds the authority's key. */
+  /** The node at which it was decided: a holder, or one that was given a recovery key. */
   readonly by: NodeId;
   readonly revokedAtMs: number;
 }
@@ -31,6 +31,11 @@ export function encodeRevocation({ node, by, revokedAtMs }: Revocation, authorit
   content.write(by, ID_BYTES, "hex");
   content.writeBigUInt64LE(BigInt(revokedAtMs), 2 * ID_BYTES);
   return Buffer.concat([content, signRaw(authority, Buffer.concat([LABEL, content]))]);
+}
+
+/** The node that a revocation names as the one where it was decided, before anything is verified. */
+export function claimedDecider(bytes: Uint8Array): NodeId {
+  return Buffer.from(bytes.subarray(ID_BYTES, 2 * ID_BYTES)).toString("hex");
 }
 
 /** Reads a revocation; undefined unless the holder of the authority's key has signed it. */

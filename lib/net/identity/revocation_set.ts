@@ -1,7 +1,9 @@
 import { CellError, MINUTE } from "../../base/mod.ts";
-import type { NodeId } from "./node_id.ts";
+import type { RootId } from "../../roots/mod.ts";
+import { type NodeId, nodeIdOf } from "./node_id.ts";
 import { NODE_LIFETIME_MS } from "./authority.ts";
-import { readRevocation, type Revocation, REVOCATION_BYTES } from "./revocation.ts";
+import { claimedDecider, readRevocation, type Revocation, REVOCATION_BYTES } from "./revocation.ts";
+import type { RootBook } from "./root_book.ts";
 
 /** A cluster remembers no more revoked nodes at a time. */
 export const REVOCATIONS_MAX = 1024;
@@ -10,16 +12,20 @@ export const REVOCATION_LIFETIME_MS = NODE_LIFETIME_MS + 24 * 60 * MINUTE;
 
 interface Entry extends Revocation {
   readonly bytes: Uint8Array;
+  readonly signer: RootId;
 }
 
 /**
  * Which nodes are revoked. The sets of all nodes become the same, in whatever order they hear of revocations: of one node
  * the latest revocation counts, of too many the latest are kept, and what nobody needs any more is dropped by its age.
+ *
+ * Only holders revoke. A revocation that was taken stays when its signer is demoted, and a holder signs it anew (`orphans`).
  */
 export class RevocationSet {
   private entries = new Map<NodeId, Entry>();
 
-  constructor(private readonly authorityPublicKey: Uint8Array) {}
+  /** `signers` is the list of roots, or the public key of the only one. */
+  constructor(private readonly signers: RootBook | Uint8Array) {}
 
   get size(): number {
     return this.entries.size;
@@ -43,20 +49,50 @@ export class RevocationSet {
     return this.entries.get(node);
   }
 
+  /** Reads a revocation; undefined unless a holder has signed it. */
+  read(bytes: Uint8Array): Revocation | undefined {
+    const found = this.verify(bytes);
+    return found !== undefined && this.isHolder(found.signer) ? found.revocation : undefined;
+  }
+
+  /** The revocations whose signers were demoted. Other nodes take them only when a holder has signed them anew. */
+  orphans(): Revocation[] {
+    return [...this.entries.values()].filter(({ signer }) => !this.isHolder(signer));
+  }
+
+  /** Forgets the revocations of roots whose grants have become void. Gives whether there were any. */
+  dropVoid(): boolean {
+    const { signers, size } = this;
+    if (signers instanceof Uint8Array) return false;
+    for (const [node, { signer }] of this.entries) if (!signers.list.isRoot(signer)) this.entries.delete(node);
+    return this.size < size;
+  }
+
+  /** Takes back what this node has stored itself, also where the signer has been demoted since. */
+  restore(bytes: Uint8Array, nowMs: number): void {
+    this.take(bytes, nowMs, "stored");
+  }
+
   /**
    * Takes over what is news of the bytes that `encode` gave, or of one revocation, and gives it. What is cut off or too old
-   * is passed over. Nothing is looked at behind what the authority has not signed, nor more than REVOCATIONS_MAX at a time.
+   * is passed over. Nothing is looked at behind what no root has signed, nor more than REVOCATIONS_MAX at a time.
    */
   merge(bytes: Uint8Array, nowMs: number): Revocation[] {
+    return this.take(bytes, nowMs, "heard");
+  }
+
+  private take(bytes: Uint8Array, nowMs: number, source: "heard" | "stored"): Revocation[] {
     const news: Revocation[] = [];
     const end = Math.min(bytes.length, REVOCATIONS_MAX * REVOCATION_BYTES);
     for (let offset = 0; offset + REVOCATION_BYTES <= end; offset += REVOCATION_BYTES) {
       const slice = Uint8Array.from(bytes.subarray(offset, offset + REVOCATION_BYTES));
       if (this.isKnown(slice)) continue;
-      const revocation = readRevocation(slice, this.authorityPublicKey);
-      if (revocation === undefined) break;
+      const found = this.verify(slice);
+      if (found === undefined && source === "heard") break;
+      if (found === undefined || (source === "heard" && !this.isHolder(found.signer))) continue;
+      const { revocation, signer } = found;
       if (isOver(revocation, nowMs)) continue;
-      const entry = { ...revocation, bytes: slice };
+      const entry = { ...revocation, bytes: slice, signer };
       const known = this.entries.get(entry.node);
       if (known !== undefined && compare(entry, known) <= 0) continue;
       this.entries.set(entry.node, entry);
@@ -69,7 +105,7 @@ export class RevocationSet {
   /** Adds what this node itself has decided. Throws RESOURCE_EXHAUSTED when an earlier one would be dropped for it. */
   add(bytes: Uint8Array, nowMs: number): void {
     this.prune(nowMs);
-    if (this.entries.size >= REVOCATIONS_MAX) {
+    if (this.entries.size >= REVOCATIONS_MAX && !this.has(this.read(bytes)?.node ?? "")) {
       throw new CellError(
         "RESOURCE_EXHAUSTED",
         `revoking one more node: ${REVOCATIONS_MAX} are revoked already. Each is forgotten when its certificate has ` +
@@ -87,6 +123,27 @@ export class RevocationSet {
   /** All of it, for `merge` on another node and for a file: the same bytes for the same set. */
   encode(): Uint8Array {
     return Buffer.concat([...this.entries.values()].sort(compare).map(({ bytes }) => bytes));
+  }
+
+  /** A revocation names no key, so all roots are tried: first those of the node where it was decided. */
+  private verify(bytes: Uint8Array): { readonly revocation: Revocation; readonly signer: RootId } | undefined {
+    for (const key of this.keysFor(claimedDecider(bytes))) {
+      const revocation = readRevocation(bytes, key);
+      if (revocation !== undefined) return { revocation, signer: nodeIdOf(key) };
+    }
+    return undefined;
+  }
+
+  private keysFor(decider: NodeId): Uint8Array[] {
+    const { signers } = this;
+    if (signers instanceof Uint8Array) return [signers];
+    const isThere = (root: RootId) => Number(signers.list.nodeOf(root) === decider);
+    const roots = signers.list.roots().sort((one, other) => isThere(other) - isThere(one));
+    return roots.map((root) => signers.certificateOf(root)!.publicKey);
+  }
+
+  private isHolder(root: RootId): boolean {
+    return this.signers instanceof Uint8Array || this.signers.list.isHolder(root);
   }
 
   /** Spares the check of a signature that was checked before. */

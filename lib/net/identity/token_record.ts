@@ -25,6 +25,8 @@ export interface TokenRecord {
 export interface TokenOptions {
   readonly fingerprint: Uint8Array;
   readonly addresses: readonly string[];
+  /** See `JoinToken.node`. */
+  readonly node?: string | undefined;
   /** 1 second to TOKEN_LIFETIME_MS_MAX. */
   readonly lifetimeMs: number;
   /** How many machines it admits: 1 to TOKEN_USES_MAX. */
@@ -36,7 +38,7 @@ export function createToken(
   options: TokenOptions,
   nowMs: number,
 ): { readonly text: string; readonly record: TokenRecord } {
-  const { fingerprint, addresses, lifetimeMs, uses } = options;
+  const { fingerprint, addresses, node, lifetimeMs, uses } = options;
   if (!(lifetimeMs >= 1000 && lifetimeMs <= TOKEN_LIFETIME_MS_MAX)) {
     throw new CellError(
       "INVALID_ARGUMENT",
@@ -47,7 +49,7 @@ export function createToken(
     throw new CellError("INVALID_ARGUMENT", `making a token: expected 1 to ${TOKEN_USES_MAX} uses, found ${uses}`);
   }
   const secret = crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
-  const text = formatToken({ fingerprint, secret, addresses });
+  const text = formatToken({ fingerprint, secret, addresses, node });
   return {
     text,
     record: {

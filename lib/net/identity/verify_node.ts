@@ -2,8 +2,9 @@ import { type Certificate, readCertificate } from "./certificate.ts";
 import { KeyUse } from "./certificate_extensions.ts";
 import { parseNodeUri } from "./identity_uri.ts";
 import { verifyRaw } from "./key_pair.ts";
-import { keyIdOf, type NodeId, nodeIdOf, nodeIdOfKeyId, shortId } from "./node_id.ts";
+import { keyIdOf, type NodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { checkTime, JOIN_AGAIN, refused } from "./identity_refusal.ts";
+import { issuerOf } from "./root_book.ts";
 import type { Trust } from "./trust.ts";
 
 /** A node of the cluster, as its authority vouches for it. */
@@ -50,6 +51,11 @@ export function verifyNode(der: Uint8Array, trust: Trust, nowMs: number, peer: s
       `node ${shortId(id)} (${certificate.name}) was revoked: nobody in the cluster talks to it. ${JOIN_AGAIN}`,
     );
   }
+  if (!trust.roots.vouchesFor(certificate, nowMs)) {
+    const why = `${what} is signed by a holder that was demoted, and the node was not known as a member then.`;
+    throw refused(peer, `${why} ${JOIN_AGAIN}`);
+  }
+  trust.roots.noteAccepted(id, certificate);
   return { id, name: certificate.name, certificate };
 }
 
@@ -63,11 +69,19 @@ export function readOf(der: Uint8Array, what: string, peer: string): Certificate
 }
 
 function checkAuthority(certificate: Certificate, cluster: NodeId, what: string, trust: Trust, peer: string): void {
-  const { authority, clusterId } = trust;
-  const issuer = certificate.issuerKeyId === undefined ? "nobody" : shortId(nodeIdOfKeyId(certificate.issuerKeyId));
-  const isIssuedHere = cluster === clusterId && certificate.issuerKeyId !== undefined &&
-    Buffer.compare(certificate.issuerKeyId, keyIdOf(authority.publicKey)) === 0;
-  if (!isIssuedHere) throw foreign(what, issuer === shortId(clusterId) ? shortId(cluster) : issuer, trust, peer);
+  const { clusterId, roots } = trust;
+  const { issuerKeyId } = certificate;
+  const root = issuerOf(certificate);
+  const issuer = issuerKeyId === undefined ? "nobody" : shortId(root);
+  if (cluster !== clusterId) throw foreign(what, root === clusterId ? shortId(cluster) : issuer, trust, peer);
+  const authority = roots.certificateOf(root);
+  if (authority === undefined && !roots.list.isEmpty) {
+    const why = `${what} is signed by key ${issuer}, which is not in this node's list of roots.`;
+    throw refused(peer, `${why} If its holder was promoted a moment ago, try again. Otherwise: ${JOIN_AGAIN}`);
+  }
+  if (authority === undefined || Buffer.compare(issuerKeyId!, keyIdOf(authority.publicKey)) !== 0) {
+    throw foreign(what, issuer, trust, peer);
+  }
   const isSigned = Buffer.compare(certificate.issuer, authority.subject) === 0 &&
     verifyRaw(authority.publicKey, certificate.signed, certificate.signature);
   if (!isSigned) {

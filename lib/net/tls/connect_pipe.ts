@@ -3,7 +3,7 @@ import type { ByteStream } from "../stream_link.ts";
 import type { Pipe } from "./byte_pipe.ts";
 import { PIPE_BYTES } from "./pipe_outbox.ts";
 import type { Outgoing } from "./outgoing.ts";
-import { lastOf } from "./peer_certificate.ts";
+import { chainOf } from "./peer_certificate.ts";
 import type { SecureOptions } from "./secure_options.ts";
 
 /** Connects `outgoing` to whatever is at the far end of `pipe`, with TLS as `tls` says. */
@@ -20,7 +20,7 @@ export async function connectPipe(pipe: Pipe, tls: SecureOptions, outgoing: Outg
     outgoing.onHandshake({
       leaf: socket.getPeerX509Certificate()?.raw,
       protocol: alpnProtocol,
-      last: () => lastOf(socket.getPeerCertificate(true)),
+      chain: () => chainOf(socket.getPeerCertificate(true)),
     }, null);
   });
   socket.on("data", (chunk: Uint8Array) => outgoing.onData(chunk));

@@ -5,9 +5,8 @@ import {
   readCertificate,
   type Trust,
   type VerifiedIdentity,
-  verifyIdentity,
 } from "../identity/mod.ts";
-import type { Shown } from "./peer_certificate.ts";
+import { type Shown, verifyShown } from "./peer_certificate.ts";
 
 /** Whether instances of the cluster with this key ("ed25519:...") may connect. */
 export type AdmitsCluster = (clusterKey: string) => boolean;
@@ -23,7 +22,7 @@ export function guestIdentity(
   admits: AdmitsCluster,
   address: string,
 ): VerifiedIdentity & { readonly clusterKey: string } | undefined {
-  const der = shown.last();
+  const der = shown.chain().at(-1);
   const authority = der && authorityIn(der);
   if (der === undefined || authority === undefined) return undefined;
   if (Buffer.compare(authority, own.authority.publicKey) === 0) return undefined;
@@ -35,15 +34,15 @@ export function guestIdentity(
         "[cell.access] allow in the cell.toml of the service, and deploy or run it again.",
     );
   }
-  const identity = verifyIdentity(shown.leaf, createPinnedTrust(der, fingerprintOf(authority)), Date.now(), address);
+  const identity = verifyShown(shown, createPinnedTrust(der, fingerprintOf(authority)), address);
   return { ...identity, service: `${identity.service}@${clusterKey}`, clusterKey };
 }
 
-/** The key of a certificate that may vouch for nodes; undefined of any other. */
+/** The key of a founder's certificate; undefined of any other. A grant has a URI. */
 function authorityIn(der: Uint8Array): Uint8Array | undefined {
   try {
-    const { isIssuer, pathLength, publicKey } = readCertificate(der);
-    return isIssuer && pathLength !== 0 ? publicKey : undefined;
+    const { isIssuer, pathLength, uri, publicKey } = readCertificate(der);
+    return isIssuer && pathLength !== 0 && uri === undefined ? publicKey : undefined;
   } catch {
     return undefined;
   }

@@ -1,10 +1,10 @@
 import { CellError, KIB, toCellError } from "../../base/mod.ts";
-import { alertError, alertOfErrorCode, type Trust, type VerifiedIdentity, verifyIdentity } from "../identity/mod.ts";
+import { alertError, alertOfErrorCode, type Trust, type VerifiedIdentity } from "../identity/mod.ts";
 import { type AnonymousPeer, CLOSE_LINGER_MS, type RemotePeer, StreamLink } from "../mod.ts";
 import { ADMITTED, refusalFrame } from "./admission.ts";
 import { type AdmitsCluster, guestIdentity } from "./guest_identity.ts";
 import type { TlsLimits } from "./tls_limits.ts";
-import { shownTo } from "./peer_certificate.ts";
+import { shownTo, verifyShown } from "./peer_certificate.ts";
 import { PROTOCOL } from "./secure_options.ts";
 import { reasonOf } from "./tls_errors.ts";
 
@@ -81,7 +81,7 @@ export class Incoming {
     let identity: VerifiedIdentity;
     try {
       const guest = owner.admitsCluster && guestIdentity(shown, owner.trust, owner.admitsCluster, address);
-      identity = guest ?? verifyIdentity(leaf, owner.trust, Date.now(), address);
+      identity = guest ?? verifyShown(shown, owner.trust, address);
     } catch (thrown) {
       return this.refuse(socket, toCellError(thrown, "INTERNAL"));
     }

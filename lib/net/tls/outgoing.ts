@@ -1,17 +1,10 @@
 import { CellError, toCellError } from "../../base/mod.ts";
-import {
-  alertError,
-  alertOfErrorCode,
-  createPinnedTrust,
-  type Identity,
-  type Trust,
-  verifyIdentity,
-} from "../identity/mod.ts";
+import { alertError, alertOfErrorCode, createPinnedTrust, type Identity, type Trust } from "../identity/mod.ts";
 import { type RemotePeer, StreamLink } from "../mod.ts";
 import type { ByteStream } from "../stream_link.ts";
 import { AdmissionReader } from "./admission.ts";
 import type { LinkRegistry } from "./link_registry.ts";
-import type { Shown } from "./peer_certificate.ts";
+import { type Shown, verifyShown } from "./peer_certificate.ts";
 import { PROTOCOL } from "./secure_options.ts";
 import { reasonOf } from "./tls_errors.ts";
 
@@ -84,7 +77,7 @@ export class Outgoing {
     }
     try {
       const { trust, expect } = this.options;
-      const identity = verifyIdentity(leaf, this.trustOf(trust, shown), Date.now(), this.address);
+      const identity = verifyShown(shown, this.trustOf(trust, shown), this.address);
       checkExpected(identity, expect, this.address);
       this.peer = { kind: "instance", ...identity, address: this.address };
     } catch (thrown) {
@@ -130,7 +123,7 @@ export class Outgoing {
 
   private trustOf(trust: Trust | Pin, shown: Shown): Trust {
     if (!("authorityFingerprint" in trust)) return trust;
-    const authority = shown.last();
+    const authority = shown.chain().at(-1);
     if (authority === undefined) {
       throw refusal(this.address, "it did not show the certificate of its cluster's authority");
     }

@@ -1,11 +1,14 @@
+import { LINEAGE_MAX } from "../../roots/mod.ts";
+import { type Trust, type VerifiedIdentity, verifyIdentity } from "../identity/mod.ts";
+
 /** What the stack can say about the other side once the handshake is done. */
 export interface Shown {
   /** DER of the peer's own certificate, of which it has proved to hold the key; undefined when it showed none. */
   readonly leaf: Uint8Array | undefined;
   /** The protocol that both sides agreed on. */
   readonly protocol: string | false | null;
-  /** DER of the last certificate behind the peer's: the authority's, when the peer sent that as well. */
-  readonly last: () => Uint8Array | undefined;
+  /** DER of the peer's certificate and of those behind it. The last is the founder's, when the peer sent that as well. */
+  readonly chain: () => Uint8Array[];
 }
 
 /** One link of the chain that the runtime puts together. */
@@ -14,8 +17,8 @@ interface ChainLink {
   readonly issuerCertificate?: ChainLink;
 }
 
-/** Certificates of a chain that are looked at. Ours have three; the last one of a whole chain is its own issuer. */
-const CHAIN_LENGTH_MAX = 4;
+/** Certificates of a chain that are looked at: an instance's, a node's, a lineage, the founder's. */
+const CHAIN_LENGTH_MAX = LINEAGE_MAX + 3;
 
 /** What a socket of the runtime has been shown. */
 export function shownTo(socket: Bun.Socket<unknown>): Shown {
@@ -23,15 +26,31 @@ export function shownTo(socket: Bun.Socket<unknown>): Shown {
     leaf: socket.getPeerX509Certificate()?.raw,
     protocol: socket.alpnProtocol,
     // The declared type has no parameter; false asks for the whole chain, as node:tls does.
-    last: () => lastOf((socket.getPeerCertificate as (leafOnly: boolean) => ChainLink | undefined).call(socket, false)),
+    chain: () =>
+      chainOf((socket.getPeerCertificate as (leafOnly: boolean) => ChainLink | undefined).call(socket, false)),
   };
 }
 
-/** DER of the last certificate of a chain. */
-export function lastOf(leaf: ChainLink | undefined): Uint8Array | undefined {
-  let last = leaf;
-  for (let count = 1; count < CHAIN_LENGTH_MAX && last?.issuerCertificate?.raw !== undefined; count++) {
-    last = last.issuerCertificate;
+/** DER of the certificates of a chain. The last one of a whole chain is its own issuer. */
+export function chainOf(leaf: ChainLink | undefined): Uint8Array[] {
+  const links = new Set<ChainLink>();
+  for (let link = leaf; link?.raw !== undefined && !links.has(link); link = link.issuerCertificate) {
+    if (links.add(link).size === CHAIN_LENGTH_MAX) break;
   }
-  return last?.raw;
+  return [...links].map(({ raw }) => raw!);
+}
+
+/**
+ * Says who a peer is, as `verifyIdentity` does. A peer whose root is not known yet is looked at again with the grants in its
+ * chain: a node that was off during a promotion has no other way to hear of it.
+ */
+export function verifyShown(shown: Shown, trust: Trust, address: string): VerifiedIdentity {
+  try {
+    return verifyIdentity(shown.leaf, trust, Date.now(), address);
+  } catch (error) {
+    const known = trust.roots.list.roots().length;
+    if (shown.leaf !== undefined) trust.roots.learn(shown.chain());
+    if (trust.roots.list.roots().length === known) throw error;
+    return verifyIdentity(shown.leaf, trust, Date.now(), address);
+  }
 }

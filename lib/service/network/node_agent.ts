@@ -8,7 +8,7 @@ import {
   type NucleusApi,
   PROCESS_SCHEMA,
 } from "../../agent_api/mod.ts";
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { holderOf, isListening, NUCLEUS } from "../../home/mod.ts";
 import { dialUnix, type Link } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
@@ -100,7 +100,7 @@ export class LocalAgent implements NodeAgent {
   }
 
   credentials(request: CredentialsRequest): AgentStream<IssuedCredentials> {
-    return new ConnectedStream("credentials", request);
+    return new ConnectedStream("credentialsWithRoots", request, "credentials");
   }
 
   advertise(advertisement: Advertisement): AgentStream<boolean> {
@@ -131,12 +131,16 @@ class ConnectedStream<T> implements AgentStream<T> {
   #client: RpcClient | undefined;
   #isClosed = false;
 
-  constructor(private readonly method: string, private readonly argument: unknown) {}
+  /** `older` is called instead at an agent that lacks `method`. */
+  constructor(private readonly method: string, private readonly argument: unknown, private readonly older?: string) {}
 
   async *[Symbol.asyncIterator](): AsyncGenerator<T, void, void> {
     const client = this.#client = await connect(lettingGo);
     try {
       if (!this.#isClosed) yield* client.stream(this.method, [this.argument]) as AsyncGenerator<T, void, void>;
+    } catch (error) {
+      if (this.older === undefined || toCellError(error).code !== "NOT_FOUND") throw error;
+      yield* client.stream(this.older, [this.argument]) as AsyncGenerator<T, void, void>;
     } finally {
       await client.close();
     }

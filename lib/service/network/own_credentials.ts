@@ -8,6 +8,7 @@ import { StandingStream } from "./standing_stream.ts";
 export const CERTIFIED_MS_MAX = 5 * SECOND;
 
 const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
+const NO_ROOTS = new Uint8Array(0);
 const WHAT = "asking the node agent for a certificate of this process";
 
 /** The name of this process in its certificate. */
@@ -19,7 +20,7 @@ export interface Who {
 /** A certificate of this process, and what came with it. */
 export interface Standing {
   readonly credentials: Credentials;
-  /** Stays the same object while the authority does; asks for what was revoked meanwhile. */
+  /** Stays the same object while the authority does; follows removals and the list of roots. */
   readonly trust: Trust;
   readonly certification: IssuedCredentials;
 }
@@ -114,7 +115,7 @@ export class OwnCredentials {
   }
 
   #take(key: ReturnType<typeof this.identity.createInstanceKey>, certification: IssuedCredentials): void {
-    const { chain, authority, expiresAt, revoked } = certification;
+    const { chain, authority, expiresAt, revoked, roots = NO_ROOTS } = certification;
     const { createCredentials, createTrust } = this.identity;
     const issued = { chainPem: chain, notAfterMs: expiresAt.getTime() };
     // Throws where others would refuse it; the stream is opened again then.
@@ -122,7 +123,8 @@ export class OwnCredentials {
     const before = this.#standing;
     const isSame = before?.certification.authority === authority;
     const trust = isSame ? before.trust : createTrust(authority, (node) => this.#revoked.has(node));
-    const news = revoked.filter((node) => !this.#revoked.has(node));
+    trust.roots.replace(roots);
+    const news = [...revoked.filter((node) => !this.#revoked.has(node)), ...trust.roots.takeOusted(Date.now())];
     this.#revoked = new Set(revoked);
     this.#standing = { credentials, trust, certification };
     this.#lastError = undefined;

@@ -136,7 +136,7 @@ function refusedTokens({ authority: { fingerprint } }: VectorWorld) {
     { text: text.slice(0, -10), refused: "cut off" },
     { text: `${text.slice(0, 30)}${text[30] === "A" ? "B" : "A"}${text.slice(31)}`, refused: "checksum" },
     { text: `${text.slice(0, 30)}=${text.slice(31)}`, refused: "character" },
-    { text: withByte(0, 2), refused: "version" },
+    { text: withByte(0, 3), refused: "version" },
     { text: withByte(3 + 32 + 16, 9), refused: "content" },
     { text: withByte(3 + 32 + 16 + 2, 0x2f), refused: "content" },
   ];

@@ -5,3 +5,4 @@
 export { admit, cluster, FOUNDED_MS, instanceOn } from "./cluster.ts";
 export { CLIENT, forge, type Forgery, SERVER } from "./forge.ts";
 export { HOLDERS, keyOf, VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "./vector_world.ts";
+export { demote, promote } from "./holders.ts";

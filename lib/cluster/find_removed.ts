@@ -1,30 +1,13 @@
 import { findMember, isIdOf, type Member } from "../agent_api/mod.ts";
 import { CellError, toCellError } from "../base/mod.ts";
-import { isNodeId, shortId, type StoredIdentity } from "../net/identity/mod.ts";
+import { isNodeId, shortId } from "../net/identity/mod.ts";
 
-/** A member that is removed, and the authority's word on it that every node believes. */
-export interface Removal {
-  readonly member: Member;
-  readonly revocation: Uint8Array;
-}
-
-/** Removes a member, named as commands name nodes. Throws FAILED_PRECONDITION without the authority's key. */
-export function signRemoval(
-  node: string,
-  members: readonly Member[],
-  { authority, node: identity }: StoredIdentity,
-): Removal {
-  if (node === identity.name || isIdOf(node, identity.nodeId)) {
+/** The member that is to be removed, named as commands name nodes. Throws INVALID_ARGUMENT for this node, and NOT_FOUND. */
+export function findRemoved(node: string, members: readonly Member[]): Member {
+  if (members.some(({ isSelf, name, id }) => isSelf && (node === name || isIdOf(node, id)))) {
     throw new CellError("INVALID_ARGUMENT", `removing ${node}: that is this node itself. To leave: cell leave`);
   }
-  const member = find(node, members);
-  if (authority === undefined) {
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `removing ${member.name}: this node does not hold the authority's key. Remove it on the node where the cluster was made.`,
-    );
-  }
-  return { member, revocation: authority.revoke(member.id, identity.nodeId, Date.now()) };
+  return find(node, members.filter(({ isSelf }) => !isSelf));
 }
 
 /** Also one that was not heard of since this agent began, if it is named by its whole id: a stolen node may keep quiet. */

@@ -1,0 +1,30 @@
+import type { Authority, RevocationSet, RootBook } from "../../net/identity/mod.ts";
+import { draftDemotion } from "../../roots/mod.ts";
+
+/**
+ * The removals that demoted holders have signed, signed anew. A node that did not hear of one in time takes it from a holder
+ * only. Each is a millisecond later, so it replaces the old one and ends when that would have.
+ */
+export function reissueRemovals(revocations: RevocationSet, signer: Authority, self: string): Uint8Array {
+  return Buffer.concat(
+    revocations.orphans().map(({ node, revokedAtMs }) => signer.revoke(node, self, revokedAtMs + 1)),
+  );
+}
+
+/**
+ * Demotes the holders below `signer` whose nodes are removed. That happens when a node is promoted on one side of a partition
+ * and removed on the other.
+ */
+export function demoteRemoved(
+  book: RootBook,
+  revocations: RevocationSet,
+  signer: Authority,
+  members: () => ReadonlySet<string>,
+): void {
+  const { list } = book;
+  for (const target of list.holders()) {
+    if (!revocations.has(list.nodeOf(target) ?? "") || !list.isAbove(signer.id, target)) continue;
+    const draft = draftDemotion(list, { signer: signer.id, target, members: members(), atMs: Date.now() });
+    if (draft !== undefined) book.add(signer.demote(draft));
+  }
+}

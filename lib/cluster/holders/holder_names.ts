@@ -1,0 +1,62 @@
+import { findMember, isIdOf, type KeyHolder, type Member } from "../../agent_api/mod.ts";
+import { CellError, didYouMean, toCellError } from "../../base/mod.ts";
+import { shortId } from "../../net/identity/mod.ts";
+import type { RootId, RootList } from "../../roots/mod.ts";
+
+/** Says what people call the roots of a list, and which ones they mean. */
+export class HolderNames {
+  /** `members` has this node, too. */
+  constructor(private readonly list: RootList, private readonly members: readonly Member[]) {}
+
+  /** The node that has a root's key; undefined for a recovery key. Of the only root, the members say it. */
+  nodeOf(root: RootId): string | undefined {
+    return this.list.isEmpty ? this.members.find(({ isAuthority }) => isAuthority)?.id : this.list.nodeOf(root);
+  }
+
+  /** The name of its node; the node's short id if that is no member any more. */
+  nameOf(root: RootId): string {
+    const node = this.nodeOf(root);
+    if (node === undefined) return root === this.list.founder ? "founder" : `recovery-${shortId(root)}`;
+    return this.members.find(({ id }) => id === node)?.name ?? shortId(node);
+  }
+
+  describe(root: RootId): KeyHolder {
+    const [grant] = this.list.lineage(root);
+    return {
+      name: this.nameOf(root),
+      key: root,
+      nodeId: this.nodeOf(root) ?? null,
+      promotedBy: grant === undefined ? null : this.nameOf(grant.signer),
+      votes: this.list.votesAgainst(root, Date.now()).map(({ signer }) => this.nameOf(signer)),
+    };
+  }
+
+  /**
+   * The holders that a person means by a name, a node's id or a key's id: all of one node. Throws NOT_FOUND with near names,
+   * FAILED_PRECONDITION for a node that is no holder.
+   */
+  find(word: string): RootId[] {
+    const holders = this.list.holders();
+    const member = this.#member(word);
+    const found = holders.filter((root) => {
+      const node = this.nodeOf(root);
+      if (member !== undefined) return node === member.id;
+      return this.nameOf(root) === word || isIdOf(word, root) || (node !== undefined && isIdOf(word, node));
+    });
+    if (found.length > 0) return found;
+    const names = holders.map((root) => this.nameOf(root));
+    const all = `The holders are ${names.join(", ")}.`;
+    if (member !== undefined) throw new CellError("FAILED_PRECONDITION", `node ${member.name} is no holder. ${all}`);
+    const near = didYouMean(word, new Set(names));
+    throw new CellError("NOT_FOUND", `there is no holder "${word.slice(0, 64)}" in the cluster.${near || ` ${all}`}`);
+  }
+
+  #member(word: string): Member | undefined {
+    try {
+      return findMember(this.members, word);
+    } catch (error) {
+      if (toCellError(error).code === "NOT_FOUND") return undefined;
+      throw error;
+    }
+  }
+}

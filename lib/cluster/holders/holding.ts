@@ -1,0 +1,152 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, toCellError } from "../../base/mod.ts";
+import {
+  Authority,
+  createKeyPair,
+  issuerOf,
+  type KeyPair,
+  type NodeIdentity,
+  nodeIdOf,
+  privateKeyPem,
+  readKeyFile,
+  readPrivateKey,
+  RootBook,
+  ROOTS_BYTES_MAX,
+  type StoredIdentity,
+} from "../../net/identity/mod.ts";
+import { replaceFile } from "../../sys/mod.ts";
+
+const KEY_FILE = "holder.pem";
+const KEY_BYTES_MAX = 4096;
+/** Stands before the list in its file. */
+const HEAD = Buffer.from("cell roots 1\n");
+
+/**
+ * This node's list of roots and its own holder key, on the disk: `keys/roots-CLUSTER.bin` and `keys/holder.pem`. Neither
+ * exists in a cluster in which nobody was promoted.
+ */
+export class Holding {
+  readonly book: RootBook;
+  /** Called after the list has changed, and was stored or could not be. */
+  onChange: () => void = () => {};
+  #key: KeyPair | undefined;
+  #promoted: Authority | undefined;
+  #isStored = true;
+
+  /** Throws FAILED_PRECONDITION, naming the file and what to do, when one cannot be used. */
+  constructor(
+    private readonly keys: string,
+    private readonly node: NodeIdentity,
+    private readonly log: (line: string) => void,
+  ) {
+    this.book = new RootBook(node.trust.authority);
+    readFile(
+      listFile(keys, node.clusterId),
+      HEAD.length + ROOTS_BYTES_MAX,
+      "the other nodes send it again",
+      (bytes) => {
+        if (!HEAD.equals(bytes.subarray(0, HEAD.length))) throw new Error("it is no list of roots of format 1");
+        this.book.replace(bytes.subarray(HEAD.length));
+      },
+    );
+    readFile(
+      join(keys, KEY_FILE),
+      KEY_BYTES_MAX,
+      "another holder can demote this node and promote it anew",
+      (bytes) => {
+        this.#key = readPrivateKey(Buffer.from(bytes).toString("latin1"));
+      },
+    );
+    this.book.learn(node.lineage);
+    this.book.onChange = () => this.#onListChange();
+  }
+
+  /**
+   * Removes the list that a joining node has kept, if that is damaged or takes the holder that admitted the node for demoted.
+   * The operator has chosen that holder's token, and so its side of a dispute.
+   */
+  static forgetIfContrary(keys: string, node: NodeIdentity): void {
+    try {
+      if (new Holding(keys, node, () => {}).book.list.isHolder(issuerOf(node.certificate))) return;
+    } catch {
+      // The other nodes send the list again.
+    }
+    rmSync(listFile(keys, node.clusterId), { force: true });
+  }
+
+  /** The key with which this node admits others now; undefined if it is no holder. */
+  authorityOf({ node, authority }: StoredIdentity): Authority | undefined {
+    const { list } = this.book;
+    if (list.isEmpty) return authority;
+    const roots = list.holdersAt(node.nodeId);
+    if (authority !== undefined && roots.includes(authority.id)) return authority;
+    const key = this.#key;
+    if (key === undefined || !roots.includes(nodeIdOf(key.publicKey))) return undefined;
+    return this.#promoted ??= this.signerOf(key);
+  }
+
+  /** A key of the list, ready to sign. */
+  signerOf(key: KeyPair): Authority {
+    const lineage = this.book.list.lineage(nodeIdOf(key.publicKey)).map(({ bytes }) => bytes);
+    return new Authority(key, this.node.authorityPem, lineage);
+  }
+
+  /**
+   * The public half of the key that this node will hold; the key is on the disk. It is a new one each time: a key has one
+   * grant. Throws FAILED_PRECONDITION if the last one is a holder's.
+   */
+  makeKey(): Uint8Array {
+    if (this.#key !== undefined && this.book.list.isHolder(nodeIdOf(this.#key.publicKey))) {
+      throw new CellError("FAILED_PRECONDITION", "it is a holder already");
+    }
+    const key = createKeyPair();
+    const about = "This node's key as a holder. It admits and removes nodes until cell members demote takes it back.\n";
+    replaceFile(join(this.keys, KEY_FILE), about + privateKeyPem(key));
+    [this.#key, this.#promoted] = [key, undefined];
+    return key.publicKey;
+  }
+
+  /** Writes the list unless it is on the disk. Throws FAILED_PRECONDITION, RESOURCE_EXHAUSTED. */
+  flush(): void {
+    if (this.#isStored) return;
+    replaceFile(listFile(this.keys, this.node.clusterId), Buffer.concat([HEAD, this.book.encode()]));
+    this.#isStored = true;
+  }
+
+  #onListChange(): void {
+    this.#isStored = false;
+    try {
+      this.flush();
+      this.#dropDemotedKey();
+    } catch (error) {
+      // A full disk must not keep a demotion from counting.
+      this.log(`error: storing the list of roots: ${toCellError(error).message}`);
+    }
+    this.onChange();
+  }
+
+  #dropDemotedKey(): void {
+    const root = this.#key && nodeIdOf(this.#key.publicKey);
+    if (root === undefined || !this.book.list.isRoot(root) || this.book.list.isHolder(root)) return;
+    this.#key = this.#promoted = undefined;
+    rmSync(join(this.keys, KEY_FILE), { force: true });
+  }
+}
+
+function listFile(keys: string, cluster: string): string {
+  return join(keys, `roots-${cluster}.bin`);
+}
+
+/** Gives a file to `use`, if there is one. `ifRemoved` says what follows when a damaged one is removed. */
+function readFile(path: string, bytesMax: number, ifRemoved: string, use: (bytes: Uint8Array) => void): void {
+  const bytes = readKeyFile(path, bytesMax);
+  try {
+    if (bytes !== undefined) use(bytes);
+  } catch (error) {
+    const advice = `Restore it from a copy, or remove it: ${ifRemoved}.`;
+    throw new CellError("FAILED_PRECONDITION", `reading ${path}: ${(error as Error).message}. ${advice}`, {
+      cause: error,
+    });
+  }
+}

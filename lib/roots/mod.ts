@@ -1,0 +1,47 @@
+/**
+ * The list of roots: which keys may admit and remove nodes, and who may change that. A pure core. Signatures, bytes and
+ * certificates are in `lib/net/identity`, the agent's part in `lib/cluster/holders`.
+ *
+ * A **root** is a key that certifies nodes. A **holder** is a root that has not been demoted. The list begins with the
+ * founder's key and grows by three kinds of signed statements (`list_statement.ts`):
+ *
+ * | statement | says                               | may be signed by                                                     |
+ * | --------- | ---------------------------------- | -------------------------------------------------------------------- |
+ * | grant     | this key is a root, below mine     | any holder                                                           |
+ * | vote      | I want that holder demoted         | any holder                                                           |
+ * | demotion  | that root is no holder any more    | itself, a holder above it, or one with votes of more than half       |
+ *
+ * **A demoted key goes on signing**, if it was stolen, and a thief writes any date. So no rule compares times of two
+ * signers. A demotion instead cites all that its target has done: its statements, and the members that it may have
+ * admitted. Cited statements stay. Every other statement of that key is void, with all that rests on it, whether it
+ * arrives before or after the demotion.
+ *
+ * **Concurrent changes** need no majority and no leader: two boards must be able to go on when one is gone. Nodes that
+ * have exchanged their lists have the same one, in whatever order they heard the statements. A change that a holder
+ * made while it was being demoted elsewhere is lost, like the thief's.
+ *
+ * **One exception** (`docs/decisions/0070-nodes-trust-a-list-of-roots.md`). When holders demote each other at the same
+ * time, each node obeys the demotion that it heard first. Any rule that ranks the two would let a thief win afterwards,
+ * by signing the one that ranks higher.
+ *
+ * **Invariants.** Each root has one grant, and its lineage ends at the founder. `statements()` is in an order in which
+ * an empty list takes them all. After a demotion, nothing that its target or an uncited root signs changes the list.
+ */
+export {
+  LINEAGE_MAX,
+  LIST_BYTES_MAX,
+  MEMBERS_GRACE_MS,
+  type Refusal,
+  RootList,
+  ROOTS_MAX,
+  STATEMENTS_MAX,
+} from "./root_list.ts";
+export { type Ballot, ballotOf, type DemotionDraft, draftDemotion, mayDemoteAlone } from "./demotion_draft.ts";
+export {
+  type Demotion,
+  type Grant,
+  type RootId,
+  type Statement,
+  type Vote,
+  VOTE_LIFETIME_MS,
+} from "./list_statement.ts";
