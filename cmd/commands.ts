@@ -13,6 +13,7 @@ export type Operand =
   | "source"
   | "service"
   | "deployed"
+  | "kept"
   | "supervised"
   | "count"
   | "method"
@@ -148,6 +149,22 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "stop a service and forget it",
     operands: ["deployed"],
     load: () => import("./rm.ts"),
+  },
+  {
+    name: "rollback",
+    group: "Services",
+    usage: "rollback SERVICE",
+    summary: "bring back an earlier release of a kept service",
+    operands: ["kept"],
+    load: () => import("./fleet/rollback.ts"),
+  },
+  {
+    name: "move",
+    group: "Services",
+    usage: "move SERVICE FROM TO",
+    summary: "move a kept service to another node",
+    operands: ["kept", "node", "node"],
+    load: () => import("./fleet/move.ts"),
   },
   {
     name: "top",
@@ -291,6 +308,14 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "estimate the round trip between nodes",
     operands: ["node", "node"],
     load: () => import("./rtt.ts"),
+  },
+  {
+    name: "drain",
+    group: "Cluster",
+    usage: "drain NODE",
+    summary: "move all kept services off a node",
+    operands: ["node"],
+    load: () => import("./fleet/drain.ts"),
   },
   {
     name: "leave",

@@ -16,6 +16,11 @@ const ANSWER_TIMEOUT_MS = 3 * SECOND;
 
 const TOKEN_ACTIONS = ["create", "ls", "revoke"];
 
+const KEEP_CANDIDATES: Candidate[] = [
+  { value: "every-node", about: "one on each node" },
+  { value: "exactly-one", about: "never two at a time" },
+];
+
 /** More keys than this help nobody to choose. */
 const KEYS_MAX = 100;
 
@@ -58,6 +63,9 @@ export async function complete(words: readonly string[], program: Program): Prom
   const { options, operands, choices, valueOf } = parseWords(action ?? command, rest.slice(action ? 1 : 0, -1));
   if (choices !== undefined) return { candidates: choices.map((value) => ({ value })), files: false };
   if (valueOf === "node") return { candidates: await nodeCandidates(), files: false };
+  if (valueOf === "count|mode") return { candidates: KEEP_CANDIDATES, files: false };
+  if (valueOf === "label=value") return { candidates: await labelCandidates(), files: false };
+  if (valueOf === "release") return { candidates: await releaseCandidates(operands[0]), files: false };
   if (valueOf !== undefined) return { candidates: [], files: valueOf === "folder" || valueOf === "file" };
   if (word.startsWith("-") && word !== "-") return { candidates: options, files: false };
   const kinds = action === undefined ? entry.operands : operandsOf(action);
@@ -126,6 +134,8 @@ async function operandCandidates(
       return { candidates: await serviceCandidates(), files: false };
     case "deployed":
       return { candidates: await deployedCandidates(), files: false };
+    case "kept":
+      return { candidates: await keptCandidates(), files: false };
     case "supervised":
       return { candidates: [...await deployedCandidates(), { value: "nucleus", about: "the agent" }], files: false };
     case "count":
@@ -213,8 +223,27 @@ async function tokenCandidates(): Promise<Candidate[]> {
   }));
 }
 
+/** Services of this node, and those that the cluster keeps on any node. */
 async function deployedCandidates(): Promise<Candidate[]> {
-  return (await deployedServices()).map(aboutDeployed);
+  const [here, kept] = await Promise.all([deployedServices(), keptCandidates()]);
+  return [...here.filter(({ name }) => !kept.some(({ value }) => value === name)).map(aboutDeployed), ...kept];
+}
+
+async function keptCandidates(): Promise<Candidate[]> {
+  const services = (await ask((nucleus) => nucleus.fleet()))?.services ?? [];
+  return services.map(({ name, up, wanted }) => ({ value: name, about: `kept, ${up} of ${wanted} up` }));
+}
+
+async function labelCandidates(): Promise<Candidate[]> {
+  const nodes = (await ask((nucleus) => nucleus.fleet()))?.nodes ?? [];
+  const labels = nodes.flatMap(({ labels }) => Object.entries(labels).map(([key, value]) => `${key}=${value}`));
+  return [...new Set(labels)].sort().map((value) => ({ value }));
+}
+
+async function releaseCandidates(service = ""): Promise<Candidate[]> {
+  const kept = await ask((nucleus) => nucleus.kept(service));
+  return (kept?.releases ?? []).filter(({ number }) => number !== kept?.release)
+    .map(({ number, createdAt }) => ({ value: String(number), about: createdAt.toISOString() }));
 }
 
 /** What a service has, none, one less, one more and twice as many instances: what people scale to. */

@@ -5,14 +5,14 @@ import { parseCount } from "./count.ts";
 import type { Program } from "./commands.ts";
 import { addReleaseOptions, type ReleaseOptions } from "./deploy_options.ts";
 import { deploySource } from "./deploy_source.ts";
+import { addKeepOptions, assertKeepable, assertNoKeepOptions, type KeepOptions } from "./fleet/keep_options.ts";
 import { addRoleOptions, withRoleVariables } from "./role_options.ts";
 import { parseServiceName } from "./service_name.ts";
-import { type SpreadBy, SPREADS } from "./spread.ts";
+import { SPREADS } from "./spread.ts";
 import { UsageError } from "./usage_error.ts";
 
-interface DeployOptions extends ReleaseOptions {
+interface DeployOptions extends ReleaseOptions, KeepOptions {
   name?: string;
-  spread?: SpreadBy;
   replicas?: number;
 }
 
@@ -25,26 +25,37 @@ export function command({ roles }: Program): AnyCommand {
       ["cell deploy hello.ts -i 3", "returns when three answer"],
       ["cell deploy shop/ --min 0 --idle 5m", "a folder; sleeps when nobody calls"],
       ["cell deploy hello.ts --on pi-kitchen", "built here, runs there"],
-      ["cell deploy hello.ts --spread zone --replicas 6", "some in every zone"],
+      ["cell deploy hello.ts --keep 3 --where disk=ssd", "three, whichever node is lost"],
+      ["cell deploy probe.ts --keep every-node", "also on nodes that join later"],
+      ["cell deploy hello.ts --spread zone --replicas 6", "placed once, in every zone"],
     ],
-    notes: "--spread gives every node that is alive its share: the replicas go round the\n" +
-      "regions, zones or nodes. --min and --max are shared out in the same way.",
+    notes: "With --keep the cluster places the replicas, replaces lost ones, and rolls each\n" +
+      "release out node by node; later commands for the name mean the cluster, on any\n" +
+      "node (docs/fleet.md). Without it, --spread gives every node that is alive its\n" +
+      "share, once. --min and --max are shared out like the replicas.",
   })
     .argument("<path>")
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);
   for (const role of roles) addRoleOptions(deploy, role, "hidden");
-  return addReleaseOptions(deploy)
+  return addKeepOptions(addReleaseOptions(deploy))
     .addOption(
       new Option("--spread <by>", "over the region, zone or node of the whole cluster").choices(SPREADS),
     )
     .option("--replicas <count>", "with --spread: how many on all nodes together", parseReplicas)
-    .action(async (path: string, { spread, replicas, name, ...given }: DeployOptions) => {
-      const options = withRoleVariables(given, path, roles);
+    .action(async (path: string, { replicas, name, ...given }: DeployOptions) => {
+      const options: DeployOptions = withRoleVariables(given, path, roles);
+      const { spread } = options;
+      const forCluster = { ...options, ...(replicas === undefined ? {} : { instances: replicas }) };
+      assertKeepable(forCluster);
+      const source = deploySource(path, roles);
+      const { isForCluster, keepRelease } = await import("./fleet/keep_release.ts");
+      const release = { mode: "deploy", source, name } as const;
+      if (await isForCluster(release, options)) return await keepRelease(release, forCluster);
+      assertNoKeepOptions(options);
       if (spread === undefined) {
         if (replicas !== undefined) {
           throw new UsageError("--replicas belongs to --spread; on one node it is --instances");
         }
-        const source = deploySource(path, roles);
         const { admitRole, isSpreadByItself } = await import("./settle_role.ts");
         await admitRole(source, name, options);
         if (options.on === undefined && await isSpreadByItself(source, options.instances)) {
@@ -52,10 +63,9 @@ export function command({ roles }: Program): AnyCommand {
           return await spreadRelease({ source, name, by: "node", replicas: options.instances! }, options);
         }
         const { releaseFile } = await import("./release_file.ts");
-        return await releaseFile({ mode: "deploy", source, name }, options);
+        return await releaseFile(release, options);
       }
       const count = replicasOf(replicas, options);
-      const source = deploySource(path, roles);
       const { admitRole } = await import("./settle_role.ts");
       await admitRole(source, name, options);
       const { spreadRelease } = await import("./spread_release.ts");

@@ -1,11 +1,13 @@
 import { examineMachine, type FindingStatus } from "../lib/machine/mod.ts";
 import { stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
+import type { Program } from "./commands.ts";
 import { EXIT } from "./exit_code.ts";
+import { fleetChecks } from "./fleet/fleet_checks.ts";
 import { printJson, printLines } from "./stdout.ts";
 
 /** `cell doctor` */
-export function command(): AnyCommand {
+export function command({ roles }: Program): AnyCommand {
   return createCommand("doctor", {
     description: "Check what this machine and the home of Cell lack, and say what to do about it.",
     examples: [
@@ -24,7 +26,7 @@ export function command(): AnyCommand {
         fail: style.red("FAIL"),
       };
       const findings = [];
-      for await (const finding of examineMachine()) {
+      for await (const finding of examineMachine(fleetChecks(roles.map(({ name }) => name)))) {
         findings.push(finding);
         if (json) continue;
         await printLines([

@@ -3,37 +3,55 @@ import { connectNucleus } from "../lib/agent_client/mod.ts";
 import { CellError, SECOND } from "../lib/base/mod.ts";
 import { stderrStyle, stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
+import type { Program } from "./commands.ts";
 import { Deadline } from "./deadline.ts";
 import { EXIT } from "./exit_code.ts";
 import { isAbsent } from "./running_nucleus.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
+import { UsageError } from "./usage_error.ts";
 
 /** An agent that takes longer for this hangs. */
 const ANSWER_MS_MAX = 5 * SECOND;
 const UNANSWERED: ReadonlySet<string> = new Set(["DEADLINE_EXCEEDED", "UNAVAILABLE"]);
 
 /** `cell health` */
-export function command(): AnyCommand {
+export function command({ roles }: Program): AnyCommand {
   return createCommand("health", {
     description: "Say whether the agent runs and every deployed service is as it was asked for; if not, " +
       "what is wrong and why.",
     examples: [
       ["cell health", "exit code 0: healthy, 1: degraded or down"],
+      ["cell health --all", "the same for the whole cluster"],
       ["cell health --json", "{ healthy, problems }"],
       ["cell health >/dev/null || reboot", "in a watchdog's script"],
     ],
-    notes: "A full disk is a warning: what runs goes on, and a reboot makes no room.",
+    notes: "A full disk is a warning: what runs goes on, and a reboot makes no room.\n" +
+      "Give a watchdog no --all: a reboot here mends nothing on another node.",
   })
+    .option("-a, --all", "of every node and every kept service")
     .option("--on <node>", "ask another node of the cluster: its name or id")
     .option("--json", "print one object")
-    .action(async ({ on, json }) => {
-      const { warnings, ...health } = await askHealth(on);
-      if (json) await printJson(health);
+    .action(async ({ all, on, json }) => {
+      if (all && on !== undefined) throw new UsageError("--all is every node, --on is one: give one of them");
+      const { warnings, ...health } = await (all ? askCluster(roles.map(({ name }) => name)) : askHealth(on));
+      if (json) await printJson(all ? { ...health, warnings } : health);
       else await printLines(healthLines(health));
       for (const warning of warnings) say(`${stderrStyle().yellow("warn:")} ${warning}`);
       if (!health.healthy) process.exitCode = EXIT.failed;
     });
+}
+
+/** The cluster cannot be judged without the agent of this node: its silence is the verdict then. */
+async function askCluster(roles: readonly string[]): Promise<Health & { warnings: string[] }> {
+  const { clusterHealth } = await import("./fleet/cluster_health.ts");
+  try {
+    await using nucleus = await new Deadline(ANSWER_MS_MAX)
+      .within(connectNucleus({ timeoutMs: ANSWER_MS_MAX }), "connecting to the nucleus");
+    return await clusterHealth(nucleus, roles);
+  } catch (error) {
+    return unanswered(error);
+  }
 }
 
 /** No answer is one, too: whoever watches a node has to hear of an agent that hangs. */
@@ -55,13 +73,18 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
       void nucleus.close();
     }
   } catch (error) {
-    if (!(error instanceof CellError) || !UNANSWERED.has(error.code)) throw error;
-    return {
-      healthy: false,
-      problems: [isAbsent(error) ? error.message : `the nucleus does not answer: ${error.message}`],
-      warnings: [],
-    };
+    return unanswered(error);
   }
+}
+
+/** The verdict on an agent that is absent or hangs. Any other error is thrown again. */
+function unanswered(error: unknown): Health & { warnings: string[] } {
+  if (!(error instanceof CellError) || !UNANSWERED.has(error.code)) throw error;
+  return {
+    healthy: false,
+    problems: [isAbsent(error) ? error.message : `the nucleus does not answer: ${error.message}`],
+    warnings: [],
+  };
 }
 
 function healthLines({ healthy, problems }: Health): string[] {

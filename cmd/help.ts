@@ -79,7 +79,7 @@ export const EXIT_CODES_TEXT = `Exit codes
   0  ok
   1  the call or the check failed, or something is not as it should be
   2  wrong usage: an unknown command or option, a missing or malformed argument
-  3  no such service, method or instance, or no agent
+  3  no such service, method, instance, node or release, or no agent
   4  deadline exceeded
   5  refused: permission or identity
   6  \`cell kv\`, \`cell dht\`: there is no such key

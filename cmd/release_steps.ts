@@ -72,17 +72,27 @@ export function requestOf(
   return { service, package: sha256, mode, ...settings };
 }
 
-/**
- * Deploys; a refusal because of breaking changes comes with the list of them, given to `tell`, and with what can be done.
- */
-export async function deployPackage(
+/** Deploys on one node. Throws like `namingBreaks`. */
+export function deployPackage(
   nucleus: NucleusClient,
   request: DeployRequest,
   { canary }: Pick<ReleaseOptions, "canary">,
-  tell: (lines: readonly string[]) => void = (lines) => lines.forEach(say),
+  tell?: (lines: readonly string[]) => void,
 ): Promise<DeployAnswer> {
+  const deploy = () => canary === undefined ? nucleus.deploy(request) : nucleus.deployCanary(request, canary);
+  const advice = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
+  return namingBreaks(request.service, deploy, advice, tell);
+}
+
+/** Runs `deploy`. A refusal because of breaking changes gives their list to `tell`, and is thrown again with `advice`. */
+export async function namingBreaks<Answer>(
+  service: string,
+  deploy: () => Promise<Answer>,
+  advice: string,
+  tell: (lines: readonly string[]) => void = (lines) => lines.forEach(say),
+): Promise<Answer> {
   try {
-    return await (canary === undefined ? nucleus.deploy(request) : nucleus.deployCanary(request, canary));
+    return await deploy();
   } catch (error) {
     const refusal = refusalOf(error);
     if (refusal === undefined) throw error;
@@ -92,10 +102,9 @@ export async function deployPackage(
     const breaking = changes.filter(({ compatible }) => !compatible).length;
     throw new CellError(
       "FAILED_PRECONDITION",
-      `${release === undefined ? "" : `release ${release} of `}${request.service} has callers that ${breaking} ${
+      `${release === undefined ? "" : `release ${release} of `}${service} has callers that ${breaking} ${
         breaking === 1 ? "change breaks" : "changes break"
-      }. ` +
-        "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs",
+      }. ${advice}`,
       { cause: error },
     );
   }

@@ -3,6 +3,8 @@ import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError, MS, SECOND } from "../lib/base/mod.ts";
 import { holderOf, NUCLEUS } from "../lib/home/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
+import { meansCluster } from "./fleet/ask_fleet.ts";
+import { restartKept } from "./fleet/change_kept.ts";
 import { countInstances, followService } from "./follow_service.ts";
 import { gapNote, gapOf } from "./gap_note.ts";
 import { warnOfNetwork, withNetwork } from "./network_notes.ts";
@@ -27,7 +29,7 @@ export function command(): AnyCommand {
       ["cell restart nucleus", "the agent executes its binary anew"],
     ],
     notes: "The agent keeps its pid and its workers: this is how a new binary is put to use\n" +
-      "(docs/operations.md).",
+      "(docs/operations.md). A service that the cluster keeps restarts on all nodes.",
   })
     .argument("<service>", "a deployed service, or nucleus", parseServiceName)
     .option("-d, --detach", "do not wait until it is done")
@@ -35,6 +37,7 @@ export function command(): AnyCommand {
     .action(async (service, { detach, on }) => {
       await using nucleus = await connectNucleus({ node: on });
       if (service === NUCLEUS) return await restartNucleus(nucleus, on, detach === true);
+      if (await meansCluster(nucleus, service, on)) return await restartKept(nucleus, service, detach);
       await sayingWhere(service, on, () => nucleus.restart(service));
       if (detach) return say(`${service}: restarting${onNode(on)}`);
       const last = await followService(nucleus, service);

@@ -2,6 +2,8 @@ import { connectNucleus } from "../lib/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import type { Program } from "./commands.ts";
 import { dismissRole } from "./dismiss_role.ts";
+import { meansCluster } from "./fleet/ask_fleet.ts";
+import { removeKept } from "./fleet/change_kept.ts";
 import { ON_NODE, onNode } from "./on_node.ts";
 import { parseDeployedName } from "./service_name.ts";
 import { say } from "./stderr.ts";
@@ -20,12 +22,14 @@ export function command(program: Program): AnyCommand {
       ["cell rm hello --species a7474d0577529b8c", "one of several"],
       ["cell stop hello", "stop it, but keep it deployed"],
     ],
+    notes: "A service that the cluster keeps is removed from all nodes.",
   })
     .argument("<service>", "a deployed service", parseDeployedName)
     .option("--species <species>", "only the releases of this species, see `cell status`", parseSpecies)
     .option("--on <node>", ON_NODE)
     .action(async (service, { species, on }) => {
       await using nucleus = await connectNucleus({ node: on });
+      if (await meansCluster(nucleus, service, on)) return await removeKept(nucleus, service, species);
       if (species === undefined) await dismissRole(program, nucleus, service, on);
       await sayingWhere(service, on, () => nucleus.remove(service, species));
       say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);

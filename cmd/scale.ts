@@ -4,6 +4,8 @@ import { type AnyCommand, createCommand } from "./command.ts";
 import type { Program } from "./commands.ts";
 import { parseInstances } from "./count.ts";
 import { dismissRole } from "./dismiss_role.ts";
+import { meansCluster } from "./fleet/ask_fleet.ts";
+import { scaleKept } from "./fleet/change_kept.ts";
 import { countInstances, followService } from "./follow_service.ts";
 import { ON_NODE, onNode, onOption } from "./on_node.ts";
 import { boundsText, scalingLines } from "./scaling_lines.ts";
@@ -24,6 +26,7 @@ export function command(program: Program): AnyCommand {
       ["cell scale hello --auto", "follows its targets in cell.toml again"],
       ["cell scale hello --why", "the load, the target, the last decisions"],
     ],
+    notes: "For a service that the cluster keeps, the count is that of all nodes together.",
   })
     .argument("<service>", "a deployed service", parseDeployedName)
     .argument("[count]", "how many instances; it ends scaling by load", parseInstances)
@@ -43,6 +46,10 @@ export function command(program: Program): AnyCommand {
       if (json && !why) throw new UsageError("--json belongs to --why");
       if (count === undefined) return await (why ? explain(service, on, json) : free(service, on));
       await using nucleus = await connectNucleus({ node: on });
+      if (await meansCluster(nucleus, service, on)) {
+        await scaleKept(nucleus, service, count, detach);
+        return await tellIfFixed(nucleus, service, on);
+      }
       // With none, a role is only stopped: its instances come back.
       if (count > 0) await dismissRole(program, nucleus, service, on, count);
       await sayingWhere(service, on, () => nucleus.scale(service, count));

@@ -1,8 +1,10 @@
 import type { NodeStatus, ServiceStatus } from "../lib/agent_api/mod.ts";
-import { connectNucleus } from "../lib/agent_client/mod.ts";
+import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { formatDuration } from "./duration_text.ts";
+import { askFleet } from "./fleet/ask_fleet.ts";
+import { fleetLines } from "./fleet/fleet_lines.ts";
 import { networkNotes } from "./network_notes.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
@@ -27,6 +29,7 @@ export function command(): AnyCommand {
     description: "Show the agent of this home and the services that are deployed.",
     examples: [
       ["cell status", "the node, then its services"],
+      ["cell status --all", "the services that the cluster keeps"],
       ["cell status --json", "one object with all of it"],
       [`cell status --json | jq -r '.services[].name'`, "only the names"],
     ],
@@ -35,16 +38,25 @@ export function command(): AnyCommand {
       "is being started and becomes active when it has proved healthy.\n" +
       "Exit code 3 when no agent runs. For the instances: `cell ps`.",
   })
+    .option("-a, --all", "the kept services and the nodes of the whole cluster")
     .option("--on <node>", "the agent of another node of the cluster: its name or id")
     .option("--json", "print one object")
-    .action(async ({ on, json }) => {
+    .action(async ({ all, on, json }) => {
       await using nucleus = await connectNucleus({ node: on });
+      if (all) return await showFleet(nucleus, json);
       const status = await nucleus.status();
       if (json) return await printJson(status);
       const style = stdoutStyle();
       await printLines(statusLines(status, stdoutWidth(), style));
       if (status.services.length === 0) say("nothing is deployed; `cell deploy FILE` deploys a service");
     });
+}
+
+async function showFleet(nucleus: NucleusClient, json: true | undefined): Promise<void> {
+  const fleet = await askFleet(nucleus);
+  if (json) return await printJson(fleet);
+  await printLines(fleetLines(fleet, stdoutStyle()));
+  if (fleet.services.length === 0) say("no service is kept; `cell deploy FILE --keep 2` keeps one");
 }
 
 /** What `cell status` prints. */

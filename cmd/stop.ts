@@ -1,5 +1,7 @@
 import { connectNucleus } from "../lib/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
+import { meansCluster } from "./fleet/ask_fleet.ts";
+import { stopKept } from "./fleet/change_kept.ts";
 import { followService } from "./follow_service.ts";
 import { ON_NODE, onNode } from "./on_node.ts";
 import { parseDeployedName } from "./service_name.ts";
@@ -17,12 +19,14 @@ export function command(): AnyCommand {
       ["cell scale hello 0", "none either, but a call starts one"],
       ["cell rm hello", "stop it and forget it"],
     ],
+    notes: "A service that the cluster keeps stops on all nodes.",
   })
     .argument("<service>", "a deployed service", parseDeployedName)
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
     .action(async (service, { detach, on }) => {
       await using nucleus = await connectNucleus({ node: on });
+      if (await meansCluster(nucleus, service, on)) return await stopKept(nucleus, service, detach);
       await sayingWhere(service, on, () => nucleus.stop(service));
       if (!detach) await followService(nucleus, service);
       say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}`);

@@ -13,11 +13,15 @@ export function command(): AnyCommand {
       ["cell swap hello new.ts --canary 5%", "try it on a few calls first"],
       ["cell swap hello v2.ts --parallel", "both species, each for its own"],
     ],
+    notes: "A service that the cluster keeps is replaced on all nodes: on 1, then 2, 4, ...",
   })
     .argument("<service>", "", parseDeployedName)
     .argument("<path>");
   return addReleaseOptions(swap).action(async (name: string, path: string, options: ReleaseOptions) => {
+    const release = { mode: "swap", source: path, name } as const;
+    const { isForCluster, keepRelease } = await import("./fleet/keep_release.ts");
+    if (await isForCluster(release, options)) return await keepRelease(release, options);
     const { releaseFile } = await import("./release_file.ts");
-    await releaseFile({ mode: "swap", source: path, name }, options);
+    await releaseFile(release, options);
   });
 }

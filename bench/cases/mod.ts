@@ -1,7 +1,7 @@
 /**
  * The cases, in the order of a first look: how it starts, how fast it answers, how much it does, the same over
  * shared memory, what it costs at rest; then
- * what an agent adds: waking, deploying, a fleet, and what may happen to instances without a caller noticing.
+ * what an agent adds: waking, deploying, a crowd, and what may happen to instances without a caller noticing.
  * Each has its file; what a case starts as a process of its own lies in `floor/` (the least that Bun can do), `load/`
  * (our client) and `peers/` (other frameworks). A case asks for nothing that a user would not have: the compiled
  * executable, a service file, and the client that a service gets.
@@ -11,11 +11,12 @@ import { CLIENT_CASES } from "./clients/mod.ts";
 import { CLUSTER_CASES } from "./cluster/mod.ts";
 import { codec } from "./codec.ts";
 import { CONSENSUS_CASES } from "./consensus/mod.ts";
+import { crowd } from "./crowd.ts";
 import { deploy } from "./deploy.ts";
 import { DHT_CASES } from "./dht/mod.ts";
 import { discovery } from "./discovery.ts";
 import { firstCall } from "./first_call.ts";
-import { fleet } from "./fleet.ts";
+import { FLEET_CASES } from "./fleet/mod.ts";
 import { gateway } from "./gateway.ts";
 import { idle } from "./idle.ts";
 import { kill, scale, swap } from "./no_failed_call.ts";
@@ -44,13 +45,14 @@ export const CASES: readonly Case[] = [
   idle,
   wake,
   deploy,
-  fleet,
+  crowd,
   swap,
   scale,
   kill,
   ...ROUTING_CASES,
   ...VIVALDI_CASES,
   ...CLUSTER_CASES,
+  ...FLEET_CASES,
   ...CONSENSUS_CASES,
   discovery,
   traces,

@@ -46,10 +46,15 @@ const CHECKS: readonly Check[] = [
 /** A check that takes longer has found something that hangs. */
 const CHECK_TIMEOUT_MS = 10 * SECOND;
 
-/** Runs every check; a check that throws or hangs has failed. Those that need a home which cannot be used say no more. */
-export async function* examineMachine(): AsyncGenerator<Finding & { name: string }, void, void> {
+/**
+ * Runs every check, then the `further` ones; a check that throws or hangs has failed. Checks that need a home which cannot be
+ * used say no more.
+ */
+export async function* examineMachine(
+  further: readonly Check[] = [],
+): AsyncGenerator<Finding & { name: string }, void, void> {
   let hasHome = true;
-  for (const check of CHECKS) {
+  for (const check of [...CHECKS, ...further]) {
     const finding = await runCheck(check, hasHome);
     if (check === HOME) hasHome = finding.status !== "fail";
     yield { name: check.name, ...finding };

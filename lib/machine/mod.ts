@@ -17,7 +17,7 @@
  * work, are there enough file descriptors? A check puts back everything that it changes, never throws, and says what to
  * do when it fails. A check that can only guess warns. Only what keeps a service from working is a failure.
  */
-export { type Finding, type FindingStatus } from "./finding.ts";
+export { type Check, type Finding, type FindingStatus, ok, warn } from "./finding.ts";
 export { examineMachine } from "./examine.ts";
 export { mergeProcesses, type ProcessState, type ServiceProcess } from "./service_processes.ts";
 export { DurationSum } from "./duration_sum.ts";

@@ -22,14 +22,14 @@ const AGENT_CORE_PERCENT_MAX = 2;
 const REFERENCE = "idle Moleculer node";
 
 /** Two hundred instances of one service that nobody calls, and the agent that they report to. */
-export const fleet: Case = {
-  name: "fleet",
+export const crowd: Case = {
+  name: "crowd",
   summary:
     `${INSTANCES} idle instances: memory of each, memory and CPU of the agent (Linux; 2 GB free; needs the peers)`,
   needsBinary: true,
   async measure(context) {
     if (process.platform !== "linux") {
-      throw new CellError("FAILED_PRECONDITION", "the fleet case reads /proc: Linux only");
+      throw new CellError("FAILED_PRECONDITION", "the crowd case reads /proc: Linux only");
     }
     await installPeers(context.progress);
     const home = await AgentHome.up(context);
@@ -42,10 +42,10 @@ export const fleet: Case = {
 
     const instances = await home.pidsUp(INSTANCES);
     const agentShare = coreShare(() => readOwnCosts(agent).cpuMs);
-    const fleetShare = coreShare(() => instances.reduce((sum, pid) => sum + readCosts(pid).cpuMs, 0));
+    const crowdShare = coreShare(() => instances.reduce((sum, pid) => sum + readCosts(pid).cpuMs, 0));
     const moleculerShare = coreShare(() => readCosts(moleculer.pid).cpuMs);
     await Bun.sleep(WINDOW_MS);
-    const [agentPercent, fleetPercent, moleculerPercent] = [agentShare(), fleetShare(), moleculerShare()];
+    const [agentPercent, crowdPercent, moleculerPercent] = [agentShare(), crowdShare(), moleculerShare()];
 
     await assertAllReported(home);
     const eachMb = instances.map((pid) => readCosts(pid).privateBytes / MEGABYTE);
@@ -70,7 +70,7 @@ export const fleet: Case = {
       {
         metric: "CPU of an instance, mean",
         unit: "% of a core",
-        value: fleetPercent / INSTANCES,
+        value: crowdPercent / INSTANCES,
         reference: REFERENCE,
         referenceValue: moleculerPercent,
       },
@@ -85,7 +85,7 @@ function coreShare(readCpuMs: () => number): () => number {
   return () => ((readCpuMs() - before) * 100) / (performance.now() - startedAt);
 }
 
-/** A fleet that says nothing costs its agent nothing. */
+/** A crowd that says nothing costs its agent nothing. */
 async function assertAllReported(home: AgentHome): Promise<void> {
   await home.pidsUp(INSTANCES);
   const silent = (await home.instances()).filter(({ load }) => load === null);

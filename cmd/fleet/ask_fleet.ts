@@ -1,0 +1,72 @@
+import type { FleetStatus, KeptService } from "../../lib/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/agent_client/mod.ts";
+import { CellError, didYouMean } from "../../lib/base/mod.ts";
+import { UsageError } from "../usage_error.ts";
+
+/** The kept service of this name; null if the name is not kept, or the agent is too old to keep any. */
+export async function findKept(nucleus: NucleusClient, service: string): Promise<KeptService | null> {
+  try {
+    return await nucleus.kept(service);
+  } catch (error) {
+    if (isTooOld(error)) return null;
+    throw error;
+  }
+}
+
+/**
+ * Whether a command about `service` means the cluster. `nucleus` is the agent that it goes to. Throws UsageError for a kept
+ * service with `--on`: the command would act on all nodes, and the user has named one.
+ */
+export async function meansCluster(nucleus: NucleusClient, service: string, on: string | undefined): Promise<boolean> {
+  if (await findKept(nucleus, service) === null) return false;
+  if (on === undefined) return true;
+  throw new UsageError(
+    `${service} is kept by the cluster, so this is done on all nodes: leave out --on. ` +
+      `To take it off one node: cell move ${service} ${on} NODE, or cell drain ${on}`,
+  );
+}
+
+/** The kept service of this name. Throws NOT_FOUND with near names, or with the way to keep one that was deployed by hand. */
+export async function requireKept(nucleus: NucleusClient, service: string): Promise<KeptService> {
+  const { services } = await askFleet(nucleus);
+  const found = services.find(({ name }) => name === service);
+  if (found !== undefined) return found;
+  const [status, running] = await Promise.all([nucleus.status(), nucleus.services()]);
+  const advice = running.includes(service) || status.services.some(({ name }) => name === service)
+    ? ` It was deployed by hand; cell deploy FILE --name ${service} --keep COUNT hands it to the cluster.`
+    : didYouMean(service, services.map(({ name }) => name)) || " cell status --all lists those that it keeps.";
+  throw new CellError("NOT_FOUND", `the cluster keeps no service named ${service}.${advice}`);
+}
+
+/** All kept services and nodes. Throws FAILED_PRECONDITION if the agent is too old to keep any. */
+export async function askFleet(nucleus: NucleusClient): Promise<FleetStatus> {
+  try {
+    return await nucleus.fleet();
+  } catch (error) {
+    throw isTooOld(error) ? tooOldError(await nucleus.status()) : error;
+  }
+}
+
+/** Connects to the agent of this node, or of `node`, and sees that it can keep services. Throws like `askFleet`. */
+export async function connectFleet(node?: string): Promise<NucleusClient> {
+  const nucleus = await connectNucleus({ node });
+  try {
+    await askFleet(nucleus);
+    return nucleus;
+  } catch (error) {
+    await nucleus.close();
+    throw error;
+  }
+}
+
+/** An agent of an earlier version has no such method. */
+function isTooOld(error: unknown): boolean {
+  return error instanceof CellError && (error.code === "NOT_FOUND" || error.code === "UNIMPLEMENTED");
+}
+
+function tooOldError({ node }: { node: string }): CellError {
+  return new CellError(
+    "FAILED_PRECONDITION",
+    `the agent of ${node} is too old for kept services. Install this binary there, then: cell restart nucleus`,
+  );
+}

@@ -1,0 +1,50 @@
+import type { HolderState, KeptHolder, KeptService } from "../../lib/agent_api/mod.ts";
+import { nameList, nodesText } from "../name_list.ts";
+
+/** `2 of 3 up`, or `3 up, 2 wanted` while surplus instances wait for their end. */
+export function upText({ up, wanted }: KeptService): string {
+  return up > wanted ? `${up} up, ${wanted} wanted` : `${up} of ${wanted} up`;
+}
+
+/** The holders in one of these states. */
+export function holdersIn({ holders }: KeptService, ...states: HolderState[]): KeptHolder[] {
+  return holders.filter(({ state }) => states.includes(state));
+}
+
+/** The names of the nodes on which instances answer. */
+export function answeringNodes({ holders }: KeptService): string[] {
+  return holders.filter(({ up }) => up > 0).map(({ node }) => node);
+}
+
+/** One line of progress: `hello: release 2, 3 of 3 up, 1 of 3 nodes done, starting on bob and cid`. */
+export function progressText(kept: KeptService): string {
+  const chosen = kept.holders.filter(({ wanted }) => wanted > 0);
+  const where = (state: HolderState): string[] => {
+    const nodes = holdersIn(kept, state).map(({ node }) => node);
+    return nodes.length === 0 ? [] : [`${state} on ${nameList(nodes)}`];
+  };
+  const parts = [
+    upText(kept),
+    ...(kept.undone === null || kept.isRollingOut ? [] : [`release ${kept.undone.release} is undone`]),
+    ...(kept.isRollingOut ? [`${holdersIn(kept, "up").length} of ${chosen.length} nodes done`] : []),
+    ...where("starting"),
+    ...where("leaving"),
+  ];
+  return `${kept.name}: ${parts.join(", ")}`;
+}
+
+/** A sentence about what answers after a release was undone. */
+export function survivorText(kept: KeptService): string {
+  const nodes = answeringNodes(kept);
+  const total = kept.holders.filter(({ wanted, up }) => wanted > 0 || up > 0).length;
+  if (nodes.length > 0) return `the old release answers on ${nodesText(nodes, total)}`;
+  if (kept.release === null) return "it has no earlier release, so nothing of it runs";
+  if (kept.isStopped) return `release ${kept.release} stays stopped`;
+  const isAsleep = holdersIn(kept, "up").length > 0;
+  return `release ${kept.release} ${isAsleep ? "sleeps until it is called" : "does not answer yet"}`;
+}
+
+/** Why a holder does not run the current release: `cid: the disk is full`. */
+export function holderText({ node, state, reason }: KeptHolder): string {
+  return `${node}: ${reason ?? (state === "missing" ? "it does not answer" : state)}`;
+}
