@@ -14,13 +14,12 @@ export interface OverviewSources {
   readonly catalog: readonly CatalogInstance[];
   readonly kept: readonly KeptService[];
   readonly rttMs: ReadonlyMap<string, number>;
-  readonly hasAgent: boolean;
   usualP99Micros(service: string): number | undefined;
 }
 
 /** The cluster as a viewer sees it who may see these services. The agents are shown as nodes, not as a service. */
 export function buildOverview(sources: OverviewSources, maySee: (service: string) => boolean): Overview {
-  const { nodes, catalog, hasAgent } = sources;
+  const { nodes, catalog } = sources;
   const kept = new Map(sources.kept.filter(({ name }) => maySee(name)).map((service) => [service.name, service]));
   const isShown = ({ service }: { service: string }) => service !== NUCLEUS && maySee(service);
   // The cluster has replaced the replicas of a failed node once that node is no holder any more.
@@ -39,10 +38,10 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
   const names = [...new Set([...places.keys(), ...kept.keys()])].sort();
 
   const troubles = [
-    ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places, hasAgent))
+    ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places))
       .filter(({ service }) => service === null || (maySee(service) && !kept.has(service))),
     ...[...kept.values()].flatMap(keptTroubles),
-    ...names.flatMap((name) => instanceTroubles(name, rows.get(name) ?? [], nodes)),
+    ...names.flatMap((name) => instanceTroubles(name, rows.get(name) ?? [], places.get(name) ?? [], nodes)),
     ...names.flatMap((name) =>
       callTroubles(name, { now: now.get(name) ?? [], lately: lately.get(name) ?? [] }, sources.usualP99Micros(name))
     ),
@@ -79,16 +78,16 @@ function serviceRow(name: string, { rows, places: reported, work, kept, troubles
   const places = [...reported, ...emptyPlaces(kept, reported)];
   const sum = (key: "up" | "wanted") => places.reduce((total, place) => total + place[key], 0);
   const [up, wanted] = [sum("up"), kept === undefined ? sum("wanted") : kept.isStopped ? 0 : kept.wanted];
-  const isLacking = places.some(({ state }) => state === "lost");
+  const isLacking = places.some(({ state }) => state === "lost" || state === "unknown");
   return {
     name,
     level: worst(isLacking ? "warn" : up > 0 ? "ok" : "off", troubles),
     up,
     wanted,
     keep: kept === undefined ? null : String(kept.keep),
-    notes: kept?.notes ?? [],
+    notes: [...(kept?.isRollingOut ? [`release ${kept.release} rolls out`] : []), ...kept?.notes ?? []],
     ...withOlderPercentiles(ratesOf(work), rows),
-    places: places.map(({ service: _, ...place }) => ({
+    places: places.map(({ service: _, reason: __, ...place }) => ({
       ...place,
       level: worst(place.level, troubles.filter(({ nodes }) => nodes.includes(place.node))),
     })),
@@ -106,7 +105,7 @@ function emptyPlaces(kept: KeptService | undefined, reported: readonly Place[]):
     wanted > 0 && reported.every((place) => place.node !== node)
   );
   return (holders ?? []).map(({ node, state, wanted }) => (
-    { service: kept!.name, node, state, level: "off", up: 0, wanted, releases: [] }
+    { service: kept!.name, node, state, level: "off", up: 0, wanted, releases: [], reason: null }
   ));
 }
 

@@ -17,7 +17,7 @@ const FAULTS: ReadonlySet<string> = new Set([
 ]);
 /** From this share of faults on a service, or one of its instances, is in trouble. */
 export const FAULT_SHARE_WARN = 0.01;
-export const FAULT_SHARE_BAD = 0.05;
+const FAULT_SHARE_BAD = 0.05;
 /** A service is slow when its p99 is this many times the usual one, and this much longer, in this many calls. */
 const SLOW_FACTOR = 4;
 const SLOW_MICROS_MIN = 100_000;

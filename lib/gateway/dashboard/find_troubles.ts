@@ -1,5 +1,5 @@
 import type { KeptService } from "../../agent_api/mod.ts";
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { MINUTE } from "../../base/mod.ts";
 import type { NodeFacts } from "../survey/mod.ts";
 import type { Place, PlacedInstance } from "./instance_rows.ts";
 import type { Trouble } from "./overview_types.ts";
@@ -7,8 +7,6 @@ import { countText, durationText } from "./page/figure_text.ts";
 
 /** An instance that crashed and came back is worth a look for this long. */
 const RESTART_SHOWN_MS = 1 * MINUTE;
-/** A look may fail once, as while an agent restarts. */
-const UNANSWERED_MS = 3 * SECOND;
 const HEADLINES: { readonly [state: string]: string } = {
   "crash-looping": "crashes again and again",
   down: "is down",
@@ -17,8 +15,8 @@ const HEADLINES: { readonly [state: string]: string } = {
 };
 
 /** The troubles of a node as a whole. `places` are the services there that the viewer may see. */
-export function nodeTroubles(facts: NodeFacts, places: readonly Place[], hasAgent: boolean): Trouble[] {
-  const { member: { name, state, sinceMs, isSelf }, report, error, reportAgeMs } = facts;
+export function nodeTroubles(facts: NodeFacts, places: readonly Place[]): Trouble[] {
+  const { member: { name, state, sinceMs }, report, error, isSilent } = facts;
   const trouble = (
     level: Trouble["level"],
     headline: string,
@@ -31,13 +29,7 @@ export function nodeTroubles(facts: NodeFacts, places: readonly Place[], hasAgen
     return trouble("bad", "has failed", `No sign of life for ${durationText(sinceMs)}.${ran}`);
   }
   if (state === "suspect") return trouble("warn", "does not answer", "The other nodes suspect that it has failed.");
-  if (error !== undefined) {
-    const isSilent = error.code !== "PERMISSION_DENIED" && reportAgeMs >= UNANSWERED_MS;
-    return isSilent ? trouble("warn", "does not answer", error.message) : [];
-  }
-  if (isSelf && !hasAgent && places.length > 0 && report?.readings.some(({ instance }) => instance.includes("@"))) {
-    return trouble("warn", "has no agent", "Nothing starts its instances again. cell up starts the agent.");
-  }
+  if (isSilent) return trouble("warn", "does not answer", error?.message ?? null);
   const services = new Set(report?.services.map((service) => service.name));
   return (report?.problems ?? []).flatMap((line) => {
     const [, first = "", rest] = /^([a-z0-9-]+)(?:: (.*)|@\d+ | is )/s.exec(line) ?? [];
@@ -52,6 +44,7 @@ export function nodeTroubles(facts: NodeFacts, places: readonly Place[], hasAgen
 export function instanceTroubles(
   service: string,
   rows: readonly PlacedInstance[],
+  places: readonly Place[],
   nodes: readonly NodeFacts[],
 ): Trouble[] {
   const about = (some: readonly PlacedInstance[]) => ({
@@ -72,6 +65,12 @@ export function instanceTroubles(
   if (lost.length > 0 && lost.length === rows.length) {
     troubles.push({ level: "bad", ...about(lost), headline: "has lost all its instances", detail: null });
   }
+  const bare = places.filter(({ state }) => state === "down" || state === "degraded");
+  if (bare.length > 0 && troubles.length === 0 && !rows.some(({ state }) => state === "starting")) {
+    const { state, reason } = bare[0]!;
+    const place = { service, nodes: bare.map(({ node }) => node), instances: [] };
+    troubles.push({ level: isUp ? "warn" : "bad", ...place, headline: HEADLINES[state]!, detail: reason });
+  }
   const restartedMs = ({ node, instance }: PlacedInstance): number =>
     nodes.find(({ member }) => member.name === node)?.restartedMs.get(instance) ?? Infinity;
   const restarted = rows.filter((row) => row.level !== "bad" && restartedMs(row) < RESTART_SHOWN_MS);
@@ -83,8 +82,10 @@ export function instanceTroubles(
 }
 
 /** The trouble of a kept service that is not as it was asked for. */
-export function keptTroubles({ name, up, wanted, isStopped, holders, problems }: KeptService): Trouble[] {
-  if (problems.length === 0) return [];
+export function keptTroubles(kept: KeptService): Trouble[] {
+  const { name, up, wanted, isStopped, isRollingOut, holders, problems } = kept;
+  // A roll-out is itself the first line. Alone it is no trouble.
+  if (problems.length <= Number(isRollingOut)) return [];
   const missing = isStopped ? 0 : wanted - up;
   return [{
     level: missing > 0 ? "bad" : "warn",

@@ -1,11 +1,8 @@
 import type { CatalogInstance } from "../../agent_api/mod.ts";
-import { SECOND } from "../../base/mod.ts";
 import { figuresOf } from "../../machine/mod.ts";
 import type { NodeFacts, NodeReport } from "../survey/mod.ts";
 import type { InstanceRow, Level, PlaceRow } from "./overview_types.ts";
 
-/** A busy process misses one look. One that has missed them for this long hangs. */
-const SILENT_MS = 2 * SECOND;
 const LEVELS: { readonly [state: string]: Level } = {
   up: "ok",
   starting: "off",
@@ -14,13 +11,14 @@ const LEVELS: { readonly [state: string]: Level } = {
   stopped: "off",
   degraded: "warn",
   silent: "warn",
+  unknown: "warn",
 };
 const NO_WORK = { callsPerSecond: 0, errorsPerSecond: 0, p50Micros: null, p99Micros: null };
 
 /** The row of an instance, and its service. */
 export type PlacedInstance = InstanceRow & { readonly service: string };
-/** The row of a place, and its service. */
-export type Place = PlaceRow & { readonly service: string };
+/** The row of a place, its service, and the reason that its agent gives for its state. */
+export type Place = PlaceRow & { readonly service: string; readonly reason: string | null };
 
 /** The instances of one node. Without a report they are those of `catalog`, which has all nodes. */
 export function instanceRows(facts: NodeFacts, catalog: readonly CatalogInstance[]): PlacedInstance[] {
@@ -32,12 +30,14 @@ export function instanceRows(facts: NodeFacts, catalog: readonly CatalogInstance
       release,
     }))
     : reportedRows(facts, report);
-  if (state !== "failed") return rows;
-  return rows.map(({ service, instance, release }) => ({ ...unmeasured(service, instance, node, "lost"), release }));
+  const fate = fateOf(facts);
+  if (fate === undefined) return rows;
+  return rows.map(({ service, instance, release }) => ({ ...unmeasured(service, instance, node, fate), release }));
 }
 
 /** The services of one node: the deployed ones, asleep or not, and the ones of `cell run`. */
-export function placesOf({ member, report }: NodeFacts, rows: readonly PlacedInstance[]): Place[] {
+export function placesOf(facts: NodeFacts, rows: readonly PlacedInstance[]): Place[] {
+  const { member, report } = facts;
   if (member.state === "left") return [];
   const deployed = new Map(report?.services.map((status) => [status.name, status]));
   const running = Map.groupBy(rows, ({ service }) => service);
@@ -45,12 +45,26 @@ export function placesOf({ member, report }: NodeFacts, rows: readonly PlacedIns
     const [status, own] = [deployed.get(service), running.get(service) ?? []];
     const up = own.filter(({ state }) => state === "up").length;
     const isResting = status?.state === "idle" || status?.state === "stopped";
-    const state = member.state === "failed" && !isResting ? "lost" : status?.state ?? own[0]!.state;
+    const state = (isResting ? undefined : fateOf(facts)) ?? status?.state ?? own[0]!.state;
     const releases = status?.releases.map(({ number }) => number) ??
       [...new Set(own.flatMap((row) => row.release ?? []))];
     const wanted = isResting ? 0 : Math.max(status?.replicas ?? own.length, Math.min(1, own.length));
-    return { service, node: member.name, state, level: levelOf(state), up, wanted, releases };
+    return {
+      service,
+      node: member.name,
+      state,
+      level: levelOf(state),
+      up,
+      wanted,
+      releases,
+      reason: status?.reason ?? null,
+    };
   });
+}
+
+/** The state of everything on a node whose report does not hold any more. */
+function fateOf({ member: { state }, isSilent }: NodeFacts): "lost" | "unknown" | undefined {
+  return state === "failed" ? "lost" : isSilent ? "unknown" : undefined;
 }
 
 function reportedRows(facts: NodeFacts, { readings, instances, problems }: NodeReport): PlacedInstance[] {
@@ -60,7 +74,7 @@ function reportedRows(facts: NodeFacts, { readings, instances, problems }: NodeR
   return [...new Set([...known.keys(), ...live.keys()])].map((instance) => {
     const [reading, status] = [live.get(instance), known.get(instance)];
     const told = status?.state ?? "up";
-    const state = told === "up" && (facts.silentMs.get(instance) ?? 0) >= SILENT_MS ? "silent" : told;
+    const state = told === "up" && facts.silentInstances.has(instance) ? "silent" : told;
     const { cpuShare, ...rates } = figuresOf(work.get(instance) ?? []);
     // A worker of the released version has no buckets. Its heartbeat has the percentiles since its start.
     const load = reading?.counters?.totals === null && rates.callsPerSecond > 0 ? status?.load : undefined;

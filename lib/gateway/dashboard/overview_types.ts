@@ -29,7 +29,7 @@ export interface Trouble {
 export interface InstanceRow extends Rates {
   instance: string;
   node: string;
-  /** The state of `cell ps`, or "lost" on a node that has failed. */
+  /** The state of `cell ps`, "lost" on a node that has failed, or "unknown" on one that does not answer. */
   state: string;
   level: Level;
   reason: string | null;

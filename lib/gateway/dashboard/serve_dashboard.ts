@@ -50,10 +50,10 @@ export function serveDashboard({ routes, view, stopping }: Gateway, survey: Surv
     const watching = survey.watch();
     let steps = 0;
     const next = (): LiveLine => {
-      const { instances: catalog, hasAgent } = view.state;
+      const { instances: catalog } = view.state;
       const { kept, rttMs } = survey;
       const usualP99Micros = (service: string) => history.usualP99Micros(service);
-      const overview = buildOverview({ nodes: survey.nodes(), catalog, kept, rttMs, hasAgent, usualP99Micros }, maySee);
+      const overview = buildOverview({ nodes: survey.nodes(), catalog, kept, rttMs, usualP99Micros }, maySee);
       const part = history.since(steps, maySee);
       steps = history.steps;
       return { overview, history: part };

@@ -3,8 +3,8 @@ import { answerWithin, Bell, CellError, SECOND, toCellError } from "../../base/m
 import { followLogs } from "../../logs/mod.ts";
 import { distanceMs } from "../../vivaldi/mod.ts";
 import type { ClusterView } from "../cluster_view.ts";
-import { askDeployed, type NodeReport, NOTHING_DEPLOYED, readHere } from "./node_report.ts";
-import { type NodeFacts, NodeSurvey } from "./node_survey.ts";
+import { askDeployed, type Deployed, type NodeReport, NOTHING_DEPLOYED, readHere } from "./node_report.ts";
+import { type NodeFacts, NodeSurvey, SILENT_MS } from "./node_survey.ts";
 import { RemoteNode } from "./remote_node.ts";
 
 /** Between two looks at a node while a dashboard is open. */
@@ -14,9 +14,11 @@ const HERE_MS = 5 * SECOND;
 /** Between two looks at another node otherwise: one point of the graphs. */
 const THERE_MS = 10 * SECOND;
 /** Each costs a connection. Further nodes are shown as gossip knows them, without figures. */
-export const SURVEYED_NODES_MAX = 64;
+const SURVEYED_NODES_MAX = 64;
 /** The counters of this node's processes do not wait longer for an agent that hangs. */
-const AGENT_MS_MAX = 2 * SECOND;
+const AGENT_MS_MAX = 1 * SECOND;
+const AGENT_SILENT = "Its agent does not answer: cell logs nucleus";
+const AGENT_ABSENT = "Its agent does not run, so nothing starts its instances again: cell up";
 
 /** Hears of every report of this node. `ended` are the last readings of processes that are gone. */
 export type ReportListener = (report: NodeReport, ended: readonly ProcessReading[], nowMs: number) => void;
@@ -34,12 +36,15 @@ export class Survey {
   kept: readonly KeptService[] = [];
   /** By node id, the estimated round trip from this node. */
   rttMs: ReadonlyMap<string, number> = new Map();
-  readonly #here = new NodeSurvey(performance.now());
+  readonly #here = new NodeSurvey();
   readonly #others = new Map<string, Other>();
   readonly #listeners: ReportListener[] = [];
   readonly #wake = new Bell();
   #members: readonly Member[] = [];
   #watchers = 0;
+  #hadAgent = false;
+  /** Since when this node's agent has not answered. */
+  #agentAwayAtMs: number | undefined;
   #looking: Promise<NodeReport> | undefined;
   #nextLook: Promise<NodeReport> | undefined;
 
@@ -70,7 +75,7 @@ export class Survey {
     // The view keeps the age that a member's state had when it changed.
     const fresh = new Map(this.#members.map((member) => [`${member.id} ${member.state}`, member]));
     return this.view.state.members.map((member) => {
-      const survey = member.isSelf ? this.#here : this.#others.get(member.id)?.survey ?? new NodeSurvey(nowMs);
+      const survey = member.isSelf ? this.#here : this.#others.get(member.id)?.survey ?? new NodeSurvey();
       return survey.facts(fresh.get(`${member.id} ${member.state}`) ?? member, nowMs);
     });
   }
@@ -106,7 +111,7 @@ export class Survey {
         hereAtMs = nowMs;
         this.lookHere().catch((error: unknown) => this.#here.onError(toCellError(error)));
       }
-      for (const other of this.#reachable(nowMs)) {
+      for (const other of this.#reachable()) {
         if (!other.isAsked && isDue(other.askedAtMs, THERE_MS)) void this.#lookThere(other, nowMs);
       }
       await this.#wake.after(seen, this.stopping, isWatched ? WATCHED_MS : HERE_MS);
@@ -115,7 +120,7 @@ export class Survey {
   }
 
   /** Brings the list of other nodes up to date. A failed one stays in it: its last report tells what was lost. */
-  #reachable(nowMs: number): Other[] {
+  #reachable(): Other[] {
     const members = this.view.state.members.filter(({ isSelf, state }) => !isSelf && state !== "left");
     for (const [id, { remote }] of this.#others) {
       const member = members.find((one) => one.id === id);
@@ -124,7 +129,7 @@ export class Survey {
     }
     return members.filter(({ state }) => state !== "failed").flatMap(({ id }) => {
       if (!this.#others.has(id) && this.#others.size < SURVEYED_NODES_MAX) {
-        const survey = new NodeSurvey(nowMs);
+        const survey = new NodeSurvey();
         this.#others.set(id, { remote: new RemoteNode(id), survey, askedAtMs: -Infinity, isAsked: false });
       }
       return this.#others.get(id) ?? [];
@@ -134,6 +139,7 @@ export class Survey {
   async #lookThere(other: Other, nowMs: number): Promise<void> {
     other.isAsked = true;
     other.askedAtMs = nowMs;
+    other.survey.onAsked(nowMs);
     try {
       other.survey.onReport(await other.remote.report(), [], performance.now());
     } catch (error) {
@@ -148,19 +154,26 @@ export class Survey {
     const { live, ended } = await readHere();
     const nowMs = performance.now();
     const deployed = await asked;
+    const { hasAgent } = this.view.state;
+    // A node may do with `cell run` alone.
+    this.#hadAgent ||= hasAgent || live.some(({ service, instance }) => instance !== service);
+    this.#agentAwayAtMs = deployed === undefined && this.#hadAgent ? this.#agentAwayAtMs ?? nowMs : undefined;
+    const isAway = nowMs - (this.#agentAwayAtMs ?? nowMs) >= SILENT_MS;
     // An agent that hangs or restarts leaves its last word standing.
-    const { services, instances, problems } = deployed ?? this.#here.report ?? NOTHING_DEPLOYED;
-    const report = { services, instances, problems, readings: live };
+    const { services, instances, problems } = deployed ?? (hasAgent ? this.#here.report : undefined) ??
+      NOTHING_DEPLOYED;
+    const away = hasAgent ? AGENT_SILENT : AGENT_ABSENT;
+    const report = { services, instances, problems: isAway ? [away] : problems, readings: live };
     this.#here.onReport(report, ended, nowMs);
     for (const listener of this.#listeners) listener(report, ended, nowMs);
     return report;
   }
 
-  /** Undefined while an agent holds its name and is not connected. */
-  async #askAgent(): Promise<Omit<NodeReport, "readings"> | undefined> {
+  /** Undefined while no agent is connected. */
+  async #askAgent(): Promise<Deployed | undefined> {
     const { agent, state } = this.view;
     if (!state.hasAgent) this.kept = [];
-    if (agent === undefined) return state.hasAgent ? undefined : NOTHING_DEPLOYED;
+    if (agent === undefined) return undefined;
     const [deployed] = await Promise.all([
       askDeployed(agent),
       // An older agent lacks the last two.

@@ -1,10 +1,13 @@
 import type { Member, ProcessReading } from "../../agent_api/mod.ts";
-import { type CellError, MINUTE } from "../../base/mod.ts";
+import { type CellError, MINUTE, SECOND } from "../../base/mod.ts";
 import { RecentWork, type Work } from "../../machine/mod.ts";
 import type { NodeReport } from "./node_report.ts";
 
 /** A caller stays in the picture for this long after its last call, so that the picture stands still. */
 const CALL_REMEMBERED_MS = 10 * MINUTE;
+
+/** A look may fail or be late once, as while an agent restarts. */
+export const SILENT_MS = 2 * SECOND;
 
 /** A service that has called another one lately. */
 export interface Call {
@@ -17,12 +20,12 @@ export interface NodeFacts {
   readonly member: Member;
   /** The last one, also of a node that has failed since. Undefined before the first. */
   readonly report: NodeReport | undefined;
-  /** The time since that report, or since the survey of the node began. */
-  readonly reportAgeMs: number;
+  /** Its agent has left questions unanswered for a while, so the report may be untrue. */
+  readonly isSilent: boolean;
   /** Why the last look has failed. */
   readonly error: CellError | undefined;
-  /** By instance, for how long its process has not answered. */
-  readonly silentMs: ReadonlyMap<string, number>;
+  /** The instances whose processes have not answered for a while. */
+  readonly silentInstances: ReadonlySet<string>;
   /** By instance, the time since its agent had to start it again. */
   readonly restartedMs: ReadonlyMap<string, number>;
   readonly calls: readonly Call[];
@@ -38,17 +41,24 @@ export class NodeSurvey {
   #silentSince = new Map<string, number>();
   #restartedAt = new Map<string, number>();
   readonly #calls = new Map<string, Call & { atMs: number }>();
-
-  constructor(private reportedAtMs: number) {}
+  #silentInstances: ReadonlySet<string> = new Set();
+  /** When the oldest question without an answer was asked. */
+  #askedAtMs: number | undefined;
 
   get report(): NodeReport | undefined {
     return this.#report;
+  }
+
+  onAsked(nowMs: number): void {
+    this.#askedAtMs ??= nowMs;
   }
 
   /** `ended` are the last readings of processes that are gone. */
   onReport(report: NodeReport, ended: readonly ProcessReading[], nowMs: number): void {
     const silent = report.readings.filter(({ counters }) => counters === null);
     this.#silentSince = new Map(silent.map(({ instance }) => [instance, this.#silentSince.get(instance) ?? nowMs]));
+    const hung = [...this.#silentSince].filter(([, sinceMs]) => nowMs - sinceMs >= SILENT_MS);
+    this.#silentInstances = new Set(hung.map(([instance]) => instance));
     const restartsBefore = new Map(this.#report?.instances.map(({ instance, restarts }) => [instance, restarts]));
     this.#restartedAt = new Map(report.instances.flatMap(({ instance, restarts }) => {
       const atMs = restarts > (restartsBefore.get(instance) ?? restarts) ? nowMs : this.#restartedAt.get(instance);
@@ -60,24 +70,25 @@ export class NodeSurvey {
     for (const [key, { atMs }] of this.#calls) if (nowMs - atMs > CALL_REMEMBERED_MS) this.#calls.delete(key);
     this.#report = report;
     this.#error = undefined;
-    this.reportedAtMs = nowMs;
+    this.#askedAtMs = undefined;
   }
 
   onError(error: CellError): void {
     this.#error = error;
+    // A refusal is an answer.
+    if (error.code === "PERMISSION_DENIED") this.#askedAtMs = this.#report = undefined;
   }
 
   facts(member: Member, nowMs: number): NodeFacts {
-    const ages = (times: Map<string, number>, untilMs: number) =>
-      new Map([...times].map(([instance, atMs]) => [instance, untilMs - atMs]));
-    const isCurrent = this.#error === undefined && member.state !== "failed" && member.state !== "left";
+    const isSilent = nowMs - (this.#askedAtMs ?? nowMs) >= SILENT_MS;
+    const isCurrent = !isSilent && this.#error === undefined && member.state !== "failed" && member.state !== "left";
     return {
       member,
       report: this.#report,
-      reportAgeMs: nowMs - this.reportedAtMs,
+      isSilent,
       error: this.#error,
-      silentMs: ages(this.#silentSince, this.reportedAtMs),
-      restartedMs: ages(this.#restartedAt, nowMs),
+      silentInstances: this.#silentInstances,
+      restartedMs: new Map([...this.#restartedAt].map(([instance, atMs]) => [instance, nowMs - atMs])),
       calls: [...this.#calls.values()],
       work: (spanMs) => isCurrent ? this.#work.last(spanMs) : [],
     };

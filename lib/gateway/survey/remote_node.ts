@@ -4,7 +4,7 @@ import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats } from "./node_report.ts";
 
 /** A node that takes longer for a report does not answer. */
-export const REPORT_MS_MAX = 3 * SECOND;
+const REPORT_MS_MAX = 3 * SECOND;
 /** An agent follows 64 logs at once. Half of them are left to `cell logs`. */
 const FOLLOWED_LOGS_MAX = 32;
 

@@ -1,10 +1,11 @@
 /** The page's state and its events. Every event changes the state and draws all of it again. */
 import type { LiveLine, LogBatch } from "../overview_types.ts";
 import { show } from "./elements.ts";
+import { type Graphs, withHistory } from "./graph_points.ts";
 import { iconUrl } from "./level_marks.ts";
 import { followLines } from "./live_lines.ts";
 import { withBatch } from "./log_view.ts";
-import { type Graphs, type PageState, withHistory } from "./page_state.ts";
+import type { PageState } from "./page_state.ts";
 import { pageView } from "./page_view.ts";
 import { needsToken, verdictOf } from "./verdict_view.ts";
 
@@ -73,7 +74,8 @@ function draw(): void {
 
 /** The token is kept for this tab only. */
 function connect(given?: string | null): void {
-  token = stored("sessionStorage", TOKEN_KEY, given);
+  // A header takes only these characters, and a pasted token often brings others along.
+  token = stored("sessionStorage", TOKEN_KEY, given && given.replace(/[^!-~]/g, ""));
   state.hasToken = token !== undefined;
   stopLive();
   stopLive = followLines<LiveLine>({ url: "_cell/live", token, silentMs: LIVE_SILENT_MS }, {
@@ -135,8 +137,7 @@ addEventListener("click", ({ target }) => {
 });
 addEventListener("submit", (event) => {
   event.preventDefault();
-  // A header takes only these characters, and a pasted token often brings others along.
-  connect(find<HTMLInputElement>("#token")!.value.replace(/[^!-~]/g, ""));
+  connect(find<HTMLInputElement>("#token")!.value);
 });
 addEventListener("input", ({ target }) => {
   const { id, value } = target as HTMLInputElement;
@@ -177,4 +178,7 @@ document.addEventListener("visibilitychange", () => {
 
 setTheme(stored("localStorage", THEME_KEY));
 draw();
-connect();
+// A token may come in the address, as for a screen on a wall. It must not stay in the browser's history.
+const given = new URLSearchParams(location.search).get("token") ?? undefined;
+if (given !== undefined) history.replaceState(null, "", location.pathname + location.hash);
+connect(given);

@@ -1,17 +1,12 @@
-import type { HistoryPart, LogBatch, Overview, Point } from "../overview_types.ts";
+import type { LogBatch, Overview } from "../overview_types.ts";
 import type { Shape } from "./elements.ts";
+import type { Graphs } from "./graph_points.ts";
 
 /** Why the page shows nothing new. */
 export interface Outage {
   /** The status of the gateway's refusal; undefined when it does not answer. */
   readonly status: number | undefined;
   readonly message: string;
-}
-
-/** The graphs of all services. */
-export interface Graphs {
-  readonly stepMs: number;
-  readonly points: ReadonlyMap<string, readonly Point[]>;
 }
 
 /** Everything that the views show. */
@@ -41,11 +36,3 @@ export interface LogState extends Pick<LogBatch, "skipped" | "unfollowed"> {
   outage: Outage | undefined;
 }
 
-/** The graphs with the points of one more line. */
-export function withHistory(graphs: Graphs, { stepMs, pointsMax, points }: HistoryPart): Graphs {
-  if (points.length === 0) return { ...graphs, stepMs };
-  const longer = points.map(([name, added]) =>
-    [name, [...graphs.points.get(name) ?? [], ...added].slice(-pointsMax)] as const
-  );
-  return { stepMs, points: new Map(longer) };
-}

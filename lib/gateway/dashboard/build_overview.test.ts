@@ -1,0 +1,174 @@
+import { expect, test } from "bun:test";
+import type { KeptService, MemberState } from "../../agent_api/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import { type FakeCalls, fakeReading, withoutBuckets } from "../../machine/testing/fake_reading.ts";
+import type { NodeReport } from "../survey/mod.ts";
+import { NodeSurvey } from "../survey/node_survey.ts";
+import { fakeKept, fakeMember, fakeReport } from "../survey/testing/fake_node.ts";
+import { buildOverview } from "./build_overview.ts";
+import type { Overview } from "./overview_types.ts";
+
+/** The nodes pi and vps, which report once a second. */
+class Scene {
+  readonly surveys = { pi: new NodeSurvey(), vps: new NodeSurvey() };
+  vpsState: MemberState = "alive";
+  kept: KeptService[] = [];
+  usualP99Micros: number | undefined;
+  second = 0;
+
+  /** A node without a function is asked and does not answer. */
+  run(seconds: number, reports: { [node in "pi" | "vps"]?: (second: number) => NodeReport }): this {
+    for (const end = this.second + seconds; this.second < end;) {
+      this.second++;
+      for (const node of ["pi", "vps"] as const) {
+        this.surveys[node].onAsked(this.second * 1000);
+        if (reports[node] !== undefined) {
+          this.surveys[node].onReport(reports[node](this.second), [], this.second * 1000);
+        }
+      }
+    }
+    return this;
+  }
+
+  overview(maySee: (service: string) => boolean = () => true): Overview {
+    const members = [fakeMember("pi"), fakeMember("vps", this.vpsState)];
+    const nodes = members.map((member) => this.surveys[member.name as "pi"].facts(member, this.second * 1000));
+    const usualP99Micros = () => this.usualP99Micros;
+    return buildOverview({ nodes, catalog: [], kept: this.kept, rttMs: new Map(), usualP99Micros }, maySee);
+  }
+
+  troubles(): string[] {
+    return this.overview().troubles.map(({ level, service, nodes, headline, detail }) =>
+      `${level}: ${service ?? "node"} ${headline} [${nodes}] ${detail ?? ""}`.trim()
+    );
+  }
+}
+
+/** An instance that shop calls so often each second. */
+function busy(perSecond: FakeCalls, instance = "hello@1"): (second: number) => NodeReport {
+  return (second) => {
+    const times = (buckets: object) =>
+      Object.fromEntries(Object.entries(buckets).map(([upper, n]) => [upper, n * second]));
+    const calls = Object.fromEntries(Object.entries(perSecond).map(([code, buckets]) => [code, times(buckets)]));
+    return fakeReport([fakeReading(calls, { instance, caller: "shop" })]);
+  };
+}
+
+const WELL = busy({ OK: { 15: 100 } });
+const IDLE = busy({});
+
+test("a service adds up over its nodes, and its callers become arrows", () => {
+  const overview = new Scene().run(10, { pi: WELL, vps: busy({ OK: { 4095: 20 } }) }).overview();
+  const rates = { callsPerSecond: 120, errorsPerSecond: 0, p50Micros: 15, p99Micros: 4095 };
+  expect(overview).toMatchObject({
+    total: rates,
+    troubles: [],
+    services: [{ name: "hello", level: "ok", up: 2, wanted: 2, ...rates, methods: [{ method: "greet", ...rates }] }],
+    calls: [{ from: "shop", to: "hello", level: "ok", ...rates }],
+  });
+});
+
+test("failing calls name method, code and node within a second, and are told for a while after they end", () => {
+  const scene = new Scene().run(10, { pi: WELL, vps: IDLE });
+  const failed = () => fakeReport([fakeReading({ INTERNAL: { 15: 10 } }, { caller: "shop" })]);
+  expect(scene.run(1, { pi: WELL, vps: failed }).troubles())
+    .toEqual(["bad: hello fails 2.0% of its calls [vps] greet answers INTERNAL"]);
+  const { services: [hello], calls } = scene.overview();
+  expect(hello!.instances.map(({ level }) => level)).toEqual(["ok", "bad"]);
+  expect(hello!.places.map(({ level }) => level)).toEqual(["ok", "bad"]);
+  expect(calls[0]!.level).toBe("bad");
+  expect(scene.run(10, { pi: WELL, vps: failed }).troubles()[0]).toStartWith(
+    "warn: hello failed 0.5% of its calls in the last 30 s",
+  );
+  expect(scene.run(25, { pi: WELL, vps: failed }).troubles()).toEqual([]);
+});
+
+test("answers to wrong requests count as errors and raise no alarm", () => {
+  const { troubles, total } = new Scene().run(3, { pi: busy({ NOT_FOUND: { 15: 9 } }), vps: IDLE }).overview();
+  expect([troubles, total.errorsPerSecond]).toEqual([[], 9]);
+});
+
+test("a released worker's errors are faults, and its heartbeat gives the percentiles", () => {
+  const load = { p50Micros: 9, p99Micros: 99 } as never;
+  const old = (second: number) =>
+    fakeReport(busy({ ABORTED: { 15: 5 } })(second).readings.map(withoutBuckets), { load });
+  const scene = new Scene().run(3, { pi: IDLE, vps: old });
+  expect(scene.troubles()).toEqual(["bad: hello fails 100% of its calls [vps]"]);
+  expect(scene.overview().services[0]).toMatchObject({ callsPerSecond: 5, p50Micros: 9, p99Micros: 99 });
+});
+
+test("a service is slow against its own past only", () => {
+  const scene = new Scene().run(3, { pi: WELL, vps: busy({ OK: { 524_287: 10 } }) });
+  expect(scene.troubles()).toEqual([]);
+  scene.usualP99Micros = 300_000;
+  expect(scene.troubles()).toEqual([]);
+  scene.usualP99Micros = 2000;
+  expect(scene.troubles()).toEqual(["warn: hello is slow [vps] p99 is 524 ms, usually 2.0 ms"]);
+});
+
+test("an instance that crashes is told with its error, and one that came back for a minute", () => {
+  const looping = (): NodeReport => ({
+    ...fakeReport([fakeReading({})], { state: "crash-looping", reason: "exited", restarts: 3 }),
+    problems: ["hello is down, 0 of 1 up", "hello@1 is crash-looping: exited: no key"],
+    readings: [],
+  });
+  const scene = new Scene().run(2, { pi: IDLE, vps: IDLE }).run(1, { pi: IDLE, vps: looping });
+  expect(scene.troubles()).toEqual(["bad: hello crashes again and again [vps] hello@1: exited: no key"]);
+  const back = () => fakeReport([fakeReading({})], { restarts: 3 });
+  expect(scene.run(5, { pi: IDLE, vps: back }).troubles()).toEqual([
+    "warn: hello had to be started again [vps] hello@1 5 s ago",
+  ]);
+  expect(scene.run(60, { pi: IDLE, vps: back }).troubles()).toEqual([]);
+});
+
+test("a process may miss one look; one that misses three hangs", () => {
+  const hung = () => fakeReport([{ ...fakeReading({}), counters: null }]);
+  const scene = new Scene().run(2, { pi: IDLE, vps: hung });
+  expect(scene.troubles()).toEqual([]);
+  expect(scene.run(1, { pi: IDLE, vps: hung }).troubles()).toEqual(["warn: hello does not answer [vps] hello@1"]);
+});
+
+test("a node that goes is silent first, then failed with the services that it ran, and no trouble once it has left", () => {
+  const scene = new Scene().run(3, { pi: WELL, vps: busy({ OK: { 15: 7 } }, "mail@1") }).run(3, { pi: WELL });
+  expect(scene.troubles()).toEqual(["warn: node does not answer [vps]"]);
+  expect(scene.overview().services[1]).toMatchObject({ name: "mail", level: "warn", up: 0, callsPerSecond: 0 });
+  scene.vpsState = "failed";
+  expect(scene.troubles()).toEqual([
+    "bad: node has failed [vps] No sign of life for 12 s. It ran mail.",
+    "bad: mail has lost all its instances [vps]",
+  ]);
+  scene.vpsState = "left";
+  expect(scene.overview()).toMatchObject({ troubles: [], services: [{ name: "hello" }] });
+});
+
+test("a node that is not managed from here is no trouble, and a full disk is one", () => {
+  const scene = new Scene().run(3, { pi: (second) => ({ ...WELL(second), problems: ["the disk of /x is full"] }) });
+  scene.surveys.vps.onError(new CellError("PERMISSION_DENIED", "no"));
+  expect(scene.troubles()).toEqual(["bad: node has a problem [pi] the disk of /x is full"]);
+  expect(scene.overview().nodes[1]).toMatchObject({ level: "ok", note: expect.stringContaining("not managed") });
+});
+
+test("a kept service misses the replicas of a failed node until they are replaced", () => {
+  const scene = new Scene().run(3, { pi: WELL, vps: WELL });
+  scene.vpsState = "failed";
+  scene.kept = [fakeKept({ pi: "up", vps: "missing" }, ["vps is missing, replaced in 12 s"])];
+  expect(scene.troubles()[1]).toBe("bad: hello misses 1 of 2 replicas [vps] vps is missing, replaced in 12 s");
+  expect(scene.overview().services[0]).toMatchObject({ level: "bad", up: 1, wanted: 2, keep: "2" });
+  scene.kept = [{ ...fakeKept({ pi: "up" }, ["release 1 rolls out"]), isRollingOut: true }];
+  expect(scene.overview().services[0]).toMatchObject({ level: "ok", places: [{ node: "pi" }], notes: ["release 1 rolls out"] });
+});
+
+test("a viewer learns nothing of the services that the token is not for", () => {
+  const secret = (second: number) => ({
+    ...busy({ INTERNAL: { 15: 7 } }, "secret@1")(second),
+    problems: ["secret: port 80 is closed"],
+  });
+  const scene = new Scene().run(3, { pi: WELL, vps: secret });
+  scene.kept = [{ ...fakeKept({}, ["no node fits"]), name: "secret" }];
+  for (const state of ["alive", "failed"] as const) {
+    scene.vpsState = state;
+    const overview = scene.overview((service) => service === "hello");
+    expect(JSON.stringify(overview)).not.toMatch(/secret|shop/);
+    expect(overview).toMatchObject({ total: { callsPerSecond: 100 }, calls: [{ from: "*", to: "hello" }] });
+  }
+});
