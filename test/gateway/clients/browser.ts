@@ -84,6 +84,18 @@ export class Tab implements Disposable {
     return await until(find, () => `${selector} to show ${wanted}; it shows ${JSON.stringify(texts)}. ${this.errors}`);
   }
 
+  /** Red, green and blue of the page's CSS variables, as they are in the present scheme. */
+  async colours(variables: readonly string[]): Promise<number[][]> {
+    const texts = await this.view.evaluate<string[]>(`${JSON.stringify(variables)}.map((name) => {
+      const probe = document.body.appendChild(document.createElement("i"));
+      probe.style.color = "var(--" + name + ")";
+      const { color } = getComputedStyle(probe);
+      probe.remove();
+      return color;
+    })`);
+    return texts.map((text) => text.match(/\d+/g)!.map(Number));
+  }
+
   /** A PNG of the page from its top: all of it, or `height` points. */
   async picture(height?: number): Promise<Uint8Array> {
     const [width, whole] = await this.view.evaluate<number[]>("[innerWidth, document.documentElement.scrollHeight]");
