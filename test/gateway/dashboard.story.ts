@@ -37,19 +37,23 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-testInBrowser("the page shows regions, nodes, calls with their latency and graphs, and loads nothing from outside", async () => {
-  using tab = await Tab.open(gateway.url);
-  await tab.shows("h1", /All is well/);
-  await tab.shows(".arrow title", /^shop calls bank: [\d.]+\/s, 0% errors, p50 [\d.<]+ [µm]s/);
-  await tab.shows(".arrow .latency", /[µm]s$/);
-  expect(await tab.texts(".region h3")).toEqual(["frankfurt", "home"]);
-  expect(await tab.texts("[data-node=vps] .place .name")).toEqual(["bank"]);
-  expect(await tab.texts("[data-service=bank] :is(.up, .where)")).toEqual(["1 of 1", "vps"]);
-  const curve = () => tab.view.evaluate<string>('document.querySelector("[data-service=bank] .calls .curve").getAttribute("d")');
-  await until(async () => (await curve()).split("L").length > 2, "a point of the history");
-  expect(tab.requests.filter((url) => !url.startsWith(`${gateway.url}/`) && !url.startsWith("data:"))).toEqual([]);
-  expect(tab.errors).toEqual([]);
-});
+testInBrowser(
+  "the page shows regions, nodes, calls with their latency and graphs, and loads nothing from outside",
+  async () => {
+    using tab = await Tab.open(gateway.url);
+    await tab.shows("h1", /All is well/);
+    await tab.shows(".arrow title", /^shop calls bank: [\d.]+\/s, 0% errors, p50 [\d.<]+ [µm]s/);
+    await tab.shows(".arrow .latency", /[µm]s$/);
+    expect(await tab.texts(".region h3")).toEqual(["frankfurt", "home"]);
+    expect(await tab.texts("[data-node=vps] .place .name")).toEqual(["bank"]);
+    expect(await tab.texts("[data-service=bank] :is(.up, .where)")).toEqual(["1 of 1", "vps"]);
+    const curve = () =>
+      tab.view.evaluate<string>('document.querySelector("[data-service=bank] .calls .curve").getAttribute("d")');
+    await until(async () => (await curve()).split("L").length > 2, "a point of the history");
+    expect(tab.requests.filter((url) => !url.startsWith(`${gateway.url}/`) && !url.startsWith("data:"))).toEqual([]);
+    expect(tab.errors).toEqual([]);
+  },
+);
 
 testInBrowser("logs of all nodes are live, can be filtered, and are text", async () => {
   using tab = await Tab.open(gateway.url);
@@ -66,12 +70,16 @@ testInBrowser("logs of all nodes are live, can be filtered, and are text", async
 testInBrowser("the keyboard selects a service, and keeps its place while the page changes", async () => {
   using tab = await Tab.open(gateway.url);
   await tab.shows("#calls a.box");
-  const focus = () => tab.view.evaluate<string>('document.activeElement.getAttribute("href") ?? document.activeElement.id');
+  const focus = () =>
+    tab.view.evaluate<string>('document.activeElement.getAttribute("href") ?? document.activeElement.id');
   await until(async () => (await tab.view.press("Tab"), await focus() === "#/bank"), "the focus to reach bank");
   await tab.view.press("Enter");
   await tab.shows(".details td", /^charge$/);
   await tab.shows("#log-lines .line", /vault is open/);
-  await until(async () => (await tab.texts("#log-lines .origin")).every((origin) => origin === "vps bank@1"), "one log");
+  await until(
+    async () => (await tab.texts("#log-lines .origin")).every((origin) => origin === "vps bank@1"),
+    "one log",
+  );
   const age = await tab.shows(".details .scrolls td:nth-child(5)");
   await tab.shows(".details, #totals", new RegExp(`^(?!.*${age})`));
   expect(await tab.view.evaluate<string>("document.activeElement.textContent")).toContain("bank");
@@ -87,7 +95,18 @@ testInBrowser("the page fits a phone, and its text can be read in light and in d
     await tab.show(screen);
     const width = () => tab.view.evaluate<number>("document.documentElement.scrollWidth");
     await until(async () => await width() === screen.width, `the page to be ${screen.width} wide`);
-    const colours = await tab.colours(["text", "muted", "ok", "warn", "bad", "latency", "card", "inset", "bad-tint", "warn-tint"]);
+    const colours = await tab.colours([
+      "text",
+      "muted",
+      "ok",
+      "warn",
+      "bad",
+      "latency",
+      "card",
+      "inset",
+      "bad-tint",
+      "warn-tint",
+    ]);
     backgrounds.add(String(colours[6]));
     // WCAG 2 asks for 4.5.
     const contrasts = colours.slice(0, 6).flatMap((text) => colours.slice(6).map((ground) => contrastOf(text, ground)));
@@ -143,7 +162,13 @@ testInBrowser("a gateway that goes is told, and one with tokens shows each token
   expect(await (await answer("/metrics", forGateway)).text()).not.toContain("shop");
 
   await tab.view.navigate(gateway.url);
-  for (const [token, selector, wanted] of [["wrong", ".refusal", /token/], [forGateway, "[data-service]", /gateway/]] as const) {
+  for (
+    const [token, selector, wanted] of [["wrong", ".refusal", /token/], [
+      forGateway,
+      "[data-service]",
+      /gateway/,
+    ]] as const
+  ) {
     await tab.shows("#token-form");
     await tab.view.evaluate('document.querySelector("#token").select()');
     await tab.view.type(token);
@@ -158,6 +183,8 @@ testInBrowser("a gateway that goes is told, and one with tokens shows each token
 
 function contrastOf(...colours: [number[], number[]]): number {
   const linear = (part: number) => part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4;
-  const luminances = colours.map((rgb) => [0.2126, 0.7152, 0.0722].reduce((sum, weight, at) => sum + weight * linear(rgb[at]! / 255), 0.05));
+  const luminances = colours.map((rgb) =>
+    [0.2126, 0.7152, 0.0722].reduce((sum, weight, at) => sum + weight * linear(rgb[at]! / 255), 0.05)
+  );
   return Math.max(...luminances) / Math.min(...luminances);
 }

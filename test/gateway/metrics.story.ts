@@ -73,7 +73,8 @@ test("totals outlive a restart with its last calls, a crash, and the gateway its
   const instances = await node.ask<{ pid: number; state: string }[]>("instances");
   process.kill(instances.find(({ state }) => state === "up")!.pid, "SIGKILL");
   const isBack = (now: Map<string, number>) =>
-    now.get('cell_restarts_total{service="hello"}') === 1 && now.get('cell_instances{service="hello",state="up"}') === 1;
+    now.get('cell_restarts_total{service="hello"}') === 1 &&
+    now.get('cell_instances{service="hello",state="up"}') === 1;
   await until(async () => isBack(await scrape()), "the restart to be counted");
 
   gateway.running.signal("SIGTERM");
@@ -111,31 +112,41 @@ testWith(["prometheus"], "every query of the Grafana dashboard returns data from
   let empty = [...variables, ...panels];
   await until(async () => {
     await Promise.all(["Ada", ""].map((name) => greet(name)));
-    const hasData = await Promise.all(empty.map(async (one) => (await query(one)).some(({ value }) => value[1] !== "NaN")));
+    const hasData = await Promise.all(
+      empty.map(async (one) => (await query(one)).some(({ value }) => value[1] !== "NaN")),
+    );
     empty = empty.filter((_, at) => !hasData[at]);
     return empty.length === 0;
   }, () => `data from ${empty.join("\n")}`);
   expect(await query('{__name__=~".+", exported_instance!=""} or {__name__=~".+", exported_job!=""}')).toEqual([]);
-  expect(JSON.stringify(grafana).match(/"uid":"[^"]*"/g)!.filter((uid) => !uid.includes("${datasource}"))).toHaveLength(1);
+  expect(JSON.stringify(grafana).match(/"uid":"[^"]*"/g)!.filter((uid) => !uid.includes("${datasource}"))).toHaveLength(
+    1,
+  );
 });
 
 const whyNot = whyNoReleasedBinary();
-test.skipIf(whyNot !== undefined)(`a released agent and its workers have figures, too (${whyNot ?? "built"})`, async () => {
-  await using mixed = await TestCluster.start({ old: { command: [await releasedBinary()] }, pi: {} });
-  const old = mixed.node("old");
-  await old.deploy("hello", HELLO);
-  const far = await TestGateway.start(mixed.node("pi"));
-  // The binary is replaced; the agent and the worker go on with the old one.
-  old.command = far.node.command;
-  const near = await TestGateway.start(old);
-  for (const name of ["Ada", "Ada", ""]) await greet(name, near);
-  const metrics = await scrape(near);
-  expect(["cell_calls_total", "cell_call_errors_total"].map((name) => metrics.get(`${name}{service="hello"}`))).toEqual([3, 1]);
-  expect(metrics.has(SUCCEEDED)).toBe(false);
+test.skipIf(whyNot !== undefined)(
+  `a released agent and its workers have figures, too (${whyNot ?? "built"})`,
+  async () => {
+    await using mixed = await TestCluster.start({ old: { command: [await releasedBinary()] }, pi: {} });
+    const old = mixed.node("old");
+    await old.deploy("hello", HELLO);
+    const far = await TestGateway.start(mixed.node("pi"));
+    // The binary is replaced; the agent and the worker go on with the old one.
+    old.command = far.node.command;
+    const near = await TestGateway.start(old);
+    for (const name of ["Ada", "Ada", ""]) await greet(name, near);
+    const metrics = await scrape(near);
+    expect(["cell_calls_total", "cell_call_errors_total"].map((name) => metrics.get(`${name}{service="hello"}`)))
+      .toEqual([3, 1]);
+    expect(metrics.has(SUCCEEDED)).toBe(false);
 
-  const hello = await until(async () => {
-    await greet("slow", near);
-    return (await overviewOf(far)).services.find(({ name, callsPerSecond }) => name === "hello" && callsPerSecond > 0);
-  }, "the calls of the released node");
-  expect(hello.instances).toMatchObject([{ node: "old", state: "up", p50Micros: expect.any(Number) }]);
-});
+    const hello = await until(async () => {
+      await greet("slow", near);
+      return (await overviewOf(far)).services.find(({ name, callsPerSecond }) =>
+        name === "hello" && callsPerSecond > 0
+      );
+    }, "the calls of the released node");
+    expect(hello.instances).toMatchObject([{ node: "old", state: "up", p50Micros: expect.any(Number) }]);
+  },
+);

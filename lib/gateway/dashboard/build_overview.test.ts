@@ -155,7 +155,11 @@ test("a kept service misses the replicas of a failed node until they are replace
   expect(scene.troubles()[1]).toBe("bad: hello misses 1 of 2 replicas [vps] vps is missing, replaced in 12 s");
   expect(scene.overview().services[0]).toMatchObject({ level: "bad", up: 1, wanted: 2, keep: "2" });
   scene.kept = [{ ...fakeKept({ pi: "up" }, ["release 1 rolls out"]), isRollingOut: true }];
-  expect(scene.overview().services[0]).toMatchObject({ level: "ok", places: [{ node: "pi" }], notes: ["release 1 rolls out"] });
+  expect(scene.overview().services[0]).toMatchObject({
+    level: "ok",
+    places: [{ node: "pi" }],
+    notes: ["release 1 rolls out"],
+  });
 });
 
 test("a viewer learns nothing of the services that the token is not for", () => {

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { fakeReading } from "../../machine/testing/fake_reading.ts";
 import { fakeKept, fakeMember, fakeReport } from "../survey/testing/fake_node.ts";
 import { exposition, type Family, formatFor } from "./exposition.ts";
-import { Ledger } from "./ledger.ts";
+import { Ledger } from "./totals_ledger.ts";
 import { metricFamilies } from "./metric_families.ts";
 
 const CPU: Family = {

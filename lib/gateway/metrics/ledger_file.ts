@@ -1,5 +1,5 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
-import { Ledger, type LedgerState } from "./ledger.ts";
+import { Ledger, type LedgerState } from "./totals_ledger.ts";
 
 /** A file of another format is a cache like any other: the totals begin again. */
 const FORMAT = 1;

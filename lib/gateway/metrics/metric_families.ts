@@ -5,7 +5,7 @@ import type { ProcessState } from "../../machine/mod.ts";
 import type { ClusterState } from "../cluster_view.ts";
 import type { NodeReport } from "../survey/mod.ts";
 import { boundText, type Family, type Sample } from "./exposition.ts";
-import { type Account, BOUNDS_MICROS } from "./ledger.ts";
+import { type Account, BOUNDS_MICROS } from "./totals_ledger.ts";
 
 const MICROS_PER_SECOND = 1_000_000;
 const BOUNDS = [...BOUNDS_MICROS.map((micros) => boundText(micros / MICROS_PER_SECOND)), "+Inf"];

@@ -179,6 +179,7 @@ export class Survey {
       // An older agent lacks the last two.
       Promise.allSettled([
         agent.members().then((members) => this.#members = members),
+        agent.fleet().then(({ services }) => this.kept = services),
         agent.coordinates().then(({ nodes }) => {
           const own = nodes.find(({ isSelf }) => isSelf)?.coordinate;
           const others = own === undefined ? [] : nodes.filter(({ isSelf }) => !isSelf);

@@ -35,4 +35,3 @@ export interface LogState extends Pick<LogBatch, "skipped" | "unfollowed"> {
   isPaused: boolean;
   outage: Outage | undefined;
 }
-

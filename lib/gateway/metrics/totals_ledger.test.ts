@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fakeReading, withoutBuckets } from "../../machine/testing/fake_reading.ts";
 import { LatencyHistogram } from "../../rpc/mod.ts";
 import { fakeReport } from "../survey/testing/fake_node.ts";
-import { BOUNDS_MICROS, FORGET_MS, Ledger } from "./ledger.ts";
+import { BOUNDS_MICROS, FORGET_MS, Ledger } from "./totals_ledger.ts";
 import { readLedger, writeLedger } from "./ledger_file.ts";
 
 const calls = (count: number, pid = 7) => fakeReading({ OK: { 15: count } }, { pid, cpuMs: count });
