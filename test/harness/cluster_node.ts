@@ -77,7 +77,7 @@ export class ClusterNode extends CommandMachine {
     const lines = [
       "[node]",
       `id = "${this.name}"`,
-      'heartbeat = "500ms"',
+      ...(node.some((line) => line.startsWith("heartbeat")) ? [] : ['heartbeat = "500ms"']),
       ...place.map(([key, value]) => `${key} = "${value}"`),
       ...node,
       "[network]",

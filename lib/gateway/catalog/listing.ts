@@ -59,11 +59,18 @@ const NODE_CHECKS: { readonly [state: string]: Check } = {
 const STATUS_OF_HEALTH = { up: "passing", degraded: "warning", down: "critical" } as const;
 const SLEEPING: Check = { status: "passing", output: "It sleeps, and a call starts it" };
 
-/**
- * Lists a cluster. `gateways` has the HTTP listeners by node id, and `ownName` is the service of the gateways. The instances
- * of a node without a usable gateway are listed under this node's gateway, which reaches them too.
- */
-export function listingOf(state: ClusterState, gateways: ReadonlyMap<string, ListenAddress>, ownName: string): Listing {
+/** The facts beside the cluster's state that a listing is made of. */
+export interface ListingSources {
+  /** The HTTP listeners, by node id. */
+  readonly gateways: ReadonlyMap<string, ListenAddress>;
+  /** The service whose instances are the gateways. */
+  readonly ownName: string;
+  /** The services that can be called over HTTP. */
+  readonly callable: Iterable<string>;
+}
+
+/** Lists a cluster. The instances of a node without a usable gateway are listed under this node's, which reaches them too. */
+export function listingOf(state: ClusterState, { gateways, ownName, callable }: ListingSources): Listing {
   const running = Map.groupBy(state.instances, ({ service }) => service);
   const healths = new Map(running.get(ownName)?.map(({ nodeId, health }) => [nodeId, health]));
   const nodes: ListedNode[] = [];
@@ -93,9 +100,7 @@ export function listingOf(state: ClusterState, gateways: ReadonlyMap<string, Lis
       return { service, node, port, tags: node.tags, instances: behind.length, check };
     });
   };
-  const names = [...new Set([GATEWAYS_SERVICE, ...running.keys(), ...state.deployed])].filter((name) =>
-    name !== ownName
-  );
+  const names = [GATEWAYS_SERVICE, ...callable];
   const services = names.sort().map((name) =>
     [name, name === GATEWAYS_SERVICE ? ofGateways : entriesOf(name)] as const
   );

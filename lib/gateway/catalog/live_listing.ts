@@ -16,13 +16,13 @@ export class LiveListing {
   }
 
   get current(): Listing {
-    const { view, listeners, name } = this.gateway;
+    const { view, listeners, name, services } = this.gateway;
     const own = listeners.addressOf("http");
     const version = `${view.changed.count} ${this.changed.count} ${own?.port}`;
     if (this.#last?.version !== version) {
       const gateways = this.#others.addresses();
       if (own !== undefined) gateways.set(view.state.self.id, own);
-      this.#last = { listing: listingOf(view.state, gateways, name), version };
+      this.#last = { listing: listingOf(view.state, { gateways, ownName: name, callable: services.names }), version };
     }
     return this.#last.listing;
   }

@@ -2,7 +2,7 @@
  * Installs the real clients of `make test-gateway` into one folder, as any user. Debian's packages are unpacked, not
  * installed, so no daemon starts. A part whose toolchain is absent is left out, and its tests are skipped.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TOOLS_FOLDER } from "./tools_folder.ts";
 
@@ -50,7 +50,8 @@ async function buildGo(folder: string): Promise<void> {
 /** Makes a part anew unless it was made from the same `inputs`. */
 async function provide(name: string, program: string, inputs: string[], make: (folder: string) => Promise<void>) {
   if (Bun.which(program) === null) return console.error(`${program} is absent: tests that need it will be skipped`);
-  const folder = join(TOOLS_FOLDER, name);
+  // Python's environment has its own path in its scripts.
+  const folder = join(realpathSync(TOOLS_FOLDER), name);
   const [stamp, wanted] = [join(folder, "installed"), String(Bun.hash([folder, ...inputs].join("\n")))];
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === wanted) return;
   console.error(`installing the gateway's clients with ${program}; the first time takes minutes`);
@@ -65,6 +66,7 @@ async function provide(name: string, program: string, inputs: string[], make: (f
   }
 }
 
+mkdirSync(TOOLS_FOLDER, { recursive: true });
 const goFiles = [...new Bun.Glob("**/*").scanSync({ cwd: GO_MODULE, absolute: true })].sort();
 await Promise.all([
   provide("debian", "apt-get", DEBIAN_PACKAGES, unpackDebian),

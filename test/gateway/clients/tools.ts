@@ -21,28 +21,39 @@ export function testWith(tools: readonly Tool[], title: string, run: () => Promi
 
 /** Runs a tool to its end. */
 export function runTool(tool: Tool, args: readonly string[], options: ToolOptions = {}): Promise<Finished> {
-  return runToEnd(commandOf(tool, args), runningOptions(options));
+  return runToEnd(commandOf(tool, args, options), runningOptions(options));
 }
 
 /** Starts a tool; `await using` kills it. */
 export function startTool(tool: Tool, args: readonly string[], options: ToolOptions = {}): Running & AsyncDisposable {
-  const running = new Running(commandOf(tool, args), runningOptions(options));
+  const running = new Running(commandOf(tool, args, options), runningOptions(options));
   return Object.assign(running, { [Symbol.asyncDispose]: () => running.kill() });
+}
+
+/** The lines of JSON that a running tool has printed whole. */
+export function reportsOf<T>({ stdout }: Running): T[] {
+  return stdout.split("\n").slice(0, -1).map((line) => JSON.parse(line) as T);
 }
 
 interface ToolOptions {
   /** @default the folder of the tools */
   readonly cwd?: string;
   readonly stdin?: string;
+  /** A command that runs the tool, such as `ip netns exec NAME`. */
+  readonly within?: readonly string[];
 }
 
-function commandOf(tool: Tool, args: readonly string[]): string[] {
+function commandOf(tool: Tool, args: readonly string[], { within = [] }: ToolOptions): string[] {
   const path = toolPath(tool);
   if (path === undefined) throw new Error(`${tool} is not installed; make test-gateway installs it or says why not`);
-  return [path, ...args];
+  return [...within, path, ...args];
 }
 
 /** The user's variables stay out: proxies, CONSUL_HTTP_ADDR and the like would lead a tool away from loopback. */
 function runningOptions({ cwd = TOOLS_FOLDER, stdin }: ToolOptions) {
-  return { cwd, stdin, env: { PATH: "/usr/bin:/bin", HOME: cwd, LD_LIBRARY_PATH: LIBRARY_FOLDERS.join(":") } };
+  return {
+    cwd,
+    stdin,
+    env: { PATH: "/usr/bin:/bin:/usr/sbin:/sbin", HOME: cwd, LD_LIBRARY_PATH: LIBRARY_FOLDERS.join(":") },
+  };
 }

@@ -38,5 +38,7 @@ export function listed(nodes: readonly PaperNode[], state: Partial<ClusterState>
     gateway === false ? [] : [[members[index]!.id, gateway] as const]
   );
   const whole = { hasAgent: true, self: members[0]!, members, instances, deployed: [], sleeping: [], ...state };
-  return listingOf(whole, new Map(gateways), "gateway");
+  const callable = new Set([...instances.map(({ service }) => service), ...whole.deployed]);
+  callable.delete("gateway");
+  return listingOf(whole, { gateways: new Map(gateways), ownName: "gateway", callable });
 }
