@@ -68,6 +68,8 @@ export async function complete(words: readonly string[], program: Program): Prom
   if (valueOf === "release") return { candidates: await releaseCandidates(operands[0]), files: false };
   if (valueOf !== undefined) return { candidates: [], files: valueOf === "folder" || valueOf === "file" };
   if (word.startsWith("-") && word !== "-") return { candidates: options, files: false };
+  const allowed = action?.registeredArguments[operands.length]?.argChoices;
+  if (allowed !== undefined) return { candidates: allowed.map((value) => ({ value })), files: false };
   const kinds = action === undefined ? entry.operands : operandsOf(action);
   const kind = kinds[operands.length] ?? (entry.operandsRepeat ? kinds.at(-1) : undefined);
   if (kind === "action") return { candidates: command.commands.map(aboutAction), files: false };

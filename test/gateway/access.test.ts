@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { ROLES } from "../../cmd/roles.ts";
+import { LocalRoles } from "../../lib/nucleus/local_roles.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
 import { RawHttp, TestSocket } from "./raw_http.ts";
 import { TestGateway } from "./test_gateway.ts";
@@ -40,6 +42,11 @@ async function documented(headers: Record<string, string> = {}): Promise<string[
   const { tags } = await (await gateway.fetch("/openapi.json", { headers })).json() as { tags: { name: string }[] };
   return tags.map(({ name }) => name);
 }
+
+test("on a small board the gateway keeps a process of its own: inside the agent it would pass every access list", () => {
+  const inside = new LocalRoles({ roles: ROLES, memoryBytes: 1 }).inside.map(({ name }) => name);
+  expect([inside.includes("vivaldi"), inside.includes("gateway")]).toEqual([true, false]);
+});
 
 describe("without a token", () => {
   test("the agent and the roles cannot be called, also under another name; access lists apply", async () => {

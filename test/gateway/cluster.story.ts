@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { appendFileSync } from "node:fs";
 import type { Status } from "../../lib/gateway/role_api.ts";
-import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { ClusterNode, Lan, TestCluster, until, whyNoLan } from "../harness/mod.ts";
 import { RawHttp } from "./raw_http.ts";
 import { TestGateway } from "./test_gateway.ts";
 
@@ -85,3 +85,26 @@ test.concurrent("a connection whose headers never end is closed", async () => {
   expect((await gateway.fetch("/healthz")).status).toBe(200);
   expect((await gateway.fetch("/readyz")).status).toBe(503);
 }, 120_000);
+
+const hasLan = whyNoLan() === undefined || process.env["CI"] === "true";
+
+test.concurrent.skipIf(!hasLan)(
+  "another address than loopback needs tokens, and warns of its lack of TLS (needs root)",
+  async () => {
+    using lan = new Lan(1);
+    const host = lan.hosts[0]!;
+    await using node = new ClusterNode("pi", { host });
+    const gateway = await TestGateway.start(node, ["--http", "0.0.0.0:0"]);
+    expect(gateway.running.stderr).toMatch(/warn: http at 0\.0\.0\.0:\d+ is open to other machines and has no TLS/);
+    const script = node.write(
+      "ask.ts",
+      `for (const authorization of ["", "Bearer ${await gateway.token("--observe")}"]) {
+      console.log((await fetch("http://${host.address}:${
+        gateway.portOf("http")
+      }/openapi.json", { headers: { authorization } })).status);
+    }`,
+    );
+    expect((await node.ok(["run", script])).stdout).toBe("401\n200\n");
+  },
+  120_000,
+);

@@ -52,16 +52,18 @@ export async function streamResponse(
 ): Promise<Response> {
   let first: Promise<string | undefined> | undefined = call.next();
   const isSilent = await answerWithin(first.then(() => false), STATUS_WAIT_MS, () => true);
-  let heartbeat: ReturnType<typeof setInterval>;
+  let heartbeat: ReturnType<typeof setInterval> | undefined;
   let isCancelled = false;
   const body = new ReadableStream<Uint8Array>({
     start(controller): void {
-      const beat = (): void => controller.enqueue(Buffer.from(format.heartbeat));
-      if (format.opening !== "") controller.enqueue(Buffer.from(format.opening));
-      else if (isSilent) beat();
-      heartbeat = setInterval(() => controller.desiredSize! >= 0 && beat(), heartbeatMs);
+      const opening = format.opening || (isSilent ? format.heartbeat : "");
+      if (opening !== "") controller.enqueue(Buffer.from(opening));
     },
     async pull(controller): Promise<void> {
+      // The timer begins here: an answer that is never sent is neither read nor cancelled.
+      heartbeat ??= setInterval(() => {
+        if (controller.desiredSize! >= 0) controller.enqueue(Buffer.from(format.heartbeat));
+      }, heartbeatMs);
       const next = first ?? call.next();
       first = undefined;
       const [text, isLast] = await next.then(
