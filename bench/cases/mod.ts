@@ -23,6 +23,7 @@ import { kill, scale, swap } from "./no_failed_call.ts";
 import { node } from "./node.ts";
 import { QUIC_CASES } from "./quic/mod.ts";
 import { ROUTING_CASES } from "./routing/mod.ts";
+import { SCALING_CASES } from "./scaling/mod.ts";
 import { SHM_CASES } from "./shm/mod.ts";
 import { start } from "./start.ts";
 import { throughput } from "./throughput.ts";
@@ -51,6 +52,7 @@ export const CASES: readonly Case[] = [
   kill,
   ...ROUTING_CASES,
   ...VIVALDI_CASES,
+  ...SCALING_CASES,
   ...CLUSTER_CASES,
   ...FLEET_CASES,
   ...CONSENSUS_CASES,

@@ -128,8 +128,7 @@ test("a node without room says so", () => {
 test("a sleeping service stays asleep, and waiting callers start several instances", () => {
   const node = new LoneNode(0, { min: 0, max: 3, targets: { inFlight: 10 } });
   expect(node.play(100, {})).toEqual([]);
-  const wake = (waiting: number) =>
-    node.autoscaler.wake(waiting, { policy: node.policy, running: 1, room: 9 }, node.now);
+  const wake = (waiting: number) => node.autoscaler.wake(waiting, { policy: node.policy, extra: 1, room: 9 }, node.now);
   expect([1, 10, 11, 500].map(wake)).toEqual([1, 1, 2, 3]);
 });
 

@@ -1,9 +1,10 @@
 import { type Demand, nextRecord } from "./demand.ts";
 import { DemandMeter, type MeteredInstance } from "./demand_meter.ts";
 import type { Decision, Explanation } from "./explanation.ts";
-import { Governor } from "./governor.ts";
+import { burstOf, Governor, TOLERANCE } from "./governor.ts";
 import { LISTEN_MS } from "./scaling_pace.ts";
 import { type Reading, readingOf } from "./reading.ts";
+import { Repeats } from "./repeats.ts";
 import { type Policy, sumOf } from "./scaling_policy.ts";
 import { type Member, runningOn, sharesOf } from "./shares.ts";
 
@@ -11,21 +12,24 @@ import { type Member, runningOn, sharesOf } from "./shares.ts";
 export const DECISIONS_MAX = 10;
 
 /** The facts of one service that a look needs. */
-export interface Situation extends Pick<Demand, "running" | "weight" | "room" | "isChanging" | "isCrashLooping"> {
+export interface Situation extends Pick<Demand, "extra" | "weight" | "room" | "isChanging" | "isCrashLooping"> {
   readonly policy: Policy;
   /** This node's instances that answer calls. */
   readonly instances: readonly MeteredInstance[];
-  /** The live nodes that may run the service, this one among them. Its own `demand` is not read. */
+  /** The live nodes that may run the service. This node's own `demand` is not read. */
   readonly members: readonly Member[];
 }
 
 /** The result of a look. */
 export interface Outcome {
-  /** The instances that this node shall run. */
+  /** The instances that this node shall run, and how many of them are beyond its base. */
   readonly share: number;
+  readonly extra: number;
   /** The service has work, so instances without calls must not end as idle. */
   readonly isBusy: boolean;
-  /** The record to publish; undefined while the last one holds. */
+  /** The instances that serve are too few for the load. */
+  readonly isShort: boolean;
+  /** The record to send now, if any. */
   readonly record: Demand | undefined;
   /** The change of the cluster's number, if there is one. */
   readonly decision: Decision | undefined;
@@ -37,8 +41,9 @@ export class Autoscaler {
   readonly #governor: Governor;
   /** The cluster's number. */
   #wanted = 0;
-  /** This node's share after the last look. */
-  #share: number | undefined;
+  /** This node's instances beyond its base after the last look. */
+  #extra: number | undefined;
+  readonly #repeats = new Repeats();
   #record: Demand | undefined;
   /** The instances of each node that had a record at the last look. */
   #heard = new Map<string, number>();
@@ -51,25 +56,24 @@ export class Autoscaler {
 
   /** To be called every `LOOK_MS`. */
   look(situation: Situation, now: number): Outcome {
-    const { policy, running, weight, room, isChanging, isCrashLooping } = situation;
-    if (running < (this.#share ?? 0)) this.meter.forget();
-    const measured = this.meter.look(situation.instances, policy);
-    const fresh = { ...measured, running, weight, room, isChanging, isCrashLooping, wanted: this.#record?.wanted ?? 0 };
-    // This node reads its own demand as the others will.
-    const own = nextRecord(this.#record, fresh, policy);
+    const { policy } = situation;
+    const own = this.#measure(situation);
     const members = situation.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
-    this.#follow(members, running, now);
-    const reading = readingOf(members.flatMap(({ demand }) => demand ?? []), policy);
+    this.#follow(members, situation.extra, now);
+    const demands = members.flatMap(({ demand }) => demand ?? []);
+    const reading = readingOf(demands, policy);
     const min = Math.min(policy.max, Math.max(policy.min, sumOf(members, ({ base }) => base)));
     const { count, reason } = this.#governor.rule(this.#wanted, reading, { ...policy, min }, now);
     const decision = this.#decide(count, reason ?? "", now);
     // Without the others' records every node would take the whole gap for its own.
-    const isDeaf = now < this.startedAt + LISTEN_MS && members.some(({ demand }) => demand === undefined);
-    const total = isDeaf ? sumOf(members, runningOn) : this.#total(members, policy);
+    const isDeaf = own.isAsking && now < this.startedAt + LISTEN_MS;
+    const total = isDeaf ? sumOf(members, runningOn) : this.#total(members, reading, policy);
     const shares = sharesOf(members, total, policy.max);
-    const share = this.#share = shares[members.findIndex(({ node }) => node === this.node)] ?? 0;
-    const record = nextRecord(this.#record, { ...own, running: share, wanted: share === 0 ? 0 : count }, policy);
-    const isNews = record !== this.#record;
+    const place = members.findIndex(({ node }) => node === this.node);
+    const share = shares[place] ?? 0;
+    const extra = this.#extra = share - (members[place]?.base ?? 0);
+    const record = nextRecord(this.#record, { ...own, extra, wanted: share === 0 ? 0 : count }, policy);
+    const isDue = this.#repeats.isDue(record !== this.#record, demands.some(({ isAsking }) => isAsking), now);
     this.#record = record;
     const unplaced = total - sumOf(shares, (one) => one);
     this.#last = {
@@ -79,38 +83,44 @@ export class Autoscaler {
       )),
       notes: [...decision === undefined && reason !== undefined ? [reason] : [], ...notesOf(reading, unplaced)],
     };
-    // Other nodes would replace an instance that ends as idle while they want it.
-    const isBusy = reading.isBusy || reading.isUnknown || (count > 1 && count > share);
-    return { share, isBusy, record: isNews ? record : undefined, decision };
+    return {
+      share,
+      extra,
+      isBusy: reading.isBusy || reading.isUnknown,
+      isShort: reading.alarm > (1 + TOLERANCE) * sumOf(demands, ({ serving }) => serving),
+      record: isDue ? record : undefined,
+      decision,
+    };
   }
 
-  /** Callers wait on this node for a service without instances: the number to start here, at least `running`. */
-  wake(
-    waiting: number,
-    { policy, running, room }: Pick<Situation, "policy" | "running" | "room">,
-    now: number,
-  ): number {
-    const others = sumOf([...this.#heard], ([node, count]) => node === this.node ? 0 : count);
-    const max = Math.min(policy.max - others, running + room);
-    const share = this.#governor.wake(running, waiting, { ...policy, max }, now);
-    if (share === this.#share) return share;
-    this.#share = share;
-    this.#decide(others + share, `${waiting} ${waiting === 1 ? "caller waits" : "callers wait"}`, now);
-    return share;
+  /** Callers wait for a sleeping service that this node scales alone: the number to start, at least `extra`. */
+  wake(waiting: number, { policy, extra, room }: Pick<Situation, "policy" | "extra" | "room">, now: number): number {
+    const count = this.#extra = Math.max(extra, Math.min(burstOf(waiting, policy), extra + room));
+    this.#governor.follow(this.#wanted, count, now);
+    this.#decide(count, `${waiting} ${waiting === 1 ? "caller waits" : "callers wait"}`, now);
+    return count;
   }
 
   explain(): Explanation {
     return { ...this.#last, wanted: this.#wanted, decisions: this.#decisions };
   }
 
+  /** This node's demand as the others will read it. */
+  #measure({ policy, instances, members, ...facts }: Situation): Demand {
+    if (facts.extra < (this.#extra ?? 0)) this.meter.forget();
+    const isAsking = members.some(({ node, demand }) => node !== this.node && demand === undefined);
+    const fresh = { ...this.meter.look(instances, policy), ...facts, isAsking, wanted: this.#record?.wanted ?? 0 };
+    return nextRecord(this.#record, fresh, policy);
+  }
+
   /** Takes in the changes that this autoscaler has not made: lost and found nodes, calls, idleness, commands. */
-  #follow(members: readonly Member[], running: number, now: number): void {
+  #follow(members: readonly Member[], extra: number, now: number): void {
     const before = this.#heard;
     const heard = this.#heard = new Map(
       members.filter(({ demand }) => demand !== undefined).map((member) => [member.node, runningOn(member)]),
     );
     const all = sumOf(members, runningOn);
-    if (this.#share === undefined) return void (this.#wanted = all);
+    if (this.#extra === undefined) return void (this.#wanted = all);
     const lost = sumOf([...before], ([node, count]) => heard.has(node) ? 0 : count);
     if (lost > 0) {
       // Their callers may be lost with them. If they come here instead, the demand shows it.
@@ -121,17 +131,23 @@ export class Autoscaler {
       this.#governor.hold("nodes have joined", now);
       this.#decide(Math.max(this.#wanted, all), "nodes have joined", now);
     }
-    if (running < this.#share || (all === 0 && lost === 0)) {
+    if (extra < this.#extra || (all === 0 && lost === 0)) {
       this.#decide(all, "idleness or a command has ended instances", now);
-    } else if (running > this.#share || this.#wanted === 0) {
+    } else if (extra > this.#extra || this.#wanted === 0) {
       this.#decide(Math.max(this.#wanted, all), "a call or a command has started instances", now);
     }
   }
 
   /** The number to share out: what runs, but at least this node's number and at most the greatest of all nodes'. */
-  #total(members: readonly Member[], { max }: Policy): number {
-    const others = members.map(({ node, demand }) => node === this.node ? 0 : demand?.wanted ?? 0);
-    return Math.min(max, Math.max(this.#wanted, Math.min(sumOf(members, runningOn), Math.max(...others))));
+  #total(members: readonly Member[], { load }: Reading, { min, max }: Policy): number {
+    const all = sumOf(members, runningOn);
+    const greatest = Math.max(...members.map(({ node, demand }) => node === this.node ? 0 : demand?.wanted ?? 0));
+    const last = this.#decisions.at(-1);
+    // Two nodes may end an instance for one step down. It is started again only if the load needs it.
+    const needed = last !== undefined && last.to < last.from
+      ? Math.max(all, min, 1, Math.ceil(load / (1 + TOLERANCE)))
+      : max;
+    return Math.min(max, Math.max(Math.min(this.#wanted, needed), Math.min(all, greatest)));
   }
 
   #decide(to: number, reason: string, at: number): Decision | undefined {

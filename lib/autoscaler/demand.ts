@@ -18,8 +18,8 @@ export interface Measured {
 
 /** The record that a node publishes for each scaled service. */
 export interface Demand extends Measured {
-  /** Instances that the node runs or starts, of one release. */
-  readonly running: number;
+  /** Instances of one release that the node runs or starts beyond its `Member.base`. */
+  readonly extra: number;
   /** The cluster's number as this node has decided it; 0 from a node without instances. */
   readonly wanted: number;
   /** The node's weight for new instances: its free cores, or its free GiB if they are fewer. */
@@ -29,11 +29,13 @@ export interface Demand extends Measured {
   /** A swap or a restart goes on. */
   readonly isChanging: boolean;
   readonly isCrashLooping: boolean;
+  /** The node lacks the record of another one, and asks all to send theirs again. */
+  readonly isAsking: boolean;
 }
 
 const FIGURES = ["p99Ms", "slowPerSecond", "latencyMs", "weight"] as const;
-const COUNTS = ["serving", "running", "wanted", "room"] as const;
-const FLAGS = ["isUnknown", "isChanging", "isCrashLooping"] as const;
+const COUNTS = ["serving", "extra", "wanted", "room"] as const;
+const FLAGS = ["isUnknown", "isChanging", "isCrashLooping", "isAsking"] as const;
 const FORMAT = 1;
 const FLOAT32_MAX = 3e38;
 /** No node runs more instances of a service. */

@@ -58,16 +58,15 @@ export class Governor {
     if (reading.isChanging) this.hold("a swap or restart", now);
     const ruling = this.#bounded(count, policy) ?? this.#grown(count, reading, policy, now) ??
       this.#shrunk(count, reading, policy, now);
-    this.#moved(count, ruling.count, now);
+    this.follow(count, ruling.count, now);
     return ruling;
   }
 
-  /** The number for callers that wait for a sleeping service: at least `count`. */
-  wake(count: number, waiting: number, { targets, max }: Policy, now: number): number {
-    const wanted = Math.ceil(waiting / (targets.inFlight ?? Infinity));
-    const next = Math.max(count, Math.min(wanted, max, STEP_INSTANCES));
-    this.#moved(count, next, now);
-    return next;
+  /** Notes a change of the number: growth starts the cooldown, and both kinds count against the limits on speed. */
+  follow(from: number, to: number, now: number): void {
+    if (to > from) this.#grownAt = now;
+    if (to !== from) this.#shrunkTo = to < from ? to : undefined;
+    this.#note(to, now);
   }
 
   #bounded(count: number, { min, max }: Policy): Ruling | undefined {
@@ -115,16 +114,15 @@ export class Governor {
     return next >= count ? stay("at most half end per minute") : { count: next, reason: reading.cause };
   }
 
-  #moved(from: number, to: number, now: number): void {
-    if (to > from) this.#grownAt = now;
-    if (to !== from) this.#shrunkTo = to < from ? to : undefined;
-    this.#note(to, now);
-  }
-
   #note(count: number, now: number): void {
     this.#stepCounts.add(count, now, STEP_MS);
     this.#minuteCounts.add(count, now, HALVING_MS);
   }
+}
+
+/** The instances to start for callers that wait for a sleeping service: one step of growth at most. */
+export function burstOf(waiting: number, { targets, max }: Policy): number {
+  return Math.min(Math.ceil(waiting / (targets.inFlight ?? Infinity)), max, STEP_INSTANCES);
 }
 
 function latencyStep(count: number): number {

@@ -35,6 +35,7 @@ export { Autoscaler, type Outcome, type Situation } from "./autoscaler.ts";
 export { decodeDemand, type Demand, DEMAND_BYTES, encodeDemand } from "./demand.ts";
 export type { MeteredInstance, Sample } from "./demand_meter.ts";
 export type { Decision, Explanation, NodeShare } from "./explanation.ts";
+export { burstOf } from "./governor.ts";
 export { LOOK_MS } from "./scaling_pace.ts";
 export { COOLDOWN_MS_DEFAULT, MAX_DEFAULT, type Metric, type Policy } from "./scaling_policy.ts";
 export type { Member } from "./shares.ts";

@@ -12,12 +12,13 @@ const QUIET: Demand = {
   latencyMs: 10,
   serving: 0,
   isUnknown: false,
-  running: 0,
+  extra: 0,
   wanted: 0,
   weight: 1,
   room: 100,
   isChanging: false,
   isCrashLooping: false,
+  isAsking: false,
 };
 
 function members(...demands: (Partial<Demand> & { base?: number })[]): Member[] {
@@ -33,21 +34,21 @@ test("new instances go to the free cores, within each node's room", () => {
 });
 
 test("other weights move no instance", () => {
-  expect(sharesOf(members({ running: 5, weight: 0 }, { running: 1, weight: 8 }), 6, 100)).toEqual([5, 1]);
+  expect(sharesOf(members({ extra: 5, weight: 0 }, { extra: 1, weight: 8 }), 6, 100)).toEqual([5, 1]);
 });
 
 test("the slowest node loses instances first, but none that the placement gave it", () => {
-  const nodes = members({ running: 4 }, { running: 4, latencyMs: 90, base: 2 });
+  const nodes = members({ extra: 4 }, { extra: 2, latencyMs: 90, base: 2 });
   expect([7, 6, 4].map((total) => sharesOf(nodes, total, 100))).toEqual([[4, 3], [4, 2], [2, 2]]);
 });
 
 test("the shares are the same whichever starts a node has heard of", () => {
   const random = seededRandom(1);
   for (let round = 0; round < 200; round++) {
-    const before = Array.from({ length: 6 }, () => ({ running: Math.floor(random() * 5), weight: random() * 4 }));
+    const before = Array.from({ length: 6 }, () => ({ extra: Math.floor(random() * 5), weight: random() * 4 }));
     const total = Math.floor(random() * 40);
     const shares = sharesOf(members(...before), total, 40);
-    const partly = before.map((one, index) => random() < 0.5 ? one : { ...one, running: shares[index]! });
+    const partly = before.map((one, index) => random() < 0.5 ? one : { ...one, extra: shares[index]! });
     expect(sharesOf(members(...partly), total, 40)).toEqual(shares);
   }
 });

@@ -19,7 +19,7 @@ const WEIGHT_MIN = 0.01;
 
 /** The instances of a member as far as is known. */
 export function runningOn({ base, demand }: Member): number {
-  return Math.max(base, demand?.running ?? 0);
+  return base + (demand?.extra ?? 0);
 }
 
 /**
@@ -28,6 +28,9 @@ export function runningOn({ base, demand }: Member): number {
  *
  * Instances are added and removed one by one, by the highest-averages method. A node's place in that order depends on its
  * own count only. So every state on the way leads to the same end, and it does not matter which starts a node has heard of.
+ *
+ * A new instance goes to the node with the fewest per free core. The node with the most per capacity loses one, and a node
+ * whose calls take twice as long counts twice.
  *
  * Nodes may briefly disagree about weights. So each node also stays within its part of `max`, which is shared out by capacity.
  */
@@ -39,7 +42,7 @@ export function sharesOf(members: readonly Member[], total: number, max: number)
   if (gap < 0) {
     const slownessOf = (index: number): number => members[index]!.demand?.latencyMs || UNCALLED_MS;
     const rank = (index: number, count: number) =>
-      count > members[index]!.base ? -count * slownessOf(index) / weightOf(index) : Infinity;
+      count > members[index]!.base ? -count * slownessOf(index) / members[index]!.capacity : Infinity;
     return handOut(running, gap, rank);
   }
   const roomOf = (index: number, unknown: number): number =>

@@ -11,4 +11,5 @@ export {
   rulesAfter,
   type ScalingRules,
 } from "./scaling_rules.ts";
+export { decodeRules, encodeRules, type KeptRules } from "./rule_bytes.ts";
 export { minimumAt } from "./timetable.ts";

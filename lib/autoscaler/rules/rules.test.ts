@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { decodeRules, encodeRules } from "./rule_bytes.ts";
 import { rulesAfter } from "./scaling_rules.ts";
 import { minimumAt, parseHours } from "./timetable.ts";
 
@@ -27,4 +28,21 @@ test("a change replaces the targets together, and leaves the rules that it does 
   const before = { cpuTarget: 0.5, rpsTarget: 9, cooldownMs: 5 };
   expect(rulesAfter(before, { inFlightTarget: 3 })).toEqual({ inFlightTarget: 3, cooldownMs: 5 });
   expect(rulesAfter(before, { cooldownMs: 0 })).toEqual({ ...before, cooldownMs: 0 });
+});
+
+test("the longest rules fit into a size record, and mean the same after it", () => {
+  const numbers = { cpuTarget: 0.7, inFlightTarget: 1, rpsTarget: 2, p99TargetMs: 3, memoryTargetBytes: 2 ** 29 };
+  const rules = {
+    ...numbers,
+    metric: "m".repeat(40),
+    metricTarget: 0.1,
+    cooldownMs: 0,
+    timeZone: "America/Argentina/ComodRivadavia",
+    minReplicasAt: Object.fromEntries(Array.from({ length: 8 }, (_, hour) => [`mon,sun 0${hour}:30-24:00`, hour])),
+  };
+  const bytes = encodeRules({ rules, fixedAfter: 3 });
+  expect(bytes.length).toBeLessThanOrEqual(200);
+  expect(decodeRules(bytes)).toEqual({ rules, fixedAfter: 3 });
+  expect(decodeRules(bytes.subarray(0, 40))).toEqual({ rules: {} });
+  expect(decodeRules(encodeRules({ rules: { rpsTarget: -1 } }))).toEqual({ rules: {} });
 });

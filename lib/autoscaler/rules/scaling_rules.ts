@@ -27,8 +27,9 @@ export const CPU_TARGET_MAX = 64;
 /** An empty worker has more private memory than this. */
 const MEMORY_TARGET_MIN = 8 * MIB;
 const COOLDOWN_MS_MAX = 24 * 60 * MINUTE;
-/** The spans of a kept service travel in a record of bounded size. */
+/** The rules of a kept service travel in 200 bytes. */
 const SPANS_MAX = 8;
+const METRIC_BYTES_MAX = 40;
 const MINIMUM_MAX = 1000;
 
 /** The name of a rule in `cell.toml`, its values for people, and its test. */
@@ -57,8 +58,8 @@ export const RULES: { readonly [Name in keyof Required<ScalingRules>]: Rule<NonN
   },
   metric: {
     key: "metric",
-    expected: 'the name of an exported method () => number, such as "backlog"',
-    isValid: (name) => /^\S+$/.test(name),
+    expected: `an exported method () => number with a name of up to ${METRIC_BYTES_MAX} letters, such as "backlog"`,
+    isValid: (name) => /^\S+$/.test(name) && new TextEncoder().encode(name).length <= METRIC_BYTES_MAX,
   },
   metricTarget: { key: "metric_target", expected: "a number above 0, such as 100", isValid: isPositive },
   cooldownMs: {

@@ -24,6 +24,13 @@ export function parseHours(text: string): Hours | undefined {
   return isValid ? { days: new Set(days), from, until } : undefined;
 }
 
+/** The text of a span, which `parseHours` reads back. */
+export function formatHours({ days, from, until }: Hours): string {
+  const two = (count: number): string => String(count).padStart(2, "0");
+  const times = [from, until].map((minute) => `${two(Math.floor(minute / 60))}:${two(minute % 60)}`);
+  return `${[...days].sort().map((day) => DAYS[day]!.slice(0, 3)).join(",")} ${times.join("-")}`;
+}
+
 /** Whether the runtime knows a time zone, such as `Europe/Berlin`. */
 export function isTimeZone(name: string): boolean {
   try {

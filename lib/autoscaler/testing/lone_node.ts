@@ -53,7 +53,7 @@ export class LoneNode {
       policy: this.policy,
       instances,
       members: [{ node: "here", base: 0, capacity: 1, demand: undefined }],
-      running: this.count,
+      extra: this.count,
       weight: 1,
       room: 1000,
       isChanging: false,

@@ -15,7 +15,7 @@ export interface WorldOptions {
   readonly policy?: Partial<Policy>;
   /** A record reaches each node after 1 to this many seconds. @default 1 */
   readonly lateSeconds?: number;
-  /** The share of deliveries that are lost. The next record or a repair 10 s later makes up for them. @default 0 */
+  /** The share of deliveries that are lost. @default 0 */
   readonly loss?: number;
   /** Nodes differ in size, and other work changes their free cores. @default false */
   readonly isUneven?: boolean;
@@ -23,7 +23,8 @@ export interface WorldOptions {
   readonly partition?: readonly [from: number, until: number];
 }
 
-const REPAIR_SECONDS = 10;
+/** The halves have shed their surplus this long after they have noticed each other. */
+const MEETING_SECONDS = 40;
 /** Nodes notice a partition, or its end, one by one within this time. */
 const NOTICE_SECONDS = 8;
 
@@ -34,7 +35,6 @@ interface Node {
   readonly autoscaler: Autoscaler;
   readonly pool: Pool;
   weight: number;
-  record: Letter | undefined;
   /** By the index of the sender. */
   readonly heard: (Letter | undefined)[];
   readonly noticeSeconds: number;
@@ -83,7 +83,6 @@ class World {
         weight: capacity,
         autoscaler: new Autoscaler(`n${index}`, 0),
         pool: new Pool(Math.floor((first + nodes - 1 - index) / nodes)),
-        record: undefined,
         heard: [],
         noticeSeconds: this.#random() * NOTICE_SECONDS,
       };
@@ -100,11 +99,9 @@ class World {
     this.#mail.delete(second);
     this.#nodes.forEach((node, index) => {
       if ((second + (index >> 1)) % 2 === 0) this.#look(node, index, second);
-      if ((second + index) % REPAIR_SECONDS !== 0) return;
-      for (const { record } of this.#nodes) if (record !== undefined) this.#deliver(node, record, second);
     });
     const [from, until] = this.options.partition ?? [Infinity, Infinity];
-    const isMeeting = second >= from && second < until + NOTICE_SECONDS + 2 * REPAIR_SECONDS;
+    const isMeeting = second >= from && second < until + NOTICE_SECONDS + MEETING_SECONDS;
     for (const side of isMeeting && sides.length === 1 ? [] : sides) {
       const count = sumOf(side, ({ pool }) => pool.size);
       assert(count <= this.#policy.max, `${count} instances at second ${second}, at most ${this.#policy.max}`);
@@ -123,6 +120,8 @@ class World {
   #look(node: Node, index: number, second: number): void {
     if (this.options.isUneven && this.#random() < 0.02) node.weight = node.capacity * (0.1 + 0.9 * this.#random());
     const isAlone = this.#isApart(second - node.noticeSeconds);
+    // A node forgets the records of the nodes that it has lost.
+    if (isAlone) this.#nodes.forEach(({ side }, other) => side !== node.side && delete node.heard[other]);
     const members = this.#nodes.flatMap(({ name, side, capacity }, other) =>
       isAlone && side !== node.side ? [] : [{ node: name, base: 0, capacity, demand: node.heard[other]?.demand }]
     );
@@ -134,7 +133,7 @@ class World {
         upMs: (second - upAt) * SECOND,
       })),
       members,
-      running: node.pool.size,
+      extra: node.pool.size,
       weight: node.weight,
       room: 1000,
       isChanging: false,
@@ -142,12 +141,12 @@ class World {
     }, second * SECOND);
     this.starts += Math.max(0, share - node.pool.size);
     node.pool.resize(share, second);
-    if (record !== undefined) this.#publish(node, { from: index, sentAt: second, demand: record });
+    if (record !== undefined) this.#publish({ from: index, sentAt: second, demand: record });
   }
 
-  #publish(sender: Node, { from, sentAt, demand }: Letter): void {
+  #publish({ from, sentAt, demand }: Letter): void {
     const { lateSeconds = 1, loss = 0 } = this.options;
-    const letter = sender.record = { from, sentAt, demand: decodeDemand(encodeDemand(demand))! };
+    const letter = { from, sentAt, demand: decodeDemand(encodeDemand(demand))! };
     this.records++;
     for (const node of this.#nodes) {
       if (this.#random() < loss) continue;

@@ -83,7 +83,7 @@ export class Service {
 
   advise(advice: ScalingAdvice, turn: Turn): void {
     for (const slot of this.slots.values()) slot.latencyMs = advice.latenciesMs.get(slot.id.number) ?? 0;
-    if (advice.count > this.wanted.target) this.#capacity.prove(this.slots);
+    if (advice.count > this.wanted.target && this.wanted.spec?.isScaled) this.#capacity.prove(this.slots);
     // A caller that waits needs an instance, whatever the autoscaler has seen.
     this.wanted.advise({ ...advice, count: Math.max(advice.count, Number(this.isAwaited)) });
     this.reconcile(turn);

@@ -135,7 +135,7 @@ export class SupervisorCore {
     return this.#turn(now, (turn) => this.#services.get(name)?.rescale(turn));
   }
 
-  /** The autoscaler has looked at a service. Its number counts only while the spec says `isScaled`. */
+  /** The autoscaler has looked at a service. It may exceed `replicas` only while the spec says `isScaled`. */
   advise(name: string, advice: ScalingAdvice, now: number): Effect[] {
     return this.#turn(now, (turn) => this.#services.get(name)?.advise(advice, turn));
   }

@@ -44,10 +44,10 @@ export class Wanted {
     return this.spec === undefined ? 0 : Math.max(this.#least, Math.min(this.spec.minReplicas, this.spec.replicas));
   }
 
-  /** Takes the autoscaler's number. */
+  /** Takes the autoscaler's number. Where the spec has the number, the advice only wakes instances that had ended as idle. */
   advise({ count, least }: ScalingAdvice): void {
-    if (this.spec?.isScaled !== true) return;
-    this.target = Math.min(count, this.ceiling);
+    const { isScaled = false, replicas = 0 } = this.spec ?? {};
+    this.target = isScaled ? Math.min(count, this.ceiling) : Math.max(this.target, Math.min(count, replicas));
     this.#least = Math.min(least, this.target);
   }
 

@@ -1,10 +1,10 @@
 import type { InstanceLoad, LoadSample, Registration, Sampling, ScalingReport } from "../../agent_api/mod.ts";
-import { Autoscaler, type Decision, LOOK_MS, type Policy } from "../../autoscaler/mod.ts";
+import { Autoscaler, burstOf, type Decision, LOOK_MS, type Outcome, type Policy } from "../../autoscaler/mod.ts";
 import { type CellError, toCellError } from "../../base/mod.ts";
-import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
+import type { Effect, ScalingAdvice, ScalingView, SupervisorCore } from "../core/mod.ts";
 import type { DeployedCatalog } from "../deployed_catalog.ts";
 import { NodeRoom } from "./node_room.ts";
-import { policyAt, type ScalingSettings } from "./policy_at.ts";
+import { baseMinimum, policyAt, type ScalingSettings } from "./policy_at.ts";
 import { memoryRefusal } from "./rule_checks.ts";
 import type { RuleStore } from "./rule_store.ts";
 import { SampledWorkers } from "./sampled_workers.ts";
@@ -110,8 +110,11 @@ export class ScaledServices {
     if (autoscaler === undefined || settings?.mode !== "auto" || view === undefined) return;
     if (view.serving.length > 0 || view.isCrashLooping) return;
     this.#room!.measure();
-    const situation = { policy: policyAt(settings, new Date()), running: view.target, ...this.#roomFor(service, view) };
-    const count = autoscaler.wake(waiting, situation, this.host.now());
+    const policy = policyAt(settings, new Date());
+    // A kept service wakes within this node's share: the other nodes have their own callers.
+    const count = scope === this.#node
+      ? autoscaler.wake(waiting, { policy, extra: view.target, ...this.#roomFor(service, view) }, this.host.now())
+      : burstOf(waiting, policy);
     if (count <= view.target) return;
     this.host.apply(this.host.core.advise(service, { count, least: 0, latenciesMs: new Map() }, this.host.now()));
   }
@@ -175,7 +178,7 @@ export class ScaledServices {
         { key: String(pid), group: `${release}${isStale ? " stale" : ""}`, upMs }
       )),
       members: scope.members(service),
-      running: scope.running(service, view.target),
+      extra: scope.extra(service, view.target),
       ...this.#roomFor(service, view),
       isChanging,
       isCrashLooping,
@@ -183,11 +186,9 @@ export class ScaledServices {
     scope.publish(service, outcome);
     if (settings.mode !== "auto") return;
     if (outcome.decision !== undefined) this.#tell(service, outcome.decision);
-    const { share, isBusy } = outcome;
-    // Without a minimum of its own, a service loses instances to the autoscaler only.
-    const isAwake = isBusy || (settings.minReplicas === undefined && share > 1);
     const latenciesMs = new Map(serving.map(({ number, pid }) => [number, autoscaler.meter.latencyMsOf(String(pid))]));
-    this.host.apply(core.advise(service, { count: share, least: isAwake ? share : policy.min, latenciesMs }, now));
+    const numbers = (scope === this.#node ? ownNumbers : keptNumbers)(outcome, settings, policy);
+    this.host.apply(core.advise(service, { ...numbers, latenciesMs }, now));
   }
 
   /** A fixed number is measured, too: `cell scale --why` shows its load. */
@@ -215,4 +216,17 @@ export class ScaledServices {
   #tell(service: string, { from, to, reason }: Decision): void {
     this.log(`${service}: scaling from ${from} to ${to}: ${reason}`);
   }
+}
+
+type Numbers = Pick<ScalingAdvice, "count" | "least">;
+
+/** Without a minimum of its own, a service loses instances to the autoscaler only. */
+function ownNumbers({ share, isBusy }: Outcome, { minReplicas }: ScalingSettings, { min }: Policy): Numbers {
+  return { count: share, least: isBusy || (minReplicas === undefined && share > 1) ? share : min };
+}
+
+/** The placement sets a kept service's number. Instances that have ended as idle come back for the load or the timetable. */
+function keptNumbers({ share, isBusy, isShort }: Outcome, settings: ScalingSettings, { min }: Policy): Numbers {
+  const isTimed = min > baseMinimum(settings);
+  return { count: isShort || isTimed ? share : 0, least: isBusy || isTimed ? share : 0 };
 }

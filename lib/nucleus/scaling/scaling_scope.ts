@@ -15,9 +15,9 @@ export interface Scope {
   isMeasured(service: string): boolean;
   members(service: string): readonly Member[];
   nameOf(node: string): string;
-  /** The instances that count as this node's, given the supervisor's number. */
-  running(service: string, target: number): number;
-  /** Makes the outcome of a look known to the other nodes. */
+  /** This node's instances beyond its base, given the supervisor's number. */
+  extra(service: string, target: number): number;
+  /** Makes the outcome of a look known to the other nodes, and to the cluster's placement. */
   publish(service: string, outcome: Outcome): void;
   /** The service is no longer scaled. */
   withdraw(service: string): void;
@@ -63,7 +63,7 @@ export class NodeScope implements Scope {
     return node;
   }
 
-  running(_service: string, target: number): number {
+  extra(_service: string, target: number): number {
     return target;
   }
 

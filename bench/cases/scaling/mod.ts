@@ -1,0 +1,6 @@
+/** The autoscaler: its rules beside two peers' and its shares under late news, both simulated; then real nodes. */
+import type { Case } from "../../harness/mod.ts";
+import { scalingNodes } from "./real_nodes.ts";
+import { scalingNews, scalingRules } from "./simulated.ts";
+
+export const SCALING_CASES: readonly Case[] = [scalingRules, scalingNews, scalingNodes];
