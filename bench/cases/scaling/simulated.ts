@@ -16,7 +16,7 @@ export const scalingRules: Case = {
     Promise.resolve(TRACES.flatMap((trace) => {
       const [calls, first] = [callsOf(trace, 1), Math.ceil(trace.needed(0))];
       const own = runWorld(calls, { nodes: 1, seed: 1, first });
-      const percent = (slow: number): number => 100 * slow / calls.reduce((sum, count) => sum + count, 0);
+      const percent = (slow: number): number => 100 * Math.round(slow) / calls.reduce((sum, count) => sum + count, 0);
       const peers = [["Kubernetes", kubernetesRule()], ["Knative", knativeRule()]] as const;
       return peers.flatMap(([reference, rule]): Measurement[] => {
         const peer = runPeer(rule, calls, first);
