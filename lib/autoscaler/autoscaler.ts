@@ -132,7 +132,7 @@ export class Autoscaler {
       this.#decide(Math.max(this.#wanted, all), "nodes have joined", now);
     }
     if (extra < this.#extra || (all === 0 && lost === 0)) {
-      this.#decide(all, "idleness or a command has ended instances", now);
+      this.#decide(all, "instances have ended: idle, by a command, or for a taken port", now);
     } else if (extra > this.#extra || this.#wanted === 0) {
       this.#decide(Math.max(this.#wanted, all), "a call or a command has started instances", now);
     }
@@ -159,12 +159,13 @@ export class Autoscaler {
   }
 }
 
-function notesOf({ latency, gauges, isUnknown }: Reading, unplaced: number): string[] {
+function notesOf({ latency, gauges, isUnknown, isCrashLooping }: Reading, unplaced: number): string[] {
   return [
     ...latency === "waiting"
       ? [`${gauges.at(-1)!.text}, but the instances are not busy: they wait for something, and more would not help`]
       : [],
     ...isUnknown ? ["a metric is unknown, so the number does not shrink"] : [],
+    ...isCrashLooping ? ["instances keep crashing, so the number does not grow"] : [],
     ...unplaced > 0 ? [`no node has room for ${unplaced} more`] : [],
   ];
 }
