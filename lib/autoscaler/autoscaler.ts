@@ -59,6 +59,8 @@ export class Autoscaler {
     const { policy } = situation;
     const own = this.#measure(situation);
     const members = situation.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
+    // A node that was out of reach has missed records.
+    const isMeeting = members.some(({ node, demand }) => demand !== undefined && !this.#heard.has(node));
     this.#follow(members, situation.extra, now);
     const demands = members.flatMap(({ demand }) => demand ?? []);
     const reading = readingOf(demands, policy);
@@ -73,7 +75,11 @@ export class Autoscaler {
     const share = shares[place] ?? 0;
     const extra = this.#extra = share - (members[place]?.base ?? 0);
     const record = nextRecord(this.#record, { ...own, extra, wanted: share === 0 ? 0 : count }, policy);
-    const isDue = this.#repeats.isDue(record !== this.#record, demands.some(({ isAsking }) => isAsking), now);
+    const isDue = this.#repeats.isDue(
+      isMeeting || record !== this.#record,
+      demands.some(({ isAsking }) => isAsking),
+      now,
+    );
     this.#record = record;
     const unplaced = total - sumOf(shares, (one) => one);
     this.#last = {

@@ -7,9 +7,11 @@ import {
   LISTEN_MS_MAX,
   MANAGERS_BYTES_MAX,
   NOTE_BYTES_MAX,
+  obeys,
   type Plan,
   type RosterNode,
   type Signed,
+  type Wishes,
   wishesOf,
 } from "./core/mod.ts";
 import { FleetSession, type SessionOptions } from "./fleet_session.ts";
@@ -29,6 +31,8 @@ export interface FleetOptions {
   readonly leases: LeaseSeam;
   /** This node's X25519 public key. */
   sealKey(): Uint8Array;
+  /** The code or size of a service has changed; without a name, that of any service may have. */
+  onWishes(service?: string): void;
   log(line: string): void;
 }
 
@@ -59,6 +63,8 @@ export class Fleet implements FleetListener {
   #isRetained = false;
   /** The roster that `cargo` has heard of. */
   #roster: unknown;
+  /** The services that `onWishes` has yet to hear of; undefined for all. */
+  #changed: Set<string> | undefined;
 
   constructor(private readonly options: FleetOptions) {
     this.#isUsed = existsSync(options.path);
@@ -148,6 +154,14 @@ export class Fleet implements FleetListener {
     return this.#session?.changes.current(service);
   }
 
+  /** The records of a kept service, without the cost of placing it; undefined for any other name. */
+  wishes(service: string): Wishes | undefined {
+    const core = this.#session?.core;
+    const wishes = core && wishesOf(service, core.records);
+    const isObeyed = wishes?.authors.every((author) => obeys(core!.self, author));
+    return isObeyed && wishes!.code.phase !== "removed" ? wishes : undefined;
+  }
+
   /** The newest release of a service. */
   current(service: string): Shipment | undefined {
     return this.#shipmentsOf(service)[0];
@@ -222,6 +236,8 @@ export class Fleet implements FleetListener {
     }
     const before = this.#session;
     this.#session = undefined;
+    this.#changed = undefined;
+    this.options.onWishes();
     await before?.stop();
     if (isWanted) {
       const identity = await cluster.identity();
@@ -251,7 +267,10 @@ export class Fleet implements FleetListener {
       heldBack: host.heldBack(),
       onRecord: (record) => {
         if (record.body.kind === "note") this.#heardAtMs.set(record, performance.now());
-        if (record.body.kind === "code" || record.body.kind === "size") this.#isRetained = false;
+        if (record.body.kind === "code" || record.body.kind === "size") {
+          this.#isRetained = false;
+          this.#changed?.add(record.subject);
+        }
       },
       onTick: () => this.#onTick(),
       log,
@@ -263,6 +282,11 @@ export class Fleet implements FleetListener {
     if (core !== undefined && !core.spreader.isListening && (!this.#isRetained || this.#roster !== core.roster)) {
       [this.#isRetained, this.#roster] = [true, core.roster];
       this.options.cargo.retain(this.shipments()!);
+    }
+    if (core?.spreader.isListening === false) {
+      const changed = this.#changed ?? [undefined];
+      this.#changed = new Set();
+      for (const service of changed) this.options.onWishes(service);
     }
     this.stepped.ring();
   }

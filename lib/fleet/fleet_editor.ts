@@ -1,9 +1,10 @@
-import type { KeepAnswer, KeepRequest } from "../agent_api/mod.ts";
+import type { KeepAnswer, KeepRequest, ScalingChange } from "../agent_api/mod.ts";
 import { CellError, SECOND } from "../base/mod.ts";
 import type { Change, CodeRecord, Release, Sizing } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./fleet_session.ts";
 import { assertReplicas, sizingOf, withinBounds } from "./keep_request.ts";
+import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./kept_scaling.ts";
 import type { CargoSeam, DeploySeam, LeaseSeam, Shipment } from "./seams.ts";
 
 /** How long old and new run side by side on each node where nobody says. */
@@ -32,10 +33,12 @@ export class FleetEditor {
     const { deploys, cargo, leases } = this.options;
     const asked = sizingOf(request);
     const species = await deploys.inspect(request);
+    const check = await deploys.ruleCheck(service, sha256);
     return await this.#inTurn(service, async (session) => {
       const { changes, core } = session;
       const before = changes.current(service);
-      const sizingNow = () => withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined);
+      const sizingNow = () =>
+        withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
       const sizing = sizingNow();
       changes.assertRoom(service, sizing);
       if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep) await leases.assertPossible(service);
@@ -105,11 +108,19 @@ export class FleetEditor {
     assertReplicas(service, count, 0);
     return this.resize(service, (before) => {
       if (before.keep !== "exactly-one") {
-        return withinBounds(service, { ...before, keep: count, isFixed: true, isStopped: false }, true);
+        return withinBounds(service, { ...withFixedNumber(before, count), isStopped: false }, true);
       }
       if (count === 1) return { isStopped: false };
       const advice = `cell stop ${service} ends it; cell deploy FILE --keep COUNT gives the promise up`;
       throw new CellError("FAILED_PRECONDITION", `scaling ${service}: it is kept as exactly-one. ${advice}`);
+    });
+  }
+
+  /** Lets the load decide the number again, with other bounds and rules. */
+  free(service: string, change: ScalingChange, check: RuleCheck): Promise<void> {
+    return this.resize(service, (before) => {
+      if (typeof before.keep === "number") return withinBounds(service, withFreeNumber(before, change, check), false);
+      throw new CellError("FAILED_PRECONDITION", `scaling ${service} by its load: it is kept as ${before.keep}`);
     });
   }
 

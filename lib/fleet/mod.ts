@@ -38,10 +38,12 @@ export {
   POLICY_BYTES_MAX,
   type Release,
   type RosterNode,
+  scoreOf,
   type Sizing,
 } from "./core/mod.ts";
 export { Fleet, type HeardNote } from "./fleet.ts";
 export { FleetEditor } from "./fleet_editor.ts";
 export { FleetService } from "./fleet_service.ts";
+export type { RuleCheck } from "./kept_scaling.ts";
 export type { CargoSeam, DeploySeam, LeaseSeam, Shipment } from "./seams.ts";
 export { sha256OfText } from "./sha256_of_text.ts";

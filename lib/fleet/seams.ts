@@ -1,6 +1,7 @@
 /** The parts of the agent that the fleet uses and does not contain. */
 import type { KeepRequest } from "../agent_api/mod.ts";
 import type { FleetLeases, Release } from "./core/mod.ts";
+import type { RuleCheck } from "./kept_scaling.ts";
 
 /** A release, as far as its package and settings go. */
 export interface Shipment extends Pick<Release, "package" | "settings"> {
@@ -39,6 +40,8 @@ export interface LeaseSeam extends FleetLeases {
 export interface DeploySeam {
   /** Checks a request as a deploy to one node does. Returns the species of its package. */
   inspect(request: KeepRequest): Promise<string>;
+  /** The check of scaling rules against the code of a package. */
+  ruleCheck(service: string, sha256: string): Promise<RuleCheck>;
   /** Throws FAILED_PRECONDITION when the package breaks the callers of `current`, or of a deployment that it takes over. */
   assertCompatible(request: KeepRequest, current: Release | undefined): Promise<void>;
   /** The variables of a service that was deployed here by hand. */

@@ -24,7 +24,7 @@ import { LocalServices } from "./local_services.ts";
 import type { RunNucleusOptions } from "./run_nucleus_options.ts";
 import { reapPassedOn, replaceFormerAgents } from "./process/mod.ts";
 import { NucleusService } from "./nucleus_service.ts";
-import { RuleStore, ScalingService } from "./scaling/mod.ts";
+import { RuleStore } from "./scaling/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { Supervisor } from "./supervisor.ts";
 import { SwapModes } from "./swap_modes.ts";
@@ -120,7 +120,6 @@ export class Agent implements Role {
     node.kept = this.#kept = new AgentFleet({ ...around, heldBack, log });
     parts.unshift(...this.#kept.parts);
     parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new ReachService(this.#bridges));
-    parts.push(new ScalingService(this.services, () => this.#cluster!.name));
     return parts;
   }
 

@@ -13,6 +13,7 @@ import { KeptRouting } from "./kept_routing.ts";
 import { KeptServices } from "./kept_services.ts";
 import type { LocalServices } from "./local_services.ts";
 import type { NucleusService } from "./nucleus_service.ts";
+import { KeptScope, ScalingService } from "./scaling/mod.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface AgentFleetOptions {
@@ -55,11 +56,29 @@ export class AgentFleet {
     const flush = async () => await this.fleet.session?.file.flush();
     const host = new KeptServices({ local, cargo, heldBack, flush });
     const sealKey = () => this.cargo.key.publicKey;
-    const fleet = this.fleet = new Fleet({ path: recordsFile(), cluster, settings, host, cargo, leases, sealKey, log });
+    const { scaled, catalog } = local.supervisor;
+    const onWishes = (name?: string) => scaled.review(name);
+    const fleet = this.fleet = new Fleet({
+      path: recordsFile(),
+      cluster,
+      settings,
+      host,
+      cargo,
+      leases,
+      sealKey,
+      onWishes,
+      log,
+    });
+    scaled.join(new KeptScope(fleet, catalog));
     const deploys = new KeptDeploys(local, cluster);
     const editor = this.editor = new FleetEditor({ fleet, deploys, cargo, leases });
     const service = new FleetService({ fleet, editor, deploys, members: () => cluster.overview.members() });
-    this.parts = [new KeptRouting({ node, fleet, editor, service, isHeldBack: (name) => heldBack.has(name) }), service];
+    const scaling = new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys });
+    this.parts = [
+      scaling,
+      new KeptRouting({ node, fleet, editor, service, isHeldBack: (name) => heldBack.has(name) }),
+      service,
+    ];
     local.sparedPackages = () => fleet.shipments()?.map((shipment) => shipment.package);
   }
 

@@ -1,11 +1,11 @@
 import type { DeployAnswer, DeployRequest } from "../agent_api/mod.ts";
-import { rulesAfter } from "../autoscaler/rules/mod.ts";
+import { rulesAfter, rulesOfRequest } from "../autoscaler/rules/mod.ts";
 import { CellError } from "../base/mod.ts";
 import { holders } from "../home/mod.ts";
 import { assertRunsHere, openPackage, packageSchema } from "../package/mod.ts";
 import { isStopped } from "./activation.ts";
 import { type Code, type Deployment, planDeployment, type ReleaseRequest } from "./deployment.ts";
-import { assertRulesFit, rulesOfRequest } from "./scaling/mod.ts";
+import { assertRulesFit } from "./scaling/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 import type { Supervisor } from "./supervisor.ts";
 
@@ -56,7 +56,8 @@ function keepRules(
   const rules = rulesAfter(before === undefined ? {} : scaled.rules.rulesOf(before), rulesOfRequest(request));
   const idleMemoryBytes = plan.release === undefined ? undefined : scaled.idleMemoryBytes(service);
   assertRulesFit(rules, { schema, maxReplicas: plan.settings.maxReplicas, idleMemoryBytes });
-  return scaled.rules.set(service, rules, before === undefined ? undefined : scaled.rules.fixedAfter(service));
+  const isFreed = before === undefined || request.replicas !== undefined;
+  return scaled.rules.set(service, rules, isFreed ? undefined : scaled.rules.fixedAfter(service));
 }
 
 /** Makes a plan durable; returns the number of the release that it is about. */

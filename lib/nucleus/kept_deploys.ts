@@ -1,7 +1,7 @@
 import { CANARY_VARIABLE, type KeepRequest } from "../agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
 import type { Cluster } from "../cluster/mod.ts";
-import type { DeploySeam, Release } from "../fleet/mod.ts";
+import type { DeploySeam, Release, RuleCheck } from "../fleet/mod.ts";
 import { assertUserServiceName } from "../home/mod.ts";
 import { packageSchema, roleOf } from "../package/mod.ts";
 import { compareSchemas, parseSchema } from "../schema/mod.ts";
@@ -9,6 +9,7 @@ import { codeOf } from "./deploy_release.ts";
 import { markOf } from "./kept_mark.ts";
 import { hasData } from "./kept_services.ts";
 import type { LocalServices } from "./local_services.ts";
+import { assertRulesFit } from "./scaling/mod.ts";
 import { checkBounds } from "./service_settings.ts";
 
 /** Checks a deploy to the cluster as one to this node is checked. */
@@ -26,6 +27,17 @@ export class KeptDeploys implements DeploySeam {
     }
     await this.local.roles.assertFits(request, this.local.supervisor.catalog.get(service));
     return species;
+  }
+
+  /** `species` names the schema of a package that this node may not hold. */
+  async ruleCheck(service: string, sha256: string, species?: string): Promise<RuleCheck> {
+    const { catalog, scaled } = this.local.supervisor;
+    const isHere = catalog.get(service)?.releases.at(-1)?.package === sha256;
+    const schema = isHere || species === undefined
+      ? await packageSchema(sha256)
+      : parseSchema(JSON.parse(await this.cluster.overview.speciesSchema(species)));
+    const idleMemoryBytes = isHere ? scaled.idleMemoryBytes(service) : undefined;
+    return (rules, maxReplicas) => assertRulesFit(rules, { schema, maxReplicas, idleMemoryBytes });
   }
 
   /** A schema that no live node has belongs to no instance that callers could be using. */

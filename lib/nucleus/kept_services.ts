@@ -94,6 +94,8 @@ export class KeptServices implements FleetHost {
   #install(service: string, order: Order, { sha256, species, swap }: Code, env: Record<string, string>): void {
     const { store, supervisor } = this.options.local;
     refuseTaken(service);
+    // The cluster's rules replace those of a copy that was deployed by hand.
+    supervisor.scaled.rules.set(service, {}, undefined);
     const before = this.#stored(service);
     if (order.isLeased || swap !== undefined) supervisor.swapModes.set(service, order.isLeased ? "after" : swap!);
     const release = { package: sha256, species, env, numberMin: order.release.number };

@@ -111,7 +111,7 @@ export class Supervisor {
   /** The settings of a service have just been stored, or it was removed. */
   reload(name: string): void {
     const service = this.catalog.reload(name);
-    this.scaled.review();
+    this.scaled.review(name);
     if (service !== undefined) return this.apply(this.core.setSpec(this.#specOf(service), this.now()));
     this.#restarts.forget(name);
     this.#attempt(`forgetting how ${name} is replaced`, () => this.swapModes.set(name, "auto"));
@@ -166,7 +166,7 @@ export class Supervisor {
 
   /** Why the last thing that was asked for has failed; what was undone has failed when all is as it was before. */
   failureOf(service: string, isSettled: boolean): CellError | undefined {
-    const undone = isSettled ? this.catalog.failureOf(service) ?? this.scaled.memoryRefusal(service) : undefined;
+    const undone = isSettled ? this.catalog.failureOf(service) ?? this.scaled.failureOf(service) : undefined;
     const blockage = this.#blockageOf(service);
     return undone ?? (blockage === undefined ? undefined : this.#failure("ABORTED", service, blockage));
   }

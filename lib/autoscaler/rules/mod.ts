@@ -9,7 +9,8 @@ export {
   ruleFlaw,
   RULES,
   rulesAfter,
+  rulesOfRequest,
   type ScalingRules,
 } from "./scaling_rules.ts";
-export { decodeRules, encodeRules, type KeptRules } from "./rule_bytes.ts";
+export { decodeRules, encodeRules } from "./rule_bytes.ts";
 export { minimumAt } from "./timetable.ts";

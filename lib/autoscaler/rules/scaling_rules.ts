@@ -124,3 +124,8 @@ export function rulesAfter(before: ScalingRules, given: ScalingRules): ScalingRu
   );
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
+
+/** The rules that a deploy names. `cpuTarget` is older than the others, and has a field of its own. */
+export function rulesOfRequest({ cpuTarget, scaling }: { cpuTarget?: number; scaling?: ScalingRules }): ScalingRules {
+  return { ...scaling, ...cpuTarget !== undefined && { cpuTarget } };
+}

@@ -1,5 +1,4 @@
 import { availableParallelism } from "node:os";
-import type { DeployRequest } from "../../agent_api/mod.ts";
 import { ruleFlaw, RULES, type ScalingRules } from "../../autoscaler/rules/mod.ts";
 import { CellError, didYouMean, MIB } from "../../base/mod.ts";
 import type { Schema, Type } from "../../schema/mod.ts";
@@ -12,11 +11,6 @@ export interface RuleSubject {
   readonly idleMemoryBytes?: number | undefined;
   /** @default this machine's */
   readonly cores?: number;
-}
-
-/** The rules that a deploy names. */
-export function rulesOfRequest({ cpuTarget, scaling }: Pick<DeployRequest, "cpuTarget" | "scaling">): ScalingRules {
-  return { ...scaling, ...cpuTarget !== undefined && { cpuTarget } };
 }
 
 /** Throws INVALID_ARGUMENT, with the key of `cell.toml` and an example, for rules that cannot hold for a service. */

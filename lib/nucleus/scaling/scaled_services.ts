@@ -1,10 +1,11 @@
 import type { InstanceLoad, LoadSample, Registration, Sampling, ScalingReport } from "../../agent_api/mod.ts";
-import { Autoscaler, burstOf, type Decision, LOOK_MS, type Outcome, type Policy } from "../../autoscaler/mod.ts";
+import { Autoscaler, burstOf, type Decision, LOOK_MS, type Policy } from "../../autoscaler/mod.ts";
 import { type CellError, toCellError } from "../../base/mod.ts";
-import type { Effect, ScalingAdvice, ScalingView, SupervisorCore } from "../core/mod.ts";
+import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
 import type { DeployedCatalog } from "../deployed_catalog.ts";
+import { numbersOf } from "./advised_numbers.ts";
 import { NodeRoom } from "./node_room.ts";
-import { baseMinimum, policyAt, type ScalingSettings } from "./policy_at.ts";
+import { policyAt, type ScalingSettings } from "./policy_at.ts";
 import { memoryRefusal } from "./rule_checks.ts";
 import type { RuleStore } from "./rule_store.ts";
 import { SampledWorkers } from "./sampled_workers.ts";
@@ -44,24 +45,13 @@ export class ScaledServices {
   /** Kept services are scaled in this scope from now on. */
   join(cluster: Scope): void {
     this.#cluster = cluster;
-    this.review();
   }
 
-  /** To be called when the settings of any service may have changed: starts and ends autoscalers. */
-  review(): void {
-    const names = this.#isEnded ? [] : [...this.#node.names(), ...this.#cluster?.names() ?? []];
-    const scaled = new Set(names.filter((name) => this.#scopeOf(name).isMeasured(name)));
-    for (const [name, { scope }] of this.#autoscalers) {
-      if (scaled.has(name) && scope === this.#scopeOf(name)) continue;
-      this.#autoscalers.delete(name);
-      scope.withdraw(name);
-    }
-    for (const name of scaled) {
-      if (this.#autoscalers.has(name)) continue;
-      const scope = this.#scopeOf(name);
-      this.#autoscalers.set(name, { scope, autoscaler: new Autoscaler(scope.self(), this.host.now()) });
-    }
-    if (scaled.size > 0) {
+  /** To be called when the settings of a service may have changed, or of all: starts and ends autoscalers. */
+  review(service?: string): void {
+    const all = () => new Set([...this.#autoscalers.keys(), ...this.#node.names(), ...this.#cluster?.names() ?? []]);
+    for (const name of service === undefined ? all() : [service]) this.#review(name);
+    if (this.#autoscalers.size > 0) {
       this.#room ??= new NodeRoom();
       this.#timer ??= setInterval(() => this.#lookAtAll(), LOOK_MS).unref();
     } else {
@@ -124,8 +114,13 @@ export class ScaledServices {
     return this.#workers.get(service)?.idleMemoryBytes(this.host.catalog.get(service)?.releases.at(-1)?.number);
   }
 
-  /** The error for a service whose fresh instances exceed its memory target. That target is then ignored. */
-  memoryRefusal(service: string): CellError | undefined {
+  /** The error that fails a deploy whose fresh instances exceed its memory target. */
+  failureOf(service: string): CellError | undefined {
+    return this.#scopeOf(service).isOnTrial(service) ? this.#memoryRefusal(service) : undefined;
+  }
+
+  /** A target that fresh instances exceed is ignored. */
+  #memoryRefusal(service: string): CellError | undefined {
     const rules = this.#scopeOf(service).settingsOf(service)?.rules;
     return rules === undefined ? undefined : memoryRefusal(rules, this.idleMemoryBytes(service));
   }
@@ -137,7 +132,7 @@ export class ScaledServices {
     if (settings === undefined) return undefined;
     const now = this.host.now();
     const { metricFailure } = this.#workers.get(service) ?? {};
-    const refusal = this.memoryRefusal(service);
+    const refusal = this.#memoryRefusal(service);
     return reportOf({
       service,
       settings,
@@ -151,6 +146,21 @@ export class ScaledServices {
       nameOf: (node) => node === scope.self() ? ownName : scope.nameOf(node),
       now,
     });
+  }
+
+  #review(service: string): void {
+    const scope = this.#scopeOf(service);
+    const isMeasured = !this.#isEnded && scope.isMeasured(service);
+    const before = this.#autoscalers.get(service);
+    if (before !== undefined && (!isMeasured || before.scope !== scope)) {
+      this.#autoscalers.delete(service);
+      before.scope.withdraw(service);
+    }
+    if (!isMeasured) return;
+    if (!this.#autoscalers.has(service)) {
+      this.#autoscalers.set(service, { scope, autoscaler: new Autoscaler(scope.self(), this.host.now()) });
+    }
+    scope.settle(service);
   }
 
   #lookAtAll(): void {
@@ -172,22 +182,23 @@ export class ScaledServices {
     const view = core.scaling(service, now) ?? ABSENT;
     const { serving, isChanging, isCrashLooping } = view;
     const policy = this.#policyOf(service, settings);
+    const { members, extra, isBlocked } = scope.placeOf(service, view.target);
     const outcome = autoscaler.look({
       policy,
       instances: serving.map(({ pid, release, isStale, upMs }) => (
         { key: String(pid), group: `${release}${isStale ? " stale" : ""}`, upMs }
       )),
-      members: scope.members(service),
-      extra: scope.extra(service, view.target),
+      members,
+      extra,
       ...this.#roomFor(service, view),
+      ...isBlocked && { room: 0 },
       isChanging,
       isCrashLooping,
     }, now);
     scope.publish(service, outcome);
-    if (settings.mode !== "auto") return;
-    if (outcome.decision !== undefined) this.#tell(service, outcome.decision);
+    if (settings.mode === "auto" && outcome.decision !== undefined) this.#tell(service, outcome.decision);
     const latenciesMs = new Map(serving.map(({ number, pid }) => [number, autoscaler.meter.latencyMsOf(String(pid))]));
-    const numbers = (scope === this.#node ? ownNumbers : keptNumbers)(outcome, settings, policy);
+    const numbers = numbersOf(outcome, settings, policy, scope !== this.#node);
     this.host.apply(core.advise(service, { ...numbers, latenciesMs }, now));
   }
 
@@ -196,7 +207,7 @@ export class ScaledServices {
     const policy = policyAt(settings, new Date());
     if (settings.mode === "fixed") return { ...policy, min: settings.replicas, max: settings.replicas };
     const { memory: _, ...targets } = policy.targets;
-    return this.memoryRefusal(service) === undefined ? policy : { ...policy, targets };
+    return this.#memoryRefusal(service) === undefined ? policy : { ...policy, targets };
   }
 
   #roomFor(service: string, { target, ceiling }: ScalingView): { weight: number; room: number } {
@@ -216,17 +227,4 @@ export class ScaledServices {
   #tell(service: string, { from, to, reason }: Decision): void {
     this.log(`${service}: scaling from ${from} to ${to}: ${reason}`);
   }
-}
-
-type Numbers = Pick<ScalingAdvice, "count" | "least">;
-
-/** Without a minimum of its own, a service loses instances to the autoscaler only. */
-function ownNumbers({ share, isBusy }: Outcome, { minReplicas }: ScalingSettings, { min }: Policy): Numbers {
-  return { count: share, least: isBusy || (minReplicas === undefined && share > 1) ? share : min };
-}
-
-/** The placement sets a kept service's number. Instances that have ended as idle come back for the load or the timetable. */
-function keptNumbers({ share, isBusy, isShort }: Outcome, settings: ScalingSettings, { min }: Policy): Numbers {
-  const isTimed = min > baseMinimum(settings);
-  return { count: isShort || isTimed ? share : 0, least: isBusy || isTimed ? share : 0 };
 }

@@ -4,6 +4,15 @@ import { ALWAYS_ALL } from "../service_settings.ts";
 import type { ScalingSettings } from "./policy_at.ts";
 import type { RuleStore } from "./rule_store.ts";
 
+/** This node's place among the nodes of a service. */
+export interface Place {
+  readonly members: readonly Member[];
+  /** This node's instances beyond its base. */
+  readonly extra: number;
+  /** This node has failed to start instances lately, for reasons of its own. */
+  readonly isBlocked: boolean;
+}
+
 /** The nodes that share a service's number: this one alone, or all that may hold a kept service. */
 export interface Scope {
   /** This node's key among the members. */
@@ -13,10 +22,13 @@ export interface Scope {
   settingsOf(service: string): ScalingSettings | undefined;
   /** Whether the service has rules, and may run. */
   isMeasured(service: string): boolean;
-  members(service: string): readonly Member[];
+  /** Whether a deploy that goes on may still fail for the service's rules. */
+  isOnTrial(service: string): boolean;
+  /** The settings of a measured service may have changed. */
+  settle(service: string): void;
+  /** `target` is the supervisor's number. */
+  placeOf(service: string, target: number): Place;
   nameOf(node: string): string;
-  /** This node's instances beyond its base, given the supervisor's number. */
-  extra(service: string, target: number): number;
   /** Makes the outcome of a look known to the other nodes, and to the cluster's placement. */
   publish(service: string, outcome: Outcome): void;
   /** The service is no longer scaled. */
@@ -55,16 +67,18 @@ export class NodeScope implements Scope {
     return stored !== undefined && !stored.stopped && this.rules.modeOf(stored) !== "manual";
   }
 
-  members(): Member[] {
-    return [{ node: SELF, base: 0, capacity: 1, demand: undefined }];
+  isOnTrial(): boolean {
+    return true;
+  }
+
+  settle(): void {}
+
+  placeOf(_service: string, target: number): Place {
+    return { members: [{ node: SELF, base: 0, capacity: 1, demand: undefined }], extra: target, isBlocked: false };
   }
 
   nameOf(node: string): string {
     return node;
-  }
-
-  extra(_service: string, target: number): number {
-    return target;
   }
 
   publish(): void {}

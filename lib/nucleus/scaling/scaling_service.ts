@@ -1,31 +1,68 @@
 import type { LoadSample, ScalingApi, ScalingChange, ScalingReport } from "../../agent_api/mod.ts";
 import { rulesAfter } from "../../autoscaler/rules/mod.ts";
 import { CellError } from "../../base/mod.ts";
+import type { Fleet, FleetEditor } from "../../fleet/mod.ts";
 import { parseInstanceId } from "../../home/mod.ts";
 import { packageSchema, roleOf } from "../../package/mod.ts";
+import type { KeptDeploys } from "../kept_deploys.ts";
 import type { LocalServices } from "../local_services.ts";
-import { settingsAfter } from "../service_settings.ts";
+import { checkBounds, settingsAfter } from "../service_settings.ts";
 import { unknownService } from "../unknown_service.ts";
 import { assertRulesFit } from "./rule_checks.ts";
 import { modeOf } from "./rule_store.ts";
 
-/** The agent's methods about scaling by load. */
-export class ScalingService implements ScalingApi {
-  /** `ownName` gives the name of this node. */
-  constructor(private readonly local: LocalServices, private readonly ownName: () => string) {}
+/** The cluster as far as the methods need it. */
+export interface ScalingSurroundings {
+  ownName(): string;
+  readonly fleet: Pick<Fleet, "isKept" | "plan">;
+  readonly editor: Pick<FleetEditor, "free">;
+  readonly deploys: Pick<KeptDeploys, "ruleCheck">;
+}
 
-  scaling(service: string): Promise<ScalingReport> {
+/** The agent's methods about scaling by load. For a kept service they mean the cluster. */
+export class ScalingService implements ScalingApi {
+  constructor(private readonly local: LocalServices, private readonly cluster: ScalingSurroundings) {}
+
+  async scaling(service: string): Promise<ScalingReport> {
     const { scaled, catalog } = this.local.supervisor;
-    const report = scaled.report(service, this.ownName());
+    // A starting node first hears the cluster's records.
+    await this.cluster.fleet.isKept(service);
+    const report = scaled.report(service, this.cluster.ownName());
     if (report === undefined) throw unknownService(`asking how ${service} scales: `, service, catalog);
-    return Promise.resolve(report);
+    return report;
   }
 
   async scaleByLoad(service: string, change: ScalingChange = { rules: {} }): Promise<void> {
+    const what = `scaling ${service} by its load`;
+    this.local.assertOpen(what);
+    const { rules: _, ...bounds } = change;
+    checkBounds({ service, package: "", mode: "deploy", ...bounds });
+    await (await this.cluster.fleet.isKept(service)
+      ? this.#freeKept(what, service, change)
+      : this.#free(what, service, change));
+  }
+
+  reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void> {
+    const id = parseInstanceId(instance);
+    if (id !== undefined) this.local.supervisor.scaled.onReport(id.service, pid, sample);
+    return Promise.resolve();
+  }
+
+  async #freeKept(what: string, service: string, change: ScalingChange): Promise<void> {
+    const { fleet, editor, deploys } = this.cluster;
+    const [release] = fleet.plan(service)?.releases ?? [];
+    if (release === undefined) throw new CellError("FAILED_PRECONDITION", `${what}: it has no release`);
+    const check = await deploys.ruleCheck(service, release.package, release.species);
+    await editor.free(service, change, (rules, maxReplicas) => {
+      assertTarget(what, modeOf(rules, false));
+      check(rules, maxReplicas);
+    });
+    this.local.supervisor.scaled.review(service);
+  }
+
+  async #free(what: string, service: string, change: ScalingChange): Promise<void> {
     const { local } = this;
     const { scaled, catalog } = local.supervisor;
-    const what = `scaling ${service} by its load`;
-    local.assertOpen(what);
     await local.inTurn(service, async () => {
       const stored = catalog.get(service);
       if (stored === undefined) throw unknownService(`${what}: `, service, catalog);
@@ -49,12 +86,6 @@ export class ScalingService implements ScalingApi {
         local.supervisor.reload(service);
       }
     });
-  }
-
-  reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void> {
-    const id = parseInstanceId(instance);
-    if (id !== undefined) this.local.supervisor.scaled.onReport(id.service, pid, sample);
-    return Promise.resolve();
   }
 }
 
