@@ -89,7 +89,9 @@ const ORDER_FACTOR = 1.5;
  * The record to publish after `before`: `before` itself if nothing has changed that matters, so a quiet service sends
  * nothing. The figures that order the nodes keep their old value while they are near it, so that all nodes see one order.
  */
-export function nextRecord(before: Demand | undefined, fresh: Demand, { targets, p99Ms }: Policy): Demand {
+export function nextRecord(before: Demand | undefined, measured: Demand, { targets, p99Ms }: Policy): Demand {
+  // The writer must break ties as its readers do, who have 32 bits.
+  const fresh = { ...measured, weight: Math.fround(measured.weight), latencyMs: Math.fround(measured.latencyMs) };
   if (before === undefined) return fresh;
   const steady = (figure: "weight" | "latencyMs" | "room"): number =>
     isWithin(ORDER_FACTOR, before[figure], fresh[figure]) ? before[figure] : fresh[figure];

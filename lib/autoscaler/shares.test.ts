@@ -69,4 +69,6 @@ test("a record is published again only when something has changed that matters",
   expect(after({ weight: 1.2, room: 90, alarm: { ...QUIET.alarm, rps: 1, cpu: 3 } })).toBe(QUIET);
   expect(after({ alarm: { ...QUIET.alarm, rps: 5 }, weight: 1.2 })).toMatchObject({ alarm: { rps: 5 }, weight: 1 });
   expect(after({ room: 0 }).room).toBe(0);
+  const record = after({ weight: 3.1, latencyMs: 0.1 });
+  expect(decodeDemand(encodeDemand(record))).toEqual(record);
 });

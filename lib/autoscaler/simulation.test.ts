@@ -36,7 +36,7 @@ for (const nodes of [3, 20, 100]) {
   scene(`${nodes} nodes follow a step down`, (seed) => {
     const counts = countsOf(480, (second) => second < 70 ? 60 : 12, { nodes, seed });
     expect(Math.min(...counts)).toBeGreaterThanOrEqual(12 / 1.1);
-    expect(counts.at(-1)).toBeLessThanOrEqual(12 * 1.25);
+    expect(counts.at(-1)).toBeLessThanOrEqual(14);
     expect(turnsOf(counts)).toBeLessThanOrEqual(2);
   }, nodes === 100 ? 4 : 20);
 
