@@ -2,7 +2,7 @@ import { type Demand, nextRecord } from "./demand.ts";
 import { DemandMeter, type MeteredInstance } from "./demand_meter.ts";
 import type { Decision, Explanation } from "./explanation.ts";
 import { burstOf, Governor, TOLERANCE } from "./governor.ts";
-import { LISTEN_MS } from "./scaling_pace.ts";
+import { CALM_MS, LISTEN_MS } from "./scaling_pace.ts";
 import { type Reading, readingOf } from "./reading.ts";
 import { Repeats } from "./repeats.ts";
 import { type Policy, sumOf } from "./scaling_policy.ts";
@@ -69,7 +69,7 @@ export class Autoscaler {
     const decision = this.#decide(count, reason ?? "", now);
     // Without the others' records every node would take the whole gap for its own.
     const isDeaf = own.isAsking && now < this.startedAt + LISTEN_MS;
-    const total = isDeaf ? sumOf(members, runningOn) : this.#total(members, reading, policy);
+    const total = isDeaf ? sumOf(members, runningOn) : this.#total(members, reading, policy, now);
     const shares = sharesOf(members, total, policy.max);
     const place = members.findIndex(({ node }) => node === this.node);
     const share = shares[place] ?? 0;
@@ -144,16 +144,18 @@ export class Autoscaler {
     }
   }
 
-  /** The number to share out: what runs, but at least this node's number and at most the greatest of all nodes'. */
-  #total(members: readonly Member[], { load }: Reading, { min, max }: Policy): number {
+  /**
+   * The number to share out: what runs, but at least this node's number and at most the greatest of all nodes'. Two nodes may
+   * both take one step while they disagree about a weight. Undoing that at once would make the number shake.
+   */
+  #total(members: readonly Member[], { load }: Reading, { min, max }: Policy, now: number): number {
     const all = sumOf(members, runningOn);
-    const greatest = Math.max(...members.map(({ node, demand }) => node === this.node ? 0 : demand?.wanted ?? 0));
-    const last = this.#decisions.at(-1);
-    // Two nodes may end an instance for one step down. It is started again only if the load needs it.
-    const needed = last !== undefined && last.to < last.from
-      ? Math.max(all, min, 1, Math.ceil(load / (1 + TOLERANCE)))
-      : max;
-    return Math.min(max, Math.max(Math.min(this.#wanted, needed), Math.min(all, greatest)));
+    const others = members.map(({ node, demand }) => node === this.node ? 0 : demand?.wanted ?? 0);
+    let [least, most] = [this.#wanted, Math.max(this.#wanted, ...others)];
+    const { from = 0, to = 0, at = now } = this.#decisions.at(-1) ?? {};
+    if (to < from) least = Math.min(least, Math.max(min, 1, Math.ceil(load / (1 + TOLERANCE))));
+    if (to > from) most = now - at < CALM_MS ? max : Math.floor(most * (1 + TOLERANCE));
+    return Math.min(max, Math.max(least, Math.min(all, most)));
   }
 
   #decide(to: number, reason: string, at: number): Decision | undefined {

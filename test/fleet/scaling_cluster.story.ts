@@ -34,10 +34,10 @@ test("a kept service grows to the cluster's maximum, on all nodes", async () => 
   await ann.ok(["deploy", source, "--keep", "1", "--max", "5"]);
   expect(await untilCount(5)).toBe(5);
   expect(new Set((await ann.discover("jobs")).map(({ node }) => node)).size).toBe(3);
-  await until(
-    async () => (await why(bob)).shares.reduce((sum, { serving }) => sum + serving, 0) === 5,
-    "bob to see five",
-  );
+  await until(async () => {
+    const { wanted, shares } = await why(bob);
+    return wanted === 5 && shares.reduce((sum, { serving }) => sum + serving, 0) === 5;
+  }, "bob to want and see five");
   const { stdout } = await bob.ok(["scale", "jobs", "--why"]);
   expect(stdout).toStartWith("jobs: wanted 5, by its load: 1 to 5 in the cluster");
   for (const name of ["ann", "bob", "cid"]) expect(stdout).toMatch(new RegExp(`\\n${name} +[12] +[12] `));

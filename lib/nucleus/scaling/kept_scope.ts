@@ -59,7 +59,9 @@ export class KeptScope implements Scope {
     const plan = this.fleet.plan(service);
     if (plan === undefined || plan.size.isFixed) return this.#dropExtras(service);
     if (this.#own.has(service)) return;
-    const found = plan.trial === undefined ? this.catalog.get(service)?.replicas ?? 0 : 0;
+    // The instances of a copy that is being taken over are no demand.
+    const isFirst = plan.trial !== undefined && plan.releases.length === 1;
+    const found = isFirst ? 0 : this.catalog.get(service)?.replicas ?? 0;
     this.#own.set(service, { extra: this.#beyondBase(plan, found), blockedUntil: 0, told: "" });
     this.#tellExtras(service);
   }
