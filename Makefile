@@ -14,7 +14,7 @@ SOURCES := main.ts $(shell find cmd sdk lib -name '*.ts' -not -name '*.test.ts' 
 SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
 
-ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts
+ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./test/arm64/emulated_placement.ts
 
 .PHONY: demo test test-projects test-arm64 test-fleet test-gateway clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures
 
@@ -73,7 +73,7 @@ bench: build
 
 # Long random runs; never part of `make test`.
 soak: build
-	@CELL_SOAK=1 $(BUN) test --timeout 3600000 test/hostile test/shm test/nucleus/power_loss test/nucleus/turmoil test/volatile fuzz rpc/hostile net/quic/hostile gossip/catalog/convergence gossip/catalog/hostile gossip/core gossip/attacks raft/core/storm raft/core/bugs consensus/storage/storm test/consensus lib/kv cluster/floods cluster/turmoil dht/core/simulation schema/codec schema/compatibility/wire json/members_of_json autoscaler/simulation
+	@CELL_SOAK=1 $(BUN) test --timeout 3600000 test/hostile test/shm test/nucleus/power_loss test/nucleus/turmoil test/volatile fuzz rpc/hostile net/quic/hostile gossip/catalog/convergence gossip/catalog/hostile gossip/core gossip/attacks raft/core/storm raft/core/bugs consensus/storage/storm test/consensus lib/kv cluster/floods cluster/turmoil dht/core/simulation lib/fleet/core schema/codec schema/compatibility/wire json/members_of_json autoscaler/simulation
 	@CELL_SOAK=1 $(BUN) test $(ARM64_TESTS)
 
 # Rewrites the golden vectors in docs/vectors from the code. A test fails when they differ from it.

@@ -40,7 +40,7 @@ export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext):
     minReplicas: size.minReplicas ?? null,
     maxReplicas: size.maxReplicas ?? null,
     isStopped: size.isStopped,
-    wanted: shares.size > 0 ? sum([...shares.values()]) : typeof size.keep === "number" ? size.keep : 1,
+    wanted: shares.size > 0 ? plan.wanted : typeof size.keep === "number" ? size.keep : 1,
     up: sum(holders.map(({ up }) => up)),
     release: releases[0]?.number ?? null,
     isRollingOut,
@@ -53,7 +53,7 @@ export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext):
     conflicts: conflictsOf(plan, context),
   };
   const isComing = holders.some(({ state }) => state === "waiting" || state === "starting");
-  const isGoing = (areChosenUp(plan) || releases.length === 0) && context.nowMs < watch.patienceEndsAtMs &&
+  const isGoing = (areChosenUp(plan) || releases.length === 0) && context.nowMs < watch.surplusEndsAtMs &&
     holders.some(({ nodeId, state, wanted }) =>
       state === "leaving" || (state === "up" && reports.get(nodeId)!.holding.replicas > wanted)
     );
@@ -95,7 +95,7 @@ function standingOf(node: RosterNode, plan: Plan, watch: RolloutWatch, nowMs: nu
   const share = plan.shares.get(node.id);
   if (share === undefined) return ["leaving"];
   const report = plan.reports.get(node.id);
-  const isLate = nowMs >= watch.patienceEndsAtMs;
+  const isLate = nowMs >= watch.silenceEndsAtMs;
   const attempt = attemptOf(report, release);
   // A setback under an earlier size is being tried again.
   if (attempt !== undefined && report!.holding.size === size.id) {

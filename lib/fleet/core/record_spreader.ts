@@ -99,7 +99,10 @@ export class RecordSpreader {
     if (nowMs < this.#exchangeAtMs) return;
     const pauseMs = Math.min(Math.max((nowMs - this.#changedAtMs) / 2, PAUSE_MS_MIN), PAUSE_MS_MAX);
     this.#exchangeAtMs = this.#peers.length === 0 ? Infinity : nowMs + pauseMs;
-    const peer = this.#peers[Math.floor(this.options.random() * this.#peers.length)];
+    // A member without an offer is too old to answer, or so new that it asks by itself.
+    const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
+    const peers = known.length > 0 ? known : this.#peers;
+    const peer = peers[Math.floor(this.options.random() * peers.length)];
     if (peer !== undefined) this.exchangeWith(peer);
   }
 

@@ -9,6 +9,8 @@ export class RolloutWatch {
   readonly restart = new Waves();
   #change = "";
   #changedAtMs = 0;
+  /** When the last release was on trial. */
+  #triedAtMs = 0;
 
   /** When time alone changes the result of `follow`. */
   get nextAtMs(): number {
@@ -17,8 +19,9 @@ export class RolloutWatch {
 
   follow(plan: Plan, nowMs: number): void {
     const { trial, size, reports, live } = plan;
-    const change = [plan.releases[0]?.id, trial?.id, size.id, ...live].join();
+    const change = [plan.releases[0]?.id, size.id, ...live].join();
     if (change !== this.#change) [this.#change, this.#changedAtMs] = [change, nowMs];
+    if (trial !== undefined) this.#triedAtMs = nowMs;
     const ofRelease = (node: string): Headway => {
       const state = attemptOf(reports.get(node), trial)?.state;
       if (state === "skipped" || hasPassed(reports.get(node), trial)) return "over";
@@ -30,8 +33,13 @@ export class RolloutWatch {
   }
 
   /** When a node that has said nothing of the last change counts as silent. */
-  get patienceEndsAtMs(): number {
+  get silenceEndsAtMs(): number {
     return this.#changedAtMs + SILENCE_MS_MAX;
+  }
+
+  /** When a command stops waiting for the surplus to end. */
+  get surplusEndsAtMs(): number {
+    return Math.max(this.#changedAtMs, this.#triedAtMs) + SILENCE_MS_MAX;
   }
 
   /** The code record with the end of its roll-out, once the reports show one. */

@@ -37,8 +37,12 @@ export interface Plan extends Wishes {
   readonly reports: ReadonlyMap<string, Report>;
   /** The replicas of each chosen node, in the order of placement. One node has 0 when the service is scaled to 0. */
   readonly shares: ReadonlyMap<string, number>;
-  /** The same without the autoscaler's. */
+  /** The same without the autoscaler's replicas, and without those that stand in for stranded nodes. */
   readonly ownShares: ReadonlyMap<string, number>;
+  /** Replicas in the whole cluster. */
+  readonly wanted: number;
+  /** Chosen nodes that run nothing and cannot start. They go on trying, and other nodes run their replicas meanwhile. */
+  readonly stranded: readonly string[];
   /** The chosen nodes that live, in the order of placement. */
   readonly live: readonly string[];
   /** The nodes that were chosen from. */
@@ -68,36 +72,41 @@ export function authorOf({ writer }: Signed, records: RecordKeeper): Author {
 
 /** Places a service. */
 export function planOf(wishes: Wishes, context: PlanContext): Plan {
-  const { service, code, size, authors } = wishes;
+  const { service, code, size } = wishes;
   const reports = reportsOf(service, context);
   const newest = code.phase === "rolling" ? code.releases[0] : undefined;
   const failure = [...reports.values()].find(({ holding: { attempt } }) =>
     attempt?.state === "failed" && attempt.release === newest?.id
   );
+  const trial = failure === undefined ? newest : undefined;
   const releases = failure === undefined ? code.releases : code.releases.slice(1);
   const pins = pinsOf(size, reports);
-
-  const fit = releases.length === 0 ? [] : [...context.roster.values()]
-    .filter((node) => unfitness(node, size.where, authors) === undefined);
-  const isAwaited = ({ id, goneSinceMs }: RosterNode): boolean =>
-    reports.get(id)?.holding.isHeld === true && context.nowMs < goneSinceMs + size.replaceAfterMs;
-  let candidates = fit.filter((node) => node.isLive || isAwaited(node));
-  let shares = sharesOf(wishes, pins, candidates, context.sha256);
+  const among = (nodes: readonly RosterNode[]) => sharesOf(wishes, pins, nodes, context.sha256);
   const isLive = (id: string): boolean => context.roster.get(id)!.isLive;
-  if (size.replaceAfterMs !== Infinity && ![...shares.keys()].some(isLive)) {
+
+  let candidates = releases.length === 0 ? [] : candidatesOf(wishes, reports, context);
+  let ownShares = among(candidates);
+  if (size.replaceAfterMs !== Infinity && ![...ownShares.keys()].some(isLive)) {
     // No instance is left, so waiting would be an outage.
-    candidates = fit.filter((node) => node.isLive);
-    shares = sharesOf(wishes, pins, candidates, context.sha256);
+    candidates = candidates.filter((node) => node.isLive);
+    ownShares = among(candidates);
   }
-  const ownShares = new Map(shares);
+  const shares = new Map(ownShares);
+  const able = candidates.filter(({ id }) => !isStranded(reports.get(id), releases[0]));
+  const stranded = able.length === 0 ? [] : [...ownShares.keys()].filter((id) => !able.some((node) => node.id === id));
+  for (const [node, count] of stranded.length === 0 ? [] : among(able)) {
+    shares.set(node, Math.max(shares.get(node) ?? 0, count));
+  }
+  let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
   for (const [node, count] of typeof size.keep === "number" ? wishes.extras ?? [] : []) {
-    if (count > 0 && candidates.some(({ id }) => id === node)) shares.set(node, (shares.get(node) ?? 0) + count);
+    if (count === 0 || !candidates.some(({ id }) => id === node)) continue;
+    shares.set(node, (shares.get(node) ?? 0) + count);
+    wanted += count;
   }
-  const live = [...shares.keys()].filter(isLive);
   const missing = candidates.filter((node) => !node.isLive);
   const nextAtMs = Math.min(...missing.map(({ goneSinceMs }) => goneSinceMs + size.replaceAfterMs));
-  const trial = failure === undefined ? newest : undefined;
-  return { ...wishes, reports, shares, ownShares, live, candidates, pins, trial, failure, releases, nextAtMs };
+  const placed = { shares, ownShares, wanted, stranded, live: [...shares.keys()].filter(isLive), candidates, pins };
+  return { ...wishes, ...placed, reports, trial, failure, releases, nextAtMs };
 }
 
 /** A node's part of a cluster-wide bound, such as `--min`. It is shared out like the replicas. */
@@ -118,8 +127,9 @@ export function attemptOf(report: Report | undefined, release: Release | undefin
 }
 
 /** Whether surplus instances may end: each chosen node runs its share of the current release, or only lacks the lease. */
-export function areChosenUp({ shares, reports, releases: [release], size }: Plan): boolean {
+export function areChosenUp({ shares, reports, releases: [release], size, stranded }: Plan): boolean {
   return shares.size > 0 && [...shares].every(([node, share]) => {
+    if (stranded.includes(node)) return true;
     const report = reports.get(node);
     if (report === undefined || report.holding.isLeaving || report.holding.size !== size.id) return false;
     if (attemptOf(report, release)?.state === "standby") return true;
@@ -135,6 +145,26 @@ function reportsOf(service: string, { records, roster }: PlanContext): Map<strin
     reports.set(writer, { node, holding: body, isFresh: node.isLive && clock >= node.startedAtMs });
   }
   return reports;
+}
+
+/** The nodes that fit and live, and the missing ones that have the service and are still waited for. */
+function candidatesOf(
+  { size, authors }: Wishes,
+  reports: Plan["reports"],
+  { roster, nowMs }: PlanContext,
+): RosterNode[] {
+  const isAwaited = ({ id, goneSinceMs }: RosterNode): boolean =>
+    reports.get(id)?.holding.isHeld === true && nowMs < goneSinceMs + size.replaceAfterMs;
+  return [...roster.values()].filter((node) =>
+    (node.isLive || isAwaited(node)) && unfitness(node, size.where, authors) === undefined
+  );
+}
+
+/** A node with data is waited for: a stand-in would start without it. */
+function isStranded(report: Report | undefined, release: Release | undefined): boolean {
+  if (attemptOf(report, release)?.state !== "skipped") return false;
+  const { up, isSettled, hasData } = report!.holding;
+  return up === 0 && !isSettled && !hasData;
 }
 
 /** Moves come first, then nodes with data, the oldest data first, then the node that has the lease. */

@@ -163,8 +163,8 @@ export class Steward {
     const key = JSON.stringify([{ ...order, isRestart: false, observeMs: 0 }, local?.active]);
     const errand = this.#errand;
     if (errand.isDone(key)) this.#judge(order, local);
-    // A stop or a restart is not held up by the wait for a retry.
-    const goal = `${release.id} ${order.isStopped} ${size.id}`;
+    // Another size is not held up by the wait for a retry, and neither is the stop after a lost lease.
+    const goal = `${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`;
     errand.pursue(goal, order.isRestart ? `restart ${size.restarts}` : key, (done) => {
       this.options.host.carryOut(this.service, order, (trouble) => {
         if (trouble === undefined && order.isRestart) this.#restarts = size.restarts;
@@ -207,12 +207,14 @@ export class Steward {
   #wantLease({ plan, self }: Scene): void {
     const { leases } = this.options;
     const isNeeded = plan.size.keep === "exactly-one" && !plan.size.isStopped && plan.releases.length > 0;
-    const isWanted = isNeeded && (plan.shares.has(self.id) || (leases.holds(this.service) && !areChosenUp(plan)));
+    const isChosen = plan.shares.has(self.id) && !plan.stranded.includes(self.id);
+    const isWanted = isNeeded && (isChosen || (leases.holds(this.service) && !areChosenUp(plan)));
     if (isWanted !== this.#wantsLease) leases.want(this.service, this.#wantsLease = isWanted);
   }
 
   #holding(scene: Scene, told: Holding): Holding {
     const { plan, self, local, before } = scene;
+    const failure = this.#lastingFailure(scene);
     const isNew = !before.isHeld;
     const isByHand = local?.active === NO_VERSION;
     const release = local?.active ?? NO_VERSION;
@@ -224,7 +226,7 @@ export class Steward {
       isHeld: true,
       release,
       number: local?.number ?? 0,
-      attempt: this.#lastingFailure(scene) ?? told.attempt,
+      attempt: plan.failure === undefined ? told.attempt ?? failure : failure ?? told.attempt,
       replicas: local?.replicas ?? 0,
       up: local?.up ?? 0,
       isSettled: local !== undefined && local.isUp && local.isSettled && !local.isHeldBack,

@@ -25,7 +25,7 @@ const CONTACT_AGAIN_MS = 60 * SECOND;
 /** How long a push/pull may take. */
 const PUSH_PULL_MS_MAX = 10 * SECOND;
 /** The first byte of a request over a stream. */
-const Ask = { ping: 0, digest: 1, state: 2 } as const;
+const Ask = { ping: 0, digest: 1, state: 2, passenger: 3 } as const;
 
 /** A change that a node noticed, by the timeline's time. */
 export interface Notice {
@@ -33,6 +33,13 @@ export interface Notice {
   readonly by: number;
   readonly about: NodeId;
   readonly change: Change;
+}
+
+/** Another core on a simulated node, which uses its membership as the parts of an agent use gossip. */
+export interface Passenger {
+  onEffect(effect: Effect): void;
+  /** Answers `askPassenger` of another node; undefined refuses. */
+  answer(request: Uint8Array): Uint8Array | undefined;
 }
 
 /** How a cluster is made. */
@@ -129,6 +136,7 @@ export class SimulatedCluster {
 export class SimulatedNode implements Program {
   machine: SimulatedMachine;
   core!: Membership;
+  passenger: Passenger | undefined;
   readonly #padding: string;
   #moves = 0;
 
@@ -185,6 +193,17 @@ export class SimulatedNode implements Program {
     this.do((core, nowMs) => core.contact(addresses, nowMs));
   }
 
+  /** Makes a request to the passenger of another node, over a stream. */
+  askPassenger(address: string, request: Uint8Array, done: (answer: Uint8Array | undefined) => void): void {
+    this.cluster.network.exchange(
+      this.address,
+      address,
+      Uint8Array.of(Ask.passenger, ...request),
+      PUSH_PULL_MS_MAX,
+      done,
+    );
+  }
+
   get nextAtMs(): number {
     return this.core.nextAtMs;
   }
@@ -203,8 +222,9 @@ export class SimulatedNode implements Program {
     this.#perform(this.core.receive(from, packet, nowMs));
   }
 
-  answer(_: string, request: Uint8Array, nowMs: number): Uint8Array {
+  answer(_: string, request: Uint8Array, nowMs: number): Uint8Array | undefined {
     const body = request.subarray(1);
+    if (request[0] === Ask.passenger) return this.passenger?.answer(body);
     if (request[0] === Ask.ping) return new Uint8Array(1);
     if (request[0] === Ask.digest) return isSame(body, this.core.digest()) ? new Uint8Array(1) : new Uint8Array(2);
     this.#perform(this.core.merge(body, nowMs));
@@ -214,6 +234,7 @@ export class SimulatedNode implements Program {
   #perform(effects: readonly Effect[]): void {
     const { network, notices, timeline } = this.cluster;
     for (const effect of effects) {
+      this.passenger?.onEffect(effect);
       if (effect.kind === "send") {
         assert(
           effect.packet.length <= (this.cluster.options.membership?.packetBytesMax ?? 1_300),

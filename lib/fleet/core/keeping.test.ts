@@ -1,0 +1,332 @@
+import { expect, test } from "bun:test";
+import { MINUTE, SECOND } from "../../base/mod.ts";
+import type { Sizing } from "./mod.ts";
+import { FleetWorld, type WorldOptions } from "./testing/fleet_world.ts";
+import { packageOf, type SimulatedAgent } from "./testing/simulated_agent.ts";
+
+interface Scene {
+  readonly world: FleetWorld;
+  /** The nodes with hello, and those without. */
+  readonly holders: SimulatedAgent[];
+  readonly others: SimulatedAgent[];
+}
+
+function withHello(options: WorldOptions, sizing: Partial<Sizing>): Scene {
+  const world = new FleetWorld(options);
+  world.nodes[0]!.keep("hello", "v1", sizing);
+  world.settle();
+  world.starts.length = 0;
+  const holders = world.holders("hello");
+  return { world, holders, others: world.keepers.filter((node) => !holders.includes(node)) };
+}
+
+/** From now on no order may leave fewer than `count` instances that answer. */
+function neverBelow(world: FleetWorld, count: number): void {
+  world.onEnd = (_, { service, isUp }) =>
+    expect(world.running(service).length - Number(isUp)).toBeGreaterThanOrEqual(count);
+}
+
+test("a lost replica is replaced after replace_after, within 50 s, and nothing else starts", () => {
+  const { world, holders: [lost, left] } = withHello({ nodes: 5 }, { keep: 2 });
+  lost!.crash();
+  world.run(20 * SECOND);
+  expect(left!.status("hello").problems).toEqual([
+    expect.stringMatching(new RegExp(`^${lost!.name} is missing, replaced in 1\\d s$`)),
+  ]);
+  const tookMs = 20 * SECOND + world.until(() => world.running("hello").length === 2, "a replacement");
+  expect(tookMs).toBeWithin(30 * SECOND, 50 * SECOND);
+  expect(world.starts).toHaveLength(1);
+});
+
+test("the only instance is replaced within 15 s, and the surplus ends only when the returned node is up", () => {
+  const { world, holders: [lost] } = withHello({ nodes: 3 }, { keep: 1 });
+  lost!.crash();
+  expect(world.until(() => world.running("hello").length === 1, "a replacement")).toBeLessThan(15 * SECOND);
+  neverBelow(world, 1);
+  lost!.host.isDiskFull = true;
+  lost!.host.deployed.clear();
+  lost!.start();
+  world.run(1 * MINUTE);
+  lost!.host.isDiskFull = false;
+  world.settle();
+  expect(world.holders("hello")).toEqual([lost!]);
+});
+
+test("a node that is back within replace_after causes no start elsewhere", () => {
+  const { world, holders: [lost] } = withHello({ nodes: 3 }, { keep: 2 });
+  lost!.crash();
+  world.run(20 * SECOND);
+  lost!.start();
+  world.settle();
+  expect(world.starts.map(({ node }) => node)).toEqual([lost!.name]);
+});
+
+test("another node stands in for one that cannot start, until that one can", () => {
+  for (const keep of [1, "exactly-one"] as const) {
+    const world = new FleetWorld({ nodes: [{}, { capacity: 1000 }] });
+    const [ann, bob] = world.nodes as [SimulatedAgent, SimulatedAgent];
+    bob.host.isDiskFull = true;
+    ann.keep("hello", "v1", { keep });
+    world.follow(ann, "hello");
+    world.until(() => world.running("hello").length > 0, "a stand-in", 5 * SECOND);
+    expect(world.running("hello")).toEqual(["ann v1"]);
+    neverBelow(world, 1);
+    // The holder of a lease is chosen first, so bob is not needed any more.
+    const problems = keep === 1 ? ["bob is skipped: the disk is full"] : [];
+    world.run(2 * SECOND);
+    expect(ann.status("hello")).toMatchObject({ wanted: 1, problems });
+    bob.host.isDiskFull = false;
+    world.settle();
+    expect(world.running("hello")).toEqual([keep === 1 ? "bob v1" : "ann v1"]);
+  }
+});
+
+test('with replace_after = "never" a service waits for its node', () => {
+  const { world, holders: [lost], others: [other] } = withHello({ nodes: 2 }, { keep: 1, replaceAfterMs: Infinity });
+  lost!.crash();
+  world.run(3 * MINUTE);
+  expect(world.starts).toEqual([]);
+  expect(other!.status("hello").problems).toEqual([`${lost!.name} is missing, and is waited for`]);
+});
+
+test("the halves of a partition each restore the number until they meet", () => {
+  const { world, holders, others } = withHello({ nodes: 4 }, { keep: 2 });
+  world.gossip.network.partition([[holders[0]!.gossip.address, others[0]!.gossip.address]]);
+  world.until(() => world.running("hello").length === 4, "two on each side");
+  neverBelow(world, 2);
+  world.gossip.network.heal();
+  world.settle();
+  expect(world.holders("hello")).toEqual(holders);
+});
+
+test("a deploy and a scale on two sides both survive; of two deploys the later wins, and the loser is named", () => {
+  const { world } = withHello({ nodes: 3 }, { keep: 1 });
+  const [ann, bob, cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];
+  world.gossip.network.partition([[ann.gossip.address]]);
+  ann.keep("hello", "early");
+  ann.resize("hello", { keep: 3 });
+  world.run(20 * SECOND);
+  bob.keep("hello", "late");
+  world.run(20 * SECOND);
+  world.gossip.network.heal();
+  world.settle();
+  expect(world.running("hello")).toEqual(["ann late", "bob late", "cid late"]);
+  expect(cid.status("hello")).toMatchObject({
+    conflicts: [{ node: "ann", change: "release 2" }],
+    notes: ["release 2 of ann lost against a change made at the same time"],
+  });
+  cid.keep("hello", "next");
+  expect(cid.status("hello").conflicts).toEqual([]);
+});
+
+test("a change from a node whose clock is behind still replaces the one that it has seen", () => {
+  const { world } = withHello({ nodes: 2, skew: (node) => ({ offsetMs: node * -5 * MINUTE }) }, { keep: 1 });
+  world.nodes[1]!.resize("hello", { keep: 2 });
+  world.settle();
+  expect(world.running("hello")).toHaveLength(2);
+});
+
+test("every-node reaches a node that joins later, but no old or unfit one", () => {
+  const nodes = [{}, { isOld: true }, { capacity: 0 }, { labels: { disk: "hdd" } }, {}];
+  const { world } = withHello({ nodes, later: 1 }, { keep: "every-node", where: ["disk!=hdd"] });
+  world.nodes[4]!.start();
+  world.settle();
+  expect(world.running("hello")).toEqual(["ann v1", "eve v1"]);
+  expect(world.nodes[4]!.status("hello").unfit).toEqual([
+    { node: "bob", reason: "runs a cell that is too old for kept services" },
+    { node: "cid", reason: "has capacity 0" },
+    { node: "dan", reason: "does not meet disk!=hdd" },
+  ]);
+  expect(() => world.nodes[0]!.keep("other", "v1", { where: ["disk=ssd"] })).toThrow(
+    "keeping other: no node fits:\n  ann does not meet disk=ssd\n  bob runs a cell",
+  );
+});
+
+test("a join moves services without a gap, but none with data", () => {
+  const world = new FleetWorld({ nodes: [{}, { capacity: 1000 }], later: 1 });
+  const [ann, bob] = world.nodes as [SimulatedAgent, SimulatedAgent];
+  for (const service of ["plain", "stores"]) ann.keep(service, "v1");
+  world.settle();
+  neverBelow(world, 1);
+  ann.host.data.add("stores");
+  bob.start();
+  world.settle();
+  expect([world.running("plain"), world.running("stores")]).toEqual([["bob v1"], ["ann v1"]]);
+});
+
+test("a replacement that starts empty is reported, and gives way when the node with the older data returns", () => {
+  const { world, holders: [first], others: [second] } = withHello({ nodes: 2 }, { keep: 1 });
+  first!.host.data.add("hello");
+  world.run(11 * SECOND);
+  first!.crash();
+  world.settle();
+  expect(second!.status("hello").notes).toEqual([`${second!.name} started without the data on ${first!.name}`]);
+  second!.host.data.add("hello");
+  first!.start();
+  world.settle();
+  expect(world.holders("hello")).toEqual([first!]);
+});
+
+test("a move changes two nodes only, refuses to leave data unasked, and can be taken back", () => {
+  const nodes = ["eu", "eu", "us", "us", "asia"].map((region) => ({ region }));
+  const { world, holders: [from, staying], others } = withHello({ nodes }, { keep: 2, spread: "region" });
+  const to = others.find(({ traits }) => traits.region === staying!.traits.region) ?? others[0]!;
+  from!.host.data.add("hello");
+  world.run(11 * SECOND);
+  neverBelow(world, 2);
+  expect(() => staying!.move("hello", from!, to)).toThrow("it has files in data/");
+  expect(() => staying!.move("hello", to, from!)).toThrow("it has no replica there");
+  staying!.move("hello", from!, to, true);
+  world.settle();
+  expect(world.starts.map(({ node }) => node)).toEqual([to.name]);
+  expect(new Set(world.holders("hello"))).toEqual(new Set([staying!, to]));
+  to.move("hello", to, staying!);
+  world.settle();
+  expect(world.running("hello")).toEqual([`${staying!.name} v1`, `${staying!.name} v1`]);
+});
+
+test("a drain empties a node without a gap, and lasts through a reboot", () => {
+  const { world, holders: [drained] } = withHello({ nodes: 3 }, { keep: 3 });
+  neverBelow(world, 3);
+  drained!.host.data.add("hello");
+  expect(() => drained!.drain()).toThrow("hello: it has files in data/");
+  drained!.drain(true);
+  world.settle();
+  drained!.crash();
+  drained!.start();
+  world.settle();
+  expect([drained!.host.instances, world.running("hello").length]).toEqual([[], 3]);
+  drained!.undrain();
+  world.settle();
+  expect(world.holders("hello")).toHaveLength(3);
+});
+
+test("two drains at once of the only two nodes end no instance, and each says why", () => {
+  const { world, holders } = withHello({ nodes: 2 }, { keep: 2 });
+  neverBelow(world, 2);
+  for (const node of holders) node.drain();
+  world.run(1 * MINUTE);
+  expect(world.holders("hello")).toEqual(holders);
+  expect(() => holders[0]!.changes.assertMoving(["hello"])).toThrow(
+    "no other node has room for hello:\n  bob is drained",
+  );
+  expect(holders[1]!.status("hello").problems).toEqual(["no node fits: ann is drained, bob is drained"]);
+});
+
+test("two drains at once move both replicas to the nodes that are left", () => {
+  const { world, holders, others } = withHello({ nodes: 4 }, { keep: 2 });
+  neverBelow(world, 2);
+  for (const node of holders) node.drain();
+  world.settle();
+  expect(world.holders("hello")).toEqual(others);
+});
+
+test("keeping a name takes over deployments by hand, also on a node that returns later", () => {
+  const world = new FleetWorld({ nodes: [{ capacity: 0 }, {}, { capacity: 0 }] });
+  const [ann, bob, cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];
+  for (const { host } of world.nodes) host.deployByHand("hello", packageOf("by-hand"));
+  cid.crash();
+  ann.keep("hello", "bad");
+  world.settle();
+  expect(world.running("hello")).toEqual(["ann by-hand", "bob by-hand"]);
+  neverBelow(world, 1);
+  ann.keep("hello", "v1");
+  world.settle();
+  expect(world.running("hello")).toEqual(["bob v1"]);
+  expect(bob.status("hello").notes).toEqual(["taken over from a deployment by hand on ann, bob"]);
+  cid.start();
+  world.settle();
+  expect(world.running("hello")).toEqual(["bob v1"]);
+});
+
+test("a removed service ends on a node that returns later, and its name is free for a deploy by hand", () => {
+  const { world, holders: [ann, bob] } = withHello({ nodes: 2 }, { keep: 2 });
+  bob!.crash();
+  ann!.remove("hello");
+  world.settle();
+  ann!.host.deployByHand("hello", packageOf("by-hand"));
+  bob!.start();
+  world.run(10 * SECOND);
+  expect([world.running("hello"), bob!.host.deployed.size]).toEqual([["ann by-hand"], 0]);
+  expect(world.starts.map(({ node }) => node)).toEqual(["ann"]);
+});
+
+test("a node obeys its managers only: it gets no replica from others, and keeps what it has", () => {
+  const { world } = withHello({ nodes: [{}, { managers: ["ann"] }, {}] }, { keep: "every-node" });
+  const [ann, bob, cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];
+  cid.keep("other", "v1", { keep: 3 });
+  world.settle();
+  expect(world.holders("other")).toEqual([ann, cid]);
+  expect(() => cid.remove("hello")).toThrow("it runs on bob, where cid is not among the managers");
+  cid.commit("hello", [{ ...cid.core.plan("hello")!.size, isStopped: true, id: world.newId() }]);
+  world.run(30 * SECOND);
+  expect(world.running("hello")).toEqual(["bob v1"]);
+  expect(ann.status("hello").problems).toEqual(["bob is skipped: it does not have cid among its managers"]);
+  expect(() => bob.resize("hello", { keep: 1 })).toThrow("not among this node's managers");
+  ann.keep("hello", "v2");
+  world.settle();
+  expect(world.running("hello")).toEqual(["ann v2", "bob v2", "cid v2"]);
+});
+
+test("a node that joins checks and obeys the records of a manager that is off", () => {
+  const nodes = [{ capacity: 0 }, { managers: ["ann"] }, { managers: ["ann"] }];
+  const { world } = withHello({ nodes, later: 1 }, { keep: "every-node" });
+  const [ann, bob, cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];
+  ann.crash();
+  bob.crash();
+  bob.start();
+  cid.start();
+  world.settle();
+  expect(world.running("hello")).toEqual(["bob v1", "cid v1"]);
+});
+
+test("the services of a removed node's records stay, reach new nodes, and lose its replicas at once", () => {
+  const { world } = withHello({ nodes: 3, later: 1 }, { keep: 2 });
+  const [ann, bob, cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];
+  world.expel(ann);
+  expect(world.until(() => world.running("hello").length === 2, "a replacement")).toBeLessThan(2 * SECOND);
+  cid.start();
+  world.settle();
+  expect(world.holders("hello")).toEqual([bob, cid]);
+});
+
+test("exactly-one passes the lease on for a move, stays where it is for a join, and never has two", () => {
+  const { world, holders: [first], others: [second] } = withHello({ nodes: [{}, {}, { capacity: 1000 }], later: 1 }, {
+    keep: "exactly-one",
+  });
+  const watch = (durationMs: number): number => {
+    let gapMs = 0;
+    for (const untilMs = world.nowMs + durationMs; world.nowMs < untilMs; world.run(50)) {
+      expect(world.running("hello").length).toBeLessThan(2);
+      if (world.running("hello").length === 0) gapMs += 50;
+    }
+    return gapMs;
+  };
+  world.nodes[2]!.start();
+  expect(watch(10 * SECOND)).toBe(0);
+  first!.move("hello", first!, second!);
+  expect(watch(10 * SECOND)).toBeLessThan(2 * SECOND);
+  expect(world.holders("hello")).toEqual([second!]);
+  second!.crash();
+  expect(watch(20 * SECOND)).toBeLessThan(17 * SECOND);
+  expect(world.holders("hello")).toEqual([world.nodes[2]!]);
+});
+
+test("scaled to 0, a service sleeps on one node; the autoscaler's replicas come on top", () => {
+  const { world } = withHello({ nodes: 3 }, { keep: 3 });
+  world.nodes[0]!.resize("hello", { keep: 0 });
+  world.settle();
+  expect([world.running("hello"), world.nodes.filter(({ host }) => host.deployed.size > 0).length]).toEqual([[], 1]);
+  for (const { core } of world.nodes) core.setExtras("hello", new Map([[world.nodes[2]!.id, 2]]));
+  world.settle();
+  expect(world.running("hello")).toEqual(["cid v1", "cid v1"]);
+});
+
+test("a calm cluster writes no record, and each node wakes a few times a minute", () => {
+  const { world } = withHello({ nodes: 3 }, { keep: 2 });
+  world.run(2 * MINUTE);
+  const [sums, ticks] = [world.nodes[0]!.core.records.table.sums.slice(), world.ticks];
+  world.run(1 * MINUTE);
+  expect(world.nodes[0]!.core.records.table.sums).toEqual(sums);
+  expect(world.ticks - ticks).toBeLessThan(3 * 12);
+});
