@@ -29,24 +29,24 @@ export class Errand {
     return this.#isDone && key === this.#key;
   }
 
-  /** Whether the setback is about this goal. */
-  setbackOf(goal: string): Setback | undefined {
-    return goal === this.#goal ? this.setback : undefined;
+  /** Names what errands are for from now on. A setback on the way to another goal counts no more, and holds nothing up. */
+  aimAt(goal: string): void {
+    if (goal !== this.#goal && this.setback !== undefined) this.rest();
+    this.#goal = goal;
   }
 
   /**
-   * Begins `work` unless it has been done, or another errand runs. The `key` names all its details. After a setback, an errand
-   * with the same `goal` waits for its retry, whatever the details.
+   * Begins `work` unless it has been done, or another errand runs. The `key` names all its details. After a setback it waits
+   * for its retry, whatever the details.
    */
-  pursue(goal: string, key: string, work: (done: (trouble: string | undefined) => void) => void): void {
-    if (this.isRunning) return;
-    if (goal !== this.#goal) this.succeed();
-    if (this.retryAtMs === Infinity ? this.isDone(key) : this.steadyMs() < this.retryAtMs) return;
-    [this.#goal, this.#key, this.#isDone, this.isRunning, this.retryAtMs] = [goal, key, false, true, Infinity];
+  pursue(key: string, work: (done: (trouble: string | undefined) => void) => void): void {
+    if (this.isRunning || (this.retryAtMs === Infinity ? this.isDone(key) : this.steadyMs() < this.retryAtMs)) return;
+    const goal = this.#goal;
+    [this.#key, this.#isDone, this.isRunning, this.retryAtMs] = [key, false, true, Infinity];
     work((trouble) => {
       this.isRunning = false;
       this.#isDone = trouble === undefined;
-      if (trouble !== undefined) this.fail({ state: "skipped", reason: trouble });
+      if (trouble !== undefined && goal === this.#goal) this.fail({ state: "skipped", reason: trouble });
       this.onDone();
     });
   }

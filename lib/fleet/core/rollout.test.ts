@@ -72,6 +72,15 @@ test("code that fails on the last node is undone on those that had taken it", ()
   expect(ann.status("hello").undone).toMatchObject({ release: 2, node: order[3]!.name });
 });
 
+test("a release fails and is undone although the size has changed during its trial", () => {
+  const { world, ann, order: [first] } = withHello({ nodes: 2 });
+  first!.keep("hello", "bad");
+  world.until(() => world.starts.length > 0, "the trial");
+  first!.resize("hello", { replaceAfterMs: 5 * SECOND });
+  world.settle();
+  expect(ann.status("hello")).toMatchObject({ release: 1, undone: { release: 2 } });
+});
+
 test("a first release that fails leaves nothing running, and the next one is number 2", () => {
   const world = new FleetWorld({ nodes: 3 });
   const ann = world.nodes[0]!;

@@ -162,10 +162,10 @@ export class Steward {
     const { release } = order;
     const key = JSON.stringify([{ ...order, isRestart: false, observeMs: 0 }, local?.active]);
     const errand = this.#errand;
-    if (errand.isDone(key)) this.#judge(order, local);
     // Another size is not held up by the wait for a retry, and neither is the stop after a lost lease.
-    const goal = `${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`;
-    errand.pursue(goal, order.isRestart ? `restart ${size.restarts}` : key, (done) => {
+    errand.aimAt(`${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`);
+    if (errand.isDone(key)) this.#judge(order, local);
+    errand.pursue(order.isRestart ? `restart ${size.restarts}` : key, (done) => {
       this.options.host.carryOut(this.service, order, (trouble) => {
         if (trouble === undefined && order.isRestart) this.#restarts = size.restarts;
         done(trouble);
@@ -180,7 +180,7 @@ export class Steward {
       : isRunning
       ? undefined
       : { state: "starting", reason: "" };
-    const state = errand.setbackOf(goal) ?? progress;
+    const state = errand.setback ?? progress;
     const isHeard = isDone || state !== undefined;
     const told = { attempt: state && { ...state, release: release.id }, restarts: this.#restarts ?? 0 };
     return this.#holding(scene, { ...before, ...told, size: isHeard ? size.id : before.size });
@@ -199,7 +199,8 @@ export class Steward {
 
   #remove(scene: Scene, sparesByHand: boolean): Holding {
     const key = `remove ${scene.local?.active} ${scene.local?.candidate}`;
-    this.#errand.pursue("remove", key, (done) => this.options.host.remove(this.service, sparesByHand, done));
+    this.#errand.aimAt("remove");
+    this.#errand.pursue(key, (done) => this.options.host.remove(this.service, sparesByHand, done));
     return this.#holding(scene, { ...scene.before, attempt: undefined });
   }
 
