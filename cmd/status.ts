@@ -3,8 +3,9 @@ import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { formatDuration } from "./duration_text.ts";
-import { askFleet } from "./fleet/ask_fleet.ts";
+import { askFleet, keptNames } from "./fleet/ask_fleet.ts";
 import { fleetLines } from "./fleet/fleet_lines.ts";
+import { nameList } from "./name_list.ts";
 import { networkNotes } from "./network_notes.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
@@ -48,7 +49,10 @@ export function command(): AnyCommand {
       if (json) return await printJson(status);
       const style = stdoutStyle();
       await printLines(statusLines(status, stdoutWidth(), style));
-      if (status.services.length === 0) say("nothing is deployed; `cell deploy FILE` deploys a service");
+      if (status.services.length > 0) return;
+      const kept = await keptNames(nucleus);
+      if (kept.length > 0) say(`nothing is deployed here; the cluster keeps ${nameList(kept)}: cell status --all`);
+      else say("nothing is deployed; `cell deploy FILE` deploys a service");
     });
 }
 

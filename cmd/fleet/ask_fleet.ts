@@ -1,7 +1,10 @@
 import type { FleetStatus, KeptService } from "../../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../../lib/agent_client/mod.ts";
-import { CellError, didYouMean } from "../../lib/base/mod.ts";
+import { answerWithin, CellError, didYouMean, MS } from "../../lib/base/mod.ts";
 import { UsageError } from "../usage_error.ts";
+
+/** An agent that has just started listens to the others for seconds before it tells of kept services. */
+const HINT_MS_MAX = 300 * MS;
 
 /** The kept service of this name; null if the name is not kept, or the agent is too old to keep any. */
 export async function findKept(nucleus: NucleusClient, service: string): Promise<KeptService | null> {
@@ -45,6 +48,12 @@ export async function askFleet(nucleus: NucleusClient): Promise<FleetStatus> {
   } catch (error) {
     throw isTooOld(error) ? tooOldError(await nucleus.status()) : error;
   }
+}
+
+/** The names of the kept services, for a hint: none if the agent does not tell them at once. */
+export async function keptNames(nucleus: NucleusClient): Promise<string[]> {
+  const fleet = await answerWithin(nucleus.fleet().catch(() => undefined), HINT_MS_MAX);
+  return fleet?.services.map(({ name }) => name) ?? [];
 }
 
 /** Connects to the agent of this node, or of `node`, and sees that it can keep services. Throws like `askFleet`. */

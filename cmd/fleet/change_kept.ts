@@ -12,6 +12,7 @@ export async function scaleKept(nucleus: NucleusClient, service: string, count: 
   await nucleus.scale(service, count);
   if (detach) return say(`${service}: ${count} wanted in the cluster`);
   const kept = await settleKept(nucleus, service);
+  if (kept.wanted === 0) return say(`${service} is kept without replicas; the next call starts one`);
   const nodes = answeringNodes(kept);
   say(`${service} is kept: ${upText(kept)}${nodes.length === 0 ? "" : `, on ${nameList(nodes)}`}`);
 }

@@ -7,7 +7,7 @@ import { OutcomeError } from "../outcome_error.ts";
 import { ProgressLine } from "../progress_line.ts";
 import { say } from "../stderr.ts";
 import { printJson } from "../stdout.ts";
-import { holdersIn, holderText, progressText, survivorText, upText } from "./kept_words.ts";
+import { holdersIn, holderText, stepText, survivorText, upText } from "./kept_words.ts";
 
 /** Shows on stderr the steps of a kept service until it has settled, and returns it as it is then; null once it is removed. */
 export async function followKept(nucleus: NucleusClient, service: string): Promise<KeptService | null> {
@@ -16,7 +16,7 @@ export async function followKept(nucleus: NucleusClient, service: string): Promi
   try {
     for await (const step of nucleus.followKept(service)) {
       last = step.service;
-      if (!step.isSettled && last !== null) line.update(progressText(last));
+      if (!step.isSettled && last !== null) line.update(`${service}: ${upText(last)}${stepText(last)}`, stepText(last));
     }
   } finally {
     line.clear();

@@ -16,21 +16,20 @@ export function answeringNodes({ holders }: KeptService): string[] {
   return holders.filter(({ up }) => up > 0).map(({ node }) => node);
 }
 
-/** One line of progress: `hello: release 2, 3 of 3 up, 1 of 3 nodes done, starting on bob and cid`. */
-export function progressText(kept: KeptService): string {
+/** The end of a line of progress: `, 1 of 3 nodes done, starting on bob and cid`. */
+export function stepText(kept: KeptService): string {
   const chosen = kept.holders.filter(({ wanted }) => wanted > 0);
   const where = (state: HolderState): string[] => {
     const nodes = holdersIn(kept, state).map(({ node }) => node);
     return nodes.length === 0 ? [] : [`${state} on ${nameList(nodes)}`];
   };
   const parts = [
-    upText(kept),
     ...(kept.undone === null || kept.isRollingOut ? [] : [`release ${kept.undone.release} is undone`]),
     ...(kept.isRollingOut ? [`${holdersIn(kept, "up").length} of ${chosen.length} nodes done`] : []),
     ...where("starting"),
     ...where("leaving"),
   ];
-  return `${kept.name}: ${parts.join(", ")}`;
+  return parts.map((part) => `, ${part}`).join("");
 }
 
 /** A sentence about what answers after a release was undone. */

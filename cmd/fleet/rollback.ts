@@ -66,10 +66,9 @@ function releaseLines(kept: KeptService, nowMs: number): string[] {
   return titledTable(COLUMNS, rows, stdoutStyle());
 }
 
-function noteOf({ number, again }: KeptRelease, { release, isRollingOut, undone }: KeptService): string {
+function noteOf({ number, again }: KeptRelease, { release, isRollingOut }: KeptService): string {
   return [
     number === release && (isRollingOut ? "rolls out" : "current"),
-    number === undone?.release && "undone",
     again !== null && `release ${again} again`,
   ].filter(Boolean).join(", ");
 }

@@ -138,7 +138,11 @@ export class FleetEditor {
   }
 
   #inTurn<T>(service: string, work: (session: FleetSession) => Promise<T>): Promise<T> {
-    const begin = async () => await work(await this.options.fleet.opened(`changing ${service}`));
+    const open = () => this.options.fleet.opened(`changing ${service}`);
+    const begin = async () => {
+      await (await open()).catchUp(service);
+      return await work(await open());
+    };
     const turn = (this.#turns.get(service) ?? Promise.resolve()).then(begin);
     const done: Promise<unknown> = turn.catch(() => {}).then(() =>
       this.#turns.get(service) === done && this.#turns.delete(service)

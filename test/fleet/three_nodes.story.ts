@@ -77,12 +77,10 @@ test("a release that crashes is undone on all nodes, and the error says what ans
   expect(stderr).toContain("no database");
   expect(stderr).not.toContain("cell rm");
   expect(JSON.parse(stdout)).toMatchObject({ release: 3, undone: { release: 3 }, skipped: [] });
-  await untilRunning(ann, everywhere(2));
   expect(await bob.call("hello", "greet")).toBe("two");
 });
 
 test("rollback, on another node, brings the release before back under a new number", async () => {
-  await untilKept(cid, ({ undone }) => undone?.release === 3, "the undone release");
   expect((await cid.ok(["rollback", "hello"])).stderr).toContain("release 4 is release 1 again");
   await untilRunning(ann, everywhere(4));
   expect(await bob.call("hello", "greet")).toBe("one");
