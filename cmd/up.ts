@@ -1,7 +1,10 @@
 import type { NodeStatus } from "../lib/agent_api/mod.ts";
+import { connectNucleus } from "../lib/agent_client/mod.ts";
 import { stderrStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { formatDuration } from "./duration_text.ts";
+import { keptNames } from "./fleet/ask_fleet.ts";
+import { nameList } from "./name_list.ts";
 import { warnOfNetwork, withNetwork } from "./network_notes.ts";
 import { placeOf, REGION, ZONE } from "./place_options.ts";
 import { startNucleus } from "./start_nucleus.ts";
@@ -32,6 +35,7 @@ export function command(): AnyCommand {
 async function report(status: NodeStatus, isNew: boolean, json: true | undefined): Promise<void> {
   if (json) await printJson(status);
   else sayUp(status, isNew);
+  if (!json && isNew && status.services.length === 0) await sayWhatComes();
   warnOfNetwork(status);
 }
 
@@ -46,5 +50,12 @@ function sayUp(status: NodeStatus, isNew: boolean): void {
         formatDuration(uptimeMs)
       }, ${count}`,
   );
-  if (isNew && services.length === 0) say(style.dim("Try: cell deploy hello.ts --instances 3"));
+}
+
+/** An agent that has just started lists no kept service before it has heard the other nodes. */
+async function sayWhatComes(): Promise<void> {
+  await using nucleus = await connectNucleus();
+  const kept = await keptNames(nucleus);
+  if (kept.length > 0) say(`the cluster keeps ${nameList(kept)}; this node starts its share: cell status --all`);
+  else say(stderrStyle().dim("Try: cell deploy hello.ts --instances 3"));
 }

@@ -23,8 +23,8 @@ export function stepText(kept: KeptService): string {
     const nodes = holdersIn(kept, state).map(({ node }) => node);
     return nodes.length === 0 ? [] : [`${state} on ${nameList(nodes)}`];
   };
+  if (kept.isStopped) return ", stopping";
   const parts = [
-    ...(kept.undone === null || kept.isRollingOut ? [] : [`release ${kept.undone.release} is undone`]),
     ...(kept.isRollingOut ? [`${holdersIn(kept, "up").length} of ${chosen.length} nodes done`] : []),
     ...where("starting"),
     ...where("leaving"),
