@@ -1,7 +1,7 @@
 /** The Consul-compatible API, with the clients that it is for. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { join } from "node:path";
-import { HELD_MAX } from "../../lib/gateway/catalog/blocking_queries.ts";
+import { heldMax } from "../../lib/gateway/catalog/consul_api.ts";
 import { until } from "../harness/mod.ts";
 import { reportsOf, startTool, testWith } from "./clients/tools.ts";
 import { GREETER, type HealthEntry, ListedCluster } from "./listed_cluster.ts";
@@ -126,11 +126,11 @@ test("of 10,000 idle blocking queries a bounded number is held, and calls go on"
   };
   try {
     while (sockets.length < 10_000) await Promise.all(Array.from({ length: 100 }, ask));
-    await until(() => statuses.length === 10_000 - HELD_MAX, () => `refusals, of which ${statuses.length} have come`);
+    await until(() => statuses.length === 10_000 - heldMax(), () => `refusals, of which ${statuses.length} have come`);
     expect(new Set(statuses)).toEqual(new Set(["429"]));
     expect((await listed.pi.fetch("/hello/greet", { method: "POST", body: '["x"]' })).status).toBe(200);
     await withShop(() => until(() => statuses.length === 10_000, "all answers"));
-    expect(statuses.filter((status) => status === "200")).toHaveLength(HELD_MAX);
+    expect(statuses.filter((status) => status === "200")).toHaveLength(heldMax());
   } finally {
     for (const socket of sockets) socket.terminate();
   }

@@ -1,11 +1,13 @@
 import { expect, test } from "bun:test";
 import { Bell, MINUTE } from "../../base/mod.ts";
-import { BlockingQueries, HELD_MAX, REMEMBERED_MAX } from "./blocking_queries.ts";
+import { BlockingQueries, REMEMBERED_MAX } from "./blocking_queries.ts";
+
+const HELD_MAX = 100;
 
 /** Answers whose bodies are the values of a map. */
 function catalogue() {
   const [changed, stopping, bodies] = [new Bell(), new AbortController(), new Map<string, string>()];
-  const queries = new BlockingQueries(changed, stopping.signal);
+  const queries = new BlockingQueries(changed, stopping.signal, HELD_MAX);
   const counts = { rendered: 0 };
   const render = (key: string) => () => (counts.rendered++, bodies.get(key) ?? "[]");
   return {

@@ -1,7 +1,5 @@
 import { type Bell, CellError } from "../../base/mod.ts";
 
-/** Requests that are held at once. Each has a socket. */
-export const HELD_MAX = 4096;
 /** Answers whose index is remembered while nobody waits for them. */
 export const REMEMBERED_MAX = 4096;
 /** Answers are compared for so long before calls get a turn. */
@@ -39,7 +37,7 @@ export class BlockingQueries {
   #lastIndex = 0;
 
   /** `changed` rings when any answer may have changed. */
-  constructor(private readonly changed: Bell, private readonly stopping: AbortSignal) {
+  constructor(private readonly changed: Bell, private readonly stopping: AbortSignal, private readonly heldMax: number) {
     stopping.addEventListener("abort", () => this.#release(), { once: true });
     void this.#follow();
   }
@@ -80,8 +78,8 @@ export class BlockingQueries {
     }
     if (signal.aborted) return undefined;
     if (this.stopping.aborted) return this.read(key, render);
-    if (this.#held >= HELD_MAX) {
-      throw new CellError("RESOURCE_EXHAUSTED", `${HELD_MAX} blocking queries are held, the limit. Ask again later.`);
+    if (this.#held >= this.heldMax) {
+      throw new CellError("RESOURCE_EXHAUSTED", `${this.heldMax} blocking queries are held, the limit. Ask again later.`);
     }
     const watch = this.#watches.get(key) ?? { mark: this.#remembered.get(key)!, render, waiters: new Set() };
     const { promise, resolve } = Promise.withResolvers<Indexed | undefined>();

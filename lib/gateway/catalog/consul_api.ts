@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from "node:fs";
 import { answerWithin, CellError, KIB, SECOND, toCellError } from "../../base/mod.ts";
 import type { ListenAddress } from "../../home/mod.ts";
 import { HTTP_STATUS } from "../error_response.ts";
@@ -10,16 +11,19 @@ import { readConsulQuery } from "./consul_query.ts";
 import type { LiveListing } from "./live_listing.ts";
 import { prometheusTargets, TARGETS_PATH } from "./prometheus_targets.ts";
 
+/** Blocking queries that are held at once. */
+const HELD_MAX = 4096;
 /** A connection ends when it is silent for so long and no query of it is held. */
 const IDLE_SECONDS = 30;
 /** Enough for the body of a write, which gets its 405. */
 const BODY_BYTES_MAX = 512 * KIB;
 const CLOSE_MS_MAX = 1 * SECOND;
+const LIMITS_FILE = "/proc/self/limits";
 
 /** Serves the Consul-compatible API. */
 export function listenConsul(address: ListenAddress, gateway: Gateway, listing: LiveListing): Listener {
   const gate = gateway.gateAt(address);
-  const queries = new BlockingQueries(listing.changed, gateway.stopping);
+  const queries = new BlockingQueries(listing.changed, gateway.stopping, heldMax());
 
   const answer = async (request: Request, server: Bun.Server<unknown>): Promise<Response> => {
     const grant = gate.admit(request);
@@ -63,6 +67,13 @@ export function listenConsul(address: ListenAddress, gateway: Gateway, listing: 
       await server.stop(true);
     },
   };
+}
+
+/** Each held query has a socket, and half of the process's descriptors are left for calls. */
+export function heldMax(): number {
+  const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, "utf8") : "";
+  const [, descriptors = Infinity] = /^Max open files +(\d+)/m.exec(limits) ?? [];
+  return Math.min(HELD_MAX, Math.floor(Number(descriptors) / 2));
 }
 
 const grantNumbers = new WeakMap<Grant, number>();

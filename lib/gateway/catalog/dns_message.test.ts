@@ -17,7 +17,7 @@ function changed(at: number, ...bytes: number[]): Buffer {
 
 test("a reply repeats the question as it was spelled, and points to it", () => {
   const query = readQuery(queryBytes("Pi.cell", TYPE.A))!;
-  const answers = [{ name: query.question!.name, type: "A", address: "192.0.2.1" } as const];
+  const answers = [{ type: "A", address: "192.0.2.1" } as const];
   expect(writeReply(query, { rcode: 0, answers }, 512).toHex()).toBe(
     "1234 8500 0001 0001 0000 0000  025069 0463656c6c 00 0001 0001  c00c 0001 0001 00000000 0004 c0000201".replaceAll(
       " ",

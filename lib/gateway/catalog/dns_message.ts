@@ -23,18 +23,18 @@ const FLAG = { response: 0x8000, opcode: 0x7800, authoritative: 0x400, truncated
 /** A name as its labels, from the left. Each character is one byte. */
 export type Name = readonly string[];
 
-/** A record. Its time to live is always 0. */
-export type DnsRecord =
-  & { readonly name: Name }
-  & (
-    | { readonly type: "A" | "AAAA"; readonly address: string }
-    | { readonly type: "NS" | "CNAME"; readonly target: Name }
-    | { readonly type: "SRV"; readonly port: number; readonly target: Name }
-    | { readonly type: "SOA"; readonly server: Name; readonly mailbox: Name; readonly serial: number }
-  );
+/** A record without its name. Its time to live is always 0. */
+export type RecordData =
+  | { readonly type: "A" | "AAAA"; readonly address: string }
+  | { readonly type: "NS" | "CNAME"; readonly target: Name }
+  | { readonly type: "SRV"; readonly port: number; readonly target: Name }
+  | { readonly type: "SOA"; readonly server: Name; readonly mailbox: Name; readonly serial: number };
 
-/** A record of the answer section, with the records that belong to it in the additional section. */
-export type Answer = DnsRecord & { readonly additional?: readonly DnsRecord[] };
+/** A record and its name. */
+export type DnsRecord = RecordData & { readonly name: Name };
+
+/** A record under the question's name, with the records that belong to it in the additional section. */
+export type Answer = RecordData & { readonly additional?: readonly DnsRecord[] };
 
 /** A question, in the letter case in which it was asked. */
 export interface Question {
@@ -172,7 +172,8 @@ function writeMessage(query: Query, { rcode, answers: all = [], authority }: Rep
     additional.length + Number(payloadBytes !== undefined),
   );
   if (question !== undefined) writer.name(question.name).uint16(question.type, question.class);
-  for (const record of [...answers, ...authority ? [authority] : [], ...additional]) writer.record(record);
+  for (const answer of answers) writer.record(question!.name, answer);
+  for (const record of authority ? [authority, ...additional] : additional) writer.record(record.name, record);
   if (payloadBytes !== undefined) writer.name([]).uint16(TYPE.OPT, UNFRAGMENTED_BYTES_MAX, rcode >> 4 << 8, 0, 0);
   return Uint8Array.from(writer.bytes);
 }
@@ -200,8 +201,8 @@ class MessageWriter {
     return this;
   }
 
-  record(record: DnsRecord): void {
-    this.name(record.name).uint16(TYPE[record.type], CLASS.IN, 0, 0, 0);
+  record(name: Name, record: RecordData): void {
+    this.name(name).uint16(TYPE[record.type], CLASS.IN, 0, 0, 0);
     const start = this.bytes.length;
     this.#data(record);
     const length = this.bytes.length - start;
@@ -209,7 +210,7 @@ class MessageWriter {
     this.bytes[start - 1] = length & 0xff;
   }
 
-  #data(record: DnsRecord): unknown {
+  #data(record: RecordData): unknown {
     switch (record.type) {
       case "A":
       case "AAAA":

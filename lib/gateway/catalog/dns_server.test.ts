@@ -61,6 +61,15 @@ test("datagrams that are no queries get no reply", async () => {
   expect(headerOf(reply)).toMatchObject({ rcode: 0, answers: 1 });
 });
 
+test("a client that has left before its reply costs the next client nothing", async () => {
+  for (let round = 0; round < 5; round++) {
+    const leaving = await Bun.udpSocket({ hostname: host, port: 0 });
+    leaving.send(NODE_QUERY, listener.port, host);
+    leaving.close();
+    expect(headerOf(await overUdp(NODE_QUERY)).answers).toBe(1);
+  }
+});
+
 test("TCP answers queries that come in pieces and in bulk, also after the client's end", async () => {
   const socket = await connected();
   const replies = repliesOf(socket);

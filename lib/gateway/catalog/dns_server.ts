@@ -1,5 +1,6 @@
 import { errorCode, KIB, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../home/mod.ts";
+import { ignoreDatagramErrors } from "../../sys/mod.ts";
 import { isLoopback, type Listener } from "../listeners.ts";
 import {
   PLAIN_BYTES_MAX,
@@ -45,8 +46,8 @@ function replyTo(query: Query, resolve: Resolve, bytesMax: number): Uint8Array {
   return writeReply(query, query.refusal === undefined ? resolve(query.question!) : { rcode: query.refusal }, bytesMax);
 }
 
-function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promise<Listener> {
-  return Bun.udpSocket({
+async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promise<Listener> {
+  const listener = await Bun.udpSocket({
     hostname: host,
     port,
     socket: {
@@ -58,13 +59,16 @@ function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promise<Lis
         try {
           socket.send(reply, fromPort, from);
         } catch {
-          // The error may belong to an earlier reply, whose client had left. This client asks again.
+          // No route leads to the sender, or its address is forged.
         }
       },
       // A client that has left before its reply is no failure of the server.
       error(): void {},
     },
   });
+  // Else the reply to such a client makes the next one fail.
+  ignoreDatagramErrors(listener.port);
+  return listener;
 }
 
 function listenTcp({ host, port }: ListenAddress, resolve: Resolve): Listener {

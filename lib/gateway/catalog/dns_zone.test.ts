@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
-import { type DnsRecord, RCODE, TYPE } from "./dns_message.ts";
+import { type Answer, RCODE, TYPE } from "./dns_message.ts";
 import { DnsZone } from "./dns_zone.ts";
 import { listed, type PaperNode } from "./testing/cluster_states.ts";
 
@@ -11,7 +11,7 @@ const NODES: PaperNode[] = [
   { name: "named", address: "vps.example.com:9043", runs: ["far", { service: "dead", health: "down" }] },
 ];
 
-function textOf(record: DnsRecord & { additional?: readonly DnsRecord[] }): string {
+function textOf(record: Answer): string {
   const data = "address" in record ? record.address : "target" in record ? record.target.join(".") : "";
   return [record.type, data, ...record.additional?.map(textOf) ?? []].join(" ").trim();
 }

@@ -7,6 +7,7 @@ import {
   nameOf,
   type Question,
   RCODE,
+  type RecordData,
   type Reply,
   TYPE,
 } from "./dns_message.ts";
@@ -21,6 +22,8 @@ type Records = readonly Answer[] | undefined;
 export class DnsZone {
   /** By id, and by name in lower case where DNS can spell the name and no other node has it. */
   readonly #nodes = new Map<string, ListedNode>();
+  /** The records that were asked for. Only names that exist are kept, so the listing bounds their number. */
+  readonly #ofServices = new Map<string, Records>();
 
   /** `serial` is that of the SOA record; `random` gives numbers from 0 to below 1. */
   constructor(readonly listing: Listing, private readonly serial: number, private readonly random: () => number) {
@@ -30,52 +33,52 @@ export class DnsZone {
     for (const node of listing.nodes) this.#nodes.set(node.id, node);
   }
 
-  answer(question: Question): Reply {
-    const labels = question.name.map((label) => label.replace(/[A-Z]/g, (letter) => letter.toLowerCase()));
+  answer({ name, type: asked }: Question): Reply {
+    const labels = name.map((label) => label.replace(/[A-Z]/g, (letter) => letter.toLowerCase()));
     const zone = labels.pop() ?? "";
-    if (!ZONES.includes(zone) || question.type === TYPE.AXFR || question.type === TYPE.IXFR) {
-      return { rcode: RCODE.REFUSED };
-    }
-    const records = labels.length === 0 ? this.#apex(question, zone) : this.#below(question, labels, zone);
-    const answers = records?.filter(({ type }) =>
-      type === "CNAME" || question.type === TYPE[type] || question.type === TYPE.ANY
-    );
-    if (answers !== undefined && answers.length > 0) return { rcode: RCODE.NOERROR, answers };
-    return { rcode: answers === undefined ? RCODE.NXDOMAIN : RCODE.NOERROR, authority: this.#soa([zone], zone) };
+    if (!ZONES.includes(zone) || asked === TYPE.AXFR || asked === TYPE.IXFR) return { rcode: RCODE.REFUSED };
+    const records = labels.length === 0 ? this.#apex(zone) : this.#below(labels, asked === TYPE.SRV, zone);
+    const answers = records?.filter(({ type }) => type === "CNAME" || asked === TYPE[type] || asked === TYPE.ANY);
+    if (answers !== undefined && answers.length > 0) return { rcode: RCODE.NOERROR, answers: this.#shuffled(answers) };
+    const authority = { name: [zone], ...this.#soa(zone) };
+    return { rcode: answers === undefined ? RCODE.NXDOMAIN : RCODE.NOERROR, authority };
   }
 
-  #apex({ name }: Question, zone: string): Records {
-    const { target, additional } = this.#pointTo(this.listing.self, zone);
-    return [this.#soa(name, zone), { name, type: "NS", target, additional }];
+  #apex(zone: string): Records {
+    return [this.#soa(zone), { type: "NS", ...this.#pointTo(this.listing.self, zone) }];
   }
 
   /** Names that only have names below them exist too: resolvers that ask label by label stop at NXDOMAIN (RFC 8020). */
-  #below(question: Question, labels: string[], zone: string): Records {
+  #below(labels: string[], isSrv: boolean, zone: string): Records {
     if (labels.at(-1) === DATACENTER) labels.pop();
     const kind = labels.pop();
     if (kind === undefined || (labels.length === 0 && (kind === "node" || kind === "service"))) return [];
-    if (kind === "node") return this.#node(question.name, labels.join("."));
+    if (kind === "node") return this.#node(labels.join("."));
     if (kind !== "service") return undefined;
     const last = labels.pop()!;
-    if (!last.startsWith("_")) return this.#service(question, last, labels.join("."), zone);
+    if (!last.startsWith("_")) return this.#service(last, labels.join("."), isSrv, zone);
     if (labels.length === 0) return [];
     if (labels.length > 1 || !labels[0]!.startsWith("_")) return undefined;
-    return this.#service(question, labels[0]!.slice(1), last === "_tcp" ? "" : last.slice(1), zone);
+    return this.#service(labels[0]!.slice(1), last === "_tcp" ? "" : last.slice(1), isSrv, zone);
   }
 
-  #node(owner: Name, name: string): Records {
+  #node(name: string): Records {
     const node = this.#nodes.get(name);
-    if (node !== undefined) return addressRecords(owner, [node]);
+    if (node !== undefined) return addressesOf([node]);
     return this.#nodes.keys().some((other) => other.endsWith(`.${name}`)) ? [] : undefined;
   }
 
-  #service({ name, type }: Question, service: string, tag: string, zone: string): Records {
-    const tagged = this.listing.services.get(service)
-      ?.filter(({ tags }) => tag === "" || tags.some((one) => one.toLowerCase() === tag)) ?? [];
-    const entries = this.#shuffled(healthy(tagged));
+  #service(service: string, tag: string, isSrv: boolean, zone: string): Records {
+    const key = JSON.stringify([service, tag, isSrv && zone]);
+    if (this.#ofServices.has(key)) return this.#ofServices.get(key);
+    const all = this.listing.services.get(service) ?? [];
+    const entries = healthy(all.filter(({ tags }) => tag === "" || tags.some((one) => one.toLowerCase() === tag)));
     if (entries.length === 0) return undefined;
-    if (type !== TYPE.SRV) return addressRecords(name, entries.map(({ node }) => node));
-    return entries.map(({ node, port }) => ({ name, type: "SRV", port, ...this.#pointTo(node, zone) }));
+    const records = isSrv
+      ? entries.map(({ node, port }): Answer => ({ type: "SRV", port, ...this.#pointTo(node, zone) }))
+      : addressesOf(entries.map(({ node }) => node));
+    this.#ofServices.set(key, records);
+    return records;
   }
 
   /** The target of an SRV or NS record, and its address. A target must not be an alias, so a host's own name is used. */
@@ -84,19 +87,19 @@ export class DnsZone {
     if (ownName !== undefined) return { target: ownName, additional: [] };
     const name = node.name.toLowerCase();
     const target = nameOf(`${this.#nodes.get(name) === node ? name : node.id}.node.${zone}`)!;
-    return { target, additional: addressRecords(target, [node]) };
+    return { target, additional: addressesOf([node]).map((record) => ({ name: target, ...record })) };
   }
 
-  #soa(name: Name, zone: string): DnsRecord {
-    return { name, type: "SOA", server: [zone], mailbox: ["hostmaster", zone], serial: this.serial };
+  #soa(zone: string): RecordData {
+    return { type: "SOA", server: [zone], mailbox: ["hostmaster", zone], serial: this.serial };
   }
 
-  #shuffled(entries: Entry[]): Entry[] {
-    for (let index = entries.length - 1; index > 0; index--) {
+  #shuffled(answers: Answer[]): Answer[] {
+    for (let index = answers.length - 1; index > 0; index--) {
       const other = Math.floor(this.random() * (index + 1));
-      [entries[index], entries[other]] = [entries[other]!, entries[index]!];
+      [answers[index], answers[other]] = [answers[other]!, answers[index]!];
     }
-    return entries;
+    return answers;
   }
 }
 
@@ -107,13 +110,11 @@ function healthy(entries: readonly Entry[]): Entry[] {
 }
 
 /** Each address once. If all hosts are names, an alias of the first one. */
-function addressRecords(name: Name, nodes: readonly ListedNode[]): DnsRecord[] {
+function addressesOf(nodes: readonly ListedNode[]): RecordData[] {
   const addresses = [...new Set(nodes.map(({ host }) => host))].filter((host) => isIP(host) !== 0);
-  if (addresses.length > 0) {
-    return addresses.map((address) => ({ name, type: isIP(address) === 4 ? "A" : "AAAA", address }));
-  }
+  if (addresses.length > 0) return addresses.map((address) => ({ type: isIP(address) === 4 ? "A" : "AAAA", address }));
   const target = hostName(nodes[0]!);
-  return target === undefined ? [] : [{ name, type: "CNAME", target }];
+  return target === undefined ? [] : [{ type: "CNAME", target }];
 }
 
 function hostName({ host }: ListedNode): Name | undefined {
