@@ -37,7 +37,11 @@ export class BlockingQueries {
   #lastIndex = 0;
 
   /** `changed` rings when any answer may have changed. */
-  constructor(private readonly changed: Bell, private readonly stopping: AbortSignal, private readonly heldMax: number) {
+  constructor(
+    private readonly changed: Bell,
+    private readonly stopping: AbortSignal,
+    private readonly heldMax: number,
+  ) {
     stopping.addEventListener("abort", () => this.#release(), { once: true });
     void this.#follow();
   }
@@ -79,7 +83,10 @@ export class BlockingQueries {
     if (signal.aborted) return undefined;
     if (this.stopping.aborted) return this.read(key, render);
     if (this.#held >= this.heldMax) {
-      throw new CellError("RESOURCE_EXHAUSTED", `${this.heldMax} blocking queries are held, the limit. Ask again later.`);
+      throw new CellError(
+        "RESOURCE_EXHAUSTED",
+        `${this.heldMax} blocking queries are held, the limit. Ask again later.`,
+      );
     }
     const watch = this.#watches.get(key) ?? { mark: this.#remembered.get(key)!, render, waiters: new Set() };
     const { promise, resolve } = Promise.withResolvers<Indexed | undefined>();

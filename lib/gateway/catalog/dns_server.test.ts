@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { TYPE } from "./dns_message.ts";
-import { DNS_CONNECTIONS_MAX, listenDns, QUERY_BYTES_MAX } from "./dns_server.ts";
+import { DATAGRAMS_PER_TURN, DNS_CONNECTIONS_MAX, listenDns, QUERY_BYTES_MAX } from "./dns_server.ts";
 import { DnsZone } from "./dns_zone.ts";
 import { listed } from "./testing/cluster_states.ts";
 import { framed, headerOf, queryBytes } from "./testing/dns_queries.ts";
@@ -68,6 +68,21 @@ test("a client that has left before its reply costs the next client nothing", as
     leaving.close();
     expect(headerOf(await overUdp(NODE_QUERY)).answers).toBe(1);
   }
+});
+
+test("a client that never lets the socket run empty does not keep other work waiting", async () => {
+  const flooding = await Bun.udpSocket({ hostname: host, port: 0 });
+  const otherWork = Promise.withResolvers<number>();
+  let answered = 0;
+  const flooded = await listenDns({ host, port: 0 }, () => {
+    if (answered++ === 0) setImmediate(() => otherWork.resolve(answered));
+    if (answered < 10 * DATAGRAMS_PER_TURN) flooding.send(NODE_QUERY, flooded.port, host);
+    return { rcode: 0 };
+  });
+  flooding.send(NODE_QUERY, flooded.port, host);
+  expect(await otherWork.promise).toBeLessThanOrEqual(DATAGRAMS_PER_TURN);
+  await flooded.close();
+  flooding.close();
 });
 
 test("TCP answers queries that come in pieces and in bulk, also after the client's end", async () => {

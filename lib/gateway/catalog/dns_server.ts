@@ -23,6 +23,11 @@ const TCP_BYTES_MAX = 0xffff;
 const LOOPBACK_BYTES_MAX = 8 * KIB;
 /** Queries of one connection that are answered before other work gets a turn. */
 const QUERIES_PER_TURN = 32;
+/**
+ * Further datagrams of one turn are dropped. The runtime reads until the socket is empty, so a client that sends faster than
+ * it is answered would keep calls waiting. The socket's usual buffer holds about as many.
+ */
+export const DATAGRAMS_PER_TURN = 256;
 /** Port 0 has to be free for UDP and for TCP. */
 const PORT_TRIES = 16;
 
@@ -47,11 +52,14 @@ function replyTo(query: Query, resolve: Resolve, bytesMax: number): Uint8Array {
 }
 
 async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promise<Listener> {
+  let inThisTurn = 0;
   const listener = await Bun.udpSocket({
     hostname: host,
     port,
     socket: {
       data(socket, bytes, fromPort, from): void {
+        if (inThisTurn++ === 0) setImmediate(() => inThisTurn = 0);
+        if (inThisTurn > DATAGRAMS_PER_TURN) return;
         const query = bytes.length > QUERY_BYTES_MAX ? undefined : readQuery(bytes);
         if (query === undefined) return;
         const pathBytes = isLoopback(from) ? LOOPBACK_BYTES_MAX : UNFRAGMENTED_BYTES_MAX;
