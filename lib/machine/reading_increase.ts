@@ -90,10 +90,11 @@ function increaseOf(
 
 function minus(now: Durations, before: Durations | undefined): Durations {
   if (before === undefined) return now;
-  const earlier = new Map(before.upperMicros.map((upper, bucket) => [upper, before.counts[bucket]!]));
   const rest: Durations = { upperMicros: [], counts: [], sumMicros: Math.max(0, now.sumMicros - before.sumMicros) };
-  for (const [bucket, upper] of now.upperMicros.entries()) {
-    const count = now.counts[bucket]! - (earlier.get(upper) ?? 0);
+  // Both lists ascend, and a bucket never empties.
+  for (let bucket = 0, earlier = 0; bucket < now.counts.length; bucket++) {
+    const upper = now.upperMicros[bucket]!;
+    const count = now.counts[bucket]! - (before.upperMicros[earlier] === upper ? before.counts[earlier++]! : 0);
     if (count <= 0) continue;
     rest.upperMicros.push(upper);
     rest.counts.push(count);

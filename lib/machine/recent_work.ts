@@ -6,11 +6,11 @@ import type { ServiceProcess } from "./service_processes.ts";
 
 /** `cell top` and the dashboard show the figures of this time. One second would flicker at a few calls a second. */
 export const RECENT_MS = 5 * SECOND;
-/** The longest time that can be asked for. */
+/** Work is remembered for this long. */
 export const RECENT_MS_MAX = 30 * SECOND;
 
 /** An increase as part of a time. */
-export interface Work extends Increase {
+export interface Work extends Omit<Increase, "lifeMs"> {
   /** Turns its counts into shares of a rate: 1 over the length of that time in seconds. */
   readonly perSecond: number;
 }
@@ -58,13 +58,32 @@ export class RecentWork {
 
   /** The work of about the last `spanMs`: at least that of the last interval. */
   last(spanMs: number = RECENT_MS): Work[] {
+    return this.#within(spanMs, () => true);
+  }
+
+  /** The work of the last `RECENT_MS_MAX`, of only the instances that had errors in it. */
+  lastOfFailing(): Work[] {
+    const failing = new Set<string>();
+    for (const { increases } of this.#intervals) {
+      for (const { instance, errors } of increases) if (errors > 0) failing.add(instance);
+    }
+    return this.#within(RECENT_MS_MAX, ({ instance }) => failing.has(instance));
+  }
+
+  #within(spanMs: number, isWanted: (increase: Increase) => boolean): Work[] {
     const newest = this.#intervals.at(-1);
     if (newest === undefined) return [];
     const within = this.#intervals.filter((one) =>
       one === newest || newest.toMs - (one.fromMs + one.toMs) / 2 < spanMs
     );
     const perSecond = SECOND / (newest.toMs - within[0]!.fromMs);
-    return within.flatMap(({ increases }) => increases.map((increase) => ({ ...increase, perSecond })));
+    const work: Work[] = [];
+    for (const { increases } of within) {
+      for (const { service, instance, calls, errors, cpuMs, outcomes, callers } of increases.filter(isWanted)) {
+        work.push({ service, instance, calls, errors, cpuMs, outcomes, callers, perSecond });
+      }
+    }
+    return work;
   }
 }
 

@@ -78,7 +78,7 @@ test("failing calls name method, code and node within a second, and are told for
   expect(hello!.places.map(({ level }) => level)).toEqual(["ok", "bad"]);
   expect(calls[0]!.level).toBe("bad");
   expect(scene.run(10, { pi: WELL, vps: failed }).troubles()[0]).toStartWith(
-    "warn: hello failed 0.5% of its calls in the last 30 s",
+    "warn: hello had failed calls in the last 30 s [vps] greet answers INTERNAL",
   );
   expect(scene.run(25, { pi: WELL, vps: failed }).troubles()).toEqual([]);
 });

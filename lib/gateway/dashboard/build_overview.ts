@@ -1,9 +1,9 @@
 import type { CatalogInstance, KeptService } from "../../agent_api/mod.ts";
 import { NUCLEUS } from "../../home/mod.ts";
-import { RECENT_MS, RECENT_MS_MAX } from "../../machine/mod.ts";
+import type { Work } from "../../machine/mod.ts";
 import type { NodeFacts } from "../survey/mod.ts";
 import { callRows, methodRows, ratesOf } from "./call_rows.ts";
-import { callTroubles, type PlacedWork } from "./call_troubles.ts";
+import { callTroubles, type InstanceWork } from "./call_troubles.ts";
 import { instanceTroubles, keptTroubles, nodeTroubles } from "./find_troubles.ts";
 import { instanceRows, type Place, type PlacedInstance, placesOf } from "./instance_rows.ts";
 import type { Level, NodeRow, Overview, Rates, ServiceRow, Trouble } from "./overview_types.ts";
@@ -31,10 +31,14 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
   });
   const rows = byService(perNode.flatMap(({ rows }) => rows).filter((row) => !isReplaced(row)));
   const places = byService(perNode.flatMap(({ places }) => places).filter((place) => !isReplaced(place)));
-  const work = (spanMs: number): PlacedWork[] =>
-    nodes.flatMap((facts) => facts.work(spanMs).filter(isShown).map((one) => ({ ...one, node: facts.member.name })));
-  const allWork = work(RECENT_MS);
-  const [now, lately] = [byService(allWork), byService(work(RECENT_MS_MAX))];
+  const placed = (workOf: (facts: NodeFacts) => Work[]): InstanceWork[] =>
+    nodes.flatMap((facts) =>
+      [...Map.groupBy(workOf(facts).filter(isShown), ({ instance }) => instance)]
+        .map(([instance, work]) => ({ service: work[0]!.service, node: facts.member.name, instance, work }))
+    );
+  const recent = placed((facts) => facts.work());
+  const allWork = recent.flatMap(({ work }) => work);
+  const [now, lately] = [byService(recent), byService(placed((facts) => facts.failingWork()))];
   const names = [...new Set([...places.keys(), ...kept.keys()])].sort();
 
   const troubles = [
@@ -51,7 +55,7 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
     serviceRow(name, {
       rows: rows.get(name) ?? [],
       places: places.get(name) ?? [],
-      work: now.get(name) ?? [],
+      work: now.get(name)?.flatMap(({ work }) => work) ?? [],
       kept: kept.get(name),
       troubles: troubles.filter(({ service }) => service === name),
     })
@@ -69,7 +73,7 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
 interface ServiceParts {
   readonly rows: readonly PlacedInstance[];
   readonly places: readonly Place[];
-  readonly work: readonly PlacedWork[];
+  readonly work: readonly Work[];
   readonly kept: KeptService | undefined;
   readonly troubles: readonly Trouble[];
 }

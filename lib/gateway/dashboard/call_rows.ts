@@ -17,10 +17,15 @@ export function ratesOf(work: readonly Work[]): Rates {
 /** The methods of one service that were called, sorted by name. */
 export function methodRows(work: readonly Work[]): MethodRow[] {
   const parts = work.flatMap(({ outcomes, perSecond }) =>
-    outcomes.map((outcome) => {
-      const rate = outcome.durations.counts.reduce((sum, count) => sum + count, 0) * perSecond;
-      const durations = outcome.hasStreams ? undefined : outcome.durations;
-      return { ...outcome, durations, calls: rate, errors: outcome.code === "OK" ? 0 : rate };
+    outcomes.map(({ method, code, hasStreams, durations }) => {
+      const rate = durations.counts.reduce((sum, count) => sum + count, 0) * perSecond;
+      return {
+        method,
+        code,
+        durations: hasStreams ? undefined : durations,
+        calls: rate,
+        errors: code === "OK" ? 0 : rate,
+      };
     })
   );
   return [...Map.groupBy(parts, ({ method }) => method)].map(([method, own]) => {

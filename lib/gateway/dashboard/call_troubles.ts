@@ -1,6 +1,6 @@
 import { figuresOf, RECENT_MS_MAX, type Work } from "../../machine/mod.ts";
 import type { Trouble } from "./overview_types.ts";
-import { microsText, percentText } from "./page/figure_text.ts";
+import { durationText, microsText, percentText } from "./page/figure_text.ts";
 
 /**
  * Codes that say that the server is at fault: OpenTelemetry's list, and shed load. The others are answers to a wrong request,
@@ -23,13 +23,20 @@ const SLOW_FACTOR = 4;
 const SLOW_MICROS_MIN = 100_000;
 const SLOW_CALLS_MIN = 20;
 
-/** Work, and the name of the node that did it. */
-export type PlacedWork = Work & { readonly node: string };
+/** The work of one instance. */
+export interface InstanceWork {
+  readonly service: string;
+  readonly node: string;
+  readonly instance: string;
+  readonly work: readonly Work[];
+}
 
-/** The work of one service in the last seconds, and in the last `RECENT_MS_MAX`. */
+/** The work of one service. */
 export interface ServiceWork {
-  readonly now: readonly PlacedWork[];
-  readonly lately: readonly PlacedWork[];
+  /** Of the last seconds. */
+  readonly now: readonly InstanceWork[];
+  /** Of the last `RECENT_MS_MAX`, by the instances that had errors in it. */
+  readonly lately: readonly InstanceWork[];
 }
 
 interface Faults {
@@ -44,45 +51,36 @@ export function callTroubles(
   { now, lately }: ServiceWork,
   usualP99Micros: number | undefined,
 ): Trouble[] {
-  const troubles: Trouble[] = [];
-  const current = failing(now);
-  const told = current ?? failing(lately);
-  if (told !== undefined) {
-    const share = percentText(told.share);
-    troubles.push({
-      level: current !== undefined && told.worstShare >= FAULT_SHARE_BAD ? "bad" : "warn",
-      service,
-      ...placeOf(told.work),
-      headline: current === undefined
-        ? `failed ${share} of its calls in the last ${RECENT_MS_MAX / 1000} s`
-        : `fails ${share} of its calls`,
-      detail: told.most ?? null,
-    });
-  }
-  const limitMicros = usualP99Micros === undefined
-    ? Infinity
-    : Math.max(usualP99Micros * SLOW_FACTOR, usualP99Micros + SLOW_MICROS_MIN);
-  const isSlow = (work: readonly Work[]) => (figuresOf(work).p99Micros ?? 0) > limitMicros;
-  if (now.reduce((sum, { calls }) => sum + calls, 0) >= SLOW_CALLS_MIN && isSlow(now)) {
-    const detail = `p99 is ${microsText(figuresOf(now).p99Micros)}, usually ${microsText(usualP99Micros!)}`;
-    troubles.push({
-      level: "warn",
-      service,
-      ...placeOf(byInstance(now).filter(isSlow).flat()),
-      headline: "is slow",
-      detail,
-    });
-  }
-  return troubles;
+  return [
+    ...failures(service, now, lately),
+    ...(usualP99Micros === undefined ? [] : slowness(service, now, usualP99Micros)),
+  ];
 }
 
-/** The faults of a service, and the work of its instances that have too many. One ill instance among many counts. */
-function failing(work: readonly PlacedWork[]): (Faults & { worstShare: number; work: PlacedWork[] }) | undefined {
-  const ill = byInstance(work).map((own) => ({ own, share: faultsOf(own).share }))
-    .filter(({ share }) => share >= FAULT_SHARE_WARN);
-  if (ill.length === 0) return undefined;
-  const worstShare = Math.max(...ill.map(({ share }) => share));
-  return { ...faultsOf(work), worstShare, work: ill.flatMap(({ own }) => own) };
+/** One ill instance among many well ones counts. */
+function failures(service: string, now: readonly InstanceWork[], lately: readonly InstanceWork[]): Trouble[] {
+  const above = (instances: readonly InstanceWork[], share: number) =>
+    instances.filter(({ work }) => faultsOf(work).share >= share);
+  const ill = above(now, FAULT_SHARE_WARN);
+  if (ill.length > 0) {
+    const { share, most = null } = faultsOf(workOf(now));
+    const level = above(ill, FAULT_SHARE_BAD).length > 0 ? "bad" : "warn";
+    return [{ level, service, ...placeOf(ill), headline: `fails ${percentText(share)} of its calls`, detail: most }];
+  }
+  const wereIll = above(lately, FAULT_SHARE_WARN);
+  if (wereIll.length === 0) return [];
+  const headline = `had failed calls in the last ${durationText(RECENT_MS_MAX)}`;
+  return [{ level: "warn", service, ...placeOf(wereIll), headline, detail: faultsOf(workOf(wereIll)).most ?? null }];
+}
+
+function slowness(service: string, now: readonly InstanceWork[], usualMicros: number): Trouble[] {
+  const limitMicros = Math.max(usualMicros * SLOW_FACTOR, usualMicros + SLOW_MICROS_MIN);
+  const p99Of = (work: readonly Work[]) => figuresOf(work).p99Micros ?? 0;
+  const work = workOf(now);
+  if (work.reduce((sum, { calls }) => sum + calls, 0) < SLOW_CALLS_MIN || p99Of(work) <= limitMicros) return [];
+  const detail = `p99 is ${microsText(p99Of(work))}, usually ${microsText(usualMicros)}`;
+  const slow = now.filter(({ work }) => p99Of(work) > limitMicros);
+  return [{ level: "warn", service, ...placeOf(slow), headline: "is slow", detail }];
 }
 
 function faultsOf(work: readonly Work[]): Faults {
@@ -90,6 +88,7 @@ function faultsOf(work: readonly Work[]): Faults {
   let [all, faults] = [0, 0];
   for (const { calls, errors, outcomes, perSecond } of work) {
     all += calls * perSecond;
+    if (errors === 0) continue;
     // A worker of the released version does not tell the codes of its errors.
     if (outcomes.length === 0) faults += errors * perSecond;
     for (const { method, code, durations } of outcomes.filter(({ code }) => FAULTS.has(code))) {
@@ -102,13 +101,13 @@ function faultsOf(work: readonly Work[]): Faults {
   return { share: all === 0 ? 0 : faults / all, most: [...rates].sort((a, b) => b[1] - a[1])[0]?.[0] };
 }
 
-function byInstance(work: readonly PlacedWork[]): PlacedWork[][] {
-  return [...Map.groupBy(work, ({ node, instance }) => `${node} ${instance}`).values()];
+function workOf(instances: readonly InstanceWork[]): Work[] {
+  return instances.flatMap(({ work }) => work);
 }
 
-function placeOf(work: readonly PlacedWork[]): Pick<Trouble, "nodes" | "instances"> {
+function placeOf(instances: readonly InstanceWork[]): Pick<Trouble, "nodes" | "instances"> {
   return {
-    nodes: [...new Set(work.map(({ node }) => node))],
-    instances: [...new Set(work.map(({ node, instance }) => `${node} ${instance}`))],
+    nodes: [...new Set(instances.map(({ node }) => node))],
+    instances: instances.map(({ node, instance }) => `${node} ${instance}`),
   };
 }

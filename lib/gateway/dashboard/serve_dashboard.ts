@@ -8,11 +8,12 @@ import { buildOverview } from "./build_overview.ts";
 import { pageFiles } from "./embed_page.ts" with { type: "macro" };
 import { type LineSource, lineStream } from "./line_stream.ts";
 import { BATCH_MS, LogFeed } from "./log_feed.ts";
-import type { LiveLine } from "./overview_types.ts";
+import type { LiveLine, Overview } from "./overview_types.ts";
 import { ServiceHistory, STEP_MS } from "./service_history.ts";
 
-/** Each open page has two. An overview is made for each, since tokens differ. */
-export const STREAMS_MAX = 32;
+/** Each open page has two. */
+const STREAMS_MAX = 32;
+const SHARED_MS = SECOND / 2;
 const MATCH_LENGTH_MAX = 200;
 /** A quiet log sends an empty batch this often, so that proxies keep the stream open. */
 const QUIET_MS_MAX = 10 * SECOND;
@@ -46,17 +47,26 @@ export function serveDashboard({ routes, view, stopping }: Gateway, survey: Surv
     return lineStream({ next: source.next, [Symbol.dispose]: dispose }, everyMs, [grant.revoked, stopping]);
   };
 
-  const live = ({ maySee }: Pick<Grant, "maySee">): LineSource => {
+  // Pages with one token share an overview: making one holds up the gateway's calls.
+  const overviews = new WeakMap<Grant, { overview: Overview; atMs: number }>();
+  const overviewFor = (grant: Grant): Overview => {
+    const known = overviews.get(grant);
+    if (known !== undefined && performance.now() - known.atMs < SHARED_MS) return known.overview;
+    const { kept, rttMs } = survey;
+    const usualP99Micros = (service: string) => history.usualP99Micros(service);
+    const sources = { nodes: survey.nodes(), catalog: view.state.instances, kept, rttMs, usualP99Micros };
+    const overview = buildOverview(sources, (service) => grant.maySee(service));
+    overviews.set(grant, { overview, atMs: performance.now() });
+    return overview;
+  };
+
+  const live = (grant: Grant): LineSource => {
     const watching = survey.watch();
     let steps = 0;
     const next = (): LiveLine => {
-      const { instances: catalog } = view.state;
-      const { kept, rttMs } = survey;
-      const usualP99Micros = (service: string) => history.usualP99Micros(service);
-      const overview = buildOverview({ nodes: survey.nodes(), catalog, kept, rttMs, usualP99Micros }, maySee);
-      const part = history.since(steps, maySee);
+      const part = history.since(steps, (service) => grant.maySee(service));
       steps = history.steps;
-      return { overview, history: part };
+      return { overview: overviewFor(grant), history: part };
     };
     return { next, [Symbol.dispose]: () => watching[Symbol.dispose]() };
   };
@@ -67,7 +77,7 @@ export function serveDashboard({ routes, view, stopping }: Gateway, survey: Surv
     assertObserves(grant);
     // The body of an answer to HEAD is never read, and never cancelled.
     if (req.raw.method === "HEAD") return new Response();
-    return stream(grant, SECOND, () => live({ maySee: (service) => grant.maySee(service) }));
+    return stream(grant, SECOND, () => live(grant));
   });
   routes.get("/_cell/logs", ({ env: { grant }, req }) => {
     assertObserves(grant);

@@ -11,7 +11,6 @@ function work(service: string, calls: number, micros = 15): Work {
   return {
     service,
     instance: service,
-    lifeMs: undefined,
     calls,
     errors: 0,
     cpuMs: 0,

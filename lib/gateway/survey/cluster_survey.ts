@@ -50,11 +50,6 @@ export class Survey {
 
   constructor(private readonly view: ClusterView, private readonly stopping: AbortSignal) {}
 
-  /** How many dashboards are open. */
-  get watchers(): number {
-    return this.#watchers;
-  }
-
   onReport(listener: ReportListener): void {
     this.#listeners.push(listener);
   }

@@ -31,6 +31,8 @@ export interface NodeFacts {
   readonly calls: readonly Call[];
   /** The work of about the last `spanMs` before the report. */
   work(spanMs?: number): Work[];
+  /** The work of the last `RECENT_MS_MAX`, of the instances that had errors in it. */
+  failingWork(): Work[];
 }
 
 /** Remembers the reports of one node. Times are monotonic. */
@@ -91,6 +93,7 @@ export class NodeSurvey {
       restartedMs: new Map([...this.#restartedAt].map(([instance, atMs]) => [instance, nowMs - atMs])),
       calls: [...this.#calls.values()],
       work: (spanMs) => isCurrent ? this.#work.last(spanMs) : [],
+      failingWork: () => isCurrent ? this.#work.lastOfFailing() : [],
     };
   }
 }

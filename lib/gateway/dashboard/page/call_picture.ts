@@ -48,6 +48,7 @@ export function callPicture({ services, calls }: Overview, selected: string | un
       viewBox: `${-MARGIN} ${-MARGIN} ${width} ${height}`,
       width: Math.floor(width * scale),
       height: Math.floor(height * scale),
+      class: layout === upright.layout ? "upright" : undefined,
       role: "group",
       "aria-label": "Calls between services",
     },

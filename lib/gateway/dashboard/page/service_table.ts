@@ -23,7 +23,7 @@ export function serviceTable(state: PageState, services: readonly ServiceRow[]):
   const { graphs, pointer, selected, overview } = state;
   const count = Math.max(POINTS_MIN, ...[...graphs.points.values()].map(({ length }) => length));
   const agoMs = pointer === undefined ? 0 : (count - Math.round(pointer * count)) * graphs.stepMs;
-  const span = durationText(count * graphs.stepMs);
+  const span = durationText(count * graphs.stepMs).replace("60 min", "hour");
   const caption = agoMs === 0 ? `last 5 s, and graphs of the last ${span}` : `${durationText(agoMs)} ago`;
   const heading = h("header", {}, h("h2", {}, "Services"), h("span", { class: "note" }, caption));
   if (services.length === 0) {
