@@ -16,7 +16,7 @@ SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/pag
 
 ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./test/arm64/emulated_placement.ts
 
-.PHONY: demo test test-projects test-arm64 test-fleet test-gateway clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures
+.PHONY: demo test test-projects test-arm64 test-fleet test-gateway clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -89,6 +89,10 @@ routing-figures: node_modules/.installed
 vivaldi-figures: node_modules/.installed
 	@$(BUN) bench/vivaldi/report.ts
 	@scripts/deno.sh fmt --quiet docs/vivaldi.md docs/vivaldi/simulation.md
+
+# Rewrites the picture of the dashboard in the README; needs chromium.
+dashboard-picture: build
+	@$(BUN) scripts/dashboard_picture.ts
 
 release: node_modules/.installed
 	@$(BUN) scripts/release.ts

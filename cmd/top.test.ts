@@ -33,6 +33,18 @@ test("top shows the instances, follows the size of the terminal, and gives it ba
   }
 });
 
+test("top counts the errors of the last seconds", async () => {
+  await using top = new OnTerminal(machine, ["top"]);
+  await top.shows("hello");
+  const fails = "export function fail(): void { throw new Error('down'); }\n";
+  const service = await machine.serve("broken.ts", fails);
+  await until(async () => {
+    await machine.cell(["call", "broken", "fail"]);
+    return /errors\/s \d/.test(top.sent);
+  }, "top to show errors");
+  await service.kill();
+});
+
 test("a signal gives the terminal back, too", async () => {
   for (const [name, exit] of [["SIGTERM", 143], ["SIGINT", 130], ["SIGHUP", 129]] as const) {
     await using top = new OnTerminal(machine, ["top"]);

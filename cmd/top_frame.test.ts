@@ -73,6 +73,14 @@ test("calls that take less than the microsecond that services count in are not s
   expect(topFrame(startState(fast), 200, 30, PLAIN).join("\n")).toMatch(/ <1 us +2\.00 us /);
 });
 
+test("errors have a column on a screen, and are in the head while there are any", () => {
+  const failing = snapshot(0, { processes: [{ ...instance(1), errorsPerSecond: 2.5 }] });
+  const lines = topFrame(startState(failing), 200, 30, PLAIN);
+  expect(lines[2]).toEndWith("errors/s 2.5");
+  expect(lines.slice(4, 6).join("\n")).toMatch(/CALLS\/S +ERR\/S +P50.*\n.* 1\.0 +2\.5 +120 us/);
+  expect(topFrame(startState(snapshot(1)), 200, 30, PLAIN)[2]).not.toContain("errors");
+});
+
 test("a frame is exactly as high and never wider than its screen, whatever is shown", () => {
   for (const count of [0, 1, 5, 200]) {
     for (const [width, height] of [[80, 24], [100, 30], [200, 60], [40, 10], [20, 3], [10, 1]] as const) {

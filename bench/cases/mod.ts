@@ -12,6 +12,7 @@ import { CLUSTER_CASES } from "./cluster/mod.ts";
 import { codec } from "./codec.ts";
 import { CONSENSUS_CASES } from "./consensus/mod.ts";
 import { crowd } from "./crowd.ts";
+import { dashboard } from "./dashboard.ts";
 import { deploy } from "./deploy.ts";
 import { DHT_CASES } from "./dht/mod.ts";
 import { discovery } from "./discovery.ts";
@@ -59,6 +60,7 @@ export const CASES: readonly Case[] = [
   discovery,
   traces,
   gateway,
+  dashboard,
   udp,
   ...DHT_CASES,
 ];

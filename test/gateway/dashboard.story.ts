@@ -26,7 +26,7 @@ let gateway: TestGateway;
 beforeAll(async () => {
   cluster = await TestCluster.start({ pi: { region: "home" }, vps: { region: "frankfurt" } });
   vps = cluster.node("vps");
-  await vps.deploy("bank", bank(vps.folder));
+  await vps.deploy("bank", bank(vps.folder), ["--keep", "1", "--where", "node=vps", "--replace-after", "never"]);
   const pi = cluster.node("pi");
   await until(async () => (await pi.discover("bank")).length > 0, "bank to be known");
   await pi.deploy("shop", SHOP);
@@ -46,7 +46,8 @@ testInBrowser(
     await tab.shows(".arrow .latency", /[µm]s$/);
     expect(await tab.texts(".region h3")).toEqual(["frankfurt", "home"]);
     expect(await tab.texts("[data-node=vps] .place .name")).toEqual(["bank"]);
-    expect(await tab.texts("[data-service=bank] :is(.up, .where)")).toEqual(["1 of 1", "vps"]);
+    await tab.shows("[data-service=bank] .up", /^1 of 1$/);
+    expect(await tab.texts("[data-service=bank] :is(th .note, .where)")).toEqual(["release 1 · keep 1", "vps"]);
     const curve = () =>
       tab.view.evaluate<string>('document.querySelector("[data-service=bank] .calls .curve").getAttribute("d")');
     await until(async () => (await curve()).split("L").length > 2, "a point of the history");
@@ -115,28 +116,32 @@ testInBrowser("the page fits a phone, and its text can be read in light and in d
   expect(backgrounds.size).toBe(2);
 });
 
-testInBrowser("failing calls, a crash loop and a lost node are told at the top, with their place", async () => {
-  using tab = await Tab.open(gateway.url, PHONE);
-  await tab.shows("h1", /All is well/);
-  vps.write("fails", "");
-  await tab.shows("#troubles .bad", /^failingbank fails \d+(\.\d)?% of its calls on vps charge answers DATA_LOSS$/);
-  await tab.shows("#calls .arrow.bad");
-  await tab.shows("[data-node=vps] .place.bad", /bank/);
-  await tab.shows("head title", /^1 problem/);
-  expect(await tab.view.evaluate<number>('document.querySelector("#troubles li").getBoundingClientRect().bottom'))
-    .toBeLessThan(PHONE.height);
-  rmSync(`${vps.folder}/fails`);
+testInBrowser(
+  "failing calls, a crash loop, a lost node and its missing replica are told at the top, with their place",
+  async () => {
+    using tab = await Tab.open(gateway.url, PHONE);
+    await tab.shows("h1", /All is well/);
+    vps.write("fails", "");
+    await tab.shows("#troubles .bad", /^failingbank fails \d+(\.\d)?% of its calls on vps charge answers DATA_LOSS$/);
+    await tab.shows("#calls .arrow.bad");
+    await tab.shows("[data-node=vps] .place.bad", /bank/);
+    await tab.shows("head title", /^1 problem/);
+    expect(await tab.view.evaluate<number>('document.querySelector("#troubles li").getBoundingClientRect().bottom'))
+      .toBeLessThan(PHONE.height);
+    rmSync(`${vps.folder}/fails`);
 
-  vps.write("broken", "");
-  process.kill((await vps.ask<{ pid: number }[]>("instances"))[0]!.pid, "SIGKILL");
-  expect(await tab.shows("#troubles .bad", /bank (crashes again and again|is down) on vps.*bold/)).toContain(MARKUP);
-  expect(await tab.texts("img")).toEqual([]);
+    vps.write("broken", "");
+    process.kill((await vps.ask<{ pid: number }[]>("instances"))[0]!.pid, "SIGKILL");
+    expect(await tab.shows("#troubles .bad", /bank (crashes again and again|is down) on vps.*bold/)).toContain(MARKUP);
+    expect(await tab.texts("img")).toEqual([]);
 
-  await vps.kill();
-  await tab.shows("#troubles .bad", /Node vps has failed.*It ran bank/);
-  await tab.shows(".node.bad", /vps/);
-  expect(tab.errors).toEqual([]);
-});
+    await vps.kill();
+    await tab.shows("#troubles .bad", /Node vps has failed.*It ran bank/);
+    await tab.shows("#troubles .bad", /bank misses 1 of 1 replica on vps vps is missing/);
+    await tab.shows(".node.bad", /vps/);
+    expect(tab.errors).toEqual([]);
+  },
+);
 
 testInBrowser("a gateway that goes is told, and one with tokens shows each token its own services", async () => {
   using tab = await Tab.open(gateway.url);

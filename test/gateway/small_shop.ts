@@ -1,10 +1,9 @@
 /** A shop of five services on three nodes in two regions, for the picture of the dashboard. */
-import { existsSync, rmSync } from "node:fs";
 import { TestCluster } from "../harness/mod.ts";
 
 const PAUSE = "const pause = (ms: number) => Bun.sleep(ms * (0.6 + Math.random() ** 4 * 2));";
 
-/** Every second payment of a node fails while this file is in the node's folder. */
+/** Payments fail while this file is in their node's folder. */
 const FAULT_FILE = "bank-is-down";
 
 /** The shop's cluster, with customers who keep buying. */
@@ -25,10 +24,9 @@ export class SmallShop implements AsyncDisposable {
     return shop;
   }
 
-  /** Lets payments on vps-1 fail, or succeed again. */
-  setBank(state: "down" | "up"): void {
-    if (state === "down") this.cluster.node("vps-1").write(FAULT_FILE, "");
-    else if (existsSync(this.#faultFile)) rmSync(this.#faultFile);
+  /** Every second payment fails from now on. */
+  failPayments(): void {
+    this.cluster.node("vps-1").write(FAULT_FILE, "");
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -71,7 +69,7 @@ export class SmallShop implements AsyncDisposable {
       export async function place(order: number): Promise<boolean> {
         await count(order);
         const isPaid = await charge(order).then(() => true, () => false);
-        if (order % 5 === 0) console.log("order " + order + (isPaid ? " is paid" : " waits for its payment"));
+        if (order % 3 === 0) console.log("order " + order + (isPaid ? " is paid" : " waits for its payment"));
         return isPaid;
       }`,
       ["--instances", "2"],

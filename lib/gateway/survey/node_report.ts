@@ -32,7 +32,11 @@ export async function askDeployed(agent: NucleusApi): Promise<Deployed> {
 /** This machine's live processes, and the ones that have ended since the last look. */
 export async function readHere(): Promise<{ live: ProcessReading[]; ended: ProcessReading[] }> {
   const live = await readProcesses();
-  return { live, ended: takeLastReadings() };
+  const ended = takeLastReadings();
+  // A role inside the agent has a successor of the same name and pid. That one waits for the next look.
+  const hasEnded = (one: ProcessReading) =>
+    ended.some(({ instance, pid }) => instance === one.instance && pid === one.pid);
+  return { live: live.filter((one) => !hasEnded(one)), ended };
 }
 
 /** The readings of another node; undefined if its agent is too old for them. */
