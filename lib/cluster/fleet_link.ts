@@ -41,10 +41,6 @@ export class FleetLink {
     private readonly own: { identity(): NodeIdentity; trust(): Trust },
   ) {}
 
-  get identity(): NodeIdentity {
-    return this.own.identity();
-  }
-
   /** With this node, and with those that were missed since it began. */
   members(): LinkedMember[] {
     const known = this.gossip.members().map(({ id, state, forMs, record: { name, startedAtMs } }) => (
@@ -58,7 +54,8 @@ export class FleetLink {
   }
 
   certificateOf(node: string): Uint8Array | undefined {
-    return node === this.identity.nodeId ? this.identity.certificate.der : this.gossip.member(node)?.record.certificate;
+    const own = this.own.identity();
+    return node === own.nodeId ? own.certificate.der : this.gossip.member(node)?.record.certificate;
   }
 
   /** Whether the cluster has issued a node's certificate and has not removed the node. The certificate may have ended. */

@@ -5,7 +5,6 @@ import type { NodeSettings } from "../home/mod.ts";
 import {
   type FleetHost,
   LISTEN_MS_MAX,
-  MANAGERS_BYTES_MAX,
   NOTE_BYTES_MAX,
   obeys,
   type Plan,
@@ -15,6 +14,7 @@ import {
   wishesOf,
 } from "./core/mod.ts";
 import { FleetSession, type SessionOptions } from "./fleet_session.ts";
+import { offerOf } from "./own_offer.ts";
 import type { CargoSeam, LeaseSeam, Shipment } from "./seams.ts";
 
 /** Members and instances change in bursts, and are looked at once for each. */
@@ -192,13 +192,14 @@ export class Fleet implements FleetListener {
   }
 
   #shipmentsOf(service: string): Shipment[] {
-    const wishes = this.#session && wishesOf(service, this.#session.core.records);
-    const { where } = wishes?.size ?? { where: [] };
-    return (wishes?.code.releases ?? []).map(({ package: sha256, settings }) => ({
+    const table = this.#session?.core.records.table;
+    const [code, size] = [table?.get("code", service)?.body, table?.get("size", service)?.body];
+    if (code === undefined || size === undefined) return [];
+    return code.releases.map(({ package: sha256, settings }) => ({
       service,
       package: sha256,
       settings,
-      where,
+      where: size.where,
     }));
   }
 
@@ -256,12 +257,10 @@ export class Fleet implements FleetListener {
 
   #sessionOptions(): Omit<SessionOptions, "identity" | "link"> {
     const { path, cluster, settings, host, leases, log } = this.options;
-    const { region, zone, labels, capacity, network: { preset } } = settings;
-    const managers = fittingManagers(settings.network.managers, log);
     return {
       path,
       name: cluster.name,
-      offer: { region, zone, labels, capacity, preset, managers, sealKey: this.options.sealKey() },
+      offer: offerOf(settings, this.options.sealKey(), log),
       host,
       leases,
       heldBack: host.heldBack(),
@@ -290,16 +289,4 @@ export class Fleet implements FleetListener {
     }
     this.stepped.ring();
   }
-}
-
-/** The managers that fit into the node's record. Obeying fewer is safe, and all nodes have to know whom this one obeys. */
-function fittingManagers(managers: readonly string[], log: (line: string) => void): readonly string[] {
-  let bytes = 0;
-  const fitting = managers.filter((name) => (bytes += 1 + name.length) <= MANAGERS_BYTES_MAX);
-  if (fitting.length === managers.length) return managers;
-  if (managers.includes("*")) return ["*"];
-  log(
-    `warn: only the first ${fitting.length} managers of node.toml can change kept services here: the list is too long`,
-  );
-  return fitting;
 }

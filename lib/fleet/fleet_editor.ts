@@ -1,6 +1,7 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../agent_api/mod.ts";
 import { CellError, SECOND } from "../base/mod.ts";
 import type { Change, CodeRecord, Release, Sizing } from "./core/mod.ts";
+import { catchUp } from "./catch_up.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./fleet_session.ts";
 import { assertReplicas, sizingOf, withinBounds } from "./keep_request.ts";
@@ -130,17 +131,19 @@ export class FleetEditor {
 
   /** `from` and `to` are ids. */
   move(service: string, from: string, to: string, leavesData: boolean): Promise<void> {
-    return this.#edit(service, ({ changes }) => changes.move(service, from, to, leavesData));
+    const move = (session: FleetSession) =>
+      session.commit(service, session.changes.move(service, from, to, leavesData));
+    return this.#inTurn(service, move, from);
   }
 
   #edit(service: string, change: (session: FleetSession) => Change): Promise<void> {
     return this.#inTurn(service, (session) => session.commit(service, change(session)));
   }
 
-  #inTurn<T>(service: string, work: (session: FleetSession) => Promise<T>): Promise<T> {
+  #inTurn<T>(service: string, work: (session: FleetSession) => Promise<T>, source?: string): Promise<T> {
     const open = () => this.options.fleet.opened(`changing ${service}`);
     const begin = async () => {
-      await (await open()).catchUp(service);
+      await catchUp((await open()).core, service, source);
       return await work(await open());
     };
     const turn = (this.#turns.get(service) ?? Promise.resolve()).then(begin);

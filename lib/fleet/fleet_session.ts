@@ -1,7 +1,6 @@
 import { Alarm, toCellError } from "../base/mod.ts";
 import type { FleetLink } from "../cluster/mod.ts";
 import type { StoredIdentity } from "../net/identity/mod.ts";
-import { catchUp } from "./catch_up.ts";
 import {
   FleetCore,
   type FleetCoreOptions,
@@ -70,14 +69,6 @@ export class FleetSession {
   /** Members may have changed. */
   lookAround(): void {
     this.core.setMembers(this.#members());
-  }
-
-  /** Fetches the records that other nodes have and this one lacks, before a change builds on them. */
-  catchUp(service: string): Promise<void> {
-    return catchUp(this.core, service, async (peer, request) => {
-      const answer = await this.link?.exchange(peer, request);
-      return this.#isStopped ? undefined : answer;
-    });
   }
 
   /** Signs records, makes them durable, and only then lets them count. Throws as `RecordFile.commit`. */

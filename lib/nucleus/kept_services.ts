@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { LEASED_VARIABLE } from "../agent_api/mod.ts";
-import { toCellError } from "../base/mod.ts";
+import { MINUTE, toCellError } from "../base/mod.ts";
 import { type CargoSeam, type FleetHost, type LocalState, NO_VERSION, type Order } from "../fleet/mod.ts";
 import { home } from "../home/mod.ts";
 import type { StoredService, StoredSettings } from "../state/mod.ts";
@@ -13,6 +13,9 @@ import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "./service_settings.ts";
 
 /** How the supervisor words a failure that is the machine's and not the code's. */
 const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
+
+/** Pruning reads all services, so it is done once for many new releases. */
+const PRUNE_AFTER_MS = 1 * MINUTE;
 
 /** The surroundings of `KeptServices`. */
 export interface KeptServicesOptions {
@@ -28,6 +31,8 @@ export interface KeptServicesOptions {
 export class KeptServices implements FleetHost {
   /** Each change waits for the disk, so many of them take turns with the agent's other work. */
   #paced: Promise<unknown> = Promise.resolve();
+
+  #pruning: Timer | undefined;
 
   constructor(private readonly options: KeptServicesOptions) {}
 
@@ -87,7 +92,10 @@ export class KeptServices implements FleetHost {
       service,
       () => (isThere ? this.#configure(service, order) : this.#install(service, order, code, env)),
     );
-    local.prune();
+    this.#pruning ??= setTimeout(() => {
+      this.#pruning = undefined;
+      if (!local.isEnding) local.prune();
+    }, PRUNE_AFTER_MS).unref();
   }
 
   /** A new release is tried beside the old one only where that runs. Elsewhere the old one must not start again. */

@@ -11,8 +11,8 @@ import { isSameBody } from "./signed_record.ts";
 import { Steward } from "./steward.ts";
 import type { FleetKeys } from "./writer_book.ts";
 
-/** One `tick` places services until it has scored this many nodes, which takes 2 to 3 ms. Each service counts as a few more. */
-export const SCORES_PER_TICK = 2000;
+/** One `tick` places services until it has scored this many nodes, which takes 1 to 2 ms. Each service counts as a few more. */
+export const SCORES_PER_TICK = 1500;
 const SCORES_PER_SERVICE = 50;
 const SWEEP_MS = 10 * MINUTE;
 
@@ -65,7 +65,12 @@ export class FleetCore {
     this.records = new RecordKeeper({ keys, wallMs, store, onChange, onWritten }, options.stored);
     const hasOthers = options.hasJoined ||
       this.records.table.group("node", "").some(({ writer }) => writer !== keys.self);
-    this.spreader = new RecordSpreader({ ...options, records: this.records, hasOthers });
+    this.spreader = new RecordSpreader({
+      ...options,
+      records: this.records,
+      hasOthers,
+      lookAt: (name) => this.lookNow(name),
+    });
     for (const service of options.heldBack) this.#due.add(service);
     this.#members = options.members.filter(({ id }) => id === keys.self);
     this.#offer();
@@ -140,6 +145,12 @@ export class FleetCore {
   /** Has a service looked at soon: something has changed of it on this node. */
   look(service: string): void {
     this.#due.add(service);
+    this.options.wake();
+  }
+
+  /** Brings this node's holding of a service up to date at once: new files in `data/` announce nothing. */
+  lookNow(service: string): void {
+    if (!this.spreader.isListening && this.records.table.subjects.has(service)) this.#step(service);
     this.options.wake();
   }
 

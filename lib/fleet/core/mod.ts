@@ -15,7 +15,6 @@ export * from "./fleet_records.ts";
 export { type KeptReport, unfitOf } from "./kept_report.ts";
 export { type Candidate, place, scoreOf, type Sha256 } from "./placement.ts";
 export { MANAGERS_BYTES_MAX, MOVES_MAX, NOTE_BYTES_MAX, POLICY_BYTES_MAX, REPLICAS_MAX } from "./record_bodies.ts";
-export { RecordExchange } from "./record_exchange.ts";
 export type { StoredEntry } from "./record_keeper.ts";
 export { LISTEN_MS_MAX } from "./record_spreader.ts";
 export { type FleetMember, obeys, type RosterNode, unfitness } from "./fleet_roster.ts";

@@ -86,18 +86,16 @@ export function naturalLog(x: number): number {
   return 2 * z * sum - halvings * Math.LN2;
 }
 
-function seatsOf({ service, spread }: PlacementRules, nodes: readonly Candidate[], sha256: Sha256): Seat[] {
-  const tallies = new Map<string, Tally>();
-  const unused: Tally = { count: 0 };
-  const tallyOf = (key: string): Tally => tallies.get(key) ?? tallies.set(key, { count: 0 }).get(key)!;
-  return nodes.map((node) => ({
-    node,
-    count: 0,
-    score: scoreOf(service, node, sha256),
-    region: spread === "region" ? tallyOf(node.region) : unused,
-    // Zones of one name in two regions are two zones.
-    zone: spread === "node" ? unused : tallyOf(`${node.region}\n${node.zone}`),
-  }));
+function seatsOf({ service }: PlacementRules, nodes: readonly Candidate[], sha256: Sha256): Seat[] {
+  // Zones of one name in two regions are two zones.
+  const regions = new Map<string, Tally & { readonly zones: Map<string, Tally> }>();
+  return nodes.map((node) => {
+    let region = regions.get(node.region);
+    if (region === undefined) regions.set(node.region, region = { count: 0, zones: new Map() });
+    let zone = region.zones.get(node.zone);
+    if (zone === undefined) region.zones.set(node.zone, zone = { count: 0 });
+    return { node, count: 0, score: scoreOf(service, node, sha256), region, zone };
+  });
 }
 
 /** Below 0 if `one` gets the next replica before `other`. */

@@ -6,6 +6,7 @@ import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
 import type { Signed } from "./fleet_records.ts";
 import type { RecordKeeper } from "./record_keeper.ts";
 import { BUCKETS } from "./record_table.ts";
+import { SUBJECT_BYTES_MAX } from "./signed_record.ts";
 
 /** Records in one message: their signatures are checked within 5 ms. */
 export const BATCH_RECORDS_MAX = 64;
@@ -19,16 +20,22 @@ const Ask = { COMPARE: 1, TRADE: 2 } as const;
 /** Takes the records of one message. */
 export type TakeRecords = (records: readonly Uint8Array[]) => void;
 
-/** Answers one request. `isListening`: this node has just started, and may know old records only. Throws `MalformedError`. */
-export function answerExchange(
-  request: Uint8Array,
-  records: RecordKeeper,
-  take: TakeRecords,
-  isListening: boolean,
-): Uint8Array {
+/** The node that answers. */
+export interface Answerer {
+  readonly records: RecordKeeper;
+  readonly take: TakeRecords;
+  /** Whether it has just started, and may know old records only. */
+  readonly isListening: boolean;
+  /** Brings its holding of a service up to date. */
+  lookAt(service: string): void;
+}
+
+/** Answers one request. Throws `MalformedError`. */
+export function answerExchange(request: Uint8Array, answerer: Answerer): Uint8Array {
+  const { records, take } = answerer;
   const reader = new ByteReader(request);
   const ask = reader.uint8("the kind of request");
-  if (ask === Ask.COMPARE) return differences(reader, records, isListening);
+  if (ask === Ask.COMPARE) return differences(reader, answerer);
   if (ask !== Ask.TRADE) throw new MalformedError("the kind of request is unknown");
   // Looked up first: the caller's records may replace them, and the caller has to see a loser to name a conflict.
   const wanted = readList(reader, BATCH_RECORDS_MAX, () => records.table.find(reader.uint48("a fingerprint")));
@@ -45,11 +52,11 @@ export class RecordExchange {
 
   constructor(private readonly records: RecordKeeper, private readonly take: TakeRecords) {}
 
-  /** The first request. */
-  begin(): Uint8Array {
-    const writer = new ByteWriter(1 + 6 * BUCKETS).uint8(Ask.COMPARE);
+  /** The first request. The other node looks at `service` before it compares. */
+  begin(service = ""): Uint8Array {
+    const writer = new ByteWriter(KIB).uint8(Ask.COMPARE);
     for (const sum of this.records.table.sums) writer.uint48(sum);
-    return writer.finish();
+    return writer.ascii(service).finish();
   }
 
   /** Takes an answer. Returns the next request, or undefined when all is said. Throws `MalformedError`. */
@@ -80,11 +87,13 @@ export class RecordExchange {
 }
 
 /** Holdings come last: a starting node with little time needs the releases most. */
-function differences(reader: ByteReader, { table }: RecordKeeper, isListening: boolean): Uint8Array {
+function differences(reader: ByteReader, { records: { table }, isListening, lookAt }: Answerer): Uint8Array {
+  const sums = Array.from({ length: BUCKETS }, () => reader.uint48("a sum"));
+  lookAt(reader.ascii(SUBJECT_BYTES_MAX, "a service"));
   const buckets: number[] = [];
   const [first, last]: [number[], number[]] = [[], []];
   for (let index = 0; index < BUCKETS; index++) {
-    if (reader.uint48("a sum") === table.sums[index]) continue;
+    if (sums[index] === table.sums[index]) continue;
     const bucket = table.bucket(index);
     if (first.length + last.length + bucket.size > FINGERPRINTS_MAX) break;
     buckets.push(index);

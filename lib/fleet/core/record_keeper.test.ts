@@ -3,7 +3,7 @@ import { MalformedError, MINUTE } from "../../base/mod.ts";
 import { Chance } from "../../sim/mod.ts";
 import type { CodeRecord, RecordBody, Signed } from "./fleet_records.ts";
 import { MANAGERS_BYTES_MAX, MOVES_MAX, POLICY_BYTES_MAX } from "./record_bodies.ts";
-import { answerExchange, BATCH_RECORDS_MAX, RecordExchange } from "./record_exchange.ts";
+import { type Answerer, answerExchange, BATCH_RECORDS_MAX, RecordExchange } from "./record_exchange.ts";
 import {
   DELETION_KEPT_MS,
   FUTURE_MS_MAX,
@@ -39,13 +39,17 @@ function written(keeper: RecordKeeper, body: RecordBody, subject = "hello"): Sig
   return record;
 }
 
+function answerer(records: RecordKeeper): Answerer {
+  return { records, take() {}, isListening: false, lookAt() {} };
+}
+
 /** Returns the number of requests. */
 function exchange(caller: RecordKeeper, other: RecordKeeper): number {
   const into = (keeper: RecordKeeper) => (batch: readonly Uint8Array[]) => batch.forEach((bytes) => keeper.take(bytes));
   const talk = new RecordExchange(caller, into(caller));
   let requests = 0;
   for (let request: Uint8Array | undefined = talk.begin(); request !== undefined; requests++) {
-    request = talk.next(answerExchange(request, other, into(other), false));
+    request = talk.next(answerExchange(request, { ...answerer(other), take: into(other) }));
   }
   return requests;
 }
@@ -99,6 +103,7 @@ test("forged, oversized, far-future and foreign records are dropped and counted"
     steadyMs: () => steadyMs,
     random: () => 0,
     hasOthers: false,
+    lookAt() {},
   });
   for (
     const bad of [
@@ -130,11 +135,11 @@ test("no damaged record is taken, and no damaged exchange throws anything but a 
   }
   expect([...bob.table.all()]).toEqual([]);
   const talk = new RecordExchange(ann, () => {});
-  const answer = answerExchange(talk.begin(), bob, () => {}, false);
+  const answer = answerExchange(talk.begin(), answerer(bob));
   const trade = talk.next(answer)!;
   for (let count = 0; count < 300; count++) {
     try {
-      answerExchange(damaged(trade), bob, () => {}, false);
+      answerExchange(damaged(trade), answerer(bob));
       new RecordExchange(ann, () => {}).next(damaged(answer));
     } catch (error) {
       expect(error).toBeInstanceOf(MalformedError);

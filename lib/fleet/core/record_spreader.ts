@@ -33,6 +33,8 @@ export interface SpreaderOptions {
   random(): number;
   /** Whether this node belongs to a cluster, and so has to listen first. */
   readonly hasOthers: boolean;
+  /** Brings this node's holding of a service up to date, for a node that is about to change the service. */
+  lookAt(service: string): void;
 }
 
 /** Brings records to all nodes: at once by broadcast, and for certain by exchanges with one member after the other. */
@@ -89,7 +91,11 @@ export class RecordSpreader {
 
   /** Answers a request of another node. Throws `MalformedError`. */
   answer(request: Uint8Array): Uint8Array {
-    return answerExchange(request, this.options.records, (batch) => this.#take(batch), this.isListening);
+    return answerExchange(request, {
+      ...this.options,
+      take: (batch) => this.#take(batch),
+      isListening: this.isListening,
+    });
   }
 
   tick(): void {
@@ -103,32 +109,39 @@ export class RecordSpreader {
     const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
     const peers = known.length > 0 ? known : this.#peers;
     const peer = peers[Math.floor(this.options.random() * peers.length)];
-    if (peer !== undefined) this.exchangeWith(peer);
+    if (peer !== undefined) this.#meet(peer);
   }
 
-  /** Compares all records with a member, unless too many exchanges are going on. */
-  exchangeWith(node: string): void {
-    if (this.#exchanging.has(node) || this.#exchanging.size >= EXCHANGES_MAX) return;
-    this.#exchanging.add(node);
+  /** Compares all records with a member, which looks at `service` first. `done` is called also when that fails. */
+  exchangeWith(node: string, service: string, done: () => void): void {
     const exchange = new RecordExchange(this.options.records, (batch) => this.#take(batch));
     const onAnswer = (answer: Uint8Array | undefined): void => {
       const step = answer && ifWellFormed(() => ({ request: exchange.next(answer) }));
       if (step?.request !== undefined) return this.options.wire.exchange(node, step.request, onAnswer);
-      this.#exchanging.delete(node);
       if (step !== undefined && !exchange.isPeerListening) {
         this.#listensUntilMs = -Infinity;
         // One informed node has told what the others would.
         this.#arrivals = [];
       }
-      this.#meetArrivals();
+      done();
     };
-    this.options.wire.exchange(node, exchange.begin(), onAnswer);
+    this.options.wire.exchange(node, exchange.begin(service), onAnswer);
+  }
+
+  /** Begins an exchange, unless too many are going on. */
+  #meet(node: string): void {
+    if (this.#exchanging.has(node) || this.#exchanging.size >= EXCHANGES_MAX) return;
+    this.#exchanging.add(node);
+    this.exchangeWith(node, "", () => {
+      this.#exchanging.delete(node);
+      this.#meetArrivals();
+    });
   }
 
   #meetArrivals(): void {
     while (this.#arrivals.length > 0 && this.#exchanging.size < EXCHANGES_MAX) {
       const [node] = this.#arrivals.splice(Math.floor(this.options.random() * this.#arrivals.length), 1);
-      this.exchangeWith(node!);
+      this.#meet(node!);
     }
   }
 

@@ -92,8 +92,9 @@ export function planOf(wishes: Wishes, context: PlanContext): Plan {
     ownShares = among(candidates);
   }
   const shares = new Map(ownShares);
-  const able = candidates.filter(({ id }) => !isStranded(reports.get(id), releases[0]));
-  const stranded = able.length === 0 ? [] : [...ownShares.keys()].filter((id) => !able.some((node) => node.id === id));
+  const unable = [...reports.values()].filter((report) => isStranded(report, releases[0])).map(({ node }) => node.id);
+  const able = unable.length === 0 ? [] : candidates.filter(({ id }) => !unable.includes(id));
+  const stranded = able.length === 0 ? [] : unable.filter((id) => ownShares.has(id));
   for (const [node, count] of stranded.length === 0 ? [] : among(able)) {
     shares.set(node, Math.max(shares.get(node) ?? 0, count));
   }
@@ -161,9 +162,9 @@ function candidatesOf(
 }
 
 /** A node with data is waited for: a stand-in would start without it. */
-function isStranded(report: Report | undefined, release: Release | undefined): boolean {
+function isStranded(report: Report, release: Release | undefined): boolean {
   if (attemptOf(report, release)?.state !== "skipped") return false;
-  const { up, isSettled, hasData } = report!.holding;
+  const { up, isSettled, hasData } = report.holding;
   return up === 0 && !isSettled && !hasData;
 }
 

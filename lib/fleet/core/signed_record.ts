@@ -10,7 +10,8 @@ const SIGNATURE_BYTES = 64;
 const WRITER_BYTES = 16;
 /** Endorsements, writer and signature. */
 const TAIL_BYTES = 1 + WRITER_BYTES + SIGNATURE_BYTES;
-const SUBJECT_BYTES_MAX = 63;
+/** The longest name of a service. */
+export const SUBJECT_BYTES_MAX = 63;
 const SERVICE_PATTERN = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 /** The position is the number on the wire. */
 const KINDS = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"] as const;

@@ -142,7 +142,8 @@ export class Steward {
     const replicas = isLeased ? 1 : mayShrink ? share : Math.max(share, local?.replicas ?? 0);
     const part = (count: number): number => partOf(plan, count, self.id, this.options.sha256);
     const isRunning = local !== undefined && !local.isStopped && !local.isHeldBack && local.active === release.id;
-    this.#restarts = isRunning && before.isHeld ? this.#restarts ?? before.restarts : size.restarts;
+    // The count falls when a restart has lost a conflict. That is no new restart.
+    this.#restarts = Math.min(isRunning && before.isHeld ? this.#restarts ?? before.restarts : Infinity, size.restarts);
     return {
       release,
       where: size.where,
