@@ -11,8 +11,14 @@ export interface BodyForms {
   readonly byName: boolean;
 }
 
+const known = new WeakMap<Method, BodyForms>();
+
 /** With one parameter the body is its value; an array or an object is the list of arguments only if that value cannot be one. */
-export function bodyForms({ params }: Method, types: Definitions): BodyForms {
+export function bodyForms(method: Method, types: Definitions): BodyForms {
+  return known.get(method) ?? known.set(method, formsOf(method, types)).get(method)!;
+}
+
+function formsOf({ params }: Method, types: Definitions): BodyForms {
   const only = params.length === 1 && !params[0]!.rest ? params[0]! : undefined;
   if (only === undefined) return { only, byPosition: true, byName: true };
   if (resolve(only.type, types).kind === "unknown") return { only, byPosition: false, byName: false };

@@ -14,6 +14,9 @@ import { SocketCall } from "./socket_call.ts";
 import { itemsOf } from "./stream_items.ts";
 import { END_ID, JSON_LINES, serverSentEvents, streamResponse } from "./stream_response.ts";
 
+/** Copying these is faster than reading an object for each answer. */
+const RESULT_HEADERS = new Headers(JSON_HEADERS);
+
 /** A request for `/SERVICE/METHOD` that has passed the gate. */
 export interface CallRequest {
   readonly request: Request;
@@ -28,6 +31,9 @@ export interface CallRequest {
 /** Makes the calls that HTTP requests ask for. */
 export class HttpCalls {
   readonly #bodies = new RequestBodies();
+  /** Calls without streams. */
+  #inFlight = 0;
+  #turn: Promise<void> | undefined;
 
   constructor(
     private readonly clients: ServiceClients,
@@ -49,14 +55,22 @@ export class HttpCalls {
     const { options, span } = termsOf(request, target, this.tracer);
     let result: unknown;
     try {
+      if (this.#inFlight++ > 0) await this.#endOfTurn();
       result = await this.clients.clientOf(service).call(name, args, options);
     } catch (thrown) {
       const error = forClient(thrown, target);
       span?.end(error.code);
       throw error;
+    } finally {
+      this.#inFlight--;
     }
     span?.end(undefined);
     return await resultResponse(request, resultText(result, target), target);
+  }
+
+  /** Calls that arrive in one turn of the event loop leave together, and wake their service once. */
+  #endOfTurn(): Promise<void> {
+    return this.#turn ??= new Promise((resolve) => setImmediate(() => resolve(this.#turn = undefined)));
   }
 
   /** The grant comes first: a token learns nothing about other services, not even whether they exist. */
@@ -165,7 +179,7 @@ function resultResponse(request: Request, json: string, { method }: Target): Res
   if (method.result.kind === "undefined") {
     return new Response(null, { status: 204, headers: { "Cache-Control": "no-store" } });
   }
-  return responseOf(request, `${json}\n`, { headers: JSON_HEADERS });
+  return responseOf(request, `${json}\n`, { headers: RESULT_HEADERS });
 }
 
 /** EventSource reconnects by itself. A method that is not idempotent must not run twice for that, and the page is told so. */
