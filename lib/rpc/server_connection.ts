@@ -16,7 +16,7 @@ import type { CallerTally } from "./caller_tallies.ts";
 import { SWEPT_FROM_MS } from "./deadline_sweep.ts";
 import { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
 import { notStarted } from "./not_started.ts";
-import { type CallTiming, Reflection, REFLECTION_FIRST } from "./reflection.ts";
+import { type CallTiming, type Hello, Reflection, REFLECTION_FIRST } from "./reflection.ts";
 import { RequestMetadata } from "./request_metadata.ts";
 import type { Server } from "./server.ts";
 import type { ServedMethod } from "./served_method.ts";
@@ -362,6 +362,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const answer = frame.method === Reflection.timing && !isStranger(peer)
       ? this.timing ?? null
       : reflection.answer(peer, frame.method, frame.bytes, argsStart, frame.end, this.negotiated);
+    if (frame.method === Reflection.hello && this.access !== OPEN) (answer as Hello).isRefused = true;
     this.frames.reflection(frame, (writer) => reflection.encode(answer, writer));
     this.commit();
   }

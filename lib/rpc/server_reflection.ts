@@ -77,7 +77,6 @@ export class ServerReflection {
       messageBytesMax: messageBytesMaxOf(peer, limits),
       connectionCallsMax: limits.connectionCallsMax,
       ...(isKnown && { routing: { ...advice?.(), uptimeMs, ...usage() } }),
-      ...(peer.kind === "process" && this.server.authorize?.(peer) !== undefined && { isRefused: true }),
     };
   }
 
