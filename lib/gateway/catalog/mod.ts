@@ -17,6 +17,6 @@
  *
  * **Bounds.** Held requests, remembered indexes, TCP connections and the sizes of queries and replies have one each.
  *
- * `docs/decisions/0078` and `0079` have the alternatives.
+ * Decisions 0078 and 0079 have the alternatives.
  */
 export { serveCatalog } from "./serve_catalog.ts";

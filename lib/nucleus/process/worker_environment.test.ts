@@ -12,3 +12,15 @@ test("a worker's calls take the transport that the agent was started with, unles
   expect(workerEnvironment("hello@1", {})).toMatchObject({ CELL_TRANSPORT: "uds", CELL_INSTANCE: "hello@1" });
   expect(workerEnvironment("hello@1", { CELL_TRANSPORT: "shm" })).toMatchObject({ CELL_TRANSPORT: "shm" });
 });
+
+test("a worker gets the agent's collector, and neither its headers nor its name", () => {
+  const given = { OTEL_EXPORTER_OTLP_ENDPOINT: "url", OTEL_EXPORTER_OTLP_HEADERS: "key=1", OTEL_SERVICE_NAME: "agent" };
+  const before = process.env;
+  process.env = given;
+  try {
+    const names = Object.keys(workerEnvironment("hello@1", {}));
+    expect(names.filter((name) => name.startsWith("OTEL_"))).toEqual(["OTEL_EXPORTER_OTLP_ENDPOINT"]);
+  } finally {
+    process.env = before;
+  }
+});
