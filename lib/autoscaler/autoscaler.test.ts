@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MIB, SECOND } from "../base/mod.ts";
 import { DECISIONS_MAX } from "./autoscaler.ts";
-import { LoneNode } from "./testing/lone_node.ts";
+import { LoneNode, QUIET } from "./testing/lone_node.ts";
 
 /** 100 calls a second, each of 300 ms. */
 const SLOW = { rps: 100, latencies: [[300_000, 200]] } as const;
@@ -144,3 +144,16 @@ test("only the last decisions are kept", () => {
   for (let round = 0; round < 4; round++) for (const rps of [900, 0]) node.play(400, { rps });
   expect(node.autoscaler.explain().decisions).toHaveLength(DECISIONS_MAX);
 });
+
+test.each([[true, 6], [false, 2]])(
+  "a node that leaves alive (%p) leaves %d instances to the other",
+  (isLive, count) => {
+    const node = new LoneNode(2);
+    const here = { node: "here", base: 0, capacity: 1, demand: undefined };
+    node.facts = { members: [here, { ...here, node: "there", demand: { ...QUIET, extra: 4 } }] };
+    node.play(10, { rps: 200 });
+    node.facts = { isLive: () => isLive };
+    node.play(2, { rps: 200 });
+    expect(node.count).toBe(count);
+  },
+);

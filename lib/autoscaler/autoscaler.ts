@@ -18,6 +18,8 @@ export interface Situation extends Pick<Demand, "extra" | "weight" | "room" | "i
   readonly instances: readonly MeteredInstance[];
   /** The live nodes that may run the service. This node's own `demand` is not read. */
   readonly members: readonly Member[];
+  /** Whether a node that is no member any more still lives, as a drained one does. @default none does */
+  isLive?(node: string): boolean;
 }
 
 /** The result of a look. */
@@ -49,6 +51,8 @@ export class Autoscaler {
   #heard = new Map<string, number>();
   #decisions: Decision[] = [];
   #last: Omit<Explanation, "wanted" | "decisions"> = { gauges: [], shares: [], notes: [] };
+  /** The instances that the last look left although this node's own number is lower. */
+  #tolerated = 0;
 
   constructor(private readonly node: string, private readonly startedAt: number) {
     this.#governor = new Governor(startedAt);
@@ -61,7 +65,7 @@ export class Autoscaler {
     const members = situation.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
     // A node that was out of reach has missed records.
     const isMeeting = members.some(({ node, demand }) => demand !== undefined && !this.#heard.has(node));
-    this.#follow(members, situation.extra, now);
+    this.#follow(members, situation, now);
     const demands = members.flatMap(({ demand }) => demand ?? []);
     const reading = readingOf(demands, policy);
     const min = Math.min(policy.max, Math.max(policy.min, sumOf(members, ({ base }) => base)));
@@ -81,6 +85,7 @@ export class Autoscaler {
       now,
     );
     this.#record = record;
+    this.#tolerated = Math.max(0, total - count);
     const unplaced = total - sumOf(shares, (one) => one);
     this.#last = {
       gauges: reading.gauges,
@@ -108,11 +113,15 @@ export class Autoscaler {
   }
 
   explain(): Explanation {
-    return { ...this.#last, wanted: this.#wanted, decisions: this.#decisions };
+    const kept = this.#tolerated === 0
+      ? []
+      : [`this node alone would run ${this.#wanted}; the others have started more`];
+    const notes = [...this.#last.notes, ...kept];
+    return { ...this.#last, notes, wanted: this.#wanted + this.#tolerated, decisions: this.#decisions };
   }
 
   /** This node's demand as the others will read it. */
-  #measure({ policy, instances, members, ...facts }: Situation): Demand {
+  #measure({ policy, instances, members, isLive: _, ...facts }: Situation): Demand {
     if (facts.extra < (this.#extra ?? 0)) this.meter.forget();
     const isAsking = members.some(({ node, demand }) => node !== this.node && demand === undefined);
     const fresh = { ...this.meter.look(instances, policy), ...facts, isAsking, wanted: this.#record?.wanted ?? 0 };
@@ -120,14 +129,14 @@ export class Autoscaler {
   }
 
   /** Takes in the changes that this autoscaler has not made: lost and found nodes, calls, idleness, commands. */
-  #follow(members: readonly Member[], extra: number, now: number): void {
+  #follow(members: readonly Member[], { extra, isLive }: Situation, now: number): void {
     const before = this.#heard;
     const heard = this.#heard = new Map(
       members.filter(({ demand }) => demand !== undefined).map((member) => [member.node, runningOn(member)]),
     );
     const all = sumOf(members, runningOn);
     if (this.#extra === undefined) return void (this.#wanted = all);
-    const lost = sumOf([...before], ([node, count]) => heard.has(node) ? 0 : count);
+    const lost = sumOf([...before], ([node, count]) => heard.has(node) || isLive?.(node) ? 0 : count);
     if (lost > 0) {
       // Their callers may be lost with them. If they come here instead, the demand shows it.
       this.#governor.forgetCounts();

@@ -3,23 +3,7 @@ import { seededRandom } from "../base/mod.ts";
 import { decodeDemand, type Demand, DEMAND_BYTES, encodeDemand, nextRecord } from "./demand.ts";
 import { amounts } from "./scaling_policy.ts";
 import { type Member, sharesOf } from "./shares.ts";
-
-const QUIET: Demand = {
-  calm: amounts(() => 0),
-  alarm: amounts(() => 0),
-  p99Ms: 0,
-  slowPerSecond: 0,
-  latencyMs: 10,
-  serving: 0,
-  isUnknown: false,
-  extra: 0,
-  wanted: 0,
-  weight: 1,
-  room: 100,
-  isChanging: false,
-  isCrashLooping: false,
-  isAsking: false,
-};
+import { QUIET } from "./testing/lone_node.ts";
 
 function members(...demands: (Partial<Demand> & { base?: number })[]): Member[] {
   return demands.map(({ base = 0, ...demand }, index) => (

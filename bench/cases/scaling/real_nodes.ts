@@ -21,7 +21,7 @@ export const scalingNodes: Case = {
     const homes = [first, await ClusterHome.up(context), await ClusterHome.up(context)];
     for (const home of homes.slice(1)) await home.cell("join", await first.token());
     const source = first.write("burn", BURN);
-    writeFileSync(join(dirname(source), "cell.toml"), '[cell.biology]\ncpu_target = "40%"\n');
+    writeFileSync(join(dirname(source), "cell.toml"), '[cell.biology]\ncpu_target = "20%"\n');
     await first.cell("deploy", source, "--keep", "1", "--max", "12");
     const load = first.cell("bench", "burn", "work", "ms=20", "-c", "4", "-d", `${LOAD_SECONDS}s`, "--json");
     const counts: number[] = [];

@@ -1,9 +1,28 @@
 import { SECOND } from "../../base/mod.ts";
 import { Autoscaler, type Situation } from "../autoscaler.ts";
+import type { Demand } from "../demand.ts";
 import type { Sample } from "../demand_meter.ts";
-import type { Policy } from "../scaling_policy.ts";
+import { amounts, type Policy } from "../scaling_policy.ts";
 
 const IDLE: Sample = { spanMs: SECOND, cpu: 0, inFlight: 0, rps: 0, memory: 0, custom: 0, latencies: [] };
+
+/** The record of a node without load or instances. */
+export const QUIET: Demand = {
+  calm: amounts(() => 0),
+  alarm: amounts(() => 0),
+  p99Ms: 0,
+  slowPerSecond: 0,
+  latencyMs: 10,
+  serving: 0,
+  isUnknown: false,
+  extra: 0,
+  wanted: 0,
+  weight: 1,
+  room: 100,
+  isChanging: false,
+  isCrashLooping: false,
+  isAsking: false,
+};
 
 /** One node whose instances are up at once and share a load evenly, to play single scenes. */
 export class LoneNode {

@@ -77,6 +77,7 @@ export class KeptScope implements Scope {
     return {
       members: this.#membersOf(plan),
       extra: own?.extra ?? 0,
+      isLive: (node) => this.fleet.session?.core.roster.get(node)?.isLive === true,
       isBlocked: performance.now() < (own?.blockedUntil ?? 0),
     };
   }

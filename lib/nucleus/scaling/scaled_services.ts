@@ -182,14 +182,13 @@ export class ScaledServices {
     const view = core.scaling(service, now) ?? ABSENT;
     const { serving, isChanging, isCrashLooping } = view;
     const policy = this.#policyOf(service, settings);
-    const { members, extra, isBlocked } = scope.placeOf(service, view.target);
+    const { isBlocked, ...place } = scope.placeOf(service, view.target);
     const outcome = autoscaler.look({
       policy,
       instances: serving.map(({ pid, release, isStale, upMs }) => (
         { key: String(pid), group: `${release}${isStale ? " stale" : ""}`, upMs }
       )),
-      members,
-      extra,
+      ...place,
       ...this.#roomFor(service, view),
       ...isBlocked && { room: 0 },
       isChanging,

@@ -11,6 +11,8 @@ export interface Place {
   readonly extra: number;
   /** This node has failed to start instances lately, for reasons of its own. */
   readonly isBlocked: boolean;
+  /** See `Situation.isLive`. */
+  isLive?(node: string): boolean;
 }
 
 /** The nodes that share a service's number: this one alone, or all that may hold a kept service. */
