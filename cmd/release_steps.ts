@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { DeployAnswer, DeployRequest } from "../lib/agent_api/mod.ts";
+import type { DeployAnswer, DeployRequest, ScaledDeployRequest } from "../lib/agent_api/mod.ts";
 import type { NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError, decodeText, MINUTE } from "../lib/base/mod.ts";
 import { buildPackage, type BuiltPackage, packRole, parseEnvironment, readArchive } from "../lib/package/mod.ts";
@@ -12,6 +12,7 @@ import { stderrStyle } from "./color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
 import { ProgressLine } from "./progress_line.ts";
+import { scalingCall } from "./scaling_call.ts";
 import { selfCommand } from "./self.ts";
 import { say } from "./stderr.ts";
 import { UsageError } from "./usage_error.ts";
@@ -55,7 +56,7 @@ export function requestOf(
   mode: DeployRequest["mode"],
   { built: { service, sha256, config }, env }: BuiltRelease,
   options: ReleaseOptions,
-): DeployRequest {
+): ScaledDeployRequest {
   const given = {
     replicas: options.instances,
     minReplicas: options.min ?? config.minReplicas,
@@ -75,11 +76,14 @@ export function requestOf(
 /** Deploys on one node. Throws like `namingBreaks`. */
 export function deployPackage(
   nucleus: NucleusClient,
-  request: DeployRequest,
+  request: ScaledDeployRequest,
   { canary }: Pick<ReleaseOptions, "canary">,
   tell?: (lines: readonly string[]) => void,
 ): Promise<DeployAnswer> {
-  const deploy = () => canary === undefined ? nucleus.deploy(request) : nucleus.deployCanary(request, canary);
+  const deploy = () => {
+    if (request.scaling !== undefined) return deployScaled(nucleus, request, canary);
+    return canary === undefined ? nucleus.deploy(request) : nucleus.deployCanary(request, canary);
+  };
   const advice = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
   return namingBreaks(request.service, deploy, advice, tell);
 }
@@ -108,6 +112,17 @@ export async function namingBreaks<Answer>(
       { cause: error },
     );
   }
+}
+
+function deployScaled(
+  nucleus: NucleusClient,
+  request: ScaledDeployRequest,
+  canary: number | undefined,
+): Promise<DeployAnswer> {
+  return scalingCall(
+    `deploying ${request.service} with its scaling rules`,
+    () => nucleus.deployScaled(request, canary),
+  );
 }
 
 /** What a release would break, and of which one that runs; an agent of an earlier version does not say the latter. */

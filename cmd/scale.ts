@@ -8,6 +8,7 @@ import { meansCluster } from "./fleet/ask_fleet.ts";
 import { scaleKept } from "./fleet/change_kept.ts";
 import { countInstances, followService } from "./follow_service.ts";
 import { ON_NODE, onNode, onOption } from "./on_node.ts";
+import { scalingCall } from "./scaling_call.ts";
 import { boundsText, scalingLines } from "./scaling_lines.ts";
 import { parseDeployedName } from "./service_name.ts";
 import { say } from "./stderr.ts";
@@ -61,13 +62,17 @@ export function command(program: Program): AnyCommand {
 
 async function explain(service: string, on: string | undefined, isJson: boolean | undefined): Promise<void> {
   await using nucleus = await connectNucleus({ node: on });
-  const report = await sayingWhere(service, on, () => nucleus.scaling(service));
+  const report = await sayingWhere(
+    service,
+    on,
+    () => scalingCall(`asking how ${service} scales`, () => nucleus.scaling(service)),
+  );
   await (isJson ? printJson(report) : printLines(scalingLines(report, stdoutStyle(), new Date())));
 }
 
 async function free(service: string, on: string | undefined): Promise<void> {
   await using nucleus = await connectNucleus({ node: on });
-  await sayingWhere(service, on, () => nucleus.scaleByLoad(service));
+  await sayingWhere(service, on, () => scalingCall(`scaling ${service}`, () => nucleus.scaleByLoad(service)));
   say(`${service} follows its load${onNode(on)}: ${boundsText(await nucleus.scaling(service))}`);
 }
 

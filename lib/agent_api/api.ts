@@ -112,8 +112,6 @@ export interface DeployRequest {
   idleMs?: number;
   /** Share of one core, 0.6 for 60 %; for the autoscaler. */
   cpuTarget?: number;
-  /** The autoscaler's other rules. A request that names a target replaces all targets. */
-  scaling?: ScalingRules;
   /** Replaces the environment of before; another one makes a new release, also of the same code. */
   env?: { [name: string]: string };
   /** Keeps the releases that are active running beside the new one. */
@@ -122,6 +120,12 @@ export interface DeployRequest {
   force?: boolean;
   /** How long old and new run side by side under watch before the old is drained. */
   observeMs?: number;
+}
+
+/** A deploy with scaling rules. Released agents refuse a `DeployRequest` with more properties. */
+export interface ScaledDeployRequest extends DeployRequest {
+  /** The autoscaler's rules beside `cpuTarget`. A request that names a target replaces all targets. */
+  scaling?: ScalingRules;
 }
 
 /** What became of a `DeployRequest`. */
@@ -151,8 +155,6 @@ export interface Registration {
   species: string;
   pid: number;
   startedAt: Date;
-  /** Its private memory when it began to serve. */
-  idleMemoryBytes?: number;
 }
 
 /** What the agent answers to a registration. */
@@ -184,6 +186,8 @@ export interface AgentApi {
   deploy(request: DeployRequest): Promise<DeployAnswer>;
   /** Like `deploy`. The new release gets only `share` of the calls, above 0 and at most 1, while it is watched. */
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer>;
+  /** Like `deploy`, or with `canaryShare` like `deployCanary`. */
+  deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer>;
   /** How many instances shall run. 0 stops all of them; the next call starts one. It ends scaling by load. */
   scale(service: string, replicas: number): Promise<void>;
   /** Drains all instances; calls fail until `restart`, `scale` or `deploy`. */

@@ -1,5 +1,5 @@
 /** The agent's methods for kept services: part of `NucleusApi`. */
-import type { DeployRequest } from "./api.ts";
+import type { ScaledDeployRequest } from "./api.ts";
 
 /** How many replicas the cluster keeps. */
 export type Keep = number | "every-node" | "exactly-one";
@@ -8,7 +8,7 @@ export type Keep = number | "every-node" | "exactly-one";
 export type Spread = "region" | "zone" | "node";
 
 /** A deploy to the cluster. A setting that is not given stays as it is. `replicas` counts as a number in `keep`. */
-export interface KeepRequest extends DeployRequest {
+export interface KeepRequest extends ScaledDeployRequest {
   keep?: Keep;
   spread?: Spread;
   /** Conditions on the labels of a node: "key=value" or "key!=value". */

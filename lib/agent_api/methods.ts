@@ -35,6 +35,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   demote: { remote: true },
   deploy: { remote: true },
   deployCanary: { remote: true },
+  deployScaled: { remote: true },
   discover: { idempotent: true, remote: true, process: true },
   drain: { remote: true },
   endsForPort: { idempotent: true, remote: true },

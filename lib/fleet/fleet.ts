@@ -9,7 +9,6 @@ import {
   obeys,
   type Plan,
   type RosterNode,
-  type Signed,
   type Wishes,
   wishesOf,
 } from "./core/mod.ts";
@@ -40,8 +39,6 @@ export interface FleetOptions {
 export interface HeardNote {
   readonly node: string;
   readonly bytes: Uint8Array;
-  /** Since it arrived here. */
-  readonly ageMs: number;
 }
 
 /**
@@ -52,7 +49,6 @@ export class Fleet implements FleetListener {
   /** Rung after each step of the core. */
   readonly stepped = new Bell();
   readonly #ended = new AbortController();
-  readonly #heardAtMs = new WeakMap<Signed, number>();
   readonly #begun = Promise.withResolvers<void>();
   #session: FleetSession | undefined;
   #turn: Promise<void> = Promise.resolve();
@@ -184,11 +180,7 @@ export class Fleet implements FleetListener {
     const core = this.#session?.core;
     return (core?.records.table.group("note", service) ?? [])
       .filter(({ writer, body }) => body.bytes.length > 0 && core!.roster.get(writer)?.isLive)
-      .map((note) => ({
-        node: note.writer,
-        bytes: note.body.bytes,
-        ageMs: performance.now() - this.#heardAtMs.get(note)!,
-      }));
+      .map(({ writer, body }) => ({ node: writer, bytes: body.bytes }));
   }
 
   #shipmentsOf(service: string): Shipment[] {
@@ -265,7 +257,6 @@ export class Fleet implements FleetListener {
       leases,
       heldBack: host.heldBack(),
       onRecord: (record) => {
-        if (record.body.kind === "note") this.#heardAtMs.set(record, performance.now());
         if (record.body.kind === "code" || record.body.kind === "size") {
           this.#isRetained = false;
           this.#changed?.add(record.subject);

@@ -46,7 +46,7 @@ export async function deploy(
 
 /** Checks and stores the scaling rules that hold after a deploy. Says whether they have changed. */
 function keepRules(
-  request: DeployRequest,
+  request: ReleaseRequest,
   { schema }: Code,
   plan: Deployment,
   { scaled, catalog }: Supervisor,

@@ -1,6 +1,6 @@
 import { CellError } from "../base/mod.ts";
 import { type Change, compareSchemas, type Schema } from "../schema/mod.ts";
-import { CANARY_VARIABLE, type DeployAnswer, type DeployRequest, KEPT_VARIABLE } from "../agent_api/mod.ts";
+import { CANARY_VARIABLE, type DeployAnswer, KEPT_VARIABLE, type ScaledDeployRequest } from "../agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "./service_settings.ts";
 import type { StoredRelease, StoredService } from "../state/mod.ts";
 
@@ -14,7 +14,7 @@ export interface Code {
 }
 
 /** What `deploy` and `deployCanary` ask for. */
-export interface ReleaseRequest extends DeployRequest {
+export interface ReleaseRequest extends ScaledDeployRequest {
   readonly canary?: number;
 }
 
@@ -77,7 +77,7 @@ function inherited(
 }
 
 /** Throws INVALID_ARGUMENT for a release that cannot be a canary. */
-function refuseCanary({ service, parallel }: DeployRequest, canary: number, { swap }: Code): void {
+function refuseCanary({ service, parallel }: ScaledDeployRequest, canary: number, { swap }: Code): void {
   const why = !(canary > 0 && canary <= 1)
     ? `expected a share above 0 and at most 1, found ${canary}`
     : parallel

@@ -1,4 +1,11 @@
-import type { AgentApi, DeployAnswer, DeployRequest, KeptService, Progress } from "../agent_api/mod.ts";
+import type {
+  AgentApi,
+  DeployAnswer,
+  DeployRequest,
+  KeptService,
+  Progress,
+  ScaledDeployRequest,
+} from "../agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
 import type { Fleet, FleetEditor, FleetService } from "../fleet/mod.ts";
 
@@ -20,7 +27,7 @@ export interface KeptRoutingOptions {
  * Sends the agent's older methods to the cluster when they name a kept service. Done on this node alone, the fleet would take
  * them back at once, so scripts and commands of any age mean the cluster.
  */
-export class KeptRouting implements Routed {
+export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
   constructor(private readonly options: KeptRoutingOptions) {}
 
   async deploy(request: DeployRequest): Promise<DeployAnswer> {
@@ -32,6 +39,10 @@ export class KeptRouting implements Routed {
   async deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
     if (!await this.#isKept(request.service)) return await this.options.node.deployCanary(request, share);
     throw refused(`deploying a canary of ${request.service}`, "It tries each release on one node first");
+  }
+
+  deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer> {
+    return canaryShare === undefined ? this.deploy(request) : this.deployCanary(request, canaryShare);
   }
 
   async scale(service: string, replicas: number): Promise<void> {

@@ -63,7 +63,7 @@ export interface AgentProcess {
  * What the agent answers calls with. Everything that changes something checks what it is asked, stores it, and only then
  * tells the supervisor: what was acknowledged survives, and what could not be stored has changed nothing.
  */
-export class NucleusService implements Omit<AgentApi, "reach">, ReadingsApi {
+export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">, ReadingsApi {
   constructor(private readonly local: LocalServices, private readonly agent: AgentProcess) {}
 
   status(): Promise<NodeStatus> {

@@ -1,4 +1,4 @@
-import { type DeployRequest, IDLE_MS_MIN } from "../agent_api/mod.ts";
+import { IDLE_MS_MIN, type ScaledDeployRequest } from "../agent_api/mod.ts";
 import { CPU_TARGET_MAX, hasTarget } from "../autoscaler/rules/mod.ts";
 import { CellError, MINUTE, SECOND } from "../base/mod.ts";
 import { INSTANCES_MAX } from "../home/mod.ts";
@@ -44,7 +44,7 @@ export function assertCount(what: string, count: number): void {
  * The settings of a service after a deploy: what the request says, else what was, else the defaults. Throws
  * INVALID_ARGUMENT for what cannot be, or cannot be together.
  */
-export function settingsAfter(before: Settings | undefined, request: DeployRequest): Settings {
+export function settingsAfter(before: Settings | undefined, request: ScaledDeployRequest): Settings {
   checkBounds(request);
   const { minReplicas, maxReplicas, idleMs, cpuTarget } = { ...(before ?? DEFAULTS), ...given(request) };
   const floor = minReplicas === ALWAYS_ALL ? 0 : minReplicas;
@@ -68,7 +68,7 @@ export function assertTogether({ replicas, minReplicas, maxReplicas = INSTANCES_
 
 /** Throws INVALID_ARGUMENT for a setting of a request that cannot be. */
 export function checkBounds(
-  { replicas, minReplicas, maxReplicas, idleMs, observeMs, cpuTarget, env }: DeployRequest,
+  { replicas, minReplicas, maxReplicas, idleMs, observeMs, cpuTarget, env }: ScaledDeployRequest,
 ): void {
   if (replicas !== undefined) assertCount("instances", replicas);
   if (minReplicas !== undefined) assertCount("the minimum of instances", minReplicas);
@@ -85,7 +85,7 @@ export function checkBounds(
 }
 
 /** Only the settings that the request has. */
-function given({ minReplicas, maxReplicas, idleMs, cpuTarget, scaling = {} }: DeployRequest): Partial<Settings> {
+function given({ minReplicas, maxReplicas, idleMs, cpuTarget, scaling = {} }: ScaledDeployRequest): Partial<Settings> {
   const all = Object.entries({ minReplicas, maxReplicas, idleMs, cpuTarget }).filter(([, value]) =>
     value !== undefined
   );

@@ -76,3 +76,4 @@ export {
 export { isReadOnly, unlessReadOnly } from "./read_only.ts";
 export { effectiveUserId } from "./user.ts";
 export { createFile, replaceFile } from "./whole_file.ts";
+export { privateMemoryBytes, privateMemoryBytesOf } from "./private_memory.ts";

@@ -32,7 +32,6 @@ export class AgentLink {
   heartbeatMs = HEARTBEAT_MS;
   /** Whether the agent wants reports for the autoscaler, and with which metric. */
   sampling: Sampling | undefined;
-  #idleMemoryBytes: number | undefined;
   #isSending = false;
   readonly #socket = join(runDirectory(), `${NUCLEUS}.sock`);
   readonly #startedAt = new Date();
@@ -54,7 +53,6 @@ export class AgentLink {
   async report(load: InstanceLoad): Promise<void> {
     assert(!this.#isReporting, "a report waits for its answer already");
     this.#isReporting = true;
-    this.#idleMemoryBytes ??= load.memoryBytes;
     try {
       const client = await this.#connect();
       if (client !== undefined) await this.#tell(client, load);
@@ -125,8 +123,7 @@ export class AgentLink {
   }
 
   async #register(client: RpcClient): Promise<void> {
-    const registration = { ...this.#registration(), idleMemoryBytes: this.#idleMemoryBytes };
-    const { heartbeatMs, sampling } = await client.call("register", [registration]) as RegistrationAnswer;
+    const { heartbeatMs, sampling } = await client.call("register", [this.#registration()]) as RegistrationAnswer;
     this.sampling = sampling;
     this.#isRegistered = true;
     this.heartbeatMs = heartbeatMs;

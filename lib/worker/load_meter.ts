@@ -1,7 +1,7 @@
 import { SECOND } from "../base/mod.ts";
 import type { InstanceLoad } from "../agent_api/mod.ts";
 import type { ServerStats } from "../rpc/mod.ts";
-import { privateMemoryBytes } from "./private_memory.ts";
+import { privateMemoryBytes } from "../sys/mod.ts";
 
 const MICROS_PER_MS = 1000;
 

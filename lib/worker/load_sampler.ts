@@ -2,7 +2,7 @@ import type { LoadSample } from "../agent_api/mod.ts";
 import { answerWithin, MS, SECOND } from "../base/mod.ts";
 import type { Handler } from "../rpc/mod.ts";
 import type { RunningService } from "../service/mod.ts";
-import { privateMemoryBytes } from "./private_memory.ts";
+import { privateMemoryBytes } from "../sys/mod.ts";
 
 /** A busy instance reports this often. */
 const REPORT_MS = 1 * SECOND;

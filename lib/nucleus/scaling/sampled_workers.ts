@@ -7,14 +7,18 @@ interface Worker {
   release: number;
   idleMemoryBytes: number | undefined;
   last: LoadSample | undefined;
+  /** Since its registration: whether it has sent a report, and its heartbeats until then. */
+  isSampling: boolean;
+  beats: number;
 }
 
 /** The workers of one service as far as scaling goes, by pid. */
 export class SampledWorkers {
   readonly #workers = new Map<number, Worker>();
 
-  register(pid: number, worker: Omit<Worker, "last">): void {
-    this.#workers.set(pid, { ...worker, last: undefined });
+  register(pid: number, worker: Omit<Worker, "last" | "isSampling" | "beats">): void {
+    const { idleMemoryBytes } = this.#workers.get(pid) ?? worker;
+    this.#workers.set(pid, { ...worker, idleMemoryBytes, last: undefined, isSampling: false, beats: 0 });
   }
 
   forget(pid: number): void {
@@ -45,16 +49,20 @@ export class SampledWorkers {
     ];
     if (worker === undefined || !figures.every((figure) => figure >= 0 && figure < Infinity)) return undefined;
     worker.last = report;
+    worker.isSampling = true;
     return { ...report, custom: typeof custom === "number" ? custom : undefined };
   }
 
   /** A heartbeat stands in for the reports of a worker that sends none: one of an earlier version, or one not yet asked. */
   standIn(pid: number, load: InstanceLoad, spanMs: number): Sample | undefined {
     const worker = this.#workers.get(pid);
-    // A worker of this version reports within a second of being asked.
-    if (worker?.sampling !== undefined && worker.idleMemoryBytes !== undefined) return undefined;
+    if (worker === undefined || worker.isSampling) return undefined;
+    // A worker sends a heartbeat as soon as it has registered, and its first report a second later.
+    if (worker.sampling !== undefined && worker.beats++ === 0) return undefined;
     const { cpuShare: cpu, inFlight, callsPerSecond: rps, memoryBytes: memory } = load;
-    return this.take(pid, { spanMs, cpu, inFlight, rps, memory, custom: null, latencies: [] });
+    const sample = this.take(pid, { spanMs, cpu, inFlight, rps, memory, custom: null, latencies: [] });
+    worker.isSampling = false;
+    return sample;
   }
 
   /** The cores and the memory that the workers use. */

@@ -1,6 +1,7 @@
 import type { InstanceLoad, LoadSample, Registration, Sampling, ScalingReport } from "../../agent_api/mod.ts";
 import { Autoscaler, burstOf, type Decision, LOOK_MS, type Policy } from "../../autoscaler/mod.ts";
-import { type CellError, toCellError } from "../../base/mod.ts";
+import { type CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { privateMemoryBytesOf } from "../../sys/mod.ts";
 import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
 import type { DeployedCatalog } from "../deployed_catalog.ts";
 import { numbersOf } from "./advised_numbers.ts";
@@ -19,6 +20,9 @@ export interface ScalingHost {
   apply(effects: readonly Effect[]): void;
   now(): number;
 }
+
+/** A worker that has served for longer when it registers was started by the agent before this one. */
+const FRESH_MS = 10 * SECOND;
 
 /** The view of a kept service that this node does not hold. */
 const ABSENT: ScalingView = { target: 0, ceiling: Infinity, isChanging: false, isCrashLooping: false, serving: [] };
@@ -66,9 +70,10 @@ export class ScaledServices {
   }
 
   /** A worker has registered: returns the reports that are wanted of it. */
-  onRegistered({ service, pid, release, idleMemoryBytes }: Registration): Sampling | undefined {
+  onRegistered({ service, pid, release, startedAt }: Registration): Sampling | undefined {
     const sampling = this.#samplingOf(service);
     if (!this.#workers.has(service)) this.#workers.set(service, new SampledWorkers());
+    const idleMemoryBytes = Date.now() - startedAt.getTime() < FRESH_MS ? privateMemoryBytesOf(pid) : undefined;
     this.#workers.get(service)!.register(pid, { sampling, release, idleMemoryBytes });
     return sampling;
   }

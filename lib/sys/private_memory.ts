@@ -1,0 +1,17 @@
+import { readFileSync } from "node:fs";
+import { KIB } from "../base/mod.ts";
+
+/** The anonymous memory of this process; what is resident where there is no /proc. */
+export function privateMemoryBytes(): number {
+  return privateMemoryBytesOf("self") ?? process.memoryUsage.rss();
+}
+
+/** The anonymous memory of a process; undefined where /proc does not tell. */
+export function privateMemoryBytesOf(pid: number | "self"): number | undefined {
+  try {
+    const [, kibibytes] = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "latin1")) ?? [];
+    return kibibytes === undefined ? undefined : Number(kibibytes) * KIB;
+  } catch {
+    return undefined;
+  }
+}
