@@ -326,6 +326,14 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("./leave.ts"),
   },
   {
+    name: "secret",
+    group: "Cluster",
+    usage: "secret set|ls|rm SERVICE",
+    summary: "give a kept service passwords and keys",
+    operands: ["action"],
+    load: () => import("./secret/secret.ts"),
+  },
+  {
     name: "kv",
     group: "Cluster",
     usage: "kv put|get|del|ls|watch|txn",

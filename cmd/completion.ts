@@ -91,6 +91,7 @@ function aboutAction(action: AnyCommand): Candidate {
 function operandsOf({ registeredArguments }: AnyCommand): Operand[] {
   return registeredArguments.map((argument): Operand => {
     const name = argument.name();
+    if (name === "service") return "kept";
     return name === "key" || name === "prefix" ? "key" : name === "file" || name === "member" ? name : "word";
   });
 }

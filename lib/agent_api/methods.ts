@@ -4,9 +4,10 @@ import type { FleetApi } from "./fleet_api.ts";
 import type { HolderApi } from "./holder_api.ts";
 import type { ReadingsApi } from "./readings_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
+import type { SecretsApi } from "./secrets_api.ts";
 
 /** The methods of the service `nucleus`. */
-export type NucleusApi = AgentApi & ScalingApi & ClusterApi & FleetApi & HolderApi & ReadingsApi;
+export type NucleusApi = AgentApi & ScalingApi & ClusterApi & FleetApi & SecretsApi & HolderApi & ReadingsApi;
 
 /** What holds for a method besides its types. */
 interface Use {
@@ -71,7 +72,9 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   scale: { idempotent: true, remote: true },
   scaleByLoad: { idempotent: true, remote: true },
   scaling: { idempotent: true, remote: true },
+  secrets: { idempotent: true, remote: true },
   services: { idempotent: true, process: true },
+  setSecret: {},
   shutdown: { remote: true },
   speciesSchema: { idempotent: true, remote: true, process: true },
   status: { idempotent: true, remote: true },

@@ -28,4 +28,5 @@ export { FENCE_VARIABLE, KEPT_VARIABLE, LEASED_VARIABLE, SEALED_VARIABLE } from 
 export { METHODS, type NucleusApi } from "./methods.ts";
 export { PROCESS_SCHEMA } from "./process_schema.ts";
 export { NUCLEUS_SCHEMA } from "./nucleus_schema.ts";
+export type * from "./secrets_api.ts";
 export { type OpenTunnel, type TunnelLink, tunnelLink } from "./tunnel_link.ts";

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { home, scalingFile, stateFile, swapsFile } from "../home/mod.ts";
+import { SEALED_VARIABLE } from "../agent_api/mod.ts";
+import { home, recordsFile, scalingFile, stateFile, swapsFile } from "../home/mod.ts";
 import { MANIFEST_FILE, verifiedPackage } from "../package/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { unusableBackup } from "./backup_error.ts";
@@ -27,7 +28,7 @@ export const SERVICES: BackupStore = {
     if (existsSync(swapsFile())) yield { path: SWAPS, source: swapsFile() };
     if (existsSync(scalingFile())) yield { path: SCALING, source: scalingFile() };
     if (existsSync(join(home(), PACKAGES))) yield { path: PACKAGES, source: join(home(), PACKAGES) };
-    for (const sha256 of needed) {
+    for (const sha256 of needed.union(heldPackages())) {
       const folder = join(home(), PACKAGES, sha256);
       const { files } = verifiedPackage(folder, sha256);
       yield { path: `${PACKAGES}/${sha256}`, source: folder };
@@ -53,6 +54,32 @@ export function servicesIn(folder: string): string[] {
   if (!existsSync(path)) return [];
   using store = StateStore.open(path);
   return store.services().map(({ name }) => name);
+}
+
+/** The services in a copy of the state whose variables and secrets are sealed for the node's key. */
+export function sealedServicesIn(folder: string): string[] {
+  const path = join(folder, STATE);
+  if (!existsSync(path)) return [];
+  using store = StateStore.open(path);
+  return store.services().filter(({ releases }) => releases.some(({ env }) => SEALED_VARIABLE in env)).map(({ name }) =>
+    name
+  );
+}
+
+/** The whole packages of a node that keeps services for its cluster: among them are those that a rollback needs. */
+function heldPackages(): Set<string> {
+  const folder = join(home(), PACKAGES);
+  if (!existsSync(recordsFile()) || !existsSync(folder)) return new Set();
+  return new Set(
+    readdirSync(folder).filter((name) => {
+      try {
+        return verifiedPackage(join(folder, name), name) !== undefined;
+      } catch {
+        // A package that is being written, or a damaged one that no release here needs.
+        return false;
+      }
+    }),
+  );
 }
 
 function packagesOf(path: string): Set<string> {

@@ -11,7 +11,7 @@ import { KEYS } from "./keys_store.ts";
 import { PartialFolder } from "./partial_folder.ts";
 import { assertSettled } from "./place_home.ts";
 import { checkBackup } from "./read_backup.ts";
-import { servicesIn } from "./services_store.ts";
+import { sealedServicesIn, servicesIn } from "./services_store.ts";
 import { STORES } from "./stores.ts";
 
 /** The parts of a home that a backup has. */
@@ -60,6 +60,10 @@ export async function writeBackup(
       writer.end();
     }
     const services = servicesIn(folder);
+    const sealed = keys ? [] : sealedServicesIn(folder);
+    if (sealed.length > 0) {
+      warnings.push(`without --keys it cannot open the variables and secrets of ${sealed.join(", ")}`);
+    }
     await checkBackup(complete);
     renameSync(complete, file);
     syncPath(dirname(file));

@@ -153,11 +153,26 @@ describe("settings", () => {
     await cluster.publish(load);
     dan.state = "dead";
     cluster.allowed = ["bob"];
-    const secrets = await ann.cargo.settings.secretsOf(await write(ann, load, secret("B", "3")));
+    const secrets = await ann.cargo.settings.secretsOf("hello", await write(ann, load, secret("B", "3")));
     expect(secrets.map(({ name, readers }) => `${name}: ${readers.map(({ name }) => name)}`)).toEqual([
       "A: bob,dan",
       "B: bob",
     ]);
+  });
+
+  test("a secret that is set before the first deploy waits an hour for it", async () => {
+    cluster.allowed = ["bob"];
+    await ann.cargo.settings.setWaiting("hello", { name: "A", value: "1" });
+    await ann.cargo.settings.setWaiting("hello", { name: "B", value: "2" });
+    expect(await start(bob, await write(ann, undefined, { env: { C: "3" } }))).toEqual({ A: "1", B: "2", C: "3" });
+    utimesSync(join(ann.folder, "hello.waiting"), 0, 0);
+    expect((await write(ann, undefined)).settings).toBeUndefined();
+  });
+
+  test("a waiting secret does not come back after it was changed", async () => {
+    await ann.cargo.settings.setWaiting("hello", { name: "A", value: "old" });
+    await write(ann, await write(ann, undefined), secret("A", "new"));
+    expect(await ann.cargo.settings.secretsOf("hello", undefined)).toEqual([]);
   });
 
   test("damaged files are fetched again, and settings do not open for another service", async () => {

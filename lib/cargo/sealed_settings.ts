@@ -16,7 +16,7 @@ export type Variables = { readonly [name: string]: string };
 /** How the settings of a new release differ from those of the release before. */
 export interface SettingsChange {
   readonly service: string;
-  /** The current release; undefined for a new service. */
+  /** The current release; undefined for a new service, which gets the secrets that wait for it. */
   readonly before: Load | undefined;
   /** The nodes that new values are sealed for. */
   readonly readers: readonly Reader[];
@@ -49,7 +49,7 @@ export class SealedSettings {
    */
   async seal({ service, before, readers, env, envOf, secret }: SettingsChange): Promise<string | undefined> {
     if (env !== undefined) checkEnvironment(env, `the environment of ${service}`);
-    let list = await this.#listOf(service, before);
+    let list = before === undefined ? this.#waitingFor(service, readers) : await this.#listOf(service, before);
     if (envOf !== undefined) list = { ...list, env: (await this.#listOf(service, envOf)).env };
     if (env !== undefined) {
       const text = envText(env);
@@ -58,8 +58,20 @@ export class SealedSettings {
     if (secret !== undefined) list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
     const sources = before === undefined ? [] : this.fetcher.sourcesOf(before);
     const boxes = await Promise.all(boxesOf(list).map((id) => this.fetcher.box(service, id, sources)));
+    if (before !== undefined && secret !== undefined) this.shelf.setWaiting(service, undefined);
     assertRoom(service, boxes.filter(({ id }) => id !== list.env));
     return boxes.length === 0 ? undefined : this.shelf.putList(list);
+  }
+
+  /**
+   * Sets or removes a secret of a service that has no release yet. It is sealed for this node alone, and waits an hour for a
+   * deploy from here. Throws as `seal`.
+   */
+  async setWaiting(service: string, secret: NonNullable<SettingsChange["secret"]>): Promise<void> {
+    this.shelf.setWaiting(
+      service,
+      await this.seal({ service, before: undefined, readers: [this.around.self()], secret }),
+    );
   }
 
   /** The variables and secrets of a release, from this node's disk. Throws FAILED_PRECONDITION unless it can open them all. */
@@ -76,20 +88,30 @@ export class SealedSettings {
     return Object.fromEntries([...env, ...list.secrets.map(({ name, box }) => [name, opened(box)])]);
   }
 
-  /** The secrets of a release. All nodes that answer are asked, since each reader may have let others read. */
-  async secretsOf(load: Load): Promise<SecretReaders[]> {
-    const { secrets } = await this.#listOf(load.service, load);
+  /** The secrets of a release, or without one those that wait. All nodes that answer are asked, since each reader may have let others read. */
+  async secretsOf(service: string, load: Load | undefined): Promise<SecretReaders[]> {
+    const { secrets } = load === undefined ? this.#waitingFor(service, []) : await this.#listOf(service, load);
     const found: SecretReaders[] = [];
     for (const { box: id, ...secret } of secrets) {
       await Promise.allSettled(this.around.others().map((node) => this.fetcher.copyOf(node.id, id)));
-      const { readers } = await this.fetcher.box(load.service, id, []);
+      const { readers } = await this.fetcher.box(service, id, []);
       found.push({ ...secret, readers });
     }
     return found;
   }
 
-  async #listOf(service: string, load: Load | undefined): Promise<BoxList> {
-    if (load?.settings === undefined) return { service, env: undefined, secrets: [] };
+  /** The secrets that wait for a service, sealed for these readers as well. */
+  #waitingFor(service: string, readers: readonly Reader[]): BoxList {
+    const list = this.shelf.list(this.shelf.waiting(service) ?? "") ?? { service, env: undefined, secrets: [] };
+    for (const box of boxesOf(list).flatMap((id) => this.shelf.box(id) ?? [])) {
+      for (const reader of readers) box.shareWith(reader, this.key);
+      if (readers.length > 0) this.shelf.putBox(box);
+    }
+    return list;
+  }
+
+  async #listOf(service: string, load: Load): Promise<BoxList> {
+    if (load.settings === undefined) return { service, env: undefined, secrets: [] };
     return await this.fetcher.list(service, load.settings, this.fetcher.sourcesOf(load));
   }
 

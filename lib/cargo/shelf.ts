@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, type Stats, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode, ifWellFormed, MINUTE } from "../base/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
@@ -8,6 +8,7 @@ import { hashOf, isHash } from "./content_id.ts";
 
 /** Files arrive before the record that names them. A younger file may still be wanted. */
 const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
+const WAITING_SUFFIX = ".waiting";
 const FOLDER_MODE = 0o700;
 
 /** The folder `sealed/`: lists and boxes, each in a file with its hash as the name. A damaged file counts as missing. */
@@ -47,6 +48,19 @@ export class Shelf {
     this.#write(box.id, box.encode());
   }
 
+  /** The hash of the settings that wait for the first release of a service; undefined after an hour. */
+  waiting(service: string): string | undefined {
+    const path = join(this.folder, service + WAITING_SUFFIX);
+    const found = statSync(path, { throwIfNoEntry: false });
+    return found === undefined || isOld(found) ? undefined : readFileSync(path, "latin1");
+  }
+
+  /** Throws as `replaceFile`. */
+  setWaiting(service: string, settings: string | undefined): void {
+    if (settings === undefined) rmSync(join(this.folder, service + WAITING_SUFFIX), { force: true });
+    else this.#write(service + WAITING_SUFFIX, settings);
+  }
+
   /** Keeps a file from being pruned for the next hour. */
   touch(id: string): void {
     const now = new Date();
@@ -65,14 +79,18 @@ export class Shelf {
     );
     for (const name of names) {
       const path = join(this.folder, name);
-      if (!needed.has(name) && Date.now() - statSync(path).mtimeMs >= FORGOTTEN_AGE_MS_MIN) rmSync(path);
+      if (!needed.has(name) && isOld(statSync(path))) rmSync(path);
     }
   }
 
-  #write(id: string, bytes: Uint8Array): void {
+  #write(name: string, bytes: Uint8Array | string): void {
     mkdirSync(this.folder, { recursive: true, mode: FOLDER_MODE });
-    replaceFile(join(this.folder, id), bytes);
+    replaceFile(join(this.folder, name), bytes);
   }
+}
+
+function isOld({ mtimeMs }: Stats): boolean {
+  return Date.now() - mtimeMs >= FORGOTTEN_AGE_MS_MIN;
 }
 
 /** The list in these bytes, if it is the one with this id. */

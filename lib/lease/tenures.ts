@@ -8,7 +8,7 @@ import { askStore, connectStore, KEY_PREFIX } from "./store_requests.ts";
 import { type StoreReply, type StoreRequest, Tenure } from "./tenure.ts";
 
 /** An agent that ends waits so long for the store to take its leases back. The next agent gives back the rest. */
-const RELEASE_MS_MAX = 1 * SECOND;
+const RELEASE_MS_MAX = 2 * SECOND;
 const NO_STORE = "the cluster has no Raft store that runs. `cell deploy consensus --instances 3` makes one";
 
 /** What `Tenures` works with. */
@@ -82,15 +82,18 @@ export class Tenures {
       (tenure.rival === undefined ? undefined : `the lease of ${tenure.rival} has not ended yet`);
   }
 
-  /** Gives each lease back as soon as its worker has ended; `workersEnded` resolves when all have. */
-  async end(workersEnded: Promise<unknown>): Promise<void> {
-    for (const service of this.#entries.keys()) this.want(service, false);
+  /**
+   * For an agent that ends. `drain` ends the worker of one service, and `drainAll` all the others. The leases are given back in
+   * between, because this node's member of the store is among the others.
+   */
+  async end(drain: (service: string) => void, drainAll: () => Promise<void>): Promise<void> {
+    const services = [...this.#entries.keys()];
+    for (const service of services) this.want(service, false);
     this.#isEnding = true;
-    await workersEnded;
-    const released = async (): Promise<void> => {
-      while (this.#entries.size > 0) await this.#stepped.after(this.#stepped.count);
-    };
-    await answerWithin(released(), RELEASE_MS_MAX);
+    services.forEach(drain);
+    if (services.length > 0) await this.#released();
+    await drainAll();
+    await this.#released();
     this.close();
   }
 
@@ -99,6 +102,13 @@ export class Tenures {
     this.#isEnding = true;
     for (const [service, entry] of this.#entries) this.#drop(service, entry);
     this.#disconnect();
+  }
+
+  async #released(): Promise<void> {
+    const untilMs = performance.now() + RELEASE_MS_MAX;
+    while (this.#entries.size > 0 && performance.now() < untilMs) {
+      await answerWithin(this.#stepped.after(this.#stepped.count), untilMs - performance.now());
+    }
   }
 
   #add(service: string): Entry {

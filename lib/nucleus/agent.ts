@@ -150,7 +150,7 @@ export class Agent implements Role {
     try {
       await Promise.all([
         this.#kept!.end(),
-        this.#kept!.tenures.end(supervisor.end(SHUTDOWN_MS_MAX)),
+        this.#kept!.tenures.end((service) => supervisor.endEarly(service), () => supervisor.end(SHUTDOWN_MS_MAX)),
         answerWithin(Promise.all(this.#leaving), SHUTDOWN_MS_MAX),
       ]);
       // After the workers, whose last calls may cross a bridge.

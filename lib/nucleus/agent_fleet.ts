@@ -1,6 +1,6 @@
 import { CellError } from "../base/mod.ts";
 import type { Variables } from "../cargo/mod.ts";
-import type { Cluster } from "../cluster/mod.ts";
+import { type Cluster, ClusterService } from "../cluster/mod.ts";
 import { Fleet, FleetEditor, FleetService } from "../fleet/mod.ts";
 import { type NodeSettings, recordsFile } from "../home/mod.ts";
 import { Tenures } from "../lease/mod.ts";
@@ -14,6 +14,8 @@ import { KeptServices } from "./kept_services.ts";
 import type { LocalServices } from "./local_services.ts";
 import type { NucleusService } from "./nucleus_service.ts";
 import { KeptScope, ScalingService } from "./scaling/mod.ts";
+import { SecretsService } from "./secrets_service.ts";
+import { Vacancies } from "./vacancies.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface AgentFleetOptions {
@@ -74,11 +76,15 @@ export class AgentFleet {
     const editor = this.editor = new FleetEditor({ fleet, deploys, cargo, leases });
     const service = new FleetService({ fleet, editor, deploys, members: () => cluster.overview.members() });
     const scaling = new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys });
-    this.parts = [
-      scaling,
-      new KeptRouting({ node, fleet, editor, service, isHeldBack: (name) => heldBack.has(name) }),
-      service,
-    ];
+    const vacancies = new Vacancies({
+      fleet,
+      isHere: (name) => local.supervisor.catalog.get(name)?.stopped === false,
+      isElsewhere: (name) => cluster.network?.neighbours.hasInstance(name) === true,
+    });
+    const isHeldBack = (name: string) => heldBack.has(name);
+    const others = new ClusterService(cluster);
+    const routing = new KeptRouting({ node, others, fleet, editor, service, vacancies, isHeldBack });
+    this.parts = [scaling, routing, service, new SecretsService(this)];
     local.sparedPackages = () => fleet.shipments()?.map((shipment) => shipment.package);
   }
 

@@ -1,6 +1,13 @@
 import { CellError } from "../base/mod.ts";
 import { type Change, compareSchemas, type Schema } from "../schema/mod.ts";
-import { CANARY_VARIABLE, type DeployAnswer, KEPT_VARIABLE, type ScaledDeployRequest } from "../agent_api/mod.ts";
+import {
+  CANARY_VARIABLE,
+  type DeployAnswer,
+  KEPT_VARIABLE,
+  LEASED_VARIABLE,
+  type ScaledDeployRequest,
+  SEALED_VARIABLE,
+} from "../agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "./service_settings.ts";
 import type { StoredRelease, StoredService } from "../state/mod.ts";
 
@@ -70,10 +77,9 @@ export async function planDeployment(
 }
 
 /** The variables that the next release inherits: it is no canary, and one that is deployed by hand is not kept. */
-function inherited(
-  { [CANARY_VARIABLE]: _canary, [KEPT_VARIABLE]: _kept, ...env }: StoredRelease["env"],
-): StoredRelease["env"] {
-  return env;
+function inherited(env: StoredRelease["env"]): StoredRelease["env"] {
+  const marks = [CANARY_VARIABLE, KEPT_VARIABLE, SEALED_VARIABLE, LEASED_VARIABLE];
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !marks.includes(name)));
 }
 
 /** Throws INVALID_ARGUMENT for a release that cannot be a canary. */

@@ -54,7 +54,14 @@ export class FleetCargo implements CargoSeam {
     change: Pick<SettingsChange, "env" | "envOf" | "secret">,
   ): Promise<string | undefined> {
     const { service } = before;
-    const settings = await this.cargo.settings.seal({ ...change, service, before, readers: this.#readersOf(before) });
+    const isFirst = this.options.current(service) === undefined;
+    const readers = this.#readersOf(before);
+    const settings = await this.cargo.settings.seal({
+      ...change,
+      service,
+      before: isFirst ? undefined : before,
+      readers,
+    });
     const { refusals } = await this.cargo.spread({ ...before, settings });
     for (const { node, reason } of refusals) this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
     return settings;

@@ -1,5 +1,7 @@
 import type {
   AgentApi,
+  CatalogInstance,
+  ClusterApi,
   DeployAnswer,
   DeployRequest,
   KeptService,
@@ -8,6 +10,7 @@ import type {
 } from "../agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
 import type { Fleet, FleetEditor, FleetService } from "../fleet/mod.ts";
+import type { Vacancies } from "./vacancies.ts";
 
 type Routed = Pick<
   AgentApi,
@@ -17,6 +20,8 @@ type Routed = Pick<
 /** The two sides that `KeptRouting` chooses between. */
 export interface KeptRoutingOptions {
   readonly node: Routed;
+  readonly others: Pick<ClusterApi, "lookup">;
+  readonly vacancies: Vacancies;
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
   readonly service: FleetService;
@@ -79,9 +84,20 @@ export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
 
   /** A caller waits while a starting node finds out which release is the current one. */
   async activate(service: string): Promise<{ instances: number }> {
-    const { node, fleet, isHeldBack } = this.options;
+    const { node, fleet, vacancies, isHeldBack } = this.options;
     await fleet.until(() => !isHeldBack(service));
-    return await node.activate(service);
+    await vacancies.untilFilled(service);
+    if (!vacancies.isAway(service)) return await node.activate(service);
+    throw new CellError("UNAVAILABLE", `the one instance of ${service} runs on another node`, {
+      retryable: true,
+      data: { started: false },
+    });
+  }
+
+  /** A caller waits while the one instance of a service passes to another node. */
+  async lookup(service: string): Promise<CatalogInstance[]> {
+    await this.options.vacancies.untilFilled(service);
+    return await this.options.others.lookup(service);
   }
 
   #isKept(service: string): Promise<boolean> {

@@ -192,6 +192,11 @@ export class Supervisor {
     this.apply(this.core.tick(this.now()));
   }
 
+  /** Drains one service of an agent that ends, ahead of the others. It stays deployed. */
+  endEarly(service: string): void {
+    this.apply(this.core.removeService(service, this.now()));
+  }
+
   /** Drains everything; resolves when all have ended. What is left after `timeoutMs` is killed. */
   async end(timeoutMs: number): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
