@@ -85,7 +85,9 @@ export class Steward {
     this.watch.follow(plan, nowMs);
     this.nextAtMs = Math.min(plan.nextAtMs, this.watch.nextAtMs);
     const holding = this.#act(scene, nowMs);
-    const isBusy = holding.attempt === undefined ? local?.isSettled === false : holding.attempt.state === "starting";
+    // The failure of an undone release is still told while the release before it comes back.
+    const attempt = holding.attempt?.release === plan.releases[0]?.id ? holding.attempt : undefined;
+    const isBusy = attempt === undefined ? local?.isSettled === false : attempt.state === "starting";
     if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? BUSY_LOOK_MS : CALM_LOOK_MS));
     if (!this.#errand.isRunning) this.#wakeAt(this.#errand.retryAtMs);
     this.#withData = [...plan.reports.values()].filter(({ holding }) => holding.hasData).map(({ node }) => node);
