@@ -31,11 +31,10 @@ export const calls: Case = {
         await first.cell("move", "hello", holders[0]!, [...homes.keys()].find((name) => !holders.includes(name))!);
       },
       "a drain": async () => first.cell("drain", (await cluster.nodesOf("hello"))[0]!),
-      // Two nodes share three replicas, so the one that joins takes one of them.
+      // One node has both replicas by now, so the node that joins takes one of them.
       "a join": async () => {
-        await first.cell("scale", "hello", "3");
         await cluster.join();
-        await waitFor("a replica on the new node", async () => (await cluster.nodesOf("hello")).length === 3);
+        await waitFor("a replica on the new node", async () => (await cluster.nodesOf("hello")).length === 2);
       },
     };
     const atRest = await during(() => Bun.sleep(MARGIN_MS));

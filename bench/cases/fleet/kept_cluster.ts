@@ -1,9 +1,9 @@
 import type { FleetStatus } from "../../../lib/agent_api/mod.ts";
-import { CellError, MINUTE } from "../../../lib/base/mod.ts";
+import { CellError, SECOND } from "../../../lib/base/mod.ts";
 import { type CaseContext, ClusterHome } from "../../harness/mod.ts";
 
 const POLL_MS = 50;
-const WAIT_MS_MAX = 2 * MINUTE;
+const WAIT_MS_MAX = 90 * SECOND;
 
 /** Nodes on the loopback interface, with the default timings, that keep services together. */
 export class KeptCluster {
@@ -26,6 +26,10 @@ export class KeptCluster {
     const home = await ClusterHome.up(this.context);
     await home.cell("join", await this.first.token());
     await this.#add(home);
+    await waitFor("the records of all nodes", async () => {
+      const { nodes } = await this.first.askInstance<FleetStatus>("nucleus", "fleet");
+      return nodes.filter(({ canKeep }) => canKeep).length === this.homes.size;
+    });
   }
 
   /** Writes a version of examples/hello.ts that no node has had, as NAME.ts; returns its path. */
@@ -43,14 +47,10 @@ export class KeptCluster {
   async #add(home: ClusterHome): Promise<void> {
     const { node } = await home.askInstance<{ node: string }>("nucleus", "cluster");
     this.homes.set(node, home);
-    await waitFor(`the record of ${node}`, async () => {
-      const { nodes } = await this.first.askInstance<FleetStatus>("nucleus", "fleet");
-      return nodes.some(({ name, canKeep }) => name === node && canKeep);
-    });
   }
 }
 
-/** Resolves when `holds` does. Throws DEADLINE_EXCEEDED after two minutes. */
+/** Resolves when `holds` does. Throws DEADLINE_EXCEEDED after 90 s. */
 export async function waitFor(what: string, holds: () => Promise<boolean>): Promise<void> {
   for (const startedAt = performance.now(); !await holds(); await Bun.sleep(POLL_MS)) {
     if (performance.now() - startedAt > WAIT_MS_MAX) throw new CellError("DEADLINE_EXCEEDED", `waiting for ${what}`);
