@@ -1,11 +1,11 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../agent_api/mod.ts";
 import { CellError, SECOND } from "../base/mod.ts";
 import type { Change, CodeRecord, Release, Sizing } from "./core/mod.ts";
-import { catchUp } from "./catch_up.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./fleet_session.ts";
 import { assertReplicas, sizingOf, withinBounds } from "./keep_request.ts";
 import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./kept_scaling.ts";
+import { readRepair } from "./read_repair.ts";
 import type { CargoSeam, DeploySeam, LeaseSeam, Shipment } from "./seams.ts";
 
 /** How long old and new run side by side on each node where nobody says. */
@@ -143,7 +143,7 @@ export class FleetEditor {
   #inTurn<T>(service: string, work: (session: FleetSession) => Promise<T>, source?: string): Promise<T> {
     const open = () => this.options.fleet.opened(`changing ${service}`);
     const begin = async () => {
-      await catchUp((await open()).core, service, source);
+      await readRepair((await open()).core, service, source);
       return await work(await open());
     };
     const turn = (this.#turns.get(service) ?? Promise.resolve()).then(begin);
