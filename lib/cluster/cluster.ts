@@ -7,6 +7,7 @@ import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../home/mod.ts";
 import {
   createTrust,
   fingerprintOf,
+  type Holding,
   type JoinToken,
   type KeyPair,
   type NodeIdentity,
@@ -19,7 +20,6 @@ import { ClusterFile } from "./cluster_file.ts";
 import { Comeback } from "./comeback.ts";
 import { doorsOf } from "./doors.ts";
 import { askToJoin, type Doors, type JoinAttempt, type Joined } from "./ask_to_join.ts";
-import type { Holding } from "./holders/mod.ts";
 import { KnownMembers } from "./known_members.ts";
 import type { LocalNode } from "./local_node.ts";
 import { Network } from "./network.ts";

@@ -32,7 +32,10 @@ export class Gatekeeper {
 
   /** Throws as `admit` does, FAILED_PRECONDITION on a node that is no holder. */
   async admit(request: JoinRequest, address: string): Promise<JoinAnswer> {
-    const authority = this.#authority("joining", "ask the one that made the token");
+    const authority = this.#authority(
+      "joining",
+      "it was demoted, or did not make the token. Make another: cell token create",
+    );
     const holderOf = (name: string) => this.options.holderOf(name) ?? this.#arrivingAs(name);
     const onAdmitted = (name: string, id: string) => this.#reserve(name, id);
     return await admit(request, address, { ...this.options, authority, holderOf, onAdmitted });

@@ -60,6 +60,6 @@ export async function* issueCredentials(
 
 function tooOld(instance: string): CellError {
   const why = "it runs a version of cell that knows one holder only, and another one has certified this node";
-  const message = `certifying ${instance.slice(0, 128)}: ${why}. Restart it with this version; update its npm package.`;
+  const message = `certifying ${instance.slice(0, 128)}: ${why}. Start it with this version.`;
   return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
 }

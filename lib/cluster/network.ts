@@ -6,6 +6,7 @@ import {
   type AdoptedIdentity,
   canRecertify,
   createTrust,
+  type Holding,
   type NodeIdentity,
   RevocationSet,
   shortId,
@@ -22,7 +23,7 @@ import { dialAgent } from "./dial_agent.ts";
 import { Doorstep } from "./doorstep.ts";
 import { FleetLink } from "./fleet_link.ts";
 import { Gatekeeper } from "./gatekeeper.ts";
-import { Holders, type Holding } from "./holders/mod.ts";
+import { Holders } from "./holders/mod.ts";
 import type { CredentialsIssuer } from "./issue_credentials.ts";
 import { KnownMembers } from "./known_members.ts";
 import { portsToTry } from "./listen.ts";

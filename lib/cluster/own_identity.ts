@@ -3,6 +3,7 @@ import {
   adoptIdentity,
   canRecertify,
   createNodeRequest,
+  Holding,
   initIdentity,
   loadIdentity,
   NodeIdentity,
@@ -10,7 +11,6 @@ import {
   refoundIdentity,
   type StoredIdentity,
 } from "../net/identity/mod.ts";
-import { Holding } from "./holders/mod.ts";
 
 /** Who this node is, read once and made at the first need: making it takes some 50 ms. */
 export class OwnIdentity {

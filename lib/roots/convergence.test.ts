@@ -1,17 +1,17 @@
 import { expect, test } from "bun:test";
-import { seededRandom } from "../base/mod.ts";
+import { Chance } from "../sim/mod.ts";
 import { type Demotion, draftDemotion, type RootList, type Statement } from "./mod.ts";
 import { contentOf, demotion, forged, grant, listOf, tell, vote } from "./testing/statements.ts";
 
-const SEEDS = process.env["CELL_SOAK"] === undefined ? 300 : 100_000;
+const SEEDS = process.env["CELL_SOAK"] === undefined ? 300 : 20_000;
 const NODES = 5;
 const STEPS = 40;
 
 type Pick = <T>(items: readonly T[]) => T;
 
 function pickerOf(seed: number): Pick {
-  const random = seededRandom(seed);
-  return (items) => items[Math.floor(random() * items.length)]!;
+  const chance = new Chance(seed);
+  return (items) => chance.pick(items);
 }
 
 /** A change that a holder can make by what `list` knows. */

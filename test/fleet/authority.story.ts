@@ -11,6 +11,11 @@ setDefaultTimeout(600_000);
 
 const HELLO = "export function greet(name: string): string {\n  return `Hello, ${name}!`;\n}\n";
 
+const SCRIPT = `
+import { connect } from ${JSON.stringify(join(import.meta.dir, "../../sdk/portable/mod.ts"))};
+console.log(await (await connect(process.argv[2])).call("greet", "x"));
+`;
+
 async function holdersAt(node: ClusterNode): Promise<string[]> {
   return (await node.ask<KeyHolder[]>("holders")).map(({ name }) => name.replace(/-[0-9a-f]{8}$/, ""));
 }
@@ -27,6 +32,13 @@ async function expectAnswers(from: ClusterNode, service: string): Promise<void> 
     const { stdout } = await from.ok(["call", service, "greet", "name=x"], { env: { CELL_TRANSPORT: transport } });
     expect(stdout).toBe('"Hello, x!"\n');
   }
+}
+
+/** Calls `service` as a program in Node does: with the module of the npm package, through a bridge. */
+async function expectBridged(from: ClusterNode, service: string): Promise<void> {
+  const script = from.write("call.ts", SCRIPT);
+  const { stdout } = await from.ok([script, service], { command: [process.execPath] });
+  expect(stdout).toBe("Hello, x!\n");
 }
 
 async function expectRefusal(node: ClusterNode, args: string[], exit: number, words: string): Promise<void> {
@@ -68,6 +80,7 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   await cluster.untilAgreed([bob, cid, dan]);
   // The worker on cid has listened since before the promotion.
   await Promise.all([expectAnswers(dan, "older"), expectAnswers(cid, "newer")]);
+  await expectBridged(cid, "newer");
   const [token] = await cid.json<{ id: string; holder: string; usesLeft: number }[]>(["token", "ls", "--json"]);
   expect(token).toMatchObject({ holder: "bob", usesLeft: 1 });
   await dan.ok(["token", "revoke", token!.id]);
@@ -82,6 +95,7 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   const [{ key: bobs }] = await bob.ask<[KeyHolder]>("holders");
   await until(() => rootOf(cid) === bobs && rootOf(bob) === bobs, "the members of ann to be certified anew");
   await Promise.all([expectAnswers(dan, "older"), expectAnswers(cid, "newer")]);
+  await expectBridged(dan, "older");
   const pids = (listing: string) => (JSON.parse(listing) as { pid: number }[]).map(({ pid }) => pid);
   expect(pids((await cid.ok(["ps", "--json"])).stdout)).toEqual(pids(workers));
 

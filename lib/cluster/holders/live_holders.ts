@@ -3,6 +3,7 @@ import { toCellError } from "../../base/mod.ts";
 import type { GossipNode } from "../../gossip/mod.ts";
 import {
   type Authority,
+  type Holding,
   memberTagOf,
   type NodeIdentity,
   type RevocationSet,
@@ -13,7 +14,6 @@ import {
 import type { KnownMembers } from "../known_members.ts";
 import type { Neighbours } from "../neighbours.ts";
 import { demoteRemoved, reissueRemovals } from "./aftermath.ts";
-import type { Holding } from "./holding.ts";
 import { ProcessVersions } from "./readiness.ts";
 import { RootSpreading } from "./root_spreading.ts";
 

@@ -22,4 +22,3 @@
  */
 export { HolderService, type MembershipApi } from "./holder_service.ts";
 export { Holders } from "./live_holders.ts";
-export { Holding } from "./holding.ts";

@@ -33,23 +33,26 @@ export function examineKeyFiles(folder: string): Finding {
 /** The finding for the identity in a folder of keys. */
 export async function examineIdentity(folder: string, nowMs: number): Promise<Finding> {
   if (!existsSync(join(folder, "identity.pem"))) return ok("none yet; it is made when it is first needed");
-  const { loadIdentity, shortId } = await import("../../net/identity/mod.ts");
+  const { Holding, loadIdentity, shortId } = await import("../../net/identity/mod.ts");
   const stored = loadIdentity(folder);
   if (stored === undefined) return ok("none yet; it is made when it is first needed");
-  const { node, authority } = stored;
+  const { node } = stored;
+  const authority = new Holding(folder, node, () => {}).authorityOf(stored);
   const who = `node ${shortId(node.nodeId)} of cluster ${shortId(node.clusterId)}`;
-  if (authority !== undefined) return ok(`${who}, with the authority's key`);
+  if (authority !== undefined) {
+    return ok(`${who}, with ${authority.id === node.clusterId ? "the authority's key" : "a holder's key"}`);
+  }
   const days = Math.floor((node.notAfterMs - nowMs) / DAY);
   if (days < 0) {
     return fail(
       `${who}: its certificate has expired ${-days} days ago`,
-      "join again with a new token: `cell token create` on the node with the authority's key, `cell join TOKEN` here",
+      "join again with a new token: `cell token create` on a member, `cell join TOKEN` here",
     );
   }
   if (days >= DAYS_LEFT_MIN) return ok(`${who}, certificate good for ${days} days`);
   return warn(
     `${who}: its certificate is good for ${days} days and was not renewed`,
-    "the node with the authority's key has to run and be reachable: `cell members`, `cell logs nucleus`",
+    "a holder has to run and be reachable: `cell members holders`, `cell logs nucleus`",
   );
 }
 

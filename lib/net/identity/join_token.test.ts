@@ -112,6 +112,13 @@ test("a token is read as chats and mails show it", () => {
   );
 });
 
+test("a token that names its node has version 2, which releases with one root refuse by its number", () => {
+  const token = { fingerprint: new Uint8Array(32), secret: new Uint8Array(16), addresses: [], node: "ab".repeat(16) };
+  expect(parseToken(formatToken(token))).toEqual(token);
+  expect(Buffer.from(formatToken(token).slice("cell-".length), "base64url")[0]).toBe(2);
+  expect(() => parseToken(checked(2, 3, 0, 1, 2, 3))).toThrow("its content is not a token's");
+});
+
 test("a token of a newer version asks for a newer cell", () => {
   const bytes = [3, 60, 0, ...new Array(60).fill(1)];
   expect(() => parseToken(checked(...bytes))).toThrow("it is of version 3; this cell knows versions 1 and 2");

@@ -133,6 +133,7 @@ export {
   type TokenOptions,
   type TokenRecord,
 } from "./token_record.ts";
+export { Holding } from "./holding.ts";
 export { formatRecoveryKey, parseRecoveryKey, RECOVERY_SEED_BYTES } from "./recovery_key.ts";
 export { issuerOf, RootBook, ROOTS_BYTES_MAX } from "./root_book.ts";
 export { memberTagOf } from "./root_statement.ts";

@@ -2,6 +2,8 @@ import { expect, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
 import { CellError } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
+import { createTrust, type NodeIdentity, verifyNode } from "../../net/identity/mod.ts";
+import { admit, demote, promote } from "../../net/identity/testing/mod.ts";
 import { holdCredentials } from "./held_credentials.ts";
 import { OwnCredentials, type Standing } from "./own_credentials.ts";
 import type { FakeAgent } from "./testing/fake_agent.ts";
@@ -58,6 +60,28 @@ test("a node that is removed is told of once, and trusted no longer", async () =
     await until(() => own.standing !== before, "the next certificate");
   }
   expect([told, trust.isRevoked(node)]).toEqual([[[node]], true]);
+  own.close();
+});
+
+test("a process follows the list of roots, and is told of the nodes that it had accepted from a demoted one", async () => {
+  const cluster = await FakeCluster.create();
+  const agent = await cluster.node("one");
+  const { roots } = createTrust(cluster.authority.certificatePem);
+  const holder = await promote(roots, cluster.authority);
+  const [kept, unknown] = [await admit(holder, "kept", Date.now()), await admit(holder, "unknown", Date.now())];
+  agent.roots = roots.encode();
+  const own = await OwnCredentials.begin(agent, WHO);
+  const told: string[][] = [];
+  own.listen({ onRevoked: (nodes) => void told.push([...nodes]) });
+  const { trust } = await own.ready();
+  const verify = ({ certificate }: NodeIdentity) => verifyNode(certificate.der, trust, Date.now(), "it").name;
+  expect([kept, unknown].map(verify)).toEqual(["kept", "unknown"]);
+  demote(roots, cluster.authority, holder, [kept], Date.now());
+  agent.roots = roots.encode();
+  agent.renew();
+  await until(() => told.length > 0, "the demotion");
+  expect([told, verify(kept)]).toEqual([[[unknown.nodeId]], "kept"]);
+  expect(() => verify(unknown)).toThrow("was demoted");
   own.close();
 });
 

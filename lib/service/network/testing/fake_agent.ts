@@ -73,6 +73,8 @@ export class FakeAgent implements NodeAgent {
   readonly schemas = new Map<string, string>();
   /** Ids of nodes that were removed. */
   readonly revoked: string[] = [];
+  /** The list of roots, encoded. */
+  roots: Uint8Array = new Uint8Array(0);
   /** Where instances listen. */
   place = { host: "127.0.0.1", portFirst: 0, portLast: 0 };
   /** What is done when a service is looked up of which nothing is known. */
@@ -183,6 +185,7 @@ export class FakeAgent implements NodeAgent {
       authority: identity.authorityPem,
       expiresAt: new Date(notAfterMs),
       revoked: [...this.revoked],
+      roots: this.roots,
       ...this.place,
     };
   }

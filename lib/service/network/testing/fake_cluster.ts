@@ -8,7 +8,7 @@ import { FakeAgent, FakeCatalog, ownNode } from "./fake_agent.ts";
 export class FakeCluster {
   readonly catalog = new FakeCatalog();
 
-  private constructor(private readonly authority: Authority) {}
+  private constructor(readonly authority: Authority) {}
 
   static async create(): Promise<FakeCluster> {
     return new FakeCluster(await createAuthority(Date.now()));

@@ -1,21 +1,14 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, toCellError } from "../../base/mod.ts";
-import {
-  Authority,
-  createKeyPair,
-  issuerOf,
-  type KeyPair,
-  type NodeIdentity,
-  nodeIdOf,
-  privateKeyPem,
-  readKeyFile,
-  readPrivateKey,
-  RootBook,
-  ROOTS_BYTES_MAX,
-  type StoredIdentity,
-} from "../../net/identity/mod.ts";
 import { replaceFile } from "../../sys/mod.ts";
+import { Authority } from "./authority.ts";
+import type { StoredIdentity } from "./identity_file.ts";
+import { createKeyPair, type KeyPair, privateKeyPem, readPrivateKey } from "./key_pair.ts";
+import { nodeIdOf } from "./node_id.ts";
+import type { NodeIdentity } from "./node_identity.ts";
+import { readKeyFile } from "./read_key_file.ts";
+import { issuerOf, RootBook, ROOTS_BYTES_MAX } from "./root_book.ts";
 
 const KEY_FILE = "holder.pem";
 const KEY_BYTES_MAX = 4096;
