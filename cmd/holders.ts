@@ -101,9 +101,8 @@ function adviseOn(holders: readonly KeyHolder[]): void {
   if (holders.length === 1) {
     say(`without ${first!.name} no node joins, is removed or is renewed. Add a holder: cell members promote NODE`);
   } else if (holders.length === 2) {
-    say(
-      `demoting a stolen ${first!.name} would take the votes of two other holders. Add one: cell members recovery FILE`,
-    );
+    const how = holders.some(({ nodeId }) => nodeId === null) ? "promote NODE" : "recovery FILE";
+    say(`demoting a stolen ${first!.name} would take the votes of two other holders. Add one: cell members ${how}`);
   }
 }
 

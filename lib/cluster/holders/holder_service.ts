@@ -10,7 +10,7 @@ import {
   type Promotion,
   type TokenRequest,
 } from "../../agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { assert, CellError } from "../../base/mod.ts";
 import { type Authority, keyPairOfSeed, nodeIdOf, RECOVERY_SEED_BYTES, shortId } from "../../net/identity/mod.ts";
 import type { RootId } from "../../roots/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
@@ -109,8 +109,9 @@ export class HolderService implements HolderApi, MembershipApi {
     const { names, network: { holders } } = occasion;
     const targets = names.find(holder);
     const described = names.describe(targets[0]!);
-    if (occasion.signers.length === 0) {
-      return await this.#passOn(occasion, (agent) => agent.demote(described.nodeId ?? described.key), described.nodeId);
+    const above = this.#passedTo(occasion, targets);
+    if (above.length > 0) {
+      return await this.#passOn(occasion, (agent) => agent.demote(described.nodeId ?? described.key), above);
     }
     const { list } = holders.book;
     const below = list.holders().filter((root) => targets.some((target) => list.isAbove(target, root)));
@@ -132,16 +133,29 @@ export class HolderService implements HolderApi, MembershipApi {
     const { network, network: { holders } } = occasion;
     const member = findRemoved(node, occasion.members);
     const [signer] = occasion.signers;
-    if (signer === undefined) return await this.#passOn(occasion, (agent) => agent.removeMember(member.id), member.id);
-    const targets = holders.book.list.holdersAt(member.id);
+    // While the founder is the only root, it takes no other node for a holder.
+    const isHolder = member.isAuthority && (signer === undefined || !holders.book.list.isEmpty);
+    const targets = isHolder ? occasion.names.find(member.id) : holders.book.list.holdersAt(member.id);
+    const remove: HolderCall<Member> = (agent) => agent.removeMember(member.id);
+    if (signer === undefined && targets.length === 0) return await this.#passOn(occasion, remove);
+    const above = this.#passedTo(occasion, targets);
+    if (above.length > 0) return await this.#passOn(occasion, remove, above);
     try {
       const members = targets.length === 0 ? new Set<string>() : holders.memberTags(member.id);
       this.#demote(occasion, targets, { command: `cell members remove ${node}`, members });
+      assert(signer !== undefined, "a demotion without a signer has thrown");
       network.revoke(signer.revoke(member.id, network.identity.nodeId, Date.now()));
     } finally {
       if (targets.length > 0) await holders.spreading.tellAll();
     }
     return member;
+  }
+
+  /** The holders to which a node without a key passes a demotion on: those that need no votes for it. */
+  #passedTo({ signers, network: { holders } }: Occasion, targets: readonly RootId[]): Member[] {
+    const { list } = holders.book;
+    const isAbove = (root: RootId) => targets.every((target) => list.isAbove(root, target));
+    return signers.length > 0 ? [] : holders.others().filter(({ id }) => list.holdersAt(id).some(isAbove));
   }
 
   #demote(occasion: Occasion, targets: readonly RootId[], rest: Pick<DemotionRequest, "command" | "members">): void {
@@ -161,10 +175,10 @@ export class HolderService implements HolderApi, MembershipApi {
     return { what, network, members, names: new HolderNames(book.list, members), signers, isPassedOn };
   }
 
-  /** `except` is the node that the call is about: it does not decide on itself. */
-  #passOn<T>({ what, network, isPassedOn }: Occasion, call: HolderCall<T>, except?: string | null): Promise<T> {
+  #passOn<T>(occasion: Occasion, call: HolderCall<T>, holders = occasion.network.holders.others()): Promise<T> {
+    const { what, network, isPassedOn } = occasion;
     if (isPassedOn) throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder`);
-    return passOn(what, network, network.holders.others().filter(({ id }) => id !== except), call);
+    return passOn(what, network, holders, call);
   }
 
   async #askOthers<T>(call: HolderCall<T>): Promise<{ readonly answers: T[]; readonly unasked: string[] }> {

@@ -221,13 +221,14 @@ test("a call is passed on to the holder whose managers allow it, and a node need
   await met(ann, bob, cid);
   await expect(cid.createToken({})).rejects.toThrow("Node ann does not have cid among the managers");
   await expect(ann.promote("cid")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+  await expect(cid.removeMember("ann")).rejects.toThrow("it is the only holder");
   await ann.promote("bob");
   await agreeOn("ann,bob", cid);
   const { id, holder } = await cid.createToken({});
   expect([holder, (await cid.tokens()).map((token) => token.id)]).toEqual(["bob", [id]]);
   await expect(cid.createToken({ uses: 0 })).rejects.toThrow("expected 1 to");
   await expect(cid.revokeToken("0123")).rejects.toThrow("ann could not be asked");
-  await expect(cid.removeMember("ann")).rejects.toThrow("Node bob says: removing");
+  await expect(cid.removeMember("ann")).rejects.toThrow("it takes 2 votes of the 2 holders, and has 0");
   expect((await bob.holders())[0]!.votes).toEqual([]);
   expect(await rejection(cid.demote("bbo"))).toMatchObject({
     code: "NOT_FOUND",

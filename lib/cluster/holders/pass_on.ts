@@ -101,6 +101,6 @@ function withoutHolder(reasons: readonly string[]): string {
   if (reasons.length > 0) {
     return `no holder does it for this one. ${reasons.map((reason) => `Node ${reason}.`).join(" ")}`;
   }
-  return "no holder that could do it is alive: see cell members holders. If all are gone for good, make this node one " +
+  return "no holder is alive: see cell members holders. If all are gone for good, make this node one " +
     "with cell members promote NODE --recovery FILE, or found a new cluster with cell leave and cell token create.";
 }
