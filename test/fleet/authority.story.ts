@@ -9,11 +9,14 @@ import { releasedBinary, whyNoReleasedBinary } from "../released/released_binary
 // The released binary may have to be built first.
 setDefaultTimeout(600_000);
 
+/** A node that is slow on a busy machine is not taken for failed. */
+const PATIENT = { network: ['preset = "lan"'] };
+
 const HELLO = "export function greet(name: string): string {\n  return `Hello, ${name}!`;\n}\n";
 
 const SCRIPT = `
 import { connect } from ${JSON.stringify(join(import.meta.dir, "../../sdk/portable/mod.ts"))};
-console.log(await (await connect(process.argv[2])).call("greet", "x"));
+console.log(await (await connect(process.argv[2])).call("greet", ["x"]));
 `;
 
 async function holdersAt(node: ClusterNode): Promise<string[]> {
@@ -50,8 +53,8 @@ async function expectRefusal(node: ClusterNode, args: string[], exit: number, wo
 }
 
 test.concurrent("a promoted node goes on for a lost founder, and outvotes a stolen one with a recovery key", async () => {
-  await using cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
-  await using later = TestCluster.ofHomes({ dan: {} });
+  await using cluster = await TestCluster.start({ ann: PATIENT, bob: PATIENT, cid: PATIENT });
+  await using later = TestCluster.ofHomes({ dan: PATIENT });
   const [ann, bob, cid, dan] = [...cluster.nodes, ...later.nodes] as [
     ClusterNode,
     ClusterNode,
@@ -71,7 +74,9 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   await expectRefusal(ann, ["members", "recovery", key], 1, "exists");
   await expectRefusal(ann, ["members", "promote", "bbo"], 3, "bob");
   await expectRefusal(ann, ["members", "demote", "cid"], 1, "node cid is no holder");
-  await until(async () => (await holdersAt(cid)).join() === "ann,bob,recovery", "cid to know all holders");
+  for (const node of [bob, cid]) {
+    await until(async () => (await holdersAt(node)).join() === "ann,bob,recovery", "all holders to be known");
+  }
 
   await ann.kill();
   const made = await cid.ok(["token", "create", "--uses", "2"]);
@@ -102,14 +107,13 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   await dan.ok(["members", "remove", "cid"]);
   await cluster.untilSeen(bob, "cid", "gone");
   await bob.kill();
-  await cluster.untilSeen(dan, "bob", "failed");
   await expectRefusal(dan, ["token", "create"], 1, "cell members promote NODE --recovery FILE");
   await dan.ok(["members", "promote", "dan", "--recovery", key]);
   expect((await dan.ok(["token", "create"])).stdout).toStartWith("cell-");
 });
 
 test.concurrent("survivors without a holder found a new cluster, and their services go on", async () => {
-  await using cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
+  await using cluster = await TestCluster.start({ ann: PATIENT, bob: PATIENT, cid: PATIENT });
   const [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   await bob.deploy("hello", HELLO);
   await expectAnswers(cid, "hello");
@@ -132,7 +136,7 @@ test.concurrent.skipIf(why !== undefined)(
   `a promotion waits for released agents and workers (${why ?? "built"})`,
   async () => {
     const released = await releasedBinary();
-    await using cluster = TestCluster.ofHomes({ ann: {}, old: {}, late: { command: [released] } });
+    await using cluster = TestCluster.ofHomes({ ann: PATIENT, old: PATIENT, late: { command: [released] } });
     const [ann, old, late] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
     const installed = join(old.folder, "cell");
     const install = (binary: string) => {

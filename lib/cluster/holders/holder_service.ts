@@ -11,7 +11,15 @@ import {
   type TokenRequest,
 } from "../../agent_api/mod.ts";
 import { assert, CellError } from "../../base/mod.ts";
-import { type Authority, keyPairOfSeed, nodeIdOf, RECOVERY_SEED_BYTES, shortId } from "../../net/identity/mod.ts";
+import {
+  type Authority,
+  fingerprintOf,
+  keyPairOfSeed,
+  nodeIdOf,
+  parseToken,
+  RECOVERY_SEED_BYTES,
+  shortId,
+} from "../../net/identity/mod.ts";
 import type { RootId } from "../../roots/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type { Cluster } from "../cluster.ts";
@@ -48,10 +56,13 @@ export class HolderService implements HolderApi, MembershipApi {
     if (network === undefined || network.holders.own !== undefined) {
       return await this.clusterOfNode.createToken(request);
     }
-    return await this.#passOn(
-      await this.#occasion("making a token"),
-      async (agent, { name }) => ({ ...await agent.createToken(request), holder: name }),
-    );
+    return await this.#passOn(await this.#occasion("making a token"), async (agent, { name }) => {
+      const issued = await agent.createToken(request);
+      // While the founder is the only root, a node's own record says that it is the holder.
+      const own = fingerprintOf(network.identity.trust.authority.publicKey);
+      if (Buffer.compare(parseToken(issued.token).fingerprint, own) === 0) return { ...issued, holder: name };
+      throw new CellError("FAILED_PRECONDITION", "it has answered with a token of another cluster. Look at that node");
+    });
   }
 
   async tokens(): Promise<OpenToken[]> {
@@ -178,7 +189,12 @@ export class HolderService implements HolderApi, MembershipApi {
   #passOn<T>(occasion: Occasion, call: HolderCall<T>, holders = occasion.network.holders.others()): Promise<T> {
     const { what, network, isPassedOn } = occasion;
     if (isPassedOn) throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder`);
-    return passOn(what, network, holders, call);
+    return passOn(what, network, holders, async (agent, holder) => {
+      const answer = await call(agent, holder);
+      // The next command on this node is to see the change. If this fails, the news comes as it does to all others.
+      await network.holders.spreading.compare(network.neighbours.agentOf(holder.id)).catch(() => {});
+      return answer;
+    });
   }
 
   async #askOthers<T>(call: HolderCall<T>): Promise<{ readonly answers: T[]; readonly unasked: string[] }> {

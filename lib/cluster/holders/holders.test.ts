@@ -38,7 +38,7 @@ function agent(name: string, managers = ["*"], keys = join(folder, name)) {
   const place = { id: name, region: "r", zone: "z", weight: 1, labels: {}, capacity: 1, heartbeatMs: 1000 };
   const cluster = new Cluster({
     keys,
-    settings: { ...place, network: { ...network, preset: "local" } },
+    settings: { ...place, network: { ...network, preset: "lan" } },
     version: "1.2.3",
     node: {
       has: () => false,
@@ -155,7 +155,7 @@ test("a node that was off through a promotion, a removal and the founder's demot
   await ann.demote("ann");
   await agreeOn("bob", bob);
   await ann.cluster.end();
-  const [{ key }] = await bob.holders() as [{ key: string }];
+  const { key } = (await bob.holders())[0]!;
   await until(() => bob.root() === key, "bob to certify itself");
   await bob.cluster.pause();
   const bobAgain = agent("bob");
@@ -234,6 +234,13 @@ test("a call is passed on to the holder whose managers allow it, and a node need
     code: "NOT_FOUND",
     message: expect.stringContaining("bob"),
   });
+});
+
+test("a token of another cluster is refused, when a member that calls itself a holder answers with one", async () => {
+  const ann = agent("ann");
+  const [bob, foreign] = [await admitted(ann, agent("bob")), agent("foreign")];
+  ann.createToken = () => foreign.createToken({});
+  await expect(bob.createToken({})).rejects.toThrow("a token of another cluster");
 });
 
 test("a token from before the first promotion still admits, and a later one only at the node that made it", async () => {

@@ -28,6 +28,7 @@ export async function passOn<T>(
 ): Promise<T> {
   const older = holders.filter(({ id }) => !network.holders.knowsRoots(id));
   const reasons = older.map(({ name }) => `${name} runs an older version: run the command there`);
+  const silent: string[] = [];
   const asked = holders.filter((one) => !older.includes(one));
   const isHidden = ({ id }: Member) => network.neighbours.carriersOf(id).length > 0;
   for (const group of [asked.filter((one) => !isHidden(one)), asked.filter(isHidden)]) {
@@ -38,7 +39,7 @@ export async function passOn<T>(
       probes.delete(holder);
       try {
         if (failure === undefined) return await callAt(network, holder, call);
-        reasons.push(`${holder.name} does not answer`);
+        silent.push(holder.name);
       } catch (thrown) {
         const error = toCellError(thrown);
         const { waitsFor, started } = (error.data ?? {}) as { waitsFor?: unknown; started?: unknown };
@@ -48,7 +49,7 @@ export async function passOn<T>(
       }
     }
   }
-  throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder, and ${withoutHolder(reasons)}`);
+  throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder, and ${withoutHolder(reasons, silent)}`);
 }
 
 /** The answers of all `holders` that answer and allow the call, and the names of the others. */
@@ -93,14 +94,15 @@ async function callAt<T>(network: Network, holder: Member, call: HolderCall<T>):
 }
 
 function reasonOf(network: Network, { name }: Member, { code, message }: CellError): string {
-  if (code !== "PERMISSION_DENIED") return `${name} says: ${message.replace(/\.$/, "")}`;
+  if (code !== "PERMISSION_DENIED") return `${name} did not do it: ${message.replace(/\.$/, "")}`;
   return `${name} does not have ${network.identity.name} among the managers in its node.toml: run the command there`;
 }
 
-function withoutHolder(reasons: readonly string[]): string {
-  if (reasons.length > 0) {
-    return `no holder does it for this one. ${reasons.map((reason) => `Node ${reason}.`).join(" ")}`;
-  }
-  return "no holder is alive: see cell members holders. If all are gone for good, make this node one " +
-    "with cell members promote NODE --recovery FILE, or found a new cluster with cell leave and cell token create.";
+function withoutHolder(reasons: readonly string[], silent: readonly string[]): string {
+  const each = [...reasons, ...silent.map((name) => `${name} does not answer`)].map((reason) => ` Node ${reason}.`);
+  if (reasons.length > 0) return `no holder does it for this one.${each.join("")}`;
+  return `no holder answers.${
+    each.join("")
+  } See cell members holders. If all are gone for good, make this node one with ` +
+    "cell members promote NODE --recovery FILE, or found a new cluster with cell leave and cell token create.";
 }
