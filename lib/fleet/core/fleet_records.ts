@@ -45,7 +45,7 @@ export interface CodeRecord extends Lineage {
   readonly failure: { readonly node: string; readonly reason: string } | undefined;
 }
 
-/** The result of `cell move` for one node: it gets this many replicas first. With 0 it is chosen last. */
+/** The result of `cell move` for one node: it gets this many replicas first. With 0 it has the lowest score. */
 export interface Move {
   readonly node: string;
   readonly replicas: number;

@@ -101,10 +101,11 @@ test("a smaller number is a prefix of a larger one, in whatever order the nodes 
   }
 });
 
-test("pinned nodes come first, and an avoided one is used only when no other is there", () => {
+test("pinned nodes come first, and an avoided one is used only before another gets a second replica", () => {
   const [ann, bob, cid] = unevenNodes(3) as [Candidate, Candidate, Candidate];
   const pins = [{ node: cid.id, replicas: 2 }, { node: ann.id, replicas: 0 }, { node: "gone", replicas: 1 }];
   expect(placed("hello", [ann, bob, cid], 3, "node", pins)).toEqual([cid.id, cid.id, bob.id]);
+  expect(placed("hello", [ann, bob, cid], 4, "node", pins).at(-1)).toBe(ann.id);
   expect(placed("hello", [ann], 1, "node", pins)).toEqual([ann.id]);
   expect(placed("hello", [], 1, "node", pins)).toEqual([]);
 });

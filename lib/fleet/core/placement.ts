@@ -17,7 +17,7 @@ export type Sha256 = (text: string) => Uint8Array;
 export interface PlacementRules {
   readonly service: string;
   readonly spread: Spread;
-  /** Nodes that get replicas before all others, in this order. One with 0 gets them only when no other node is there. */
+  /** Nodes that get replicas before all others, in this order. One with 0 has the lowest score instead. */
   readonly pins: readonly Move[];
 }
 
@@ -41,8 +41,7 @@ interface Seat extends Tally {
  */
 export function place(rules: PlacementRules, nodes: readonly Candidate[], count: number, sha256: Sha256): string[] {
   const avoided = new Set(rules.pins.filter(({ replicas }) => replicas === 0).map(({ node }) => node));
-  const welcome = nodes.filter(({ id }) => !avoided.has(id));
-  const seats = seatsOf(rules, welcome.length > 0 ? welcome : nodes, sha256);
+  const seats = seatsOf(nodes, (node) => (avoided.has(node.id) ? 0 : scoreOf(rules.service, node, sha256)));
   const chosen: string[] = [];
   const give = (seat: Seat): void => {
     chosen.push(seat.node.id);
@@ -51,7 +50,7 @@ export function place(rules: PlacementRules, nodes: readonly Candidate[], count:
     if (rules.spread !== "node") seat.zone.count++;
   };
   for (const { node, replicas } of rules.pins) {
-    const seat = seats.find((one) => one.node.id === node);
+    const seat = avoided.has(node) ? undefined : seats.find((one) => one.node.id === node);
     while (seat !== undefined && seat.count < replicas && chosen.length < count) give(seat);
   }
   while (chosen.length < count && seats.length > 0) {
@@ -86,7 +85,7 @@ export function naturalLog(x: number): number {
   return 2 * z * sum - halvings * Math.LN2;
 }
 
-function seatsOf({ service }: PlacementRules, nodes: readonly Candidate[], sha256: Sha256): Seat[] {
+function seatsOf(nodes: readonly Candidate[], score: (node: Candidate) => number): Seat[] {
   // Zones of one name in two regions are two zones.
   const regions = new Map<string, Tally & { readonly zones: Map<string, Tally> }>();
   return nodes.map((node) => {
@@ -94,7 +93,7 @@ function seatsOf({ service }: PlacementRules, nodes: readonly Candidate[], sha25
     if (region === undefined) regions.set(node.region, region = { count: 0, zones: new Map() });
     let zone = region.zones.get(node.zone);
     if (zone === undefined) region.zones.set(node.zone, zone = { count: 0 });
-    return { node, count: 0, score: scoreOf(service, node, sha256), region, zone };
+    return { node, count: 0, score: score(node), region, zone };
   });
 }
 

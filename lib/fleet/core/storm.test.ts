@@ -76,38 +76,47 @@ function command(world: FleetWorld, chance: Chance, word: string): void {
   }
 }
 
-test("after any storm of commands and faults, all nodes run exactly the plan", () => {
-  forEachSeed({ file: "lib/fleet/core/storm", test: "after any storm", count: IS_SOAK ? 400 : 4 }, (seed) => {
-    const chance = new Chance(seed);
-    const nodes = Array.from({ length: chance.whole(2, 6) }, () => ({
-      region: chance.pick(["eu", "us"]),
-      capacity: chance.pick([0.5, 1, 4]),
-    }));
-    const skews = nodes.map(() => ({ offsetMs: chance.whole(-4, 4) * MINUTE, drift: chance.whole(-100, 100) / 1e6 }));
-    const link = { loss: chance.pick([0, 0.05, 0.2]), duplication: 0.02, reordering: 0.1 };
-    const world = new FleetWorld({ seed, nodes, link, skew: (node) => skews[node]! });
-    const mayCrash = chance.isOne(0.7);
-    keepOneUp(world);
-    for (let step = 0; step < 30; step++) {
-      if (chance.isOne(0.6)) command(world, chance, `v${step}`);
-      else disturb(world, chance, mayCrash);
-      world.run(chance.pick([0, 100, 1 * SECOND, 3 * SECOND, 12 * SECOND]));
-    }
-    world.gossip.network.heal();
-    for (const node of world.nodes) {
-      for (const { gossip } of world.nodes) world.gossip.network.mend(node.gossip.address, gossip.address);
-      [node.host.isDiskFull, node.stepsUntilCrash] = [false, Infinity];
-    }
-    world.run(10 * SECOND);
-    for (const node of world.nodes) {
-      if (!node.isUp) node.start();
-      node.undrain();
-    }
-    world.settle(10 * MINUTE);
-    expectAsPlanned(world);
-    for (const { core } of world.nodes) expect(Object.values(core.records.refused)).toEqual([0, 0, 0, 0, 0, 0]);
-  });
-}, 3_600_000);
+function storm(seed: number): void {
+  const chance = new Chance(seed);
+  const nodes = Array.from({ length: chance.whole(2, 6) }, () => ({
+    region: chance.pick(["eu", "us"]),
+    capacity: chance.pick([0.5, 1, 4]),
+  }));
+  const skews = nodes.map(() => ({ offsetMs: chance.whole(-4, 4) * MINUTE, drift: chance.whole(-100, 100) / 1e6 }));
+  const link = { loss: chance.pick([0, 0.05, 0.2]), duplication: 0.02, reordering: 0.1 };
+  const world = new FleetWorld({ seed, nodes, link, skew: (node) => skews[node]! });
+  const mayCrash = chance.isOne(0.7);
+  keepOneUp(world);
+  for (let step = 0; step < 30; step++) {
+    if (chance.isOne(0.6)) command(world, chance, `v${step}`);
+    else disturb(world, chance, mayCrash);
+    world.run(chance.pick([0, 100, 1 * SECOND, 3 * SECOND, 12 * SECOND]));
+  }
+  world.gossip.network.heal();
+  for (const node of world.nodes) {
+    for (const { gossip } of world.nodes) world.gossip.network.mend(node.gossip.address, gossip.address);
+    [node.host.isDiskFull, node.stepsUntilCrash] = [false, Infinity];
+  }
+  world.run(10 * SECOND);
+  for (const node of world.nodes) {
+    if (!node.isUp) node.start();
+    node.undrain();
+  }
+  world.settle(10 * MINUTE);
+  expectAsPlanned(world);
+  for (const { core } of world.nodes) expect(Object.values(core.records.refused)).toEqual([0, 0, 0, 0, 0, 0]);
+}
+
+test.each([1, 2, 3, 4])("after storm %d of commands and faults, all nodes run exactly the plan", storm);
+
+// A failure names the seed that replays it, also outside of `make soak`.
+test.if(IS_SOAK || process.env["CELL_SEED"] !== undefined)(
+  "after any storm of commands and faults, all nodes run exactly the plan",
+  () => {
+    forEachSeed({ file: "lib/fleet/core/storm", test: "after any storm", count: 400 }, storm);
+  },
+  3_600_000,
+);
 
 const CHANGES: Record<string, { change(nodes: SimulatedAgent[]): void; word: string }> = {
   "a roll-out": { change: ([writer]) => writer!.keep("alpha", "v2"), word: "v2" },
