@@ -1,6 +1,8 @@
 /** The Consul-compatible API, with the clients that it is for. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
+import { connect } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { heldMax } from "../../lib/gateway/catalog/consul_api.ts";
 import { until } from "../harness/mod.ts";
 import { reportsOf, startTool, testWith } from "./clients/tools.ts";
@@ -155,12 +157,15 @@ test("a token sees its services only, and its queries end when it is revoked", a
 });
 
 test("a gateway that ends answers its queries and leaves the lists, and its successor is found", async () => {
-  const url = `http://${listed.vps.status.consul}/v1/catalog/datacenters`;
-  const held = fetch(`${url}?index=${indexOf(await fetch(url))}`);
-  // A later request has been answered, so the first one has arrived.
-  await (await fetch(url)).text();
+  const path = "/v1/catalog/datacenters";
+  const url = `http://${listed.vps.status.consul}${path}`;
+  const request = `GET ${path}?index=${indexOf(await fetch(url))} HTTP/1.1\r\nHost: localhost\r\n\r\n`;
+  const socket = connect(listed.vps.portOf("consul"), "127.0.0.1");
+  await new Promise((resolve) => socket.write(request, resolve));
+  // The first later request shows that the connection was accepted, the second that it was read.
+  for (let count = 0; count < 2; count++) await (await fetch(url)).text();
   listed.vps.running.signal("SIGTERM");
-  expect(await (await held).json()).toEqual(["dc1"]);
+  expect(await text(socket)).toMatch(/^HTTP\/1.1 200 [^]*\["dc1"\]$/);
   expect(await listed.vps.running.exited()).toBe(0);
   await listed.untilListed("hello", ["pi"]);
   expect(await listed.passing("hello")).toMatchObject([{ Service: { Meta: { instances: "2" } } }]);
