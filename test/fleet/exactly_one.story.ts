@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { type ClusterNode, inSoak, TestCluster, until } from "../harness/mod.ts";
 import { failuresDuring, PATIENT, untilKept, untilOffered } from "./kept_hello.ts";
 
 /** Each instance notes its start in one file for all nodes, and which of the earlier ones live at that moment. */
@@ -100,6 +100,16 @@ test("an agent that executes its binary anew goes on with the lease", async () =
   await until(() => permit() !== inherited, "a renewal");
   await untilKept(node, ({ up }) => up === 1, "the instance");
   expect(last()).toMatchObject({ home: before.home, fence: before.fence });
+});
+
+inSoak("a node that goes down gives its lease back", async () => {
+  const [before, node] = [last(), holder()];
+  const other = cluster.nodes.find((one) => one !== node)!;
+  await node.ok(["down"]);
+  expect((await other.cell(["kv", "get", "cell/exactly-one/hello"])).stdout).not.toContain(node.name);
+  await expectTakeover(before);
+  await node.up();
+  await cluster.untilAgreed();
 });
 
 test("the kernel ends a stopped worker whose agent is dead, before another node takes over", async () => {

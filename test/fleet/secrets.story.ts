@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { SecretStatus } from "../../lib/agent_api/mod.ts";
+import type { KeptService, SecretStatus } from "../../lib/agent_api/mod.ts";
 import { ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { PATIENT, untilKept, untilOffered, untilRunning } from "./kept_hello.ts";
 
@@ -68,7 +68,9 @@ test("a node that joins later fetches the package and the secrets", async () => 
 });
 
 test("move takes the secrets along, also to a node that has lost its copy of them", async () => {
-  const { holders, release } = await untilKept(ann, ({ holders }) => holders.length === 1, "one holder");
+  const isCalm = ({ holders, unfit }: KeptService) =>
+    holders.length === 1 && holders[0]!.state === "up" && unfit.every(({ node }) => node !== "bob");
+  const { holders, release } = await untilKept(ann, isCalm, "one holder, and bob undrained");
   const [from, to] = holders[0]!.node === "bob" ? [bob, dan] : [dan, bob];
   runner = to;
   rmSync(join(to.home, "sealed"), { recursive: true });
