@@ -80,7 +80,9 @@ export class KeptServices implements FleetHost {
     const { local, cargo } = this.options;
     const { release, where } = order;
     const isThere = this.#stored(service)?.releases.some((one) => isOrdered(one, order)) === true;
-    if (isThere && !this.options.heldBack.has(service)) {
+    // A release that fails may have lost its package or its sealed settings, which other nodes have.
+    const isFailing = !order.isStopped && this.view(service)?.failure !== undefined;
+    if (isThere && !isFailing && !this.options.heldBack.has(service)) {
       return await this.#change(service, () => this.#configure(service, order));
     }
     const sealed = await cargo.obtain({ service, package: release.package, settings: release.settings, where });

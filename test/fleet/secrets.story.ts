@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { KeptService, SecretStatus } from "../../lib/agent_api/mod.ts";
-import { ClusterNode, TestCluster, until } from "../harness/mod.ts";
-import { PATIENT, untilKept, untilOffered, untilRunning } from "./kept_hello.ts";
+import type { SecretStatus } from "../../lib/agent_api/mod.ts";
+import { ClusterNode, inSoak, TestCluster, until } from "../harness/mod.ts";
+import { chosenNodes, PATIENT, untilKept, untilOffered, untilRunning } from "./kept_hello.ts";
 
 const SOURCE = `if (process.env.PASSWORD === undefined) throw new Error("no password");
 export function greet(): string {
@@ -16,8 +16,6 @@ const SSD = { network: PATIENT, node: ['labels = { disk = "ssd" }'] };
 
 let cluster: TestCluster;
 let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode, dan: ClusterNode;
-/** The node that hello was moved to. */
-let runner: ClusterNode;
 
 beforeAll(async () => {
   cluster = await TestCluster.start({ ann: { network: PATIENT }, bob: SSD, cid: { network: PATIENT } });
@@ -55,34 +53,39 @@ test("the removal of a secret that the service needs is undone, and a rollback k
   expect(await bob.call<string>("hello", "greet")).toBe(`${SECOND} ${MODE}`);
 });
 
-test("a node that joins later fetches the package and the secrets", async () => {
+test("move takes the package and the secrets to a node that has joined later", async () => {
   cluster.nodes.push(dan = new ClusterNode("dan", SSD));
   await dan.up();
   await dan.join(await ann.token());
   await untilOffered(cluster.nodes);
-  await ann.ok(["drain", "bob"]);
-  const { release } = await untilKept(dan, ({ up }) => up === 1, "one replica");
+  // Placement may prefer the new node by itself.
+  const { release } = await untilKept(
+    ann,
+    ({ holders }) => holders.length === 1 && holders[0]!.state === "up",
+    "one holder",
+  );
+  const move = await ann.cell(["move", "hello", "bob", "dan"]);
+  expect(move.exit === 0 || chosenNodes(await untilKept(ann, () => true, "hello")).includes("dan"), move.stderr).toBe(
+    true,
+  );
   await untilRunning(dan, [`dan:${release}`]);
   expect(await dan.call<string>("hello", "greet")).toBe(`${SECOND} ${MODE}`);
-  await ann.ok(["drain", "bob", "--undo"]);
 });
 
-test("move takes the secrets along, also to a node that has lost its copy of them", async () => {
-  const isCalm = ({ holders, unfit }: KeptService) =>
-    holders.length === 1 && holders[0]!.state === "up" && unfit.every(({ node }) => node !== "bob");
-  const { holders, release } = await untilKept(ann, isCalm, "one holder, and bob undrained");
-  const [from, to] = holders[0]!.node === "bob" ? [bob, dan] : [dan, bob];
-  runner = to;
-  rmSync(join(to.home, "sealed"), { recursive: true });
-  await ann.ok(["move", "hello", from.name, to.name]);
-  await untilRunning(to, [`${to.name}:${release}`]);
-  expect(await to.call<string>("hello", "greet")).toBe(`${SECOND} ${MODE}`);
+inSoak("a node fetches a package and secrets again that it has lost", async () => {
+  for (const folder of ["sealed", "packages"]) rmSync(join(dan.home, folder), { recursive: true });
+  const agent = await dan.agentPid();
+  for (const pid of dan.pids()) if (pid !== agent) process.kill(pid, "SIGKILL");
+  await until(() => existsSync(join(dan.home, "sealed")), "the secrets to come back");
+  const { release } = await untilKept(dan, ({ holders }) => holders.every(({ state }) => state === "up"), "dan up");
+  await untilRunning(dan, [`dan:${release}`]);
+  expect(await dan.call<string>("hello", "greet")).toBe(`${SECOND} ${MODE}`);
 });
 
 test("no file of any node, and no backup, has a value or its hash", async () => {
-  const { stderr } = await runner.ok(["backup", join(runner.folder, "node.backup")]);
+  const { stderr } = await dan.ok(["backup", join(dan.folder, "node.backup")]);
   expect(stderr).toContain("without --keys it cannot open the variables and secrets of hello");
-  expect(readFileSync(join(runner.folder, "node.backup"), "latin1")).toContain("sealed/");
+  expect(readFileSync(join(dan.folder, "node.backup"), "latin1")).toContain("sealed/");
   const hashes = [FIRST, SECOND, MODE].map((value) => Bun.CryptoHasher.hash("sha256", value));
   const traces = [Buffer.from("Hunter2"), ...hashes, ...hashes.map((hash) => Buffer.from(hash.toHex()))];
   const files = cluster.nodes.flatMap(({ folder }) =>
