@@ -26,15 +26,18 @@ export function command(): AnyCommand {
     .option("-d, --detach", "do not wait until it is done")
     .action(async (service, fromNode, toNode, { leaveData, detach }) => {
       await using nucleus = await connectNucleus();
-      const [members, before] = await Promise.all([nucleus.members(), requireKept(nucleus, service)]);
+      await requireKept(nucleus, service);
+      const members = await nucleus.members();
       const [from, to] = [findMember(members, fromNode), findMember(members, toNode)];
       if (from.id === to.id) {
         throw new UsageError(`moving ${service} from ${from.name} to ${to.name}: that is one node`);
       }
       await nucleus.move(service, from.id, to.id, leaveData === true);
+      // The move has asked the source, so its word on data is fresh now.
+      const holders = (await nucleus.kept(service))?.holders ?? [];
       if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);
       say(`${service} has moved from ${from.name} to ${to.name}: ${upText(await settleKept(nucleus, service))}`);
-      if (before.holders.some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
+      if (holders.some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
         say(`its files stay on ${from.name}, in data/${service}`);
       }
     });

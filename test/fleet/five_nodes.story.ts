@@ -3,9 +3,10 @@
  * version. Each test goes on where the one before has ended.
  */
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { ClusterNode, TestCluster } from "../harness/mod.ts";
+import { ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../released/released_binary.ts";
 import {
+  CALM,
   chosenNodes,
   failuresDuring,
   helloSource,
@@ -19,7 +20,7 @@ const whySkipped = whyNoReleasedBinary();
 if (whySkipped !== undefined) console.warn(`skipped: ${whySkipped}`);
 const story = test.skipIf(whySkipped !== undefined);
 
-const SSD = ['labels = { disk = "ssd" }', "capacity = 1"];
+const SSD = ['labels = { disk = "ssd" }', "capacity = 1", CALM];
 const BUILD_MS_MAX = 10 * 60_000;
 
 let cluster: TestCluster;
@@ -30,7 +31,7 @@ beforeAll(async () => {
   cluster = await TestCluster.start({
     ann: { region: "eu", node: SSD, network: PATIENT },
     bob: { region: "us", node: SSD, network: PATIENT },
-    cid: { region: "us", node: ['labels = { disk = "hdd" }'], network: ['preset = "wan"'] },
+    cid: { region: "us", node: ['labels = { disk = "hdd" }', CALM], network: ['preset = "wan"'] },
     old: { network: PATIENT, command: [await releasedBinary()] },
   });
   [ann, bob, cid, old] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
@@ -47,7 +48,11 @@ afterAll(() => cluster?.[Symbol.asyncDispose]());
 story("doctor names the nodes whose preset differs, and those that run other code of one name", async () => {
   await bob.deploy("hello", helloSource("by hand"));
   await cid.deploy("hello", helloSource("by hand, later"));
-  const { stdout } = await ann.cell(["doctor"]);
+  // The doctor passes over a node that takes more than two seconds to answer.
+  const stdout = await until(async () => {
+    const { stdout } = await ann.cell(["doctor"]);
+    return /^warn +presets/m.test(stdout) && /^warn +same code/m.test(stdout) ? stdout : undefined;
+  }, "two warnings of the doctor");
   expect(stdout).toMatch(/^warn +presets +the preset differs: "lan" on ann and bob; "wan" on cid$/m);
   expect(stdout).toMatch(/^warn +same code +hello runs an older release on bob than on cid$/m);
 });
@@ -65,7 +70,8 @@ story(
   async () => {
     const { stderr } = await ann.ok(["deploy", "shop", "--env", "MARK=!"]);
     expect(stderr).toContain("hello is kept: release 1, 2 of 2 up");
-    expect(stderr).toContain("hello: taken over from a deployment by hand on bob, cid");
+    expect(stderr).toContain("hello: taken over from a deployment by hand on bob");
+    await untilKept(ann, ({ notes }) => notes.includes("taken over from a deployment by hand on bob, cid"), "both");
     expect(stderr).toContain("old gets no replica: its cell is too old for kept services");
     await untilRunning(old, ["ann:1", "bob:1"]);
     expect(await old.call("hello", "greet")).toBe("one!");
@@ -99,7 +105,6 @@ story("data stays on its node: move and drain refuse without --leave-data", asyn
   const [from = ""] = chosenNodes(await untilKept(ann, ({ holders }) => holders.length === 1, "one holder"));
   const to = from === "ann" ? "bob" : "ann";
   cluster.node(from).write("home/data/hello/notes.txt", "milk");
-  await untilKept(ann, ({ holders }) => holders[0]?.hasData === true, "the data");
   for (const args of [["move", "hello", from, to], ["drain", from]]) {
     expect(await ann.cell(args)).toMatchObject({ exit: 1, stderr: expect.stringContaining("--leave-data") });
   }

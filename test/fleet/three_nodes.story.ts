@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import {
+  CALM,
   chosenNodes,
   CRASHING_SOURCE,
   helloSource,
@@ -17,7 +18,7 @@ let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode;
 let lost: ClusterNode, survivors: ClusterNode[];
 
 beforeAll(async () => {
-  const node = { network: PATIENT };
+  const node = { node: [CALM], network: PATIENT };
   cluster = await TestCluster.start({ ann: node, bob: node, cid: node });
   [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   for (const each of cluster.nodes) {

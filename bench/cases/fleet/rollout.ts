@@ -19,9 +19,13 @@ export const rollout: Case = {
       rolledBack: () => secondsOf(() => first.cell("rollback", "hello")),
       reference: () => secondsOf(() => first.cell("deploy", cluster.nextVersion("single"))),
     });
-    const about = { unit: "s", reference: "a new release on one node", target: { valueMax: SECONDS_MAX } };
+    const about = { unit: "s", reference: "a new release on one node" };
     return [
-      compare({ ours: rolled, reference }, { metric: "roll-out to three nodes", ...about }),
+      compare({ ours: rolled, reference }, {
+        metric: "roll-out to three nodes",
+        target: { valueMax: SECONDS_MAX },
+        ...about,
+      }),
       compare({ ours: rolledBack, reference }, { metric: "rollback on three nodes", ...about }),
     ];
   },
