@@ -94,7 +94,7 @@ story("no call is lost by a roll-out, a join, a move and a drain", async () => {
     await untilRunning(ann, ["ann:2", `${to}:2`]);
     expect(await cluster.node(to).call("hello", "greet")).toBe("two!");
     await cid.ok(["drain", "ann"]);
-    await untilRunning(ann, [`${to}:2`, `${to}:2`]);
+    await untilRunning(ann, ["bob:2", "dee:2"]);
   });
   expect(failures).toEqual([]);
 });
