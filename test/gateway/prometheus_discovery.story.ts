@@ -38,10 +38,15 @@ async function scrapeBothGateways(): Promise<void> {
 
   let up: string[] = [];
   await until(async () => {
-    const { stdout } = await runTool("promtool", ["query", "instant", "http://127.0.0.1:9090", "up == 1"], {
+    const { stdout } = await runTool("promtool", [
+      "query",
+      "instant",
+      "http://127.0.0.1:9090",
+      "max_over_time(up[5m]) == 1",
+    ], {
       within: inNetwork,
     });
-    up = (stdout.match(/(?<=^up\{).*(?=\})/gm) ?? []).sort();
+    up = (stdout.match(/(?<=^\{).*(?=\})/gm) ?? []).sort();
     return up.length === 4;
   }, () => `four targets to be up, not only [${up}]:\n${prometheus.stderr}`);
   expect(up).toEqual([

@@ -33,6 +33,8 @@ testWith(["go-clients"], "a trace leads from an HTTP client through the gateway 
   const env = {
     OTEL_EXPORTER_OTLP_ENDPOINT: `http://${reportsOf<{ address: string }>(collector)[0]!.address}`,
     OTEL_TRACES_SAMPLER_ARG: "0",
+    // A batch that is sent again would be counted twice.
+    OTEL_EXPORTER_OTLP_TIMEOUT: "120000",
   };
   // The agent passes these on to its workers.
   await using node = new ClusterNode("pi", { env });
