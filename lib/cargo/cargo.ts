@@ -13,7 +13,7 @@ import type { CargoCluster, KeptLoad, Load, PackageStore } from "./cargo_cluster
 /** The nodes that can share a key may hear of a record a little later than this one. So long they are asked again. */
 const SHARE_PAUSES_MS = [100 * MS, 400 * MS, 1 * SECOND];
 
-/** What `Cargo` works with. */
+/** The surroundings of `Cargo`. */
 export interface CargoOptions {
   readonly around: CargoCluster;
   readonly packages: PackageStore;

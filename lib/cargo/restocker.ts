@@ -8,7 +8,7 @@ const RETRY_MS_MIN = 1 * SECOND;
 const RETRY_MS_MAX = 1 * MINUTE;
 const PRUNE_MS = 10 * MINUTE;
 
-/** What a round does with each load. */
+/** The work of a round. */
 export interface Stock {
   kept(): readonly KeptLoad[];
   hold(load: KeptLoad): Promise<void>;

@@ -7,7 +7,7 @@ export const SEALED_FILE_BYTES_MAX = 1 * MIB;
 const name: Type = { kind: "string", maxLength: 128 };
 const bytes: Type = { kind: "bytes", maxLength: SEALED_FILE_BYTES_MAX };
 
-/** What the agents of two nodes ask each other about the packages and sealed settings of kept services. */
+/** The calls between two agents about the packages and sealed settings of kept services. */
 export interface CargoPeer {
   /** Fetches a release's package and settings from the calling node, and keeps them. `settings` is empty for none. For managers. */
   holdLoad(service: string, sha256: string, settings: string): Promise<void>;

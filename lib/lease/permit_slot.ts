@@ -9,7 +9,7 @@ export class FileSlot implements PermitSlot {
   constructor(private readonly service: string) {}
 
   /**
-   * What the agent before this one has left: the permit of a worker that runs, or a withdrawn one. Any other is dropped, since
+   * The permit that the agent before this one has left, if its worker runs or it was withdrawn. Any other is dropped, since
    * it may be of another boot, or a copy of a machine that still uses it.
    */
   inherit(): Permit | undefined {

@@ -10,7 +10,7 @@ const DRAIN_BEFORE_MS = 3 * SECOND;
 /** So long before the end it kills itself and its children. The kernel's timer would leave those. */
 const KILL_BEFORE_MS = 2 * LOOK_MS;
 
-/** What the worker of an `exactly-one` service gives to `obeyPermit`. */
+/** The worker of an `exactly-one` service, as `obeyPermit` needs it. */
 export interface PermitOptions {
   readonly service: string;
   readonly fence: number;
