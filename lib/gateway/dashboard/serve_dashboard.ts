@@ -73,10 +73,13 @@ export function serveDashboard({ routes, view, stopping }: Gateway, survey: Surv
 
   routes.get("/", () => pageFile(files, "index.html"));
   routes.get("/_cell/page/:name", (c) => pageFile(files, c.req.param("name")));
-  routes.get("/_cell/live", ({ env: { grant }, req }) => {
+  routes.get("/_cell/live", async ({ env: { grant }, req }) => {
     assertObserves(grant);
     // The body of an answer to HEAD is never read, and never cancelled.
     if (req.raw.method === "HEAD") return new Response();
+    // The last look may be seconds old. A look that fails is among the troubles.
+    await survey.lookHere().catch(() => {});
+    if (req.raw.signal.aborted) return new Response();
     return stream(grant, SECOND, () => live(grant));
   });
   routes.get("/_cell/logs", ({ env: { grant }, req }) => {

@@ -104,6 +104,7 @@ export class Survey {
         nowMs - atMs > (isWatched ? WATCHED_MS : everyMs) - WATCHED_MS / 2;
       if (isDue(hereAtMs, HERE_MS)) {
         hereAtMs = nowMs;
+        this.#here.onAsked(nowMs);
         this.lookHere().catch((error: unknown) => this.#here.onError(toCellError(error)));
       }
       for (const other of this.#reachable()) {
