@@ -94,9 +94,11 @@ function outcomeOf(answer: KeepAnswer, kept: KeptService, absent: readonly Absen
 function assertCurrent(release: number, kept: KeptService): void {
   const { name, undone } = kept;
   if (undone?.release === release) {
+    // The logs of a first release have gone with the service.
+    const log = kept.release === null ? "" : `\nIts log: cell logs ${undone.node}/${name}`;
     throw new OutcomeError(
       `${name}: release ${release} was undone on all nodes; ${survivorText(kept)}.\n` +
-        `It failed on ${undone.node}: ${undone.reason}\nIts log: cell logs ${undone.node}/${name}`,
+        `It failed on ${undone.node}: ${undone.reason}${log}`,
       EXIT.failed,
     );
   }

@@ -108,7 +108,7 @@ export class Cluster {
     return this.#changes.any;
   }
 
-  /** Who this node is. Makes its keys at the first need. */
+  /** The identity of this node. Makes its keys at the first need. */
   identity(): Promise<StoredIdentity> {
     return this.#identity.get();
   }

@@ -35,13 +35,10 @@ export {
   type Order,
   place,
   type Plan,
-  POLICY_BYTES_MAX,
   type Release,
-  type RosterNode,
   scoreOf,
-  type Sizing,
 } from "./core/mod.ts";
-export { Fleet, type HeardNote } from "./fleet.ts";
+export { Fleet } from "./fleet.ts";
 export { FleetEditor } from "./fleet_editor.ts";
 export { FleetService } from "./fleet_service.ts";
 export type { RuleCheck } from "./kept_scaling.ts";

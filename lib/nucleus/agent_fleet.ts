@@ -56,7 +56,7 @@ export class AgentFleet {
       log,
     });
     const flush = async () => await this.fleet.session?.file.flush();
-    const host = new KeptServices({ local, cargo, heldBack, flush });
+    const host = new KeptServices({ local, cargo, heldBack, flush, log });
     const sealKey = () => this.cargo.key.publicKey;
     const { scaled, catalog } = local.supervisor;
     const onWishes = (name?: string) => scaled.review(name);

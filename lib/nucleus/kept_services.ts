@@ -25,6 +25,7 @@ export interface KeptServicesOptions {
   readonly heldBack: Set<string>;
   /** Resolves when the records that led to an order are on the disk. */
   flush(): Promise<void>;
+  log(line: string): void;
 }
 
 /** Carries the fleet's orders out with this node's store and supervisor. A kept service is a deployed one with a mark. */
@@ -65,15 +66,23 @@ export class KeptServices implements FleetHost {
   }
 
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void {
-    this.#carryOut(service, order).then(() => done(undefined), (error) => done(toCellError(error).message));
+    this.#report(`${service}: release ${order.release.number}`, this.#carryOut(service, order), done);
   }
 
   remove(service: string, sparesByHand: boolean, done: (trouble: string | undefined) => void): void {
-    this.#remove(service, sparesByHand).then(() => done(undefined), (error) => done(toCellError(error).message));
+    this.#report(`${service}: its removal`, this.#remove(service, sparesByHand), done);
   }
 
   resume(service: string): void {
     if (this.options.heldBack.has(service) && !this.options.local.isEnding) this.#reload(service);
+  }
+
+  #report(what: string, work: Promise<void>, done: (trouble: string | undefined) => void): void {
+    work.then(() => done(undefined), (error) => {
+      const { message } = toCellError(error);
+      if (!this.options.local.isEnding) this.options.log(`warn: ${what} is put off on this node: ${message}`);
+      done(message);
+    });
   }
 
   async #carryOut(service: string, order: Order): Promise<void> {
@@ -116,6 +125,7 @@ export class KeptServices implements FleetHost {
       if (!isTried) store.promote(service, number);
       store.configure(service, settingsOf(order));
     });
+    this.options.log(`${service}: this node takes the cluster's release ${order.release.number}`);
     this.#reload(service);
   }
 
@@ -152,7 +162,12 @@ export class KeptServices implements FleetHost {
       const kept = releases.filter((release) => markOf(release) !== undefined);
       if (sparesByHand && kept.every(({ role }) => role === "candidate")) {
         for (const { number } of kept) store.abort(service, number, "the cluster has given it up");
-      } else if (releases.length > 0) store.remove(service);
+      } else if (releases.length > 0) {
+        store.remove(service);
+        this.options.log(
+          `${service}: ${sparesByHand ? "the cluster has no release of it" : "other nodes run it"}: it ends here`,
+        );
+      }
       this.#reload(service);
     });
     const isOver = () =>

@@ -12,14 +12,12 @@
 export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
 export type { FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
 export * from "./fleet_records.ts";
-export { type KeptReport, unfitOf } from "./kept_report.ts";
-export { type Candidate, place, scoreOf, type Sha256 } from "./placement.ts";
-export { MANAGERS_BYTES_MAX, MOVES_MAX, NOTE_BYTES_MAX, POLICY_BYTES_MAX, REPLICAS_MAX } from "./record_bodies.ts";
+export { type Candidate, place, scoreOf } from "./placement.ts";
+export { MANAGERS_BYTES_MAX, NOTE_BYTES_MAX, POLICY_BYTES_MAX, REPLICAS_MAX } from "./record_bodies.ts";
 export type { StoredEntry } from "./record_keeper.ts";
 export { LISTEN_MS_MAX } from "./record_spreader.ts";
-export { type FleetMember, obeys, type RosterNode, unfitness } from "./fleet_roster.ts";
-export { type Change, ServiceChanges, type Wish } from "./service_changes.ts";
+export { type FleetMember, obeys, type RosterNode } from "./fleet_roster.ts";
+export { type Change, ServiceChanges } from "./service_changes.ts";
 export type { Sizing } from "./service_edits.ts";
 export { type Plan, type Wishes, wishesOf } from "./service_plan.ts";
-export { isSameBody } from "./signed_record.ts";
 export type { FleetKeys, RecordWriter } from "./writer_book.ts";
