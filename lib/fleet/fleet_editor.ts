@@ -53,16 +53,17 @@ export class FleetEditor {
       const settings = await cargo.prepare(shipment, { env, current: current?.settings });
       this.#assertStill(session, service, current);
       const resized = changes.resize(service, sizingNow());
-      if (current?.package === sha256 && current.settings === settings) {
+      const code = core.records.table.get("code", service);
+      if (current?.package === sha256 && current.settings === settings && core.records.canTravel(code!)) {
         await session.commit(service, resized);
         return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured");
       }
-      const code = changes.release(
+      const next = changes.release(
         service,
         { package: sha256, species, settings },
         request.observeMs ?? OBSERVE_MS_DEFAULT,
       );
-      return await commitRelease(session, service, resized, code, current === undefined ? "created" : "swapping");
+      return await commitRelease(session, service, resized, next, current === undefined ? "created" : "swapping");
     });
   }
 

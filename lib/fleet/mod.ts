@@ -14,11 +14,11 @@
  * its replicas for `replace_after`. Nodes with data are chosen first.
  *
  * **A roll-out** (`core/waves.ts`) goes through the chosen nodes in waves of 1, 2, 4. Each node reads the holdings of the nodes
- * before it. One holding that says "failed" takes every node back to the release before. The writer then signs the outcome
- * into the code record, and later failures undo nothing.
+ * before it. One holding that says "failed" takes every node back to the release before. The writer or its deputy then signs the
+ * outcome into the code record (`core/authorship.ts`), and later failures undo nothing.
  *
  * **Invariants**, checked in the simulation:
- * - A node carries out a record only if the writer is among its managers. Otherwise it leaves the service as it is.
+ * - A node carries out a record only if its author and its signer are among its managers. Otherwise it leaves the service as it is.
  * - An instance ends as surplus only after every chosen node has reported its own as up.
  * - A node that starts runs no release before it has listened for newer records.
  * - A change is on the writer's disk before any node or the caller hears of it.

@@ -1,12 +1,14 @@
 import { MINUTE } from "../../base/mod.ts";
+import { Authorship } from "./authorship.ts";
+import { Downgrades } from "./downgrades.ts";
 import type { FleetHost, FleetLeases } from "./fleet_host.ts";
 import type { NodeOffer, RecordBody, Signed } from "./fleet_records.ts";
 import { type KeptReport, reportOf } from "./kept_report.ts";
 import type { Sha256 } from "./placement.ts";
 import { RecordKeeper, REFRESH_MS, type StoredEntry } from "./record_keeper.ts";
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
-import { deputyOf, type FleetMember, type RosterNode, rosterOf } from "./fleet_roster.ts";
-import { authorOf, type Plan, type PlanContext, planOf, wishesOf } from "./service_plan.ts";
+import { type FleetMember, type RosterNode, rosterOf } from "./fleet_roster.ts";
+import { type Plan, type PlanContext, planOf, wishesOf } from "./service_plan.ts";
 import { isSameBody } from "./signed_record.ts";
 import { Steward } from "./steward.ts";
 import type { FleetKeys } from "./writer_book.ts";
@@ -47,6 +49,8 @@ export class FleetCore {
   readonly records: RecordKeeper;
   readonly spreader: RecordSpreader;
   readonly #stewards = new Map<string, Steward>();
+  readonly #authorship: Authorship;
+  readonly #downgrades = new Downgrades();
   readonly #extras = new Map<string, ReadonlyMap<string, number>>();
   /** Services to look at, the longest waiting first. */
   readonly #due = new Set<string>();
@@ -60,8 +64,9 @@ export class FleetCore {
   constructor(private readonly options: FleetCoreOptions) {
     const { keys, wallMs, store } = options;
     this.#sweepAtMs = this.#startedAtMs = options.steadyMs();
-    const onChange = (record: Signed) => this.#onChange(record);
+    const onChange = (record: Signed, replaced?: Signed) => this.#onChange(record, replaced);
     const onWritten = (record: Signed) => this.spreader.tell(record);
+    this.#authorship = new Authorship(keys.self);
     this.records = new RecordKeeper({ keys, wallMs, store, onChange, onWritten }, options.stored);
     const hasOthers = options.hasJoined ||
       this.records.table.group("node", "").some(({ writer }) => writer !== keys.self);
@@ -81,12 +86,12 @@ export class FleetCore {
   get nextAtMs(): number {
     const isDue = this.#isAllDue || this.#due.size > 0;
     const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#stewardsAtMs;
-    return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, plansAtMs);
+    return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#downgrades.nextAtMs, plansAtMs);
   }
 
   /** All nodes, with this one. */
   get roster(): ReadonlyMap<string, RosterNode> {
-    return this.#roster ??= rosterOf(this.#members, this.records, this.#startedAtMs);
+    return this.#roster ??= rosterOf(this.#members, this.records, this.#startedAtMs, this.#downgrades.nodes);
   }
 
   get self(): RosterNode {
@@ -106,7 +111,9 @@ export class FleetCore {
   /** Undefined for a name without records. */
   plan(service: string): Plan | undefined {
     const wishes = wishesOf(service, this.records);
-    return wishes && planOf({ ...wishes, extras: this.#extras.get(service) }, this.context);
+    const { context } = this;
+    const silent = this.#stewards.get(service)?.watch.silentAt(context.nowMs);
+    return wishes && planOf({ ...wishes, extras: this.#extras.get(service), silent }, context);
   }
 
   /** A plan in words. */
@@ -166,6 +173,7 @@ export class FleetCore {
     const nowMs = this.options.steadyMs();
     this.spreader.tick();
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
+    if (this.#isAllDue || nowMs >= this.#downgrades.nextAtMs) this.#checkOffers(nowMs);
     if (this.spreader.isListening) return;
     if (this.#isAllDue) { for (const service of this.records.table.subjects) this.#due.add(service); }
     this.#isAllDue = false;
@@ -179,6 +187,7 @@ export class FleetCore {
 
   #step(service: string): void {
     const { host } = this.options;
+    this.#authorship.reclaim(service, this.context);
     const plan = this.plan(service);
     const local = host.view(service);
     if (plan === undefined) {
@@ -190,16 +199,14 @@ export class FleetCore {
     const holding = steward.step(plan, this.self, local);
     this.#stewardsAtMs = Math.min(this.#stewardsAtMs, steward.nextAtMs);
     if (holding !== undefined) this.#say(service, holding, holding.isHeld);
-    const verdict = steward.watch.verdict(plan);
-    this.#endorse(this.records.table.get("code", service)!, verdict);
-    this.#endorse(this.records.table.get("size", service)!, undefined);
+    this.#authorship.endorse(plan, steward.watch.verdict(plan), this.context);
   }
 
-  /** Signs the end of a roll-out, and the records of a removed writer, if that falls to this node. */
-  #endorse(record: Signed, verdict: RecordBody | undefined): void {
-    const { records } = this;
-    if (verdict === undefined && records.writers.get(record.writer)?.isVouched) return;
-    if (deputyOf(this.roster, authorOf(record, records)) === this.self.id) records.endorse(record, verdict);
+  /** Other nodes may have brought back an old offer of this node, and may have stopped renewing their own. */
+  #checkOffers(nowMs: number): void {
+    this.#offer();
+    const hasChanged = this.#downgrades.follow(this.#members, this.records.table, nowMs);
+    if (hasChanged) [this.#roster, this.#isAllDue] = [undefined, true];
   }
 
   /** Writes one of this node's own records, unless the others have it as it is. */
@@ -208,7 +215,9 @@ export class FleetCore {
     const { startedAtMs } = this.#members.find(({ id }) => id === keys.self)!;
     const said = this.records.table.get(body.kind, subject, keys.self);
     const isStale = said === undefined || (mustBeFresh && said.clock < Math.max(startedAtMs, wallMs() - REFRESH_MS));
-    if (isStale || !isSameBody(said.body, body)) this.records.write(subject, body, startedAtMs);
+    // Holdings from before the agent's start count for nothing, so a clock that was set back since then needs a restart.
+    const isMisdated = !isStale && startedAtMs <= wallMs() && this.records.isMisdated(said);
+    if (isStale || isMisdated || !isSameBody(said.body, body)) this.records.write(subject, body, startedAtMs);
   }
 
   #offer(): void {
@@ -217,8 +226,9 @@ export class FleetCore {
     this.#say("", { ...offer, kind: "node", isDrained }, true);
   }
 
-  #onChange(record: Signed): void {
+  #onChange(record: Signed, replaced: Signed | undefined): void {
     const { body: { kind }, subject } = record;
+    if (replaced !== undefined) this.#authorship.onReplaced(replaced, record);
     if (kind === "node") [this.#roster, this.#isAllDue] = [undefined, true];
     else if (kind !== "note") this.#due.add(subject);
     this.options.onRecord(record);

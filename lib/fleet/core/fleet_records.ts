@@ -110,6 +110,8 @@ export interface Holding {
   readonly size: VersionId;
   /** `restarts` of that record. */
   readonly restarts: number;
+  /** The replicas that placement gives the node, without the autoscaler's and without stand-ins. */
+  readonly share: number;
   readonly replicas: number;
   readonly up: number;
   /** Whether all its replicas answer, sleep or are stopped as asked, and nothing is being replaced. */
@@ -119,6 +121,8 @@ export interface Holding {
   readonly hasLease: boolean;
   readonly hasData: boolean;
   readonly isTakenOver: boolean;
+  /** Whether placement has chosen the node although a move had emptied it. Its data counts again then. */
+  readonly isBack: boolean;
   /** The node whose data this one started without; empty for none. */
   readonly emptyAfter: string;
   /** Since when the node has the service, by its own clock. */
@@ -146,13 +150,21 @@ export interface Note {
 /** The content of a record. */
 export type RecordBody = CodeRecord | SizeRecord | NodeOffer | Holding | Conflict | Note;
 
+/** A node that has written or signed a record. */
+export interface Author {
+  readonly id: string;
+  readonly name: string;
+}
+
 /** A record with its signature checked. */
 export interface Signed<Body extends RecordBody = RecordBody> {
   readonly subject: string;
   /** The hybrid clock: the writer's time in milliseconds since 1970, and above that of the record which it replaced. */
   readonly clock: number;
+  /** Of code and size: the node of the command. It stays when another node signs the record anew. */
+  readonly author: Author | undefined;
   readonly body: Body;
-  /** How often another node has signed it anew. */
+  /** How often it was signed anew. */
   readonly endorsements: number;
   /** The id of the node that signed it. */
   readonly writer: string;

@@ -1,5 +1,5 @@
 import { type Labels, unmetCondition, withBuiltInLabels } from "../../base/mod.ts";
-import type { NodeOffer } from "./fleet_records.ts";
+import type { Author, NodeOffer } from "./fleet_records.ts";
 import type { Candidate } from "./placement.ts";
 import type { RecordKeeper } from "./record_keeper.ts";
 
@@ -26,14 +26,15 @@ export interface RosterNode extends FleetMember, Candidate {
   readonly labels: Labels;
 }
 
-/** The author of a record, for `obeys`. */
-export type Author = Pick<FleetMember, "id" | "name">;
-
-/** All nodes by id. One that has an offer and is unknown to gossip is gone since `startedAtMs`, when this node began. */
+/**
+ * All nodes by id. One that has an offer and is unknown to gossip is gone since `startedAtMs`, when this node began. The
+ * offers of `downgraded` nodes do not count.
+ */
 export function rosterOf(
   members: readonly FleetMember[],
   records: RecordKeeper,
   startedAtMs: number,
+  downgraded: ReadonlySet<string>,
 ): Map<string, RosterNode> {
   const known = new Map(members.map((member) => [member.id, member]));
   for (const { writer: id } of records.table.group("node", "")) {
@@ -41,7 +42,7 @@ export function rosterOf(
     known.set(id, { id, name: records.nameOf(id), isLive: false, goneSinceMs: startedAtMs, startedAtMs: 0 });
   }
   return new Map([...known].map(([id, member]) => {
-    const offer = records.table.get("node", "", id)?.body;
+    const offer = downgraded.has(id) ? undefined : records.table.get("node", "", id)?.body;
     const { region = "", zone = "", capacity = 0, labels = {} } = offer ?? {};
     const all = withBuiltInLabels(labels, { node: member.name, region, zone });
     return [id, { ...member, offer, region, zone, capacity, labels: all }];
@@ -56,6 +57,11 @@ export function obeys({ id, offer }: RosterNode, author: Author): boolean {
     (managers.includes(author.name) && !NODE_ID_PATTERN.test(author.name));
 }
 
+/** Whether a node carries out records that these nodes have written and signed. */
+export function obeysAll(node: RosterNode, authors: readonly Author[]): boolean {
+  return authors.every((author) => obeys(node, author));
+}
+
 /** Why a node gets no replica of a service, in words that follow its name; undefined if it fits. */
 export function unfitness(node: RosterNode, where: readonly string[], authors: readonly Author[]): string | undefined {
   if (node.offer === undefined) return "runs a cell that is too old for kept services";
@@ -65,16 +71,4 @@ export function unfitness(node: RosterNode, where: readonly string[], authors: r
   if (node.capacity === 0) return "has capacity 0";
   const unmet = unmetCondition(where, node.labels);
   return unmet === undefined ? undefined : `does not meet ${unmet}`;
-}
-
-/**
- * The node that signs in the name of a record's author: to end its roll-out, or because the author was removed. It is the
- * author while that lives. Else it is the first live node that obeys the author and is obeyed by all nodes that do, so that
- * the signature changes nobody's obedience. Undefined where there is none.
- */
-export function deputyOf(roster: ReadonlyMap<string, RosterNode>, author: Author): string | undefined {
-  if (roster.get(author.id)?.isLive) return author.id;
-  const followers = [...roster.values()].filter((node) => node.id !== author.id && obeys(node, author));
-  const live = followers.filter(({ isLive }) => isLive).sort((one, other) => (one.id < other.id ? -1 : 1));
-  return live.find((deputy) => followers.every((node) => obeys(node, deputy)))?.id;
 }

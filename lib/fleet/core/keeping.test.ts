@@ -97,11 +97,14 @@ test("a node obeys its managers only: it gets no replica from others, and keeps 
   world.settle();
   expect(world.holders("other")).toEqual([ann, cid]);
   expect(() => cid.remove("hello")).toThrow("it runs on bob, where cid is not among the managers");
+  ann.crash();
   cid.commit("hello", [{ ...cid.core.plan("hello")!.size, isStopped: true, id: world.newId() }]);
-  world.run(30 * SECOND);
+  world.run(1 * MINUTE);
   expect(world.running("hello")).toEqual(["bob v1"]);
-  expect(ann.status("hello").problems).toEqual(["bob is skipped: it does not have cid among its managers"]);
+  expect(cid.status("hello").problems).toEqual(["bob is skipped: it does not have cid among its managers"]);
   expect(() => bob.resize("hello", { keep: 1 })).toThrow("not among this node's managers");
+  ann.start();
+  world.settle();
   ann.keep("hello", "v2");
   world.settle();
   expect(world.running("hello")).toEqual(["ann v2", "bob v2", "cid v2"]);
@@ -168,4 +171,29 @@ test("a calm cluster writes no record, and each node wakes a few times a minute"
   world.run(1 * MINUTE);
   expect(world.nodes[0]!.core.records.table.sums).toEqual(sums);
   expect(world.ticks - ticks).toBeLessThan(3 * 12);
+});
+
+test("a join takes no replica from a node with data that has several", () => {
+  const { world, holders: [ann] } = withHello({ nodes: 2, later: 1 }, { keep: 2 });
+  ann!.host.data.add("hello");
+  world.run(11 * SECOND);
+  world.nodes[1]!.start();
+  world.settle();
+  expect(world.running("hello")).toEqual(["ann v1", "ann v1"]);
+});
+
+test("the source of a move keeps the data that it writes once the service is back", () => {
+  const { world, holders: [source], others: [target] } = withHello({ nodes: 3, later: 1 }, { keep: 1 });
+  source!.move("hello", source!, target!);
+  world.settle();
+  world.expel(target!);
+  world.settle();
+  source!.host.data.add("hello");
+  world.run(11 * SECOND);
+  world.nodes[2]!.start();
+  world.settle();
+  expect(world.holders("hello")).toEqual([source!]);
+  source!.move("hello", source!, world.nodes[2]!, true);
+  world.settle();
+  expect(world.running("hello")).toEqual(["cid v1"]);
 });

@@ -26,8 +26,8 @@ type Standing = readonly [state: HolderState, reason?: string];
 /** Puts a plan and the nodes' reports into words. */
 export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext): KeptReport {
   const { service: name, size, shares, reports, releases } = plan;
-  const involved = [...context.roster.values()].filter(({ id, isLive }) =>
-    shares.has(id) || (isLive && reports.get(id)?.holding.isHeld)
+  const involved = [...context.roster.values()].filter(({ id, isLive, offer }) =>
+    shares.has(id) || (isLive && offer !== undefined && reports.get(id)?.holding.isHeld)
   );
   const holders = involved.map((node) => holderOf(node, plan, watch, context.nowMs)).sort(byNode);
   const isRollingOut = plan.trial !== undefined && watch.verdict(plan) === undefined;
@@ -57,7 +57,11 @@ export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext):
     holders.some(({ nodeId, state, wanted }) =>
       state === "leaving" || (state === "up" && reports.get(nodeId)!.holding.replicas > wanted)
     );
-  const service = { ...facts, problems: problemsOf(facts, plan), notes: notesOf(facts, plan) };
+  const service = {
+    ...facts,
+    problems: problemsOf(facts, plan),
+    notes: [...notesOf(facts, plan), ...orphanNotesOf(plan, context)],
+  };
   return { service, isSettled: !isComing && !isGoing };
 }
 
@@ -104,7 +108,8 @@ function standingOf(node: RosterNode, plan: Plan, watch: RolloutWatch, nowMs: nu
       : [attempt.state, attempt.reason];
   }
   if (!hasPassed(report, release) || report!.holding.size !== size.id) {
-    const isSilent = plan.trial === undefined ? isLate : watch.release.silent.has(node.id);
+    const isSilent = plan.silent?.has(node.id) ||
+      (plan.trial === undefined ? isLate : watch.release.silent.has(node.id));
     return isSilent ? ["skipped", SILENT] : ["waiting"];
   }
   const { restarts, isSettled, replicas } = report!.holding;
@@ -161,6 +166,16 @@ function notesOf({ undone, release, conflicts, holders }: Facts, { reports }: Pl
     ...empty.map(({ node, holding }) => `${node.name} started without the data on ${holding.emptyAfter}`),
     ...holders.filter(({ state }) => state === "leaving").map(({ node }) => `${node} ends when the others are up`),
     ...(takenOver.length === 0 ? [] : [`taken over from a deployment by hand on ${takenOver.join(", ")}`]),
+  ];
+}
+
+/** No node takes a record of a removed signer, and no deputy has signed it anew. */
+function orphanNotesOf({ service, code }: Plan, { records }: PlanContext): string[] {
+  const signers = (["code", "size"] as const).flatMap((kind) => records.table.get(kind, service)?.writer ?? []);
+  const removed = signers.find((id) => records.writers.get(id)?.isVouched !== true);
+  if (removed === undefined || code.releases.length === 0) return [];
+  return [
+    `${records.nameOf(removed)} has changed it and was removed: new nodes get it after a manager deploys it again`,
   ];
 }
 

@@ -155,3 +155,58 @@ test("a restart that has lost a conflict is not done again", () => {
   world.settle();
   expect(world.starts.map(({ node }) => node)).toEqual([ann!.name]);
 });
+
+test("a drain says so when it would wait for a missing node without end", () => {
+  const { world, holders: [drained, lost] } = withHello({ nodes: 4 }, { keep: 2, replaceAfterMs: Infinity });
+  lost!.crash();
+  world.run(20 * SECOND);
+  drained!.drain();
+  world.run(10 * SECOND);
+  expect(() => drained!.changes.assertMoving(["hello"])).toThrow(`${lost!.name} is missing, and is waited for`);
+});
+
+test("a node that was downgraded loses its replicas and is named, until it is upgraded again", () => {
+  const { world, holders: [old], others: [other] } = withHello({ nodes: 2 }, { keep: 1 });
+  const restartAs = (isOld: boolean): void => {
+    old!.crash();
+    world.run(1 * SECOND);
+    old!.traits = { isOld };
+    old!.start();
+    world.run(30 * SECOND);
+  };
+  restartAs(true);
+  expect(world.holders("hello")).toEqual([other!]);
+  expect(other!.status("hello")).toMatchObject({
+    problems: [],
+    unfit: [{ node: old!.name, reason: "runs a cell that is too old for kept services" }],
+  });
+  restartAs(false);
+  expect(world.holders("hello")).toEqual([old!]);
+});
+
+test("another node runs the replicas of a chosen node that stays silent, until it answers", () => {
+  const { world, holders: [chosen], others: [other] } = withHello({ nodes: 2 }, { keep: 1 });
+  other!.remove("hello");
+  world.settle();
+  chosen!.isMute = true;
+  other!.keep("hello", "v2");
+  world.run(70 * SECOND);
+  expect(world.running("hello")).toEqual([`${other!.name} v2`]);
+  expect(other!.status("hello").problems).toEqual([`${chosen!.name} is skipped: it has said nothing for 60 s`]);
+  chosen!.isMute = false;
+  world.settle();
+  expect(world.running("hello")).toEqual([`${chosen!.name} v2`]);
+});
+
+test("a node whose clock was hours ahead is heard again once the clock is right, and stays drained", () => {
+  const { world, holders: [ann, bob] } = withHello({ nodes: 2 }, { keep: "every-node" });
+  const { core: { records, self }, gossip, id } = bob!;
+  const aheadMs = gossip.machine.clock.nowMs + 120 * MINUTE;
+  records.write("", { ...self.offer!, isDrained: true }, aheadMs);
+  records.write("hello", records.table.get("holding", "hello", id)!.body, aheadMs);
+  world.run(1 * SECOND);
+  bob!.crash();
+  bob!.start();
+  world.settle();
+  expect([ann!.core.roster.get(id)!.offer!.isDrained, world.running("hello")]).toEqual([true, ["ann v1"]]);
+});

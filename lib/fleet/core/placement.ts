@@ -17,7 +17,7 @@ export type Sha256 = (text: string) => Uint8Array;
 export interface PlacementRules {
   readonly service: string;
   readonly spread: Spread;
-  /** Nodes that get replicas before all others, in this order. One with 0 has the lowest score instead. */
+  /** Nodes that get replicas before all others, in this order. An entry with 0 gives its node the lowest score. */
   readonly pins: readonly Move[];
 }
 
@@ -50,7 +50,7 @@ export function place(rules: PlacementRules, nodes: readonly Candidate[], count:
     if (rules.spread !== "node") seat.zone.count++;
   };
   for (const { node, replicas } of rules.pins) {
-    const seat = avoided.has(node) ? undefined : seats.find((one) => one.node.id === node);
+    const seat = seats.find((one) => one.node.id === node);
     while (seat !== undefined && seat.count < replicas && chosen.length < count) give(seat);
   }
   while (chosen.length < count && seats.length > 0) {

@@ -15,10 +15,10 @@ import type {
 /** Releases that a service remembers, beside one that is on trial. */
 export const RELEASES_KEPT = 5;
 /** The bounds below let the longest record of each kind fit into a broadcast. */
-export const MOVES_MAX = 12;
+export const MOVES_MAX = 9;
 export const POLICY_BYTES_MAX = 200;
 export const NOTE_BYTES_MAX = 200;
-export const FAILURE_BYTES_MAX = 160;
+export const FAILURE_BYTES_MAX = 95;
 export const REASON_BYTES_MAX = 560;
 export const MANAGERS_BYTES_MAX = 360;
 /** Replicas of one service in the whole cluster. */
@@ -29,8 +29,11 @@ const LIST_MAX = 255;
 const NONE_16 = 0xffff;
 const NONE_32 = 0xffff_ffff;
 
-/** The position in each list is the number on the wire. A later phase sorts after an earlier one, and so replaces it. */
-const PHASES = ["rolling", "done", "undone", "removed"] as const;
+/**
+ * The position in each list is the number on the wire. A later phase of one version replaces an earlier one. "done" replaces
+ * "undone", because a node that was cut off may fail on a release long after the others have finished it.
+ */
+const PHASES = ["rolling", "undone", "done", "removed"] as const;
 const SPREADS: readonly Spread[] = ["node", "zone", "region"];
 const MODES = ["number", "every-node", "exactly-one"] as const;
 const ATTEMPTS = ["none", "starting", "standby", "skipped", "failed"] as const;
@@ -153,12 +156,12 @@ function readOffer(reader: ByteReader): NodeOffer {
   return { kind: "node", ...place, capacity, ...flags, labels, managers, sealKey: readBytes(reader, 32) };
 }
 
-const HOLDING_FLAGS = ["isHeld", "isSettled", "isLeaving", "hasLease", "hasData", "isTakenOver"] as const;
+const HOLDING_FLAGS = ["isHeld", "isSettled", "isLeaving", "hasLease", "hasData", "isTakenOver", "isBack"] as const;
 
 function writeHolding(writer: ByteWriter, holding: Holding): void {
   const { attempt } = holding;
   writer.uint8(bitsOf(HOLDING_FLAGS.map((flag) => holding[flag]))).hex(holding.release).uint32(holding.number);
-  writer.hex(holding.size).uint32(holding.restarts).uint16(holding.replicas).uint16(holding.up);
+  writer.hex(holding.size).uint32(holding.restarts).uint16(holding.share).uint16(holding.replicas).uint16(holding.up);
   writer.uint48(holding.sinceMs).ascii(holding.emptyAfter).uint8(ATTEMPTS.indexOf(attempt?.state ?? "none"));
   if (attempt !== undefined) writeText(writer.hex(attempt.release), attempt.reason, REASON_BYTES_MAX);
 }
@@ -171,6 +174,7 @@ function readHolding(reader: ByteReader): Holding {
     number: reader.uint32("its number"),
     size: reader.hex(8, "the size"),
     restarts: reader.uint32("the restarts"),
+    share: reader.uint16("the share"),
     replicas: reader.uint16("the replicas"),
     up: reader.uint16("the instances"),
     sinceMs: reader.uint48("the beginning"),

@@ -105,10 +105,11 @@ function differences(reader: ByteReader, { records: { table }, isListening, look
   return writer.finish();
 }
 
-/** The certificates of the writers, then the records. */
-function writeBatch(writer: ByteWriter, batch: readonly Signed[], { writers }: RecordKeeper): ByteWriter {
+/** The certificates of the writers, then the records. The other node would refuse the rest in every exchange anew. */
+function writeBatch(writer: ByteWriter, asked: readonly Signed[], records: RecordKeeper): ByteWriter {
+  const batch = asked.filter((record) => records.canTravel(record));
   const certificates = [...new Set(batch.map((record) => record.writer))]
-    .flatMap((node) => writers.get(node) ?? []);
+    .flatMap((node) => records.writers.get(node) ?? []);
   writer.uint32(certificates.length);
   for (const { id, certificate } of certificates) writer.hex(id).block(certificate);
   writer.uint32(batch.length);

@@ -27,7 +27,7 @@ class Bench {
     name: string,
     { stored = [] as StoredEntry[], aheadMs = 0, isKnown = (_: string): boolean => true } = {},
   ): RecordKeeper {
-    const keys = this.authority.keysOf(Buffer.from(name.padEnd(16)).toString("hex"), name, isKnown);
+    const keys = this.authority.keysOf(Buffer.from(name.padEnd(16).slice(0, 16)).toString("hex"), name, isKnown);
     const hands = { store: (entry: StoredEntry) => stored.push(entry), onChange() {}, onWritten() {} };
     return new RecordKeeper({ keys, wallMs: () => this.nowMs + aheadMs, ...hands }, [...stored]);
   }
@@ -55,8 +55,8 @@ function exchange(caller: RecordKeeper, other: RecordKeeper): number {
 }
 
 test("the longest record of each kind fits into a broadcast", () => {
-  const ann = new Bench().keeper("ann");
   const [name, release] = ["n".repeat(63), SAMPLE_CODE.releases[0]!];
+  const ann = new Bench().keeper(name);
   const failure = { node: name, reason: "é".repeat(1000) };
   const labels = Object.fromEntries(Array.from({ length: 16 }, (_, index) => [`key-${index + 10}`, "v".repeat(9)]));
   const bodies: RecordBody[] = [
@@ -230,4 +230,17 @@ test("one writer cannot fill a node's memory", () => {
   for (let index = 0; index < WRITER_RECORDS_MAX; index++) bob.table.put({ ...note, subject: `s${index}` });
   expect(bob.take(note.bytes)).toBe("surplus");
   expect(bob.take(ann.draft("s1", { kind: "note", bytes: Uint8Array.of(1) }).bytes)).toMatchObject({ subject: "s1" });
+});
+
+test("a record from a clock that was hours ahead gives way to the next one, also when the file is read later", () => {
+  const bench = new Bench();
+  const stored: StoredEntry[] = [];
+  const ann = bench.keeper("ann", { stored });
+  ann.write("hello", SAMPLE_SIZE, bench.nowMs + 120 * MINUTE);
+  expect(written(ann, { ...SAMPLE_SIZE, keep: 7 }).clock).toBe(bench.nowMs);
+  bench.nowMs += 180 * MINUTE;
+  expect([ann, bench.keeper("ann", { stored })].map(({ table }) => table.get("size", "hello")!.body.keep)).toEqual([
+    7,
+    7,
+  ]);
 });

@@ -6,6 +6,7 @@ import { RecordTable } from "./record_table.ts";
 import {
   compareRecords,
   type Draft,
+  hasAuthor,
   isPersonal,
   isSigned,
   readRecord,
@@ -23,6 +24,8 @@ export const REFRESH_MS = 30 * DAY;
 const GIVEN_UP_KEPT_MS = 1 * DAY;
 /** As much as the clocks of two members may differ. A record from further ahead would win against every honest change. */
 export const FUTURE_MS_MAX = 10 * MINUTE;
+/** No member takes a record from this far ahead of another member's clock: it was written while a clock was wrong. */
+const MISDATED_MS = 2 * FUTURE_MS_MAX;
 /** Records of one writer: several for each of the most services that a cluster keeps. */
 export const WRITER_RECORDS_MAX = 10_000;
 
@@ -37,8 +40,8 @@ export interface RecordKeeperOptions {
   readonly keys: FleetKeys;
   wallMs(): number;
   store(entry: StoredEntry): void;
-  /** A record has come or gone. */
-  onChange(record: Signed): void;
+  /** A record has come or gone. `replaced` is the one that had its key. */
+  onChange(record: Signed, replaced?: Signed): void;
   /** This node has written a record. */
   onWritten(record: Signed): void;
 }
@@ -58,7 +61,10 @@ export class RecordKeeper {
     for (const { kind, bytes } of stored) {
       if (kind === "certificate") this.writers.restore(bytes);
       const record = kind === "record" ? ifWellFormed(() => readRecord(bytes)) : undefined;
-      if (record !== undefined && this.#isNews(record)) this.table.put(record);
+      if (record === undefined) continue;
+      // The clock steps back this far only where a record has replaced a misdated one.
+      const isRedated = (this.#held(record)?.clock ?? 0) - record.clock > MISDATED_MS - FUTURE_MS_MAX;
+      if (isRedated || this.#isNews(record)) this.table.put(record);
     }
   }
 
@@ -70,6 +76,16 @@ export class RecordKeeper {
 
   nameOf(node: string): string {
     return this.writers.get(node)?.name ?? node.slice(0, 8);
+  }
+
+  /** Whether a record is so far ahead that no member takes it. Any record with a sound clock replaces it. */
+  isMisdated({ clock }: Signed): boolean {
+    return clock > this.options.wallMs() + MISDATED_MS;
+  }
+
+  /** Whether a node that lacks a record would take it. */
+  canTravel(record: Signed): boolean {
+    return this.writers.get(record.writer)?.isVouched === true && !this.isMisdated(record);
   }
 
   /** Checks a record from another node, and keeps it if it is news. The caller counts a refusal. */
@@ -96,8 +112,10 @@ export class RecordKeeper {
   draft<Body extends RecordBody>(subject: string, body: Body, clockMin = 0): Signed<Body> {
     const { keys, wallMs } = this.options;
     const before = this.table.get(body.kind, subject, keys.self);
-    const clock = Math.max(Math.floor(wallMs()), (before?.clock ?? 0) + 1, Math.ceil(clockMin));
-    return this.#sign({ subject, clock, body, endorsements: 0, writer: keys.self });
+    const next = before === undefined || this.isMisdated(before) ? 0 : before.clock + 1;
+    const clock = Math.max(Math.floor(wallMs()), next, Math.ceil(clockMin));
+    const author = hasAuthor(body.kind) ? { id: keys.self, name: this.nameOf(keys.self) } : undefined;
+    return this.#sign({ subject, clock, author, body, endorsements: 0, writer: keys.self });
   }
 
   /** Makes a record of this node count, unless a later one has come since it was drafted. */
@@ -113,7 +131,7 @@ export class RecordKeeper {
     this.publish(this.draft(subject, body, clockMin));
   }
 
-  /** Signs a version anew, as it is or in a later phase. Its clock stays, so it wins against no other version. */
+  /** Signs a version anew, as it is or in a later phase. Its author and clock stay, so it wins against no other version. */
   endorse(record: Signed, body: RecordBody = record.body): void {
     const endorsements = Math.min(record.endorsements + 1, 255);
     this.publish(this.#sign({ ...record, body, endorsements, writer: this.options.keys.self }));
@@ -141,9 +159,10 @@ export class RecordKeeper {
   }
 
   #put(record: Signed): void {
+    const replaced = this.#held(record);
     this.table.put(record);
     if (record.body.kind !== "note") this.options.store({ kind: "record", bytes: record.bytes });
-    this.options.onChange(record);
+    this.options.onChange(record, replaced);
   }
 
   #held({ body, subject, writer }: Signed): Signed | undefined {
@@ -152,7 +171,8 @@ export class RecordKeeper {
 
   #isNews(record: Signed): boolean {
     const held = this.#held(record);
-    return held === undefined || compareRecords(record, held) > 0;
+    if (held === undefined || compareRecords(record, held) > 0) return true;
+    return this.isMisdated(held) && record.clock <= this.options.wallMs() + FUTURE_MS_MAX;
   }
 
   #hasExpired({ body, clock }: Signed): boolean {

@@ -1,12 +1,15 @@
 import type { CodeRecord } from "./fleet_records.ts";
 import { RELEASES_KEPT } from "./record_bodies.ts";
-import { attemptOf, hasPassed, type Plan, type Report } from "./service_plan.ts";
+import { attemptOf, hasPassed, isHeard, type Plan, type Report } from "./service_plan.ts";
 import { type Headway, SILENCE_MS_MAX, Waves } from "./waves.ts";
 
 /** Follows how far the changes of one service have come on the chosen nodes: a release on trial, a restart, any other. */
 export class RolloutWatch {
   readonly release = new Waves();
   readonly restart = new Waves();
+  /** Since when each live node that was chosen has not taken the service up. */
+  readonly #unheard = new Map<string, number>();
+  #unheardAtMs = Infinity;
   #change = "";
   #changedAtMs = 0;
   /** When the last release was on trial. */
@@ -14,7 +17,7 @@ export class RolloutWatch {
 
   /** When time alone changes the result of `follow`. */
   get nextAtMs(): number {
-    return Math.min(this.release.nextAtMs, this.restart.nextAtMs);
+    return Math.min(this.release.nextAtMs, this.restart.nextAtMs, this.#unheardAtMs);
   }
 
   follow(plan: Plan, nowMs: number): void {
@@ -30,6 +33,12 @@ export class RolloutWatch {
     this.release.follow(trial?.id ?? "", trial === undefined ? [] : live, ofRelease, nowMs);
     const ofRestart = (node: string): Headway => restartHeadway(reports.get(node), size.restarts);
     this.restart.follow(String(size.restarts), size.restarts === 0 ? [] : live, ofRestart, nowMs);
+    this.#followUnheard(plan, nowMs);
+  }
+
+  /** The nodes whose replicas other nodes have to run, because they do not answer to being chosen. */
+  silentAt(nowMs: number): Set<string> {
+    return new Set([...this.#unheard].filter(([, sinceMs]) => nowMs >= sinceMs + SILENCE_MS_MAX).map(([node]) => node));
   }
 
   /** When a node that has said nothing of the last change counts as silent. */
@@ -51,6 +60,19 @@ export class RolloutWatch {
     // A release that every node has skipped has proved nothing.
     const isProved = this.release.isOver && [...shares.keys()].some((node) => hasPassed(reports.get(node), trial));
     return isProved ? { ...code, phase: "done", releases: code.releases.slice(0, RELEASES_KEPT) } : undefined;
+  }
+
+  /** A silent node stays so when it is chosen no longer. Else a silent stand-in would be chosen again and again. */
+  #followUnheard({ live, candidates, reports, silent }: Plan, nowMs: number): void {
+    for (const node of live) if (!this.#unheard.has(node)) this.#unheard.set(node, nowMs);
+    this.#unheardAtMs = Infinity;
+    for (const [node, sinceMs] of this.#unheard) {
+      const isAwaited = silent?.has(node)
+        ? candidates.some(({ id, isLive }) => id === node && isLive)
+        : live.includes(node);
+      if (!isAwaited || isHeard(reports.get(node))) this.#unheard.delete(node);
+      else if (!silent?.has(node)) this.#unheardAtMs = Math.min(this.#unheardAtMs, sinceMs + SILENCE_MS_MAX);
+    }
   }
 }
 

@@ -2,12 +2,14 @@ import type { UnfitNode } from "../../agent_api/mod.ts";
 import { CellError, didYouMean } from "../../base/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import type { CodeRecord, NodeOffer, Release, SizeRecord, VersionId } from "./fleet_records.ts";
+import { holdersOf } from "./authorship.ts";
 import { unfitOf } from "./kept_report.ts";
 import { MOVES_MAX } from "./record_bodies.ts";
-import { obeys, type RosterNode, unfitness } from "./fleet_roster.ts";
+import { obeys, obeysAll, unfitness } from "./fleet_roster.ts";
 import { DEFAULT_SIZING, movesAfter, nextCode, nextSize, removedCode, type Sizing } from "./service_edits.ts";
 import { type Plan, planOf, wishesOf } from "./service_plan.ts";
 import { isSameBody } from "./signed_record.ts";
+import { SILENCE_MS_MAX } from "./waves.ts";
 
 /** Services that one cluster keeps. */
 export const KEPT_SERVICES_MAX = 1000;
@@ -66,13 +68,14 @@ export class ServiceChanges {
     if (unfit.length === context.roster.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
   }
 
-  /** No record if the settings are as they were. */
+  /** No record if the settings are as they were, and their record reaches all nodes. */
   resize(service: string, sizing: Sizing): Change {
     this.#assertObeyed(service);
-    const before = this.core.records.table.get("size", service)?.body;
-    const isSame = before !== undefined && this.current(service) !== undefined &&
-      isSameBody(before, { ...before, ...sizing });
-    return isSame ? [] : [nextSize(before, sizing, this.newId())];
+    const { records } = this.core;
+    const before = records.table.get("size", service);
+    const isSame = before !== undefined && records.canTravel(before) && this.current(service) !== undefined &&
+      isSameBody(before.body, { ...before.body, ...sizing });
+    return isSame ? [] : [nextSize(before?.body, sizing, this.newId())];
   }
 
   /** A release that rolls out in waves. It takes the place of one that is still on trial. */
@@ -152,7 +155,10 @@ export class ServiceChanges {
     this.#assertDrainable(services);
     for (const service of services) {
       const { service: { holders, problems }, isSettled } = this.core.report(this.core.plan(service)!);
-      if (!isSettled || holders.every(({ state }) => state !== "skipped" && state !== "failed")) continue;
+      const isStuck = holders.some(({ state, replacedInMs }) =>
+        state === "missing" ? (replacedInMs ?? Infinity) > SILENCE_MS_MAX : state === "skipped" || state === "failed"
+      );
+      if (!isSettled || !isStuck) continue;
       const advice = "It goes on here until the others are up. cell drain --undo ends the drain";
       throw refusal(`draining ${this.core.self.name}: ${service}: ${problems.join("; ")}. ${advice}`);
     }
@@ -187,14 +193,12 @@ export class ServiceChanges {
     return nextCode(this.core.records.table.get("code", service)?.body, { ...release, observeMs, history });
   }
 
-  /** A record of this node would make the holders that do not obey it stand still, so it is not written. */
+  /** A record of this node would make the holders that do not obey it stand still, also those that are cut off now. */
   #assertObeyed(service: string): void {
-    const { roster, records, self } = this.core;
-    const wishes = wishesOf(service, records);
-    const isLost = (node: RosterNode | undefined): node is RosterNode =>
-      node !== undefined && !obeys(node, self) && wishes?.authors.every((author) => obeys(node, author)) === true;
-    const names = records.table.group("holding", service).filter(({ body }) => body.isHeld)
-      .map(({ writer }) => roster.get(writer)).filter(isLost).filter(({ isLive }) => isLive).map(({ name }) => name);
+    const { context, records, self } = this.core;
+    const authors = wishesOf(service, records)?.authors ?? [];
+    const names = holdersOf(service, context).map(({ node }) => node)
+      .filter((node) => !obeys(node, self) && obeysAll(node, authors)).map(({ name }) => name);
     if (names.length === 0) return;
     throw new CellError(
       "PERMISSION_DENIED",

@@ -1,7 +1,7 @@
-import type { CodeRecord, Holding, Move, Release, Signed, SizeRecord } from "./fleet_records.ts";
+import type { Author, CodeRecord, Holding, Move, Release, Signed, SizeRecord } from "./fleet_records.ts";
 import { place, type Sha256 } from "./placement.ts";
 import type { RecordKeeper } from "./record_keeper.ts";
-import { type Author, type RosterNode, unfitness } from "./fleet_roster.ts";
+import { type RosterNode, unfitness } from "./fleet_roster.ts";
 
 /** Everything that plans are made from. */
 export interface PlanContext {
@@ -25,10 +25,12 @@ export interface Wishes {
   readonly service: string;
   readonly code: CodeRecord;
   readonly size: SizeRecord;
-  /** The writers of the two records. A node has to obey both. */
+  /** The nodes that have written or signed the two records. A node has to obey all. */
   readonly authors: readonly Author[];
   /** The autoscaler's replicas by node, on top of a number in `size.keep`. */
   readonly extras?: ReadonlyMap<string, number> | undefined;
+  /** Live nodes that have not answered to being chosen. */
+  readonly silent?: ReadonlySet<string> | undefined;
 }
 
 /** Where a service shall run, and which release. Nodes with the same records and members make the same plan. */
@@ -41,7 +43,7 @@ export interface Plan extends Wishes {
   readonly ownShares: ReadonlyMap<string, number>;
   /** Replicas in the whole cluster. */
   readonly wanted: number;
-  /** Chosen nodes that run nothing and cannot start. They go on trying, and other nodes run their replicas meanwhile. */
+  /** Chosen nodes that run nothing, and cannot start or are silent. They go on trying, and other nodes run their replicas meanwhile. */
   readonly stranded: readonly string[];
   /** The chosen nodes that live, in the order of placement. */
   readonly live: readonly string[];
@@ -62,12 +64,13 @@ export interface Plan extends Wishes {
 export function wishesOf(service: string, records: RecordKeeper): Wishes | undefined {
   const [code, size] = [records.table.get("code", service), records.table.get("size", service)];
   if (code === undefined || size === undefined) return undefined;
-  return { service, code: code.body, size: size.body, authors: [authorOf(code, records), authorOf(size, records)] };
+  return { service, code: code.body, size: size.body, authors: [code, size].flatMap((one) => authorsOf(one, records)) };
 }
 
-/** The writer of a record. */
-export function authorOf({ writer }: Signed, records: RecordKeeper): Author {
-  return { id: writer, name: records.nameOf(writer) };
+/** The signer of a record, then its author if that is another node. Only the signer vouches for the author's name. */
+export function authorsOf({ writer, author }: Signed, records: RecordKeeper): Author[] {
+  const signer = { id: writer, name: records.nameOf(writer) };
+  return author === undefined || author.id === writer ? [signer] : [signer, author];
 }
 
 /** Places a service. */
@@ -93,6 +96,10 @@ export function planOf(wishes: Wishes, context: PlanContext): Plan {
   }
   const shares = new Map(ownShares);
   const unable = [...reports.values()].filter((report) => isStranded(report, releases[0])).map(({ node }) => node.id);
+  for (const id of wishes.silent ?? []) {
+    const report = reports.get(id);
+    if (!isHeard(report) && !report?.holding.hasData) unable.push(id);
+  }
   const able = unable.length === 0 ? [] : candidates.filter(({ id }) => !unable.includes(id));
   const stranded = able.length === 0 ? [] : unable.filter((id) => ownShares.has(id));
   for (const [node, count] of stranded.length === 0 ? [] : among(able)) {
@@ -113,6 +120,11 @@ export function planOf(wishes: Wishes, context: PlanContext): Plan {
 /** A node's part of a cluster-wide bound, such as `--min`. It is shared out like the replicas. */
 export function partOf({ service, size, pins, candidates }: Plan, count: number, node: string, sha256: Sha256): number {
   return place({ service, spread: size.spread, pins }, candidates, count, sha256).filter((id) => id === node).length;
+}
+
+/** Whether a node has taken the service up in its present life. */
+export function isHeard(report: Report | undefined): boolean {
+  return report?.isFresh === true && report.holding.isHeld;
 }
 
 /** Whether a node runs a release, and it has proved itself there. */
@@ -168,14 +180,25 @@ function isStranded(report: Report, release: Release | undefined): boolean {
   return up === 0 && !isSettled && !hasData;
 }
 
-/** Moves come first, then nodes with data, the oldest data first, then the node that has the lease. */
+/**
+ * Moves come first, then nodes with data, the oldest data first, then the node that has the lease. Each gets one replica
+ * before a node with data gets the rest of its share. The source of a move counts only once it is back, and then last.
+ */
 function pinsOf({ moves }: SizeRecord, reports: ReadonlyMap<string, Report>): Move[] {
+  const isSource = (id: string): boolean => moves.some(({ node, replicas }) => node === id && replicas === 0);
   const settled = [...reports.values()]
+    .filter(({ node, holding }) => holding.isBack || !isSource(node.id))
     .filter(({ holding, isFresh }) => holding.isHeld && (holding.hasData || (holding.hasLease && isFresh)))
     .sort(({ holding: one, node: first }, { holding: other, node: second }) =>
-      Number(other.hasData) - Number(one.hasData) || one.sinceMs - other.sinceMs || (first.id < second.id ? -1 : 1)
+      Number(one.isBack) - Number(other.isBack) || Number(other.hasData) - Number(one.hasData) ||
+      one.sinceMs - other.sinceMs || (first.id < second.id ? -1 : 1)
     );
-  return [...moves, ...settled.map(({ node }) => ({ node: node.id, replicas: 1 }))];
+  const withMore = settled.filter(({ holding }) => holding.hasData && holding.share > 1);
+  return [
+    ...moves,
+    ...settled.map(({ node }) => ({ node: node.id, replicas: 1 })),
+    ...withMore.map(({ node, holding }) => ({ node: node.id, replicas: holding.share })),
+  ];
 }
 
 function sharesOf(

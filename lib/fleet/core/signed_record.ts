@@ -12,6 +12,7 @@ const WRITER_BYTES = 16;
 const TAIL_BYTES = 1 + WRITER_BYTES + SIGNATURE_BYTES;
 /** The longest name of a service. */
 export const SUBJECT_BYTES_MAX = 63;
+const NAME_BYTES_MAX = 63;
 const SERVICE_PATTERN = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 /** The position is the number on the wire. */
 const KINDS = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"] as const;
@@ -22,12 +23,15 @@ const LABEL = new TextEncoder().encode("cell fleet record 1\0");
 export type Draft<Body extends RecordBody = RecordBody> = Omit<Signed<Body>, "bytes">;
 
 /**
- * The bytes of a record: format (1), kind (1), subject (1 + n), clock (6), body, endorsements (1), writer (16), signature
- * (64). The body stands before the writer, so that a later phase of one version sorts last whichever node signs it.
+ * The bytes of a record: format (1), kind (1), subject (1 + n), clock (6), author (16, 1 + n), body, endorsements (1), writer
+ * (16), signature (64). The body stands before the writer, so that a later phase of one version sorts last whichever node
+ * signs it.
  */
 export function signRecord(draft: Draft, sign: (bytes: Uint8Array) => Uint8Array): Uint8Array {
   const writer = new ByteWriter(256).uint8(FORMAT).uint8(KINDS.indexOf(draft.body.kind));
-  writeBody(writer.ascii(draft.subject).uint48(draft.clock), draft.body);
+  writer.ascii(draft.subject).uint48(draft.clock);
+  if (draft.author !== undefined) writer.hex(draft.author.id).ascii(draft.author.name);
+  writeBody(writer, draft.body);
   const content = writer.uint8(draft.endorsements).hex(draft.writer).finish();
   return new ByteWriter(content.length + SIGNATURE_BYTES).raw(content).raw(sign(labelled(content))).finish();
 }
@@ -43,10 +47,13 @@ export function readRecord(bytes: Uint8Array): Signed {
     throw new MalformedError("the subject of a record is no name of a service");
   }
   const clock = reader.uint48("the clock");
+  const author = hasAuthor(kind)
+    ? { id: reader.hex(WRITER_BYTES, "the author"), name: reader.ascii(NAME_BYTES_MAX, "its name") }
+    : undefined;
   const body = readBody(reader, kind);
   const tail = new ByteReader(bytes.subarray(-TAIL_BYTES));
   const endorsements = tail.uint8("the endorsements");
-  return { subject, clock, body, endorsements, writer: tail.hex(WRITER_BYTES, "the writer"), bytes };
+  return { subject, clock, author, body, endorsements, writer: tail.hex(WRITER_BYTES, "the writer"), bytes };
 }
 
 /** Whether `verify`, which has the writer's key, accepts the signature. */
@@ -65,6 +72,11 @@ export function isSameBody(one: RecordBody, other: RecordBody): boolean {
 /** Whether only the writer may replace a record of this kind: each node has its own. */
 export function isPersonal(kind: RecordBody["kind"]): boolean {
   return kind === "node" || kind === "holding" || kind === "note";
+}
+
+/** Whether records of this kind come from commands, so that nodes obey or refuse them. */
+export function hasAuthor(kind: RecordBody["kind"]): kind is "code" | "size" {
+  return kind === "code" || kind === "size";
 }
 
 /** Records with one key replace each other. */

@@ -27,6 +27,7 @@ const NOTHING: Holding = {
   attempt: undefined,
   size: NO_VERSION,
   restarts: 0,
+  share: 0,
   replicas: 0,
   up: 0,
   isSettled: false,
@@ -34,6 +35,7 @@ const NOTHING: Holding = {
   hasLease: false,
   hasData: false,
   isTakenOver: false,
+  isBack: false,
   emptyAfter: "",
   sinceMs: 0,
 };
@@ -231,6 +233,9 @@ export class Steward {
       release,
       number: local?.number ?? 0,
       attempt: plan.failure === undefined ? told.attempt ?? failure : failure ?? told.attempt,
+      share: plan.ownShares.get(self.id) ?? 0,
+      isBack: plan.ownShares.has(self.id) &&
+        plan.size.moves.some((move) => move.node === self.id && move.replicas === 0),
       replicas: local?.replicas ?? 0,
       up: local?.up ?? 0,
       isSettled: local !== undefined && local.isUp && local.isSettled && !local.isHeldBack,

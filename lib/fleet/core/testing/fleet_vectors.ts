@@ -1,7 +1,7 @@
 import { recordPayload } from "../../../gossip/broadcast_payload.ts";
 import { vectorWorld } from "../../../net/identity/testing/mod.ts";
 import type { RecordBody } from "../mod.ts";
-import { signRecord } from "../signed_record.ts";
+import { hasAuthor, signRecord } from "../signed_record.ts";
 import { placementVectors, scoresDigest } from "./placement_cases.ts";
 import {
   SAMPLE_CODE,
@@ -35,6 +35,7 @@ export async function fleetDocument(): Promise<string> {
     const draft = {
       subject: body.kind === "node" ? "" : "hello",
       clock: SAMPLE_TIME_MS,
+      author: hasAuthor(body.kind) ? { id: identity.nodeId, name: "bob" } : undefined,
       body,
       endorsements: 0,
       writer: identity.nodeId,

@@ -1,0 +1,105 @@
+/**
+ * Signing the records of commands anew. A node obeys a record only if it obeys both its author and its signer, so another
+ * signature never makes a node run more than the author's would. A deputy signs where the author cannot, and the author takes
+ * its record back when it returns.
+ */
+import type { Author, CodeRecord, Holding, RecordBody, Signed } from "./fleet_records.ts";
+import { obeys, obeysAll, type RosterNode } from "./fleet_roster.ts";
+import { RELEASES_KEPT } from "./record_bodies.ts";
+import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
+import { hasAuthor, isSameBody, keyOf } from "./signed_record.ts";
+
+const KINDS = ["size", "code"] as const;
+
+/** A node that has a service, by its last word. It may be off or cut off. */
+export interface Holder {
+  readonly node: RosterNode;
+  readonly holding: Holding;
+}
+
+/** This node's part as author and as deputy. */
+export class Authorship {
+  /** Records that this node has signed and another node has replaced, by key, until `reclaim` has looked at them. */
+  readonly #displaced = new Map<string, Signed>();
+
+  constructor(private readonly self: string) {}
+
+  /** Hears of every record that replaces another. */
+  onReplaced(replaced: Signed, { body: { kind }, subject, writer }: Signed): void {
+    if (!hasAuthor(kind)) return;
+    if (writer === this.self) this.#displaced.delete(keyOf(kind, subject, writer));
+    else if (replaced.writer === this.self) this.#displaced.set(keyOf(kind, subject, writer), replaced);
+  }
+
+  /**
+   * Signs a deputy's outcome of this node's release, for the nodes that obey the author only. Writes a record again if a node
+   * has replaced it that its holders do not obey: that node may have been cut off, and have known no holder.
+   */
+  reclaim(service: string, context: PlanContext): void {
+    const { records } = context;
+    for (const kind of KINDS) {
+      const key = keyOf(kind, service, this.self);
+      const [own, other] = [this.#displaced.get(key), records.table.get(kind, service)];
+      this.#displaced.delete(key);
+      if (own === undefined || other === undefined || own.author?.id !== this.self) continue;
+      if (other.author?.id === this.self && isOutcomeOf(own.body, other.body)) records.endorse(other);
+      // A signature alone does not win against the highest count of endorsements.
+      if (records.table.get(kind, service) === other && isUsurped(own, other, context)) {
+        records.write(service, own.body);
+      }
+    }
+  }
+
+  /** Signs the end of a roll-out, and the records of a removed signer, if that falls to this node. */
+  endorse(plan: Plan, verdict: CodeRecord | undefined, { records, roster }: PlanContext): void {
+    for (const kind of KINDS) {
+      const [record, body] = [records.table.get(kind, plan.service)!, kind === "code" ? verdict : undefined];
+      if (body === undefined && records.writers.get(record.writer)?.isVouched) continue;
+      if (deputyOf(authorsOf(record, records), plan, roster) === this.self) records.endorse(record, body);
+    }
+  }
+}
+
+/** The nodes that have a service and take part in the fleet. */
+export function holdersOf(service: string, { records, roster }: PlanContext): Holder[] {
+  return records.table.group("holding", service).flatMap(({ writer, body: holding }) => {
+    const node = roster.get(writer);
+    return holding.isHeld && node?.offer !== undefined ? [{ node, holding }] : [];
+  });
+}
+
+/**
+ * The node that signs a record anew: its signer while that lives. Else it is a live node that obeys the record and is obeyed by
+ * all other nodes that do. Holders come first, since a node that is new may lack the record. Undefined where there is none.
+ */
+function deputyOf(authors: readonly Author[], { reports }: Plan, roster: PlanContext["roster"]): string | undefined {
+  const signer = authors[0]!.id;
+  if (roster.get(signer)?.isLive) return signer;
+  const followers = [...roster.values()].filter((node) => node.id !== signer && obeysAll(node, authors));
+  const rankOf = ({ id }: RosterNode): number => Number(reports.get(id)?.holding.isHeld !== true);
+  const live = followers.filter(({ isLive }) => isLive)
+    .sort((one, other) => rankOf(one) - rankOf(other) || (one.id < other.id ? -1 : 1));
+  return live.find((deputy) => followers.every((node) => obeys(node, deputy)))?.id;
+}
+
+/** Whether `other` says nothing but `own` does, and how its roll-out ended. */
+function isOutcomeOf(own: RecordBody, other: RecordBody): boolean {
+  if (own.kind !== "code" || other.kind !== "code" || own.phase !== "rolling") return isSameBody(own, other);
+  const { phase, failure } = other;
+  const releases = phase === "undone" ? own.releases.slice(1) : own.releases.slice(0, RELEASES_KEPT);
+  return (phase === "done" || phase === "undone") && isSameBody({ ...own, phase, releases, failure }, other);
+}
+
+/**
+ * Whether a holder stands still at `own` because it does not obey `other`. The later record stays if each of the two has
+ * holders that refuse the other one: else their authors would take turns without end.
+ */
+function isUsurped(own: Signed, other: Signed, context: PlanContext): boolean {
+  const [ours, theirs] = [authorsOf(own, context.records), authorsOf(other, context.records)];
+  const { body } = own;
+  const isAtOwn = ({ release, size }: Holding): boolean =>
+    body.kind === "code" ? body.releases.some(({ id }) => id === release) : body.kind === "size" && body.id === size;
+  const holders = holdersOf(own.subject, context);
+  return holders.some(({ node, holding }) => isAtOwn(holding) && obeysAll(node, ours) && !obeysAll(node, theirs)) &&
+    !holders.some(({ node }) => obeysAll(node, theirs) && !obeysAll(node, ours));
+}
