@@ -1,6 +1,7 @@
 import { restoreBackup } from "../lib/backup/mod.ts";
 import { countServices } from "./backup.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
+import { nameList } from "./name_list.ts";
 import { say } from "./stderr.ts";
 import { printJson } from "./stdout.ts";
 
@@ -21,7 +22,12 @@ export function command(): AnyCommand {
     .argument("<file>", "a backup")
     .option("--json", "print { home, node, createdAt, services, replaced }")
     .action(async (file, { json }) => {
-      const restored = await restoreBackup(file);
+      const { kept, ...restored } = await restoreBackup(file);
+      if (kept.length > 0) {
+        say(
+          `Kept: ${nameList(kept)}. If other nodes know of later changes, those win; cell rollback undoes a release.`,
+        );
+      }
       if (json) return await printJson({ ...restored, replaced: restored.replaced ?? null });
       const { home, node, createdAt, services, replaced } = restored;
       const when = createdAt.toISOString().slice(0, 16).replace("T", " ");

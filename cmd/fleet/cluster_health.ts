@@ -31,7 +31,10 @@ function verdictOf(
 ): ClusterHealth {
   const isDrained = ({ id }: Member): boolean => fleet.nodes.some((node) => node.id === id && node.isDrained);
   const failed = members.filter(({ state }) => state === "failed");
-  const ignored = new Set([...roles, ...fleet.services.map(({ name }) => name)]);
+  const ignored = new Set([
+    ...roles,
+    ...fleet.services.filter(({ release }) => release !== null).map(({ name }) => name),
+  ]);
   const problems = [
     ...failed.filter((member) => !isDrained(member)).map(({ name }) => `node ${name} has failed`),
     ...fleet.services.flatMap(({ name, problems }) => problems.map((problem) => `${name}: ${problem}`)),

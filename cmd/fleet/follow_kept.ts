@@ -50,7 +50,7 @@ export async function settleRelease(
     say(`${service}: release ${release} is recorded; see cell status --all`);
     return undefined;
   }
-  assertCurrent(release, kept);
+  assertCurrent(answer, kept);
   for (const note of kept.notes) say(`${service}: ${note}`);
   for (const { node, reason } of absent) say(`${node} ${reason}`);
   assertComplete(kept);
@@ -73,11 +73,16 @@ async function absentNodes(nucleus: NucleusClient, { holders }: KeptService): Pr
   });
 }
 
-function outcomeOf(answer: KeepAnswer, kept: KeptService, absent: readonly AbsentNode[], isDetached: boolean): object {
+function outcomeOf(
+  { id, ...answer }: KeepAnswer,
+  kept: KeptService,
+  absent: readonly AbsentNode[],
+  isDetached: boolean,
+): object {
   const { keep, wanted, up, holders, undone, releases, notes } = kept;
   return {
     ...answer,
-    package: releases.find(({ number }) => number === answer.release)?.package ?? null,
+    package: releases.find((release) => release.id === id)?.package ?? null,
     keep,
     wanted,
     up: isDetached ? null : up,
@@ -91,19 +96,19 @@ function outcomeOf(answer: KeepAnswer, kept: KeptService, absent: readonly Absen
 }
 
 /** Throws if the release was undone, or another one has taken its place. */
-function assertCurrent(release: number, kept: KeptService): void {
+function assertCurrent({ release, id }: KeepAnswer, kept: KeptService): void {
   const { name, undone } = kept;
   if (undone?.release === release) {
-    // The logs of a first release have gone with the service.
-    const log = kept.release === null ? "" : `\nIts log: cell logs ${undone.node}/${name}`;
+    const log = `\nIts log: cell logs ${undone.node}/${name}`;
     throw new OutcomeError(
       `${name}: release ${release} was undone on all nodes; ${survivorText(kept)}.\n` +
         `It failed on ${undone.node}: ${undone.reason}${log}`,
       EXIT.failed,
     );
   }
-  if (kept.release === release) return;
-  const found = kept.release === null ? "no release runs" : `release ${kept.release} runs`;
+  if (kept.releases[0]?.id === id) return;
+  const other = kept.release === release ? "another release of this number" : `release ${kept.release}`;
+  const found = `${kept.release === null ? "no release" : other} runs`;
   throw new OutcomeError(`${name}: another change has overtaken release ${release}; ${found}`, EXIT.failed);
 }
 

@@ -17,7 +17,7 @@ beforeAll(async () => {
     Object.assign(cluster.agent(name).answers, {
       fleet,
       kept: (service: string) => service === "hello" ? hello : null,
-      keep: () => ({ service: "hello", release: 7, species: SPECIES, action: "swapping", again: null }),
+      keep: () => ({ service: "hello", release: 7, id: "ours", species: SPECIES, action: "swapping", again: null }),
       async *followKept() {
         yield await Promise.resolve({ isSettled: true, service: hello });
       },
@@ -42,7 +42,8 @@ beforeEach(() => {
     up: 3,
     release: 7,
     isRollingOut: false,
-    releases: [],
+    releases: [{ number: 7, id: "ours", species: SPECIES, package: "", createdAt: new Date(0), again: null }],
+    byHand: [],
     undone: null,
     holders: NAMES.map(holder),
     unfit: [],
@@ -93,6 +94,9 @@ test("a skipped node is named, also in JSON, and is no success", async () => {
 });
 
 test("a release that another one has overtaken is no success", async () => {
+  hello.releases[0]!.id = "theirs";
+  const beaten = await cluster.cell(["swap", "hello", "hello.ts"]);
+  expect(beaten).toMatchObject({ exit: 1, stderr: expect.stringContaining("another release of this number runs") });
   hello.release = 8;
   const overtaken = await cluster.cell(["swap", "hello", "hello.ts"]);
   expect(overtaken).toMatchObject({ exit: 1, stderr: expect.stringContaining("overtaken release 7; release 8 runs") });

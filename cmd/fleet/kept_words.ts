@@ -36,6 +36,7 @@ export function stepText(kept: KeptService): string {
 export function survivorText(kept: KeptService): string {
   const nodes = answeringNodes(kept);
   const total = kept.holders.filter(({ wanted, up }) => wanted > 0 || up > 0).length;
+  if (kept.byHand.length > 0) return `it is not kept, and its deployment by hand stays on ${nameList(kept.byHand)}`;
   if (nodes.length > 0) return `the old release answers on ${nodesText(nodes, total)}`;
   if (kept.release === null) return "it has no earlier release, so nothing of it runs";
   if (kept.isStopped) return `release ${kept.release} stays stopped`;

@@ -21,6 +21,8 @@ export interface KeepRequest extends ScaledDeployRequest {
 export interface KeepAnswer {
   service: string;
   release: number;
+  /** See `KeptRelease.id`. */
+  id: string;
   species: string;
   /** "created": the name was not kept before. "swapping": a new release rolls out. "configured": only its size changed. */
   action: "created" | "swapping" | "configured" | "unchanged";
@@ -31,6 +33,8 @@ export interface KeepAnswer {
 /** One of the releases that the cluster remembers. */
 export interface KeptRelease {
   number: number;
+  /** Tells apart two releases that were made at the same time, and so have one number. */
+  id: string;
   species: string;
   /** SHA-256 of the package. */
   package: string;
@@ -118,6 +122,8 @@ export interface KeptService {
   undone: UndoneRelease | null;
   /** Sorted by name. */
   holders: KeptHolder[];
+  /** After the first release was undone: the nodes on which a deployment by hand goes on, sorted. */
+  byHand: string[];
   unfit: UnfitNode[];
   conflicts: LostChange[];
   /** Everything that is not as it was asked for, one line each without the service's name: "cid is missing, replaced in 12 s". */

@@ -5,7 +5,7 @@ import { type Claim, claimName, holders, home, NUCLEUS } from "../home/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { placeHome, settleHome, stageIn } from "./place_home.ts";
 import { checkBackup, unpackBackup } from "./read_backup.ts";
-import { servicesIn } from "./services_store.ts";
+import { keptServicesIn, servicesIn } from "./services_store.ts";
 import { storesIn } from "./stores.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
 
@@ -17,6 +17,8 @@ export interface RestoredBackup {
   readonly createdAt: Date;
   /** Names of the services that are deployed now. */
   readonly services: readonly string[];
+  /** The kept ones among them: other nodes of a cluster may have newer records. */
+  readonly kept: readonly string[];
   /** Where the replaced files are; undefined where there were none. */
   readonly replaced: string | undefined;
 }
@@ -56,11 +58,11 @@ async function restore(file: string): Promise<RestoredBackup> {
   const stage = stageIn(folder.path);
   const { node, createdAt } = await unpackBackup(file, stage);
   for (const store of storesIn(readdirSync(stage))) store.check(stage);
-  const services = servicesIn(stage);
+  const [services, kept] = [servicesIn(stage), keptServicesIn(stage)];
   const steps = placeHome(folder.path);
   for (;;) {
     const { done, value } = steps.next();
-    if (done) return { home: home(), node, createdAt: new Date(createdAt), services, replaced: value.replaced };
+    if (done) return { home: home(), node, createdAt: new Date(createdAt), services, kept, replaced: value.replaced };
   }
 }
 

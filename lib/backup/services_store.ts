@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { SEALED_VARIABLE } from "../agent_api/mod.ts";
-import { home, recordsFile, scalingFile, stateFile, swapsFile } from "../home/mod.ts";
+import { KEPT_VARIABLE, SEALED_VARIABLE } from "../agent_api/mod.ts";
+import { home, recordsFile, scalingFile, stateFile, swapsFile, takeoversFile } from "../home/mod.ts";
 import { MANIFEST_FILE, verifiedPackage } from "../package/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { unusableBackup } from "./backup_error.ts";
@@ -10,11 +10,13 @@ import type { BackupEntry, BackupStore } from "./backup_store.ts";
 const STATE = "state.db";
 const SWAPS = "swaps.json";
 const SCALING = "scaling.json";
+const TAKEOVERS = "takeovers.json";
+const RECORDS = "fleet.records";
 const PACKAGES = "packages";
 
-/** What is deployed, and the packages that its releases run. */
+/** The deployed services, the records of the kept ones, and the packages that their releases run. */
 export const SERVICES: BackupStore = {
-  names: [STATE, `${STATE}-wal`, `${STATE}-shm`, SWAPS, SCALING, PACKAGES],
+  names: [STATE, `${STATE}-wal`, `${STATE}-shm`, SWAPS, SCALING, TAKEOVERS, RECORDS, PACKAGES],
 
   *entries(scratch): Generator<BackupEntry, void, void> {
     if (!existsSync(stateFile())) return;
@@ -27,6 +29,8 @@ export const SERVICES: BackupStore = {
     yield { path: STATE, source: copy };
     if (existsSync(swapsFile())) yield { path: SWAPS, source: swapsFile() };
     if (existsSync(scalingFile())) yield { path: SCALING, source: scalingFile() };
+    yield { path: TAKEOVERS, source: takeoversFile(), mayGo: true };
+    if (existsSync(recordsFile())) yield { path: RECORDS, source: recordsFile() };
     if (existsSync(join(home(), PACKAGES))) yield { path: PACKAGES, source: join(home(), PACKAGES) };
     for (const sha256 of needed.union(heldPackages())) {
       const folder = join(home(), PACKAGES, sha256);
@@ -58,12 +62,19 @@ export function servicesIn(folder: string): string[] {
 
 /** The services in a copy of the state whose variables and secrets are sealed for the node's key. */
 export function sealedServicesIn(folder: string): string[] {
+  return servicesWith(folder, SEALED_VARIABLE);
+}
+
+/** The services in a copy of the state that the cluster keeps. */
+export function keptServicesIn(folder: string): string[] {
+  return servicesWith(folder, KEPT_VARIABLE);
+}
+
+function servicesWith(folder: string, variable: string): string[] {
   const path = join(folder, STATE);
   if (!existsSync(path)) return [];
   using store = StateStore.open(path);
-  return store.services().filter(({ releases }) => releases.some(({ env }) => SEALED_VARIABLE in env)).map(({ name }) =>
-    name
-  );
+  return store.services().filter(({ releases }) => releases.some(({ env }) => variable in env)).map(({ name }) => name);
 }
 
 /** The whole packages of a node that keeps services for its cluster: among them are those that a rollback needs. */

@@ -25,7 +25,7 @@ export interface FleetOptions {
   readonly path: string;
   readonly cluster: Cluster;
   readonly settings: NodeSettings;
-  readonly host: FleetHost & { heldBack(): string[] };
+  readonly host: FleetHost & { heldBack(): string[]; disown(): void };
   readonly cargo: CargoSeam;
   readonly leases: LeaseSeam;
   /** This node's X25519 public key. */
@@ -105,7 +105,8 @@ export class Fleet implements FleetListener {
     await this.#begun.promise;
     await this.#turn;
     if (!this.#session?.core.records.table.subjects.has(service)) return false;
-    return (await this.informed())?.changes.current(service) !== undefined;
+    await this.informed();
+    return this.plan(service) !== undefined;
   }
 
   /** Resolves when a condition holds, and at the latest when a starting node has had the time to listen and to act. */
@@ -145,9 +146,10 @@ export class Fleet implements FleetListener {
     return [...this.#session?.core.roster.values() ?? []];
   }
 
-  /** The plan of a kept service; undefined for any other name. */
+  /** The plan of a kept service; undefined for any other name. A name whose first release was undone is not kept. */
   plan(service: string): Plan | undefined {
-    return this.#session?.changes.current(service);
+    const plan = this.#session?.changes.current(service);
+    return plan?.releases.length === 0 ? undefined : plan;
   }
 
   /** The records of a kept service, without the cost of placing it; undefined for any other name. */
@@ -155,7 +157,7 @@ export class Fleet implements FleetListener {
     const core = this.#session?.core;
     const wishes = core && wishesOf(service, core.records);
     const isObeyed = wishes?.authors.every((author) => obeys(core!.self, author));
-    return isObeyed && wishes!.code.phase !== "removed" ? wishes : undefined;
+    return isObeyed && wishes!.code.releases.length > 0 ? wishes : undefined;
   }
 
   /** The newest release of a service. */
@@ -262,6 +264,7 @@ export class Fleet implements FleetListener {
           this.#changed?.add(record.subject);
         }
       },
+      onDropped: () => host.disown(),
       onTick: () => this.#onTick(),
       log,
     };

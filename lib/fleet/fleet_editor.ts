@@ -180,6 +180,6 @@ async function commitRelease(
   return answerOf(service, code.releases[0]!, action);
 }
 
-function answerOf(service: string, { number, species, again }: Release, action: KeepAnswer["action"]): KeepAnswer {
-  return { service, release: number, species, action, again: again === 0 ? null : again };
+function answerOf(service: string, { id, number, species, again }: Release, action: KeepAnswer["action"]): KeepAnswer {
+  return { service, release: number, id, species, action, again: again === 0 ? null : again };
 }

@@ -95,7 +95,7 @@ export class FleetService implements FleetApi {
       if (!core.self.offer!.isDrained) throw new CellError("ABORTED", `draining ${core.self.name}: it was undone`);
       const remaining = changes.held();
       changes.assertMoving(remaining);
-      const byHand = deploys.names().filter((name) => changes.current(name) === undefined);
+      const byHand = deploys.names().filter((name) => fleet.plan(name) === undefined);
       return { step: { remaining, byHand }, isLast: remaining.length === 0 };
     });
   }

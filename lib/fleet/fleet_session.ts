@@ -23,6 +23,8 @@ export interface SessionOptions extends Pick<FleetCoreOptions, "host" | "leases"
   /** Undefined while the network is off. */
   readonly link: FleetLink | undefined;
   readonly offer: Omit<NodeOffer, "kind" | "isDrained">;
+  /** The records of another cluster are about to be dropped. */
+  onDropped(): void;
   /** The core has made a step. */
   onTick(): void;
   log(line: string): void;
@@ -93,6 +95,7 @@ export class FleetSession {
     const stored = readRecordFile(path);
     if (stored === undefined) return [];
     if (stored.cluster === node.clusterId || authority !== undefined) return stored.entries;
+    this.options.onDropped();
     log("the records of the cluster before are dropped: its kept services go on here as if deployed by hand");
     return [];
   }

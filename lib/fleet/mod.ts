@@ -29,6 +29,7 @@
  */
 export {
   type Candidate,
+  type Ending,
   type FleetHost,
   type LocalState,
   NO_VERSION,

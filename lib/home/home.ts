@@ -71,9 +71,14 @@ export function swapsFile(): string {
   return join(home(), "swaps.json");
 }
 
-/** The file with the records of kept services. It lies among the keys: it belongs to the membership, as they do. */
+/** The file of the home with the records of kept services. They overrule `state.db`, so a restore replaces both. */
 export function recordsFile(): string {
-  return join(home(), "keys", "fleet.records");
+  return join(home(), "fleet.records");
+}
+
+/** The file of the home with the deployments by hand that the cluster is taking over. It exists only meanwhile. */
+export function takeoversFile(): string {
+  return join(home(), "takeovers.json");
 }
 
 /** The folder of the home with the encrypted variables and secrets of kept services. It need not exist. */

@@ -50,6 +50,7 @@ export {
   sealedFolder,
   stateFile,
   swapsFile,
+  takeoversFile,
 } from "./home.ts";
 export { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings, type ListenAddress } from "./gateway_table.ts";
 export { meaningsOf, parseHostPort } from "./host_port.ts";

@@ -2,7 +2,7 @@ import { CellError } from "../base/mod.ts";
 import type { Variables } from "../cargo/mod.ts";
 import { type Cluster, ClusterService } from "../cluster/mod.ts";
 import { Fleet, FleetEditor, FleetService } from "../fleet/mod.ts";
-import { type NodeSettings, recordsFile } from "../home/mod.ts";
+import { type NodeSettings, recordsFile, takeoversFile } from "../home/mod.ts";
 import { Tenures } from "../lease/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { FleetCargo } from "./fleet_cargo.ts";
@@ -15,6 +15,7 @@ import type { LocalServices } from "./local_services.ts";
 import type { NucleusService } from "./nucleus_service.ts";
 import { KeptScope, ScalingService } from "./scaling/mod.ts";
 import { SecretsService } from "./secrets_service.ts";
+import { Takeovers } from "./takeovers.ts";
 import { Vacancies } from "./vacancies.ts";
 
 /** The parts of the agent that the fleet is put together from. */
@@ -56,7 +57,8 @@ export class AgentFleet {
       log,
     });
     const flush = async () => await this.fleet.session?.file.flush();
-    const host = new KeptServices({ local, cargo, heldBack, flush, log });
+    const takeovers = new Takeovers(takeoversFile(), local, log);
+    const host = new KeptServices({ local, cargo, takeovers, heldBack, flush, log });
     const sealKey = () => this.cargo.key.publicKey;
     const { scaled, catalog } = local.supervisor;
     const onWishes = (name?: string) => scaled.review(name);
@@ -82,10 +84,11 @@ export class AgentFleet {
       isElsewhere: (name) => cluster.network?.neighbours.hasInstance(name) === true,
     });
     const isHeldBack = (name: string) => heldBack.has(name);
+    const isHere = (name: string) => catalog.get(name) !== undefined;
     const others = new ClusterService(cluster);
-    const routing = new KeptRouting({ node, others, fleet, editor, service, vacancies, isHeldBack });
+    const routing = new KeptRouting({ node, others, fleet, editor, service, vacancies, isHeldBack, isHere });
     this.parts = [scaling, routing, service, new SecretsService(this)];
-    local.sparedPackages = () => fleet.shipments()?.map((shipment) => shipment.package);
+    local.sparedPackages = () => fleet.shipments()?.map((shipment) => shipment.package).concat(takeovers.packages());
   }
 
   /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */

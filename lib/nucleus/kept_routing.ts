@@ -26,6 +26,8 @@ export interface KeptRoutingOptions {
   readonly editor: FleetEditor;
   readonly service: FleetService;
   isHeldBack(service: string): boolean;
+  /** Whether a service is deployed on this node. */
+  isHere(service: string): boolean;
 }
 
 /**
@@ -37,7 +39,7 @@ export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
 
   async deploy(request: DeployRequest): Promise<DeployAnswer> {
     if (!await this.#isKept(request.service)) return await this.options.node.deploy(request);
-    const { again: _, ...answer } = await this.options.editor.keep(request);
+    const { again: _, id: _id, ...answer } = await this.options.editor.keep(request);
     return answer;
   }
 
@@ -66,7 +68,7 @@ export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
   }
 
   async remove(service: string, species?: string): Promise<void> {
-    if (!await this.#isKept(service)) return await this.options.node.remove(service, species);
+    if (!await this.#isKept(service)) return await this.#removeHere(service, species);
     if (species !== undefined) throw refused(`removing a species of ${service}`, "It has only one");
     await this.options.editor.remove(service);
     await Array.fromAsync(this.options.service.followKept(service));
@@ -98,6 +100,16 @@ export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
   async lookup(service: string): Promise<CatalogInstance[]> {
     await this.options.vacancies.untilFilled(service);
     return await this.options.others.lookup(service);
+  }
+
+  /** An undone first release stays listed until its name is removed from the last node that has it. */
+  async #removeHere(service: string, species: string | undefined): Promise<void> {
+    const { fleet, node, editor, isHere } = this.options;
+    const { changes, core } = fleet.session ?? {};
+    const plan = species === undefined ? changes?.current(service) : undefined;
+    const isLast = plan !== undefined && core!.report(plan).service.byHand.every((name) => name === core!.self.name);
+    if (!isLast || isHere(service)) await node.remove(service, species);
+    if (isLast) await editor.remove(service);
   }
 
   #isKept(service: string): Promise<boolean> {

@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { LEASED_VARIABLE } from "../agent_api/mod.ts";
+import { KEPT_VARIABLE, LEASED_VARIABLE } from "../agent_api/mod.ts";
 import { MINUTE, toCellError } from "../base/mod.ts";
-import { type CargoSeam, type FleetHost, type LocalState, NO_VERSION, type Order } from "../fleet/mod.ts";
+import { type CargoSeam, type Ending, type FleetHost, type LocalState, NO_VERSION, type Order } from "../fleet/mod.ts";
 import { home } from "../home/mod.ts";
 import type { StoredService, StoredSettings } from "../state/mod.ts";
 import { codeOf, refuseTaken } from "./deploy_release.ts";
@@ -10,6 +10,7 @@ import type { Code } from "./deployment.ts";
 import { markOf, markVariable } from "./kept_mark.ts";
 import type { LocalServices } from "./local_services.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "./service_settings.ts";
+import { hasKeptActive, type Takeovers } from "./takeovers.ts";
 
 /** How the supervisor words a failure that is the machine's and not the code's. */
 const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
@@ -21,6 +22,7 @@ const PRUNE_AFTER_MS = 1 * MINUTE;
 export interface KeptServicesOptions {
   readonly local: LocalServices;
   readonly cargo: CargoSeam;
+  readonly takeovers: Takeovers;
   /** Services that the supervisor has not been told of since this agent began. */
   readonly heldBack: Set<string>;
   /** Resolves when the records that led to an order are on the disk. */
@@ -60,6 +62,7 @@ export class KeptServices implements FleetHost {
       isStopped: stored.stopped,
       isHeldBack: this.options.heldBack.has(service),
       failure: failure === undefined ? undefined : { reason: failure, isOfNode: OF_NODE.test(failure.split("\n")[0]!) },
+      canGoBack: this.options.takeovers.has(service),
       hasData: hasData(service),
       createdAtMs: stored.createdAt.getTime(),
     };
@@ -69,8 +72,27 @@ export class KeptServices implements FleetHost {
     this.#report(`${service}: release ${order.release.number}`, this.#carryOut(service, order), done);
   }
 
-  remove(service: string, sparesByHand: boolean, done: (trouble: string | undefined) => void): void {
-    this.#report(`${service}: its removal`, this.#remove(service, sparesByHand), done);
+  remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void {
+    this.#report(`${service}: its removal`, this.#remove(service, ending), done);
+  }
+
+  endTakeover(service: string): void {
+    this.#report(
+      `${service}: the end of its take-over`,
+      Promise.try(() => this.options.takeovers.forget(service)),
+      () => {},
+    );
+  }
+
+  /** Turns all kept services into ones that were deployed by hand. Throws as the store does. */
+  disown(): void {
+    const { local: { store, supervisor }, takeovers, heldBack } = this.options;
+    for (const { name, releases } of store.services()) {
+      takeovers.forget(name);
+      if (releases.every((release) => markOf(release) === undefined)) continue;
+      store.unsetVariable(name, KEPT_VARIABLE);
+      if (!heldBack.has(name)) supervisor.reload(name);
+    }
   }
 
   resume(service: string): void {
@@ -113,9 +135,11 @@ export class KeptServices implements FleetHost {
   #install(service: string, order: Order, { sha256, species, swap }: Code, env: Record<string, string>): void {
     const { store, supervisor } = this.options.local;
     refuseTaken(service);
+    const before = this.#stored(service);
+    if (before === undefined) this.options.takeovers.forget(service);
+    else this.options.takeovers.remember(before);
     // The cluster's rules replace those of a copy that was deployed by hand.
     supervisor.scaled.rules.set(service, {}, undefined);
-    const before = this.#stored(service);
     if (order.isLeased || swap !== undefined) supervisor.swapModes.set(service, order.isLeased ? "after" : swap!);
     const release = { package: sha256, species, env, numberMin: order.release.number };
     const isTried = before?.stopped === false && !order.isStopped && !this.options.heldBack.has(service);
@@ -155,20 +179,27 @@ export class KeptServices implements FleetHost {
     if (order.isRestart) supervisor.restart(service);
   }
 
-  async #remove(service: string, sparesByHand: boolean): Promise<void> {
-    const { store, supervisor } = this.options.local;
+  async #remove(service: string, ending: Ending): Promise<void> {
+    const { local: { store, supervisor }, takeovers, log } = this.options;
     await this.#change(service, () => {
-      const releases = this.#stored(service)?.releases ?? [];
-      const kept = releases.filter((release) => markOf(release) !== undefined);
-      if (sparesByHand && kept.every(({ role }) => role === "candidate")) {
-        for (const { number } of kept) store.abort(service, number, "the cluster has given it up");
-      } else if (releases.length > 0) {
+      const stored = this.#stored(service);
+      const goesBack = ending === "undone" && takeovers.has(service);
+      if (stored !== undefined && ending !== "moved" && (goesBack || !hasKeptActive(stored))) {
+        for (const { number } of stored.releases.filter(markOf)) {
+          store.abort(service, number, "the cluster has given it up");
+        }
+        takeovers.goBack(stored);
+        log(`${service}: the cluster has no release of it: its deployment by hand goes on`);
+      } else if (stored !== undefined) {
         store.remove(service);
-        this.options.log(
-          `${service}: ${sparesByHand ? "the cluster has no release of it" : "other nodes run it"}: it ends here`,
+        log(
+          `${service}: ${ending === "moved" ? "other nodes run it" : "the cluster has no release of it"}: it ends here`,
         );
       }
+      if (ending === "removed") supervisor.sparedLogs.delete(service);
+      else supervisor.sparedLogs.add(service);
       this.#reload(service);
+      takeovers.forget(service);
     });
     const isOver = () =>
       supervisor.catalog.get(service) !== undefined || supervisor.core.service(service) === undefined;

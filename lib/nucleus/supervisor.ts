@@ -64,6 +64,8 @@ export class Supervisor {
   readonly swapModes: SwapModes;
   readonly lostPorts: LostPorts;
   readonly scaled: ScaledServices;
+  /** Services whose logs stay when they end here: nobody has removed them. */
+  readonly sparedLogs = new Set<string>();
   readonly #restarts: RestartCounts;
   readonly #queue: Effect[] = [];
   #isApplying = false;
@@ -112,6 +114,7 @@ export class Supervisor {
   reload(name: string): void {
     const service = this.catalog.reload(name);
     this.scaled.review(name);
+    if (service !== undefined) this.sparedLogs.delete(name);
     if (service !== undefined) return this.apply(this.core.setSpec(this.#specOf(service), this.now()));
     this.#restarts.forget(name);
     this.#attempt(`forgetting how ${name} is replaced`, () => this.swapModes.set(name, "auto"));
@@ -341,7 +344,7 @@ export class Supervisor {
   /** Nothing is kept of a service that was removed and whose last instance has ended, but its data. */
   #forget(service: string): void {
     if (this.catalog.get(service) !== undefined || this.core.service(service) !== undefined) return;
-    this.#attempt(`removing the logs of ${service}`, () => removeLogs(service));
+    if (!this.sparedLogs.has(service)) this.#attempt(`removing the logs of ${service}`, () => removeLogs(service));
   }
 
   #availability(service: string): Availability {

@@ -141,6 +141,16 @@ export class StateStore implements Disposable {
     });
   }
 
+  /** Takes a variable out of all releases of a service. */
+  unsetVariable(name: string, variable: string): void {
+    this.#write(`changing ${name}`, () => {
+      this.#known(name);
+      for (const { env: { [variable]: _, ...env }, ...release } of this.#releases(name)) {
+        this.#putRelease(name, { ...release, env });
+      }
+    });
+  }
+
   /** Forgets a service. */
   remove(name: string): void {
     this.#write(`removing ${name}`, () => {

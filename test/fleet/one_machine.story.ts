@@ -1,6 +1,6 @@
 /** A kept service from a single machine into a cluster and out again. Each test goes on where the one before has ended. */
 import { afterAll, expect, test } from "bun:test";
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import type { FleetStatus, InstanceStatus } from "../../lib/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { CRASHING_SOURCE, helloSource, PATIENT, untilKept, untilOffered, untilRunning } from "./kept_hello.ts";
@@ -25,8 +25,18 @@ test("a machine that keeps nothing has no file and no key for it", async () => {
   await ann.deploy("hello", helloSource("one"), ["--env", "MARK=!"]);
   await ann.deploy("hello", helloSource("two"), QUICKLY);
   expect(await ann.ask<null>("kept", "hello")).toBeNull();
-  const keys = existsSync(`${ann.home}/keys`) ? readdirSync(`${ann.home}/keys`) : [];
-  expect(keys.filter((name) => name === "fleet.records" || name === "seal.key")).toEqual([]);
+  expect(["fleet.records", "keys/seal.key"].filter((name) => existsSync(`${ann.home}/${name}`))).toEqual([]);
+});
+
+test("a first release that fails leaves the deployment by hand, and commands mean that one", async () => {
+  await ann.deploy("shop", helloSource("shop"), ["--instances", "2"]);
+  const bad = ann.write("bad.ts", CRASHING_SOURCE);
+  const { exit, stderr } = await ann.cell(["deploy", bad, "--name", "shop", "--keep", "1"]);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining("its deployment by hand stays on ann")]);
+  expect((await ann.status()).services.find(({ name }) => name === "shop")!.replicas).toBe(2);
+  await ann.ok(["rm", "shop"]);
+  expect((await ann.status()).services.map(({ name }) => name)).toEqual(["hello"]);
+  expect((await ann.ask<FleetStatus>("fleet")).services).toEqual([]);
 });
 
 test("without a network it takes over release 2 as release 1, with its variables", async () => {
@@ -49,6 +59,14 @@ test("a new agent adopts the instance, and after a power cut the first call is a
   expect(await ann.call<string>("hello", "greet")).toBe("three!");
 });
 
+test("a restore brings back a service that was removed since the backup", async () => {
+  const file = `${ann.home}.backup`;
+  for (const line of [["backup", file], ["rm", "hello"], ["down"], ["restore", file]]) await ann.ok(line);
+  await ann.up();
+  await untilKept(ann, ({ up }) => up === 1, "the restored service");
+  expect(await ann.call<string>("hello", "greet")).toBe("three!");
+});
+
 test("a node that joins gets the records, and does not take a service with data", async () => {
   ann.write("home/data/hello/notes.txt", "mine");
   await bob.up();
@@ -66,6 +84,7 @@ test("a node that joins gets the records, and does not take a service with data"
 test("a move sees a file that was written a moment ago", async () => {
   await ann.ok(["move", "hello", "ann", "bob", "--leave-data"]);
   expect(await ann.call<string>("hello", "greet")).toBe("three!");
+  expect(existsSync(`${ann.home}/logs/hello@1.log`)).toBe(true);
   bob.write("home/data/hello/notes.txt", "new");
   const { exit, stderr } = await ann.cell(["move", "hello", "bob", "ann"]);
   expect([exit, stderr]).toEqual([1, expect.stringContaining("it has files in data/")]);

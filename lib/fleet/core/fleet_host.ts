@@ -20,6 +20,8 @@ export interface LocalState {
   readonly isHeldBack: boolean;
   /** Why the last order has not worked. `isOfNode`: the machine is at fault, not the code. */
   readonly failure: { readonly reason: string; readonly isOfNode: boolean } | undefined;
+  /** Whether the node remembers a deployment by hand that a kept release has changed. */
+  readonly canGoBack: boolean;
   readonly hasData: boolean;
   /** When the node got the service, in milliseconds since 1970. */
   readonly createdAtMs: number;
@@ -42,14 +44,25 @@ export interface Order {
   readonly isRestart: boolean;
 }
 
+/**
+ * Why a kept service ends on a node.
+ *
+ * - "moved": other nodes run it. A deployment by hand ends too.
+ * - "undone": its first release has failed. A deployment by hand goes on, or comes back.
+ * - "removed": by `cell rm`. The logs go too; a deployment by hand that still runs goes on.
+ */
+export type Ending = "moved" | "undone" | "removed";
+
 /** This node's supervisor. `done` is called later, with the reason if the node could not do it. */
 export interface FleetHost {
   /** Undefined for a name that is not deployed here. */
   view(service: string): LocalState | undefined;
   /** Makes the order durable, and begins it. Carrying out an order twice changes nothing but a restart. */
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void;
-  /** Ends and forgets a service; its data stays. With `sparesByHand`, a release that was deployed by hand goes on. */
-  remove(service: string, sparesByHand: boolean, done: (trouble: string | undefined) => void): void;
+  /** Ends and forgets a service; its data stays. */
+  remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void;
+  /** The take-over of a service is final: its deployment by hand is forgotten. */
+  endTakeover(service: string): void;
   /** Starts a service that was held back, as it is. */
   resume(service: string): void;
 }

@@ -120,6 +120,7 @@ export interface Holding {
   readonly isLeaving: boolean;
   readonly hasLease: boolean;
   readonly hasData: boolean;
+  /** Whether the name was deployed here by hand. After an undone first release: whether it still is. */
   readonly isTakenOver: boolean;
   /** Whether placement has chosen the node although a move had emptied it. Its data counts again then. */
   readonly isBack: boolean;

@@ -78,6 +78,21 @@ test("keeping a name takes over deployments by hand, also on a node that returns
   expect(world.running("hello")).toEqual(["bob v1"]);
 });
 
+test("a take-over that fails on the last node leaves every deployment by hand running", () => {
+  const world = new FleetWorld({ nodes: 3 });
+  const ann = world.nodes[0]!;
+  for (const { host } of world.nodes) host.deployByHand("hello", packageOf("by-hand"));
+  ann.keep("hello", "v1", { keep: "every-node" });
+  const last = ann.core.plan("hello")!.live.at(-1);
+  world.isBroken = (sha256, { id }) => sha256 === packageOf("v1") && id === last;
+  world.run(20 * SECOND);
+  expect(world.running("hello")).toEqual(["ann by-hand", "bob by-hand", "cid by-hand"]);
+  expect(ann.status("hello")).toMatchObject({ release: null, byHand: ["ann", "bob", "cid"], problems: [] });
+  ann.keep("hello", "v2");
+  world.settle();
+  expect(world.nodes.map(({ host }) => host.takeovers.size)).toEqual([0, 0, 0]);
+});
+
 test("a removed service ends on a node that returns later, and its name is free for a deploy by hand", () => {
   const { world, holders: [ann, bob] } = withHello({ nodes: 2 }, { keep: 2 });
   bob!.crash();

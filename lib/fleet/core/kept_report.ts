@@ -44,11 +44,12 @@ export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext):
     up: sum(holders.map(({ up }) => up)),
     release: releases[0]?.number ?? null,
     isRollingOut,
-    releases: releases.map(({ number, species, package: sha256, createdAtMs, again }) => (
-      { number, species, package: sha256, createdAt: new Date(createdAtMs), again: again === 0 ? null : again }
+    releases: releases.map(({ id, number, species, package: sha256, createdAtMs, again }) => (
+      { id, number, species, package: sha256, createdAt: new Date(createdAtMs), again: again === 0 ? null : again }
     )),
     undone: undoneOf(plan),
     holders,
+    byHand: releases.length === 0 ? takenOverOn(plan) : [],
     unfit: unfitOf(plan, context),
     conflicts: conflictsOf(plan, context),
   };
@@ -136,9 +137,11 @@ function conflictsOf({ service, code, size }: Plan, { records }: PlanContext): L
 
 type Facts = Omit<KeptService, "problems" | "notes">;
 
-function problemsOf({ holders, unfit, release, isRollingOut, undone }: Facts, { shares }: Plan): string[] {
+function problemsOf({ holders, unfit, release, isRollingOut, undone, byHand }: Facts, { shares }: Plan): string[] {
   if (release === null) {
-    return undone === null ? [] : [`no release runs: release ${undone.release} failed on ${undone.node}`];
+    return undone === null || byHand.length > 0
+      ? []
+      : [`no release runs: release ${undone.release} failed on ${undone.node}`];
   }
   if (shares.size === 0) return [`no node fits: ${unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ")}`];
   const lines = holders.flatMap(({ node, state, reason, replacedInMs, release: runs }) => {
@@ -154,14 +157,15 @@ function problemsOf({ holders, unfit, release, isRollingOut, undone }: Facts, { 
   return isRollingOut ? [`release ${release} rolls out`, ...lines] : lines;
 }
 
-function notesOf({ undone, release, conflicts, holders }: Facts, { reports }: Plan): string[] {
-  const all = [...reports.values()].sort((one, other) => (one.node.name < other.node.name ? -1 : 1));
-  const takenOver = all.filter(({ holding }) => holding.isTakenOver).map(({ node }) => node.name);
+function notesOf({ undone, release, conflicts, holders, byHand }: Facts, plan: Plan): string[] {
+  const all = [...plan.reports.values()].sort((one, other) => (one.node.name < other.node.name ? -1 : 1));
+  const takenOver = release === null ? [] : takenOverOn(plan);
   const empty = all.filter(({ node, holding }) => node.isLive && holding.emptyAfter !== "");
   return [
-    ...(undone === null || release === null
+    ...(undone === null || (release === null && byHand.length === 0)
       ? []
       : [`release ${undone.release} was undone: it failed on ${undone.node}`]),
+    ...(byHand.length === 0 ? [] : [`not kept: the deployment by hand goes on on ${byHand.join(", ")}`]),
     ...conflicts.map(({ node, change }) => `${change} of ${node} lost against a change made at the same time`),
     ...empty.map(({ node, holding }) => `${node.name} started without the data on ${holding.emptyAfter}`),
     ...holders.filter(({ state }) => state === "leaving").map(({ node }) => `${node} ends when the others are up`),
@@ -177,6 +181,11 @@ function orphanNotesOf({ service, code }: Plan, { records }: PlanContext): strin
   return [
     `${records.nameOf(removed)} has changed it and was removed: new nodes get it after a manager deploys it again`,
   ];
+}
+
+/** The names of the nodes on which the service was deployed by hand. */
+function takenOverOn({ reports }: Plan): string[] {
+  return [...reports.values()].filter(({ holding }) => holding.isTakenOver).map(({ node }) => node.name).sort();
 }
 
 function sum(counts: readonly number[]): number {

@@ -10,7 +10,7 @@
  * crashes at any step goes on from its records and from what runs.
  */
 export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
-export type { FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
+export type { Ending, FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
 export * from "./fleet_records.ts";
 export { type Candidate, place, scoreOf } from "./placement.ts";
 export { MANAGERS_BYTES_MAX, NOTE_BYTES_MAX, POLICY_BYTES_MAX, REPLICAS_MAX } from "./record_bodies.ts";

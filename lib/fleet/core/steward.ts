@@ -1,6 +1,6 @@
 import { MS, SECOND } from "../../base/mod.ts";
 import { Errand } from "./errand.ts";
-import type { FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
+import type { Ending, FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
 import { type Attempt, type Holding, NO_VERSION, type Release } from "./fleet_records.ts";
 import type { Sha256 } from "./placement.ts";
 import { RolloutWatch } from "./rollout_watch.ts";
@@ -72,6 +72,8 @@ export class Steward {
   /** The count of restarts that this node has carried out; undefined before its first order. */
   #restarts: number | undefined;
   #wantsLease: boolean | undefined;
+  /** Whether the service has left its logs here without being removed. */
+  #hasLeftLogs = false;
   /** Nodes that had data at the last step: a removed node's reports are gone when its replacement starts. */
   #withData: readonly RosterNode[] = [];
 
@@ -93,7 +95,7 @@ export class Steward {
     if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? BUSY_LOOK_MS : CALM_LOOK_MS));
     if (!this.#errand.isRunning) this.#wakeAt(this.#errand.retryAtMs);
     this.#withData = [...plan.reports.values()].filter(({ holding }) => holding.hasData).map(({ node }) => node);
-    return own === undefined && !holding.isHeld ? undefined : holding;
+    return own === undefined && !holding.isHeld && !holding.isTakenOver ? undefined : holding;
   }
 
   #act(scene: Scene, nowMs: number): Holding {
@@ -103,25 +105,36 @@ export class Steward {
     const isByHand = local?.active === NO_VERSION && local.candidate === undefined;
     // A node that does not obey the new records keeps the lease of the instance that it has.
     if (isObeyed) this.#wantLease(scene);
-    if (!isObeyed || (!isChosen && local === undefined) || (plan.releases.length === 0 && isByHand)) {
+    if (isObeyed) this.#tidy(scene);
+    const isSpared = plan.releases.length === 0 && isByHand && !local.canGoBack;
+    if (!isObeyed || (!isChosen && local === undefined) || isSpared) {
       this.#errand.rest();
       if (local?.isHeldBack) this.options.host.resume(this.service);
       // A service that was removed counts until its last process has ended.
       const isGone = (local === undefined && !this.#errand.isRunning) || isByHand;
       return isGone ? this.#givenUp(scene) : this.#holding(scene, before);
     }
-    if (plan.releases.length === 0) return this.#remove(scene, true);
+    if (plan.releases.length === 0) return this.#remove(scene, plan.code.phase === "removed" ? "removed" : "undone");
 
     const hasSurplus = local !== undefined && local.replicas > (plan.shares.get(self.id) ?? -1);
     this.#upSinceMs = hasSurplus && areChosenUp(plan) ? Math.min(this.#upSinceMs, nowMs) : Infinity;
     const mayEnd = this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
-    if (!isChosen && mayEnd) return this.#remove(scene, false);
+    if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(scene, "moved");
     const release = !isChosen && (isByHand || this.#upSinceMs !== Infinity)
       ? undefined
       : this.#releaseFor(scene, nowMs);
     if (release !== undefined) return this.#run(scene, this.#orderOf(scene, release, mayEnd));
     this.#errand.rest();
     return this.#holding(scene, { ...before, attempt: undefined });
+  }
+
+  /** Drops what was kept just in case: the deployment by hand after its take-over, and old logs after `cell rm`. */
+  #tidy({ plan, self, local }: Scene): void {
+    const { host } = this.options;
+    if (local?.canGoBack && plan.releases.length > 0 && !isFirstTrial(plan)) host.endTakeover(this.service);
+    const isRemoved = plan.code.phase === "removed";
+    if (isRemoved && this.#hasLeftLogs && local === undefined) host.remove(this.service, "removed", () => {});
+    this.#hasLeftLogs = !isRemoved && plan.reports.has(self.id);
   }
 
   /** The release to run now; undefined while the node waits for its wave, and leaves all as it is. */
@@ -202,10 +215,10 @@ export class Steward {
     } else if (local.isUp && local.isSettled) this.#errand.succeed();
   }
 
-  #remove(scene: Scene, sparesByHand: boolean): Holding {
+  #remove(scene: Scene, ending: Ending): Holding {
     const key = `remove ${scene.local?.active} ${scene.local?.candidate}`;
     this.#errand.aimAt("remove");
-    this.#errand.pursue(key, (done) => this.options.host.remove(this.service, sparesByHand, done));
+    this.#errand.pursue(key, (done) => this.options.host.remove(this.service, ending, done));
     return this.#holding(scene, { ...scene.before, attempt: undefined });
   }
 
@@ -249,9 +262,10 @@ export class Steward {
   }
 
   #givenUp(scene: Scene): Holding {
-    const { plan, before } = scene;
-    const isTakenOver = before.isTakenOver && plan.releases.length > 0 &&
-      (before.isHeld || before.size === plan.size.id);
+    const { plan, local, before } = scene;
+    const isTakenOver = plan.releases.length === 0
+      ? local !== undefined && plan.code.phase !== "removed"
+      : before.isTakenOver && (before.isHeld || before.size === plan.size.id);
     return {
       ...NOTHING,
       attempt: this.#lastingFailure(scene),
@@ -281,4 +295,9 @@ export class Steward {
   #wakeAt(atMs: number): void {
     this.nextAtMs = Math.min(this.nextAtMs, atMs);
   }
+}
+
+/** Whether a release is on trial that has no kept one to fall back on. */
+function isFirstTrial({ trial, releases }: Plan): boolean {
+  return trial !== undefined && releases.length === 1;
 }

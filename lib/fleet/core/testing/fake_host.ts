@@ -1,5 +1,5 @@
 import { MS, SECOND } from "../../../base/mod.ts";
-import { type FleetHost, type LocalState, NO_VERSION, type Order, type Release } from "../mod.ts";
+import { type Ending, type FleetHost, type LocalState, NO_VERSION, type Order, type Release } from "../mod.ts";
 
 /** From an order to its package on the disk, from there to an instance that answers, and to one that is given up. */
 const FETCH_MS = 50 * MS;
@@ -48,6 +48,8 @@ export class FakeHost implements FleetHost {
   isDiskFull = false;
   instances: FakeInstance[] = [];
   heldBack = new Set<string>();
+  /** Deployments by hand that are being taken over. */
+  readonly takeovers = new Map<string, Deployed>();
   readonly #failures = new Map<string, string>();
   readonly #observed = new Set<string>();
 
@@ -86,6 +88,7 @@ export class FakeHost implements FleetHost {
       active: active.id,
       number: active.number,
       candidate: candidate?.id,
+      canGoBack: this.takeovers.has(service),
       hasData: this.data.has(service),
     };
   }
@@ -96,6 +99,7 @@ export class FakeHost implements FleetHost {
       const before = this.deployed.get(service);
       if (this.isDiskFull && before?.active.id !== release.id) return done("the disk is full");
       this.machine.beforeChange();
+      if (before?.active.id === NO_VERSION && !this.takeovers.has(service)) this.takeovers.set(service, { ...before });
       const isTried = before !== undefined && before.active.id !== release.id && !before.isStopped && !isStopped &&
         !this.heldBack.has(service);
       const candidate = before?.candidate?.id === release.id ? before.candidate : { ...release, observeMs };
@@ -113,15 +117,23 @@ export class FakeHost implements FleetHost {
     });
   }
 
-  remove(service: string, sparesByHand: boolean, done: (trouble: string | undefined) => void): void {
+  remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void {
     this.machine.after(FETCH_MS, () => {
       this.machine.beforeChange();
       const deployed = this.deployed.get(service);
-      if (sparesByHand && deployed?.active.id === NO_VERSION) deployed.candidate = undefined;
-      else this.deployed.delete(service);
+      const isByHand = deployed?.active.id === NO_VERSION;
+      const byHand = this.takeovers.get(service) ?? (isByHand ? deployed : undefined);
+      if (byHand === undefined || ending === "moved" || (ending === "removed" && !isByHand)) {
+        this.deployed.delete(service);
+      } else this.deployed.set(service, { ...byHand, candidate: undefined });
+      this.endTakeover(service);
       this.resume(service);
       done(undefined);
     });
+  }
+
+  endTakeover(service: string): void {
+    this.takeovers.delete(service);
   }
 
   resume(service: string): void {
