@@ -62,7 +62,8 @@ test("a name that a living member has is refused, and the token can still be use
   const asked = (name: string) =>
     admit({ secret: open.secret, request: createNodeRequest(createKeyPair(), name) }, "a", open);
   await expect(asked("two")).rejects.toThrow(
-    "node bbbbbbbb has this name. Give this machine another one: id in its node.toml, then cell restart nucleus.",
+    "node bbbbbbbb has this name. Give this machine another one: id in its node.toml, then cell restart nucleus. " +
+      "If this machine replaces that node, run on a member: cell members remove two",
   );
   expect(await asked("two").catch(({ data }) => data)).toEqual({ free: "two-2" });
   await asked("three");

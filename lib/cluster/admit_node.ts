@@ -74,7 +74,7 @@ function assertAdmissible(id: NodeId, name: string, door: Door): void {
   throw new CellError(
     "ALREADY_EXISTS",
     `joining as ${name}: node ${shortId(holder)} has this name. Give this machine another one: id in its node.toml, ` +
-      "then cell restart nucleus.",
+      `then cell restart nucleus. If this machine replaces that node, run on a member: cell members remove ${name}`,
     { data: { free: numbered(name, number) } },
   );
 }

@@ -130,6 +130,28 @@ export interface Holding {
   readonly sinceMs: number;
 }
 
+/** The holding of a node that has nothing. */
+export const NOTHING: Holding = {
+  kind: "holding",
+  isHeld: false,
+  release: NO_VERSION,
+  number: 0,
+  attempt: undefined,
+  size: NO_VERSION,
+  restarts: 0,
+  share: 0,
+  replicas: 0,
+  up: 0,
+  isSettled: false,
+  isLeaving: false,
+  hasLease: false,
+  hasData: false,
+  isTakenOver: false,
+  isBack: false,
+  emptyAfter: "",
+  sinceMs: 0,
+};
+
 /** A version that lost against another one with the same past. The subject is the service. */
 export interface Conflict {
   readonly kind: "code-conflict" | "size-conflict";

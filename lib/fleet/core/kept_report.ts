@@ -7,7 +7,7 @@ import type {
   UnfitNode,
 } from "../../agent_api/mod.ts";
 import { SECOND } from "../../base/mod.ts";
-import type { RolloutWatch } from "./rollout_watch.ts";
+import { failsToRestart, type RolloutWatch } from "./rollout_watch.ts";
 import { obeys, type RosterNode, unfitness } from "./fleet_roster.ts";
 import { areChosenUp, attemptOf, hasPassed, type Plan, type PlanContext } from "./service_plan.ts";
 import { SILENCE_MS_MAX } from "./waves.ts";
@@ -114,7 +114,11 @@ function standingOf(node: RosterNode, plan: Plan, watch: RolloutWatch, nowMs: nu
     return isSilent ? ["skipped", SILENT] : ["waiting"];
   }
   const { restarts, isSettled, replicas } = report!.holding;
-  if (restarts !== size.restarts) return watch.restart.silent.has(node.id) ? ["skipped", SILENT] : ["waiting"];
+  if (restarts !== size.restarts && watch.restart.silent.has(node.id)) return ["skipped", SILENT];
+  if (restarts !== size.restarts && (isSettled || !watch.restart.hasBegun(node.id))) {
+    const failing = plan.live.flatMap((id) => plan.reports.get(id) ?? []).find((one) => failsToRestart(one, size));
+    return failing === undefined ? ["waiting"] : ["skipped", `its restart waits for that of ${failing.node.name}`];
+  }
   return [!isSettled || replicas < share ? "starting" : size.isStopped ? "stopped" : "up"];
 }
 

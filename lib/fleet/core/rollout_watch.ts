@@ -1,4 +1,4 @@
-import type { CodeRecord } from "./fleet_records.ts";
+import type { CodeRecord, SizeRecord } from "./fleet_records.ts";
 import { RELEASES_KEPT } from "./record_bodies.ts";
 import { attemptOf, hasPassed, isHeard, type Plan, type Report } from "./service_plan.ts";
 import { type Headway, SILENCE_MS_MAX, Waves } from "./waves.ts";
@@ -31,7 +31,7 @@ export class RolloutWatch {
       return state === undefined ? "unheard" : "busy";
     };
     this.release.follow(trial?.id ?? "", trial === undefined ? [] : live, ofRelease, nowMs);
-    const ofRestart = (node: string): Headway => restartHeadway(reports.get(node), size.restarts);
+    const ofRestart = (node: string): Headway => restartHeadway(reports.get(node), size);
     this.restart.follow(String(size.restarts), size.restarts === 0 ? [] : live, ofRestart, nowMs);
     this.#followUnheard(plan, nowMs);
   }
@@ -76,10 +76,17 @@ export class RolloutWatch {
   }
 }
 
-function restartHeadway(report: Report | undefined, restarts: number): Headway {
+/** Whether a node's restart has failed. The nodes of later waves keep their instances until it has worked. */
+export function failsToRestart({ holding }: Report, size: SizeRecord): boolean {
+  return holding.attempt?.state === "failed" && holding.size === size.id && holding.restarts !== size.restarts;
+}
+
+function restartHeadway(report: Report | undefined, size: SizeRecord): Headway {
   // A node that gets the service now starts fresh instances anyway.
   if (report?.holding.isHeld !== true) return "over";
   const { holding } = report;
+  if (failsToRestart(report, size)) return "busy";
   if (holding.attempt !== undefined) return "over";
-  return holding.restarts !== restarts ? "unheard" : holding.isSettled ? "over" : "busy";
+  if (holding.size === size.id && !holding.isSettled) return "busy";
+  return holding.restarts === size.restarts ? "over" : "unheard";
 }

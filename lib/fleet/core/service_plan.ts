@@ -1,5 +1,6 @@
 import type { Author, CodeRecord, Holding, Move, Release, Signed, SizeRecord } from "./fleet_records.ts";
 import { place, type Sha256 } from "./placement.ts";
+import { formerHolderOf, isStranded, standInsOf } from "./stand_ins.ts";
 import type { RecordKeeper } from "./record_keeper.ts";
 import { type RosterNode, unfitness } from "./fleet_roster.ts";
 
@@ -43,7 +44,7 @@ export interface Plan extends Wishes {
   readonly ownShares: ReadonlyMap<string, number>;
   /** Replicas in the whole cluster. */
   readonly wanted: number;
-  /** Chosen nodes that run nothing, and cannot start or are silent. They go on trying, and other nodes run their replicas meanwhile. */
+  /** Chosen nodes that run nothing, and cannot start or are silent. Other nodes run their replicas meanwhile. */
   readonly stranded: readonly string[];
   /** The chosen nodes that live, in the order of placement. */
   readonly live: readonly string[];
@@ -86,25 +87,26 @@ export function planOf(wishes: Wishes, context: PlanContext): Plan {
   const pins = pinsOf(size, reports);
   const among = (nodes: readonly RosterNode[]) => sharesOf(wishes, pins, nodes, context.sha256);
   const isLive = (id: string): boolean => context.roster.get(id)!.isLive;
+  // Where no instance would be left, waiting for a missing node would be an outage.
+  const usable = (nodes: readonly RosterNode[]): [readonly RosterNode[], Map<string, number>] => {
+    const shares = among(nodes);
+    if (size.replaceAfterMs === Infinity || shares.keys().some(isLive)) return [nodes, shares];
+    const live = nodes.filter((node) => node.isLive);
+    return [live, among(live)];
+  };
 
-  let candidates = releases.length === 0 ? [] : candidatesOf(wishes, reports, context);
-  let ownShares = among(candidates);
-  if (size.replaceAfterMs !== Infinity && ![...ownShares.keys()].some(isLive)) {
-    // No instance is left, so waiting would be an outage.
-    candidates = candidates.filter((node) => node.isLive);
-    ownShares = among(candidates);
-  }
+  const [candidates, ownShares] = usable(releases.length === 0 ? [] : candidatesOf(wishes, reports, context));
   const shares = new Map(ownShares);
-  const unable = [...reports.values()].filter((report) => isStranded(report, releases[0])).map(({ node }) => node.id);
+  const unable = [...reports.values()].filter((report) => isStranded(report.holding, attemptOf(report, releases[0])))
+    .map(({ node }) => node.id);
   for (const id of wishes.silent ?? []) {
     const report = reports.get(id);
     if (!isHeard(report) && !report?.holding.hasData) unable.push(id);
   }
-  const able = unable.length === 0 ? [] : candidates.filter(({ id }) => !unable.includes(id));
-  const stranded = able.length === 0 ? [] : unable.filter((id) => ownShares.has(id));
-  for (const [node, count] of stranded.length === 0 ? [] : among(able)) {
-    shares.set(node, Math.max(shares.get(node) ?? 0, count));
-  }
+  const standIns = standInsOf(ownShares, unable, candidates, (nodes) => usable(nodes)[1]) ??
+    (size.keep === "exactly-one" ? formerHolderOf(reports.values(), unable, wishes.authors) : undefined);
+  for (const [node, count] of standIns ?? []) shares.set(node, Math.max(shares.get(node) ?? 0, count));
+  const stranded = standIns === undefined ? [] : unable.filter((id) => shares.has(id));
   let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
   for (const [node, count] of typeof size.keep === "number" ? wishes.extras ?? [] : []) {
     if (count === 0 || !candidates.some(({ id }) => id === node)) continue;
@@ -139,8 +141,14 @@ export function attemptOf(report: Report | undefined, release: Release | undefin
   return attempt?.release === release?.id ? attempt : undefined;
 }
 
-/** Whether surplus instances may end: each chosen node runs its share of the current release, or only lacks the lease. */
-export function areChosenUp({ shares, reports, releases: [release], size, stranded }: Plan): boolean {
+/** Whether surplus instances may end: each chosen node runs its share of the current release. */
+export function areChosenUp(plan: Plan): boolean {
+  const isStandby = (node: string) => attemptOf(plan.reports.get(node), plan.releases[0])?.state === "standby";
+  return areChosenReady(plan) && !plan.shares.keys().some(isStandby);
+}
+
+/** Whether the lease may pass on: each chosen node runs its share of the current release, or only lacks the lease. */
+export function areChosenReady({ shares, reports, releases: [release], size, stranded }: Plan): boolean {
   return shares.size > 0 && [...shares].every(([node, share]) => {
     if (stranded.includes(node)) return true;
     const report = reports.get(node);
@@ -171,13 +179,6 @@ function candidatesOf(
   return [...roster.values()].filter((node) =>
     (node.isLive || isAwaited(node)) && unfitness(node, size.where, authors) === undefined
   );
-}
-
-/** A node with data is waited for: a stand-in would start without it. */
-function isStranded(report: Report, release: Release | undefined): boolean {
-  if (attemptOf(report, release)?.state !== "skipped") return false;
-  const { up, isSettled, hasData } = report.holding;
-  return up === 0 && !isSettled && !hasData;
 }
 
 /**

@@ -1,11 +1,13 @@
 import { MS, SECOND } from "../../base/mod.ts";
 import { Errand } from "./errand.ts";
+import { FailedStart } from "./failed_start.ts";
 import type { Ending, FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
-import { type Attempt, type Holding, NO_VERSION, type Release } from "./fleet_records.ts";
+import { type Attempt, type Holding, NO_VERSION, NOTHING, type Release } from "./fleet_records.ts";
 import type { Sha256 } from "./placement.ts";
+import { RestartCount } from "./restart_count.ts";
 import { RolloutWatch } from "./rollout_watch.ts";
 import { obeys, type RosterNode } from "./fleet_roster.ts";
-import { areChosenUp, partOf, type Plan } from "./service_plan.ts";
+import { areChosenReady, areChosenUp, partOf, type Plan } from "./service_plan.ts";
 
 /**
  * Surplus ends when all chosen nodes have been up for this long. Callers have heard of the new instances by then, and two
@@ -17,28 +19,6 @@ export const EMPTY_WAIT_MS = 10 * SECOND;
 /** How often a node looks at a service that is changing, and at one that is not: new files in `data/` announce nothing. */
 const BUSY_LOOK_MS = 100 * MS;
 const CALM_LOOK_MS = 10 * SECOND;
-
-/** The holding of a node that has nothing. */
-const NOTHING: Holding = {
-  kind: "holding",
-  isHeld: false,
-  release: NO_VERSION,
-  number: 0,
-  attempt: undefined,
-  size: NO_VERSION,
-  restarts: 0,
-  share: 0,
-  replicas: 0,
-  up: 0,
-  isSettled: false,
-  isLeaving: false,
-  hasLease: false,
-  hasData: false,
-  isTakenOver: false,
-  isBack: false,
-  emptyAfter: "",
-  sinceMs: 0,
-};
 
 /** The surroundings of a `Steward`. */
 export interface StewardOptions {
@@ -69,8 +49,8 @@ export class Steward {
   /** Since when all chosen nodes are up, and since when this node waits for its wave. */
   #upSinceMs = Infinity;
   #waitsSinceMs = Infinity;
-  /** The count of restarts that this node has carried out; undefined before its first order. */
-  #restarts: number | undefined;
+  readonly #restarts = new RestartCount();
+  readonly #failedStart = new FailedStart();
   #wantsLease: boolean | undefined;
   /** Whether the service has left its logs here without being removed. */
   #hasLeftLogs = false;
@@ -159,8 +139,8 @@ export class Steward {
     const replicas = isLeased ? 1 : mayShrink ? share : Math.max(share, local?.replicas ?? 0);
     const part = (count: number): number => partOf(plan, count, self.id, this.options.sha256);
     const isRunning = local !== undefined && !local.isStopped && !local.isHeldBack && local.active === release.id;
-    // The count falls when a restart has lost a conflict. That is no new restart.
-    this.#restarts = Math.min(isRunning && before.isHeld ? this.#restarts ?? before.restarts : Infinity, size.restarts);
+    const owesRestart = this.#restarts.isDue(size.restarts, isRunning && before.isHeld ? before.restarts : undefined);
+    const isStopped = size.isStopped || (isLeased && !this.options.leases.holds(this.service));
     return {
       release,
       where: size.where,
@@ -169,27 +149,27 @@ export class Steward {
       minReplicas: size.minReplicas === undefined || isLeased ? undefined : part(size.minReplicas),
       maxReplicas: size.maxReplicas === undefined ? undefined : Math.max(part(size.maxReplicas), replicas, 1),
       idleMs: size.idleMs,
-      isStopped: size.isStopped || (isLeased && !this.options.leases.holds(this.service)),
+      isStopped,
       isLeased,
-      isRestart: this.#restarts !== size.restarts && this.watch.restart.hasBegun(self.id),
+      isRestart: owesRestart && !isStopped && this.watch.restart.hasBegun(self.id),
     };
   }
 
   #run(scene: Scene, order: Order): Holding {
-    const { plan: { size }, local, before } = scene;
-    const { release } = order;
-    const key = JSON.stringify([{ ...order, isRestart: false, observeMs: 0 }, local?.active]);
+    const { plan, local, before } = scene;
+    const [{ size }, { release }] = [plan, order];
+    const key = JSON.stringify([{ ...order, observeMs: 0 }, local?.active, order.isRestart && size.restarts]);
     const errand = this.#errand;
     // Another size is not held up by the wait for a retry, and neither is the stop after a lost lease.
     errand.aimAt(`${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`);
-    if (errand.isDone(key)) this.#judge(order, local);
-    errand.pursue(order.isRestart ? `restart ${size.restarts}` : key, (done) => {
+    if (errand.isDone(key)) this.#judge(order, scene);
+    errand.pursue(key, (done) => {
       this.options.host.carryOut(this.service, order, (trouble) => {
-        if (trouble === undefined && order.isRestart) this.#restarts = size.restarts;
+        if (trouble === undefined && order.isRestart) this.#restarts.begin(size.restarts, local?.up === 0);
         done(trouble);
       });
     });
-    const isDone = errand.isDone(key) && !order.isRestart;
+    const isDone = errand.isDone(key);
     const hadPassed = before.isHeld && before.release === release.id && before.attempt?.release !== release.id;
     const isRunning = local?.active === release.id && !local.isHeldBack && (hadPassed || (isDone && local.isUp));
     const isStandby = order.isStopped && !size.isStopped && isDone;
@@ -198,21 +178,26 @@ export class Steward {
       : isRunning
       ? undefined
       : { state: "starting", reason: "" };
-    const state = errand.setback ?? progress;
+    const nowMs = this.options.steadyMs();
+    if (!order.isStopped) this.#failedStart.note(plan, errand.setback, nowMs);
+    const state = errand.setback ?? this.#failedStart.recall(plan, nowMs) ?? progress;
     const isHeard = isDone || state !== undefined;
-    const told = { attempt: state && { ...state, release: release.id }, restarts: this.#restarts ?? 0 };
+    const told = { attempt: state && { ...state, release: release.id }, restarts: this.#restarts.done };
     return this.#holding(scene, { ...before, ...told, size: isHeard ? size.id : before.size });
   }
 
   /** Looks what has become of an order that the host has begun. */
-  #judge({ release, replicas }: Order, local: LocalState | undefined): void {
+  #judge({ release, replicas, isRestart }: Order, { plan, local }: Scene): void {
     if (local?.candidate === release.id) return;
     const isActive = local?.active === release.id;
     const { reason = "it was given up", isOfNode = true } = local?.failure ?? {};
     if (isActive && local.replicas < replicas) this.#errand.fail({ state: "skipped", reason });
     else if (!isActive || local.failure !== undefined) {
       this.#errand.fail({ state: isOfNode ? "skipped" : "failed", reason });
-    } else if (local.isUp && local.isSettled) this.#errand.succeed();
+    } else if (local.isUp && local.isSettled) {
+      if (isRestart) this.#restarts.finish(plan.size.restarts);
+      this.#errand.succeed();
+    }
   }
 
   #remove(scene: Scene, ending: Ending): Holding {
@@ -227,7 +212,7 @@ export class Steward {
     const { leases } = this.options;
     const isNeeded = plan.size.keep === "exactly-one" && !plan.size.isStopped && plan.releases.length > 0;
     const isChosen = plan.shares.has(self.id) && !plan.stranded.includes(self.id);
-    const isWanted = isNeeded && (isChosen || (leases.holds(this.service) && !areChosenUp(plan)));
+    const isWanted = isNeeded && (isChosen || (leases.holds(this.service) && !areChosenReady(plan)));
     if (isWanted !== this.#wantsLease) leases.want(this.service, this.#wantsLease = isWanted);
   }
 

@@ -163,9 +163,20 @@ export class FakeHost implements FleetHost {
     const instance = { service, code, isUp: false, isStale: false };
     this.instances.push(instance);
     this.machine.onStart(instance);
+    const serve = (): void => {
+      instance.isUp = true;
+      this.#reconcile(service);
+    };
     const crash = (): void => {
       if (!this.instances.includes(instance)) return;
+      if (!this.machine.isBroken(code.package)) {
+        this.#failures.delete(service);
+        return serve();
+      }
       const deployed = this.deployed.get(service)!;
+      const stale = this.instances.filter((one) => one.service === service && one.isStale && one.isUp);
+      // A restart fails with its first fresh instance, and the old ones stay.
+      for (const old of stale) old.isStale = false;
       // As in the supervisor, the failure of the active release does not count while another one is tried.
       if ((deployed.candidate ?? deployed.active).id === code.id) {
         this.#failures.set(service, `${service}@1 failed to start`);
@@ -176,12 +187,7 @@ export class FakeHost implements FleetHost {
     };
     const isCandidate = this.deployed.get(service)!.candidate?.id === code.id;
     if (this.machine.isBroken(code.package)) this.machine.after(isCandidate ? START_MS : CRASH_LOOP_MS, crash);
-    else {
-      this.machine.after(START_MS, () => {
-        instance.isUp = true;
-        this.#reconcile(service);
-      });
-    }
+    else this.machine.after(START_MS, serve);
     return instance;
   }
 
