@@ -57,7 +57,7 @@ export function assertNoKeepOptions({ where, replaceAfter }: KeepOptions): void 
 export function sizeOf(
   options: KeepOptions & ReleaseOptions,
   config: ClusterConfig = {},
-): Pick<KeepRequest, "keep" | "spread" | "where" | "replaceAfterMs"> {
+): Pick<KeepRequest, "keep" | "replicas" | "spread" | "where" | "replaceAfterMs"> {
   if (options.instances === 0) {
     throw new UsageError(
       "--instances 0: a kept service has at least 1 replica. To run none for now: cell stop SERVICE",
@@ -65,7 +65,9 @@ export function sizeOf(
   }
   const replaceAfterMs = options.replaceAfter ?? config.replaceAfterMs;
   const size = {
-    keep: options.keep ?? options.instances ?? config.keep,
+    // The agent knows whether a number of instances would end the promise of exactly-one.
+    keep: options.keep ?? (options.instances === undefined || config.keep === "exactly-one" ? config.keep : undefined),
+    replicas: options.instances,
     spread: options.spread ?? config.spread,
     where: options.where ?? config.where,
     replaceAfterMs: replaceAfterMs === Infinity ? null : replaceAfterMs,

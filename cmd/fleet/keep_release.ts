@@ -43,7 +43,11 @@ export async function keepRelease(
   }
   const config = entryOf({ mode, source, name })?.config;
   const size = sizeOf(options, config?.cluster);
-  assertWithinBounds(size.keep, options.min ?? config?.minReplicas, options.max ?? config?.maxReplicas);
+  assertWithinBounds(
+    size.keep ?? size.replicas,
+    options.min ?? config?.minReplicas,
+    options.max ?? config?.maxReplicas,
+  );
   await using nucleus = await connectFleet();
   const release = await buildRelease(source, name, env);
   const { built } = release;

@@ -51,6 +51,14 @@ test("the agent's process is each instance of a role that lives in it", async ()
   await expect(asCaller(own, asserting("census", "census@1"))).rejects.toThrow("does not serve census@1");
 });
 
+test("the agent's process calls other nodes as the agent", async () => {
+  await using home = new TestHome();
+  const claim = await claimName("nucleus");
+  home.defer(() => claim.release());
+  const certified = await asCaller(own, asserting("cell", String(process.pid)));
+  expect(certified).toEqual({ service: "nucleus", instance: "nucleus" });
+});
+
 test("a command is known by its own pid, and offers nothing", async () => {
   await using _home = new TestHome();
   await asCaller(own, asserting("cell", String(process.pid)));

@@ -34,7 +34,7 @@ export class LocalProcess {
 
   /**
    * What the process is certified as that calls itself `instance` of `service`: that, if it is so. A command that a service has
-   * started is certified as the service, since access lists name it.
+   * started is certified as the service, since access lists name it. The agent's own process is certified as the agent.
    *
    * Throws PERMISSION_DENIED for a process that is something else than it says, one that serves and calls itself a command, and
    * one that has ended.
@@ -48,6 +48,8 @@ export class LocalProcess {
       throw denied(this.what, `the caller is process ${this.pid} and calls itself ${instance.slice(0, 16)}`);
     }
     const own = instanceOfProcess(this.pid);
+    // The agent is a client, too: of the store, for its leases.
+    if (own?.service === NUCLEUS) return { service: NUCLEUS, instance: NUCLEUS };
     if (own !== undefined) {
       throw denied(this.what, `process ${this.pid} is no command at a shell: it serves ${formatInstanceId(own)}`);
     }

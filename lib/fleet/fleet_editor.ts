@@ -32,12 +32,12 @@ export class FleetEditor {
   async keep(request: KeepRequest): Promise<KeepAnswer> {
     const { service, package: sha256 } = request;
     const { deploys, cargo, leases } = this.options;
-    const asked = sizingOf(request);
     const species = await deploys.inspect(request);
     const check = await deploys.ruleCheck(service, sha256);
     return await this.#inTurn(service, async (session) => {
       const { changes, core } = session;
       const before = changes.current(service);
+      const asked = sizingOf(request, before?.size.keep);
       const sizingNow = () =>
         withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
       const sizing = sizingNow();

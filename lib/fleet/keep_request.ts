@@ -1,13 +1,14 @@
-import type { KeepRequest } from "../agent_api/mod.ts";
+import type { Keep, KeepRequest } from "../agent_api/mod.ts";
 import { CellError, parseConditions, SECOND, TIMER_MS_MAX } from "../base/mod.ts";
 import { REPLICAS_MAX, type Sizing } from "./core/mod.ts";
 
 /** A shorter time would replace a node that only restarts its agent. */
 const REPLACE_AFTER_MS_MIN = 1 * SECOND;
 
-/** The settings that a request changes. Throws INVALID_ARGUMENT for one that cannot be. */
-export function sizingOf(request: KeepRequest): Partial<Sizing> {
-  const { service, keep = request.replicas, spread, where, replaceAfterMs, minReplicas, maxReplicas, idleMs } = request;
+/** The settings that a request changes of a service that is `keptAs` now. Throws INVALID_ARGUMENT for one that cannot be. */
+export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
+  const keep = keepOf(request, keptAs);
+  const { service, spread, where, replaceAfterMs, minReplicas, maxReplicas, idleMs } = request;
   if (request.parallel) {
     throw invalid(service, "a kept service has one release. Deploy the new species under another name");
   }
@@ -31,6 +32,16 @@ export function sizingOf(request: KeepRequest): Partial<Sizing> {
     isStopped: false,
   };
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+}
+
+/** A number of instances counts as `keep`. It never ends `exactly-one`, because an old deploy script may give one. */
+function keepOf({ service, keep, replicas }: KeepRequest, keptAs: Keep | undefined): Keep | undefined {
+  if (replicas === undefined || (keep ?? keptAs) !== "exactly-one") return keep ?? replicas;
+  if (replicas === 1) return "exactly-one";
+  throw invalid(
+    service,
+    `it is kept as exactly-one, and cannot have ${replicas} instances. --keep ${replicas} gives the promise up`,
+  );
 }
 
 /**

@@ -192,5 +192,5 @@ function reasonOf(error: CellError): string {
   }
   if (error.code !== "PERMISSION_DENIED") return error.message;
   const advice = `cell call consensus set_rule prefix=${KEY_PREFIX} caller=nucleus access=write`;
-  return `the rules of the Raft store keep the agents out. Let them in: ${advice}`;
+  return `the Raft store refuses: ${error.message}. If its rules keep the agents out: ${advice}`;
 }

@@ -78,6 +78,13 @@ test("one instance runs, with the fence of the key in the store", async () => {
   expect(await holder().call<number>("hello", "greet")).toBe(1);
 });
 
+test("a number of instances does not end the promise", async () => {
+  const refused = await ann.cell(["deploy", "hello.ts", "--instances", "3"]);
+  expect(refused).toMatchObject({ exit: 1, stderr: expect.stringContaining("--keep 3 gives the promise up") });
+  await ann.ok(["deploy", "hello.ts", "--instances", "1"]);
+  expect(await ann.ask("kept", "hello")).toMatchObject({ keep: "exactly-one" });
+});
+
 test("a new release and a move end the old instance first, and callers wait for the new one", async () => {
   const first = holder();
   const [to, caller] = cluster.nodes.filter((node) => node !== first) as [ClusterNode, ClusterNode];
@@ -131,4 +138,14 @@ test("without a majority the instance ends, nothing takes over, and health --all
   const health = await node.cell(["health", "--all"]);
   expect(health).toMatchObject({ exit: 1, stdout: expect.stringMatching(/hello.*no majority of the Raft store/) });
   expect(last()).toEqual(before);
+});
+
+test("a node without a member of the store gets a lease, too", async () => {
+  await using pair = await TestCluster.start({ dan: { network: PATIENT }, eve: { network: PATIENT } });
+  const dan = pair.node("dan");
+  await untilOffered(pair.nodes);
+  await dan.ok(["deploy", "consensus"]);
+  dan.write("hello.ts", "export const greet = (): number => 1;");
+  await dan.ok(["deploy", "hello.ts", "--keep", "exactly-one", "--where", "node=eve"]);
+  expect((await dan.ok(["kv", "get", "cell/exactly-one/hello"])).stdout).toBe("eve\n");
 });
