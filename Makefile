@@ -1,6 +1,6 @@
 # Two commands do everything on a machine that has Node/npm, make and git:
 #   make demo    build the binary, run a service, call it
-#   make test    every check and every test; the last line is "N passed, N failed"
+#   make test    every check, and every test but the long ones; the last line is "N passed, N failed"
 #
 # While you work on a part: make test TESTS="lib/home test/names.test.ts" runs only the tests of these folders and files.
 
@@ -15,8 +15,9 @@ SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
 
 ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./test/arm64/emulated_placement.ts
+CROWD_TESTS := $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
 
-.PHONY: demo test test-projects test-arm64 test-fleet test-gateway clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
+.PHONY: demo test test-projects test-arm64 test-fleet test-crowds test-gateway clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -34,10 +35,13 @@ test-arm64: build
 	@scripts/debian-packages.sh
 	@$(BUN) scripts/test.ts $(ARM64_TESTS)
 
-# Stories of kept services on clusters of real agents, or only STORIES="./test/fleet/NAME.story.ts"; `.ci/run` runs it, too.
-STORIES ?= $(wildcard ./test/fleet/*.story.ts)
+# Kept and scaled services on clusters of real agents; `.ci/run` runs it, too. TESTS names some files.
 test-fleet: build
-	@$(BUN) scripts/test.ts $(STORIES)
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/fleet/*.story.ts))
+
+# Dozens of processes or hundreds of clients at once; `.ci/run` runs it, too.
+test-crowds: build
+	@$(BUN) scripts/test.ts $(CROWD_TESTS)
 
 # The gateway with real clients: Prometheus, HAProxy, nginx, dig and others. `.ci/run` runs it. TESTS names some files.
 test-gateway: build
@@ -75,7 +79,7 @@ bench: build
 soak: build
 	@CELL_SOAK=1 $(BUN) test --timeout 3600000 test/hostile test/shm test/nucleus/power_loss test/nucleus/turmoil test/volatile fuzz rpc/hostile net/quic/hostile gossip/catalog/convergence gossip/catalog/hostile gossip/core gossip/attacks raft/core/storm raft/core/bugs consensus/storage/storm test/consensus lib/kv lease/partitions roots/convergence cluster/floods cluster/turmoil dht/core/simulation lib/fleet/core schema/codec schema/compatibility/wire json/members_of_json autoscaler/simulation
 	@CELL_SOAK=1 $(BUN) test --timeout 120000 ./test/fleet/exactly_one.story.ts ./test/fleet/secrets.story.ts
-	@CELL_SOAK=1 $(BUN) test $(ARM64_TESTS)
+	@CELL_SOAK=1 $(BUN) test --timeout 3600000 $(CROWD_TESTS) $(ARM64_TESTS)
 
 # Rewrites the golden vectors in docs/vectors from the code. A test fails when they differ from it.
 vectors: node_modules/.installed
