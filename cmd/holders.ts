@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { type KeyHolder, type Member, type Promotion, shortNodeId } from "../lib/agent_api/mod.ts";
 import { connectNucleus } from "../lib/agent_client/mod.ts";
-import { MS, toCellError } from "../lib/base/mod.ts";
+import { type Code, MS, toCellError } from "../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { styleMemberState } from "./members.ts";
 import { ProgressLine } from "./progress_line.ts";
@@ -12,6 +12,16 @@ import { type Column, titledTable } from "./table.ts";
 
 /** How often the agent is asked again while a promotion waits. */
 const POLL_MS = 500 * MS;
+
+/** The errors of an agent that has refused a promotion. After any other one, such as a timeout, it may have happened. */
+const REFUSALS: ReadonlySet<Code> = new Set([
+  "FAILED_PRECONDITION",
+  "INVALID_ARGUMENT",
+  "NOT_FOUND",
+  "PERMISSION_DENIED",
+  "RESOURCE_EXHAUSTED",
+  "UNIMPLEMENTED",
+]);
 
 const COLUMNS: readonly Column[] = [
   { title: "HOLDER", align: "left" },
@@ -68,13 +78,25 @@ export async function makeRecoveryKey(file: string, { recovery, waitMs }: Holder
   const { publicKey, text } = newRecoveryKey((await nucleus.cluster()).cluster);
   // The file comes first: a holder whose key nobody has would count in every vote.
   if (file !== "-") createRecoveryFile(file, text);
-  const { holder } = await whenUnderstood(() => nucleus.addRecoveryKey(publicKey, signer), waitMs).catch((error) => {
-    if (file !== "-") rmSync(file, { force: true });
+  const where = file === "-" ? "on stdout" : `in ${file}`;
+  const add = () => nucleus.addRecoveryKey(publicKey, signer);
+  const { holder } = await whenUnderstood(add, waitMs).catch(async (error) => {
+    if (!isRefusal(error)) {
+      if (file === "-") await print(text);
+      say(
+        `the key ${where} may have become a holder. Keep it if cell members holders lists the name in its first line`,
+      );
+    } else if (file !== "-") rmSync(file, { force: true });
     throw error;
   });
   if (file === "-") await print(text);
-  say(`${holder.name} is a holder; its key is ${file === "-" ? "on stdout" : `in ${file}`}, and nowhere else`);
+  say(`${holder.name} is a holder; its key is ${where}, and nowhere else`);
   say("print it or move it to a safe place, and leave no copy on a node");
+}
+
+function isRefusal(error: unknown): boolean {
+  const { code, data } = toCellError(error);
+  return REFUSALS.has(code) || (data as { started?: unknown } | undefined)?.started === false;
 }
 
 /** Asks again while agents or workers are outdated, and says which. */

@@ -367,9 +367,10 @@ export class Network implements CredentialsIssuer {
   }
 
   #makeHolders(): Holders {
-    const { holding, file, changes, log } = this.options;
+    const { holding, file, tokens, changes, log } = this.options;
     return new Holders({
       holding,
+      tokens,
       revocations: this.#revocations,
       neighbours: this.neighbours,
       known: this.#known,

@@ -84,6 +84,11 @@ export class Tokens {
     this.file.update({ tokens: this.file.memory.tokens.filter((token) => token.id !== id) });
   }
 
+  /** Makes all tokens worthless. */
+  revokeAll(): void {
+    if (this.#usable().length > 0) this.file.update({ tokens: this.#spent() });
+  }
+
   /** Throws PERMISSION_DENIED, saying why, for the secret of a token that admits nobody. */
   assertRight(secret: Uint8Array): void {
     this.#redeemed(secret);

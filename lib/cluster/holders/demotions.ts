@@ -1,5 +1,5 @@
-import { CellError } from "../../base/mod.ts";
-import type { Authority, RootBook } from "../../net/identity/mod.ts";
+import { CellError, toCellError } from "../../base/mod.ts";
+import type { Authority, Holding, RootBook } from "../../net/identity/mod.ts";
 import { ballotOf, draftDemotion, LINEAGE_MAX, type Refusal, type RootId, ROOTS_MAX } from "../../roots/mod.ts";
 import type { HolderNames } from "./holder_names.ts";
 
@@ -50,6 +50,17 @@ export function assertTaken(what: string, refusal: Refusal | undefined): void {
     ? `this holder is ${LINEAGE_MAX} promotions below the founder. Use one that is nearer to it`
     : "the holders have changed meanwhile. See cell members holders";
   throw new CellError("FAILED_PRECONDITION", `${what}: ${why}.`);
+}
+
+/** Throws ABORTED unless a change of the list is on the disk. The change counts and spreads all the same. */
+export function assertStored(what: string, holding: Holding): void {
+  try {
+    holding.flush();
+  } catch (cause) {
+    const why = toCellError(cause).message.replace(" Nothing was changed.", "");
+    const state = "the holders have changed (see cell members holders), but the signing node could not store the list";
+    throw new CellError("ABORTED", `${what}: ${state}: ${why}`, { cause });
+  }
 }
 
 function missingVotes({ list }: RootBook, names: HolderNames, { target, command }: DemotionRequest): string {

@@ -25,7 +25,7 @@ import { currentCall } from "../../rpc/mod.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Network } from "../network.ts";
 import { findRemoved } from "../find_removed.ts";
-import { demoteIn, type DemotionRequest } from "./demotions.ts";
+import { assertStored, demoteIn, type DemotionRequest } from "./demotions.ts";
 import { HolderNames } from "./holder_names.ts";
 import { askAll, type HolderCall, passOn } from "./pass_on.ts";
 import { promoteKey, promoteMember } from "./promotions.ts";
@@ -173,7 +173,7 @@ export class HolderService implements HolderApi, MembershipApi {
     const { names, network: { holders } } = occasion;
     for (const target of targets) {
       holders.tidy(demoteIn(holders.book, names, { ...occasion, ...rest, target }));
-      holders.holding.flush();
+      assertStored(occasion.what, holders.holding);
     }
   }
 

@@ -236,6 +236,28 @@ test("a call is passed on to the holder whose managers allow it, and a node need
   });
 });
 
+test("the tokens of a demoted holder do not come back with its next promotion", async () => {
+  const ann = agent("ann");
+  const bob = await admitted(ann, agent("bob"));
+  await met(ann, bob);
+  await ann.promote("bob");
+  await bob.createToken({});
+  await ann.demote("bob");
+  await agreeOn("ann", bob);
+  await ann.promote("bob");
+  expect(await bob.tokens()).toEqual([]);
+});
+
+test("a promotion that cannot be stored is no refusal: the key is a holder", async () => {
+  const ann = agent("ann");
+  await ann.createToken({});
+  mkdirSync(join(folder, "ann", `roots-${ann.cluster.network!.identity.clusterId}.bin`));
+  const { code, message } = await rejection(ann.addRecoveryKey(keyPairOfSeed(SEED).publicKey));
+  expect([code, message]).toEqual(["ABORTED", expect.stringContaining("the holders have changed")]);
+  expect(message).not.toContain("Nothing was changed");
+  expect(await ann.holders()).toHaveLength(2);
+});
+
 test("a token of another cluster is refused, when a member that calls itself a holder answers with one", async () => {
   const ann = agent("ann");
   const [bob, foreign] = [await admitted(ann, agent("bob")), agent("foreign")];

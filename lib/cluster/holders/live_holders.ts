@@ -13,6 +13,7 @@ import {
 } from "../../net/identity/mod.ts";
 import type { KnownMembers } from "../known_members.ts";
 import type { Neighbours } from "../neighbours.ts";
+import type { Tokens } from "../tokens.ts";
 import { demoteRemoved, reissueRemovals } from "./aftermath.ts";
 import { ProcessVersions } from "./readiness.ts";
 import { RootSpreading } from "./root_spreading.ts";
@@ -20,6 +21,7 @@ import { RootSpreading } from "./root_spreading.ts";
 /** The parts of a network that `Holders` works with. */
 export interface HoldersOptions {
   readonly holding: Holding;
+  readonly tokens: Tokens;
   readonly revocations: RevocationSet;
   readonly neighbours: Neighbours;
   readonly known: KnownMembers;
@@ -127,6 +129,7 @@ export class Holders implements Disposable {
 
   #onListChange(): void {
     const { revocations, gossip, onOusted, onChange, onRevocations } = this.options;
+    this.#endTokens();
     this.#logChanges();
     if (revocations.dropVoid()) onRevocations();
     for (const node of this.book.takeOusted(Date.now()).filter((node) => node !== this.#identity.nodeId)) {
@@ -149,6 +152,17 @@ export class Holders implements Disposable {
       this.spreading.tellSome();
     } catch (error) {
       log(`error: following a change of the holders: ${toCellError(error).message}`);
+    }
+  }
+
+  /** Tokens end with the demotion. A promotion ends them as well, since a crash or a full disk may have kept some. */
+  #endTokens(): void {
+    const { own, options: { tokens, log } } = this;
+    if (own !== undefined && this.#holders.includes(own.id)) return;
+    try {
+      tokens.revokeAll();
+    } catch (error) {
+      log(`error: revoking the tokens of a demoted holder: ${toCellError(error).message}`);
     }
   }
 

@@ -3,7 +3,7 @@ import { CellError, toCellError } from "../../base/mod.ts";
 import { type Authority, nodeIdOf, PUBLIC_KEY_BYTES } from "../../net/identity/mod.ts";
 import type { RootId } from "../../roots/mod.ts";
 import type { Network } from "../network.ts";
-import { assertTaken } from "./demotions.ts";
+import { assertStored, assertTaken } from "./demotions.ts";
 import { assertReady } from "./readiness.ts";
 
 /** A promotion that was asked for. */
@@ -62,7 +62,10 @@ async function grant(request: PromotionRequest, publicKey: Uint8Array, node: str
   }
   const signerNode = signer.id === holders.own?.id ? identity.nodeId : undefined;
   assertTaken(what, holders.book.add(await signer.grant({ publicKey, node, signerNode })));
-  holders.holding.flush();
-  await holders.spreading.tellAll();
+  try {
+    assertStored(what, holders.holding);
+  } finally {
+    await holders.spreading.tellAll();
+  }
   return nodeIdOf(publicKey);
 }
