@@ -7,6 +7,8 @@ import { OutcomeError } from "../outcome_error.ts";
 import { ProgressLine } from "../progress_line.ts";
 import { say } from "../stderr.ts";
 import { printJson } from "../stdout.ts";
+import { warn } from "../warn.ts";
+import { withFailureLines } from "./failure_lines.ts";
 import { holdersIn, holderText, stepText, survivorText, upText } from "./kept_words.ts";
 
 /** Shows on stderr the steps of a kept service until it has settled, and returns it as it is then; null once it is removed. */
@@ -28,7 +30,7 @@ export async function followKept(nucleus: NucleusClient, service: string): Promi
 export async function settleKept(nucleus: NucleusClient, service: string): Promise<KeptService> {
   const kept = await followKept(nucleus, service);
   if (kept === null) throw removedError(service);
-  assertComplete(kept);
+  assertComplete(await withFailureLines(kept));
   return kept;
 }
 
@@ -42,8 +44,10 @@ export async function settleRelease(
   { detach, json }: { detach?: true | undefined; json?: true | undefined },
 ): Promise<KeptService | undefined> {
   const { service, release } = answer;
-  const kept = detach ? await nucleus.kept(service) : await followKept(nucleus, service);
-  if (kept === null) throw removedError(service);
+  warn(answer.warnings);
+  const found = detach ? await nucleus.kept(service) : await followKept(nucleus, service);
+  if (found === null) throw removedError(service);
+  const kept = detach ? found : await withFailureLines(found, release);
   const absent = await absentNodes(nucleus, kept);
   if (json) await printJson(outcomeOf(answer, kept, absent, detach === true));
   if (detach) {

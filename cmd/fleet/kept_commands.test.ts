@@ -17,7 +17,15 @@ beforeAll(async () => {
     Object.assign(cluster.agent(name).answers, {
       fleet,
       kept: (service: string) => service === "hello" ? hello : null,
-      keep: () => ({ service: "hello", release: 7, id: "ours", species: SPECIES, action: "swapping", again: null }),
+      keep: () => ({
+        service: "hello",
+        release: 7,
+        id: "ours",
+        species: SPECIES,
+        action: "swapping",
+        again: null,
+        warnings: [],
+      }),
       async *followKept() {
         yield await Promise.resolve({ isSettled: true, service: hello });
       },

@@ -28,6 +28,8 @@ export interface KeepAnswer {
   action: "created" | "swapping" | "configured" | "unchanged";
   /** The release whose code a rollback brings back. */
   again: number | null;
+  /** Lines for the user, such as that too few nodes hold the package. */
+  warnings: string[];
 }
 
 /** One of the releases that the cluster remembers. */
@@ -193,6 +195,11 @@ export interface FleetApi {
   fleet(): Promise<FleetStatus>;
   /** One kept service; null for a name that is not kept. */
   kept(service: string): Promise<KeptService | null>;
+  /**
+   * A reason that this node has reported for a kept service, followed by the last lines of the instance; null if it has none.
+   * Records go to all nodes and have only the first line, since a log may have secrets.
+   */
+  keptFailure(service: string, reason: string): Promise<string | null>;
   /**
    * Records a release or a size for the whole cluster; the package is in `packages/` of this node. Throws
    * FAILED_PRECONDITION with `data.unfit` when no node fits, and as `deploy` does when the schema breaks callers.

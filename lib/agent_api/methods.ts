@@ -51,6 +51,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   join: {},
   keep: { remote: true },
   kept: { idempotent: true, remote: true },
+  keptFailure: { idempotent: true, remote: true },
   leave: { idempotent: true },
   logs: { remote: true },
   lookup: { idempotent: true, process: true },

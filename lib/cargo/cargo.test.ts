@@ -62,6 +62,23 @@ describe("packages", () => {
     }
   });
 
+  test("a node that does not obey a service's writer is no holder, and the next one steps in", async () => {
+    cluster.join("dan");
+    const load = { service: "hello", package: ann.build("code") };
+    const [first] = holderOrder(load.package, cluster.readers).filter(({ name }) => name !== "ann");
+    const unwilling = cluster.nodes.find(({ name }) => name === first!.name)!;
+    unwilling.isObeying = false;
+    await cluster.publish(load);
+    expect(holdersOf(load)).toEqual(cluster.nodes.filter((node) => node !== unwilling));
+  });
+
+  test("a package that was deployed by hand is not lent", async () => {
+    const load = { service: "hello", package: ann.build("by hand") };
+    await expect(bob.cargo.hold(load)).rejects.toThrow("no node that answers has a copy");
+    await cluster.publish(load);
+    expect(holdersOf(load)).toHaveLength(3);
+  });
+
   test("a damaged copy is replaced from the node whose copy is right", async () => {
     const load = await write(ann, undefined);
     for (const node of [ann, bob]) node.packages.set(load.package, new Uint8Array(3));
@@ -133,6 +150,42 @@ describe("settings", () => {
     expect(ann.cargo.lendFile(id, bob.reader.id)).toEqual(new Shelf(ann.folder).read(id)!);
   });
 
+  test("a later node gets the secrets of an old release only while that may come back by itself", async () => {
+    const first = await write(ann, undefined, { env: { MODE: "old" }, ...secret("A", "old") });
+    const second = await write(ann, first, { env: {}, ...secret("A", "new") });
+    const dan = cluster.join("dan");
+    await cluster.publish(first, second);
+    await dan.cargo.hold(first);
+    const shelf = new Shelf(dan.folder);
+    const { env, secrets } = shelf.list(first.settings!)!;
+    expect([env!, secrets[0]!.box].map((id) => shelf.box(id)!.open(dan.key))).toEqual(["MODE=old", undefined]);
+    await cluster.publish({ ...first, isFallback: true }, second);
+    expect(await start(dan, first)).toEqual({ MODE: "old", A: "old" });
+  });
+
+  test("a first release takes over the settings of the release on its node, and waiting secrets win", async () => {
+    const heirOf = await write(ann, await write(ann, undefined, secret("A", "1")), {
+      env: { C: "3" },
+      ...secret("B", "2"),
+    });
+    await ann.cargo.settings.setWaiting("hello", { name: "B", value: "new" });
+    expect(await start(cluster.join("dan"), await write(ann, undefined, { heirOf }))).toEqual({
+      A: "1",
+      B: "new",
+      C: "3",
+    });
+  });
+
+  test("other variables are no change of secrets", async () => {
+    const first = await write(ann, undefined, { env: { A: "1" } });
+    const second = await write(ann, first, secret("S", "2"));
+    const third = await write(ann, second, { env: { A: "3" } });
+    const changes = [first, second, third].map((load, index, all) =>
+      bob.cargo.settings.changesSecrets(load, all[index - 1])
+    );
+    expect(await Promise.all(changes)).toEqual([false, true, false]);
+  });
+
   test("the same values again are the same settings, and none are no settings", async () => {
     const load = await write(ann, await write(ann, undefined, { env: { A: "1", B: "2" } }), secret("S", "3"));
     expect(await write(bob, load, { env: { B: "2", A: "1" }, ...secret("S", "3") })).toEqual(load);
@@ -169,6 +222,15 @@ describe("settings", () => {
     expect((await write(ann, undefined)).settings).toBeUndefined();
   });
 
+  test("a secret that a first release has taken waits again only if that release has failed", async () => {
+    await ann.cargo.settings.setWaiting("hello", { name: "A", value: "1" });
+    ann.cargo.settings.takeWaiting("hello", "first");
+    cluster.failedFirst = "first";
+    expect(await start(bob, await write(ann, undefined))).toEqual({ A: "1" });
+    cluster.failedFirst = undefined;
+    expect((await write(ann, undefined)).settings).toBeUndefined();
+  });
+
   test("a waiting secret does not come back after it was changed", async () => {
     await ann.cargo.settings.setWaiting("hello", { name: "A", value: "old" });
     await write(ann, await write(ann, undefined), secret("A", "new"));
@@ -194,6 +256,14 @@ describe("settings", () => {
     expect([second, young].map(({ settings }) => ann.cargo.settings.open("hello", settings!))).toEqual([{ A: "2" }, {
       A: "3",
     }]);
+  });
+
+  test("pruning spares the files of a release that runs here without a record", async () => {
+    const { settings } = await write(ann, undefined, secret("A", "1"));
+    for (const name of readdirSync(ann.folder)) utimesSync(join(ann.folder, name), 0, 0);
+    ann.deployed.push(settings!);
+    ann.cargo.prune();
+    expect(ann.cargo.settings.open("hello", settings!)).toEqual({ A: "1" });
   });
 
   test.each([

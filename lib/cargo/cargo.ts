@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, MINUTE, MS, SECOND, toCellError } from "../base/mod.ts";
 import type { CargoHost } from "../cluster/mod.ts";
 import type { Box, Reader } from "./box.ts";
 import { boxesOf } from "./box_list.ts";
@@ -12,6 +12,9 @@ import type { CargoCluster, KeptLoad, Load, PackageStore } from "./cargo_cluster
 
 /** The nodes that can share a key may hear of a record a little later than this one. So long they are asked again. */
 const SHARE_PAUSES_MS = [100 * MS, 400 * MS, 1 * SECOND];
+
+/** A package arrives before its record, and is lent for this long without one. */
+const AWAITS_RECORD_MS_MAX = 60 * MINUTE;
 
 /** The surroundings of `Cargo`. */
 export interface CargoOptions {
@@ -39,6 +42,8 @@ export class Cargo implements CargoHost {
   readonly #shelf: Shelf;
   readonly #fetcher: Fetcher;
   readonly #restocker: Restocker;
+  /** When each package was last held for a release, the oldest first. */
+  readonly #heldAtMs = new Map<string, number>();
   #kept: readonly KeptLoad[] = [];
 
   constructor({ around, packages, folder, key }: CargoOptions) {
@@ -50,7 +55,7 @@ export class Cargo implements CargoHost {
       kept: () => this.#kept,
       hold: (load) => this.#restock(load),
       makeReadable: (load) => this.#assertReadable(load, []),
-      prune: () => this.#shelf.prune(new Set(this.#kept.flatMap(({ settings }) => settings ?? []))),
+      prune: () => this.prune(),
     });
   }
 
@@ -79,6 +84,9 @@ export class Cargo implements CargoHost {
 
   /** Fetches what this node lacks of a load, from `first` if that has it. Throws UNAVAILABLE and RESOURCE_EXHAUSTED. */
   async hold(load: Load, first?: string): Promise<void> {
+    this.#forgetHeld();
+    this.#heldAtMs.delete(load.package);
+    this.#heldAtMs.set(load.package, performance.now());
     const sources = this.#fetcher.sourcesOf(load, first);
     await Promise.all([this.#fetcher.package(load.package, sources), this.#boxesOf(load, sources)]);
   }
@@ -100,13 +108,20 @@ export class Cargo implements CargoHost {
     return this.#restocker.settled();
   }
 
+  /** Removes old files of settings that neither a kept release nor one on this node needs. */
+  prune(): void {
+    const kept = this.#kept.flatMap(({ settings }) => settings ?? []);
+    this.#shelf.prune(new Set([...kept, ...this.#around.deployedSettings()]));
+  }
+
   close(): void {
     this.#restocker.stop();
   }
 
-  /** Answers `CargoPeer.keptPackage`. */
+  /** Answers `CargoPeer.keptPackage`. A package that was deployed by hand stays on its node. */
   async *lendPackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
-    if (!this.#packages.has(sha256)) {
+    this.#forgetHeld();
+    if (!(this.#heldAtMs.has(sha256) || this.#around.keeps(sha256)) || !this.#packages.has(sha256)) {
       throw new CellError("NOT_FOUND", `this node has no package ${sha256.slice(0, 12)}`);
     }
     yield* this.#packages.read(sha256);
@@ -121,18 +136,29 @@ export class Cargo implements CargoHost {
     const isKnown = box.readers.some((known) =>
       known.id === caller && Buffer.compare(known.sealKey, reader.sealKey) === 0
     );
-    if (!this.#isKept(box.service, id) || !box.shareWith(reader, this.#key)) return bytes!;
+    if (!this.#isNeeded(box.service, id) || !box.shareWith(reader, this.#key)) return bytes!;
     if (!isKnown) this.#shelf.putBox(box);
     return box.encode();
   }
 
-  /** A service that was removed and made anew under other conditions does not inherit the old one's boxes. */
-  #isKept(service: string, box: string): boolean {
+  #forgetHeld(): void {
+    for (const [sha256, atMs] of this.#heldAtMs) {
+      if (performance.now() - atMs < AWAITS_RECORD_MS_MAX) return;
+      this.#heldAtMs.delete(sha256);
+    }
+  }
+
+  /**
+   * Whether a release that can still start has a box. A rollback brings back old variables and no old secrets. A service that
+   * was removed and made anew does not inherit the old one's boxes.
+   */
+  #isNeeded(service: string, box: string): boolean {
     return this.#kept.some((load) => {
       const list = load.service === service && load.settings !== undefined
         ? this.#shelf.list(load.settings)
         : undefined;
-      return list !== undefined && boxesOf(list).includes(box);
+      if (list === undefined) return false;
+      return load.isCurrent || load.isFallback ? boxesOf(list).includes(box) : list.env === box;
     });
   }
 

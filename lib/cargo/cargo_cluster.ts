@@ -14,6 +14,8 @@ export interface Load {
 export interface KeptLoad extends Load {
   /** Whether this is the release that runs, or is being rolled out. */
   readonly isCurrent: boolean;
+  /** Whether this release comes back if the one on trial fails. */
+  readonly isFallback?: boolean | undefined;
 }
 
 /** The cluster, as far as loads need it. */
@@ -24,6 +26,14 @@ export interface CargoCluster {
   others(): readonly Reader[];
   /** The nodes that may run a kept service by its current conditions, alive or not. */
   readersOf(service: string): readonly Reader[];
+  /** Whether a node obeys the records of a service. No other node holds its loads. */
+  isObeyedBy(service: string, node: string): boolean;
+  /** Whether a package belongs to a release that this node obeys. */
+  keeps(sha256: string): boolean;
+  /** The id of a service's first release, if that has failed and no other has come since. */
+  failedFirstOf(service: string): string | undefined;
+  /** The settings of all releases that are deployed on this node, with or without a record. */
+  deployedSettings(): readonly string[];
   peer(node: string): CargoPeer;
   log(line: string): void;
 }

@@ -16,13 +16,15 @@
  * may be gone. Readers are never taken off the list, which is how `cell secret ls` knows what a removed node could read.
  *
  * **Invariants.** A plaintext is in memory only. A key is wrapped only for the X25519 key in the signed record of a node that
- * the current conditions allow. A node stores a new reader before it hands out the key.
+ * the current conditions allow, and only if this node obeys the writers of those conditions. A later reader gets no secret
+ * that was replaced or removed. A node stores a new reader before it hands out the key.
  *
  * **Turned down** (docs/decisions/0067, 0068): one key for the whole cluster; secrets in the Raft store; every package on
  * every node.
  */
 export type { Reader } from "./box.ts";
 export { Cargo, type CargoOptions, type Spread } from "./cargo.ts";
+export { HOLDERS } from "./holder_order.ts";
 export { HOME_PACKAGES } from "./home_packages.ts";
 export { SealKey } from "./seal_key.ts";
 export type { SecretReaders, SettingsChange, Variables } from "./sealed_settings.ts";

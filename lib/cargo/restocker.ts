@@ -83,7 +83,8 @@ export class Restocker {
     for (const load of this.stock.kept()) {
       if (this.#isStopped) return true;
       const name = `${load.package} ${load.settings}`;
-      const isHolder = holderOrder(load.package, nodes).indexOf(self) < HOLDERS;
+      const willing = nodes.filter((node) => node === self || this.around.isObeyedBy(load.service, node.id));
+      const isHolder = holderOrder(load.package, willing).indexOf(self) < HOLDERS;
       if (isHolder) await attempt(`hold ${name}`, () => this.stock.hold(load));
       const isReader = load.isCurrent && load.settings !== undefined &&
         this.around.readersOf(load.service).some(({ id }) => id === self.id);

@@ -18,6 +18,8 @@ export interface SettingsChange {
   readonly service: string;
   /** The current release; undefined for a new service, which gets the secrets that wait for it. */
   readonly before: Load | undefined;
+  /** Without `before`: the release that runs on this node and is taken over. Its variables and secrets go on. */
+  readonly heirOf?: Load | undefined;
   /** The nodes that new values are sealed for. */
   readonly readers: readonly Reader[];
   /** Replaces all variables. @default they stay */
@@ -47,9 +49,10 @@ export class SealedSettings {
    * the same as before keep their box, so a deploy that changes nothing is recognised. Throws INVALID_ARGUMENT, NOT_FOUND for
    * the removal of an unknown secret, and UNAVAILABLE when no node has the settings before.
    */
-  async seal({ service, before, readers, env, envOf, secret }: SettingsChange): Promise<string | undefined> {
+  async seal(change: SettingsChange): Promise<string | undefined> {
+    const { service, before, readers, env, envOf, secret } = change;
     if (env !== undefined) checkEnvironment(env, `the environment of ${service}`);
-    let list = before === undefined ? this.#waitingFor(service, readers) : await this.#listOf(service, before);
+    let list = before === undefined ? await this.#firstList(change) : await this.#listOf(service, before);
     if (envOf !== undefined) list = { ...list, env: (await this.#listOf(service, envOf)).env };
     if (env !== undefined) {
       const text = envText(env);
@@ -58,20 +61,35 @@ export class SealedSettings {
     if (secret !== undefined) list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
     const sources = before === undefined ? [] : this.fetcher.sourcesOf(before);
     const boxes = await Promise.all(boxesOf(list).map((id) => this.fetcher.box(service, id, sources)));
-    if (before !== undefined && secret !== undefined) this.shelf.setWaiting(service, undefined);
+    if (before !== undefined && secret !== undefined) this.dropWaiting(service);
     assertRoom(service, boxes.filter(({ id }) => id !== list.env));
     return boxes.length === 0 ? undefined : this.shelf.putList(list);
   }
 
   /**
    * Sets or removes a secret of a service that has no release yet. It is sealed for this node alone, and waits an hour for a
-   * deploy from here. Throws as `seal`.
+   * deploy from here. Calls for one service must not overlap. Throws as `seal`.
    */
   async setWaiting(service: string, secret: NonNullable<SettingsChange["secret"]>): Promise<void> {
-    this.shelf.setWaiting(
-      service,
-      await this.seal({ service, before: undefined, readers: [this.around.self()], secret }),
-    );
+    const settings = await this.seal({ service, before: undefined, readers: [this.around.self()], secret });
+    this.shelf.setWaiting(service, settings === undefined ? undefined : { settings });
+  }
+
+  /** The waiting secrets have gone into a first release. They wait again only if that release fails. */
+  takeWaiting(service: string, release: string): void {
+    const settings = this.shelf.waiting(service)?.settings;
+    if (settings !== undefined) this.shelf.setWaiting(service, { settings, takenBy: release });
+  }
+
+  dropWaiting(service: string): void {
+    this.shelf.setWaiting(service, undefined);
+  }
+
+  /** Whether a release has other secrets than the one before it, if any. Throws UNAVAILABLE. */
+  async changesSecrets(load: Load, before: Load | undefined): Promise<boolean> {
+    const secretsOf = async (one: Load | undefined) =>
+      one && (await this.#listOf(one.service, one)).secrets.map(({ name, box }) => `${name} ${box}`).sort().join();
+    return load.settings !== before?.settings && await secretsOf(load) !== (await secretsOf(before) ?? "");
   }
 
   /** The variables and secrets of a release, from this node's disk. Throws FAILED_PRECONDITION unless it can open them all. */
@@ -90,7 +108,7 @@ export class SealedSettings {
 
   /** The secrets of a release, or without one those that wait. All nodes that answer are asked, since each reader may have let others read. */
   async secretsOf(service: string, load: Load | undefined): Promise<SecretReaders[]> {
-    const { secrets } = load === undefined ? this.#waitingFor(service, []) : await this.#listOf(service, load);
+    const { secrets } = load === undefined ? this.#waitingFor(service) : await this.#listOf(service, load);
     const found: SecretReaders[] = [];
     for (const { box: id, ...secret } of secrets) {
       await Promise.allSettled(this.around.others().map((node) => this.fetcher.copyOf(node.id, id)));
@@ -100,12 +118,28 @@ export class SealedSettings {
     return found;
   }
 
-  /** The secrets that wait for a service, sealed for these readers as well. */
-  #waitingFor(service: string, readers: readonly Reader[]): BoxList {
-    const list = this.shelf.list(this.shelf.waiting(service) ?? "") ?? { service, env: undefined, secrets: [] };
+  #waitingFor(service: string): BoxList {
+    return this.shelf.list(this.#waitingSettings(service) ?? "") ?? { service, env: undefined, secrets: [] };
+  }
+
+  #waitingSettings(service: string): string | undefined {
+    const { settings, takenBy } = this.shelf.waiting(service) ?? {};
+    return takenBy === undefined || takenBy === this.around.failedFirstOf(service) ? settings : undefined;
+  }
+
+  /** The inherited and the waiting settings of a first release, sealed for its readers as well. */
+  async #firstList({ service, heirOf, readers, env }: SettingsChange): Promise<BoxList> {
+    if (this.#waitingSettings(service) === undefined) this.dropWaiting(service);
+    const inherited = heirOf && await this.#listOf(service, heirOf);
+    const secrets = [...inherited?.secrets ?? [], ...this.#waitingFor(service).secrets];
+    const list = {
+      service,
+      env: env === undefined ? inherited?.env : undefined,
+      secrets: [...new Map(secrets.map((secret) => [secret.name, secret])).values()],
+    };
     for (const box of boxesOf(list).flatMap((id) => this.shelf.box(id) ?? [])) {
       for (const reader of readers) box.shareWith(reader, this.key);
-      if (readers.length > 0) this.shelf.putBox(box);
+      this.shelf.putBox(box);
     }
     return list;
   }

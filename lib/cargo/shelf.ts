@@ -11,6 +11,13 @@ const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
 const WAITING_SUFFIX = ".waiting";
 const FOLDER_MODE = 0o700;
 
+/** Settings that wait for the first release of a service. */
+export interface Waiting {
+  readonly settings: string;
+  /** The id of the release that has taken them. */
+  readonly takenBy?: string | undefined;
+}
+
 /** The folder `sealed/`: lists and boxes, each in a file with its hash as the name. A damaged file counts as missing. */
 export class Shelf {
   /** `folder` is made by the first write. */
@@ -48,17 +55,19 @@ export class Shelf {
     this.#write(box.id, box.encode());
   }
 
-  /** The hash of the settings that wait for the first release of a service; undefined after an hour. */
-  waiting(service: string): string | undefined {
+  /** Undefined after an hour. */
+  waiting(service: string): Waiting | undefined {
     const path = join(this.folder, service + WAITING_SUFFIX);
     const found = statSync(path, { throwIfNoEntry: false });
-    return found === undefined || isOld(found) ? undefined : readFileSync(path, "latin1");
+    if (found === undefined || isOld(found)) return undefined;
+    const [settings, takenBy] = readFileSync(path, "latin1").split(" ");
+    return { settings: settings!, takenBy };
   }
 
   /** Throws as `replaceFile`. */
-  setWaiting(service: string, settings: string | undefined): void {
-    if (settings === undefined) rmSync(join(this.folder, service + WAITING_SUFFIX), { force: true });
-    else this.#write(service + WAITING_SUFFIX, settings);
+  setWaiting(service: string, waiting: Waiting | undefined): void {
+    if (waiting === undefined) rmSync(join(this.folder, service + WAITING_SUFFIX), { force: true });
+    else this.#write(service + WAITING_SUFFIX, `${waiting.settings} ${waiting.takenBy ?? ""}`.trim());
   }
 
   /** Keeps a file from being pruned for the next hour. */

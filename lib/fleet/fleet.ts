@@ -160,15 +160,21 @@ export class Fleet implements FleetListener {
     return isObeyed && wishes!.code.releases.length > 0 ? wishes : undefined;
   }
 
-  /** The newest release of a service. */
-  current(service: string): Shipment | undefined {
-    return this.#shipmentsOf(service)[0];
+  /** Whether a node obeys the records of a kept service. */
+  isObeyedBy(service: string, id: string): boolean {
+    const node = this.#session?.core.roster.get(id);
+    return node !== undefined && this.wishes(service)?.authors.every((author) => obeys(node, author)) === true;
   }
 
-  /** All releases that the cluster remembers; undefined until the records are read. */
+  /** The newest release of a service whose records this node obeys. */
+  current(service: string): Shipment | undefined {
+    return shipmentsOf(this.wishes(service))[0];
+  }
+
+  /** All remembered releases whose records this node obeys; undefined until the records are read. */
   shipments(): Shipment[] | undefined {
     if (this.#session === undefined) return existsSync(this.options.path) ? undefined : [];
-    return this.#session.core.names().flatMap((service) => this.#shipmentsOf(service));
+    return this.#session.core.names().flatMap((service) => shipmentsOf(this.wishes(service)));
   }
 
   /** Tells all nodes something about a service on this one, unreliably. Empty bytes take it back. */
@@ -183,18 +189,6 @@ export class Fleet implements FleetListener {
     return (core?.records.table.group("note", service) ?? [])
       .filter(({ writer, body }) => body.bytes.length > 0 && core!.roster.get(writer)?.isLive)
       .map(({ writer, body }) => ({ node: writer, bytes: body.bytes }));
-  }
-
-  #shipmentsOf(service: string): Shipment[] {
-    const table = this.#session?.core.records.table;
-    const [code, size] = [table?.get("code", service)?.body, table?.get("size", service)?.body];
-    if (code === undefined || size === undefined) return [];
-    return code.releases.map(({ package: sha256, settings }) => ({
-      service,
-      package: sha256,
-      settings,
-      where: size.where,
-    }));
   }
 
   async #watch(): Promise<void> {
@@ -283,4 +277,12 @@ export class Fleet implements FleetListener {
     }
     this.stepped.ring();
   }
+}
+
+function shipmentsOf(wishes: Wishes | undefined): Shipment[] {
+  if (wishes === undefined) return [];
+  const { service, code: { releases, phase }, size: { where } } = wishes;
+  return releases.map(({ package: sha256, settings }, index) => (
+    { service, package: sha256, settings, where, isFallback: index === 1 && phase === "rolling" }
+  ));
 }

@@ -6,7 +6,8 @@ import type { FleetSession } from "./fleet_session.ts";
 import { assertReplicas, sizingOf, withinBounds } from "./keep_request.ts";
 import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./kept_scaling.ts";
 import { readRepair } from "./read_repair.ts";
-import type { CargoSeam, DeploySeam, LeaseSeam, Shipment } from "./seams.ts";
+import type { CargoSeam, DeploySeam, LeaseSeam, Prepared, Shipment } from "./seams.ts";
+import { inheritedSettings, TRIAL_WAIT_MS_MAX, untilSecretsStand } from "./settings_at_stake.ts";
 
 /** How long old and new run side by side on each node where nobody says. */
 const OBSERVE_MS_DEFAULT = 2 * SECOND;
@@ -31,11 +32,13 @@ export class FleetEditor {
   /** See `FleetApi.keep`. */
   async keep(request: KeepRequest): Promise<KeepAnswer> {
     const { service, package: sha256 } = request;
-    const { deploys, cargo, leases } = this.options;
+    const { fleet, deploys, cargo, leases } = this.options;
+    const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     const species = await deploys.inspect(request);
     const check = await deploys.ruleCheck(service, sha256);
     return await this.#inTurn(service, async (session) => {
       const { changes, core } = session;
+      const warnings = await untilSecretsStand(fleet, cargo, service, untilMs);
       const before = changes.current(service);
       const asked = sizingOf(request, before?.size.keep);
       const sizingNow = () =>
@@ -49,21 +52,25 @@ export class FleetEditor {
       const isDown = holders?.every(({ state, up }) => state === "failed" && up === 0) && holders.length > 0;
       if (!request.force && !isDown) await deploys.assertCompatible(request, current);
       const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
-      const shipment = { service, package: sha256, settings: current?.settings, where: sizing.where };
-      const settings = await cargo.prepare(shipment, { env, current: current?.settings });
+      const continued = current === undefined ? inheritedSettings(session, deploys, request) : current.settings;
+      const shipment = { service, package: sha256, settings: continued, where: sizing.where };
+      const { settings, warnings: ofCargo } = await cargo.prepare(shipment, { env, current });
+      warnings.push(...ofCargo);
       this.#assertStill(session, service, current);
       const resized = changes.resize(service, sizingNow());
       const code = core.records.table.get("code", service);
       if (current?.package === sha256 && current.settings === settings && core.records.canTravel(code!)) {
         await session.commit(service, resized);
-        return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured");
+        return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
       }
       const next = changes.release(
         service,
         { package: sha256, species, settings },
         request.observeMs ?? OBSERVE_MS_DEFAULT,
       );
-      return await commitRelease(session, service, resized, next, current === undefined ? "created" : "swapping");
+      await session.commit(service, [...resized, next]);
+      if (current === undefined) cargo.endWaiting(service, next.id);
+      return answerOf(service, next.releases[0]!, current === undefined ? "created" : "swapping", warnings);
     });
   }
 
@@ -74,26 +81,35 @@ export class FleetEditor {
       const { releases: [current], size: { where } } = changes.require(service);
       const earlier = changes.earlier(service, to);
       const shipment = { service, package: earlier.package, settings: earlier.settings, where };
-      const settings = await this.options.cargo.prepare(shipment, { env: undefined, current: current?.settings });
+      const { settings, warnings } = await this.options.cargo.prepare(shipment, { env: undefined, current });
       this.#assertStill(session, service, current);
-      return await commitRelease(session, service, [], changes.rollback(service, earlier, settings), "swapping");
+      return await commitRelease(session, service, changes.rollback(service, earlier, settings), warnings);
     });
   }
 
-  /** Rolls the current code out with other settings, which `seal` makes of the current ones. Throws NOT_FOUND. */
-  amend(service: string, seal: (current: Shipment) => Promise<string | undefined>): Promise<KeepAnswer> {
+  /**
+   * Rolls the current code out with other settings, which `seal` makes of the current ones. For a service without a release it
+   * runs `setAside` instead, and returns null. Throws NOT_FOUND for records that this node does not obey.
+   */
+  amend(
+    service: string,
+    seal: (current: Shipment) => Promise<Prepared>,
+    setAside: () => Promise<void>,
+  ): Promise<KeepAnswer | null> {
+    const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     return this.#inTurn(service, async (session) => {
-      const { changes } = session;
-      const { releases: [current], size } = changes.require(service);
-      if (current === undefined) {
-        throw new CellError("FAILED_PRECONDITION", `${service} has no release: deploy one first`);
-      }
+      const { changes, core } = session;
+      const warnings = await untilSecretsStand(this.options.fleet, this.options.cargo, service, untilMs);
+      if (core.plan(service)?.releases[0] === undefined) return await setAside().then(() => null);
+      const { releases, size } = changes.require(service);
+      const current = releases[0]!;
       changes.assertRoom(service, size);
-      const settings = await seal({ service, package: current.package, settings: current.settings, where: size.where });
+      const { settings, warnings: ofCargo } = await seal({ ...current, service, where: size.where });
+      warnings.push(...ofCargo);
       this.#assertStill(session, service, current);
-      if (settings === current.settings) return answerOf(service, current, "unchanged");
+      if (settings === current.settings) return answerOf(service, current, "unchanged", warnings);
       const code = changes.release(service, { ...current, settings }, OBSERVE_MS_DEFAULT);
-      return await commitRelease(session, service, [], code, "swapping");
+      return await commitRelease(session, service, code, warnings);
     });
   }
 
@@ -127,7 +143,10 @@ export class FleetEditor {
   }
 
   remove(service: string): Promise<void> {
-    return this.#edit(service, ({ changes }) => changes.remove(service));
+    return this.#inTurn(service, async (session) => {
+      await session.commit(service, session.changes.remove(service));
+      this.options.cargo.endWaiting(service);
+    });
   }
 
   /** `from` and `to` are ids. */
@@ -172,14 +191,18 @@ export class FleetEditor {
 async function commitRelease(
   session: FleetSession,
   service: string,
-  resized: Change,
   code: CodeRecord,
-  action: KeepAnswer["action"],
+  warnings: readonly string[],
 ): Promise<KeepAnswer> {
-  await session.commit(service, [...resized, code]);
-  return answerOf(service, code.releases[0]!, action);
+  await session.commit(service, [code]);
+  return answerOf(service, code.releases[0]!, "swapping", warnings);
 }
 
-function answerOf(service: string, { id, number, species, again }: Release, action: KeepAnswer["action"]): KeepAnswer {
-  return { service, release: number, id, species, action, again: again === 0 ? null : again };
+function answerOf(
+  service: string,
+  { id, number, species, again }: Release,
+  action: KeepAnswer["action"],
+  warnings: readonly string[],
+): KeepAnswer {
+  return { service, release: number, id, species, action, again: again === 0 ? null : again, warnings: [...warnings] };
 }

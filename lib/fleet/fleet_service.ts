@@ -28,6 +28,8 @@ export interface FleetServiceOptions {
   readonly editor: FleetEditor;
   readonly deploys: DeploySeam;
   members(): Promise<Member[]>;
+  /** See `FleetApi.keptFailure`. */
+  failureText(service: string, reason: string): string | undefined;
 }
 
 /** Answers the agent's methods for kept services. */
@@ -61,6 +63,10 @@ export class FleetService implements FleetApi {
   async kept(service: string): Promise<KeptService | null> {
     const { fleet } = this.options;
     return await fleet.isKept(service) ? progressOf(fleet.session?.core, service).service : null;
+  }
+
+  keptFailure(service: string, reason: string): Promise<string | null> {
+    return Promise.resolve(this.options.failureText(service, reason) ?? null);
   }
 
   keep(request: KeepRequest): Promise<KeepAnswer> {

@@ -8,19 +8,33 @@ export interface Shipment extends Pick<Release, "package" | "settings"> {
   readonly service: string;
   /** The conditions of the service: settings are sealed for nodes that meet them. */
   readonly where: readonly string[];
+  /** Whether this release comes back if the one on trial fails. */
+  readonly isFallback?: boolean;
+}
+
+/** The settings of a release that is ready to be published. */
+export interface Prepared {
+  /** Their hash: the same one as before if nothing has changed. */
+  readonly settings: string | undefined;
+  /** For the user, such as that too few nodes hold the package. */
+  readonly warnings: readonly string[];
 }
 
 /** Brings packages and sealed settings to the nodes that need them. */
 export interface CargoSeam {
   /**
    * Runs on the writer before it publishes a release: stores the package on enough nodes, and seals the settings.
-   * `shipment.settings` are those that the release continues, `current` those of the release that runs; they differ in a
-   * rollback. `env` replaces the environment. Returns the hash of the new settings, the same one if nothing has changed.
+   * `shipment.settings` are those that the release continues. `current` is the cluster's release: undefined for a first
+   * release, and with other settings in a rollback. `env` replaces the environment.
    */
   prepare(
     shipment: Shipment,
-    change: { readonly env: Readonly<Record<string, string>> | undefined; readonly current: string | undefined },
-  ): Promise<string | undefined>;
+    change: { readonly env: Readonly<Record<string, string>> | undefined; readonly current: Release | undefined },
+  ): Promise<Prepared>;
+  /** Whether a release has other secrets than the one before it. */
+  changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean>;
+  /** Ends the wait of the secrets for a new service: its first release has this id, or without one the service was removed. */
+  endWaiting(service: string, release?: string): void;
   /**
    * Runs on a holder before it starts a release: fetches the package and the settings. Returns the variables to store with
    * the local release. An error skips the node, which tries again later.
@@ -46,6 +60,8 @@ export interface DeploySeam {
   assertCompatible(request: KeepRequest, current: Release | undefined): Promise<void>;
   /** The variables of a service that was deployed here by hand. */
   environmentOf(service: string): Readonly<Record<string, string>> | undefined;
+  /** The sealed settings of the release that runs here, and whether the fleet has started it. */
+  sealedOf(service: string): { readonly settings: string; readonly isMarked: boolean } | undefined;
   /** Whether a service has files in `data/`. */
   hasData(service: string): boolean;
   /** All services that are deployed here. */

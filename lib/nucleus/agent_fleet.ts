@@ -1,3 +1,4 @@
+import { SEALED_VARIABLE } from "../agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
 import type { Variables } from "../cargo/mod.ts";
 import { type Cluster, ClusterService } from "../cluster/mod.ts";
@@ -48,6 +49,8 @@ export class AgentFleet {
     const { local, node, cluster, settings, heldBack, log } = options;
     const cargo = {
       prepare: (...args: Parameters<FleetCargo["prepare"]>) => this.cargo.prepare(...args),
+      changesSecrets: (...args: Parameters<FleetCargo["changesSecrets"]>) => this.cargo.changesSecrets(...args),
+      endWaiting: (...args: Parameters<FleetCargo["endWaiting"]>) => this.cargo.endWaiting(...args),
       obtain: (...args: Parameters<FleetCargo["obtain"]>) => this.cargo.obtain(...args),
       retain: (...args: Parameters<FleetCargo["retain"]>) => this.cargo.retain(...args),
     };
@@ -76,7 +79,13 @@ export class AgentFleet {
     scaled.join(new KeptScope(fleet, catalog));
     const deploys = new KeptDeploys(local, cluster);
     const editor = this.editor = new FleetEditor({ fleet, deploys, cargo, leases });
-    const service = new FleetService({ fleet, editor, deploys, members: () => cluster.overview.members() });
+    const service = new FleetService({
+      fleet,
+      editor,
+      deploys,
+      members: () => cluster.overview.members(),
+      failureText: (name, reason) => host.failures.find(name, reason),
+    });
     const scaling = new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys });
     const vacancies = new Vacancies({
       fleet,
@@ -93,7 +102,7 @@ export class AgentFleet {
 
   /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */
   get cargo(): FleetCargo {
-    const { cluster, log } = this.options;
+    const { local, cluster, log } = this.options;
     return this.#cargo ??= new FleetCargo({
       self: () => this.fleet.session?.core.self ?? { id: "", name: cluster.name },
       nodes: () =>
@@ -101,6 +110,14 @@ export class AgentFleet {
           node.offer === undefined ? [] : [{ ...node, sealKey: node.offer.sealKey }]
         ),
       current: (service) => this.fleet.current(service),
+      isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
+      keeps: (sha256) => this.fleet.shipments()?.some((shipment) => shipment.package === sha256) === true,
+      failedFirstOf: (service) => {
+        const plan = this.fleet.session?.changes.current(service);
+        return plan?.releases.length === 0 ? plan.code.id : undefined;
+      },
+      deployedSettings: () =>
+        local.store.services().flatMap(({ releases }) => releases.flatMap(({ env }) => env[SEALED_VARIABLE] ?? [])),
       peer: (node) => {
         if (cluster.network === undefined) throw new CellError("UNAVAILABLE", "the network of this node is off");
         return cluster.network.neighbours.agentOf(node);

@@ -55,6 +55,12 @@ test("the same code again is no new release: other settings are taken, and the s
   expect(await plan(stored([release(1, OLD)], { stopped: true }), OLD)).toMatchObject({ action: "configured" });
 });
 
+test("a service that was kept goes on with its sealed settings, until a deploy gives other variables", async () => {
+  const existing = stored([{ ...release(1, OLD), env: { CELL_SEALED: "ab", CELL_KEPT: "1 cd" } }]);
+  expect((await plan(existing, code("b", TEXT))).env).toEqual({ CELL_SEALED: "ab" });
+  expect((await plan(existing, OLD, { env: { A: "b" } })).env).toEqual({ A: "b" });
+});
+
 test("another environment is a new release, since it can be as wrong as other code; none means the one that is there", async () => {
   const existing = stored([{ ...release(1, OLD), env: { A: "b" } }]);
   expect(await plan(existing, OLD, { env: { A: "c" } })).toMatchObject({ action: "swapping", env: { A: "c" } });

@@ -6,7 +6,6 @@ import {
   KEPT_VARIABLE,
   LEASED_VARIABLE,
   type ScaledDeployRequest,
-  SEALED_VARIABLE,
 } from "../agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "./service_settings.ts";
 import type { StoredRelease, StoredService } from "../state/mod.ts";
@@ -76,9 +75,12 @@ export async function planDeployment(
   return { ...plan, env: { ...env, [CANARY_VARIABLE]: [canary, ...replaced].join(" ") }, action: "swapping" };
 }
 
-/** The variables that the next release inherits: it is no canary, and one that is deployed by hand is not kept. */
+/**
+ * The variables that the next release inherits: it is no canary, and one that is deployed by hand is not kept. It goes on with
+ * the sealed settings of a service that was kept.
+ */
 function inherited(env: StoredRelease["env"]): StoredRelease["env"] {
-  const marks = [CANARY_VARIABLE, KEPT_VARIABLE, SEALED_VARIABLE, LEASED_VARIABLE];
+  const marks = [CANARY_VARIABLE, KEPT_VARIABLE, LEASED_VARIABLE];
   return Object.fromEntries(Object.entries(env).filter(([name]) => !marks.includes(name)));
 }
 

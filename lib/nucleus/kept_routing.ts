@@ -39,7 +39,7 @@ export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
 
   async deploy(request: DeployRequest): Promise<DeployAnswer> {
     if (!await this.#isKept(request.service)) return await this.options.node.deploy(request);
-    const { again: _, id: _id, ...answer } = await this.options.editor.keep(request);
+    const { again: _, id: _id, warnings: _logged, ...answer } = await this.options.editor.keep(request);
     return answer;
   }
 
@@ -120,7 +120,7 @@ export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
 /** Throws ABORTED as `follow` of one node does. */
 function assertArrived({ name, undone, holders, problems }: KeptService, wasRollingOut: boolean): void {
   if (undone !== null && wasRollingOut) {
-    const why = `It failed on ${undone.node}: ${undone.reason}`;
+    const why = `It failed on ${undone.node}: ${undone.reason}. Its log: cell logs ${undone.node}/${name}`;
     throw new CellError("ABORTED", `${name}: release ${undone.release} was undone on all nodes. ${why}`);
   }
   if (holders.every(({ state }) => state !== "failed" && state !== "skipped")) return;

@@ -7,6 +7,7 @@ import { home } from "../home/mod.ts";
 import type { StoredService, StoredSettings } from "../state/mod.ts";
 import { codeOf, refuseTaken } from "./deploy_release.ts";
 import type { Code } from "./deployment.ts";
+import { FailureTexts } from "./failure_texts.ts";
 import { markOf, markVariable } from "./kept_mark.ts";
 import type { LocalServices } from "./local_services.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "./service_settings.ts";
@@ -32,6 +33,7 @@ export interface KeptServicesOptions {
 
 /** Carries the fleet's orders out with this node's store and supervisor. A kept service is a deployed one with a mark. */
 export class KeptServices implements FleetHost {
+  readonly failures = new FailureTexts();
   /** Each change waits for the disk, so many of them take turns with the agent's other work. */
   #paced: Promise<unknown> = Promise.resolve();
 
@@ -50,6 +52,7 @@ export class KeptServices implements FleetHost {
     const active = markOf(stored.releases.findLast(({ role }) => role === "active"));
     const view = supervisor.core.service(service);
     const failure = view && supervisor.failureOf(service, true)?.message.replace(`${service}: `, "");
+    const reason = failure === undefined ? undefined : this.failures.add(service, failure);
     const hasArrived = view?.phase === "settled" || view?.phase === "draining";
     return {
       active: active?.id ?? NO_VERSION,
@@ -61,7 +64,7 @@ export class KeptServices implements FleetHost {
       isSettled: view?.phase === "settled" && !supervisor.lostPorts.isUndecided(service),
       isStopped: stored.stopped,
       isHeldBack: this.options.heldBack.has(service),
-      failure: failure === undefined ? undefined : { reason: failure, isOfNode: OF_NODE.test(failure.split("\n")[0]!) },
+      failure: reason === undefined ? undefined : { reason, isOfNode: OF_NODE.test(reason) },
       canGoBack: this.options.takeovers.has(service),
       hasData: hasData(service),
       createdAtMs: stored.createdAt.getTime(),

@@ -20,18 +20,16 @@ export class SecretsService implements SecretsApi {
     const { fleet, editor, cargo } = this.parts;
     await fleet.opened(`changing a secret of ${service}`);
     const secret = { name, value: value ?? undefined };
-    if (fleet.current(service) !== undefined) {
-      return await editor.amend(service, (current) => cargo.change(current, { secret }));
-    }
-    await cargo.cargo.settings.setWaiting(service, secret);
-    return null;
+    const setAside = () => cargo.cargo.settings.setWaiting(service, secret);
+    return await editor.amend(service, (current) => cargo.change(current, { before: current, secret }), setAside);
   }
 
   async secrets(service: string): Promise<SecretStatus[]> {
     assertUserServiceName(service);
     const { fleet, cargo } = this.parts;
-    await fleet.informed();
-    const secrets = await cargo.cargo.settings.secretsOf(service, fleet.current(service));
+    // Names and readers are no secret, so the records of any writer count here.
+    const release = (await fleet.informed())?.core.plan(service)?.releases[0];
+    const secrets = await cargo.cargo.settings.secretsOf(service, release && { ...release, service });
     const nodes = fleet.nodes();
     // A machine keeps its key when it founds a cluster, and gets another id.
     const memberOf = ({ id, sealKey }: Reader) =>

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import type { CargoPeer } from "../../cluster/mod.ts";
 import { hashOf } from "../content_id.ts";
-import { Cargo, type KeptLoad, type Load, type Reader, SealKey } from "../mod.ts";
+import { Cargo, type KeptLoad, type Reader, SealKey } from "../mod.ts";
 import type { PackageStore } from "../cargo_cluster.ts";
 
 /** A node whose packages are in memory, and whose boxes are in a folder. */
@@ -18,6 +18,9 @@ export class SmallNode implements PackageStore {
   /** "silent": the others take it for alive, and it does not answer. */
   state: "up" | "silent" | "dead" = "up";
   isFull = false;
+  isObeying = true;
+  /** The settings of releases that are deployed here. */
+  readonly deployed: string[] = [];
 
   constructor(readonly name: string, cluster: SmallCluster) {
     this.reader = { id: `id-${name}`, name, sealKey: this.key.publicKey };
@@ -26,6 +29,10 @@ export class SmallNode implements PackageStore {
       self: () => this.reader,
       others: () => cluster.nodes.filter((node) => node !== this && node.state !== "dead").map(({ reader }) => reader),
       readersOf: () => cluster.readers,
+      isObeyedBy: (_: string, id: string) => cluster.nodes.some((node) => node.reader.id === id && node.isObeying),
+      keeps: (sha256: string) => cluster.kept.some((load) => load.package === sha256),
+      failedFirstOf: () => cluster.failedFirst,
+      deployedSettings: () => this.deployed,
       peer: (id: string) => cluster.nodes.find(({ reader }) => reader.id === id)!.#calledBy(this.reader.id),
       log: (line: string) => void this.lines.push(line),
     };
@@ -78,6 +85,8 @@ export class SmallCluster implements Disposable {
   readonly nodes: SmallNode[] = [];
   /** The names of the nodes that the conditions allow; undefined for all. */
   allowed: readonly string[] | undefined;
+  kept: readonly KeptLoad[] = [];
+  failedFirst: string | undefined;
 
   get readers(): Reader[] {
     return this.nodes.filter(({ name }) => this.allowed?.includes(name) ?? true).map(({ reader }) => reader);
@@ -90,10 +99,10 @@ export class SmallCluster implements Disposable {
   }
 
   /** All nodes that are up hear of these releases, of which the last one is current, and fetch what they should. */
-  async publish(...loads: Load[]): Promise<void> {
-    const kept: KeptLoad[] = loads.map((load) => ({ ...load, isCurrent: load === loads.at(-1) }));
-    const up = this.nodes.filter(({ state }) => state === "up");
-    for (const { cargo } of up) cargo.retain(kept);
+  async publish(...loads: Omit<KeptLoad, "isCurrent">[]): Promise<void> {
+    this.kept = loads.map((load) => ({ ...load, isCurrent: load === loads.at(-1) }));
+    const up = this.nodes.filter(({ state, isObeying }) => state === "up" && isObeying);
+    for (const { cargo } of up) cargo.retain(this.kept);
     await Promise.all(up.map(({ cargo }) => cargo.settled()));
   }
 

@@ -44,7 +44,7 @@ export class ServiceChanges {
     if (plan !== undefined) return plan;
     const others = this.#keptNames();
     const why = others.includes(service)
-      ? `${service} was last changed on a node that is not among this node's managers. Change it there.`
+      ? `${service} was last changed on a node that is not among this node's managers. Change it there, or take it back with cell deploy FILE --keep COUNT.`
       : `the cluster keeps no service named ${service}.${didYouMean(service, others)}`;
     throw new CellError("NOT_FOUND", why, { data: { started: false } });
   }

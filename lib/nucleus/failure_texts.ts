@@ -1,0 +1,26 @@
+/** So many texts are remembered. A command asks for one within seconds. */
+export const FAILURE_TEXTS_MAX = 256;
+
+/**
+ * The whole texts of this node's latest failures of kept services. They end with a worker's last lines, which may have
+ * secrets, so only managers get them. They outlive the logs of a first release that was undone.
+ */
+export class FailureTexts {
+  /** By service and first line, the oldest first. */
+  readonly #texts = new Map<string, string>();
+
+  /** Remembers a text. Returns its first line: the supervisor's own words, which all nodes may see. */
+  add(service: string, text: string): string {
+    const headline = text.split("\n")[0]!;
+    const key = `${service} ${headline}`;
+    this.#texts.delete(key);
+    this.#texts.set(key, text);
+    if (this.#texts.size > FAILURE_TEXTS_MAX) this.#texts.delete(this.#texts.keys().next().value!);
+    return headline;
+  }
+
+  /** The latest text whose first line begins with `reason`. A record may have cut the line short. */
+  find(service: string, reason: string): string | undefined {
+    return [...this.#texts].findLast(([key]) => key.startsWith(`${service} ${reason}`))?.[1];
+  }
+}
