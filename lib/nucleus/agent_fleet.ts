@@ -43,6 +43,7 @@ export class AgentFleet {
   readonly tenures: Tenures;
   /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
   readonly parts: readonly object[];
+  readonly #takeovers: Takeovers;
   #cargo: FleetCargo | undefined;
 
   constructor(private readonly options: AgentFleetOptions) {
@@ -60,7 +61,7 @@ export class AgentFleet {
       log,
     });
     const flush = async () => await this.fleet.session?.file.flush();
-    const takeovers = new Takeovers(takeoversFile(), local, log);
+    const takeovers = this.#takeovers = new Takeovers(takeoversFile(), local, log);
     const host = new KeptServices({ local, cargo, takeovers, heldBack, flush, log });
     const sealKey = () => this.cargo.key.publicKey;
     const { scaled, catalog } = local.supervisor;
@@ -97,7 +98,8 @@ export class AgentFleet {
     const others = new ClusterService(cluster);
     const routing = new KeptRouting({ node, others, fleet, editor, service, vacancies, isHeldBack, isHere });
     this.parts = [scaling, routing, service, new SecretsService(this)];
-    local.sparedPackages = () => fleet.shipments()?.map((shipment) => shipment.package).concat(takeovers.packages());
+    local.sparedPackages = () =>
+      fleet.shipments()?.map((one) => one.package).concat(takeovers.releases().map((one) => one.package));
   }
 
   /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */
@@ -117,7 +119,9 @@ export class AgentFleet {
         return plan?.releases.length === 0 ? plan.code.id : undefined;
       },
       deployedSettings: () =>
-        local.store.services().flatMap(({ releases }) => releases.flatMap(({ env }) => env[SEALED_VARIABLE] ?? [])),
+        [...local.store.services().flatMap(({ releases }) => releases), ...this.#takeovers.releases()].flatMap((
+          { env },
+        ) => env[SEALED_VARIABLE] ?? []),
       peer: (node) => {
         if (cluster.network === undefined) throw new CellError("UNAVAILABLE", "the network of this node is off");
         return cluster.network.neighbours.agentOf(node);

@@ -33,9 +33,9 @@ export class Takeovers {
     return this.#entries.has(service);
   }
 
-  /** The packages that going back needs. */
-  packages(): string[] {
-    return [...this.#entries.values()].flatMap(({ releases }) => releases.map((release) => release.package));
+  /** The releases that may come back. Their packages and sealed settings have to stay. */
+  releases(): NewRelease[] {
+    return [...this.#entries.values()].flatMap(({ releases }) => releases);
   }
 
   /** To be called before a kept release changes a service. Does nothing unless the service is as it was deployed by hand. */
