@@ -140,9 +140,10 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     this.link.commit();
   }
 
-  sendCancel(call: PendingCall, isOvertaken = false): void {
-    if (this.frames.isEncoding) return queueMicrotask(() => this.sendCancel(call, isOvertaken));
-    this.frames.cancel(call, isOvertaken);
+  /** `reason` is 0, CANCEL_OVERTAKEN or CANCEL_LATE. */
+  sendCancel(call: PendingCall, reason = 0): void {
+    if (this.frames.isEncoding) return queueMicrotask(() => this.sendCancel(call, reason));
+    this.frames.cancel(call, reason);
     this.link.commit();
   }
 

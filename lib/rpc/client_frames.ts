@@ -2,7 +2,6 @@ import { CellError } from "../base/mod.ts";
 import type { Link } from "../net/mod.ts";
 import {
   beginFrame,
-  CANCEL_OVERTAKEN,
   endFrame,
   Flag,
   type Frame,
@@ -85,8 +84,8 @@ export class ClientFrames {
     this.empty(Kind.end, call);
   }
 
-  cancel(call: PendingCall, isOvertaken: boolean): void {
-    this.empty(Kind.cancel, call, isOvertaken ? CANCEL_OVERTAKEN : 0);
+  cancel(call: PendingCall, reason: number): void {
+    this.empty(Kind.cancel, call, reason);
   }
 
   credit({ method, id }: PendingCall, bytes: number): void {

@@ -1,6 +1,6 @@
 import { CellError } from "../base/mod.ts";
 import type { Link } from "../net/mod.ts";
-import type { Priority } from "../wire/mod.ts";
+import { CANCEL_LATE, CANCEL_OVERTAKEN, type Priority } from "../wire/mod.ts";
 import type { ActiveCall, Child } from "./active_call.ts";
 import { type CallObserver, OVERTAKEN, type RunningCall, UNOBSERVED } from "./call_observer.ts";
 import type { ClientConnection } from "./client_connection.ts";
@@ -229,7 +229,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
 
   concede(answer: Promise<unknown>, isError: boolean): void {
     if (this.isOver) return;
-    if (this.isSent) this.client.connection.sendCancel(this, !isError);
+    if (this.isSent) this.client.connection.sendCancel(this, isError ? 0 : CANCEL_OVERTAKEN);
     this.close(OVERTAKEN);
     this.resolve(answer);
   }
@@ -239,7 +239,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     if (this.isOver) return;
     const { isSent } = this;
     // Before the call makes room: what waits for its place must not reach the server while that is still taken.
-    if (isSent) this.client.connection.sendCancel(this, error.cause === OVERTAKEN);
+    if (isSent) this.client.connection.sendCancel(this, cancelReasonOf(error));
     this.fail(isSent ? error : notStarted(error));
   }
 
@@ -357,4 +357,8 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     if (context !== undefined) return context(run);
     return parent === undefined ? outsideCalls(run) : runAs(parent, run);
   }
+}
+
+function cancelReasonOf({ code, cause }: CellError): number {
+  return cause === OVERTAKEN ? CANCEL_OVERTAKEN : code === "DEADLINE_EXCEEDED" ? CANCEL_LATE : 0;
 }

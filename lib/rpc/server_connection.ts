@@ -1,6 +1,7 @@
 import { CellError, type Code } from "../base/mod.ts";
 import { describePeer, type Link, type LinkReceiver } from "../net/mod.ts";
 import {
+  CANCEL_LATE,
   CANCEL_OVERTAKEN,
   Cursor,
   Flag,
@@ -106,7 +107,9 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
         return this.calls.get(frame.callId)?.incoming?.end();
       case Kind.cancel:
         return this.calls.get(frame.callId)?.abort(
-          new CellError("CANCELLED", "the caller cancelled the call"),
+          frame.low === CANCEL_LATE
+            ? new CellError("DEADLINE_EXCEEDED", "the caller's deadline has passed")
+            : new CellError("CANCELLED", "the caller cancelled the call"),
           frame.low !== CANCEL_OVERTAKEN,
         );
       case Kind.credit: {

@@ -12,6 +12,7 @@ const SERVICE = serviceOf({
     return number;
   }),
   slow: unary([], VOID, () => Bun.sleep(5)),
+  hang: unary([], VOID, () => new Promise(() => {})),
 });
 
 /** Returns a function that makes clients of one server. */
@@ -68,6 +69,14 @@ test("a request that is refused for the server's limit counts as a failed call",
   const client = serve({ limits: { callsMax: 1 } })();
   await Promise.allSettled([client.call("slow", []), client.call("slow", [])]);
   expect(countsOf(await totalsOf(client))).toEqual({ "slow OK": 1, "slow RESOURCE_EXHAUSTED": 1 });
+  await client.close();
+});
+
+test("a call whose deadline passes counts as that, whichever side notices first", async () => {
+  const client = serve()();
+  await client.hello();
+  await Promise.allSettled(Array.from({ length: 10 }, () => client.call("hang", [], { timeoutMs: 20 })));
+  expect(Object.keys(countsOf(await totalsOf(client))).filter((outcome) => outcome.includes("CANCELLED"))).toEqual([]);
   await client.close();
 });
 

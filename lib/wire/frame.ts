@@ -44,3 +44,5 @@ export interface Frame {
 
 /** In bytes 12 to 15 of a client's cancel: another instance has answered the call, so its end is no error. */
 export const CANCEL_OVERTAKEN = 1;
+/** Likewise: the caller's deadline has passed. */
+export const CANCEL_LATE = 2;

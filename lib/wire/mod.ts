@@ -24,7 +24,7 @@
  * chunks.
  */
 export type { CallerTotals, CallTotals, Durations, OutcomeTotals } from "./call_totals.ts";
-export { CANCEL_OVERTAKEN, Flag, type Frame, HEADER_BYTES, Kind } from "./frame.ts";
+export { CANCEL_LATE, CANCEL_OVERTAKEN, Flag, type Frame, HEADER_BYTES, Kind } from "./frame.ts";
 export { FrameReader, type FrameSink } from "./frame_reader.ts";
 export { type Gene, geneOf } from "./gene.ts";
 export { type Goaway, GOAWAY_REASONS, type GoawayReason, readGoaway, writeGoaway } from "./goaway.ts";
