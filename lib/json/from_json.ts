@@ -25,6 +25,8 @@ export interface FromJsonOptions {
    * @default "refuse"
    */
   undeclared?: "refuse" | "skip";
+  /** Whether a blank in base64 stands for `+`, as in the query of a URL. @default false */
+  blankIsPlus?: boolean;
 }
 
 /** The value of `type` that `json` stands for. What fits no type is passed on for the codec to refuse. */
@@ -35,7 +37,12 @@ export function fromJson(
   path: string,
   options: FromJsonOptions = {},
 ): unknown {
-  return new JsonReader(definitions, options.undeclared ?? "refuse").read(json, type, path, 0);
+  return new JsonReader(definitions, options.undeclared ?? "refuse", options.blankIsPlus ?? false).read(
+    json,
+    type,
+    path,
+    0,
+  );
 }
 
 /** What came of reading JSON as one type. */
@@ -45,7 +52,11 @@ class JsonReader {
   /** What came of each object that several members might take: unions around it would otherwise try them again. */
   readonly #tried = new Map<object, Map<Decision | ResolvedType, Attempt>>();
 
-  constructor(private readonly definitions: Definitions, private readonly undeclared: "refuse" | "skip") {}
+  constructor(
+    private readonly definitions: Definitions,
+    private readonly undeclared: "refuse" | "skip",
+    private readonly blankIsPlus: boolean,
+  ) {}
 
   read(json: unknown, written: Type, path: string, depth: number): unknown {
     if (depth > DEPTH_MAX) {
@@ -65,7 +76,7 @@ class JsonReader {
       case "date":
         return readDate(json, path);
       case "bytes":
-        return readBytes(json, path);
+        return readBytes(this.blankIsPlus && typeof json === "string" ? json.replaceAll(" ", "+") : json, path);
       case "array":
       case "set":
       case "tuple":

@@ -18,10 +18,14 @@ export function jsonOfText(text: string, type: Type, definitions: Definitions): 
   if ((text === "true" || text === "false") && plan.booleans.includes(text === "true")) return text === "true";
   if ((plan.number !== undefined || plan.numbers.length > 0) && JSON_NUMBER.test(text)) return Number(text);
   const isBracketed = takesObjects(plan) && text.startsWith("{");
-  if (isBracketed || text.startsWith("[")) return parsedOr(text);
+  const parsed = isBracketed || text.startsWith("[") ? parsedOr(text) : text;
+  if (parsed !== text || isBracketed) return parsed;
   const lists = plan.lists?.members ?? [plan.list].filter((list) => list !== undefined);
   if (lists.length === 0 || acceptsText(plan)) return text;
   const element = typeOfAny(lists.map((list) => elementType(list as List)), definitions);
+  // A list that is no JSON is a mistake, unless its items are text: "[draft]" is one.
+  const takesText = element !== undefined && unionPlan(resolve(element, definitions), definitions).string !== undefined;
+  if (text.startsWith("[") && (!takesText || /^\[\s*["']/.test(text))) return text;
   return [jsonOfText(text, element ?? { kind: "unknown" }, definitions)];
 }
 

@@ -48,3 +48,12 @@ test("a name in a query is never a path or a prototype", () => {
   const [value] = argumentsOfQuery("__proto__=1&a.999999=2", record, {});
   expect(Object.entries(value as object)).toEqual([["__proto__", 1], ["a.999999", 2]]);
 });
+
+test("a query keeps the + of base64 and an item in brackets, and refuses bytes that are not UTF-8", () => {
+  const read = (type: Type, query: string) => argumentsOfQuery(query, taking({ name: "v", type }), {})[0];
+  expect(read({ kind: "bytes" }, "v=+/+/")).toEqual(Uint8Array.fromBase64("+/+/"));
+  expect(read({ kind: "array", items: { kind: "bytes" } }, 'v=[+"+/+/"]')).toEqual([Uint8Array.fromBase64("+/+/")]);
+  expect(read({ kind: "array", items: { kind: "string" } }, "v=%5Bdraft%5D&v=b")).toEqual(["[draft]", "b"]);
+  expect(read({ kind: "string" }, "v=100%+%C3%BC")).toBe("100% ü");
+  expect(() => read({ kind: "string" }, "v=M%FCller")).toThrow("expected UTF-8");
+});

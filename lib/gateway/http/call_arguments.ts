@@ -17,6 +17,9 @@ import { parseBody } from "./parse_body.ts";
 /** The gate's token, and the name with which browsers' libraries get past caches. */
 const NO_ARGUMENTS: readonly string[] = ["access_token", "_"];
 
+/** A query reads `+` as a blank, and the base64 in the gateway's own answers has it. */
+const FROM_QUERY = { ...FROM_PROGRAM, blankIsPlus: true };
+
 /** The arguments in a JSON body; see `bodyForms`. Throws INVALID_ARGUMENT. */
 export function argumentsOfBody(text: string, method: Method, types: Definitions): unknown[] {
   const json = parseBody(text, "the body");
@@ -31,6 +34,11 @@ export function argumentsOfBody(text: string, method: Method, types: Definitions
 
 /** The names in a query with their values, without those that are no arguments. */
 export function valuesOfQuery(query: string): Map<string, string[]> {
+  try {
+    decodeURIComponent(query.replace(/%(?![0-9a-f]{2})/gi, "%25"));
+  } catch {
+    throw refusal("INVALID_ARGUMENT", "the query: expected UTF-8, found %XX of another encoding");
+  }
   const params = new URLSearchParams(query);
   const names = [...new Set(params.keys())].filter((name) => !NO_ARGUMENTS.includes(name));
   return new Map(names.map((name) => [name, params.getAll(name)]));
@@ -59,7 +67,7 @@ export function argumentsOfQuery(query: string, method: Method, types: Definitio
   }
   return params.flatMap((param, at) => {
     if (json[at] === undefined) return param.rest ? [] : [undefined];
-    const value = fromJson(json[at], wholeType(param), types, `args[${at}]`, FROM_PROGRAM);
+    const value = fromJson(json[at], wholeType(param), types, `args[${at}]`, FROM_QUERY);
     return param.rest ? value : [value];
   });
 }
