@@ -51,7 +51,7 @@ export async function releaseFile({ mode, source, name }: Release, options: Rele
   const others = last === undefined ? [] : await othersBeside(nucleus, answer);
   const isReplaced = last !== undefined && answer.action === "swapping";
   const gapMs = isReplaced ? await gapOf(nucleus, answer.service) : null;
-  if (isReplaced) await warnOfPorts(nucleus, answer.service);
+  if (isReplaced || (last !== undefined && typeof source !== "string")) await warnOfPorts(nucleus, answer.service);
   if (last !== undefined) await settleRole(source, answer.service, last.up);
   if (options.json) return await printJson({ ...answer, package: built.sha256, up: last?.up ?? null, gapMs });
   if (last === undefined) return;

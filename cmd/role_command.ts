@@ -1,3 +1,4 @@
+import { CellError } from "../lib/base/mod.ts";
 import { hostRole, type RoleEntry, roleSchema } from "../lib/role/mod.ts";
 import { drainOnSignals } from "../lib/service/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
@@ -5,6 +6,7 @@ import { addRoleOptions, roleVariables } from "./role_options.ts";
 import { announce, endWith } from "./served.ts";
 import { parseServiceName } from "./service_name.ts";
 import { say } from "./stderr.ts";
+import { UsageError } from "./usage_error.ts";
 
 /** `cell ROLE`. `actions` are commands below it, such as `cell consensus status`. */
 export function roleCommand(entry: RoleEntry, actions: readonly AnyCommand[]): AnyCommand {
@@ -25,7 +27,9 @@ export function roleCommand(entry: RoleEntry, actions: readonly AnyCommand[]): A
       const log = (line: string): void => say(line);
       const schema = await roleSchema(entry, name);
       const env = { ...process.env, ...roleVariables(entry, given) };
-      const service = await hostRole(await entry.load(), { schema, log, env });
+      const service = await hostRole(await entry.load(), { schema, log, env }).catch((error: unknown) => {
+        throw forCommand(error, entry);
+      });
       drainOnSignals(service, log);
       announce(service, entry);
       await endWith(service, log);
@@ -33,4 +37,15 @@ export function roleCommand(entry: RoleEntry, actions: readonly AnyCommand[]): A
   addRoleOptions(command, entry);
   for (const action of actions) command.addCommand(action);
   return command;
+}
+
+/** A wrong value of an option is wrong usage. And a role has no file that `cell swap` could take. */
+function forCommand(error: unknown, { name: role, options = [] }: RoleEntry): unknown {
+  if (!(error instanceof CellError)) return error;
+  const { code, message, data } = error;
+  if (code === "INVALID_ARGUMENT" && options.some(({ variable }) => message.includes(variable))) {
+    return new UsageError(message);
+  }
+  const swap = `cell swap ${role} FILE`;
+  return message.includes(swap) ? new CellError(code, message.replace(swap, `cell deploy ${role}`), { data }) : error;
 }

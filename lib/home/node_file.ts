@@ -132,7 +132,9 @@ export function parseNodeFile(path: string, text: string): NodeSettings {
   }
   document.refuseOthers("table", ["node", "network", "gateway"]);
   const node = document.table("node");
-  if (node === undefined) throw document.unusable("expected a table [node]");
+  if (node === undefined) {
+    throw document.unusable('expected a table [node]. Begin the file with the two lines [node] and id = "NAME".');
+  }
   node.refuseOthers("key", KEYS);
   const place = `${PLACE_RULE}, in quotes`;
   return {

@@ -11,7 +11,7 @@ const GATEWAY = "gateway";
 const TABLE_VARIABLE = "GATEWAY_TABLE";
 
 /**
- * Deploys the role `gateway` if `node.toml` has `[gateway]`, and removes it when the table is gone. A gateway that was
+ * Deploys the role `gateway` if `node.toml` has `[gateway]`, and removes it when the table is gone or opens nothing. A gateway that was
  * deployed by a command is left alone. Failures go to the log.
  */
 export async function keepGateway(
@@ -23,7 +23,8 @@ export async function keepGateway(
   const entry = roles?.find(({ name }) => name === GATEWAY);
   const deployed = catalog.get(GATEWAY);
   const current = deployed?.releases.at(-1)?.env[TABLE_VARIABLE];
-  const wanted = table === undefined ? undefined : Bun.hash(JSON.stringify(table)).toString(16);
+  const isOff = table === undefined || !(table.http || table.consul || table.dns);
+  const wanted = isOff ? undefined : Bun.hash(JSON.stringify(table)).toString(16);
   if (entry === undefined || current === wanted || (deployed !== undefined && current === undefined)) return;
   try {
     if (wanted === undefined) return await agent.remove(GATEWAY);

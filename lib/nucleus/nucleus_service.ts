@@ -31,6 +31,7 @@ import type { ReleaseRequest } from "./deployment.ts";
 import { endsForPort } from "./exclusion.ts";
 import type { Standing } from "./followers.ts";
 import { diskProblems } from "./disk_problems.ts";
+import { GatewayPorts } from "./gateway_ports.ts";
 import type { LocalServices } from "./local_services.ts";
 import { assertCount, assertTogether } from "./service_settings.ts";
 import type { StoredService } from "../state/mod.ts";
@@ -64,6 +65,8 @@ export interface AgentProcess {
  * tells the supervisor: what was acknowledged survives, and what could not be stored has changed nothing.
  */
 export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">, ReadingsApi {
+  readonly #gatewayPorts = new GatewayPorts();
+
   constructor(private readonly local: LocalServices, private readonly agent: AgentProcess) {}
 
   status(): Promise<NodeStatus> {
@@ -78,15 +81,18 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
     return await (await import("../machine/mod.ts")).readProcesses();
   }
 
-  health(): Promise<Health> {
+  async health(): Promise<Health> {
     const { services, network } = this.agent.status();
     const { healthy, problems } = healthOf(services, this.local.instances().map(withError), network);
     const losses = services.flatMap(({ name }) => {
       const loss = this.#supervisor.lostPorts.lossOf(name);
       return loss === undefined ? [] : [`${name}: ${loss}`];
     });
+    const closed = (await this.#gatewayPorts.closed("gateway", this.local.instances())).map((line) =>
+      `gateway: ${line}`
+    );
     // A restart of the machine, which a watchdog may order, helps with none of these.
-    return Promise.resolve({ healthy, problems: [...problems, ...losses, ...diskProblems()] });
+    return { healthy, problems: [...problems, ...losses, ...closed, ...diskProblems()] };
   }
 
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
@@ -194,9 +200,10 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
     return await endsForPort(stored, swapModes.of(service), core.instances());
   }
 
-  portNews(service: string): Promise<string | null> {
+  async portNews(service: string): Promise<string | null> {
     this.#find(`asking for the ports of ${service}`, service);
-    return Promise.resolve(this.#supervisor.lostPorts.newsOf(service) ?? null);
+    const closed = await this.#gatewayPorts.closed(service, this.local.instances());
+    return closed.length > 0 ? closed.join(" ") : this.#supervisor.lostPorts.newsOf(service) ?? null;
   }
 
   async awaitTurn(registration: Registration): Promise<void> {
