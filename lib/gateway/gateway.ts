@@ -5,6 +5,7 @@ import type { Gate } from "./access/mod.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import type { Grant } from "./grant.ts";
 import type { Listeners } from "./listeners.ts";
+import type { RequestTally } from "./request_tally.ts";
 import type { UserServices } from "./user_services.ts";
 
 /** The context of a route: `c.env.grant` and `c.env.server`. */
@@ -27,6 +28,7 @@ export interface Gateway {
    */
   readonly routes: Hono<RouteEnv>;
   readonly listeners: Listeners;
+  readonly requests: RequestTally;
   /** Aborts when the gateway begins to stop: timers end, and requests that are held get their answer. */
   readonly stopping: AbortSignal;
   /** The gate for an HTTP server at this address. */

@@ -9,6 +9,7 @@ import type { Gateway, RouteEnv, StartedPart } from "./gateway.ts";
 import { GATEWAY_PARTS } from "./gateway_parts.ts";
 import { gatewaySettings } from "./gateway_settings.ts";
 import { addressText, isLoopback, type ListenerName, Listeners } from "./listeners.ts";
+import { RequestTally } from "./request_tally.ts";
 import type { Status } from "./role_api.ts";
 import { UserServices } from "./user_services.ts";
 
@@ -54,6 +55,7 @@ export class GatewayRole implements Role {
       services,
       routes: new Hono<RouteEnv>(),
       listeners,
+      requests: new RequestTally(services),
       stopping,
       gateAt: ({ host }) =>
         new Gate({ hosts, tokens, origins: settings.origins, needsToken: settings.tokens || !isLoopback(host) }),

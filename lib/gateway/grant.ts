@@ -7,6 +7,8 @@ export interface Grant {
   /** Whether the service appears in these. */
   maySee(service: string): boolean;
   mayCall(service: string): boolean;
+  /** The reason that a refused call is told. */
+  readonly callLimit?: string;
   /** Aborts when its token is revoked or expires: streams that were opened with it end. */
   readonly revoked: AbortSignal;
 }

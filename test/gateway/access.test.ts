@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { readFileSync } from "node:fs";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { ROLES } from "../../cmd/roles.ts";
 import { LocalRoles } from "../../lib/nucleus/local_roles.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
@@ -93,6 +93,9 @@ describe("without a token", () => {
       ) {
         expect(await status(path, { host }), path).toBe(404);
       }
+      expect((await fetch(`http://${gateway.status.consul}/v1/catalog/services`, { headers: { host } })).status).toBe(
+        403,
+      );
     }
   });
 
@@ -102,6 +105,12 @@ describe("without a token", () => {
       expect([status, headers.get("access-control-allow-origin")], origin).toEqual([403, null]);
     }
     expect(await status("/hello/greet", { "sec-fetch-site": "cross-site", "sec-fetch-dest": "image" })).toBe(403);
+    const browser = { "user-agent": "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0" };
+    for (
+      const [referer, expected] of [["", 403], ["http://evil.example.com/", 403], [`${gateway.url}/`, 200]] as const
+    ) {
+      expect(await status("/hello/greet", { ...browser, referer }), referer).toBe(expected);
+    }
     const link = { "sec-fetch-site": "same-site", "sec-fetch-dest": "document" };
     expect([await status("/hello/greet", link), await status("/openapi.json", link)]).toEqual([403, 200]);
     const socket = new TestSocket(`${gateway.url}/hello/wait`, { origin: "https://evil.example.com" });
@@ -172,6 +181,15 @@ describe("tokens", () => {
       403,
       200,
     ]);
+  });
+
+  test("a token that is added again has its new terms, also with no request in between", async () => {
+    const token = await gateway.token("--service", "*");
+    expect(await status("/other/greet", bearer(token))).toBe(200);
+    const path = `${node.home}/keys/gateway-${token.split("_")[1]}.token`;
+    writeFileSync(`${path}.new`, readFileSync(path, "utf8").replace('"*"', '"hello"'));
+    renameSync(`${path}.new`, path);
+    expect(await (await gateway.post("/other/greet", "", bearer(token))).text()).toContain("its token is for hello");
   });
 
   test("a token expires", async () => {

@@ -69,9 +69,10 @@ describe("calls", () => {
       greeting: "Hello, Jürgen K!",
     }]);
     expect(await answer(gateway.fetch("/shop/longest?words=a&words=abc"))).toEqual([200, 3]);
+    expect((await gateway.fetch("/shop/add?a=1&b=2", { method: "HEAD" })).status).toBe(200);
     expect((await gateway.fetch(`/shop/size?data=@${node.write("secret", "abc")}`)).status).toBe(400);
     for (
-      const [method, path, allow] of [["GET", "clear", "POST"], ["PUT", "add", "GET, POST"], [
+      const [method, path, allow] of [["GET", "clear", "POST"], ["PUT", "add", "GET, HEAD, POST"], [
         "HEAD",
         "clear",
         "POST",
@@ -199,6 +200,8 @@ describe("streams", () => {
       3,
     ]);
     expect(await answer(gateway.post("/shop/sum"))).toEqual([200, 0]);
+    const packed = gateway.post("/shop/sum", Bun.gzipSync("1\n2"), { "content-encoding": "gzip" });
+    expect(await answer(packed)).toEqual([200, 3]);
     expect(await answer(gateway.post("/shop/sum", '1\n"x"'))).toMatchObject([400, {
       message: expect.stringMatching(/^line 2: item/),
     }]);

@@ -29,7 +29,7 @@ async function inPage(site: Bun.Server<undefined>, expression: string): Promise<
 
 beforeAll(async () => {
   await node.serve("counter.ts", COUNTER);
-  gateway = await TestGateway.start(node, ["--origins", listed.url.origin]);
+  gateway = await TestGateway.start(node, ["--origins", listed.url.origin, "--hosts", "gateway.test"]);
 });
 afterAll(async () => {
   Bun.WebView.closeAll();
@@ -41,11 +41,12 @@ testInBrowser("a page of another origin starts no call: by fetch, image, frame, 
     fetch(url + "/touch", { method: "POST", mode: "no-cors" }).catch(() => {}),
     fetch(url + "/touch", { mode: "no-cors" }).catch(() => {}),
     new Promise((done) => Object.assign(new Image(), { onerror: done, src: url + "/touch" })),
+    new Promise((done) => Object.assign(new Image(), { onerror: done, src: url.replace("127.0.0.1", "gateway.test") + "/touch" })),
     new Promise((done) => document.body.append(Object.assign(document.createElement("iframe"), { onload: done, src: url + "/touch" }))),
     new Promise((done) => new EventSource(url + "/ticks?count=1").onerror = done),
     new Promise((done) => new WebSocket(url.replace("http", "ws") + "/touch").onclose = done),
   ]).then(({ length }) => length)`;
-  expect(await inPage(foreign, attempts)).toBe(6);
+  expect(await inPage(foreign, attempts)).toBe(7);
   expect(await node.call<number>("counter", "count")).toBe(0);
 });
 

@@ -6,7 +6,13 @@ import type { TokenGrants } from "./token_grants.ts";
 /** A listed page without a token calls, and reads no logs. */
 const PAGE_GRANT: Grant = { ...OPEN_GRANT, observes: false, maySee: () => false };
 /** A link on another site may lead to the dashboard or the metrics: that site cannot read them. It must not start a call. */
-const LINK_GRANT: Grant = { ...OPEN_GRANT, mayCall: () => false };
+const LINK_GRANT: Grant = {
+  ...OPEN_GRANT,
+  mayCall: () => false,
+  callLimit: "a page of another site may have made it. Use POST, or a token.",
+};
+/** Every browser says Gecko. PowerShell and other programs say only Mozilla. */
+const BROWSER = /^Mozilla\/.*Gecko/;
 
 /** The parts of a gate. */
 export interface GateOptions {
@@ -57,6 +63,7 @@ export class Gate {
     const origin = headers.get("origin");
     if (origin === null) {
       const site = headers.get("sec-fetch-site");
+      if (site === null && BROWSER.test(headers.get("user-agent") ?? "")) return this.#grantOfReferrer(headers);
       if (site !== "cross-site" && site !== "same-site") return OPEN_GRANT;
       if (request.method === "GET" && headers.get("sec-fetch-dest") === "document") return LINK_GRANT;
       throw refusal("PERMISSION_DENIED", "a page of another site made this request, and did not say its Origin");
@@ -68,6 +75,14 @@ export class Gate {
       `pages of ${quoted(origin)} may not use this gateway. ` +
         "If they should, add the origin to origins in [gateway] of node.toml, or to --origins.",
     );
+  }
+
+  /** Browsers send Sec-Fetch-Site only to https and to the usual names of loopback. A page can omit Referer, and not forge it. */
+  #grantOfReferrer(headers: Headers): Grant {
+    const page = URL.parse(headers.get("referer") ?? "");
+    if (page === null) return LINK_GRANT;
+    if (page.host === headers.get("host")?.toLowerCase()) return OPEN_GRANT;
+    return this.options.origins.includes(page.origin) ? PAGE_GRANT : LINK_GRANT;
   }
 }
 

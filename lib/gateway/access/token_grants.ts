@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { statSync } from "node:fs";
 import { SECOND, TokenBucket } from "../../base/mod.ts";
 import { refusal } from "../error_response.ts";
 import type { Grant } from "../grant.ts";
@@ -10,6 +10,8 @@ const SWEEP_MS = 1 * SECOND;
 interface UsedToken {
   readonly record: TokenRecord;
   readonly path: string;
+  /** Of the file that `record` was read from. */
+  readonly stamp: string | undefined;
   readonly grant: Grant;
   readonly bucket: TokenBucket;
   readonly ending: AbortController;
@@ -27,7 +29,7 @@ export class TokenGrants {
   /** Counts one request. Throws UNAUTHENTICATED, and RESOURCE_EXHAUSTED above the token's rate. */
   use(text: string): Grant {
     const token = this.#find(text);
-    if (token === undefined || !this.#holds(token)) {
+    if (token === undefined) {
       throw refusal("UNAUTHENTICATED", "the token is unknown to this node, revoked or expired");
     }
     if (token.bucket.take(performance.now())) return token.grant;
@@ -40,26 +42,41 @@ export class TokenGrants {
     const id = idOfToken(text);
     if (id === undefined) return undefined;
     const known = this.#used.get(id);
-    const record = known?.record ?? readToken(id);
+    if (known !== undefined && this.#holds(known)) return known.record.sha256 === hashOfToken(text) ? known : undefined;
+    const path = tokenPath(id);
+    // The stamp comes first: a file that is replaced in between is read again at the next request.
+    const stamp = stampOf(path);
+    const record = readToken(id);
     if (record?.sha256 !== hashOfToken(text)) return undefined;
-    if (known !== undefined) return known;
     const ending = new AbortController();
     const bucket = new TokenBucket(record.rate, record.rate, performance.now());
-    const token = { record, path: tokenPath(id), grant: grantOf(record, ending.signal), bucket, ending };
+    const token = { record, path, stamp, grant: grantOf(record, ending.signal), bucket, ending };
     this.#used.set(id, token);
-    return token;
+    return this.#holds(token) ? token : undefined;
   }
 
   /** Whether a token is still valid. If not, it is forgotten and its streams end. */
-  #holds({ record, path, ending }: UsedToken): boolean {
-    if (Date.now() < (record.expiresAtMs ?? Infinity) && existsSync(path)) return true;
+  #holds({ record, path, stamp, ending }: UsedToken): boolean {
+    if (Date.now() < (record.expiresAtMs ?? Infinity) && stamp !== undefined && stampOf(path) === stamp) return true;
     this.#used.delete(record.id);
     ending.abort();
     return false;
   }
 }
 
+/** Tells a file from an earlier one of the same name: a revoked token may be added again with other terms. */
+function stampOf(path: string): string | undefined {
+  try {
+    const { ino, ctimeMs, size } = statSync(path);
+    return `${ino} ${ctimeMs} ${size}`;
+  } catch {
+    return undefined;
+  }
+}
+
 function grantOf({ services, observes }: TokenRecord, revoked: AbortSignal): Grant {
   const mayCall = (service: string): boolean => services.includes(service) || services.includes("*");
-  return { observes, mayCall, maySee: (service) => observes && (services.length === 0 || mayCall(service)), revoked };
+  const maySee = (service: string): boolean => observes && (services.length === 0 || mayCall(service));
+  const callLimit = `its token ${services.length === 0 ? "only observes" : `is for ${services.join(", ")}`}`;
+  return { observes, mayCall, maySee, callLimit, revoked };
 }

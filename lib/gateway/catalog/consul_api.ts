@@ -28,6 +28,12 @@ export function listenConsul(address: ListenAddress, gateway: Gateway, listing: 
   const answer = async (request: Request, server: Bun.Server<unknown>): Promise<Response> => {
     const grant = gate.admit(request);
     assertObserves(grant);
+    if (gate.serviceInHost(request) !== undefined) {
+      throw new CellError(
+        "PERMISSION_DENIED",
+        "the Host names a service, and such a request reaches only that service",
+      );
+    }
     if (request.method !== "GET" && request.method !== "HEAD") return readOnly();
     const url = urlOf(request);
     if (url.pathname === TARGETS_PATH) return Response.json(prometheusTargets(listing.current));

@@ -137,5 +137,5 @@ function gatewayEntry(node: ListedNode, port: number, health: InstanceHealth): E
 function checkOf(instances: readonly CatalogInstance[]): Check {
   const up = instances.filter(({ health, isSilent }) => health === "up" && isSilent !== true).length;
   const status = up > 0 ? "passing" : instances.some(({ health }) => health !== "down") ? "warning" : "critical";
-  return { status, output: `Instances up: ${up} of ${instances.length}` };
+  return { status, output: instances.length === 0 ? "No instance runs" : `Instances up: ${up} of ${instances.length}` };
 }

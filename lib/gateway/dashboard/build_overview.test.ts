@@ -14,6 +14,7 @@ class Scene {
   vpsState: MemberState = "alive";
   kept: KeptService[] = [];
   usualP99Micros: number | undefined;
+  missed = new Set<string>();
   second = 0;
 
   /** A node without a function is asked and does not answer. */
@@ -34,7 +35,10 @@ class Scene {
     const members = [fakeMember("pi"), fakeMember("vps", this.vpsState)];
     const nodes = members.map((member) => this.surveys[member.name as "pi"].facts(member, this.second * 1000));
     const usualP99Micros = () => this.usualP99Micros;
-    return buildOverview({ nodes, catalog: [], kept: this.kept, rttMs: new Map(), usualP99Micros }, maySee);
+    return buildOverview(
+      { nodes, catalog: [], kept: this.kept, missed: this.missed, rttMs: new Map(), usualP99Micros },
+      maySee,
+    );
   }
 
   troubles(): string[] {
@@ -84,7 +88,8 @@ test("failing calls name method, code and node within a second, and are told for
 });
 
 test("answers to wrong requests count as errors and raise no alarm", () => {
-  const { troubles, total } = new Scene().run(3, { pi: busy({ NOT_FOUND: { 15: 9 } }), vps: IDLE }).overview();
+  const { troubles, total } = new Scene().run(3, { pi: busy({ NOT_FOUND: { 15: 9 } }), vps: busy({ OK: { 15: 2 } }) })
+    .overview();
   expect([troubles, total.errorsPerSecond]).toEqual([[], 9]);
 });
 
@@ -175,4 +180,17 @@ test("a viewer learns nothing of the services that the token is not for", () => 
     expect(JSON.stringify(overview)).not.toMatch(/secret|shop/);
     expect(overview).toMatchObject({ total: { callsPerSecond: 100 }, calls: [{ from: "*", to: "hello" }] });
   }
+});
+
+test("a stopped service is a trouble when requests miss it, and so is one that refuses nearly all calls", () => {
+  const { services } = IDLE(0);
+  const stopped = () => ({ ...fakeReport([]), services: [{ ...services[0]!, state: "stopped" as const }] });
+  const scene = new Scene().run(2, { pi: stopped, vps: () => fakeReport([]) });
+  expect(scene.troubles()).toEqual([]);
+  scene.missed.add("hello");
+  expect(scene.troubles()).toEqual([
+    "bad: hello is stopped, and requests need it [pi] cell restart hello starts it again",
+  ]);
+  expect(scene.run(10, { pi: busy({ FAILED_PRECONDITION: { 15: 5 } }), vps: () => fakeReport([]) }).troubles())
+    .toEqual(["warn: hello refuses nearly all calls [pi] greet answers FAILED_PRECONDITION"]);
 });

@@ -4,7 +4,7 @@ import type { Work } from "../../machine/mod.ts";
 import type { NodeFacts } from "../survey/mod.ts";
 import { callRows, methodRows, ratesOf } from "./call_rows.ts";
 import { callTroubles, type InstanceWork } from "./call_troubles.ts";
-import { instanceTroubles, keptTroubles, nodeTroubles } from "./find_troubles.ts";
+import { instanceTroubles, keptTroubles, nodeTroubles, stopTroubles } from "./find_troubles.ts";
 import { instanceRows, type Place, type PlacedInstance, placesOf } from "./instance_rows.ts";
 import type { Level, NodeRow, Overview, Rates, ServiceRow, Trouble } from "./overview_types.ts";
 
@@ -13,6 +13,8 @@ export interface OverviewSources {
   readonly nodes: readonly NodeFacts[];
   readonly catalog: readonly CatalogInstance[];
   readonly kept: readonly KeptService[];
+  /** The services that did not run when requests to this gateway needed them lately. */
+  readonly missed: ReadonlySet<string>;
   readonly rttMs: ReadonlyMap<string, number>;
   usualP99Micros(service: string): number | undefined;
 }
@@ -45,6 +47,8 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
     ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places))
       .filter(({ service }) => service === null || (maySee(service) && !kept.has(service))),
     ...[...kept.values()].flatMap(keptTroubles),
+    ...names.filter((name) => sources.missed.has(name))
+      .flatMap((name) => stopTroubles(name, places.get(name) ?? [], kept.get(name))),
     ...names.flatMap((name) => instanceTroubles(name, rows.get(name) ?? [], places.get(name) ?? [], nodes)),
     ...names.flatMap((name) =>
       callTroubles(name, { now: now.get(name) ?? [], lately: lately.get(name) ?? [] }, sources.usualP99Micros(name))

@@ -18,6 +18,9 @@ const FAULTS: ReadonlySet<string> = new Set([
 /** From this share of faults on a service, or one of its instances, is in trouble. */
 export const FAULT_SHARE_WARN = 0.01;
 const FAULT_SHARE_BAD = 0.05;
+/** Errors of any code are a warning from this share on, in this many calls: the requests are hardly all wrong. */
+const ERROR_SHARE_WARN = 0.9;
+const ERROR_CALLS_MIN = 5;
 /** A service is slow when its p99 is this many times the usual one, and this much longer, in this many calls. */
 const SLOW_FACTOR = 4;
 const SLOW_MICROS_MIN = 100_000;
@@ -67,6 +70,16 @@ function failures(service: string, now: readonly InstanceWork[], lately: readonl
     const level = above(ill, FAULT_SHARE_BAD).length > 0 ? "bad" : "warn";
     return [{ level, service, ...placeOf(ill), headline: `fails ${percentText(share)} of its calls`, detail: most }];
   }
+  const errors = faultsOf(workOf(now), (code) => code !== "OK");
+  if (errors.share >= ERROR_SHARE_WARN && workOf(now).reduce((sum, { calls }) => sum + calls, 0) >= ERROR_CALLS_MIN) {
+    return [{
+      level: "warn",
+      service,
+      ...placeOf(now.filter(({ work }) => work.some(({ errors }) => errors > 0))),
+      headline: "refuses nearly all calls",
+      detail: errors.most ?? null,
+    }];
+  }
   const wereIll = above(lately, FAULT_SHARE_WARN);
   if (wereIll.length === 0) return [];
   const headline = `had failed calls in the last ${durationText(RECENT_MS_MAX)}`;
@@ -83,7 +96,7 @@ function slowness(service: string, now: readonly InstanceWork[], usualMicros: nu
   return [{ level: "warn", service, ...placeOf(slow), headline: "is slow", detail }];
 }
 
-function faultsOf(work: readonly Work[]): Faults {
+function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(code)): Faults {
   const rates = new Map<string, number>();
   let [all, faults] = [0, 0];
   for (const { calls, errors, outcomes, perSecond } of work) {
@@ -91,7 +104,7 @@ function faultsOf(work: readonly Work[]): Faults {
     if (errors === 0) continue;
     // A worker of the released version does not tell the codes of its errors.
     if (outcomes.length === 0) faults += errors * perSecond;
-    for (const { method, code, durations } of outcomes.filter(({ code }) => FAULTS.has(code))) {
+    for (const { method, code, durations } of outcomes.filter(({ code }) => isFault(code))) {
       const rate = durations.counts.reduce((sum, count) => sum + count, 0) * perSecond;
       const what = `${method} answers ${code}`;
       rates.set(what, (rates.get(what) ?? 0) + rate);

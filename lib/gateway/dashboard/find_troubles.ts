@@ -96,3 +96,10 @@ export function keptTroubles(kept: KeptService): Trouble[] {
     detail: problems.join("; "),
   }];
 }
+
+/** The trouble of a service that requests have missed, if it is stopped. Other reasons are troubles by themselves. */
+export function stopTroubles(service: string, places: readonly Place[], kept: KeptService | undefined): Trouble[] {
+  if (!(kept?.isStopped ?? places.every(({ state }) => state === "stopped"))) return [];
+  const [nodes, detail] = [places.map(({ node }) => node), `cell restart ${service} starts it again`];
+  return [{ level: "bad", service, nodes, instances: [], headline: "is stopped, and requests need it", detail }];
+}

@@ -1,6 +1,7 @@
 import { extname } from "node:path";
 import { CellError, SECOND } from "../../base/mod.ts";
 import { assertServiceName } from "../../home/mod.ts";
+import { RECENT_MS_MAX } from "../../machine/mod.ts";
 import type { Gateway } from "../gateway.ts";
 import { assertObserves, type Grant } from "../grant.ts";
 import type { Survey } from "../survey/mod.ts";
@@ -12,7 +13,9 @@ import type { LiveLine, Overview } from "./overview_types.ts";
 import { ServiceHistory, STEP_MS } from "./service_history.ts";
 
 /** Each open page has two. */
-const STREAMS_MAX = 32;
+const STREAMS_MAX = 64;
+/** One token leaves room for the others. */
+const STREAMS_PER_GRANT_MAX = 32;
 const SHARED_MS = SECOND / 2;
 const MATCH_LENGTH_MAX = 200;
 /** A quiet log sends an empty batch this often, so that proxies keep the stream open. */
@@ -27,21 +30,23 @@ const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
 /** Adds the page at `/` and its streams, and keeps the history until the gateway stops. */
-export function serveDashboard({ routes, view, stopping }: Gateway, survey: Survey): void {
+export function serveDashboard({ routes, view, requests, stopping }: Gateway, survey: Survey): void {
   const files = new Map(pageFiles());
   const history = new ServiceHistory();
   const timer = setInterval(() => history.add(survey.nodes().flatMap(({ work }) => work(STEP_MS))), STEP_MS);
   stopping.addEventListener("abort", () => clearInterval(timer));
 
-  let streams = 0;
+  const streams = new Set<{ readonly grant: Grant }>();
   const stream = (grant: Grant, everyMs: number, open: () => LineSource): Response => {
-    if (streams >= STREAMS_MAX) {
-      throw new CellError("RESOURCE_EXHAUSTED", `${STREAMS_MAX / 2} dashboards are open at this gateway: close one`);
+    const own = [...streams].filter((other) => other.grant === grant);
+    if (streams.size >= STREAMS_MAX || own.length >= STREAMS_PER_GRANT_MAX) {
+      throw new CellError("RESOURCE_EXHAUSTED", `too many dashboards are open at this gateway: close one`);
     }
     const source = open();
-    streams++;
+    const place = { grant };
+    streams.add(place);
     const dispose = (): void => {
-      streams--;
+      streams.delete(place);
       source[Symbol.dispose]();
     };
     return lineStream({ next: source.next, [Symbol.dispose]: dispose }, everyMs, [grant.revoked, stopping]);
@@ -54,7 +59,8 @@ export function serveDashboard({ routes, view, stopping }: Gateway, survey: Surv
     if (known !== undefined && performance.now() - known.atMs < SHARED_MS) return known.overview;
     const { kept, rttMs } = survey;
     const usualP99Micros = (service: string) => history.usualP99Micros(service);
-    const sources = { nodes: survey.nodes(), catalog: view.state.instances, kept, rttMs, usualP99Micros };
+    const missed = requests.missed(RECENT_MS_MAX);
+    const sources = { nodes: survey.nodes(), catalog: view.state.instances, kept, missed, rttMs, usualP99Micros };
     const overview = buildOverview(sources, (service) => grant.maySee(service));
     overviews.set(grant, { overview, atMs: performance.now() });
     return overview;

@@ -6,11 +6,20 @@ import type { Grant } from "../grant.ts";
 import { argumentsOfBody, argumentsOfQuery, valuesOfQuery } from "./call_arguments.ts";
 import { PLAIN_TIMEOUT_MS, termsOf } from "./call_terms.ts";
 import { responseOf } from "./compression.ts";
-import { assertArguments, beginStreaming, forClient, resultText, type Target, withExample } from "./method_call.ts";
+import { watchedLines } from "./held_up.ts";
+import {
+  assertArguments,
+  beginStreaming,
+  forClient,
+  resultText,
+  type StreamingCall,
+  type Target,
+  withExample,
+} from "./method_call.ts";
 import { parseBody } from "./parse_body.ts";
-import { RequestBodies } from "./request_body.ts";
+import { linesOf, RequestBodies } from "./request_body.ts";
 import type { ServiceClients } from "./service_clients.ts";
-import { SocketCall } from "./socket_call.ts";
+import { SocketCall, STREAMS_PER_SOCKET } from "./socket_call.ts";
 import { itemsOf } from "./stream_items.ts";
 import { END_ID, JSON_LINES, serverSentEvents, streamResponse } from "./stream_response.ts";
 
@@ -43,14 +52,23 @@ export class HttpCalls {
 
   /** Resolves to undefined for a request that has become a WebSocket. Throws the error to answer with. */
   async answer(asked: CallRequest): Promise<Response | undefined> {
-    const { request, server } = asked;
+    const { request } = asked;
     const target = await this.#targetOf(asked);
-    const { method, service, name } = target;
+    const { method } = target;
     const isGet = request.method === "GET";
     if (isGet && request.headers.get("upgrade")?.toLowerCase() === "websocket") return this.#upgrade(asked, target);
     if (request.method !== "POST") assertGet(request, target);
     if (method.resultStream || takesStream(method)) return await this.#stream(asked, target);
-    const args = argumentsOf(isGet ? "" : await this.#bodies.text(request), asked.query, target);
+    try {
+      const body = request.method === "POST" ? await this.#bodies.text(request) : "";
+      return await this.#call(asked, target, argumentsOf(body, asked.query, target));
+    } finally {
+      this.#bodies.release(request);
+    }
+  }
+
+  async #call({ request, server }: CallRequest, target: Target, args: unknown[]): Promise<Response> {
+    const { method, service, name } = target;
     if ((method.timeoutMs ?? 0) > PLAIN_TIMEOUT_MS) server.timeout(request, 0);
     const { options, span } = termsOf(request, target, this.tracer);
     let result: unknown;
@@ -75,7 +93,10 @@ export class HttpCalls {
 
   /** The grant comes first: a token learns nothing about other services, not even whether they exist. */
   async #targetOf({ service, method: name, grant }: CallRequest): Promise<Target> {
-    if (!grant.mayCall(service)) throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(service)}`);
+    if (!grant.mayCall(service)) {
+      const why = grant.callLimit === undefined ? "" : `: ${grant.callLimit}`;
+      throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(service)}${why}`);
+    }
     const schema = await this.clients.schemaOf(service, grant);
     if (Object.hasOwn(schema.methods, name)) return { service, name, method: schema.methods[name]!, schema, grant };
     const names = Object.keys(schema.methods);
@@ -83,7 +104,8 @@ export class HttpCalls {
     throw refusal("NOT_FOUND", `${service} has no method ${quoted(name)}.${hint}`);
   }
 
-  async #stream({ request, server, query }: CallRequest, target: Target): Promise<Response> {
+  async #stream(asked: CallRequest, target: Target): Promise<Response> {
+    const { request } = asked;
     const { method } = target;
     const format = wantsEvents(request) ? serverSentEvents(method.idempotent === true) : JSON_LINES;
     const lastId = request.headers.get("last-event-id");
@@ -93,15 +115,29 @@ export class HttpCalls {
         headers: { ...JSON_HEADERS, "Content-Type": format.type },
       });
     }
-    const hasItems = takesStream(method);
-    const body = hasItems || request.method === "GET" ? "" : await this.#bodies.text(request);
-    const args = checkedArguments(body, query, target);
-    if (hasItems) server.timeout(request, 0);
-    const filled = hasItems ? withItems(args, await this.#itemTexts(request), "line", target) : args;
-    const call = beginStreaming(target, filled, termsOf(request, target, this.tracer), this.clients, this.stopping);
+    const call = await this.#begin(asked, target);
     return await (method.resultStream
       ? streamResponse(call, format)
       : resultResponse(request, (await call.next())!, target));
+  }
+
+  async #begin({ request, server, query }: CallRequest, target: Target): Promise<StreamingCall> {
+    const release = (): void => this.#bodies.release(request);
+    try {
+      const hasItems = takesStream(target.method);
+      const body = hasItems || request.method === "GET" ? "" : await this.#bodies.text(request);
+      const args = checkedArguments(body, query, target);
+      if (hasItems) server.timeout(request, 0);
+      const texts = watchedLines(hasItems ? await this.#itemTexts(request) : [], (error) => call.cancel(error));
+      const terms = termsOf(request, target, this.tracer);
+      const place = this.clients.placeForStream(target.service, target.grant);
+      const both = { client: place.client, release: (): void => (place.release(), release()) };
+      const call = beginStreaming(target, withItems(args, texts, "line", target), terms, both, this.stopping);
+      return call;
+    } catch (error) {
+      release();
+      throw error;
+    }
   }
 
   /** A body that calls itself JSON may be one indented array. */
@@ -114,7 +150,7 @@ export class HttpCalls {
       parseBody(text, "the body");
       return [text];
     } catch {
-      return text.split("\n");
+      return linesOf(text);
     }
   }
 
@@ -123,7 +159,8 @@ export class HttpCalls {
     const { options, span } = termsOf(request, target, this.tracer);
     const data = new SocketCall(takesStream(target.method), (messages, signal) => {
       const args = withItems(checkedArguments("", query, target), messages, "message", target);
-      return beginStreaming(target, args, { options: { ...options, signal }, span }, this.clients, this.stopping);
+      const place = this.clients.placeForStream(target.service, target.grant, STREAMS_PER_SOCKET);
+      return beginStreaming(target, args, { options: { ...options, signal }, span }, place, this.stopping);
     });
     if (!server.upgrade(request, { data })) throw refusal("INVALID_ARGUMENT", "the WebSocket handshake is not valid");
     return undefined;
@@ -133,8 +170,9 @@ export class HttpCalls {
 /** Links and caches repeat a GET, so it is for idempotent methods. EventSource has nothing else, and says what it is. */
 function assertGet(request: Request, { service, name, method }: Target): void {
   const takesGet = !takesStream(method) && (method.idempotent || (method.resultStream && wantsEvents(request)));
-  if (takesGet && request.method === "GET") return;
-  const allowed = takesGet ? "GET, POST" : "POST";
+  const takesHead = takesGet && !method.resultStream;
+  if ((takesGet && request.method === "GET") || (takesHead && request.method === "HEAD")) return;
+  const allowed = takesHead ? "GET, HEAD, POST" : takesGet ? "GET, POST" : "POST";
   const why = request.method === "GET" ? ": GET is for idempotent methods" : "";
   throw new HttpError(405, "UNIMPLEMENTED", `${service}.${name} is called with ${allowed}${why}`, { Allow: allowed });
 }
@@ -167,7 +205,7 @@ function checkedArguments(body: string, query: string, target: Target): unknown[
 
 function withItems(
   args: readonly unknown[],
-  texts: AsyncIterable<string> | string[],
+  texts: AsyncIterable<string>,
   unit: "line" | "message",
   { method: { params }, schema }: Target,
 ): readonly unknown[] {

@@ -5,7 +5,8 @@ import { exampleBody } from "../argument_forms.ts";
 import { HttpError } from "../error_response.ts";
 import type { Grant } from "../grant.ts";
 import type { CallTerms } from "./call_terms.ts";
-import { type ServiceClients, withoutInternals } from "./service_clients.ts";
+import { nestedError, unstartedError } from "./outage.ts";
+import type { StreamPlace } from "./service_clients.ts";
 
 const codecs = new WeakMap<Method, MethodCodec>();
 
@@ -22,8 +23,8 @@ export interface Target {
 export interface StreamingCall {
   /** The JSON text of the next result; undefined after the last one. Throws the call's error. */
   next(): Promise<string | undefined>;
-  /** Cancels the call unless it is over. */
-  cancel(): void;
+  /** Cancels the call unless it is over. `next` then throws `reason`. */
+  cancel(reason?: CellError): void;
 }
 
 /** The JSON text of a result, or of an item of a resulting stream. */
@@ -42,11 +43,10 @@ export function beginStreaming(
   target: Target,
   args: readonly unknown[],
   { options, span }: CallTerms,
-  clients: ServiceClients,
+  { client, release }: StreamPlace,
   stopping: AbortSignal,
 ): StreamingCall {
-  const { service, name, method, grant } = target;
-  const { client, release } = clients.placeForStream(service, grant);
+  const { name, method, grant } = target;
   const ending = new AbortController();
   const causes = [stopping, grant.revoked, options.signal].filter((cause) => cause !== undefined);
   const end = (code: Code | undefined): void => {
@@ -56,7 +56,8 @@ export function beginStreaming(
     release();
     span?.end(code);
   };
-  const cancel = (): void => end("CANCELLED");
+  let ownReason: CellError | undefined;
+  const cancel = (): void => end(ownReason?.code ?? "CANCELLED");
   for (const cause of causes) cause.addEventListener("abort", cancel);
   if (causes.some(({ aborted }) => aborted)) cancel();
   const results = (async function* () {
@@ -73,20 +74,21 @@ export function beginStreaming(
       end(toCellError(error).code);
       if (stopping.aborted) throw new CellError("UNAVAILABLE", "the gateway is stopping");
       if (grant.revoked.aborted) throw new CellError("UNAUTHENTICATED", "the token was revoked, or has expired");
-      throw forClient(error, target);
+      throw ownReason ?? forClient(error, target);
     }
   };
-  return { next, cancel };
+  return { next, cancel: (reason) => (ownReason = reason, cancel()) };
 }
 
-/** The error of a call as its HTTP client gets it. Errors that the method threw stay as they are. */
+/** The error of a call as its HTTP client gets it. */
 export function forClient(thrown: unknown, target: Target): CellError {
   const error = toCellError(thrown, "INTERNAL");
   const isUnstarted = (error.data as { started?: unknown } | null | undefined)?.started === false;
-  if (!isUnstarted || error instanceof HttpError) return error;
+  if (error instanceof HttpError) return error;
+  if (!isUnstarted) return nestedError(error, target.grant);
   if (error.code === "INVALID_ARGUMENT") return withExample(error, target);
   const isAboutInstances = error.code !== "RESOURCE_EXHAUSTED" && error.code !== "CANCELLED";
-  return isAboutInstances ? withoutInternals(error, target.service, target.grant) : error;
+  return isAboutInstances ? unstartedError(error, target.service, target.grant) : error;
 }
 
 /** Adds the signature and an example to an error about the arguments. */

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { BODY_BYTES_MAX, RECEIVING_BYTES_MAX, RequestBodies } from "./request_body.ts";
+import { watchedLines } from "./held_up.ts";
+import { BODY_BYTES_MAX, linesOf, RECEIVING_BYTES_MAX, RequestBodies } from "./request_body.ts";
 
 const LONGEST = Buffer.alloc(BODY_BYTES_MAX, " ");
 
@@ -30,4 +31,34 @@ test("long bodies share one bound, which short ones pass and finished ones give 
 test("a long line that stalls gets 408", async () => {
   const lines = new RequestBodies(1).lines(stalling(LONGEST.subarray(0, 100_000)).request);
   await expect(lines.next()).rejects.toMatchObject({ status: 408 });
+});
+
+function gzipped(bytes: Uint8Array<ArrayBuffer>): Request {
+  return new Request("http://localhost/", { method: "POST", body: bytes, headers: { "content-encoding": "gzip" } });
+}
+
+test("an unpacked body counts until its call is over", async () => {
+  const [bodies, packed] = [new RequestBodies(), Bun.gzipSync(LONGEST)];
+  const running = Array.from({ length: RECEIVING_BYTES_MAX / BODY_BYTES_MAX }, () => gzipped(packed));
+  for (const request of running) await bodies.text(request);
+  await expect(bodies.text(gzipped(packed))).rejects.toMatchObject({ code: "RESOURCE_EXHAUSTED" });
+  bodies.release(running[0]!);
+  expect(await bodies.text(gzipped(packed))).toHaveLength(BODY_BYTES_MAX);
+});
+
+test("other work goes on between the lines of a long body", async () => {
+  const blank = Buffer.alloc(BODY_BYTES_MAX, "\n");
+  for (const lines of [new RequestBodies().lines(gzipped(Bun.gzipSync(blank))), linesOf(blank.toString())]) {
+    await lines.next();
+    let [count, hadTurn] = [0, false];
+    setImmediate(() => hadTurn = true);
+    for await (const _ of lines) if (hadTurn || ++count === 10_000) break;
+    expect(count).toBeLessThan(10_000);
+  }
+});
+
+test("a method that stops reading its body is found out", async () => {
+  const { promise: heldUp, resolve } = Promise.withResolvers<unknown>();
+  await watchedLines(["1", "2"], resolve, 10).next();
+  expect(await heldUp).toMatchObject({ code: "DEADLINE_EXCEEDED" });
 });

@@ -1,5 +1,6 @@
-import { promisify } from "node:util";
-import { gunzip } from "node:zlib";
+import { pipeline, Readable } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { createGunzip } from "node:zlib";
 import {
   answerWithin,
   type CellError,
@@ -12,7 +13,7 @@ import {
 } from "../../base/mod.ts";
 import { HttpError, quoted, refusal } from "../error_response.ts";
 
-/** The longest body, line of a stream, or message of a WebSocket. */
+/** The longest body, or line of a stream. */
 export const BODY_BYTES_MAX = 16 * MIB;
 /** All long bodies that are being received, together. */
 export const RECEIVING_BYTES_MAX = 4 * BODY_BYTES_MAX;
@@ -20,38 +21,53 @@ export const RECEIVING_BYTES_MAX = 4 * BODY_BYTES_MAX;
 const SHORT_BYTES_MAX = 16 * KIB;
 /** A long body holds its share of the memory no longer than this. */
 const RECEIVE_MS_MAX = 2 * MINUTE;
+/** Other requests get a turn of the event loop after so many lines. */
+const LINES_PER_TURN = 1024;
 const LINE_FEED = 10;
 
-const gunzipInPool = promisify(gunzip);
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /** Reads the bodies of one listener's requests, within bounds on their size and time. */
 export class RequestBodies {
   #receivingBytes = 0;
+  /** A few compressed bytes become many. So the unpacked ones count for as long as their call has them. */
+  readonly #unpackedBytes = new Map<Request, number>();
 
   constructor(private readonly receiveMsMax: number = RECEIVE_MS_MAX) {}
 
-  /** The whole body. Throws errors with the status 400, 408, 413, 415 or 429. */
+  /** The whole body. `release` must follow. Throws errors with the status 400, 408, 413, 415 or 429. */
   async text(request: Request): Promise<string> {
     const { headers } = request;
     const declared = Number(headers.get("content-length") ?? NaN);
     if (declared > BODY_BYTES_MAX) throw tooLong("the body");
     const encoding = encodingOf(request);
     let bytes: Uint8Array = new Uint8Array();
-    if (declared <= SHORT_BYTES_MAX) bytes = new Uint8Array(await request.arrayBuffer());
+    if (declared <= SHORT_BYTES_MAX && encoding === "identity") bytes = new Uint8Array(await request.arrayBuffer());
     else for await (const whole of this.#pieces(request, "whole")) bytes = whole;
-    if (encoding === "gzip") bytes = await this.#inflate(bytes);
+    if (encoding === "gzip" && bytes.length > SHORT_BYTES_MAX) {
+      this.#reserve(bytes.length);
+      this.#unpackedBytes.set(request, bytes.length);
+    }
     return textOf(bytes, request, "the body");
+  }
+
+  /** The call that was made with a request's `text` is over. */
+  release(request: Request): void {
+    this.#receivingBytes -= this.#unpackedBytes.get(request) ?? 0;
+    this.#unpackedBytes.delete(request);
   }
 
   /** The lines of a body as they arrive, blank ones included. The client is read no faster than they are taken. */
   async *lines(request: Request): AsyncGenerator<string, void, void> {
-    if (encodingOf(request) === "gzip") return yield* (await this.text(request)).split("\n");
-    for await (const line of this.#pieces(request, "lines")) yield textOf(line, request, "the body");
+    let count = 0;
+    for await (const line of this.#pieces(request, "lines")) {
+      yield textOf(line, request, "the body");
+      if (++count % LINES_PER_TURN === 0) await nextTurn();
+    }
   }
 
-  async *#pieces({ body }: Request, kind: "whole" | "lines"): AsyncGenerator<Uint8Array, void, void> {
-    let parts: Uint8Array[] = [];
+  async *#pieces(request: Request, kind: "whole" | "lines"): AsyncGenerator<Uint8Array, void, void> {
+    const parts: Uint8Array[] = [];
     let [heldBytes, countedBytes, beganAtMs] = [0, 0, 0];
     const hold = (part: Uint8Array): void => {
       if (heldBytes === 0) beganAtMs = performance.now();
@@ -62,43 +78,30 @@ export class RequestBodies {
       this.#reserve(heldBytes - countedBytes);
       countedBytes = heldBytes;
     };
-    const take = (): Uint8Array => {
-      const piece = Buffer.concat(parts);
+    const take = (): Uint8Array => Buffer.concat(parts.splice(0));
+    const giveBack = (): void => {
       this.#receivingBytes -= countedBytes;
-      [parts, heldBytes, countedBytes] = [[], 0, 0];
-      return piece;
+      [heldBytes, countedBytes] = [0, 0];
     };
-    const reader = body?.getReader();
-    const read = async (): Promise<Uint8Array | undefined> => {
-      if (reader === undefined || countedBytes === 0) return (await reader?.read())?.value;
+    const chunks = encodingOf(request) === "gzip" ? unpacked(chunksOf(request)) : chunksOf(request);
+    const read = async (): Promise<Uint8Array | void> => {
+      if (countedBytes === 0) return (await chunks.next()).value;
       const leftMs = Math.max(0, beganAtMs + this.receiveMsMax - performance.now());
-      return (await answerWithin(reader.read(), leftMs, tooSlow)).value;
+      return (await answerWithin(chunks.next(), leftMs, tooSlow)).value;
     };
     try {
       for (let chunk; (chunk = await read()) !== undefined;) {
         for (let end; kind === "lines" && (end = chunk.indexOf(LINE_FEED)) !== -1; chunk = chunk.subarray(end + 1)) {
           hold(chunk.subarray(0, end));
           yield take();
+          giveBack();
         }
         hold(chunk);
       }
       if (heldBytes > 0) yield take();
     } finally {
-      this.#receivingBytes -= countedBytes;
-    }
-  }
-
-  /** Deflate makes no byte into more than 1,032. */
-  async #inflate(bytes: Uint8Array): Promise<Uint8Array> {
-    const mostBytes = Math.min(BODY_BYTES_MAX, bytes.length * 1032);
-    this.#reserve(mostBytes);
-    try {
-      return await gunzipInPool(bytes, { maxOutputLength: BODY_BYTES_MAX });
-    } catch (error) {
-      if (errorCode(error) === "ERR_BUFFER_TOO_LARGE") throw tooLong("the body");
-      throw refusal("INVALID_ARGUMENT", "the body: Content-Encoding says gzip, and it is not");
-    } finally {
-      this.#receivingBytes -= mostBytes;
+      giveBack();
+      void chunks.return();
     }
   }
 
@@ -107,6 +110,32 @@ export class RequestBodies {
       throw refusal("RESOURCE_EXHAUSTED", "too many long bodies are arriving at this gateway", { retryAfterMs: 1000 });
     }
     this.#receivingBytes += bytes;
+  }
+}
+
+/** The lines of a text, cut as they are taken. */
+export async function* linesOf(text: string): AsyncGenerator<string, void, void> {
+  for (let [at, count] = [0, 1]; at < text.length; count++) {
+    const end = text.indexOf("\n", at);
+    yield text.slice(at, end === -1 ? undefined : end);
+    at = end === -1 ? text.length : end + 1;
+    if (count % LINES_PER_TURN === 0) await nextTurn();
+  }
+}
+
+async function* chunksOf({ body }: Request): AsyncGenerator<Uint8Array, void, void> {
+  const reader = body?.getReader();
+  for (let chunk; (chunk = (await reader?.read())?.value) !== undefined;) yield chunk;
+}
+
+/** Unpacks in the thread pool, and no further than it is read. */
+async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+  try {
+    // A failure of either stream reaches the reader of the last one.
+    yield* pipeline(Readable.from(chunks, { highWaterMark: 1 }), createGunzip(), () => {});
+  } catch (error) {
+    if (!errorCode(error)?.startsWith("Z_")) throw error;
+    throw refusal("INVALID_ARGUMENT", "the body: Content-Encoding says gzip, and it is not");
   }
 }
 

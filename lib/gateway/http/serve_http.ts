@@ -8,6 +8,7 @@ import { serveOpenApi } from "../openapi/mod.ts";
 import { finishRoute } from "./compression.ts";
 import { allowOrigin, preflightResponse } from "./cors.ts";
 import { HttpCalls } from "./http_calls.ts";
+import { Outage } from "./outage.ts";
 import { probeResponse } from "./probes.ts";
 import { ServiceClients } from "./service_clients.ts";
 import { SOCKET_HANDLER, type SocketCall } from "./socket_call.ts";
@@ -16,6 +17,7 @@ import { SOCKET_HANDLER, type SocketCall } from "./socket_call.ts";
 const IDLE_SECONDS = 65;
 /** Calls that run when the gateway stops have so long to end. */
 const DRAIN_MS_MAX = 8 * SECOND;
+const UPGRADED = 101;
 const CALL_PATH = /^\/([a-z][a-z0-9-]*)\/([^/]+)\/?$/i;
 
 type Server = Bun.Server<SocketCall>;
@@ -65,29 +67,34 @@ class Dispatcher {
   async answer(request: Request, server: Server): Promise<Response | undefined> {
     const origin = this.gate.listedOrigin(request);
     if (origin !== undefined && request.method === "OPTIONS") return preflightResponse(request, origin);
+    const asked: { service?: string } = {};
     let response: Response | undefined;
     try {
-      response = await this.#dispatch(request, server);
+      response = await this.#dispatch(request, server, asked);
     } catch (error) {
+      if (error instanceof Outage) this.gateway.requests.onMiss(error.service);
       response = errorResponse(error);
     }
+    if (asked.service !== undefined) this.gateway.requests.onAnswer(asked.service, response?.status ?? UPGRADED);
     return origin === undefined || response === undefined ? response : allowOrigin(response, origin);
   }
 
-  #dispatch(request: Request, server: Server): Response | Promise<Response | undefined> {
+  /** Notes the service of a call in `asked`, before the gate can refuse it. */
+  #dispatch(request: Request, server: Server, asked: { service?: string }): Response | Promise<Response | undefined> {
     const { gate, gateway, calls } = this;
     const [path, query] = pathAndQuery(request.url);
     // Health checks of proxies have no token, and often no Host.
     if (path === "/healthz" || path === "/readyz") return probeResponse(path, gateway);
     const inHost = gate.serviceInHost(request);
-    const isPage = inHost === undefined && (path === "/" || path.startsWith("/_cell/page/"));
-    const grant = isPage ? EMPTY_GRANT : gate.admit(request);
     // A proxy that publishes one service publishes nothing else.
     const isRepeated = inHost === undefined || path.startsWith(`/${inHost}/`);
     const [, name, method] = CALL_PATH.exec(isRepeated ? path : `/${inHost}${path}`) ?? [];
     if (name !== undefined && method !== undefined && (inHost !== undefined || !this.#routed.has(path))) {
-      return calls.answer({ request, server, grant, service: name.toLowerCase(), method: decoded(method), query });
+      const service = asked.service = name.toLowerCase();
+      return calls.answer({ request, server, grant: gate.admit(request), service, method: decoded(method), query });
     }
+    const isPage = inHost === undefined && (path === "/" || path.startsWith("/_cell/page/"));
+    const grant = isPage ? EMPTY_GRANT : gate.admit(request);
     if (inHost !== undefined) throw noSuchPath(path, "/METHOD");
     return finishRoute(request, server, gateway.routes.fetch(request, { grant, server }));
   }

@@ -6,6 +6,7 @@ import { openService } from "../../service/mod.ts";
 import { quoted, refusal } from "../error_response.ts";
 import type { Grant } from "../grant.ts";
 import type { UserServices } from "../user_services.ts";
+import { unstartedError } from "./outage.ts";
 
 /** Each search for an unknown name asks the whole cluster. */
 export const SEARCHES_MAX = 16;
@@ -42,7 +43,7 @@ export class ServiceClients {
       if (!this.#admitted.has(schema)) await this.#admit(service, schema);
     } catch (thrown) {
       const error = toCellError(thrown);
-      throw error.code === "NOT_FOUND" ? this.#noService(service, grant) : withoutInternals(error, service, grant);
+      throw error.code === "NOT_FOUND" ? this.#noService(service, grant) : unstartedError(error, service, grant);
     }
     if (schema.role !== undefined) throw notForHttp(service);
     return schema;
@@ -53,20 +54,21 @@ export class ServiceClients {
     return this.#clients.get(service) ?? this.#clients.set(service, this.#open(service)).get(service)!;
   }
 
-  /** Throws RESOURCE_EXHAUSTED when too many streams are open. */
-  placeForStream(service: string, grant: Grant): StreamPlace {
+  /** Throws RESOURCE_EXHAUSTED when too many streams are open. This one counts as `weight` of them. */
+  placeForStream(service: string, grant: Grant, weight: number = 1): StreamPlace {
     const ofGrant = this.#streams.get(grant) ?? 0;
-    if (ofGrant >= STREAMS_PER_GRANT_MAX || this.#streams.values().reduce((sum, n) => sum + n, 0) >= STREAMS_MAX) {
+    const ofAll = this.#streams.values().reduce((sum, n) => sum + n, 0);
+    if (ofGrant + weight > STREAMS_PER_GRANT_MAX || ofAll + weight > STREAMS_MAX) {
       throw refusal("RESOURCE_EXHAUSTED", `calling ${service}: too many streams are open at this gateway`);
     }
     const lanes = [...this.#forStreams].filter(({ client }) => client.service === service);
     const lane = lanes.find(({ open }) => open < STREAMS_PER_CLIENT) ?? { client: this.#open(service), open: 0 };
     this.#forStreams.add(lane);
     lane.open++;
-    this.#streams.set(grant, ofGrant + 1);
+    this.#streams.set(grant, ofGrant + weight);
     const release = (): void => {
       lane.open--;
-      const left = this.#streams.get(grant)! - 1;
+      const left = this.#streams.get(grant)! - weight;
       if (left === 0) this.#streams.delete(grant);
       else this.#streams.set(grant, left);
     };
@@ -115,13 +117,6 @@ export class ServiceClients {
     const near = didYouMean(service, [...this.gateway.services.names].filter((name) => grant.mayCall(name)));
     return refusal("NOT_FOUND", `there is no service ${quoted(service)}.${near}`);
   }
-}
-
-/** The reason why no instance answers may name nodes, paths and lines of a log. Only a request that observes gets it. */
-export function withoutInternals(error: CellError, service: string, grant: Grant): CellError {
-  if (grant.maySee(service)) return error;
-  if (error.code === "PERMISSION_DENIED") return refusal(error.code, `the access list of ${service} lacks the gateway`);
-  return refusal(error.code, `${service} is not available`);
 }
 
 function notForHttp(service: string): CellError {

@@ -1,8 +1,11 @@
-import { Bell, jsonText, KIB, toCellError } from "../../base/mod.ts";
+import { Bell, jsonText, KIB, MIB, toCellError } from "../../base/mod.ts";
 import { errorBody, HTTP_STATUS } from "../error_response.ts";
 import type { StreamingCall } from "./method_call.ts";
-import { BODY_BYTES_MAX } from "./request_body.ts";
 
+/** The runtime collects a message unseen, so only its length and the number of sockets bound the memory. */
+const MESSAGE_BYTES_MAX = 1 * MIB;
+/** A socket counts as this many streams. */
+export const STREAMS_PER_SOCKET = 4;
 /** Above this many waiting characters the socket is not read. */
 const WAITING_LENGTH_MAX = 256 * KIB;
 /** A waiting message counts this much more than its length. */
@@ -91,7 +94,7 @@ export class SocketCall {
 
 /** Gives the events of each WebSocket to its call. The runtime pings a silent client, and drops one that does not answer. */
 export const SOCKET_HANDLER: Bun.WebSocketHandler<SocketCall> = {
-  maxPayloadLength: BODY_BYTES_MAX,
+  maxPayloadLength: MESSAGE_BYTES_MAX,
   // Beyond this the runtime drops messages. A call sends one result at a time, so it is never reached.
   backpressureLimit: 2 ** 30,
   idleTimeout: 30,

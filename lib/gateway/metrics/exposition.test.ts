@@ -43,7 +43,8 @@ test("the metrics have OpenTelemetry's names, buckets from 1 µs on, and no labe
   ledger.enter(report, [], 0);
   const self = fakeMember("pi");
   const cluster = { self, members: [self, fakeMember("vps", "failed")], hasAgent: true };
-  const text = exposition(metricFamilies({ accounts: ledger.accounts, kept: [fakeKept()], report, cluster }), "text");
+  const sources = { accounts: ledger.accounts, kept: [fakeKept()], answered: [], report, cluster };
+  const text = exposition(metricFamilies(sources), "text");
   const labels = 'rpc_system_name="cell",rpc_method="hello/greet",rpc_response_status_code="OK",service="hello"';
   const buckets = text.split("\n").filter((line) => line.includes(`_bucket{${labels},`));
   expect(buckets.map((line) => line.replace(/.*le="(.*)"\}/, "$1")).join(", ")).toBe(

@@ -3,6 +3,7 @@ import { SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../home/mod.ts";
 import type { ProcessState } from "../../machine/mod.ts";
 import type { ClusterState } from "../cluster_view.ts";
+import type { RequestCount } from "../request_tally.ts";
 import type { NodeReport } from "../survey/mod.ts";
 import { boundText, type Family, type Sample } from "./exposition.ts";
 import { type Account, BOUNDS_MICROS } from "./totals_ledger.ts";
@@ -13,17 +14,27 @@ const BOUNDS = [...BOUNDS_MICROS.map((micros) => boundText(micros / MICROS_PER_S
 const STATES: readonly ProcessState[] = ["starting", "up", "degraded", "draining", "down", "crash-looping", "silent"];
 const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "failed", "left"];
 
-/** The sources of one answer. `accounts` and `kept` have only the services that the request may see. */
+/** The sources of one answer. `accounts`, `kept` and `answered` have only the services that the request may see. */
 export interface MetricSources {
   readonly accounts: readonly Account[];
   readonly kept: readonly KeptService[];
+  readonly answered: readonly RequestCount[];
   readonly report: NodeReport;
   readonly cluster: Pick<ClusterState, "self" | "members" | "hasAgent">;
 }
 
 /** Every metric. No label is named `instance` or `job`: Prometheus gives those to the target. */
 export function metricFamilies(sources: MetricSources): Family[] {
-  return [...serviceFamilies(sources), ...clusterFamilies(sources)];
+  return [...serviceFamilies(sources), ...clusterFamilies(sources), requestFamily(sources)];
+}
+
+function requestFamily({ answered }: MetricSources): Family {
+  return {
+    name: "cell_gateway_requests",
+    type: "counter",
+    help: "HTTP requests for calls at this gateway by their status, refused ones included.",
+    samples: answered.map(({ service, status, count }) => ({ labels: { service, code: `${status}` }, value: count })),
+  };
 }
 
 function serviceFamilies({ accounts, report }: MetricSources): Family[] {

@@ -9,7 +9,7 @@ import { readLedger, writeLedger } from "./ledger_file.ts";
 import { metricFamilies } from "./metric_families.ts";
 
 /** Adds `GET /metrics`. Each request looks at the processes anew. */
-export function serveMetrics({ name, routes, view, log }: Gateway, survey: Survey): StartedPart {
+export function serveMetrics({ name, routes, view, requests, log }: Gateway, survey: Survey): StartedPart {
   const path = join(cacheDirectory(), `${name}-totals.json`);
   const ledger = readLedger(path, performance.now());
   let warning = "";
@@ -39,7 +39,8 @@ export function serveMetrics({ name, routes, view, log }: Gateway, survey: Surve
     const accounts = ledger.accounts.filter(({ service }) => grant.maySee(service));
     const kept = survey.kept.filter(({ name }) => grant.maySee(name));
     const format = formatFor(c.req.header("accept"));
-    const text = exposition(metricFamilies({ accounts, kept, report, cluster: view.state }), format);
+    const answered = requests.counts.filter(({ service }) => grant.maySee(service));
+    const text = exposition(metricFamilies({ accounts, kept, answered, report, cluster: view.state }), format);
     return c.body(text, 200, { "Content-Type": CONTENT_TYPES[format], "Cache-Control": "no-store" });
   });
   return { stop: save };

@@ -11,7 +11,7 @@ const FLAGS = [
   "--disable-quic",
   "--no-first-run",
   "--no-proxy-server",
-  "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+  "--host-resolver-rules=MAP gateway.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
   "--no-sandbox",
   "--disable-dev-shm-usage",
   "--hide-scrollbars",
