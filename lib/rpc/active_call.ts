@@ -1,6 +1,7 @@
 import { CellError, type Code, CODES, toCellError } from "../base/mod.ts";
 import type { Link, Peer } from "../net/mod.ts";
 import type { Priority } from "../wire/mod.ts";
+import { LATE } from "./call_observer.ts";
 import { callerOf } from "./caller.ts";
 import type { QueueEntry } from "./deadline_queue.ts";
 import { type Swept, UNFIXED } from "./deadline_sweep.ts";
@@ -200,7 +201,7 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
     else if (!this.hasStarted && !this.served.gate?.withdraw(this)) {
       this.connection.server.slices?.queue.withdraw(this, performance.now());
     }
-    this.close(isError ? error.code : undefined);
+    this.close(isError ? (error.cause === LATE ? LATE : error).code : undefined);
     this.incoming?.fail(error);
     this.controller?.abort(error);
     const { children } = this;

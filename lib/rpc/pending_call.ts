@@ -2,7 +2,7 @@ import { CellError } from "../base/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { CANCEL_LATE, CANCEL_OVERTAKEN, type Priority } from "../wire/mod.ts";
 import type { ActiveCall, Child } from "./active_call.ts";
-import { type CallObserver, OVERTAKEN, type RunningCall, UNOBSERVED } from "./call_observer.ts";
+import { type CallObserver, LATE, OVERTAKEN, type RunningCall, UNOBSERVED } from "./call_observer.ts";
 import type { ClientConnection } from "./client_connection.ts";
 import type { ClientMethod } from "./client_method.ts";
 import type { QueueEntry } from "./deadline_queue.ts";
@@ -360,5 +360,5 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
 }
 
 function cancelReasonOf({ code, cause }: CellError): number {
-  return cause === OVERTAKEN ? CANCEL_OVERTAKEN : code === "DEADLINE_EXCEEDED" ? CANCEL_LATE : 0;
+  return cause === OVERTAKEN ? CANCEL_OVERTAKEN : cause === LATE || code === "DEADLINE_EXCEEDED" ? CANCEL_LATE : 0;
 }

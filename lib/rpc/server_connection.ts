@@ -12,6 +12,7 @@ import {
   readUint,
 } from "../wire/mod.ts";
 import { ActiveCall, handlerError } from "./active_call.ts";
+import { LATE } from "./call_observer.ts";
 import { CallTable } from "./call_table.ts";
 import type { CallerTally } from "./caller_tallies.ts";
 import { SWEPT_FROM_MS } from "./deadline_sweep.ts";
@@ -107,9 +108,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
         return this.calls.get(frame.callId)?.incoming?.end();
       case Kind.cancel:
         return this.calls.get(frame.callId)?.abort(
-          frame.low === CANCEL_LATE
-            ? new CellError("DEADLINE_EXCEEDED", "the caller's deadline has passed")
-            : new CellError("CANCELLED", "the caller cancelled the call"),
+          new CellError("CANCELLED", "the caller cancelled the call", frame.low === CANCEL_LATE ? { cause: LATE } : {}),
           frame.low !== CANCEL_OVERTAKEN,
         );
       case Kind.credit: {
