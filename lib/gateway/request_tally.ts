@@ -25,7 +25,8 @@ export class RequestTally {
   }
 
   onAnswer(name: string, status: number): void {
-    const service = this.#counts.has(name) || this.services.names.has(name) ? name : "";
+    // The view may not have a service yet that has just answered.
+    const service = this.#counts.has(name) || status < 300 || this.services.names.has(name) ? name : "";
     const own = this.#counts.get(service) ?? this.#counts.set(service, new Map()).get(service)!;
     own.set(status, (own.get(status) ?? 0) + 1);
   }
