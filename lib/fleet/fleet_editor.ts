@@ -57,9 +57,9 @@ export class FleetEditor {
       const { settings, warnings: ofCargo } = await cargo.prepare(shipment, { env, current });
       warnings.push(...ofCargo);
       this.#assertStill(session, service, current);
-      const resized = changes.resize(service, sizingNow());
       const code = core.records.table.get("code", service);
       if (current?.package === sha256 && current.settings === settings && core.records.canTravel(code!)) {
+        const resized = changes.resize(service, sizingNow());
         await session.commit(service, resized);
         return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
       }
@@ -68,7 +68,7 @@ export class FleetEditor {
         { package: sha256, species, settings },
         request.observeMs ?? OBSERVE_MS_DEFAULT,
       );
-      await session.commit(service, [...resized, next]);
+      await session.commit(service, changes.publish(service, sizingNow(), next));
       if (current === undefined) cargo.endWaiting(service, next.id);
       return answerOf(service, next.releases[0]!, current === undefined ? "created" : "swapping", warnings);
     });
@@ -108,7 +108,7 @@ export class FleetEditor {
       warnings.push(...ofCargo);
       this.#assertStill(session, service, current);
       if (settings === current.settings) return answerOf(service, current, "unchanged", warnings);
-      const code = changes.release(service, { ...current, settings }, OBSERVE_MS_DEFAULT);
+      const code = changes.release(service, { ...current, settings }, OBSERVE_MS_DEFAULT, current.number);
       return await commitRelease(session, service, code, warnings);
     });
   }
@@ -194,7 +194,8 @@ async function commitRelease(
   code: CodeRecord,
   warnings: readonly string[],
 ): Promise<KeepAnswer> {
-  await session.commit(service, [code]);
+  const { changes } = session;
+  await session.commit(service, changes.publish(service, changes.require(service).size, code));
   return answerOf(service, code.releases[0]!, "swapping", warnings);
 }
 

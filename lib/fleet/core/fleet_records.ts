@@ -25,7 +25,7 @@ export interface Release {
   readonly species: string;
   /** SHA-256 of the sealed environment and secrets, which travel beside the record; undefined for none. */
   readonly settings: string | undefined;
-  /** The release whose code a rollback brought back; 0 for none. */
+  /** The release whose code and variables a rollback or a change of secrets repeats; 0 for none. */
   readonly again: number;
   readonly createdAtMs: number;
 }
@@ -64,6 +64,7 @@ export interface SizeRecord extends Lineage {
   readonly minReplicas: number | undefined;
   readonly maxReplicas: number | undefined;
   readonly idleMs: number | undefined;
+  /** A record with the id of a release is stopped only without that release: a deploy ends a stop unless it is undone. */
   readonly isStopped: boolean;
   /** Counts `cell restart`: a holder replaces its instances when it changes. */
   readonly restarts: number;

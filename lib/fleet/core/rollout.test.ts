@@ -224,3 +224,31 @@ test("a deploy to a stopped service starts the new release only", () => {
   world.settle();
   expect(world.starts.map(({ code }) => code.number)).toEqual([2, 2, 2]);
 });
+
+test("a failed deploy leaves a stopped service stopped, and a sound one starts it for good", () => {
+  const { world, ann } = withHello({ nodes: 2 });
+  ann.resize("hello", { isStopped: true });
+  world.settle();
+  ann.keep("hello", "bad");
+  world.settle();
+  expect([ann.status("hello").isStopped, world.starts.map(({ code }) => code.number)]).toEqual([true, [2]]);
+  ann.keep("hello", "v2");
+  world.settle();
+  expect(ann.changes.resize("hello", ann.changes.sizing("hello", { isStopped: true }))).toHaveLength(1);
+  for (let count = 0; count < 6; count++) ann.rollback("hello");
+  world.settle();
+  expect(words(world)).toEqual(["v2", "v2"]);
+});
+
+test("changes of secrets push no code out of the history, and a rollback passes over them", () => {
+  const { world, ann } = withHello({ nodes: 1 });
+  ann.keep("hello", "v2", {}, 0);
+  world.settle();
+  for (let count = 0; count < 5; count++) {
+    const current = ann.core.plan("hello")!.releases[0]!;
+    ann.commit("hello", [ann.changes.release("hello", current, 0, current.number)]);
+    world.settle();
+  }
+  expect(ann.status("hello").releases.map(({ number }) => number)).toEqual([7, 6, 1]);
+  expect(ann.changes.earlier("hello", undefined).number).toBe(1);
+});

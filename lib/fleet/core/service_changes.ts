@@ -6,7 +6,15 @@ import { holdersOf } from "./authorship.ts";
 import { unfitOf } from "./kept_report.ts";
 import { MOVES_MAX } from "./record_bodies.ts";
 import { obeys, obeysAll, unfitness } from "./fleet_roster.ts";
-import { DEFAULT_SIZING, movesAfter, nextCode, nextSize, removedCode, type Sizing } from "./service_edits.ts";
+import {
+  DEFAULT_SIZING,
+  movesAfter,
+  nextCode,
+  nextSize,
+  removedCode,
+  type Sizing,
+  withoutRepeats,
+} from "./service_edits.ts";
 import { type Plan, planOf, wishesOf } from "./service_plan.ts";
 import { isSameBody } from "./signed_record.ts";
 import { SILENCE_MS_MAX } from "./waves.ts";
@@ -73,24 +81,46 @@ export class ServiceChanges {
     this.#assertObeyed(service);
     const { records } = this.core;
     const before = records.table.get("size", service);
-    const isSame = before !== undefined && records.canTravel(before) && this.current(service) !== undefined &&
-      isSameBody(before.body, { ...before.body, ...sizing });
+    const size = this.current(service)?.size;
+    const isSame = size !== undefined && records.canTravel(before!) && isSameBody(size, { ...size, ...sizing });
     return isSame ? [] : [nextSize(before?.body, sizing, this.newId())];
   }
 
-  /** A release that rolls out in waves. It takes the place of one that is still on trial. */
-  release(service: string, wish: Wish, observeMs: number): CodeRecord {
-    return this.#code(service, wish, 0, observeMs);
+  /**
+   * A release that rolls out in waves. It takes the place of one that is still on trial. `again` is the number of a release
+   * from which it differs in secrets only.
+   */
+  release(service: string, wish: Wish, observeMs: number, again = 0): CodeRecord {
+    return this.#code(service, wish, again, observeMs);
+  }
+
+  /** The records of a new release with these settings. A stopped service stays stopped if the release fails. */
+  publish(service: string, sizing: Sizing, code: CodeRecord): Change {
+    const plan = this.current(service);
+    if (plan === undefined || plan.releases.length === 0 || sizing.isStopped) {
+      return [...this.resize(service, sizing), code];
+    }
+    const { size, trial, releases } = plan;
+    if (code.phase === "rolling" && (size.isStopped || size.id === trial?.id)) {
+      return [nextSize(size, { ...sizing, isStopped: true }, code.id), code];
+    }
+    // The stop would count again once the release that has ended it is forgotten.
+    const hasEndedStop = releases.some(({ id }) => id === size.id);
+    return [...hasEndedStop ? [nextSize(size, sizing, this.newId())] : this.resize(service, sizing), code];
   }
 
   /** The release that a rollback brings back. Throws NOT_FOUND with the numbers that there are. */
   earlier(service: string, to: number | undefined): Release {
     const { releases } = this.require(service);
-    const found = to === undefined ? releases[1] : releases.find(({ number }) => number === to);
+    const found = to === undefined
+      ? withoutRepeats(releases)[1]
+      : releases.find(({ number }) => number === to) ?? releases.find(({ again }) => again === to);
     if (found !== undefined) return found;
     const numbers = releases.map(({ number }) => number).join(", ");
     const known = releases.length === 0 ? "It has no release." : `The cluster remembers ${numbers}.`;
-    const missing = to === undefined ? "no release before the one that runs" : `no release ${to}`;
+    const missing = to === undefined
+      ? "no release before the one that runs, with other code or variables"
+      : `no release ${to}`;
     throw new CellError("NOT_FOUND", `rolling ${service} back: there is ${missing}. ${known}`, {
       data: { started: false },
     });
@@ -188,7 +218,7 @@ export class ServiceChanges {
     this.#assertObeyed(service);
     const plan = this.current(service);
     const isOnTrial = plan !== undefined && this.core.report(plan).service.isRollingOut;
-    const history = plan?.releases.slice(Number(isOnTrial)) ?? [];
+    const history = withoutRepeats(plan?.releases.slice(Number(isOnTrial)) ?? []);
     const release = { ...wish, id: this.newId(), again, createdAtMs: Math.floor(this.wallMs()) };
     return nextCode(this.core.records.table.get("code", service)?.body, { ...release, observeMs, history });
   }

@@ -59,6 +59,11 @@ export function nextCode(before: CodeRecord | undefined, { observeMs, history, .
   };
 }
 
+/** Leaves out each release whose successor has the same code and variables, such as after a change of secrets. */
+export function withoutRepeats(releases: readonly Release[]): Release[] {
+  return releases.filter(({ number }, index) => releases[index - 1]?.again !== number);
+}
+
 /** The code record that deletes a service. */
 export function removedCode(before: CodeRecord, id: VersionId): CodeRecord {
   return { ...before, ...lineageAfter(before, id), phase: "removed", releases: [], failure: undefined };

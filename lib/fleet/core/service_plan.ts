@@ -65,7 +65,8 @@ export interface Plan extends Wishes {
 export function wishesOf(service: string, records: RecordKeeper): Wishes | undefined {
   const [code, size] = [records.table.get("code", service), records.table.get("size", service)];
   if (code === undefined || size === undefined) return undefined;
-  return { service, code: code.body, size: size.body, authors: [code, size].flatMap((one) => authorsOf(one, records)) };
+  const authors = [code, size].flatMap((one) => authorsOf(one, records));
+  return { service, code: code.body, size: sizeWith(size.body, code.body.releases), authors };
 }
 
 /** The signer of a record, then its author if that is another node. Only the signer vouches for the author's name. */
@@ -76,7 +77,7 @@ export function authorsOf({ writer, author }: Signed, records: RecordKeeper): Au
 
 /** Places a service. */
 export function planOf(wishes: Wishes, context: PlanContext): Plan {
-  const { service, code, size } = wishes;
+  const { service, code } = wishes;
   const reports = reportsOf(service, context);
   const newest = code.phase === "rolling" ? code.releases[0] : undefined;
   const failure = [...reports.values()].find(({ holding: { attempt } }) =>
@@ -84,6 +85,8 @@ export function planOf(wishes: Wishes, context: PlanContext): Plan {
   );
   const trial = failure === undefined ? newest : undefined;
   const releases = failure === undefined ? code.releases : code.releases.slice(1);
+  const isStoppedAgain = failure !== undefined && wishes.size.id === newest?.id;
+  const size = isStoppedAgain ? { ...wishes.size, isStopped: true } : wishes.size;
   const pins = pinsOf(size, reports);
   const among = (nodes: readonly RosterNode[]) => sharesOf(wishes, pins, nodes, context.sha256);
   const isLive = (id: string): boolean => context.roster.get(id)!.isLive;
@@ -116,7 +119,7 @@ export function planOf(wishes: Wishes, context: PlanContext): Plan {
   const missing = candidates.filter((node) => !node.isLive);
   const nextAtMs = Math.min(...missing.map(({ goneSinceMs }) => goneSinceMs + size.replaceAfterMs));
   const placed = { shares, ownShares, wanted, stranded, live: [...shares.keys()].filter(isLive), candidates, pins };
-  return { ...wishes, ...placed, reports, trial, failure, releases, nextAtMs };
+  return { ...wishes, ...placed, size, reports, trial, failure, releases, nextAtMs };
 }
 
 /** A node's part of a cluster-wide bound, such as `--min`. It is shared out like the replicas. */
@@ -156,6 +159,11 @@ export function areChosenReady({ shares, reports, releases: [release], size, str
     if (attemptOf(report, release)?.state === "standby") return true;
     return hasPassed(report, release) && report.holding.isSettled && report.holding.replicas >= share;
   });
+}
+
+/** See `SizeRecord.isStopped`. */
+function sizeWith(size: SizeRecord, releases: readonly Release[]): SizeRecord {
+  return size.isStopped && releases.some(({ id }) => id === size.id) ? { ...size, isStopped: false } : size;
 }
 
 function reportsOf(service: string, { records, roster }: PlanContext): Map<string, Report> {

@@ -225,6 +225,7 @@ export class Steward {
     // A copy that turns up after the roll-out must not displace the data of the kept service.
     const isOld = local !== undefined && (!isByHand || plan.trial !== undefined);
     const isReplaced = before.release !== NO_VERSION && before.release !== release;
+    const isUndone = (local?.number ?? 0) < before.number;
     return {
       ...told,
       isHeld: true,
@@ -241,7 +242,7 @@ export class Steward {
       hasLease: this.#wantsLease === true && this.options.leases.holds(this.service),
       hasData: local?.hasData ?? false,
       isTakenOver: isNew ? isByHand : before.isTakenOver && !isReplaced,
-      emptyAfter: isNew ? this.#dataLeftOn(scene) : isReplaced ? "" : before.emptyAfter,
+      emptyAfter: isNew ? this.#dataLeftOn(scene) : isReplaced && !isUndone ? "" : before.emptyAfter,
       sinceMs: !isNew ? before.sinceMs : Math.floor(isOld ? local.createdAtMs : this.options.wallMs()),
     };
   }

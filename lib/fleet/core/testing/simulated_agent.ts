@@ -137,7 +137,7 @@ export class SimulatedAgent {
     const after = changes.sizing(service, { isStopped: false, ...sizing });
     changes.assertRoom(service, after);
     const wish = { package: packageOf(word), species: "0".repeat(16), settings: undefined };
-    this.commit(service, [...changes.resize(service, after), changes.release(service, wish, observeMs)]);
+    this.commit(service, changes.publish(service, after, changes.release(service, wish, observeMs)));
   }
 
   resize(service: string, sizing: Partial<Sizing>): void {
@@ -145,7 +145,9 @@ export class SimulatedAgent {
   }
 
   rollback(service: string, to?: number): void {
-    this.commit(service, [this.changes.rollback(service, this.changes.earlier(service, to), undefined)]);
+    const { changes } = this;
+    const code = changes.rollback(service, changes.earlier(service, to), undefined);
+    this.commit(service, changes.publish(service, changes.require(service).size, code));
   }
 
   move(service: string, from: SimulatedAgent, to: SimulatedAgent, leavesData = false): void {
