@@ -14,6 +14,7 @@ import { UsageError } from "./usage_error.ts";
 interface DeployOptions extends ReleaseOptions, KeepOptions {
   name?: string;
   replicas?: number;
+  leaveData?: true;
 }
 
 /** `cell deploy` */
@@ -38,6 +39,7 @@ export function command({ roles }: Program): AnyCommand {
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);
   for (const role of roles) addRoleOptions(deploy, role, "hidden");
   return addKeepOptions(addReleaseOptions(deploy))
+    .option("--leave-data", "let --where take it off a node with its files in data/")
     .addOption(
       new Option("--spread <by>", "over the region, zone or node of the whole cluster").choices(SPREADS),
     )
@@ -52,6 +54,7 @@ export function command({ roles }: Program): AnyCommand {
       const release = { mode: "deploy", source, name } as const;
       if (await isForCluster(release, options)) return await keepRelease(release, forCluster);
       assertNoKeepOptions(options);
+      if (options.leaveData) throw new UsageError("--leave-data is for a service that the cluster keeps");
       if (spread === undefined) {
         if (replicas !== undefined) {
           throw new UsageError("--replicas belongs to --spread; on one node it is --instances");

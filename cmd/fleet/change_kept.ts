@@ -4,12 +4,17 @@ import { EXIT } from "../exit_code.ts";
 import { nameList } from "../name_list.ts";
 import { OutcomeError } from "../outcome_error.ts";
 import { say } from "../stderr.ts";
+import { warn } from "../warn.ts";
 import { followKept, settleKept } from "./follow_kept.ts";
 import { answeringNodes, holderText, upText } from "./kept_words.ts";
 
 /** Sets the number of replicas in the whole cluster. */
 export async function scaleKept(nucleus: NucleusClient, service: string, count: number, detach?: true): Promise<void> {
+  const before = await nucleus.kept(service);
   await nucleus.scale(service, count);
+  if (before?.keep === "every-node") {
+    warn([`${service} is no longer kept on every node; cell deploy FILE --keep every-node brings that back`]);
+  }
   if (detach) return say(`${service}: ${count} wanted in the cluster`);
   const kept = await settleKept(nucleus, service);
   if (kept.wanted === 0) return say(`${service} is kept without replicas; the next call starts one`);

@@ -1,5 +1,6 @@
 import type { DrainProgress } from "../../lib/agent_api/mod.ts";
 import type { NucleusClient } from "../../lib/agent_client/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../command.ts";
 import { nameList } from "../name_list.ts";
 import { ProgressLine } from "../progress_line.ts";
@@ -7,6 +8,8 @@ import { say } from "../stderr.ts";
 import { UsageError } from "../usage_error.ts";
 import { warn } from "../warn.ts";
 import { connectFleet } from "./ask_fleet.ts";
+
+const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after.";
 
 /** `cell drain` */
 export function command(): AnyCommand {
@@ -26,7 +29,10 @@ export function command(): AnyCommand {
     .option("-d, --detach", "do not wait until it is done")
     .action(async (node, { undo, leaveData, detach }) => {
       if (undo && leaveData) throw new UsageError("--undo moves no data: leave out --leave-data");
-      await using nucleus = await connectFleet(node);
+      await using nucleus = await connectFleet(node).catch((error: unknown) => {
+        if (!undo && error instanceof CellError && error.code === "UNAVAILABLE") error.message += OFF_ADVICE;
+        throw error;
+      });
       const { node: name } = await nucleus.cluster();
       if (undo) {
         await nucleus.undrain();

@@ -39,7 +39,6 @@ function serviceRow(kept: KeptService, style: Style): string[] {
   const nodes = holders.filter(({ state, up }) => up > 0 || state === "up" || state === "starting");
   const remarks = [
     ...(kept.isStopped ? ["stopped"] : []),
-    ...(kept.isRollingOut ? ["rolling out"] : []),
     ...problems.map((problem) => style.yellow(firstLine(problem))),
     ...notes.map(firstLine),
   ];

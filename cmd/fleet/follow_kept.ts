@@ -9,7 +9,7 @@ import { say } from "../stderr.ts";
 import { printJson } from "../stdout.ts";
 import { warn } from "../warn.ts";
 import { withFailureLines } from "./failure_lines.ts";
-import { holdersIn, holderText, stepText, survivorText, upText } from "./kept_words.ts";
+import { holdersIn, holderText, resizedText, stepText, survivorText, upText } from "./kept_words.ts";
 
 /** Shows on stderr the steps of a kept service until it has settled, and returns it as it is then; null once it is removed. */
 export async function followKept(nucleus: NucleusClient, service: string): Promise<KeptService | null> {
@@ -42,6 +42,7 @@ export async function settleRelease(
   nucleus: NucleusClient,
   answer: KeepAnswer,
   { detach, json }: { detach?: true | undefined; json?: true | undefined },
+  before: KeptService | null = null,
 ): Promise<KeptService | undefined> {
   const { service, release } = answer;
   warn(answer.warnings);
@@ -54,7 +55,7 @@ export async function settleRelease(
     say(`${service}: release ${release} is recorded; see cell status --all`);
     return undefined;
   }
-  assertCurrent(answer, kept);
+  assertCurrent(answer, kept, before);
   for (const note of kept.notes) say(`${service}: ${note}`);
   for (const { node, reason } of absent) say(`${node} ${reason}`);
   assertComplete(kept);
@@ -100,12 +101,12 @@ function outcomeOf(
 }
 
 /** Throws if the release was undone, or another one has taken its place. */
-function assertCurrent({ release, id }: KeepAnswer, kept: KeptService): void {
+function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: KeptService | null): void {
   const { name, undone } = kept;
   if (undone?.release === release) {
     const log = `\nIts log: cell logs ${undone.node}/${name}`;
     throw new OutcomeError(
-      `${name}: release ${release} was undone on all nodes; ${survivorText(kept)}.\n` +
+      `${name}: release ${release} was undone on all nodes; ${survivorText(kept)}.${resizedText(before, kept)}\n` +
         `It failed on ${undone.node}: ${undone.reason}${log}`,
       EXIT.failed,
     );

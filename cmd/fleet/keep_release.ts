@@ -1,17 +1,19 @@
-import { connectNucleus } from "../../lib/agent_client/mod.ts";
+import type { KeptService } from "../../lib/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/agent_client/mod.ts";
 import { type ServiceConfig, sourceEntry } from "../../lib/package/mod.ts";
 import { changedChecks } from "../changed_checks.ts";
 import { changeLine } from "../change_line.ts";
 import { stderrStyle } from "../color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { firstExample } from "../example_call.ts";
+import { nameList } from "../name_list.ts";
 import type { Release } from "../release_file.ts";
 import { buildRelease, environmentFor, namingBreaks, requestOf } from "../release_steps.ts";
 import { isAbsent } from "../running_nucleus.ts";
 import { say } from "../stderr.ts";
 import { UsageError } from "../usage_error.ts";
 import { warn } from "../warn.ts";
-import { connectFleet, meansCluster } from "./ask_fleet.ts";
+import { connectFleet, findKept, meansCluster } from "./ask_fleet.ts";
 import { settleRelease } from "./follow_kept.ts";
 import { type KeepOptions, sizeOf } from "./keep_options.ts";
 import { upText } from "./kept_words.ts";
@@ -33,7 +35,7 @@ export async function isForCluster(release: Release, options: KeepOptions & Rele
 /** Builds a package, records it for the whole cluster, and shows the roll-out until it has settled. */
 export async function keepRelease(
   { mode, source, name }: Release,
-  options: KeepOptions & ReleaseOptions,
+  options: KeepOptions & ReleaseOptions & { leaveData?: true },
 ): Promise<void> {
   const { instances: _countsAsKeep, ...settings } = options;
   const env = environmentFor(options);
@@ -52,7 +54,8 @@ export async function keepRelease(
   const release = await buildRelease(source, name, env);
   const { built } = release;
   const changes = await changedChecks(nucleus, built);
-  const request = { ...requestOf(mode, release, settings), ...size };
+  const request = { ...requestOf(mode, release, settings), ...size, ...(options.leaveData && { leaveData: true }) };
+  const before = await findKept(nucleus, built.service);
   const answer = await namingBreaks(built.service, () => nucleus.keep(request), "--force replaces it all the same");
   const { service, action } = answer;
   const style = stderrStyle();
@@ -62,11 +65,18 @@ export async function keepRelease(
   }
   if (action === "configured") say(`${service} has this code already: release ${answer.release} gets its new settings`);
   if (action === "unchanged") say(`${service} has this code and these settings already`);
-  const kept = await settleRelease(nucleus, answer, options);
+  const kept = await settleRelease(nucleus, answer, options, before);
   if (kept === undefined) return;
   say(`${style.bold(style.green(service))} is kept: release ${answer.release}, ${upText(kept)}`);
+  if (action === "created" && request.env === undefined) await warnOfLostVariables(nucleus, kept);
   const example = firstExample(service, built.schema, typeof source === "string" ? undefined : source);
   if (example !== undefined && action === "created") say(style.dim(`Try: ${example}`));
+}
+
+/** A take-over reads the variables of this node's deployment only: no node tells another its own. */
+async function warnOfLostVariables(nucleus: NucleusClient, { name, byHand }: KeptService): Promise<void> {
+  if (byHand.length === 0 || byHand.includes((await nucleus.cluster()).node)) return;
+  warn([`if ${name} had variables on ${nameList(byHand)}, they were not taken over: deploy it again with --env`]);
 }
 
 /** False without an agent: the deploy tells its wrong usage first, and then that none runs. Throws like `meansCluster`. */

@@ -110,6 +110,19 @@ test("a release that another one has overtaken is no success", async () => {
   expect(overtaken).toMatchObject({ exit: 1, stderr: expect.stringContaining("overtaken release 7; release 8 runs") });
 });
 
+test("an undone release names the size and place that stay", async () => {
+  const { answers } = cluster.agent("ann");
+  const { keep } = answers as { keep(): unknown };
+  const failing = () => {
+    hello = { ...hello, keep: 1, where: ["node=cid"], undone: { release: 7, node: "cid", reason: "no database" } };
+    return keep();
+  };
+  Object.assign(answers, { keep: failing });
+  const { stderr } = await cluster.cell(["deploy", "hello.ts", "--keep", "1", "--where", "node=cid"]);
+  Object.assign(answers, { keep });
+  expect(stderr).toContain("--keep 1 --where node=cid stays. To go back, deploy again with --keep 3 --where any");
+});
+
 test("status --all and health --all tell of a missing node, and of dropped records", async () => {
   Object.assign(hello, { up: 2, problems: ["cid is missing, replaced in 12 s"] });
   Object.assign(hello.holders[2]!, { state: "missing", up: 0 });

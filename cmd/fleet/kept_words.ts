@@ -36,12 +36,28 @@ export function stepText(kept: KeptService): string {
 export function survivorText(kept: KeptService): string {
   const nodes = answeringNodes(kept);
   const total = kept.holders.filter(({ wanted, up }) => wanted > 0 || up > 0).length;
-  if (kept.byHand.length > 0) return `it is not kept, and its deployment by hand stays on ${nameList(kept.byHand)}`;
+  if (kept.release === null && kept.byHand.length > 0) {
+    return `it is not kept, and its deployment by hand stays on ${nameList(kept.byHand)}`;
+  }
   if (nodes.length > 0) return `the old release answers on ${nodesText(nodes, total)}`;
   if (kept.release === null) return "it has no earlier release, so nothing of it runs";
   if (kept.isStopped) return `release ${kept.release} stays stopped`;
   const isAsleep = holdersIn(kept, "up").length > 0;
   return `release ${kept.release} ${isAsleep ? "sleeps until it is called" : "does not answer yet"}`;
+}
+
+/** A line on the size and place that outlive an undone release; empty if they are as `before`. */
+export function resizedText(before: KeptService | null, kept: KeptService): string {
+  if (before === null) return "";
+  const [old, now] = [sizeOptionsOf(before), sizeOptionsOf(kept)];
+  const changed = (options: string[]) => options.filter((_, index) => old[index] !== now[index]).join(" ");
+  if (changed(now) === "") return "";
+  return `\nOnly the code was undone: ${changed(now)} stays. To go back, deploy again with ${changed(old)}`;
+}
+
+function sizeOptionsOf({ keep, spread, where }: KeptService): string[] {
+  const conditions = (where.length === 0 ? ["any"] : where).map((condition) => `--where ${condition}`);
+  return [`--keep ${keep}`, `--spread ${spread}`, conditions.join(" ")];
 }
 
 /** Why a holder does not run the current release: `cid: the disk is full`. */

@@ -50,7 +50,7 @@ export function command(): AnyCommand {
       const answer = await nucleus.rollback(service, to);
       const kept = await settleRelease(nucleus, answer, options);
       if (kept === undefined) return;
-      const what = answer.again === null ? "runs already" : `is release ${answer.again} again`;
+      const what = answer.action === "unchanged" ? "runs already" : `is release ${answer.again} again`;
       say(`${service}: release ${answer.release} ${what}, ${upText(kept)}`);
     });
 }

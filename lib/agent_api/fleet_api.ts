@@ -15,6 +15,8 @@ export interface KeepRequest extends ScaledDeployRequest {
   where?: string[];
   /** How long a missing node is waited for; null for ever. */
   replaceAfterMs?: number | null;
+  /** Allows conditions that take the service off a node with its data. */
+  leaveData?: boolean;
 }
 
 /** The result of `keep` and `rollback`. */
@@ -124,7 +126,7 @@ export interface KeptService {
   undone: UndoneRelease | null;
   /** Sorted by name. */
   holders: KeptHolder[];
-  /** After the first release was undone: the nodes on which a deployment by hand goes on, sorted. */
+  /** The nodes on which the name was deployed by hand, sorted. While `release` is null, those deployments go on. */
   byHand: string[];
   unfit: UnfitNode[];
   conflicts: LostChange[];

@@ -45,6 +45,9 @@ export class FleetEditor {
         withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
       const sizing = sizingNow();
       changes.assertRoom(service, sizing);
+      if (!request.leaveData) {
+        changes.assertDataStays(service, sizing, deploys.hasData(service) && deploys.names().includes(service));
+      }
       if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep) await leases.assertPossible(service);
       const [current] = before?.releases ?? [];
       // A release that runs nowhere and fails has no callers that another one could break.
@@ -78,8 +81,9 @@ export class FleetEditor {
   rollback(service: string, to: number | undefined): Promise<KeepAnswer> {
     return this.#inTurn(service, async (session) => {
       const { changes } = session;
-      const { releases: [current], size: { where } } = changes.require(service);
+      const { releases: [current], size: { where }, trial } = changes.require(service);
       const earlier = changes.earlier(service, to);
+      if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged");
       const shipment = { service, package: earlier.package, settings: earlier.settings, where };
       const { settings, warnings } = await this.options.cargo.prepare(shipment, { env: undefined, current });
       this.#assertStill(session, service, current);

@@ -10,6 +10,7 @@ import type {
 } from "../agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
 import type { Fleet, FleetEditor, FleetService } from "../fleet/mod.ts";
+import { stoppedError } from "./activation.ts";
 import type { Vacancies } from "./vacancies.ts";
 
 type Routed = Pick<
@@ -99,7 +100,10 @@ export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
   /** A caller waits while the one instance of a service passes to another node. */
   async lookup(service: string): Promise<CatalogInstance[]> {
     await this.options.vacancies.untilFilled(service);
-    return await this.options.others.lookup(service);
+    return await this.options.others.lookup(service).catch((error: unknown) => {
+      // The error of the lookup advises --on, which a kept name refuses.
+      throw this.options.fleet.wishes(service)?.size.isStopped ? stoppedError(service) : error;
+    });
   }
 
   /** An undone first release stays listed until its name is removed from the last node that has it. */

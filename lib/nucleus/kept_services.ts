@@ -71,6 +71,10 @@ export class KeptServices implements FleetHost {
     };
   }
 
+  hasData(service: string): boolean {
+    return hasData(service);
+  }
+
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void {
     this.#report(`${service}: release ${order.release.number}`, this.#carryOut(service, order), done);
   }

@@ -57,6 +57,8 @@ export type Ending = "moved" | "undone" | "removed";
 export interface FleetHost {
   /** Undefined for a name that is not deployed here. */
   view(service: string): LocalState | undefined;
+  /** Whether a service has files in `data/`, deployed or not. */
+  hasData(service: string): boolean;
   /** Makes the order durable, and begins it. Carrying out an order twice changes nothing but a restart. */
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void;
   /** Ends and forgets a service; its data stays. */

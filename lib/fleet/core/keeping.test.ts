@@ -93,6 +93,31 @@ test("a take-over that fails on the last node leaves every deployment by hand ru
   expect(world.nodes.map(({ host }) => host.takeovers.size)).toEqual([0, 0, 0]);
 });
 
+test("new conditions do not take a service off its data, and files that stay behind are named", () => {
+  const { world, holders: [holder], others: [other] } = withHello({ nodes: 2 }, { keep: 1 });
+  holder!.host.data.add("hello");
+  world.run(15 * SECOND);
+  const elsewhere = other!.changes.sizing("hello", { where: [`node=${other!.name}`] });
+  expect(() => other!.changes.assertDataStays("hello", elsewhere, false)).toThrow(`takes it off ${holder!.name}`);
+  other!.resize("hello", elsewhere);
+  world.run(10 * SECOND);
+  expect(other!.status("hello").notes).toContain(`files in data/ on ${holder!.name} are not in use`);
+  holder!.host.data.clear();
+  world.run(15 * SECOND);
+  expect(other!.status("hello").notes.join()).not.toContain("not in use");
+});
+
+test("a release is recorded while the only node that fits is off, and that node starts no older one", () => {
+  const { world, holders: [bob], others: [ann] } = withHello({ nodes: 2 }, { keep: 1, where: ["node=bob"] });
+  bob!.crash();
+  world.run(60 * SECOND);
+  ann!.keep("hello", "v2");
+  world.run(SECOND);
+  bob!.start();
+  world.run(20 * SECOND);
+  expect([world.running("hello"), world.starts.length]).toEqual([["bob v2"], 1]);
+});
+
 test("a removed service ends on a node that returns later, and its name is free for a deploy by hand", () => {
   const { world, holders: [ann, bob] } = withHello({ nodes: 2 }, { keep: 2 });
   bob!.crash();

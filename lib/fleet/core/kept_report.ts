@@ -49,7 +49,7 @@ export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext):
     )),
     undone: undoneOf(plan),
     holders,
-    byHand: releases.length === 0 ? takenOverOn(plan) : [],
+    byHand: takenOverOn(plan),
     unfit: unfitOf(plan, context),
     conflicts: conflictsOf(plan, context),
   };
@@ -141,17 +141,21 @@ function conflictsOf({ service, code, size }: Plan, { records }: PlanContext): L
 
 type Facts = Omit<KeptService, "problems" | "notes">;
 
-function problemsOf({ holders, unfit, release, isRollingOut, undone, byHand }: Facts, { shares }: Plan): string[] {
+function problemsOf(
+  { keep, holders, unfit, release, isRollingOut, undone, byHand }: Facts,
+  { shares }: Plan,
+): string[] {
   if (release === null) {
     return undone === null || byHand.length > 0
       ? []
       : [`no release runs: release ${undone.release} failed on ${undone.node}`];
   }
   if (shares.size === 0) return [`no node fits: ${unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ")}`];
-  const lines = holders.flatMap(({ node, state, reason, replacedInMs, release: runs }) => {
+  const lines = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }) => {
     const because = reason === null ? "" : `: ${reason.split("\n")[0]}`;
-    const old = runs === null || runs === release ? "" : ` and runs release ${runs}`;
-    const replaced = replacedInMs === null ? "and is waited for" : `replaced in ${Math.ceil(replacedInMs / SECOND)} s`;
+    const old = runs === null || runs === release || up === 0 ? "" : ` and runs release ${runs}`;
+    const then = keep === "every-node" ? "no longer waited for" : "replaced";
+    const replaced = replacedInMs === null ? "and is waited for" : `${then} in ${Math.ceil(replacedInMs / SECOND)} s`;
     if (state === "missing") return [`${node} is missing, ${replaced}`];
     if (state === "skipped") return [`${node} is skipped${old}${because}`];
     if (state === "failed") return [`${node} fails on release ${release}${old}${because}`];
@@ -163,17 +167,18 @@ function problemsOf({ holders, unfit, release, isRollingOut, undone, byHand }: F
 
 function notesOf({ undone, release, conflicts, holders, byHand }: Facts, plan: Plan): string[] {
   const all = [...plan.reports.values()].sort((one, other) => (one.node.name < other.node.name ? -1 : 1));
-  const takenOver = release === null ? [] : takenOverOn(plan);
+  const unused = all.filter(({ holding }) => !holding.isHeld && holding.hasData).map(({ node }) => node.name);
+  const byHandText = release === null ? "not kept, but still deployed by hand" : "taken over from a deployment by hand";
   const empty = all.filter(({ node, holding }) => node.isLive && holding.emptyAfter !== "");
   return [
     ...(undone === null || (release === null && byHand.length === 0)
       ? []
       : [`release ${undone.release} was undone: it failed on ${undone.node}`]),
-    ...(byHand.length === 0 ? [] : [`not kept: the deployment by hand goes on on ${byHand.join(", ")}`]),
     ...conflicts.map(({ node, change }) => `${change} of ${node} lost against a change made at the same time`),
     ...empty.map(({ node, holding }) => `${node.name} started without the data on ${holding.emptyAfter}`),
     ...holders.filter(({ state }) => state === "leaving").map(({ node }) => `${node} ends when the others are up`),
-    ...(takenOver.length === 0 ? [] : [`taken over from a deployment by hand on ${takenOver.join(", ")}`]),
+    ...(unused.length === 0 ? [] : [`files in data/ on ${unused.join(", ")} are not in use`]),
+    ...(byHand.length === 0 ? [] : [`${byHandText} on ${byHand.join(", ")}`]),
   ];
 }
 

@@ -1,5 +1,5 @@
 import type { UnfitNode } from "../../agent_api/mod.ts";
-import { CellError, didYouMean } from "../../base/mod.ts";
+import { CellError, didYouMean, unmetCondition } from "../../base/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import type { CodeRecord, NodeOffer, Release, SizeRecord, VersionId } from "./fleet_records.ts";
 import { holdersOf } from "./authorship.ts";
@@ -15,7 +15,7 @@ import {
   type Sizing,
   withoutRepeats,
 } from "./service_edits.ts";
-import { type Plan, planOf, wishesOf } from "./service_plan.ts";
+import { nodesWithData, type Plan, planOf, type Report, wishesOf } from "./service_plan.ts";
 import { isSameBody } from "./signed_record.ts";
 import { SILENCE_MS_MAX } from "./waves.ts";
 
@@ -65,15 +65,32 @@ export class ServiceChanges {
     return isPlacedAlike ? after : { ...after, moves: [] };
   }
 
-  /** Throws FAILED_PRECONDITION unless a live node fits, and RESOURCE_EXHAUSTED for one service too many. */
+  /**
+   * Throws FAILED_PRECONDITION unless a live node fits, and RESOURCE_EXHAUSTED for one service too many. A service that
+   * stays where it is may be changed while its nodes are off: they must not come back with a leaked secret.
+   */
   assertRoom(service: string, sizing: Sizing): void {
     const { context, self } = this.core;
     if (this.current(service) === undefined && this.#keptNames().length >= KEPT_SERVICES_MAX) {
       throw new CellError("RESOURCE_EXHAUSTED", `keeping ${service}: the cluster keeps ${KEPT_SERVICES_MAX} already`);
     }
     this.#assertObeyed(service);
+    const isAwaited = ({ node, holding }: Report): boolean =>
+      holding.isHeld && unfitness(node, sizing.where, [self]) === undefined;
+    if (this.current(service)?.reports.values().some(isAwaited)) return;
     const unfit = unfitOf({ size: nextSize(undefined, sizing, this.newId()), authors: [self] }, context);
     if (unfit.length === context.roster.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
+  }
+
+  /** Throws FAILED_PRECONDITION if new conditions take a service off a node with its data. `hasDataHere` counts for this node. */
+  assertDataStays(service: string, { where }: Sizing, hasDataHere: boolean): void {
+    const plan = this.current(service);
+    const isKept = plan !== undefined && plan.releases.length > 0;
+    const names = [...(plan === undefined ? [] : nodesWithData(plan)), ...(hasDataHere ? [this.core.self] : [])]
+      .filter(({ labels }) => !isKept || unmetCondition(plan.size.where, labels) === undefined)
+      .filter(({ labels }) => unmetCondition(where, labels) !== undefined).map(({ name }) => name);
+    if (names.length === 0) return;
+    throw refusal(`keeping ${service}: --where takes it off ${[...new Set(names)].sort().join(", ")}: ${DATA_STAYS}`);
   }
 
   /** No record if the settings are as they were, and their record reaches all nodes. */

@@ -104,7 +104,7 @@ export function planOf(wishes: Wishes, context: PlanContext): Plan {
     .map(({ node }) => node.id);
   for (const id of wishes.silent ?? []) {
     const report = reports.get(id);
-    if (!isHeard(report) && !report?.holding.hasData) unable.push(id);
+    if (!isHeard(report) && !(report?.holding.isHeld && report.holding.hasData)) unable.push(id);
   }
   const standIns = standInsOf(ownShares, unable, candidates, (nodes) => usable(nodes)[1]) ??
     (size.keep === "exactly-one" ? formerHolderOf(reports.values(), unable, wishes.authors) : undefined);
@@ -164,6 +164,16 @@ export function areChosenReady({ shares, reports, releases: [release], size, str
 /** See `SizeRecord.isStopped`. */
 function sizeWith(size: SizeRecord, releases: readonly Release[]): SizeRecord {
   return size.isStopped && releases.some(({ id }) => id === size.id) ? { ...size, isStopped: false } : size;
+}
+
+/** The nodes that have a service, and files of it. */
+export function nodesWithData({ reports }: Plan): RosterNode[] {
+  return [...reports.values()].filter(({ holding }) => holding.isHeld && holding.hasData).map(({ node }) => node);
+}
+
+/** Whether a release is on trial that has no kept one to fall back on. */
+export function isFirstTrial({ trial, releases }: Plan): boolean {
+  return trial !== undefined && releases.length === 1;
 }
 
 function reportsOf(service: string, { records, roster }: PlanContext): Map<string, Report> {

@@ -7,7 +7,7 @@ import type { Sha256 } from "./placement.ts";
 import { RestartCount } from "./restart_count.ts";
 import { RolloutWatch } from "./rollout_watch.ts";
 import { obeys, type RosterNode } from "./fleet_roster.ts";
-import { areChosenReady, areChosenUp, partOf, type Plan } from "./service_plan.ts";
+import { areChosenReady, areChosenUp, isFirstTrial, nodesWithData, partOf, type Plan } from "./service_plan.ts";
 
 /**
  * Surplus ends when all chosen nodes have been up for this long. Callers have heard of the new instances by then, and two
@@ -73,8 +73,9 @@ export class Steward {
     const attempt = holding.attempt?.release === plan.releases[0]?.id ? holding.attempt : undefined;
     const isBusy = attempt === undefined ? local?.isSettled === false : attempt.state === "starting";
     if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? BUSY_LOOK_MS : CALM_LOOK_MS));
+    else if (holding.hasData) this.#wakeAt(nowMs + CALM_LOOK_MS);
     if (!this.#errand.isRunning) this.#wakeAt(this.#errand.retryAtMs);
-    this.#withData = [...plan.reports.values()].filter(({ holding }) => holding.hasData).map(({ node }) => node);
+    this.#withData = nodesWithData(plan);
     return own === undefined && !holding.isHeld && !holding.isTakenOver ? undefined : holding;
   }
 
@@ -255,6 +256,7 @@ export class Steward {
     return {
       ...NOTHING,
       attempt: this.#lastingFailure(scene),
+      hasData: (before.isHeld || before.hasData) && plan.releases.length > 0 && this.options.host.hasData(this.service),
       isTakenOver,
       size: isTakenOver ? plan.size.id : NO_VERSION,
     };
@@ -268,8 +270,8 @@ export class Steward {
   /** The node whose data a new holder starts without. */
   #dataLeftOn({ plan, self, local }: Scene): string {
     if (local !== undefined) return "";
-    const withData = [...plan.reports.values()].filter(({ holding }) => holding.hasData).map(({ node }) => node);
-    return [...withData, ...this.#withData].find(({ id }) => id !== self.id && !plan.shares.has(id))?.name ?? "";
+    return [...nodesWithData(plan), ...this.#withData].find(({ id }) => id !== self.id && !plan.shares.has(id))?.name ??
+      "";
   }
 
   /** Whether a time has come. If not, the steward is woken at it. */
@@ -281,9 +283,4 @@ export class Steward {
   #wakeAt(atMs: number): void {
     this.nextAtMs = Math.min(this.nextAtMs, atMs);
   }
-}
-
-/** Whether a release is on trial that has no kept one to fall back on. */
-function isFirstTrial({ trial, releases }: Plan): boolean {
-  return trial !== undefined && releases.length === 1;
 }

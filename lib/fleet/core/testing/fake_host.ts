@@ -93,6 +93,10 @@ export class FakeHost implements FleetHost {
     };
   }
 
+  hasData(service: string): boolean {
+    return this.data.has(service);
+  }
+
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void {
     this.machine.after(FETCH_MS, () => {
       const { release, replicas, isStopped, observeMs } = order;
