@@ -1,11 +1,13 @@
-import { Alarm, toCellError } from "../base/mod.ts";
+import { Alarm, ifWellFormed, toCellError } from "../base/mod.ts";
 import type { FleetLink } from "../cluster/mod.ts";
 import type { StoredIdentity } from "../net/identity/mod.ts";
 import {
   FleetCore,
   type FleetCoreOptions,
   type FleetMember,
+  isPersonal,
   type NodeOffer,
+  readRecord,
   type RecordBody,
   ServiceChanges,
   type StoredEntry,
@@ -94,7 +96,13 @@ export class FleetSession {
     const { path, identity: { node, authority }, log } = this.options;
     const stored = readRecordFile(path);
     if (stored === undefined) return [];
-    if (stored.cluster === node.clusterId || authority !== undefined) return stored.entries;
+    if (stored.cluster === node.clusterId) return stored.entries;
+    // The nodes of the cluster before would count as missing, and be waited for.
+    const isOfFormerNode = ({ kind, bytes }: StoredEntry): boolean => {
+      const record = kind === "record" ? ifWellFormed(() => readRecord(bytes)) : undefined;
+      return record !== undefined && isPersonal(record.body.kind) && record.writer !== node.nodeId;
+    };
+    if (authority !== undefined) return stored.entries.filter((entry) => !isOfFormerNode(entry));
     this.options.onDropped();
     log("the records of the cluster before are dropped: its kept services go on here as if deployed by hand");
     return [];

@@ -20,4 +20,5 @@ export { type FleetMember, obeys, type RosterNode } from "./fleet_roster.ts";
 export { type Change, ServiceChanges } from "./service_changes.ts";
 export type { Sizing } from "./service_edits.ts";
 export { type Plan, type Wishes, wishesOf } from "./service_plan.ts";
+export { isPersonal, readRecord } from "./signed_record.ts";
 export type { FleetKeys, RecordWriter } from "./writer_book.ts";
