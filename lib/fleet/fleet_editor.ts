@@ -83,7 +83,7 @@ export class FleetEditor {
       const { changes } = session;
       const { releases: [current], size: { where }, trial } = changes.require(service);
       const earlier = changes.earlier(service, to);
-      if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged");
+      if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
       const shipment = { service, package: earlier.package, settings: earlier.settings, where };
       const { settings, warnings } = await this.options.cargo.prepare(shipment, { env: undefined, current });
       this.#assertStill(session, service, current);
