@@ -20,6 +20,7 @@ import {
   requestOf,
   sendPackage,
 } from "./release_steps.ts";
+import { tellingOfScaling } from "./scaling_news.ts";
 import { dismissSurplus, settleRole } from "./settle_role.ts";
 import { say } from "./stderr.ts";
 import { printJson } from "./stdout.ts";
@@ -44,7 +45,8 @@ export async function releaseFile({ mode, source, name }: Release, options: Rele
   if (on !== undefined) await send(nucleus, release, on);
   await dismissSurplus(nucleus, source, built.service, options);
   const changes = await changedChecks(nucleus, built);
-  const answer = await deployPackage(nucleus, requestOf(mode, release, options), options);
+  const request = requestOf(mode, release, options);
+  const answer = await tellingOfScaling(nucleus, request, on, () => deployPackage(nucleus, request, options));
   announce(answer, options);
   if (answer.action === "swapping") { for (const change of changes) say(`  ${changeLine(change, stderrStyle())}`); }
   const last = options.detach ? undefined : await settle(nucleus, answer, on);

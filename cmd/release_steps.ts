@@ -1,9 +1,16 @@
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { DeployAnswer, DeployRequest, ScaledDeployRequest } from "../lib/agent_api/mod.ts";
 import type { NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError, decodeText, MINUTE } from "../lib/base/mod.ts";
-import { buildPackage, type BuiltPackage, packRole, parseEnvironment, readArchive } from "../lib/package/mod.ts";
+import {
+  buildPackage,
+  type BuiltPackage,
+  CONFIG_FILE,
+  packRole,
+  parseEnvironment,
+  readArchive,
+} from "../lib/package/mod.ts";
 import { type RoleEntry, roleSchema } from "../lib/role/mod.ts";
 import type { Change } from "../lib/schema/mod.ts";
 import { findAbove } from "../lib/trust/mod.ts";
@@ -51,10 +58,10 @@ export async function sendPackage(nucleus: NucleusClient, { sha256 }: BuiltPacka
   await nucleus.storePackage(sha256, readArchive(sha256));
 }
 
-/** The command line wins over cell.toml; what neither says stays as it is. */
+/** The command line wins over cell.toml; what neither says stays as it is. A cell.toml replaces all scaling rules. */
 export function requestOf(
   mode: DeployRequest["mode"],
-  { built: { service, sha256, config }, env }: BuiltRelease,
+  { built: { service, sha256, config, folder }, env }: BuiltRelease,
   options: ReleaseOptions,
 ): ScaledDeployRequest {
   const given = {
@@ -63,7 +70,7 @@ export function requestOf(
     maxReplicas: options.max ?? config.maxReplicas,
     idleMs: options.idle ?? config.idleMs,
     cpuTarget: config.cpuTarget,
-    scaling: config.scaling,
+    scaling: config.scaling ?? (folder !== undefined && existsSync(join(folder, CONFIG_FILE)) ? {} : undefined),
     env: env === undefined ? config.env : { ...config.env, ...env },
     parallel: options.parallel,
     force: options.force,
@@ -80,10 +87,15 @@ export function deployPackage(
   { canary }: Pick<ReleaseOptions, "canary">,
   tell?: (lines: readonly string[]) => void,
 ): Promise<DeployAnswer> {
-  const deploy = () => {
-    if (request.scaling !== undefined) return deployScaled(nucleus, request, canary);
-    return canary === undefined ? nucleus.deploy(request) : nucleus.deployCanary(request, canary);
-  };
+  const { scaling, ...plain } = request;
+  const deployPlain = () => canary === undefined ? nucleus.deploy(plain) : nucleus.deployCanary(plain, canary);
+  const deploy = () =>
+    scaling === undefined ? deployPlain() : scalingCall(
+      `deploying ${request.service} with its scaling rules`,
+      () => nucleus.deployScaled(request, canary),
+      // An agent that cannot scale has no rules to remove.
+      Object.keys(scaling).length === 0 ? deployPlain : undefined,
+    );
   const advice = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
   return namingBreaks(request.service, deploy, advice, tell);
 }
@@ -112,17 +124,6 @@ export async function namingBreaks<Answer>(
       { cause: error },
     );
   }
-}
-
-function deployScaled(
-  nucleus: NucleusClient,
-  request: ScaledDeployRequest,
-  canary: number | undefined,
-): Promise<DeployAnswer> {
-  return scalingCall(
-    `deploying ${request.service} with its scaling rules`,
-    () => nucleus.deployScaled(request, canary),
-  );
 }
 
 /** What a release would break, and of which one that runs; an agent of an earlier version does not say the latter. */

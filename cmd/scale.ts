@@ -1,3 +1,4 @@
+import { STOPPED_NOTE } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
@@ -19,8 +20,8 @@ import { sayingWhere } from "./where_else.ts";
 /** `cell scale` */
 export function command(program: Program): AnyCommand {
   return createCommand("scale", {
-    description: "Change how many instances of a deployed service run. New ones start; of those that are " +
-      "too many the least busy finish their calls and end: no call fails.",
+    description: "Change how many instances of a deployed service run. The least busy ones end " +
+      "first: their calls get up to 15 minutes, streams 8 s.",
     examples: [
       ["cell scale hello 5", "returns when five answer"],
       ["cell scale hello 0", "none; the next call starts one"],
@@ -73,7 +74,9 @@ async function explain(service: string, on: string | undefined, isJson: boolean 
 async function free(service: string, on: string | undefined): Promise<void> {
   await using nucleus = await connectNucleus({ node: on });
   await sayingWhere(service, on, () => scalingCall(`scaling ${service}`, () => nucleus.scaleByLoad(service)));
-  say(`${service} follows its load${onNode(on)}: ${boundsText(await nucleus.scaling(service))}`);
+  const report = await nucleus.scaling(service);
+  say(`${service} follows its load${onNode(on)}: ${boundsText(report)}`);
+  if (report.notes.includes(STOPPED_NOTE)) say(`It stays stopped. To start it: cell restart ${service}${onOption(on)}`);
 }
 
 /** An agent of an earlier version has no answer, and scales nothing by load. */

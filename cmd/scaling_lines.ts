@@ -1,4 +1,5 @@
 import type { ScalingReport } from "../lib/agent_api/mod.ts";
+import { isScaling } from "../lib/autoscaler/rules/mod.ts";
 import type { Style } from "./color.ts";
 import { formatDuration } from "./duration_text.ts";
 import { type Column, titledTable } from "./table.ts";
@@ -44,7 +45,9 @@ function headline(report: ScalingReport, style: Style): string {
   const how = {
     auto: `by its load: ${boundsText(report)}, cooldown ${formatDuration(cooldownMs)}`,
     fixed: `fixed by cell scale. To free it: cell scale ${service} --auto`,
-    manual: 'as deployed or scaled. To scale by load: cpu_target = "70%" below [cell.biology] in cell.toml',
+    manual: isScaling(report.rules)
+      ? "as kept: every-node and exactly-one ignore targets"
+      : 'as deployed or scaled. To scale by load: cpu_target = "70%" below [cell.biology] in cell.toml',
   }[mode];
   return `${style.bold(service)}: wanted ${wanted}, ${how}`;
 }

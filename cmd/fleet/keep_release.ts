@@ -10,6 +10,7 @@ import { nameList } from "../name_list.ts";
 import type { Release } from "../release_file.ts";
 import { buildRelease, environmentFor, namingBreaks, requestOf } from "../release_steps.ts";
 import { isAbsent } from "../running_nucleus.ts";
+import { tellingOfScaling } from "../scaling_news.ts";
 import { say } from "../stderr.ts";
 import { UsageError } from "../usage_error.ts";
 import { warn } from "../warn.ts";
@@ -56,7 +57,8 @@ export async function keepRelease(
   const changes = await changedChecks(nucleus, built);
   const request = { ...requestOf(mode, release, settings), ...size, ...(options.leaveData && { leaveData: true }) };
   const before = await findKept(nucleus, built.service);
-  const answer = await namingBreaks(built.service, () => nucleus.keep(request), "--force replaces it all the same");
+  const keep = () => namingBreaks(built.service, () => nucleus.keep(request), "--force replaces it all the same");
+  const answer = await tellingOfScaling(nucleus, request, undefined, keep);
   const { service, action } = answer;
   const style = stderrStyle();
   if (action === "swapping") {
@@ -113,6 +115,10 @@ function assertWithinBounds(keep: KeepOptions["keep"], min: number | undefined, 
     throw new UsageError("--keep exactly-one allows no minimum or maximum above 1");
   }
   if (typeof keep !== "number") return;
-  if (min !== undefined && keep < min) throw new UsageError(`--keep ${keep} is less than the minimum, ${min}`);
+  if (min !== undefined && keep < min) {
+    throw new UsageError(
+      `--keep ${keep} is less than the minimum, ${min}, of --min or of min_replicas in cell.toml: give --keep ${min}`,
+    );
+  }
   if (max !== undefined && keep > max) throw new UsageError(`--keep ${keep} is more than the maximum, ${max}`);
 }

@@ -124,7 +124,7 @@ export interface DeployRequest {
 
 /** A deploy with scaling rules. Released agents refuse a `DeployRequest` with more properties. */
 export interface ScaledDeployRequest extends DeployRequest {
-  /** The autoscaler's rules beside `cpuTarget`. A request that names a target replaces all targets. */
+  /** The autoscaler's rules beside `cpuTarget`. They replace all rules of before, also if they are empty. */
   scaling?: ScalingRules;
 }
 

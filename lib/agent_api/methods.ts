@@ -67,6 +67,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   removeMember: { idempotent: true, remote: true },
   removeWithKey: { idempotent: true },
   reportLoad: { process: true },
+  mayFinish: { process: true },
   restart: { remote: true },
   revokeToken: { idempotent: true, remote: true },
   rollback: { remote: true },

@@ -30,3 +30,4 @@ export { PROCESS_SCHEMA } from "./process_schema.ts";
 export { NUCLEUS_SCHEMA } from "./nucleus_schema.ts";
 export type * from "./secrets_api.ts";
 export { type OpenTunnel, type TunnelLink, tunnelLink } from "./tunnel_link.ts";
+export { STOPPED_NOTE } from "./scaling_notes.ts";

@@ -95,4 +95,6 @@ export interface ScalingApi {
   scaleByLoad(service: string, change?: ScalingChange): Promise<void>;
   /** For workers of scaled services. `instance` is SERVICE@NUMBER. */
   reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void>;
+  /** For workers whose calls outlast the time for draining: true while the instance only ends as one too many. */
+  mayFinish(instance: string, pid: number): Promise<boolean>;
 }

@@ -77,7 +77,9 @@ test("a slow database starts no instance", () => {
 
 test("instances that latency has asked for stay while the load does", () => {
   const node = new LoneNode(2, { targets: { cpu: 0.8 }, p99Ms: 100 });
-  expect(node.play(900, (count) => ({ ...count < 3 && SLOW, cpu: 1.4 })).map(([, count]) => count)).toEqual([3]);
+  expect(node.play(900, (count) => ({ ...count < 3 && SLOW, rps: 100, cpu: 1.4 })).map(([, count]) => count)).toEqual([
+    3,
+  ]);
 });
 
 test("memory grows the number, and does not hold it once the calls have ended", () => {
@@ -89,10 +91,47 @@ test("memory grows the number, and does not hold it once the calls have ended", 
   expect(node.count).toBe(1);
 });
 
+test("memory that each instance needs for itself gets one step, which is taken back", () => {
+  const node = new LoneNode(1, { targets: { memory: 100 * MIB } });
+  expect(node.play(900, (count) => ({ rps: 1, memory: 115 * MIB * count })).map(([, count]) => count)).toEqual([2, 1]);
+  expect(node.notes).toContain("more instances have not lowered that");
+});
+
+test("memory below its target holds no instance", () => {
+  const node = new LoneNode(8, { targets: { memory: 100 * MIB } });
+  node.play(300, (count) => ({ rps: 1, memory: 95 * MIB * count }));
+  expect(node.count).toBe(1);
+});
+
+test("one huge value of a custom metric causes one step, which is taken back", () => {
+  const node = new LoneNode(1, { targets: { custom: 100 }, max: 50 });
+  node.play(2, { custom: Number.MAX_VALUE });
+  expect(node.autoscaler.explain().gauges[0]!.instances).toBeLessThan(Infinity);
+  expect(node.play(300, {}).filter(([, count]) => count > 5)).toEqual([]);
+  expect(node.count).toBe(1);
+});
+
+test("instances that latency has asked for end with the calls, also at a demand of 0", () => {
+  const node = new LoneNode(1, { targets: { custom: 10 }, p99Ms: 100, max: 3 });
+  node.play(60, { ...SLOW, cpu: 3 });
+  expect(node.count).toBe(3);
+  node.play(300, {});
+  expect(node.count).toBe(1);
+});
+
+test("a fixed number is one decision, whatever calls start", () => {
+  const node = new LoneNode(2);
+  node.play(2, {});
+  node.facts = { extra: 1, policy: { ...node.policy, isFixed: true, min: 0, max: 0 } };
+  node.play(20, {});
+  expect(node.autoscaler.explain().decisions).toMatchObject([{ from: 2, to: 0, reason: "fixed by cell scale" }]);
+});
+
 test("an unknown custom metric keeps the number, and other targets still grow it", () => {
   const node = new LoneNode(4, { targets: { custom: 10, rps: 100 }, method: "backlog" });
   expect(node.play(400, { custom: undefined })).toEqual([]);
-  expect(node.notes).toContain("a metric is unknown");
+  expect(node.notes).toBe("a metric is unknown, so the number does not shrink");
+  expect(node.autoscaler.explain().gauges.at(-1)?.text).toBe("backlog unknown");
   node.play(20, { custom: undefined, rps: 600 });
   expect(node.count).toBe(6);
 });

@@ -11,6 +11,8 @@ import { type Member, runningOn, sharesOf } from "./shares.ts";
 /** So many decisions are remembered. */
 export const DECISIONS_MAX = 10;
 
+const STARVED = "calls wait, and the machine has no CPU left to measure them by: add an in_flight_target";
+
 /** The facts of one service that a look needs. */
 export interface Situation extends Pick<Demand, "extra" | "weight" | "room" | "isChanging" | "isCrashLooping"> {
   readonly policy: Policy;
@@ -20,6 +22,8 @@ export interface Situation extends Pick<Demand, "extra" | "weight" | "room" | "i
   readonly members: readonly Member[];
   /** Whether a node that is no member any more still lives, as a drained one does. @default none does */
   isLive?(node: string): boolean;
+  /** The reason if instances have ended since the last look. @default they were idle */
+  readonly whyEnded?: string | undefined;
 }
 
 /** The result of a look. */
@@ -92,7 +96,11 @@ export class Autoscaler {
       shares: members.map(({ node, demand }, index) => (
         { node, share: shares[index]!, serving: demand?.serving ?? 0, weight: demand?.weight, room: demand?.room }
       )),
-      notes: [...decision === undefined && reason !== undefined ? [reason] : [], ...notesOf(reading, unplaced)],
+      notes: [
+        ...decision === undefined && reason !== undefined ? [reason] : [],
+        ...notesOf(reading, unplaced),
+        ...isStarved(own, policy) ? [STARVED] : [],
+      ],
     };
     return {
       share,
@@ -121,7 +129,7 @@ export class Autoscaler {
   }
 
   /** This node's demand as the others will read it. */
-  #measure({ policy, instances, members, isLive: _, ...facts }: Situation): Demand {
+  #measure({ policy, instances, members, isLive: _, whyEnded: _why, ...facts }: Situation): Demand {
     if (facts.extra < (this.#extra ?? 0)) this.meter.forget();
     const isAsking = members.some(({ node, demand }) => node !== this.node && demand === undefined);
     const fresh = { ...this.meter.look(instances, policy), ...facts, isAsking, wanted: this.#record?.wanted ?? 0 };
@@ -129,13 +137,14 @@ export class Autoscaler {
   }
 
   /** Takes in the changes that this autoscaler has not made: lost and found nodes, calls, idleness, commands. */
-  #follow(members: readonly Member[], { extra, isLive }: Situation, now: number): void {
+  #follow(members: readonly Member[], { policy, extra, isLive, whyEnded }: Situation, now: number): void {
     const before = this.#heard;
     const heard = this.#heard = new Map(
       members.filter(({ demand }) => demand !== undefined).map((member) => [member.node, runningOn(member)]),
     );
     const all = sumOf(members, runningOn);
     if (this.#extra === undefined) return void (this.#wanted = all);
+    if (policy.isFixed === true) return;
     const lost = sumOf([...before], ([node, count]) => heard.has(node) || isLive?.(node) ? 0 : count);
     if (lost > 0) {
       // Their callers may be lost with them. If they come here instead, the demand shows it.
@@ -147,9 +156,10 @@ export class Autoscaler {
       this.#decide(Math.max(this.#wanted, all), "nodes have joined", now);
     }
     if (extra < this.#extra || (all === 0 && lost === 0)) {
-      this.#decide(all, "instances have ended: idle, by a command, or for a taken port", now);
+      this.#decide(all, whyEnded ?? "no calls for the time of idle_after", now);
     } else if (extra > this.#extra || this.#wanted === 0) {
-      this.#decide(Math.max(this.#wanted, all), "a call or a command has started instances", now);
+      const reason = all === policy.min ? `the minimum is ${all}` : "a call or a deploy has started instances";
+      this.#decide(Math.max(this.#wanted, all), reason, now);
     }
   }
 
@@ -174,6 +184,12 @@ export class Autoscaler {
     this.#wanted = to;
     return decision;
   }
+}
+
+/** Calls queue at instances that stay below their CPU target, and the node has less than that target to give each. */
+function isStarved({ alarm, serving, weight }: Demand, { targets: { cpu, inFlight } }: Policy): boolean {
+  if (cpu === undefined || inFlight !== undefined || serving === 0) return false;
+  return alarm.inFlight > 2 * serving && Math.max(alarm.cpu, weight) < cpu * serving;
 }
 
 function notesOf({ latency, gauges, isUnknown, isCrashLooping }: Reading, unplaced: number): string[] {

@@ -43,6 +43,8 @@ const CALM_LOOKS = CALM_MS / LOOK_MS;
 const ALARM_LOOKS = ALARM_MS / LOOK_MS;
 /** More reports between two looks come from an agent that was suspended; the oldest are dropped. */
 const FRESH_MAX = 8;
+/** A greater custom metric counts as this much, so that sums stay finite as 32-bit floats. */
+const CUSTOM_MAX = 1e30;
 
 /** Turns the reports of one service's instances on one node into that node's sums over both windows. */
 export class DemandMeter {
@@ -50,7 +52,8 @@ export class DemandMeter {
   /** The newest last. A window counts the looks from before the meter's start as 0. */
   readonly #looks: Look[] = [];
 
-  report(key: string, sample: Sample): void {
+  report(key: string, reported: Sample): void {
+    const sample = { ...reported, custom: reported.custom && Math.min(reported.custom, CUSTOM_MAX) };
     const reports = this.#reports.get(key) ?? { fresh: [], isNew: true, busyMicros: 0, calls: 0 };
     const kept = Math.exp(-sample.spanMs / CALM_MS);
     this.#reports.set(key, {
@@ -73,7 +76,7 @@ export class DemandMeter {
   }
 
   /** Closes one interval of `LOOK_MS`. */
-  look(instances: readonly MeteredInstance[], { targets, p99Ms = Infinity }: Policy): Measured {
+  look(instances: readonly MeteredInstance[], { targets, max, p99Ms = Infinity }: Policy): Measured {
     const keys = new Set(instances.map(({ key }) => key));
     for (const key of this.#reports.keys()) if (!keys.has(key)) this.#reports.delete(key);
     const all = [...this.#reports.values()];
@@ -91,8 +94,10 @@ export class DemandMeter {
     const latencies = this.#looks.slice(-ALARM_LOOKS).flatMap((look) => look.latencies);
     const slow = sumOf(latencies, ([micros, calls]) => micros > p99Ms * 1000 ? calls : 0);
     return {
-      calm: this.#mean(CALM_LOOKS),
-      alarm: this.#mean(ALARM_LOOKS),
+      // One wild reading of a custom metric must not fill the long window.
+      calm: this.#mean(CALM_LOOKS, 2 * Math.max(1, max) * (targets.custom ?? Infinity)),
+      // Memory is a level, and needs no mean.
+      alarm: { ...this.#mean(ALARM_LOOKS), memory: this.#mean(1).memory },
       p99Ms: p99Micros(latencies) / 1000,
       slowPerSecond: slow / (ALARM_MS / SECOND),
       latencyMs: meanLatencyMs(all),
@@ -115,9 +120,11 @@ export class DemandMeter {
       (reports.isNew ? Math.max(spanMs, LOOK_MS) : spanMs);
   }
 
-  #mean(looks: number): Amounts {
+  #mean(looks: number, customMax = Infinity): Amounts {
     const window = this.#looks.slice(-looks);
-    return amounts((metric) => sumOf(window, ({ sums }) => sums[metric]) / looks);
+    return amounts((metric) =>
+      sumOf(window, ({ sums }) => Math.min(sums[metric], metric === "custom" ? customMax : Infinity)) / looks
+    );
   }
 }
 

@@ -1,5 +1,6 @@
 import { MINUTE, SECOND } from "../base/mod.ts";
 import { CALM_MS, HALVING_MS, STEP_MS } from "./scaling_pace.ts";
+import { MemorySteps } from "./memory_steps.ts";
 import type { Reading } from "./reading.ts";
 import { RecentValues } from "./recent_values.ts";
 import type { Policy } from "./scaling_policy.ts";
@@ -14,6 +15,8 @@ const STEP_INSTANCES = 4;
 const LATENCY_STEP_SHARE = 0.25;
 /** A number that has proved too small is avoided for this long, unless the demand falls. */
 const LESSON_MS = 30 * MINUTE;
+/** A number that latency has proved too small is tried again when the calls have fallen to this share. */
+const LESSON_RPS_SHARE = 0.5;
 /** Sums of floats end a little above a whole number. */
 const ROUNDING = 1e-6;
 
@@ -29,11 +32,12 @@ export class Governor {
   readonly #loads = new RecentValues();
   readonly #stepCounts = new RecentValues();
   readonly #minuteCounts = new RecentValues();
+  readonly #memory = new MemorySteps();
   #hold: { readonly until: number; readonly why: string };
   #grownAt = -Infinity;
   #shrunkTo: number | undefined;
   /** This count was too small for this load. Without it a load at the tolerance's edge would flap once per cooldown. */
-  #lesson: { readonly count: number; readonly load: number; readonly until: number } | undefined;
+  #lesson: { readonly count: number; readonly load: number; readonly rps: number; readonly until: number } | undefined;
 
   constructor(now: number) {
     this.#hold = { until: now + CALM_MS, why: "measuring has just begun" };
@@ -51,7 +55,13 @@ export class Governor {
   }
 
   /** The number after `count`, within the policy's bounds. */
-  rule(count: number, reading: Reading, policy: Policy, now: number): Ruling {
+  rule(count: number, measured: Reading, policy: Policy, now: number): Ruling {
+    const { serving } = measured;
+    const memory = measured.gauges.find(({ metric }) => metric === "memory");
+    const isOver = isAbove(memory?.instances ?? 0, count);
+    const load = memory === undefined ? 0 : this.#memory.loadOf(memory, { count, serving, isOver }, now);
+    const isByMemory = memory !== undefined && load > measured.load;
+    const reading = isByMemory ? { ...measured, load, cause: memory.text } : measured;
     this.#loads.add(reading.load, now, policy.cooldownMs);
     this.#note(count, now);
     if (count > 0 && reading.alarm >= ALARM_FACTOR * count) this.hold("an alarm", now);
@@ -59,7 +69,9 @@ export class Governor {
     const ruling = this.#bounded(count, policy) ?? this.#grown(count, reading, policy, now) ??
       this.#shrunk(count, reading, policy, now);
     this.follow(count, ruling.count, now);
-    return ruling;
+    if (isByMemory && isOver && ruling.count > count) this.#memory.onGrown(memory, serving, now);
+    if (ruling.reason !== undefined || !isOver || !this.#memory.isFutile) return ruling;
+    return { count, reason: `${memory!.text}, but more instances have not lowered that: each needs it for itself` };
   }
 
   /** Notes a change of the number: growth starts the cooldown, and both kinds count against the limits on speed. */
@@ -69,7 +81,8 @@ export class Governor {
     this.#note(to, now);
   }
 
-  #bounded(count: number, { min, max }: Policy): Ruling | undefined {
+  #bounded(count: number, { min, max, isFixed }: Policy): Ruling | undefined {
+    if (isFixed === true) return { count: max, reason: "fixed by cell scale" };
     if (count < min) return { count: min, reason: `the minimum is ${min}` };
     if (count > max) return { count: max, reason: `the maximum is ${max}` };
     return count === 0 ? { count, reason: undefined } : undefined;
@@ -77,7 +90,7 @@ export class Governor {
 
   /** Undefined if nothing asks for more instances. */
   #grown(count: number, reading: Reading, { max }: Policy, now: number): Ruling | undefined {
-    const isShort = reading.load > (1 + TOLERANCE) * count + ROUNDING;
+    const isShort = isAbove(reading.load, count);
     if (!isShort && reading.latency !== "slow") return undefined;
     const cause = isShort ? reading.cause : reading.gauges.at(-1)!.text;
     const stay = (why: string): Ruling => ({ count, reason: `${cause}, but ${why}` });
@@ -87,7 +100,9 @@ export class Governor {
     const wanted = isShort ? Math.ceil(reading.load - ROUNDING) : count + latencyStep(count);
     const next = Math.min(wanted, max, Math.max(2 * base, base + STEP_INSTANCES));
     if (next <= count || (!isShort && now - this.#grownAt < STEP_MS)) return stay("it has just grown");
-    if (!isShort || count === this.#shrunkTo) this.#lesson = { count, load: reading.load, until: now + LESSON_MS };
+    if (!isShort || count === this.#shrunkTo) {
+      this.#lesson = { count, load: reading.load, rps: isShort ? 0 : reading.rps, until: now + LESSON_MS };
+    }
     const limit = next === wanted ? "" : `, which asks for ${wanted}`;
     return { count: next, reason: `${cause}${limit}${reading.alarm >= ALARM_FACTOR * count ? " (alarm)" : ""}` };
   }
@@ -98,8 +113,7 @@ export class Governor {
       load < (1 - TOLERANCE) * count ? Math.max(least, Math.ceil(load / (1 + TOLERANCE) - ROUNDING)) : count;
     const stay = (why: string): Ruling => ({ count, reason: `${reading.cause}, but ${why}` });
     if (reading.isUnknown) this.#loads.add(Infinity, now, cooldownMs);
-    if (fitting(reading.load) >= count) return { count, reason: undefined };
-    if (reading.isUnknown) return stay("a metric is unknown");
+    if (reading.isUnknown || fitting(reading.load) >= count) return { count, reason: undefined };
     if (now < this.#hold.until) {
       return stay(`nothing shrinks for ${seconds(this.#hold.until - now)}: ${this.#hold.why}`);
     }
@@ -108,7 +122,8 @@ export class Governor {
       return stay(`the cooldown of ${seconds(cooldownMs)} is not over`);
     }
     const lesson = this.#lesson;
-    const isLearnt = lesson !== undefined && now < lesson.until && highest >= (1 - TOLERANCE) * lesson.load;
+    const isLearnt = lesson !== undefined && now < lesson.until && highest >= (1 - TOLERANCE) * lesson.load &&
+      reading.rps >= LESSON_RPS_SHARE * lesson.rps;
     if (isLearnt && lesson.count + 1 >= count) return stay(`${lesson.count} were too few for such a load`);
     const next = Math.max(fitting(highest), isLearnt ? lesson.count + 1 : 0, Math.ceil(this.#minuteCounts.highest / 2));
     return next >= count ? stay("at most half end per minute") : { count: next, reason: reading.cause };
@@ -123,6 +138,10 @@ export class Governor {
 /** The instances to start for callers that wait for a sleeping service: one step of growth at most. */
 export function burstOf(waiting: number, { targets, max }: Policy): number {
   return Math.min(Math.ceil(waiting / (targets.inFlight ?? Infinity)), max, STEP_INSTANCES);
+}
+
+function isAbove(load: number, count: number): boolean {
+  return load > (1 + TOLERANCE) * count + ROUNDING;
 }
 
 function latencyStep(count: number): number {

@@ -25,12 +25,15 @@ export interface Gauge {
 /** The demand of all nodes together, in instances. */
 export interface Reading {
   readonly gauges: readonly Gauge[];
-  /** The greatest demand of any metric in either window. */
+  /** The greatest demand of any metric but memory, in either window. */
   readonly load: number;
   /** The same in the alarm window alone. */
   readonly alarm: number;
   /** The gauge behind `load`, for people. */
   readonly cause: string;
+  /** The instances that answer calls, at least 1, and their calls a second in the higher window. */
+  readonly serving: number;
+  readonly rps: number;
   /** "slow": the latency is over its target while the instances are busy. "waiting": over it while they are not. */
   readonly latency: "well" | "slow" | "waiting";
   /** CPU or the custom metric show work, which needs no calls. */
@@ -42,22 +45,26 @@ export interface Reading {
 
 /** Adds up the records of the nodes. */
 export function readingOf(demands: readonly Demand[], policy: Policy): Reading {
-  const serving = Math.max(1, sumOf(demands, (demand) => demand.serving));
+  const up = sumOf(demands, (demand) => demand.serving);
+  const serving = Math.max(1, up);
+  const isUnknown = demands.some((demand) => demand.isUnknown);
   const total = (window: "calm" | "alarm", metric: Metric) => sumOf(demands, (demand) => demand[window][metric]);
   const { p99Ms, targets: given } = policy;
   // Latency only grows the number: alone it would need nothing to shrink by.
   const targets = p99Ms !== undefined && Object.keys(given).length === 0 ? { cpu: CPU_TARGET_ASSUMED } : given;
   const gauge = (metric: Gauge["metric"], measured: number, target: number, instances: number): Gauge => {
-    const text = `${nameOf(metric, policy)} ${show(metric, measured)} of ${show(metric, target)}`;
+    const figures = `${show(metric, measured)} of ${show(metric, target)}`;
+    const text = `${nameOf(metric, policy)} ${whyNoFigure(metric, measured, up, isUnknown) ?? figures}`;
     return { metric, measured, target, instances, text };
   };
   const sums = METRICS.flatMap((metric) => {
     const target = targets[metric];
     if (target === undefined) return [];
-    const sum = Math.max(total("calm", metric), total("alarm", metric));
+    const sum = Math.max(metric === "memory" ? 0 : total("calm", metric), total("alarm", metric));
     return [{ gauge: gauge(metric, sum / serving, target, sum / target), alarm: total("alarm", metric) / target }];
   });
-  const [greatest] = sums.map((one) => one.gauge).sort((a, b) => b.instances - a.instances);
+  const loads = sums.filter((one) => one.gauge.metric !== "memory");
+  const [greatest] = loads.map((one) => one.gauge).sort((a, b) => b.instances - a.instances);
   const slow = sumOf(demands, ({ slowPerSecond }) => slowPerSecond);
   const isSlow = p99Ms !== undefined && slow > total("alarm", "rps") / 100 &&
     Math.round(slow * ALARM_MS / SECOND) >= SLOW_CALLS_MIN;
@@ -67,14 +74,27 @@ export function readingOf(demands: readonly Demand[], policy: Policy): Reading {
   return {
     gauges: [...sums.map((one) => one.gauge), ...latency],
     load: greatest?.instances ?? 0,
-    alarm: Math.max(0, ...sums.map(({ alarm }) => alarm)),
-    cause: greatest?.text ?? "no target",
+    alarm: Math.max(0, ...loads.map(({ alarm }) => alarm)),
+    cause: greatest?.text ?? sums[0]?.gauge.text ?? "no target",
+    serving,
+    rps: Math.max(total("calm", "rps"), total("alarm", "rps")),
     latency: !isSlow ? "well" : isLoaded ? "slow" : "waiting",
     isBusy: total("alarm", "cpu") >= IDLE_LOAD * (targets.cpu ?? Infinity) || total("alarm", "custom") > 0,
-    isUnknown: demands.some(({ isUnknown }) => isUnknown),
+    isUnknown,
     isChanging: demands.some(({ isChanging }) => isChanging),
     isCrashLooping: demands.some(({ isCrashLooping }) => isCrashLooping),
   };
+}
+
+/** The words in place of a figure that nobody has measured. */
+function whyNoFigure(metric: Gauge["metric"], measured: number, up: number, isUnknown: boolean): string | undefined {
+  if (metric === "memory" && measured === 0) return "does not count without calls";
+  if (metric !== "custom") return undefined;
+  return up === 0
+    ? "is not measured while no instance runs; only a call starts one"
+    : isUnknown
+    ? "unknown"
+    : undefined;
 }
 
 function nameOf(metric: Gauge["metric"], { method }: Policy): string {

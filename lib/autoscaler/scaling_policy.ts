@@ -18,6 +18,8 @@ export interface Policy {
   readonly min: number;
   /** At least `min`. */
   readonly max: number;
+  /** `cell scale` has set the number: `min` and `max` are that number. */
+  readonly isFixed?: boolean;
   /** Per instance; each above 0. */
   readonly targets: Partial<Amounts>;
   readonly p99Ms?: number | undefined;

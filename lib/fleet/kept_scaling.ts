@@ -1,5 +1,12 @@
 import type { KeepRequest, ScalingChange } from "../agent_api/mod.ts";
-import { decodeRules, encodeRules, rulesAfter, rulesOfRequest, type ScalingRules } from "../autoscaler/rules/mod.ts";
+import {
+  decodeRules,
+  encodeRules,
+  isScaling,
+  rulesAfter,
+  rulesAfterDeploy,
+  type ScalingRules,
+} from "../autoscaler/rules/mod.ts";
 import type { Sizing } from "./core/mod.ts";
 
 /** Throws INVALID_ARGUMENT for rules that cannot hold under a maximum. */
@@ -8,9 +15,11 @@ export type RuleCheck = (rules: ScalingRules, maxReplicas: number | undefined) =
 /** The size with the scaling rules of a deploy. A fixed number stays fixed, unless the deploy names a number. */
 export function withRules(sizing: Sizing, request: KeepRequest, check: RuleCheck): Sizing {
   const before = decodeRules(sizing.policy);
-  const rules = rulesAfter(before.rules, rulesOfRequest(request));
+  const rules = rulesAfterDeploy(before.rules, request);
   check(rules, sizing.maxReplicas);
-  const fixedAfter = (request.keep ?? request.replicas) === undefined ? before.fixedAfter : undefined;
+  const fixedAfter = (request.keep ?? request.replicas) === undefined && isScaling(rules)
+    ? before.fixedAfter
+    : undefined;
   return { ...sizing, policy: encodeRules({ rules, fixedAfter }), isFixed: fixedAfter !== undefined };
 }
 

@@ -1,5 +1,5 @@
 import type { DeployAnswer, DeployRequest } from "../agent_api/mod.ts";
-import { rulesAfter, rulesOfRequest } from "../autoscaler/rules/mod.ts";
+import { isScaling, rulesAfterDeploy } from "../autoscaler/rules/mod.ts";
 import { CellError } from "../base/mod.ts";
 import { holders } from "../home/mod.ts";
 import { assertRunsHere, openPackage, packageSchema } from "../package/mod.ts";
@@ -53,11 +53,11 @@ function keepRules(
 ): boolean {
   const { service } = request;
   const before = catalog.get(service);
-  const rules = rulesAfter(before === undefined ? {} : scaled.rules.rulesOf(before), rulesOfRequest(request));
+  const rules = rulesAfterDeploy(before === undefined ? {} : scaled.rules.rulesOf(before), request);
   const idleMemoryBytes = plan.release === undefined ? undefined : scaled.idleMemoryBytes(service);
   assertRulesFit(rules, { schema, maxReplicas: plan.settings.maxReplicas, idleMemoryBytes });
-  const isFreed = before === undefined || request.replicas !== undefined;
-  return scaled.rules.set(service, rules, isFreed ? undefined : scaled.rules.fixedAfter(service));
+  const isFreed = before === undefined || request.replicas !== undefined || !isScaling(rules);
+  return scaled.rules.set(service, rules, isFreed ? undefined : scaled.rules.fixedAfter(before));
 }
 
 /** Makes a plan durable; returns the number of the release that it is about. */

@@ -1,5 +1,5 @@
 import { IDLE_MS_MIN, type ScaledDeployRequest } from "../agent_api/mod.ts";
-import { CPU_TARGET_MAX, hasTarget } from "../autoscaler/rules/mod.ts";
+import { CPU_TARGET_MAX } from "../autoscaler/rules/mod.ts";
 import { CellError, MINUTE, SECOND } from "../base/mod.ts";
 import { INSTANCES_MAX } from "../home/mod.ts";
 import { checkEnvironment } from "../package/mod.ts";
@@ -62,7 +62,10 @@ export function assertTogether({ replicas, minReplicas, maxReplicas = INSTANCES_
     );
   }
   if (minReplicas !== ALWAYS_ALL && minReplicas > maxReplicas) {
-    throw invalid(`a minimum of ${minReplicas} instances: the maximum of this service is ${maxReplicas}`);
+    throw invalid(
+      `a minimum of ${minReplicas} instances: the maximum of this service is ${maxReplicas}. ` +
+        `Lower --min or min_replicas in cell.toml, such as min_replicas = ${maxReplicas}, or raise --max.`,
+    );
   }
 }
 
@@ -85,12 +88,12 @@ export function checkBounds(
 }
 
 /** Only the settings that the request has. */
-function given({ minReplicas, maxReplicas, idleMs, cpuTarget, scaling = {} }: ScaledDeployRequest): Partial<Settings> {
+function given({ minReplicas, maxReplicas, idleMs, cpuTarget, scaling }: ScaledDeployRequest): Partial<Settings> {
   const all = Object.entries({ minReplicas, maxReplicas, idleMs, cpuTarget }).filter(([, value]) =>
     value !== undefined
   );
-  // The targets are replaced together.
-  return { ...hasTarget(scaling) && { cpuTarget: scaling.cpuTarget }, ...Object.fromEntries(all) };
+  // The rules are replaced together.
+  return { ...scaling !== undefined && { cpuTarget: scaling.cpuTarget }, ...Object.fromEntries(all) };
 }
 
 function clamp(count: number, minimum: number, maximum = INSTANCES_MAX): number {

@@ -50,7 +50,7 @@ export class Takeovers {
       )),
       swap: swapModes.of(name),
       rules: rules.rulesOf(service),
-      fixedAfter: rules.fixedAfter(name),
+      fixedAfter: rules.fixedAfter(service),
     };
     this.#write(new Map(this.#entries).set(name, entry));
   }

@@ -18,8 +18,10 @@ export class ConfigReader {
     try {
       return this.#file.parse();
     } catch (error) {
-      const [, key, bare] = /^\s*(\w+)\s*=\s*([\d.]+\s*%)/m.exec(this.#file.text) ?? [];
-      const advice = bare === undefined ? "" : ` Write a share in quotes: ${key} = "${bare}"`;
+      const [, key, bare] = /^\s*(\w+)\s*=\s*([\d.]+ *(?:%|(?:ms|[smh]|[kmg]i?b?)\b))/im.exec(this.#file.text) ?? [];
+      const advice = bare === undefined
+        ? ""
+        : ` Write ${bare.endsWith("%") ? "a share" : "it"} in quotes: ${key} = "${bare}"`;
       throw new CellError("INVALID_ARGUMENT", `${(error as Error).message}.${advice}`, { cause: error });
     }
   }

@@ -49,7 +49,7 @@ export {
 } from "./open_package.ts";
 export { storedState } from "./package_draft.ts";
 export { prunePackages } from "./prune_packages.ts";
-export { readServiceConfig, type ServiceConfig } from "./service_config.ts";
+export { CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./service_config.ts";
 export { packRole, roleOf, type RoleSource } from "./role_package.ts";
 export { configIn, configOf, sourceEntry } from "./source_entry.ts";
 export { isLinkIntoPackage, showFiles } from "./shown_files.ts";

@@ -89,7 +89,7 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
     "cell.biology",
     biology,
     BIOLOGY_KEYS,
-    (key) => CELL_KEYS.includes(key) ? " Write it below [cell]." : didYouMean(key, BIOLOGY_KEYS),
+    (key) => CELL_KEYS.includes(key) ? " Write it below [cell]." : biologyAdvice(key),
   );
   const access = reader.table("cell.access", cell["access"]);
   reader.refuseUnknown(
@@ -113,7 +113,8 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
   if (minReplicas !== undefined && maxReplicas !== undefined && minReplicas > maxReplicas) {
     throw reader.refused(
       "min_replicas",
-      `[cell.biology] min_replicas: expected at most max_replicas, which is ${maxReplicas}, found ${minReplicas}`,
+      `[cell.biology] min_replicas: expected at most max_replicas, which is ${maxReplicas}, found ${minReplicas}. ` +
+        `Write for example min_replicas = ${maxReplicas}`,
     );
   }
   if (env !== undefined) checkEnvironment(env, `${path}: [cell.env]`);
@@ -134,6 +135,14 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
     ...(cell["routing"] === undefined ? {} : { routing: readRouting(reader, cell["routing"]) }),
     ...(cell["cluster"] === undefined ? {} : { cluster: readCluster(reader, cell["cluster"]) }),
   };
+}
+
+/** The role `autoscaler` says target_cpu for cpu_target. */
+function biologyAdvice(key: string): string {
+  const turned = BIOLOGY_KEYS.find((known) =>
+    key.startsWith(`target_${known.replace(/_target$/, "")}`) && known.endsWith("_target")
+  );
+  return turned === undefined ? didYouMean(key, BIOLOGY_KEYS) : ` Write ${turned}.`;
 }
 
 /** Where a key belongs that stands in the wrong table; empty for one that nobody knows. */

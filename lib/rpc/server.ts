@@ -16,6 +16,9 @@ import { drainingError, ServerConnection } from "./server_connection.ts";
 import { ServerReflection } from "./server_reflection.ts";
 import type { Tracer } from "./trace.ts";
 
+/** A drain that is past its time asks this often whether it may go on. */
+const DRAIN_ASK_MS = 1000;
+
 /** Weight of one timed call in the moving average of latencies: 1/16. */
 const LATENCY_WEIGHT = 1 / 16;
 /** After a pause of this length one call replaces the average: what it says is over. */
@@ -73,9 +76,9 @@ export interface RpcServer {
   accept(link: Link): void;
   /**
    * Refuses new calls in a way that callers may retry elsewhere, lets running ones finish for `graceMs`, aborts the rest
-   * and closes every link.
+   * and closes every link. After `graceMs`, calls without streams go on for as long as `mayGoOn` says so every second.
    */
-  drain(graceMs: number): Promise<void>;
+  drain(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
   stats(): ServerStats;
   /** The durations of the calls that have ended, by method and code, and by caller. */
   totals(): CallTotals;
@@ -156,15 +159,18 @@ export class Server implements RpcServer, LoadReport {
     }
   }
 
-  async drain(graceMs: number): Promise<void> {
+  async drain(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void> {
     this.draining = true;
     if (this.connections.size === 0) return;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.onAllClosed = resolve;
     const error = new CellError("UNAVAILABLE", `${this.schema.name} stopped before the call was done`);
-    const timer = setTimeout(() => {
-      for (const connection of [...this.connections]) connection.end(error);
-    }, graceMs);
+    const onTime = async (): Promise<void> => {
+      const hasCalls = [...this.methods.values()].some(({ hasStreams, inFlight }) => !hasStreams && inFlight > 0);
+      if (mayGoOn !== undefined && hasCalls && await mayGoOn()) timer = setTimeout(onTime, DRAIN_ASK_MS).unref();
+      else for (const connection of [...this.connections]) connection.end(error);
+    };
+    let timer = setTimeout(onTime, graceMs);
     for (const connection of [...this.connections]) {
       connection.goaway("draining", drainingError(this.schema.name).message);
     }

@@ -1,6 +1,6 @@
 import type { ScalingApi } from "../agent_api/mod.ts";
-import { ruleFlaw, type ScalingRules } from "../autoscaler/rules/mod.ts";
-import { MIB, optionError, SECOND } from "../base/mod.ts";
+import { ruleFlaw, RULES, type ScalingRules } from "../autoscaler/rules/mod.ts";
+import { CellError, MIB, optionError, SECOND, toCellError } from "../base/mod.ts";
 import type * as Api from "./role_api.ts";
 
 /** The numeric fields of a policy: the rule that each stands for, the rule's units in one of the field's, and its values. */
@@ -36,7 +36,9 @@ export class PolicyService implements Pick<typeof Api, keyof typeof Api> {
       throw optionError(field, expected, policy[field]);
     }
     const bounds = { ...minReplicas !== undefined && { minReplicas }, ...maxReplicas !== undefined && { maxReplicas } };
-    await (await this.agent()).scaleByLoad(cell_name, { ...bounds, rules });
+    await (await this.agent()).scaleByLoad(cell_name, { ...bounds, rules }).catch((error) => {
+      throw inOwnWords(toCellError(error));
+    });
     return await this.policy(cell_name);
   }
 
@@ -54,6 +56,18 @@ export class PolicyService implements Pick<typeof Api, keyof typeof Api> {
     const byNode = Object.fromEntries(shares.map(({ node, share }) => [node, share]));
     return { cell_name, mode, wanted, measured, shares: byNode, notes, decisions };
   }
+}
+
+/** The agent's errors name the keys of cell.toml. The role's callers know fields. */
+function inOwnWords(error: CellError): CellError {
+  const message = error.message
+    .replace(
+      /^cell\.toml: \[cell\.biology\] (\w+)/,
+      (_, key: string) => FIELDS.find(([, rule]) => RULES[rule].key === key)?.[0] ?? key,
+    )
+    .replace(/Write one below .*/, "Give one, such as target_cpu=70.")
+    .replace(/\n.*cell\.toml.*/, "");
+  return new CellError(error.code, message, { data: error.data, cause: error });
 }
 
 /** 70 times 0.01 is 0.7000000000000001. */

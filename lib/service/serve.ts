@@ -35,11 +35,11 @@ export interface RunningService {
   totals(): CallTotals;
   /**
    * Gives the name up at once, so that a successor can start; refuses new calls in a way that callers make them again;
-   * lets running ones finish for at most `graceMs`, then closes.
+   * lets running ones finish for at most `graceMs`, then closes. See `RpcServer.drain` for `mayGoOn`.
    *
    * @default graceMs 8_000
    */
-  drain(graceMs?: number): Promise<void>;
+  drain(graceMs?: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
   /** Resolves when the service has stopped. */
   readonly stopped: Promise<void>;
   /** Why it stopped by itself: nobody could find it any more. */
@@ -222,8 +222,8 @@ class Served implements RunningService {
     return this.parts.server.totals();
   }
 
-  drain(graceMs = DRAIN_GRACE_MS): Promise<void> {
-    this.#draining ??= this.#stop(graceMs);
+  drain(graceMs = DRAIN_GRACE_MS, mayGoOn?: () => Promise<boolean>): Promise<void> {
+    this.#draining ??= this.#stop(graceMs, mayGoOn);
     return this.#draining;
   }
 
@@ -242,7 +242,7 @@ class Served implements RunningService {
     void this.drain();
   }
 
-  async #stop(graceMs: number): Promise<void> {
+  async #stop(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void> {
     this.#keeper.close();
     // Nobody is sent here any more, then nobody is let in.
     this.parts.exposure?.close();
@@ -251,7 +251,7 @@ class Served implements RunningService {
     await this.#listener?.close();
     const unmark = markProcess(this.parts.claim.instance);
     this.parts.claim.release();
-    const drained = this.parts.server.drain(graceMs);
+    const drained = this.parts.server.drain(graceMs, mayGoOn);
     this.parts.options.onDraining?.();
     await drained;
     leaveLastReading(this.parts.claim, this.parts.server);

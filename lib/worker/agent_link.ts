@@ -91,6 +91,12 @@ export class AgentLink {
     }
   }
 
+  /** False also without an answer, and from an agent of an earlier version. */
+  async mayFinish(): Promise<boolean> {
+    const client = await this.#connect();
+    return await client?.call("mayFinish", [this.worker.instance, process.pid]).catch(() => false) === true;
+  }
+
   close(): void {
     void this.#client?.close();
     this.#client = undefined;
@@ -140,4 +146,12 @@ export async function untilTurn(worker: WorkerArguments, species: string): Promi
   const agent = new AgentLink(worker, species);
   await agent.awaitTurn();
   agent.close();
+}
+
+/** Asks the agent whether this draining instance may go on with its calls. */
+export async function mayFinish(worker: WorkerArguments): Promise<boolean> {
+  const agent = new AgentLink(worker, "");
+  const answer = await agent.mayFinish();
+  agent.close();
+  return answer;
 }

@@ -22,7 +22,7 @@ import {
   watchSignalHandlers,
   WONDER_MS,
 } from "../service/mod.ts";
-import { untilTurn } from "./agent_link.ts";
+import { mayFinish, untilTurn } from "./agent_link.ts";
 import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import { DRAIN_MS_MAX, handleSignals } from "./worker_signals.ts";
@@ -52,7 +52,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   captureOutput(log);
   process.on("exit", () => log.flush());
   const note = (line: string): void => log.line("system", line);
-  const signals = handleSignals(note);
+  const signals = handleSignals(note, () => mayFinish(worker));
   watchSignalHandlers(note);
   const guard = guardStart(worker.instance, note, "ends the process");
   const fence = process.env[FENCE_VARIABLE];

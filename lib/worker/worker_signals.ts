@@ -16,9 +16,9 @@ export interface Signals {
 
 /**
  * SIGTERM ends a worker that does not serve yet, and drains one that does; the second one ends it at once. SIGINT is
- * ignored.
+ * ignored. `mayGoOn` says whether calls may take longer than `DRAIN_MS_MAX`.
  */
-export function handleSignals(note: (line: string) => void): Signals {
+export function handleSignals(note: (line: string) => void, mayGoOn: () => Promise<boolean>): Signals {
   let serving: RunningService | undefined;
   let isDraining = false;
   process.on("SIGINT", () => {});
@@ -35,7 +35,13 @@ export function handleSignals(note: (line: string) => void): Signals {
     const { inFlight } = serving;
     const calls = `${inFlight} ${inFlight === 1 ? "call" : "calls"} in flight`;
     if (inFlight > 0) note(`draining, waiting up to ${DRAIN_MS_MAX / SECOND} s for ${calls}`);
-    serving.drain(DRAIN_MS_MAX).catch((error: unknown) => {
+    let isTold = false;
+    const asking = async (): Promise<boolean> => {
+      if (!await mayGoOn()) return false;
+      if (!isTold) note("it is only one too many, so its calls get more time");
+      return isTold = true;
+    };
+    serving.drain(DRAIN_MS_MAX, asking).catch((error: unknown) => {
       note(`draining failed: ${String(error)}`);
       process.exit(1);
     });

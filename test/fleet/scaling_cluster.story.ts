@@ -44,8 +44,11 @@ test("a kept service grows to the cluster's maximum, on all nodes", async () => 
 });
 
 test("any node fixes the number and frees it, also with another maximum", async () => {
+  const instances = async () => (await ann.discover("jobs")).map(({ node, instance }) => `${node} ${instance}`);
+  const warm = await instances();
   await bob.ok(["scale", "jobs", "2"]);
   await untilCount(2);
+  expect(warm).toEqual(expect.arrayContaining(await instances()));
   expect(await why(ann)).toMatchObject({ mode: "fixed", wanted: 2, isKept: true });
   await bob.ok(["call", "nucleus", "scaleByLoad", "service=jobs", 'change={"maxReplicas":4,"rules":{}}']);
   expect(await untilCount(4)).toBe(4);

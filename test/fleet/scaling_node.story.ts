@@ -1,6 +1,6 @@
 /** Scaling by load on one node. The services report their demand as a custom metric, so that a busy machine does not change it. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ScalingReport } from "../../lib/agent_api/mod.ts";
 import { connectNucleus } from "../../lib/agent_client/mod.ts";
@@ -88,6 +88,35 @@ test.concurrent("a scaled service falls asleep by idle_after, and a burst wakes 
     expect.objectContaining({ to: 3, reason: "5 callers wait" }),
   );
   await machine.untilUp("naps", 0);
+});
+
+test.concurrent("shrinking lets a call finish that outlasts the time for draining", async () => {
+  const gate = join(machine.home, "long.gate");
+  const source = `import { existsSync } from "node:fs";
+export async function hold(): Promise<string> {
+  console.log("holding");
+  while (!existsSync(${JSON.stringify(gate)})) await Bun.sleep(50);
+  return "done";
+}`;
+  await machine.ok(deployment("long", "rps_target = 5", source));
+  const untilLogged = (text: string) =>
+    until(async () => (await machine.ok(["logs", "long"])).stdout.includes(text), text);
+  const call = machine.cell(["call", "long", "hold", "--timeout", "5m"]);
+  await untilLogged("holding");
+  await machine.ok(["scale", "long", "0", "--detach"]);
+  await untilLogged("its calls get more time");
+  writeFileSync(gate, "");
+  expect(await call).toMatchObject({ exit: 0, stdout: expect.stringContaining("done") });
+});
+
+test.concurrent("a deploy says that the load decides, and a cell.toml without targets removes them", async () => {
+  const args = deployment("drops", `${BACKLOG}\ncpu_target = "90%"\nmax_replicas = 2`, queue("drops", "100"));
+  await machine.ok(args);
+  await machine.untilUp("drops", 2);
+  expect((await machine.ok([...args, "-i", "1"])).stderr).toContain("To fix the number: cell scale drops 1");
+  expect((await machine.ok([...deployment("drops", ""), "--force"])).stderr).toContain("no longer follows its load");
+  await machine.untilUp("drops", 1);
+  expect(await untilReport("drops", () => true)).toMatchObject({ mode: "manual" });
 });
 
 test.concurrent("a timetable raises the minimum", async () => {

@@ -1,43 +1,19 @@
 import { peakOfGapRule } from "../../../lib/autoscaler/testing/gap_rules.ts";
-import { knativeRule, kubernetesRule, runPeer } from "../../../lib/autoscaler/testing/peer_rules.ts";
-import { instanceSeconds, turnsOf } from "../../../lib/autoscaler/testing/run_figures.ts";
-import { callsOf, STEPS, TRACES } from "../../../lib/autoscaler/testing/traces.ts";
+import { knativeRule, knowingRule, kubernetesRule, runPeer } from "../../../lib/autoscaler/testing/peer_rules.ts";
+import { instanceSeconds, type Run, turnsOf } from "../../../lib/autoscaler/testing/run_figures.ts";
+import { callsOf, STEPS, type Trace, TRACES } from "../../../lib/autoscaler/testing/traces.ts";
 import { runWorld } from "../../../lib/autoscaler/testing/world.ts";
 import type { Case, Measurement } from "../../harness/mod.ts";
 
 const SEEDS = [1, 2, 3, 4, 5];
+const ROUGH = { lateSeconds: 6, loss: 0.1, isUneven: true };
 const STEP = { first: 10, needed: 60, lateRounds: 3 };
 
 export const scalingRules: Case = {
   name: "scaling-rules",
   summary: "instance-seconds and slow calls on four load traces, beside the rules of Kubernetes and Knative",
   needsBinary: false,
-  measure: () =>
-    Promise.resolve(TRACES.flatMap((trace) => {
-      const [calls, first] = [callsOf(trace, 1), Math.ceil(trace.needed(0))];
-      const own = runWorld(calls, { nodes: 1, seed: 1, first });
-      const percent = (slow: number): number => 100 * Math.round(slow) / calls.reduce((sum, count) => sum + count, 0);
-      const peers = [["Kubernetes", kubernetesRule()], ["Knative", knativeRule()]] as const;
-      return peers.flatMap(([reference, rule]): Measurement[] => {
-        const peer = runPeer(rule, calls, first);
-        return [{
-          metric: `${trace.name}: instance-seconds`,
-          unit: "s",
-          value: instanceSeconds(own),
-          reference,
-          referenceValue: instanceSeconds(peer),
-          ...trace === STEPS && { target: { ratioMax: 1 } },
-        }, {
-          metric: `${trace.name}: calls over 100 ms`,
-          unit: "%",
-          value: percent(own.slowCalls),
-          reference,
-          referenceValue: percent(peer.slowCalls),
-          // The measure is the rule that costs less on plateaus. Knative's runs 43 % more instances.
-          ...reference === "Kubernetes" && { target: { ratioMax: 1 } },
-        }];
-      });
-    })),
+  measure: () => Promise.resolve(TRACES.flatMap(compare)),
 };
 
 export const scalingNews: Case = {
@@ -47,9 +23,7 @@ export const scalingNews: Case = {
   measure: () =>
     Promise.resolve([3, 20, 100].flatMap((nodes): Measurement[] => {
       const trace = { name: "step", seconds: 150, needed: (second: number) => second < 30 ? STEP.first : STEP.needed };
-      const runs = SEEDS.map((seed) =>
-        runWorld(callsOf(trace, seed), { nodes, seed, first: STEP.first, lateSeconds: 6, loss: 0.1, isUneven: true })
-      );
+      const runs = SEEDS.map((seed) => runWorld(callsOf(trace, seed), { nodes, seed, first: STEP.first, ...ROUGH }));
       const peak = {
         metric: `${nodes} nodes: peak`,
         unit: "instances",
@@ -71,3 +45,46 @@ export const scalingNews: Case = {
       ];
     })),
 };
+
+/** Means of all seeds. */
+function compare(trace: Trace): Measurement[] {
+  const first = Math.ceil(trace.needed(0));
+  const meansOf = (play: (calls: readonly number[], seed: number) => Run) => {
+    const means = { seconds: 0, percent: 0 };
+    for (const seed of SEEDS) {
+      const calls = callsOf(trace, seed);
+      const run = play(calls, seed);
+      means.seconds += instanceSeconds(run) / SEEDS.length;
+      means.percent += 100 * Math.round(run.slowCalls) / calls.reduce((sum, count) => sum + count, 0) / SEEDS.length;
+    }
+    return means;
+  };
+  const own = meansOf((calls, seed) => runWorld(calls, { nodes: 1, seed, first }));
+  const three = meansOf((calls, seed) => runWorld(calls, { nodes: 3, seed, first, ...ROUGH }));
+  const peers = {
+    Kubernetes: meansOf((calls) => runPeer(kubernetesRule(), calls, first)),
+    Knative: meansOf((calls) => runPeer(knativeRule(), calls, first)),
+  };
+  const knowing = meansOf((calls) => runPeer(knowingRule(trace.needed), calls, first));
+  const slow = { metric: `${trace.name}: calls over 100 ms`, unit: "%", value: own.percent };
+  const target = { ratioMax: 1 };
+  return [
+    ...Object.entries(peers).flatMap(([reference, peer]): Measurement[] => [{
+      metric: `${trace.name}: instance-seconds`,
+      unit: "s",
+      value: own.seconds,
+      reference,
+      referenceValue: peer.seconds,
+      ...trace === STEPS && { target },
+    }, { ...slow, reference, referenceValue: peer.percent, target }]),
+    { ...slow, reference: "perfect knowledge, limited growth", referenceValue: knowing.percent },
+    {
+      ...slow,
+      metric: `${slow.metric}, 3 nodes`,
+      value: three.percent,
+      reference: "Knative",
+      referenceValue: peers.Knative.percent,
+      target,
+    },
+  ];
+}

@@ -5,11 +5,12 @@
 export {
   CPU_TARGET_MAX,
   hasTarget,
+  isScaling,
   type RuleFlaw,
   ruleFlaw,
   RULES,
   rulesAfter,
-  rulesOfRequest,
+  rulesAfterDeploy,
   type ScalingRules,
 } from "./scaling_rules.ts";
 export { decodeRules, encodeRules } from "./rule_bytes.ts";

@@ -116,6 +116,11 @@ export function hasTarget(rules: ScalingRules): boolean {
   return TARGETS.some((name) => rules[name] !== undefined);
 }
 
+/** Whether the rules set the number: by a target or by a timetable. */
+export function isScaling(rules: ScalingRules): boolean {
+  return hasTarget(rules) || Object.keys(rules.minReplicasAt ?? {}).length > 0;
+}
+
 /** The rules after a change. The targets are replaced together, so that one can be dropped. Other rules stay unless given. */
 export function rulesAfter(before: ScalingRules, given: ScalingRules): ScalingRules {
   const isReplaced = (name: string): boolean => hasTarget(given) && TARGETS.some((target) => target === name);
@@ -125,7 +130,10 @@ export function rulesAfter(before: ScalingRules, given: ScalingRules): ScalingRu
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-/** The rules that a deploy names. `cpuTarget` is older than the others, and has a field of its own. */
-export function rulesOfRequest({ cpuTarget, scaling }: { cpuTarget?: number; scaling?: ScalingRules }): ScalingRules {
-  return { ...scaling, ...cpuTarget !== undefined && { cpuTarget } };
+/** The rules after a deploy. `scaling` replaces all of them, also by none. `cpuTarget` is older, and has a field of its own. */
+export function rulesAfterDeploy(
+  before: ScalingRules,
+  { cpuTarget, scaling }: { cpuTarget?: number; scaling?: ScalingRules },
+): ScalingRules {
+  return rulesAfter(scaling === undefined ? before : {}, { ...scaling, ...cpuTarget !== undefined && { cpuTarget } });
 }

@@ -39,6 +39,16 @@ export function knativeRule(utilisation = 0.7): PeerRule {
   };
 }
 
+/** No real rule: it knows the need of each second at once, and obeys only Cell's limit on growth. */
+export function knowingRule(needed: (second: number) => number): PeerRule {
+  const counts = [Math.ceil(needed(0))];
+  return (calls) => {
+    const base = Math.min(...counts.slice(-15));
+    counts.push(Math.min(Math.ceil(needed(calls.length - 1) - 1e-9), Math.max(2 * base, base + 4)));
+    return counts.at(-1)!;
+  };
+}
+
 /** Plays a trace under a peer's rule, from `first` instances on. */
 export function runPeer(rule: PeerRule, calls: readonly number[], first: number): Run {
   const [pool, queue] = [new Pool(first), new QueueModel()];

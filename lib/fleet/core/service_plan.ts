@@ -28,7 +28,7 @@ export interface Wishes {
   readonly size: SizeRecord;
   /** The nodes that have written or signed the two records. A node has to obey all. */
   readonly authors: readonly Author[];
-  /** The autoscaler's replicas by node, on top of a number in `size.keep`. */
+  /** The autoscaler's replicas by node, on top of a number in `size.keep` that is not fixed. */
   readonly extras?: ReadonlyMap<string, number> | undefined;
   /** Live nodes that have not answered to being chosen. */
   readonly silent?: ReadonlySet<string> | undefined;
@@ -111,7 +111,7 @@ export function planOf(wishes: Wishes, context: PlanContext): Plan {
   for (const [node, count] of standIns ?? []) shares.set(node, Math.max(shares.get(node) ?? 0, count));
   const stranded = standIns === undefined ? [] : unable.filter((id) => shares.has(id));
   let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
-  for (const [node, count] of typeof size.keep === "number" ? wishes.extras ?? [] : []) {
+  for (const [node, count] of typeof size.keep === "number" && !size.isFixed ? wishes.extras ?? [] : []) {
     if (count === 0 || !candidates.some(({ id }) => id === node)) continue;
     shares.set(node, (shares.get(node) ?? 0) + count);
     wanted += count;

@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { LINGER_MS_MAX } from "./lingering.ts";
 import type { ScalingAdvice } from "./spec.ts";
 import { active, candidate, Stage } from "./testing/stage.ts";
 
@@ -14,8 +15,35 @@ function threeUp(): Stage {
   return stage;
 }
 
+function pidOf(stage: Stage, number: number): number {
+  return stage.core.instances().find(({ id }) => id.number === number)!.pid!;
+}
+
 test("the slowest instance ends first", () => {
   expect(advise(threeUp(), 2, { latenciesMs: new Map([[1, 9], [2, 40], [3, 8]]) })).toEqual(["drain 2"]);
+});
+
+test("an instance without calls ends before a slower one with a call", () => {
+  const stage = threeUp();
+  stage.core.onHeartbeat(
+    stage.id(2),
+    pidOf(stage, 2),
+    { inFlight: 1, calls: 1, errors: 0, eventLoopLagMs: 0 },
+    stage.now,
+  );
+  expect(advise(stage, 2, { latenciesMs: new Map([[2, 40]]) })).toEqual(["drain 3"]);
+});
+
+test("a surplus instance gets more time for its calls, but not for ever, and not after a stop", () => {
+  const stage = threeUp();
+  const ask = (number: number, laterMs = 0, isScaledAway = false) =>
+    stage.core.prolongDrain(stage.id(number), pidOf(stage, number), isScaledAway, stage.now + laterMs) !== "refused";
+  advise(stage, 0);
+  stage.wait(8000);
+  expect([ask(3), ask(3, LINGER_MS_MAX)]).toEqual([true, false]);
+  expect(stage.wait(8000).toSorted()).toEqual(["kill 1", "kill 2"]);
+  stage.spec({ stopped: true });
+  expect([ask(3), ask(3, 0, true)]).toEqual([false, true]);
 });
 
 test("a fixed number replaces the autoscaler's, and ignores it from then on", () => {

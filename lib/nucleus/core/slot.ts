@@ -43,6 +43,8 @@ export class Slot {
   latencyMs = 0;
   /** Its process goes for good. */
   isLeaving = false;
+  /** When its drain last got more time. */
+  prolongedAt = -Infinity;
   /** A rolling restart shall replace it. */
   isStale = false;
   /** Its process was found, not started. */
@@ -276,7 +278,7 @@ export class Slot {
       case "up":
         return Math.min(this.hasSettled ? Infinity : this.since + options.settleMs, this.#pulse.nextAt(options));
       case "draining":
-        return this.since + options.drainTimeoutMs;
+        return Math.max(this.since, this.prolongedAt) + options.drainTimeoutMs;
       case "killing":
         return this.since + KILL_RETRY_MS;
       case "crash-looping":

@@ -2,6 +2,7 @@ import type { Effect, ExitStatus, InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
 import { type CoreOptions, validateOptions } from "./core_options.ts";
 import { scalingView } from "./scaling_view.ts";
+import { mayLinger } from "./lingering.ts";
 import { Service } from "./service.ts";
 import { serviceView } from "./service_view.ts";
 import type { Slot } from "./slot.ts";
@@ -138,6 +139,14 @@ export class SupervisorCore {
   /** The autoscaler has looked at a service. It may exceed `replicas` only while the spec says `isScaled`. */
   advise(name: string, advice: ScalingAdvice, now: number): Effect[] {
     return this.#turn(now, (turn) => this.#services.get(name)?.advise(advice, turn));
+  }
+
+  /** A draining process asks for more time: see `mayLinger`. */
+  prolongDrain(id: InstanceId, pid: number, isScaledAway: boolean, now: number): Effect[] | "refused" {
+    const service = this.#services.get(id.service);
+    const slot = service?.slots.get(id.number);
+    if (slot?.pid !== pid || this.#isClosed || !mayLinger(service!, slot, isScaledAway, now)) return "refused";
+    return this.#turn(now, () => slot.prolongedAt = now);
   }
 
   /** Every process of a service shall be a fresh one. Also ends a crash loop. */

@@ -1,14 +1,22 @@
 import type { Slot } from "./slot.ts";
 
-/** The slots to give up first, when `count` of them have to go: what serves nobody, then the slowest, the least busy, the highest number. */
+/**
+ * The slots to give up first, when `count` of them have to go: those that are not up, those without a call in flight, then the
+ * slowest, the least busy, the highest number.
+ */
 export function victims(slots: readonly Slot[], count: number): Slot[] {
   if (count <= 0) return [];
   const ranked = slots.toSorted((a, b) =>
-    rank(a) - rank(b) || b.latencyMs - a.latencyMs || b.idleMs() - a.idleMs() ||
+    rank(a) - rank(b) || Number(hasCalls(a)) - Number(hasCalls(b)) || b.latencyMs - a.latencyMs ||
+    b.idleMs() - a.idleMs() ||
     (a.load?.inFlight ?? 0) - (b.load?.inFlight ?? 0) ||
     b.id.number - a.id.number
   );
   return ranked.slice(0, count);
+}
+
+function hasCalls({ load }: Slot): boolean {
+  return (load?.inFlight ?? 0) > 0;
 }
 
 function rank(slot: Slot): number {

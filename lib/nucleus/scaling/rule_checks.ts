@@ -27,7 +27,9 @@ export function assertRulesFit(rules: ScalingRules, subject: RuleSubject): void 
   if (metric !== undefined && !metrics.includes(metric)) {
     const why = Object.hasOwn(schema.methods, metric) ? "has another type" : `${schema.name} does not export`;
     const advice = didYouMean(metric, metrics) || " Write one like this: export function backlog(): number { ... }";
-    throw refused("metric", RULES.metric.expected, `${JSON.stringify(metric)}, which ${why}.${advice}`);
+    const earlier =
+      "\nIf the metric is left from an earlier deploy, a cell.toml without it removes it, also an empty one.";
+    throw refused("metric", RULES.metric.expected, `${JSON.stringify(metric)}, which ${why}.${advice}${earlier}`);
   }
   const error = memoryRefusal(rules, idleMemoryBytes);
   if (error !== undefined) throw error;

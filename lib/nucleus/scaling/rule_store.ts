@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { hasTarget, ruleFlaw, rulesAfter, type ScalingRules } from "../../autoscaler/rules/mod.ts";
+import { isScaling, ruleFlaw, rulesAfter, type ScalingRules } from "../../autoscaler/rules/mod.ts";
 import { errorCode } from "../../base/mod.ts";
 import type { StoredService } from "../../state/mod.ts";
 import { replaceFile } from "../../sys/mod.ts";
@@ -13,7 +13,7 @@ interface Entry {
   readonly fixedAfter?: number | undefined;
 }
 
-type Service = Pick<StoredService, "name" | "cpuTarget">;
+type Service = Pick<StoredService, "name" | "cpuTarget" | "replicas">;
 
 /**
  * `scaling.json` of the home. Released versions refuse a `state.db` with more tables, so only `cpu_target` stands there. A file
@@ -30,19 +30,24 @@ export class RuleStore {
     return { ...cpuTarget !== undefined && { cpuTarget }, ...this.#entries.get(name)?.rules };
   }
 
-  /** The number before `cell scale` fixed it; undefined while it is not fixed. */
-  fixedAfter(name: string): number | undefined {
-    return this.#entries.get(name)?.fixedAfter;
+  /**
+   * The number before `cell scale` fixed it; undefined while it is not fixed. A CPU target without an entry was stored by a
+   * version that did not scale by load: the number that it ran stays fixed.
+   */
+  fixedAfter({ name, cpuTarget, replicas }: Service): number | undefined {
+    const entry = this.#entries.get(name);
+    return entry === undefined && cpuTarget !== undefined ? Math.max(1, replicas) : entry?.fixedAfter;
   }
 
   /** "auto": the load decides. "fixed": it would, but for `cell scale`. "manual": there is neither a target nor a timetable. */
   modeOf(service: Service): "auto" | "fixed" | "manual" {
-    return modeOf(this.rulesOf(service), this.fixedAfter(service.name) !== undefined);
+    return modeOf(this.rulesOf(service), this.fixedAfter(service) !== undefined);
   }
 
   /** Durably, and says whether anything has changed. Throws RESOURCE_EXHAUSTED or FAILED_PRECONDITION. */
-  set(name: string, { cpuTarget: _, ...rules }: ScalingRules, fixedAfter: number | undefined): boolean {
-    const entry = Object.keys(rules).length === 0 && fixedAfter === undefined ? undefined : { rules, fixedAfter };
+  set(name: string, { cpuTarget, ...rules }: ScalingRules, fixedAfter: number | undefined): boolean {
+    const isEmpty = Object.keys(rules).length === 0 && cpuTarget === undefined && fixedAfter === undefined;
+    const entry = isEmpty ? undefined : { rules, fixedAfter };
     if (JSON.stringify(entry) === JSON.stringify(this.#entries.get(name))) return false;
     const entries = new Map(this.#entries);
     if (entry === undefined) entries.delete(name);
@@ -56,7 +61,7 @@ export class RuleStore {
 
 /** See `RuleStore.modeOf`. */
 export function modeOf(rules: ScalingRules, isFixed: boolean): "auto" | "fixed" | "manual" {
-  if (!hasTarget(rules) && Object.keys(rules.minReplicasAt ?? {}).length === 0) return "manual";
+  if (!isScaling(rules)) return "manual";
   return isFixed ? "fixed" : "auto";
 }
 

@@ -114,6 +114,11 @@ export class ScaledServices {
     this.host.apply(this.host.core.advise(service, { count, least: 0, latenciesMs: new Map() }, this.host.now()));
   }
 
+  /** Whether the cluster scales a service, so that its last instance here may end as one too many. */
+  isScaledByCluster(service: string): boolean {
+    return this.#autoscalers.has(service) && this.#scopeOf(service) !== this.#node;
+  }
+
   /** The memory of a fresh instance of a service's newest release, if one runs. */
   idleMemoryBytes(service: string): number | undefined {
     return this.#workers.get(service)?.idleMemoryBytes(this.host.catalog.get(service)?.releases.at(-1)?.number);
@@ -194,6 +199,7 @@ export class ScaledServices {
         { key: String(pid), group: `${release}${isStale ? " stale" : ""}`, upMs }
       )),
       ...place,
+      whyEnded: isBlocked || view.target >= view.ceiling ? "a node cannot run more instances" : undefined,
       ...this.#roomFor(service, view),
       ...isBlocked && { room: 0 },
       isChanging,
@@ -209,7 +215,7 @@ export class ScaledServices {
   /** A fixed number is measured, too: `cell scale --why` shows its load. */
   #policyOf(service: string, settings: ScalingSettings): Policy {
     const policy = policyAt(settings, new Date());
-    if (settings.mode === "fixed") return { ...policy, min: settings.replicas, max: settings.replicas };
+    if (settings.mode === "fixed") return { ...policy, isFixed: true, min: settings.replicas, max: settings.replicas };
     const { memory: _, ...targets } = policy.targets;
     return this.#memoryRefusal(service) === undefined ? policy : { ...policy, targets };
   }

@@ -1,4 +1,4 @@
-import type { ScalingReport } from "../../agent_api/mod.ts";
+import { type ScalingReport, STOPPED_NOTE } from "../../agent_api/mod.ts";
 import type { Explanation } from "../../autoscaler/mod.ts";
 import type { ScalingView } from "../core/mod.ts";
 import { baseMinimum, policyAt, type ScalingSettings } from "./policy_at.ts";
@@ -27,7 +27,7 @@ export function reportOf(
   const isDeciding = mode === "auto" && hasLooked;
   const state = mode === "manual" || hasLooked
     ? []
-    : [explanation === undefined ? "it is stopped" : "nothing is measured yet"];
+    : [explanation === undefined ? STOPPED_NOTE : "nothing is measured yet"];
   const ceiling = view.ceiling === Infinity
     ? []
     : [`only ${view.ceiling} can run on this node: each needs something that only one process can have`];
@@ -40,7 +40,7 @@ export function reportOf(
     baseMin: baseMinimum(settings),
     cooldownMs,
     rules,
-    wanted: isDeciding ? explanation.wanted : isKept ? replicas : view.target,
+    wanted: isDeciding ? Math.min(max, explanation.wanted) : isKept ? replicas : view.target,
     gauges: [...explanation?.gauges ?? []],
     shares: (explanation?.shares ?? []).map(({ node, share, serving, weight, room }) => (
       { node: nameOf(node), share, serving, weight: weight ?? null, room: room ?? null }

@@ -48,6 +48,16 @@ export class ScalingService implements ScalingApi {
     return Promise.resolve();
   }
 
+  mayFinish(instance: string, pid: number): Promise<boolean> {
+    const { service, number } = parseInstanceId(instance) ?? {};
+    const { supervisor } = this.local;
+    if (service === undefined || number === undefined) return Promise.resolve(false);
+    const isScaledAway = supervisor.scaled.isScaledByCluster(service);
+    const effects = supervisor.core.prolongDrain({ service, number }, pid, isScaledAway, supervisor.now());
+    if (effects !== "refused") supervisor.apply(effects);
+    return Promise.resolve(effects !== "refused");
+  }
+
   async #freeKept(what: string, service: string, change: ScalingChange): Promise<void> {
     const { fleet, editor, deploys } = this.cluster;
     const [release] = fleet.plan(service)?.releases ?? [];
@@ -71,7 +81,7 @@ export class ScalingService implements ScalingApi {
       const { rules: given, ...bounds } = change;
       const rules = rulesAfter(scaled.rules.rulesOf(stored), given);
       assertTarget(what, modeOf(rules, false));
-      const replicas = scaled.rules.fixedAfter(service) ?? stored.replicas;
+      const replicas = scaled.rules.fixedAfter(stored) ?? stored.replicas;
       const settings = settingsAfter({ ...stored, replicas }, { service, package: sha256, mode: "deploy", ...bounds });
       const idleMemoryBytes = given.memoryTargetBytes === undefined ? undefined : scaled.idleMemoryBytes(service);
       assertRulesFit(rules, {

@@ -1,0 +1,2 @@
+/** The note in the `ScalingReport` of a stopped service. */
+export const STOPPED_NOTE = "it is stopped";
