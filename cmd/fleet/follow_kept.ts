@@ -122,8 +122,9 @@ function assertComplete(kept: KeptService): void {
   const behind = holdersIn(kept, "skipped", "missing", "failed");
   const { name, release, problems } = kept;
   if (behind.length === 0 && (problems.length === 0 || kept.isStopped || kept.up >= kept.wanted)) return;
-  const nodes = nameList(behind.map(({ node }) => node));
-  const how = behind.some(({ state }) => state === "failed") ? `it fails on ${nodes}` : `it skipped ${nodes}`;
+  const failed = holdersIn(kept, "failed");
+  const nodes = nameList((failed.length > 0 ? failed : behind).map(({ node }) => node));
+  const how = failed.length > 0 ? `it fails on ${nodes}` : `it skipped ${nodes}`;
   const lines = behind.length === 0 ? problems : behind.map(holderText);
   throw new OutcomeError(
     [

@@ -67,6 +67,9 @@ export async function keepRelease(
   }
   if (action === "configured") say(`${service} has this code already: release ${answer.release} gets its new settings`);
   if (action === "unchanged") say(`${service} has this code and these settings already`);
+  if (options.keep === undefined && size.keep !== undefined && before !== null && before.keep !== size.keep) {
+    say(`${service}: keep goes from ${before.keep} to ${size.keep}, as cell.toml says`);
+  }
   const kept = await settleRelease(nucleus, answer, options, before);
   if (kept === undefined) return;
   say(`${style.bold(style.green(service))} is kept: release ${answer.release}, ${upText(kept)}`);
