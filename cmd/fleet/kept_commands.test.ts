@@ -87,8 +87,8 @@ test("the command line wins over [cell.cluster], and settings that neither gives
   cluster.write("shop/hello.ts", 'export function greet(): string { return "shop"; }');
   cluster.write("shop/cell.toml", '[cell.cluster]\nkeep = 2\nwhere = ["disk=hdd"]\nreplace_after = "never"\n');
   const deployed = await cluster.cell(["deploy", "shop/hello.ts", "--where", "Disk=SSD", "--where", "node!=bob"]);
-  expect(deployed).toMatchObject({ exit: 0, stderr: expect.stringContaining("hello is kept: release 7, 3 of 3 up") });
   expect(deployed.stderr).toContain("hello: keep goes from 3 to 2, as cell.toml says");
+  expect(deployed).toMatchObject({ exit: 0, stderr: expect.stringContaining("hello is kept: release 7, 3 of 3 up") });
   const request = cluster.askedOf("keep")[0]!.args[0];
   expect(request).toMatchObject({ keep: 2, where: ["disk=ssd", "node!=bob"], replaceAfterMs: null });
   expect(request).not.toHaveProperty("spread");

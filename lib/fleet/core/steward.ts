@@ -1,6 +1,6 @@
 import { MS, SECOND } from "../../base/mod.ts";
 import { Errand } from "./errand.ts";
-import { FailedStart } from "./failed_start.ts";
+import { LeasedFailure } from "./leased_failure.ts";
 import type { Ending, FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
 import { type Attempt, type Holding, NO_VERSION, NOTHING, type Release } from "./fleet_records.ts";
 import type { Sha256 } from "./placement.ts";
@@ -50,7 +50,7 @@ export class Steward {
   #upSinceMs = Infinity;
   #waitsSinceMs = Infinity;
   readonly #restarts = new RestartCount();
-  readonly #failedStart = new FailedStart();
+  readonly #leasedFailure = new LeasedFailure();
   #wantsLease: boolean | undefined;
   /** Whether the service has left its logs here without being removed. */
   #hasLeftLogs = false;
@@ -180,8 +180,8 @@ export class Steward {
       ? undefined
       : { state: "starting", reason: "" };
     const nowMs = this.options.steadyMs();
-    if (!order.isStopped) this.#failedStart.note(plan, errand.setback, nowMs);
-    const state = errand.setback ?? this.#failedStart.recall(plan, nowMs) ?? progress;
+    if (!order.isStopped) this.#leasedFailure.note(plan, errand.setback, nowMs);
+    const state = errand.setback ?? this.#leasedFailure.recall(plan, nowMs) ?? progress;
     const isHeard = isDone || state !== undefined;
     const told = { attempt: state && { ...state, release: release.id }, restarts: this.#restarts.done };
     return this.#holding(scene, { ...before, ...told, size: isHeard ? size.id : before.size });

@@ -9,7 +9,7 @@ const PAUSE_MS = 30 * SECOND;
  * Remembers that an `exactly-one` service has failed on this node after the node has given the lease up. Another try would
  * interrupt the instance on another node, so it waits for a new release, a new size, or the end of that instance.
  */
-export class FailedStart {
+export class LeasedFailure {
   #setback: Setback | undefined;
   #goal = "";
   #untilMs = 0;
