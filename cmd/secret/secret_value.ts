@@ -1,4 +1,5 @@
 import { CellError, decodeText, KIB } from "../../lib/base/mod.ts";
+import { prompt, say } from "../stderr.ts";
 import { UsageError } from "../usage_error.ts";
 
 /** A variable has 128 KiB at most; in UTF-16 its text takes twice as many bytes. */
@@ -46,10 +47,10 @@ async function readInput(): Promise<Uint8Array> {
   return Buffer.concat(chunks);
 }
 
-async function askUnseen(prompt: string): Promise<string> {
+async function askUnseen(question: string): Promise<string> {
   process.stdin.setRawMode(true);
   process.stdin.setEncoding("utf8");
-  process.stderr.write(prompt);
+  prompt(question);
   let typed: string[] = [];
   try {
     for await (const keys of process.stdin.iterator({ destroyOnReturn: false }) as AsyncIterable<string>) {
@@ -65,7 +66,7 @@ async function askUnseen(prompt: string): Promise<string> {
   } finally {
     process.stdin.setRawMode(false);
     process.stdin.pause();
-    process.stderr.write("\n");
+    say("");
   }
 }
 
