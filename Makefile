@@ -9,7 +9,7 @@ DENO := node_modules/.bin/deno
 OUT  ?= dist/cell
 PREFIX ?= /usr/local
 
-SOURCES := main.ts $(shell find cmd sdk lib -name '*.ts' -not -name '*.test.ts' 2>/dev/null)
+SOURCES := main.ts $(shell find cmd sdk lib \( -name '*.ts' -o -name '*schema.json' \) -not -name '*.test.ts' 2>/dev/null)
 # The runtimes of generated clients are embedded as text.
 SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)

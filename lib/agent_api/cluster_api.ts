@@ -248,7 +248,7 @@ export interface ClusterApi {
    * does it. A node that has left its cluster, and is no holder, founds a new one.
    */
   createToken(request: TokenRequest): Promise<IssuedToken>;
-  /** Those of this node, and of the holders that let it look. */
+  /** The tokens of this node, and of the holders that let it look. */
   tokens(): Promise<OpenToken[]>;
   /** Makes a token worthless. Throws NOT_FOUND. */
   revokeToken(id: string): Promise<void>;

@@ -20,7 +20,7 @@ import type { MembershipApi } from "./holders/mod.ts";
 import { issueCredentials } from "./issue_credentials.ts";
 import { LocalProcess } from "./local_process.ts";
 
-/** What the agent answers about the other machines; `HolderService` answers the rest. */
+/** The agent's methods about the other machines; `HolderService` answers the rest. */
 export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
   constructor(private readonly clusterOfNode: Cluster) {}
 
