@@ -35,9 +35,10 @@ test-arm64: build
 	@scripts/debian-packages.sh
 	@$(BUN) scripts/test.ts $(ARM64_TESTS)
 
-# Kept and scaled services on clusters of real agents; `.ci/run` runs it, too. TESTS names some files.
+# Clusters of real agents: joining, calls, kept and scaled services; `.ci/run` runs it, too. TESTS names some files.
 test-fleet: build
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/fleet/*.story.ts))
+	@scripts/debian-packages.sh
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/*.story.ts ./test/cluster/*.story.ts ./test/fleet/*.story.ts))
 
 # Dozens of processes or hundreds of clients at once; `.ci/run` runs it, too.
 test-crowds: build
