@@ -4,10 +4,10 @@
 set -eu
 command -v dpkg-query >/dev/null 2>&1 || exit 0
 
-# The arm64 binary runs under emulation; the completions run in the
+# The arm64 binary runs under emulation; workers run in bubblewrap; the completions run in the
 # shells they are for; machines on one LAN are network namespaces, and nftables makes a router of one.
 # Arguments replace this list.
-packages="${*:-qemu-user-static libc6-arm64-cross zsh fish python3-minimal iproute2 nftables}"
+packages="${*:-qemu-user-static libc6-arm64-cross zsh fish python3-minimal iproute2 nftables bubblewrap}"
 
 missing=""
 for package in $packages; do
