@@ -1,6 +1,6 @@
 import { CellError, toCellError } from "../base/mod.ts";
 import { assertServiceName } from "../home/mod.ts";
-import { parseSchema, type Schema } from "../schema/mod.ts";
+import { parseSchema, type Schema, type ServiceEvents } from "../schema/mod.ts";
 import type { MethodOrigin, RemoteImports } from "../schema/typescript/mod.ts";
 import { type ServiceRouting, usableServiceRouting } from "../service/mod.ts";
 import { PACKAGE_FILES_MAX } from "./package_limits.ts";
@@ -40,6 +40,8 @@ export interface PackageManifest {
   isPublic?: true;
   /** How it is called, and how it calls. */
   routing?: ServiceRouting;
+  /** The events that it handles and publishes; absent if there are none. */
+  events?: ServiceEvents;
   /** Whether it starts beside the release before, or after its end; without it the agent decides. */
   swap?: "beside" | "after";
   /** Of a package that holds files as they were, and no bundle. */

@@ -28,12 +28,14 @@
  * and the fingerprints are computed again.
  *
  * Rooms inside: `typescript/` reads files into schemas, `codec/` compiles them, `compatibility/` compares two of them,
- * `print/` writes them as TypeScript, `pattern/` keeps regular expressions from hanging a process.
+ * `print/` writes them as TypeScript, `pattern/` keeps regular expressions from hanging a process, `events/` describes
+ * the events of a service.
  */
 export { type Change, compareMethods, compareSchemas, type MethodWithTypes } from "./compatibility/mod.ts";
 export { type Codec, compileCheck, compileCodec, compileMethod, type MethodCodec, unknownCodec } from "./codec/mod.ts";
 export { type Alternative, type Decision, Row, rowOfPart, type Test } from "./decision.ts";
 export { READER_FORMS, schemaForEarlier } from "./earlier_readers.ts";
+export * from "./events/mod.ts";
 export { canonicalMethod, finishSchema, type SchemaDraft } from "./fingerprint.ts";
 export { parseMethod, parseSchema } from "./parse.ts";
 export {

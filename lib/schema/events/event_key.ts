@@ -1,0 +1,21 @@
+import type { Handling } from "./handling.ts";
+
+/** The options that decide about an event's key. */
+type Sharding = Pick<Handling, "shardBy" | "only" | "ranges">;
+
+/** Whether a handler gets this event: false if `only` leaves it out. */
+export function isForHandler({ shardBy, only }: Sharding, event: unknown): boolean {
+  return shardBy === undefined || only === undefined || only.includes(String(fieldOf(event, shardBy)));
+}
+
+/** The key of an event for one handler; undefined without `shardBy`. The number 5 and the bigint 5 are one key. */
+export function eventKey({ shardBy, ranges }: Sharding, event: unknown): string | undefined {
+  if (shardBy === undefined) return undefined;
+  const value = fieldOf(event, shardBy);
+  if (ranges === undefined) return String(value);
+  return `range ${ranges.filter((bound) => (value as number | bigint) >= bound).length}`;
+}
+
+function fieldOf(event: unknown, path: string): unknown {
+  return path.split(".").reduce((value, name) => (value as Record<string, unknown> | undefined)?.[name], event);
+}

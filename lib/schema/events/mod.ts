@@ -1,0 +1,17 @@
+/**
+ * The events that a service handles and publishes, as data.
+ *
+ * The agent routes an event before any instance of its handler runs, and refuses a deploy before any code of it has run. So
+ * the options are read from the source (`typescript/`) and stand in the package's manifest. They are no part of a
+ * fingerprint: a handler is an ordinary method to its callers.
+ */
+export { eventKey, isForHandler } from "./event_key.ts";
+export {
+  type EventHandler,
+  type EventType,
+  type Handling,
+  type Level,
+  LEVELS,
+  RETRIES,
+  type ServiceEvents,
+} from "./handling.ts";
