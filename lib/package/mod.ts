@@ -36,6 +36,7 @@ export { readArchive, storeArchive } from "./archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
 export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./cluster_config.ts";
+export { DEPENDENCIES_MAX, type DependencyConfig } from "./dependency_config.ts";
 export { checkEnvironment, parseEnvironment } from "./environment.ts";
 export { MANIFEST_FILE, type PackageManifest } from "./manifest.ts";
 export { assertRunsHere } from "./native_platform.ts";
@@ -47,6 +48,14 @@ export {
   packageSchema,
   verifiedPackage,
 } from "./open_package.ts";
+export {
+  heldSourceFile,
+  holdPackage,
+  holdSource,
+  isOffered,
+  offeredPackages,
+  trimOffered,
+} from "./offered_packages.ts";
 export { storedState } from "./package_draft.ts";
 export { prunePackages } from "./prune_packages.ts";
 export { CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./service_config.ts";

@@ -4,6 +4,7 @@ import type { ScalingRules } from "../autoscaler/rules/mod.ts";
 import { CellError, decodeText, didYouMean } from "../base/mod.ts";
 import type { ServiceRouting } from "../service/mod.ts";
 import { CLUSTER_KEYS, type ClusterConfig, readCluster } from "./cluster_config.ts";
+import { type DependencyConfig, dependencyKeys, readDependencies, refuseShadowed } from "./dependency_config.ts";
 import { checkEnvironment } from "./environment.ts";
 import { ConfigReader } from "./config_reader.ts";
 import { CONFIG_BYTES_MAX } from "./package_limits.ts";
@@ -41,13 +42,15 @@ export interface ServiceConfig {
   allow?: string[];
   /** `[cell] public`: other clusters can find it. */
   isPublic?: true;
+  /** The tables with an `authority` below `[cell]`, and `[cell.dependencies]`, by the name that the code imports. */
+  dependencies?: Record<string, DependencyConfig>;
   /** `[cell.routing]` */
   routing?: ServiceRouting;
   /** `[cell.cluster]` */
   cluster?: ClusterConfig;
 }
 
-const TABLES = ["biology", "env", "access", "routing", "cluster"];
+const TABLES = ["dependencies", "biology", "env", "access", "routing", "cluster"];
 const CELL_KEYS = ["name", "entry", "swap", "public", "external", "files", ...TABLES];
 const BIOLOGY_KEYS = ["min_replicas", "max_replicas", "idle_after", ...SCALING_KEYS];
 const ACCESS_KEYS = ["allow"];
@@ -81,9 +84,11 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
   reader.refuseUnknown(
     "cell",
     cell,
-    CELL_KEYS,
+    [...CELL_KEYS, ...dependencyKeys(cell, CELL_KEYS)],
     placeOf,
   );
+  refuseShadowed(reader, cell, CELL_KEYS);
+  const dependencies = readDependencies(reader, cell, CELL_KEYS);
   const biology = reader.table("cell.biology", cell["biology"]);
   reader.refuseUnknown(
     "cell.biology",
@@ -130,6 +135,7 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
     ...(Object.keys(scaling).length > 0 && { scaling }),
     ...(idleMs === undefined ? {} : { idleMs }),
     ...(env === undefined ? {} : { env }),
+    ...(Object.keys(dependencies).length > 0 && { dependencies }),
     ...(allow === undefined ? {} : { allow }),
     ...(reader.isPublic(cell["public"]) && { isPublic: true }),
     ...(cell["routing"] === undefined ? {} : { routing: readRouting(reader, cell["routing"]) }),

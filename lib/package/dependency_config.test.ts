@@ -1,0 +1,46 @@
+import { expect, test } from "bun:test";
+import { parseServiceConfig } from "./service_config.ts";
+
+const KEY = `ed25519:${"7a".repeat(32)}`;
+const read = (text: string) => parseServiceConfig("cell.toml", text).dependencies;
+
+test("a table with an authority is a dependency, below [cell] and in [cell.dependencies]", () => {
+  expect(read(`[cell]
+exchange = { authority = "${KEY}", mirrors = ["github.com/acme/exchange"] }
+[cell.ledger]
+authority = "${KEY.toUpperCase()}"
+mirrors = "/srv/mirror.git"
+[cell.dependencies]
+files = { authority = "${KEY.slice(8)}", service = "storage" }`)).toEqual({
+    exchange: { authority: KEY, mirrors: ["github.com/acme/exchange"], service: "exchange" },
+    ledger: { authority: KEY, mirrors: ["/srv/mirror.git"], service: "ledger" },
+    files: { authority: KEY, mirrors: [], service: "storage" },
+  });
+});
+
+test("a variable named authority is no dependency", () => {
+  expect(parseServiceConfig("cell.toml", '[cell.env]\nauthority = "x"')).toEqual({ env: { authority: "x" } });
+});
+
+test.each([
+  [`a = { authority = "alice" }`, `cell.toml:2: [cell] a: authority: expected the author's key`],
+  [`a = { mirrors = ["x"] }`, "found nothing"],
+  [`a = { authority = "${KEY}", mirror = "x" }`, "there is no key mirror. Did you mean"],
+  [`a = { authority = "${KEY}", version = "1" }`, "cell.lock holds the release"],
+  [`a = { authority = "${KEY}", mirrors = [1] }`, "mirrors: expected a list"],
+  [`"../a" = { authority = "${KEY}" }`, "is not a valid name"],
+  [`nucleus = { authority = "${KEY}" }`, "the node agent has this name"],
+  [`files = { authority = "${KEY}" }`, "Write this dependency below [cell.dependencies]"],
+  [`a = { authority = "${KEY}" }\ndependencies.a = { authority = "${KEY}" }`, "Remove one of them"],
+  [`dependencies.a = "1.0"`, "expected a table such as"],
+  [`a = { b = 1 }`, "there is no such key"],
+])("%s is refused", (line, message) => {
+  expect(() => read(`[cell]\n${line}`)).toThrow(message);
+});
+
+test("more than 256 dependencies are refused with the limit", () => {
+  const listing = (count: number) =>
+    `[cell]\n${Array.from({ length: count }, (_, at) => `s${at} = { authority = "${KEY}" }`).join("\n")}`;
+  expect(Object.keys(read(listing(256))!)).toHaveLength(256);
+  expect(() => read(listing(257))).toThrow("expected at most 256 dependencies, found 257");
+});
