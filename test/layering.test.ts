@@ -13,7 +13,7 @@ const LAYERS = [
   ["lib/wire", "lib/schema"],
   ["lib/net", "lib/codegen"],
   ["lib/home"],
-  ["lib/shm", "lib/gossip", "lib/agent_api", "lib/raft", "lib/kv"],
+  ["lib/shm", "lib/capsid", "lib/gossip", "lib/agent_api", "lib/raft", "lib/kv"],
   ["lib/rpc"],
   ["lib/routing", "lib/tracing"],
   ["lib/service"],

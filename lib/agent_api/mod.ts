@@ -23,6 +23,7 @@ export type * from "./holder_api.ts";
 export { findMember, isIdOf, shortNodeId } from "./find_member.ts";
 export { CANARY_VARIABLE } from "./canary_variable.ts";
 export { HELD_VARIABLE } from "./held_variable.ts";
+export { INSTALLED_VARIABLE } from "./installed_variable.ts";
 export { IDLE_MS_MIN } from "./idle_time.ts";
 export { FENCE_VARIABLE, KEPT_VARIABLE, LEASED_VARIABLE, SEALED_VARIABLE } from "./kept_variables.ts";
 export { METHODS, type NucleusApi } from "./methods.ts";

@@ -1,0 +1,43 @@
+import type { NetworkChoice, ResourceLimits } from "./capsid_settings.ts";
+
+/** The mechanism that confines an instance. */
+export type SandboxLevel = "bubblewrap" | "landlock" | "none";
+
+/** The files that an instance sees: the whole machine without the cell home, or only the listed paths. */
+export type SandboxView = "machine" | "own";
+
+/** The sandbox of one instance. It is plain data: the agent stores it as JSON for its successor. */
+export interface SandboxPlan {
+  /** SERVICE@NUMBER */
+  readonly instance: string;
+  readonly level: SandboxLevel;
+  readonly view: SandboxView;
+  /** Folders that are closed in both views, apart from the paths of `read` and `write` inside of them. */
+  readonly hidden: readonly string[];
+  /** Files and folders to read and execute. In the view "own" the system's are among them, but not /proc, /dev and /tmp. */
+  readonly read: readonly string[];
+  /** Files and folders to read, execute and change. */
+  readonly write: readonly string[];
+  /** The one folder in `run/` that the instance may write, for its sockets. It is in `write`, too. */
+  readonly ownFolder: string;
+  readonly network: NetworkChoice;
+  readonly limits: ResourceLimits;
+  /** A limit that the machine cannot keep is an error, not a warning. */
+  readonly isRequired: boolean;
+}
+
+/** A program to start. */
+export interface Launch {
+  readonly command: readonly string[];
+  readonly env: { readonly [name: string]: string };
+  /** Open files that the program gets as descriptors 3, 4 and so on. The caller closes them after the start. */
+  readonly files: readonly number[];
+}
+
+/** One way to confine a worker. */
+export interface Confiner {
+  /** Why it does not work on this machine; undefined if it does. The answer is found once. */
+  problem(): string | undefined;
+  /** The launch that runs `worker` under `plan`. The variables of `worker` must not reach a process outside of the sandbox. */
+  wrap(plan: SandboxPlan, worker: Launch): Launch;
+}
