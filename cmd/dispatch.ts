@@ -8,6 +8,7 @@ import { printLines } from "./stdout.ts";
 const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {
   __bridge: () => import("./hidden/bridge.ts"),
   __complete: () => import("./hidden/complete.ts"),
+  __confine: () => import("./hidden/confine.ts"),
   __schema: () => import("./hidden/cache_schema.ts"),
   __serve: () => import("./hidden/serve_watched.ts"),
   __trial: () => import("./hidden/trial.ts"),

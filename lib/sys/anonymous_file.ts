@@ -12,11 +12,12 @@ const OWNER_READS_AND_WRITES = 0o600;
  * A file with this text and without a name, as a descriptor: code that takes nothing but a path can read it at
  * `/dev/fd/N`, and no other user can put another text there.
  */
-export function anonymousFile(text: string): number {
+export function anonymousFile(text: string | Uint8Array): number {
   const fd = currentPlatform().memory.kinds.includes("memfd") ? newMemfd(LABEL) : unlinkedFile();
   try {
     // At a position, so that reading begins at the start also where /dev/fd shares it.
-    writeSync(fd, text, 0);
+    const bytes = Buffer.from(text);
+    writeSync(fd, bytes, 0, bytes.length, 0);
     return fd;
   } catch (error) {
     closeSync(fd);

@@ -6,6 +6,7 @@
  * - Where a process comes from, and how a child ended that the runtime did not start.
  * - Putting another program in the place of this one.
  * - Killing this process at a certain time, whatever it does then.
+ * - Confining this process: Landlock, seccomp, capabilities.
  * - Giving two processes the same memory.
  * - Not hearing of datagrams that did not arrive, nor of some that did.
  * - Losing a datagram that the kernel refuses to send.
@@ -36,8 +37,8 @@
  *
  * **libc** is reached through bun:ffi. The first call that needs it opens it, so a command that asks the kernel nothing
  * pays neither the start-up time (0.5 ms) nor the memory (200 KB). Differences between platforms stand in one table,
- * `platform.ts`; no struct layout and no constant appears anywhere else, except in the two files for io_uring, which
- * only Linux has.
+ * `platform.ts`; no struct layout and no constant appears anywhere else, except in the files for io_uring and for
+ * confinement, which only Linux has.
  */
 export { anonymousFile } from "./anonymous_file.ts";
 export { closeToOthers } from "./close_to_others.ts";
@@ -77,3 +78,12 @@ export { isReadOnly, unlessReadOnly } from "./read_only.ts";
 export { effectiveUserId } from "./user.ts";
 export { createFile, replaceFile } from "./whole_file.ts";
 export { privateMemoryBytes, privateMemoryBytesOf } from "./private_memory.ts";
+export {
+  landlockAbi,
+  type LandlockAccess,
+  type LandlockRules,
+  restrictByLandlock,
+  restrictSignals,
+} from "./landlock.ts";
+export { type Capability, dropPrivileges } from "./privileges.ts";
+export { restrictBySeccomp, seccompFilter } from "./seccomp.ts";

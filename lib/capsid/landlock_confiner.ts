@@ -1,0 +1,85 @@
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { anonymousFile, type Capability, landlockAbi } from "../sys/mod.ts";
+import { landlockGrants, type PathRule, withoutLinks } from "./landlock_grants.ts";
+import { type LaunchOrder, SIGNALS_ONLY } from "./landlock_launcher.ts";
+import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
+
+const SIGNALS_ABI = 6;
+
+/** The protections that later versions of Landlock have added. */
+const ADDITIONS = [
+  { abi: 3, linux: "6.2", protects: "truncating files" },
+  { abi: 4, linux: "6.7", protects: "TCP ports" },
+  { abi: SIGNALS_ABI, linux: "6.12", protects: "signals and abstract sockets" },
+] as const;
+
+/** Bubblewrap makes these anew for the view "own". Landlock itself closes the private parts of other processes in /proc. */
+const OWN_VIEW: readonly PathRule[] = [
+  ["/proc", "read"],
+  ["/sys/devices/system/cpu", "read"],
+  ["/sys/fs/cgroup", "read"],
+  ...["null", "zero", "full", "random", "urandom"].map((name): PathRule => [`/dev/${name}`, "write"]),
+];
+/** Control groups belong to the agent's user, so a worker could otherwise change the limits of the others. */
+const MACHINE_VIEW: readonly PathRule[] = [["/", "write"], ["/sys/fs/cgroup", "read"]];
+
+/** A service of root that sees the machine keeps its low ports and the files of other users. None of these opens a process. */
+const ROOT_KEEPS: readonly Capability[] = [
+  "chown",
+  "dac_override",
+  "fowner",
+  "fsetid",
+  "kill",
+  "setgid",
+  "setuid",
+  "net_bind_service",
+  "net_raw",
+];
+
+/** Confines a worker by Landlock and seccomp. `launcher` is the command that calls `launchConfined`. */
+export function landlockConfiner(launcher: readonly string[]): Confiner {
+  return {
+    problem: () => landlockAbi() > 0 ? undefined : "this kernel has no Landlock (Linux 5.13), or has it switched off",
+    wrap: (plan, worker) => wrap(launcher, plan, worker),
+  };
+}
+
+/** `command` behind a launcher that keeps it from signalling other processes; unchanged before Landlock ABI 6. */
+export function withSignalsScoped(launcher: readonly string[], command: readonly string[]): readonly string[] {
+  return landlockAbi() >= SIGNALS_ABI ? [...launcher, SIGNALS_ONLY, ...command] : command;
+}
+
+/** The things that Landlock of this version leaves open, each with the Linux that closes it. */
+export function landlockGaps(abi: number = landlockAbi()): string[] {
+  return ADDITIONS.filter((addition) => abi < addition.abi).map(({ protects, linux }) =>
+    `${protects} (Linux ${linux})`
+  );
+}
+
+/** The variables travel in a file: `LD_PRELOAD` or `BUN_OPTIONS` would run code in the launcher before it is confined. */
+function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): Launch {
+  const seesMachine = plan.view === "machine";
+  const order: LaunchOrder = {
+    grants: landlockGrants([
+      ...seesMachine ? MACHINE_VIEW : OWN_VIEW,
+      ...plan.hidden.map((path): PathRule => [path, "none"]),
+      ...plan.read.map((path): PathRule => [path, "read"]),
+      ...plan.write.map((path): PathRule => [path, "write"]),
+    ]),
+    allowsTcp: plan.network === "all",
+    capabilities: seesMachine ? ROOT_KEEPS : [],
+    env: { ...worker.env, ...temporaryFolder(plan, worker) },
+  };
+  const files = [...worker.files, anonymousFile(JSON.stringify(order))];
+  return { command: [...launcher, String(2 + files.length), ...worker.command], env: {}, files };
+}
+
+/** Landlock cannot give a worker a /tmp of its own, and takes no new files in one that is split. */
+function temporaryFolder({ view, hidden, ownFolder }: SandboxPlan, { env }: Launch): { TMPDIR?: string } {
+  const shared = `${withoutLinks(env["TMPDIR"] ?? "/tmp")}/`;
+  if (view === "machine" && !hidden.some((path) => withoutLinks(path).startsWith(shared))) return {};
+  const TMPDIR = join(ownFolder, "tmp");
+  mkdirSync(TMPDIR, { recursive: true, mode: 0o700 });
+  return { TMPDIR };
+}
