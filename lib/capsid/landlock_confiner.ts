@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { anonymousFile, type Capability, landlockAbi } from "../sys/mod.ts";
+import { anonymousFile, type Capability, LANDLOCK_ALL_THREADS_ABI, landlockAbi } from "../sys/mod.ts";
 import { landlockGrants, type PathRule, withoutLinks } from "./landlock_grants.ts";
 import { type LaunchOrder, SIGNALS_ONLY } from "./landlock_launcher.ts";
 import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
@@ -45,9 +45,13 @@ export function landlockConfiner(launcher: readonly string[]): Confiner {
   };
 }
 
-/** `command` behind a launcher that keeps it from signalling other processes; unchanged before Landlock ABI 6. */
+/**
+ * `command` behind a launcher that keeps it from signalling other processes. It is unchanged where Landlock cannot do that, and
+ * where the worker does it by `scopeOwnSignals`.
+ */
 export function withSignalsScoped(launcher: readonly string[], command: readonly string[]): readonly string[] {
-  return landlockAbi() >= SIGNALS_ABI ? [...launcher, SIGNALS_ONLY, ...command] : command;
+  const abi = landlockAbi();
+  return abi >= SIGNALS_ABI && abi < LANDLOCK_ALL_THREADS_ABI ? [...launcher, SIGNALS_ONLY, ...command] : command;
 }
 
 /** The things that Landlock of this version leaves open, each with the Linux that closes it. */

@@ -28,6 +28,7 @@ const BIND_AND_CONNECT_TCP = 1 | 2;
 const SCOPE_ABSTRACT_SOCKETS = 1;
 const SCOPE_SIGNALS = 2;
 const CREATE_RULESET_VERSION = 1;
+const RESTRICT_ALL_THREADS = 1 << 3;
 const RULE_PATH_BENEATH = 1;
 const O_PATH = 0o10000000;
 
@@ -39,6 +40,9 @@ const RIGHTS: { readonly [access in LandlockAccess]: number } = {
   write: ~MAKE_DEVICES,
 };
 const UNREACHABLE: ReadonlySet<string | undefined> = new Set(["ENOENT", "ENOTDIR", "EACCES", "ELOOP", "ENOTCONN"]);
+
+/** From this version on (Linux 7.0) a restriction holds for all threads of the process, not only for the calling one. */
+export const LANDLOCK_ALL_THREADS_ABI = 8;
 
 /** The version of Landlock in this kernel; 0 if it is not built in, not enabled, or refused by a container. */
 export function landlockAbi(): number {
@@ -68,13 +72,19 @@ export function restrictSignals(): void {
   restrict(0, 0, SCOPE_SIGNALS, []);
 }
 
+/** Does `restrictSignals` if the kernel applies it to all threads, which saves the start of a launcher. Else it does nothing. */
+export function scopeOwnSignals(): void {
+  if (landlockAbi() >= LANDLOCK_ALL_THREADS_ABI) restrictSignals();
+}
+
 function restrict(handled: number, network: number, scopes: number, grants: LandlockRules["grants"]): void {
   // struct landlock_ruleset_attr { u64 handled_access_fs, handled_access_net, scoped; }; an older kernel accepts trailing zeros.
   const attributes = BigUint64Array.from([handled, network, scopes], BigInt);
   const ruleset = systemCall("making Landlock rules", "landlock_create_ruleset", attributes, attributes.byteLength);
   try {
     for (const { path, access } of grants) addRule(ruleset, path, RIGHTS[access] & handled);
-    systemCall("applying Landlock rules", "landlock_restrict_self", ruleset);
+    const flags = landlockAbi() >= LANDLOCK_ALL_THREADS_ABI ? RESTRICT_ALL_THREADS : 0;
+    systemCall("applying Landlock rules", "landlock_restrict_self", ruleset, flags);
   } finally {
     closeSync(ruleset);
   }

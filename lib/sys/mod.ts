@@ -79,11 +79,13 @@ export { effectiveUserId } from "./user.ts";
 export { createFile, replaceFile } from "./whole_file.ts";
 export { privateMemoryBytes, privateMemoryBytesOf } from "./private_memory.ts";
 export {
+  LANDLOCK_ALL_THREADS_ABI,
   landlockAbi,
   type LandlockAccess,
   type LandlockRules,
   restrictByLandlock,
   restrictSignals,
+  scopeOwnSignals,
 } from "./landlock.ts";
 export { type Capability, dropPrivileges } from "./privileges.ts";
 export { restrictBySeccomp, seccompFilter } from "./seccomp.ts";
