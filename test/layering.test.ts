@@ -11,7 +11,7 @@ const LAYERS = [
   ["lib/sys", "lib/sim", "lib/roots", "lib/vivaldi", "lib/node_bundle", "lib/autoscaler"],
   ["lib/trust"],
   ["lib/wire", "lib/schema"],
-  ["lib/net", "lib/codegen"],
+  ["lib/net", "lib/codegen", "lib/git"],
   ["lib/home"],
   ["lib/shm", "lib/capsid", "lib/gossip", "lib/agent_api", "lib/raft", "lib/kv"],
   ["lib/rpc"],

@@ -1,0 +1,31 @@
+import type { GitTransport } from "./git_transport.ts";
+
+/** Files by their path in a commit. */
+export type GitFiles = ReadonlyMap<string, Uint8Array>;
+
+/** A part of a commit: files and whole folders by their path. The empty path is all of it. */
+export type Selection = readonly string[];
+
+/** One piece of work for a thread. `gitdir` names a repository that is read in place. */
+export type GitJob =
+  & { readonly ref: string; readonly gitdir?: string | undefined }
+  & (
+    | { readonly kind: "read"; readonly selection: Selection }
+    | { readonly kind: "change"; readonly path: string }
+    | { readonly kind: "snapshot"; readonly files: GitFiles; readonly message: string }
+  );
+
+/** The answers that a job gets from the thread that started it. */
+export interface JobHost extends GitTransport {
+  /** The next content of a file; undefined to leave it. */
+  change(found: Uint8Array | undefined): Promise<{ content: Uint8Array; message: string } | undefined>;
+}
+
+/** The result of each kind of job. */
+export interface JobResults {
+  /** Undefined when there is no such ref. */
+  read: GitFiles | undefined;
+  /** "lost" when another push came between the fetch and the push. */
+  change: "pushed" | "unchanged" | "lost";
+  snapshot: "pushed" | "unchanged" | "lost";
+}

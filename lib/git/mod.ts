@@ -1,0 +1,24 @@
+/**
+ * Files in a git repository elsewhere: read one commit, change one file of a branch, push a folder as a commit.
+ *
+ * **The problem.** A node has no `git`, and a repository is a stranger's. So isomorphic-git speaks the protocol
+ * (`git_jobs.ts`), and every size and every wait has a limit (`git_limits.ts`).
+ *
+ * **Transports.** isomorphic-git knows HTTP only. It gets a client of that shape (`ref_client.ts`), which leads to a
+ * `GitTransport`: HTTP (`http_transport.ts`), or a program on pipes (`pipe_transport.ts`). That program is `ssh`, or
+ * `git receive-pack` for a push to a path, so that hooks and locks work and a killed push leaves nothing. A path is read
+ * in place.
+ *
+ * **Threads.** Unpacking stalls the event loop for a quarter of a second, so each job runs in a Worker of its own
+ * (`git_thread.ts`). Transports stay in the caller's thread: ending the Worker then leaves no process behind.
+ *
+ * **No clone on disk.** A job fetches one commit with depth 1 into memory (`memory_disk.ts`). Any number of processes
+ * can work at once, and a crash leaves nothing to repair.
+ *
+ * **Turned down:** decision 0095.
+ */
+export { type GitAddress, parseGitAddress } from "./git_address.ts";
+export { GIT_FILES_BYTES_MAX } from "./git_limits.ts";
+export { isGitPath } from "./git_trees.ts";
+export { type Change, GitRepository, type RepositoryOptions } from "./git_repository.ts";
+export type { GitFiles, Selection } from "./git_job.ts";
