@@ -421,6 +421,14 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("./route.ts"),
   },
   {
+    name: "registry",
+    group: "Development",
+    usage: "registry ACTION",
+    summary: "publish, find and install signed services",
+    operands: ["action"],
+    load: () => import("./registry/registry.ts"),
+  },
+  {
     name: "completions",
     group: "Development",
     usage: "completions bash|zsh|fish",

@@ -21,7 +21,7 @@ const LAYERS = [
   ["lib/backup", "lib/cluster", "lib/worker", "lib/project", "lib/json", "lib/load", "lib/machine", "lib/watch"],
   ["lib/consensus", "lib/store_client", "lib/dht", "lib/nearness", "lib/cargo", "lib/gateway", "lib/scaling_role"],
   ["lib/lease"],
-  ["lib/fleet"],
+  ["lib/fleet", "lib/registry"],
   ["lib/nucleus"],
   ["sdk"],
   ["cmd"],

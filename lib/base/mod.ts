@@ -31,6 +31,7 @@ export { type Bounds, optionError, validOptions } from "./valid_options.ts";
 export { seededRandom } from "./seeded_random.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";
 export { shareOf } from "./share.ts";
+export { sizeBytes } from "./size_bytes.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
 export { TokenBucket } from "./token_bucket.ts";
 export { KIB, MIB, MINUTE, MS, SECOND } from "./units.ts";

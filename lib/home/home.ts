@@ -49,6 +49,11 @@ export function keysDirectory(): string {
   return innerDirectory("keys");
 }
 
+/** `registry/` of the home: trusted authors and their histories. Created and checked like `runDirectory`. */
+export function registryDirectory(): string {
+  return innerDirectory("registry");
+}
+
 /** `data/` of the home, and in it the folder that a service's instances run in. Created and checked like `runDirectory`. */
 export function dataDirectory(service?: string): string {
   const data = innerDirectory("data");

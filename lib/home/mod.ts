@@ -45,6 +45,7 @@ export {
   logsDirectory,
   packagesDirectory,
   recordsFile,
+  registryDirectory,
   runDirectory,
   scalingFile,
   sealedFolder,
@@ -78,6 +79,7 @@ export { parseToml } from "./parse_toml.ts";
 export { type NodeSettings, readNodeFile } from "./node_file.ts";
 export { type Permit, PermitFile } from "./permit_file.ts";
 export { markProcess } from "./process_mark.ts";
+export { REGISTRY_DEFAULTS, type RegistrySettings } from "./registry_table.ts";
 export { systemHomes } from "./system_homes.ts";
 export { TomlFile, type TomlTable } from "./toml_file.ts";
 export { UnlockedHolders } from "./unlocked_holders.ts";

@@ -4,6 +4,7 @@ import { type GatewaySettings, readGateway } from "./gateway_table.ts";
 import { NETWORK_DEFAULTS, type NetworkSettings, readNetwork } from "./network_settings.ts";
 import { type NodeOffer, readOffer } from "./node_offer.ts";
 import { NodeTable } from "./node_table.ts";
+import { readRegistry, type RegistrySettings } from "./registry_table.ts";
 import { TomlFile } from "./toml_file.ts";
 
 /** The settings in `node.toml`. */
@@ -21,6 +22,8 @@ export interface NodeSettings extends NodeOffer {
   readonly network: NetworkSettings;
   /** Present if the agent shall keep a gateway running. */
   readonly gateway?: GatewaySettings | undefined;
+  /** Present if the file has the table. */
+  readonly registry?: RegistrySettings | undefined;
 }
 
 /** The values of a new `node.toml`. */
@@ -130,7 +133,7 @@ export function parseNodeFile(path: string, text: string): NodeSettings {
   } catch (error) {
     throw new CellError("FAILED_PRECONDITION", `reading ${(error as Error).message}`, { cause: error });
   }
-  document.refuseOthers("table", ["node", "network", "gateway"]);
+  document.refuseOthers("table", ["node", "network", "gateway", "registry"]);
   const node = document.table("node");
   if (node === undefined) {
     throw document.unusable('expected a table [node]. Begin the file with the two lines [node] and id = "NAME".');
@@ -146,6 +149,7 @@ export function parseNodeFile(path: string, text: string): NodeSettings {
     ...readOffer(node),
     network: readNetwork(document.table("network")),
     gateway: readGateway(document.table("gateway")),
+    registry: readRegistry(document.table("registry")),
   };
 }
 

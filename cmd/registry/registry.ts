@@ -1,0 +1,17 @@
+import { type AnyCommand, createCommand } from "../command.ts";
+import { trustCommand } from "./trust.ts";
+
+/** `cell registry` */
+export function command(): AnyCommand {
+  return createCommand("registry", {
+    description: "Publish services as signed packages, and install those of authors whom you trust. Packages are " +
+      "kept in git, and come from whoever has them.",
+    examples: [
+      ["cell registry publish ./exchange --mirror github.com/acme/exchange", "sign a release, and push it"],
+      ["cell registry trust alice ed25519:7a8f... --mirror github.com/acme/exchange", "on another machine"],
+      ["cell registry install exchange", "it sleeps until it is called"],
+    ],
+  })
+    .helpCommand(false)
+    .addCommand(trustCommand());
+}

@@ -1,0 +1,105 @@
+import { CellError, jsonText } from "../../base/mod.ts";
+import { assertFollows, type History, historyUpTo, keysInForce, readHistory } from "./author_history.ts";
+import { lastKeysMs } from "./compare_histories.ts";
+import { HistoryError } from "./history_error.ts";
+import { type HistoryLine, lineText, parseLine, type Quorum, quorumOf, signersOf } from "./history_line.ts";
+import { type SigningKey, signJson } from "./record_signature.ts";
+import { type KeysBody, type RecordBody, recordText, shortKey } from "./registry_record.ts";
+
+/** A line has fewer signatures than its author demands. Other signers complete `proposal` with `appendProposal`. */
+export class SignaturesMissing extends CellError {
+  constructor(readonly proposal: HistoryLine, readonly threshold: number) {
+    super(
+      "FAILED_PRECONDITION",
+      `${recordText(proposal.record)} has ${proposal.signatures.length} of the ${threshold} signatures that it needs`,
+    );
+  }
+}
+
+/**
+ * The history with one more line, signed with as many of `keys` as it needs. Without a history, `body` is the first `keys`.
+ * Throws `SignaturesMissing`; PERMISSION_DENIED if none of the keys may sign; INVALID_ARGUMENT for a record that verifiers would
+ * refuse, naming the limit.
+ */
+export function appendRecord(
+  history: History | undefined,
+  body: RecordBody,
+  keys: readonly SigningKey[],
+  nowMs: number,
+): History {
+  // Two branches are compared by the times of their keys, so those rise even when a clock falls back.
+  const timeMs = body.kind === "keys" && history ? Math.max(nowMs, lastKeysMs(history, 0) + 1) : nowMs;
+  const json = jsonText({
+    number: (history?.lines.length ?? 0) + 1,
+    previous: history?.lines.at(-1)?.hash ?? null,
+    time: new Date(timeMs).toISOString(),
+    ...body,
+  });
+  return refusing(body, () => complete(history, parseLine(Buffer.from(json)), keys));
+}
+
+/** Adds the signatures of `keys` to a line that others began. Throws as `appendRecord`; ABORTED if the history has moved on. */
+export function appendProposal(history: History, proposal: HistoryLine, keys: readonly SigningKey[]): History {
+  const { record } = proposal;
+  if (record.previous !== history.lines.at(-1)!.hash) {
+    throw new CellError(
+      "ABORTED",
+      `signing ${
+        recordText(record)
+      }: it was made as line ${record.number}, and does not follow the history's last line, ` +
+        `${history.lines.length}. Its first signer has to make it again.`,
+    );
+  }
+  return refusing(record, () => complete(history, proposal, keys));
+}
+
+/** The first `count` lines, then new keys. The result overrules `history` everywhere. Throws as `appendRecord`. */
+export function branchHistory(
+  history: History,
+  count: number,
+  body: KeysBody,
+  keys: readonly SigningKey[],
+  nowMs: number,
+): History {
+  return appendRecord(historyUpTo(history, count), body, keys, Math.max(nowMs, lastKeysMs(history, 0) + 1));
+}
+
+function complete(history: History | undefined, line: HistoryLine, keys: readonly SigningKey[]): History {
+  const quorum = quorumOf(line.record, history && keysInForce(history));
+  const authority = history?.authority ?? quorum.keys[0]!;
+  assertFollows(authority, history, line.record);
+  const signatures = signaturesOf(line, quorum, keys);
+  const text = lineText({ json: line.json, signatures });
+  if (signatures.length < quorum.threshold) {
+    throw new SignaturesMissing(parseLine(Buffer.from(text.trimEnd())), quorum.threshold);
+  }
+  return readHistory(authority, Buffer.concat([history?.bytes ?? new Uint8Array(), Buffer.from(text)]), history);
+}
+
+/** The line's signatures and those of `keys`, in the quorum's order and no more than it needs. */
+function signaturesOf(line: HistoryLine, quorum: Quorum, keys: readonly SigningKey[]): string[] {
+  const usable = keys.filter(({ publicKey }) => quorum.keys.includes(publicKey));
+  if (usable.length === 0) throw noKey(line.record, quorum);
+  const signatures = new Map(signersOf(line, quorum).map((key, index) => [key, line.signatures[index]!]));
+  for (const key of usable) signatures.set(key.publicKey, signJson(line.json, key));
+  return quorum.keys.flatMap((key) => signatures.get(key) ?? []).slice(0, quorum.threshold);
+}
+
+function noKey(body: RecordBody, { keys }: Quorum): CellError {
+  const why = body.kind === "keys"
+    ? `the key of the authority ${
+      shortKey(body.authority)
+    } is not on this machine. Name its file with --authority FILE.`
+    : `this machine has none of the author's release keys (${keys.map(shortKey).join(", ") || "there are none"}). ` +
+      "cell registry key shows its key, and the authority admits it with cell registry key add KEY.";
+  return new CellError("PERMISSION_DENIED", `signing ${recordText(body)}: ${why}`);
+}
+
+function refusing(body: RecordBody, append: () => History): History {
+  try {
+    return append();
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    throw new CellError("INVALID_ARGUMENT", `signing ${recordText(body)}: ${error.fault}`, { cause: error });
+  }
+}

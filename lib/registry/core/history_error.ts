@@ -1,0 +1,18 @@
+import { CellError } from "../../base/mod.ts";
+
+/** A history or one of its lines breaks a rule of the format: DATA_LOSS. */
+export class HistoryError extends CellError {
+  /** `line` counts from 1. */
+  constructor(readonly fault: string, readonly line?: number) {
+    super("DATA_LOSS", line === undefined ? fault : `line ${line}: ${fault}`);
+  }
+}
+
+/** Runs `read`, and adds the line's number to a `HistoryError` that it throws. */
+export function atLine<T>(line: number, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof HistoryError ? new HistoryError(error.fault, line) : error;
+  }
+}

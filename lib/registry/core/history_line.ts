@@ -1,0 +1,69 @@
+import { KIB } from "../../base/mod.ts";
+import { HistoryError } from "./history_error.ts";
+import { parseRecord } from "./parse_record.ts";
+import { LINE_BYTES_MAX } from "./record_limits.ts";
+import { isSignedBy } from "./record_signature.ts";
+import type { KeysRecord, PublicKey, RecordBody, RegistryRecord } from "./registry_record.ts";
+
+/** 64 bytes have one spelling: the last character carries two bits, and its other four are zero. */
+const SIGNATURE = /^[A-Za-z0-9_-]{85}[AQgw]$/;
+const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+/** One line of an author's file. */
+export interface HistoryLine {
+  readonly record: RegistryRecord;
+  /** The signed text, as it stands. */
+  readonly json: string;
+  readonly signatures: readonly string[];
+  /** The SHA-256 of the line without its line feed. It vouches for all lines before. */
+  readonly hash: string;
+}
+
+/** The keys that may sign a line, and how many must. */
+export interface Quorum {
+  readonly keys: readonly PublicKey[];
+  readonly threshold: number;
+}
+
+/** Reads a line without its line feed; checks its form and no signature. Throws `HistoryError`. */
+export function parseLine(bytes: Uint8Array): HistoryLine {
+  if (bytes.length > LINE_BYTES_MAX) {
+    throw new HistoryError(`it has ${bytes.length} bytes, and the limit of a line is ${LINE_BYTES_MAX / KIB} KiB`);
+  }
+  const [json = "", ...signatures] = decoded(bytes).split("\t");
+  const record = parseRecord(json);
+  const wrong = signatures.find((signature) => !SIGNATURE.test(signature));
+  if (wrong?.endsWith("\r")) throw new HistoryError("it ends in a carriage return: the file's line ends were changed");
+  if (wrong !== undefined) throw new HistoryError("wrong signature: it is not 64 bytes in base64url");
+  return { record, json, signatures, hash: Bun.SHA256.hash(bytes, "hex") };
+}
+
+function decoded(bytes: Uint8Array): string {
+  try {
+    return UTF8.decode(bytes);
+  } catch {
+    throw new HistoryError("it is not UTF-8");
+  }
+}
+
+/** A line as it stands in the file, with its line feed. */
+export function lineText({ json, signatures }: Pick<HistoryLine, "json" | "signatures">): string {
+  return `${[json, ...signatures].join("\t")}\n`;
+}
+
+/** The quorum of a record. `inForce` is the last `keys` record before it, which only a `keys` record can do without. */
+export function quorumOf(body: RecordBody, inForce: KeysRecord | undefined): Quorum {
+  if (body.kind === "keys") return { keys: [body.authority], threshold: 1 };
+  if (inForce === undefined) throw new HistoryError(`a history begins with keys, found ${body.kind}`);
+  return { keys: inForce.keys, threshold: body.kind === "alive" ? 1 : inForce.threshold };
+}
+
+/** The key of each signature. They must follow the order of the quorum's keys, so none counts twice. Throws `HistoryError`. */
+export function signersOf({ json, signatures }: HistoryLine, { keys }: Quorum): PublicKey[] {
+  let next = 0;
+  return signatures.map((signature) => {
+    while (next < keys.length && !isSignedBy(json, signature, keys[next]!)) next++;
+    if (next === keys.length) throw new HistoryError("wrong signature: no key that may sign this line has made it");
+    return keys[next++]!;
+  });
+}

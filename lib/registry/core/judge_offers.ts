@@ -1,0 +1,94 @@
+import { type History, readHistory, sharedLines } from "./author_history.ts";
+import { compareHistories, type Relation } from "./compare_histories.ts";
+import { HistoryError } from "./history_error.ts";
+import type { PublicKey } from "./registry_record.ts";
+
+/** A mirror is a repository that somebody named. A peer is any node that may have a copy, and may well lag. */
+export interface SourceName {
+  /** For messages: the mirror as it was written, or "node pi". */
+  readonly name: string;
+  readonly kind: "mirror" | "peer";
+}
+
+/** A source's answer: the author's file, undefined if it has none, or why it could not be asked. */
+export interface Offer {
+  readonly source: SourceName;
+  readonly answer: Uint8Array | undefined | Error;
+}
+
+/** How one source stands to the history that counts. */
+export interface SourceReport {
+  readonly source: SourceName;
+  readonly state: "current" | "lags" | "overruled" | "forked" | "damaged" | "lacks" | "unreachable";
+  /** The rest of a sentence that begins with the source's name. */
+  readonly text: string;
+}
+
+/** The outcome of asking all sources. */
+export interface Judgement {
+  /** The history that counts from now on: the stored one or a better one. Undefined if there is neither. */
+  readonly history: History | undefined;
+  /** Whether the sources offer branches between which neither the authority nor the stored history decides. */
+  readonly isSplit: boolean;
+  readonly reports: readonly SourceReport[];
+}
+
+/** Chooses among the stored history and those offered. The order of the offers does not matter. */
+export function judgeOffers(
+  authority: PublicKey,
+  stored: History | undefined,
+  offers: readonly Offer[],
+  read: typeof readHistory = readHistory,
+): Judgement {
+  let checked = stored;
+  const readings = offers.map(({ answer }): History | Error | undefined => {
+    if (!(answer instanceof Uint8Array)) return answer;
+    try {
+      const history = read(authority, answer, checked);
+      if (history.lines.length > (checked?.lines.length ?? 0)) checked = history;
+      return history;
+    } catch (error) {
+      if (error instanceof HistoryError) return error;
+      throw error;
+    }
+  });
+  const valid = readings.filter((reading): reading is History => reading !== undefined && !(reading instanceof Error));
+  const candidates = valid.filter((history) => stored === undefined || isBetter(compareHistories(history, stored)));
+  const best = candidates.find((history) => candidates.every((other) => isAtLeast(compareHistories(history, other))));
+  const history = best ?? stored;
+  const isSplit = best === undefined && candidates.length > 0;
+  const reports = offers.map(({ source }, index): SourceReport => {
+    const reading = readings[index];
+    if (reading === undefined) return { source, state: "lacks", text: "has nothing of this author" };
+    if (reading instanceof HistoryError) return { source, state: "damaged", text: `is damaged: ${reading.message}` };
+    if (reading instanceof Error) return { source, state: "unreachable", text: `did not answer: ${reading.message}` };
+    return { source, ...standing(reading, isSplit ? rivalOf(reading, candidates) ?? history ?? reading : history!) };
+  });
+  return { history, isSplit, reports };
+}
+
+function isBetter(relation: Relation): boolean {
+  return relation === "ahead" || relation === "overrules";
+}
+
+function isAtLeast(relation: Relation): boolean {
+  return relation === "same" || isBetter(relation);
+}
+
+function rivalOf(history: History, candidates: readonly History[]): History | undefined {
+  return candidates.find((other) => compareHistories(history, other) === "forked");
+}
+
+function standing(offered: History, counting: History): Omit<SourceReport, "source"> {
+  const parting = sharedLines(offered, counting) + 1;
+  switch (compareHistories(offered, counting)) {
+    case "behind":
+      return { state: "lags", text: `lags: it has ${offered.lines.length} of ${counting.lines.length} lines` };
+    case "overruled":
+      return { state: "overruled", text: `has lines that the authority has struck out, from line ${parting} on` };
+    case "forked":
+      return { state: "forked", text: `has a fork: another line ${parting}, which the authority has not signed last` };
+    default:
+      return { state: "current", text: `has all ${offered.lines.length} lines` };
+  }
+}

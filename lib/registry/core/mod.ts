@@ -1,0 +1,52 @@
+/**
+ * The rules of the registry, without I/O: what a history is, which of two counts, and which releases to install. Time comes in as
+ * an argument. `docs/registry-format.md` states the same rules for other verifiers.
+ *
+ * **A history** is one author's file: lines of JSON and signatures, each with its number and the hash of the line before
+ * (`author_history.ts`). The authority's key signs only `keys` lines, which name the keys for all others. So it can stay off
+ * every machine that publishes.
+ *
+ * **A history only grows.** A shorter one is a rollback, and another one a fork. The exception is a branch that begins with the
+ * authority's latest word (`compare_histories.ts`): it strikes out what a stolen release key has signed.
+ *
+ * **No source is believed** (`judge_offers.ts`). All are asked, and the history that is at least as good as every other counts.
+ *
+ * **Resolution has no version ranges** (`resolve_releases.ts`). A release fits a caller if its schema accepts the schema that
+ * the caller was compiled against.
+ */
+export { appendProposal, appendRecord, branchHistory, SignaturesMissing } from "./append_record.ts";
+export { assertCurrent, warningsOf } from "./assert_current.ts";
+export {
+  type History,
+  historyUpTo,
+  keysInForce,
+  parseHistory,
+  readHistory,
+  sharedLines,
+  skimHistory,
+} from "./author_history.ts";
+export { type PublishedRelease, releasesByService, releasesOf } from "./author_releases.ts";
+export { compareHistories, type Relation } from "./compare_histories.ts";
+export { HistoryError } from "./history_error.ts";
+export { type HistoryLine, lineText, parseLine } from "./history_line.ts";
+export { type Judgement, judgeOffers, type Offer, type SourceName, type SourceReport } from "./judge_offers.ts";
+export { DEPENDENCIES_MAX, HISTORY_BYTES_MAX, LINE_BYTES_MAX, MIRRORS_MAX } from "./record_limits.ts";
+export { isUsableKey, type SigningKey, signingKeyOf } from "./record_signature.ts";
+export {
+  authorPath,
+  type KeysBody,
+  type PublicKey,
+  type RecordBody,
+  recordText,
+  type RegistryRecord,
+  type ReleaseBody,
+  type ReleaseDependency,
+  shortKey,
+} from "./registry_record.ts";
+export {
+  type LockedRelease,
+  type ReleaseCatalog,
+  type Resolution,
+  resolveReleases,
+  type Want,
+} from "./resolve_releases.ts";

@@ -1,0 +1,41 @@
+import { formatPublicKey, parsePublicKey } from "../../base/mod.ts";
+import type { PublicKey } from "./registry_record.ts";
+
+/** Precedes the JSON in every signed message, so that no signature is good for another purpose. */
+const LABEL = "cell registry record 1\n";
+
+/** A key that can sign records. */
+export interface SigningKey {
+  readonly publicKey: PublicKey;
+  /** The 32 secret bytes of RFC 8032. */
+  readonly seed: Uint8Array;
+}
+
+type Curves = typeof import("@noble/curves/ed25519.js");
+
+/** The library costs 7 MB, so the first signature loads it, not the import of this room. */
+function curve(): Curves["ed25519"] {
+  return (require("@noble/curves/ed25519.js") as Curves).ed25519;
+}
+
+/** The key of a seed of 32 bytes. */
+export function signingKeyOf(seed: Uint8Array): SigningKey {
+  return { publicKey: formatPublicKey(curve().getPublicKey(seed)), seed };
+}
+
+/** The signature of a record's JSON, in base64url without padding. */
+export function signJson(json: string, { seed }: SigningKey): string {
+  return Buffer.from(curve().sign(Buffer.from(LABEL + json), seed)).toString("base64url");
+}
+
+/** Whether `key` made the signature. With `zip215` left on, one signature would fit every message under a small-order key. */
+export function isSignedBy(json: string, signature: string, key: PublicKey): boolean {
+  const message = Buffer.from(LABEL + json);
+  return curve().verify(Buffer.from(signature, "base64url"), message, parsePublicKey(key), { zip215: false });
+}
+
+/** Whether any signature can be valid under the key: it is a point of the curve, and not of small order. */
+export function isUsableKey(key: PublicKey): boolean {
+  const bytes = parsePublicKey(key);
+  return curve().utils.isValidPublicKey(bytes, false) && !curve().Point.fromBytes(bytes, false).isSmallOrder();
+}

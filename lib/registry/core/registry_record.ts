@@ -1,0 +1,93 @@
+/** An Ed25519 public key as records have it: "ed25519:" and 64 hexadecimal digits in lower case. */
+export type PublicKey = string;
+
+/** Names the keys that may sign the following lines. Only the authority signs it, and every history begins with one. */
+export interface KeysBody {
+  readonly kind: "keys";
+  readonly authority: PublicKey;
+  /** Empty for an author who publishes no more. */
+  readonly keys: readonly PublicKey[];
+  /** How many of the keys sign a `release` or a `withdraw`. */
+  readonly threshold: number;
+}
+
+/** A service that a release calls. */
+export interface ReleaseDependency {
+  /** The name that the release imports it by. */
+  readonly name: string;
+  /** Its name in its author's history. */
+  readonly service: string;
+  readonly authority: PublicKey;
+  /** The species that the release was compiled against. Without it the newest release is taken. */
+  readonly species?: string;
+  /** Hints: the authority decides. */
+  readonly mirrors: readonly string[];
+}
+
+/** Publishes one package of a service. */
+export interface ReleaseBody {
+  readonly kind: "release";
+  readonly service: string;
+  /** 1 for the service's first release, then one more each time. */
+  readonly release: number;
+  /** The SHA-256 of the package's manifest. */
+  readonly package: string;
+  readonly species: string;
+  readonly dependencies: readonly ReleaseDependency[];
+  /** The version of cell that built it. */
+  readonly cell: string;
+  /** For `search`. The author wrote it: it may hold any character. */
+  readonly description?: string;
+  /** The names of its methods, for `search`. */
+  readonly methods?: readonly string[];
+}
+
+/** Takes a release back: only a lock file that names it still gets it. */
+export interface WithdrawBody {
+  readonly kind: "withdraw";
+  readonly service: string;
+  readonly release: number;
+  readonly reason?: string;
+}
+
+/** Says that the history was complete at this time. One key signs it, whatever the threshold. */
+export interface AliveBody {
+  readonly kind: "alive";
+}
+
+/** The part of a record that its writer chooses. */
+export type RecordBody = KeysBody | ReleaseBody | WithdrawBody | AliveBody;
+
+/** A record's place in its history. */
+export interface RecordPlace {
+  /** Counts from 1. */
+  readonly number: number;
+  /** The SHA-256 of the line before; null in the first. */
+  readonly previous: string | null;
+  /** By the signer's clock, as `Date.toISOString` writes it. */
+  readonly time: string;
+}
+
+/** The JSON of one line. */
+export type RegistryRecord = RecordPlace & RecordBody;
+export type KeysRecord = RecordPlace & KeysBody;
+export type ReleaseRecord = RecordPlace & ReleaseBody;
+export type WithdrawRecord = RecordPlace & WithdrawBody;
+
+/** "ed25519:7a8f3c21...", for messages. */
+export function shortKey(key: PublicKey): string {
+  return `${key.slice(0, "ed25519:".length + 8)}...`;
+}
+
+/** The path of an author's file, in a mirror's branch `main` and below `registry/` of the home. */
+export function authorPath(authority: PublicKey): string {
+  const digits = authority.slice("ed25519:".length);
+  return `authors/${digits.slice(0, 2)}/${digits}`;
+}
+
+/** A record in a few words, such as "release exchange 3". */
+export function recordText(record: RecordBody): string {
+  return record.kind === "release" || record.kind === "withdraw"
+    ? `${record.kind} ${record.service} ${record.release}`
+    : record.kind;
+}

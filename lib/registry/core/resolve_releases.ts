@@ -1,0 +1,235 @@
+import { CellError, didYouMean } from "../../base/mod.ts";
+import { compareSchemas, type Schema } from "../../schema/mod.ts";
+import type { History } from "./author_history.ts";
+import { type PublishedRelease, releasesByService } from "./author_releases.ts";
+import { type PublicKey, type ReleaseDependency, shortKey } from "./registry_record.ts";
+
+/** The most releases of one resolution. A hostile author could else lead it from key to key for ever. */
+export const RESOLVED_MAX = 1024;
+/** After so many rounds, callers that dropped out keep their say. Then choices cannot swing, and the rounds end. */
+const FREE_ROUNDS_MAX = 8;
+
+/** A caller's need of a service. With neither `species` nor `schema` it wants the locked release, else the newest. */
+export interface Want extends Omit<ReleaseDependency, "name"> {
+  /** The schema that the caller was compiled against, where no release need have that species. */
+  readonly schema?: Schema | undefined;
+}
+
+/** One line of a lock file. */
+export interface LockedRelease {
+  readonly service: string;
+  readonly authority: PublicKey;
+  readonly release: number;
+  readonly package: string;
+}
+
+/** Everything that a resolution reads. Each author and each package is asked for once. */
+export interface ReleaseCatalog {
+  history(authority: PublicKey, mirrors: readonly string[]): Promise<History>;
+  /** Asked only when a release has another species than a caller's. */
+  schema(release: PublishedRelease): Promise<Schema>;
+}
+
+/** The rules of one resolution. */
+export interface ResolveOptions {
+  readonly nowMs: number;
+  /** @default none */
+  readonly locked?: readonly LockedRelease[];
+  /** Younger releases are passed over, unless they are locked. @default 0 */
+  readonly minAgeMs?: number;
+}
+
+/** The releases to install. */
+export interface Resolution {
+  /** The release for each of the wants, in their order. */
+  readonly roots: readonly PublishedRelease[];
+  /** The roots, then all that they need. A service appears more than once if its callers need different species. */
+  readonly releases: readonly PublishedRelease[];
+  /** The release for a want, or for one of the `dependencies` of a chosen release. */
+  readonly chosen: ReadonlyMap<Want, PublishedRelease>;
+  /** Warnings: locked releases that were withdrawn, releases that `minAgeMs` held back. */
+  readonly notes: readonly string[];
+}
+
+/**
+ * Chooses a release for each want and for the dependencies of the chosen, cycles included. A service gets its locked release,
+ * else the newest that accepts all its callers, else one release for each group of callers. Throws NOT_FOUND for an unknown
+ * service, FAILED_PRECONDITION if no release fits a caller or the history denies the lock, and as the catalog does.
+ */
+export async function resolveReleases(
+  wants: readonly Want[],
+  catalog: ReleaseCatalog,
+  options: ResolveOptions,
+): Promise<Resolution> {
+  const resolver = new Resolver(catalog, options);
+  let heard = new Set(wants);
+  for (let round = 1;; round++) {
+    const choices = await resolver.choose([...heard]);
+    const { reached, releases } = follow(wants, choices);
+    const isSettled = reached.isSubsetOf(heard) && (round > FREE_ROUNDS_MAX || reached.size === heard.size);
+    if (isSettled) {
+      const chosen = new Map([...reached].map((want) => [want, releaseOrThrow(choices.get(want)!)]));
+      const notes = (await Promise.all(releases.map((release) => resolver.notes(release)))).flat();
+      return { roots: wants.map((want) => chosen.get(want)!), releases, chosen, notes };
+    }
+    heard = round < FREE_ROUNDS_MAX ? reached : heard.union(reached);
+    if (new Set([...heard].map(nameOf)).size > RESOLVED_MAX) {
+      throw new CellError("RESOURCE_EXHAUSTED", `resolving dependencies: the limit is ${RESOLVED_MAX} services`);
+    }
+  }
+}
+
+/** A want that nothing fits has an error. It is thrown only if its caller is still among the chosen at the end. */
+type Choices = Map<Want, PublishedRelease | CellError>;
+
+function releaseOrThrow(choice: PublishedRelease | CellError): PublishedRelease {
+  if (choice instanceof CellError) throw choice;
+  return choice;
+}
+
+function follow(roots: readonly Want[], choices: Choices): { reached: Set<Want>; releases: PublishedRelease[] } {
+  const reached = new Set(roots);
+  const releases = new Set<PublishedRelease>();
+  for (const want of reached) {
+    const release = choices.get(want);
+    if (release === undefined || release instanceof CellError) continue;
+    releases.add(release);
+    for (const dependency of release.dependencies) reached.add(dependency);
+  }
+  return { reached, releases: [...releases] };
+}
+
+function nameOf({ authority, service }: Pick<Want, "authority" | "service">): string {
+  return `${authority}/${service}`;
+}
+
+function titleOf({ authority, service }: Pick<Want, "authority" | "service">, release?: number): string {
+  return `${service}${release === undefined ? "" : ` ${release}`} of ${shortKey(authority)}`;
+}
+
+class Resolver {
+  readonly #authors = new Map<PublicKey, Promise<Map<string, PublishedRelease[]>>>();
+  readonly #schemas = new Map<string, Promise<Schema>>();
+
+  constructor(private readonly catalog: ReleaseCatalog, private readonly options: ResolveOptions) {}
+
+  async choose(wants: readonly Want[]): Promise<Choices> {
+    const choices: Choices = new Map();
+    await Promise.all([...Map.groupBy(wants, nameOf).values()].map(async (callers) => {
+      try {
+        await this.#chooseFor(callers, choices);
+      } catch (error) {
+        if (!(error instanceof CellError)) throw error;
+        for (const want of callers) choices.set(want, error);
+      }
+    }));
+    return choices;
+  }
+
+  async notes(release: PublishedRelease): Promise<string[]> {
+    const { withdrawal } = release;
+    if (withdrawal !== undefined) {
+      const reason = withdrawal.reason === undefined ? "" : `: ${withdrawal.reason}`;
+      return [`${titleOf(release, release.release)} is locked, but its author has withdrawn it${reason}`];
+    }
+    const all = await this.#releases({ ...release, mirrors: [] });
+    const newest = all.findLast((one) => one.withdrawal === undefined)!;
+    const isHeldBack = newest !== release && !this.#isRipe(newest, all) && !this.#locked(all).includes(release);
+    return isHeldBack ? [`${titleOf(release, newest.release)} is younger than min_age, and held back`] : [];
+  }
+
+  async #chooseFor(callers: readonly Want[], choices: Choices): Promise<void> {
+    const all = await this.#releases({ ...callers[0]!, mirrors: callers.flatMap((want) => want.mirrors) });
+    const locked = this.#locked(all);
+    const open = all.filter((one) => one.withdrawal === undefined && this.#isRipe(one, all)).reverse();
+    const usual = locked[0] ?? open[0];
+    let left = callers;
+    for (const candidates of [locked, open]) {
+      const fitting = async (release: PublishedRelease): Promise<Want[]> => {
+        const fits = await Promise.all(left.map((want) => this.#accepts(release, want, all, usual)));
+        return left.filter((_, index) => fits[index]);
+      };
+      // One release for all callers is better than a newer one for some.
+      for (const isForAll of [true, false]) {
+        for (const release of candidates) {
+          if (left.length === 0) return;
+          const served = await fitting(release);
+          if (isForAll && served.length < left.length) continue;
+          for (const want of served) choices.set(want, release);
+          left = left.filter((want) => !served.includes(want));
+        }
+      }
+    }
+    for (const want of left) choices.set(want, this.#noneFits(want, all));
+  }
+
+  async #accepts(
+    release: PublishedRelease,
+    want: Want,
+    all: readonly PublishedRelease[],
+    usual: PublishedRelease | undefined,
+  ): Promise<boolean> {
+    const species = want.schema?.species ?? want.species ?? usual?.species;
+    if (species === release.species) return true;
+    // A caller that names no species is never given an older interface for the sake of another caller.
+    if (want.schema === undefined && want.species === undefined) return false;
+    const origin = all.findLast((one) => one.species === species);
+    const compiled = want.schema ?? (origin && await this.#schema(origin));
+    return compiled !== undefined &&
+      compareSchemas(compiled, await this.#schema(release)).every((change) => change.compatible);
+  }
+
+  /** A thief could date a release back, so it counts as no older than the release before it. */
+  #isRipe(release: PublishedRelease, all: readonly PublishedRelease[]): boolean {
+    const { nowMs, minAgeMs = 0 } = this.options;
+    const times = [release, all[release.release - 2] ?? release].map(({ time }) => Date.parse(time));
+    return minAgeMs === 0 || nowMs - Math.max(...times) >= minAgeMs;
+  }
+
+  /** The locked releases of a service, the newest first. */
+  #locked(all: readonly PublishedRelease[]): PublishedRelease[] {
+    const lines = (this.options.locked ?? []).filter((line) => nameOf(line) === nameOf(all[0]!));
+    return lines.map((line) => {
+      const release = all[line.release - 1];
+      if (release?.package === line.package) return release;
+      const found = release === undefined ? "no such release" : `package ${release.package.slice(0, 8)}`;
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `cell.lock has ${titleOf(line, line.release)} as package ${line.package.slice(0, 8)}, but its author's ` +
+          `history has ${found}. The authority may have struck it out. Remove the line to get another release.`,
+      );
+    }).sort((a, b) => b.release - a.release);
+  }
+
+  async #releases(want: Omit<Want, "species">): Promise<PublishedRelease[]> {
+    const { authority, service, mirrors } = want;
+    if (!this.#authors.has(authority)) {
+      this.#authors.set(authority, this.catalog.history(authority, [...new Set(mirrors)]).then(releasesByService));
+    }
+    const services = await this.#authors.get(authority)!;
+    const releases = services.get(service);
+    if (releases !== undefined) return releases;
+    const hint = didYouMean(service, [...services.keys()]);
+    throw new CellError("NOT_FOUND", `${shortKey(authority)} has published no service ${service}.${hint}`);
+  }
+
+  #schema(release: PublishedRelease): Promise<Schema> {
+    const key = `${nameOf(release)}/${release.species}`;
+    if (!this.#schemas.has(key)) this.#schemas.set(key, this.catalog.schema(release));
+    return this.#schemas.get(key)!;
+  }
+
+  #noneFits(want: Want, all: readonly PublishedRelease[]): CellError {
+    const species = want.schema?.species ?? want.species;
+    const standing = all.filter((one) => one.withdrawal === undefined);
+    const young = standing.filter((one) => !this.#isRipe(one, all)).length;
+    const reason = all.at(-1)!.withdrawal?.reason;
+    const why = standing.length === 0
+      ? `its author has withdrawn every release${reason === undefined ? "" : `: ${reason}`}`
+      : young === standing.length
+      ? "every release is younger than [registry] min_age in node.toml"
+      : `no release accepts callers that were compiled against species ${species}` +
+        ` (${all.length - standing.length} withdrawn, ${young} younger than min_age)`;
+    return new CellError("FAILED_PRECONDITION", `choosing a release of ${titleOf(want)}: ${why}`);
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * The registry: services as signed packages, kept in git and fetched from whoever has them.
+ *
+ * **The author's key decides; places are hints.** An author is an Ed25519 key, the authority. All that it has published is one
+ * file, a chain of signed lines (`core/`). A line names a package by its hash. So mirrors and peers need no trust: they can
+ * withhold, but not change. Turned down: a server with accounts, because it is one more thing to run and to believe; signed git
+ * commits, because peers have no commits, and several authors share one branch.
+ *
+ * **This machine remembers.** The best history of each author is stored before anything is installed from it
+ * (`stored_histories.ts`), and all sources are asked each time (`ask_sources.ts`). That exposes a mirror that rolls back or
+ * forks. Only the age of the last line exposes one that freezes, so an author's agent signs `alive` weekly.
+ *
+ * **Names are local.** `exchange` means the service of the one trusted author who has that name (`find_author.ts`), and `alice`
+ * is this machine's word for a key (`trusted_authors.ts`).
+ *
+ *     registry/trusted.json             names, keys and mirrors of trusted authors
+ *     registry/authors/7a/7a8f...       the stored histories, laid out as in a mirror
+ *     keys/registry-release.pem         this machine's release key                     own_signer.ts
+ *     keys/registry-authority.pem       the authority's key, until it is exported
+ *     keys/registry-author.json         the author for whom it signs, and the mirrors
+ *
+ * Importing this room loads neither the curve nor git: their first use does.
+ */
+export { type CurrentHistory, currentHistory, type HistorySource, refreshHistory } from "./ask_sources.ts";
+export {
+  authorPath,
+  compareHistories,
+  DEPENDENCIES_MAX,
+  type History,
+  HISTORY_BYTES_MAX,
+  HistoryError,
+  type LockedRelease,
+  type PublicKey,
+  type PublishedRelease,
+  readHistory,
+  type ReleaseBody,
+  type ReleaseCatalog,
+  type ReleaseDependency,
+  releasesByService,
+  releasesOf,
+  type Resolution,
+  resolveReleases,
+  shortKey,
+  SignaturesMissing,
+  type Want,
+} from "./core/mod.ts";
+export { AmbiguousService, authorTitle, findService, type FoundService, knownAuthors } from "./find_author.ts";
+export { noteOwnAuthor, ownAuthor, type OwnSigner, ownSigner, signRecord } from "./own_signer.ts";
+export { registrySettings } from "./registry_settings.ts";
+export { storedAuthorities, storedHistory, storedHistoryBytes, storeHistory } from "./stored_histories.ts";
+export {
+  authorityOf,
+  authorNameOf,
+  distrustAuthor,
+  OWN_NAME,
+  trustAuthor,
+  type TrustedAuthor,
+  trustedAuthors,
+} from "./trusted_authors.ts";
