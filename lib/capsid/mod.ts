@@ -16,3 +16,13 @@ export {
 export type { Confiner, Launch, SandboxLevel, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
 export { landlockConfiner, landlockGaps, withSignalsScoped } from "./landlock_confiner.ts";
 export { launchConfined } from "./landlock_launcher.ts";
+export {
+  type Controller,
+  type Delegation,
+  delegationOf,
+  type Keeper,
+  type Keepers,
+  keepersOf,
+  Limiter,
+  type Obstacle,
+} from "./limits/mod.ts";

@@ -56,6 +56,7 @@ export class MemoryWatch {
     const before = this.#kills;
     this.#kills = outOfMemoryKills(this.root);
     this.#lookedAtMs = performance.now();
-    return this.#kills - before;
+    // The count begins anew when the agent moves into a control group of its own.
+    return Math.max(0, this.#kills - before);
   }
 }

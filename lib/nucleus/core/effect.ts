@@ -45,6 +45,8 @@ export interface ExitStatus {
   readonly signal: string | null;
   /** The kernel ended it, because memory was short. */
   readonly isOutOfMemory?: boolean;
+  /** The limit of its service that it was killed for, in words. */
+  readonly overLimit?: string | undefined;
   readonly exclusion?: Exclusion | undefined;
 }
 

@@ -2,7 +2,8 @@ import type { ExitStatus } from "./effect.ts";
 import type { Slot } from "./slot.ts";
 
 /** How a process ended, in words: "exited with code 1", "killed by SIGSEGV". */
-export function exitReason({ code, signal, exclusion, isOutOfMemory }: ExitStatus): string {
+export function exitReason({ code, signal, exclusion, isOutOfMemory, overLimit }: ExitStatus): string {
+  if (overLimit !== undefined) return overLimit;
   if (exclusion !== undefined) return exclusion.reason;
   if (isOutOfMemory) return "killed by the kernel, since memory was short";
   if (signal !== null) return `killed by ${signal}`;
@@ -13,6 +14,6 @@ export function exitReason({ code, signal, exclusion, isOutOfMemory }: ExitStatu
 /** Why the process of a slot has ended: that it was killed for something is more than how it ended. */
 export function endReason({ phase, reason }: Slot, status: ExitStatus): string {
   const how = exitReason(status);
-  if (phase === "killing") return reason ?? how;
+  if (phase === "killing") return status.overLimit ?? reason ?? how;
   return phase === "starting" ? `failed to start: ${how}` : how;
 }

@@ -1,0 +1,160 @@
+import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { allPids, environmentOf } from "../../sys/mod.ts";
+import type { ResourceLimits } from "../capsid_settings.ts";
+import type { SandboxPlan } from "../sandbox_plan.ts";
+import { type Delegation, delegationOf } from "./delegation.ts";
+import { divideGroup, InstanceGroup, removeEmptyGroups } from "./instance_group.ts";
+import { InstanceTree } from "./instance_tree.ts";
+import { type Keepers, keepersOf, unkeptLimits } from "./keepers.ts";
+import { LimitedWorker } from "./limited_worker.ts";
+
+/** A program can take about 100 MiB, or start some hundred processes, between two looks. */
+const LOOK_MS = 100 * MS;
+/** The time between looks while the kernel keeps all limits, and for killed processes to leave their group. */
+const SLOW_LOOK_MS = 1 * SECOND;
+
+/** The parts of a plan that limits depend on. */
+export type LimitsPlan = Pick<SandboxPlan, "instance" | "level" | "limits" | "isRequired">;
+
+/** The agent's side of a limiter. */
+export interface LimiterOptions {
+  readonly home: string;
+  /** The variables, as NAME=VALUE, that the processes of an instance inherit. */
+  marksOf(instance: string): readonly string[];
+  log(line: string): void;
+  /** @default that of this process, found when the first limit needs it */
+  readonly delegation?: Delegation;
+}
+
+/** Keeps the limits of a node's workers. */
+export class Limiter {
+  readonly #workers = new Map<string, LimitedWorker>();
+  #delegation: Delegation | undefined;
+  #isDivided = false;
+  #timer: Timer | undefined;
+
+  constructor(private readonly options: LimiterOptions) {
+    this.#delegation = options.delegation;
+  }
+
+  /** A warning for each limit that this machine cannot keep. */
+  warningsOf({ limits }: Pick<LimitsPlan, "limits">): string[] {
+    return hasAny(limits) ? unkeptLimits(limits, this.#keepers()) : [];
+  }
+
+  /** The keepers of a running instance's limits; undefined if it has no limits. */
+  keepersOf(instance: string): Keepers | undefined {
+    return this.#workers.get(instance)?.keepers;
+  }
+
+  /**
+   * Starts a worker under its limits. `spawn` gets the folder of the control group to start it in, if there is one. Throws
+   * FAILED_PRECONDITION if the plan requires a limit that nobody keeps.
+   */
+  start<Child extends { readonly pid: number }>(
+    plan: LimitsPlan,
+    spawn: (cgroup: { cgroup?: string }) => Child,
+  ): Child {
+    if (!hasAny(plan.limits)) return spawn({});
+    const parent = this.#dividedGroup();
+    const unkept = this.warningsOf(plan);
+    if (plan.isRequired && unkept.length > 0) {
+      throw new CellError("FAILED_PRECONDITION", `sandbox = "required", but ${unkept.join("; ")}`);
+    }
+    const group = parent === undefined ? undefined : InstanceGroup.create(parent, plan.instance);
+    group?.limit(plan.limits, this.#delegated().controllers);
+    const child = spawn(group === undefined ? {} : { cgroup: group.folder });
+    this.#watch(plan, child.pid, group);
+    return child;
+  }
+
+  /** Takes over the limits of a worker that a former agent has started as `pid`. */
+  adopt(plan: LimitsPlan, pid: number): void {
+    if (!hasAny(plan.limits)) return;
+    const parent = this.#dividedGroup();
+    const group = parent === undefined ? undefined : InstanceGroup.of(pid, parent);
+    // systemd switches the controllers off when it starts the unit again, and the limits go with them.
+    this.#attempt(`limiting ${plan.instance}`, () => group?.limit(plan.limits, this.#delegated().controllers));
+    this.#watch(plan, pid, group);
+  }
+
+  /** A worker has ended: kills all that it has left. Returns the limit that it has died of, in words. */
+  end(instance: string, wasKilled: boolean): string | undefined {
+    const worker = this.#workers.get(instance);
+    if (worker === undefined) return undefined;
+    this.#workers.delete(instance);
+    setTimeout(() => this.#removeEmptyGroups(), SLOW_LOOK_MS).unref();
+    return this.#attempt(`ending the processes of ${instance}`, () => worker.end(wasKilled));
+  }
+
+  #delegated(): Delegation {
+    return this.#delegation ??= delegationOf(process.pid, this.options.home);
+  }
+
+  #keepers(): Keepers {
+    return keepersOf(this.#delegated().controllers);
+  }
+
+  /** The folder that takes the groups of instances. A group that cannot be divided counts as none from then on. */
+  #dividedGroup(): string | undefined {
+    const { folder, controllers } = this.#delegated();
+    if (folder === undefined || controllers.length === 0) return undefined;
+    try {
+      if (!this.#isDivided) divideGroup(folder, controllers);
+    } catch (error) {
+      this.options.log(`warning: dividing ${folder}: ${toCellError(error).message}; the agent keeps limits itself`);
+      this.#delegation = { controllers: [], obstacle: "read-only" };
+      return undefined;
+    }
+    this.#isDivided = true;
+    this.#removeEmptyGroups();
+    return folder;
+  }
+
+  #removeEmptyGroups(): void {
+    const { folder } = this.#delegated();
+    if (this.#isDivided && folder !== undefined) {
+      this.#attempt("removing control groups", () => removeEmptyGroups(folder));
+    }
+  }
+
+  #watch(plan: LimitsPlan, pid: number, group: InstanceGroup | undefined): void {
+    const keepers = group === undefined ? keepersOf([]) : this.#keepers();
+    const isLookedAt = (["memoryBytes", "processes"] as const)
+      .some((limit) => plan.limits[limit] !== undefined && keepers[limit] === "agent");
+    const marks = this.options.marksOf(plan.instance);
+    const isMarked = (other: number): boolean => new Set(environmentOf(other)).isSupersetOf(new Set(marks));
+    const tree = isLookedAt ? new InstanceTree(pid, isMarked) : undefined;
+    this.#workers.set(plan.instance, new LimitedWorker(plan, keepers, group, tree));
+    this.#lookLater(LOOK_MS);
+  }
+
+  #lookLater(delayMs: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#look(), delayMs).unref();
+  }
+
+  #look(): void {
+    let pids: ReadonlySet<number> | undefined;
+    for (const [instance, worker] of this.#workers) {
+      this.#attempt(`watching the limits of ${instance}`, () => {
+        worker.tree?.update(pids ??= new Set(allPids()));
+        worker.look(performance.now());
+      });
+    }
+    if (this.#workers.size > 0) this.#lookLater(pids === undefined ? SLOW_LOOK_MS : LOOK_MS);
+  }
+
+  #attempt<T>(what: string, work: () => T): T | undefined {
+    try {
+      return work();
+    } catch (error) {
+      this.options.log(`error: ${what}: ${toCellError(error).message}`);
+      return undefined;
+    }
+  }
+}
+
+function hasAny(limits: ResourceLimits): boolean {
+  return Object.values(limits).some((limit) => limit !== undefined);
+}
