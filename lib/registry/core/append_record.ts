@@ -1,10 +1,10 @@
 import { CellError, jsonText } from "../../base/mod.ts";
-import { assertFollows, type History, historyUpTo, keysInForce, readHistory } from "./author_history.ts";
+import { assertFollows, type History, keysInForce, readHistory } from "./author_history.ts";
 import { lastKeysMs } from "./compare_histories.ts";
 import { HistoryError } from "./history_error.ts";
 import { type HistoryLine, lineText, parseLine, type Quorum, quorumOf, signersOf } from "./history_line.ts";
 import { type SigningKey, signJson } from "./record_signature.ts";
-import { type KeysBody, type RecordBody, recordText, shortKey } from "./registry_record.ts";
+import { type RecordBody, recordText, shortKey } from "./registry_record.ts";
 
 /** A line has fewer signatures than its author demands. Other signers complete `proposal` with `appendProposal`. */
 export class SignaturesMissing extends CellError {
@@ -51,17 +51,6 @@ export function appendProposal(history: History, proposal: HistoryLine, keys: re
     );
   }
   return refusing(record, () => complete(history, proposal, keys));
-}
-
-/** The first `count` lines, then new keys. The result overrules `history` everywhere. Throws as `appendRecord`. */
-export function branchHistory(
-  history: History,
-  count: number,
-  body: KeysBody,
-  keys: readonly SigningKey[],
-  nowMs: number,
-): History {
-  return appendRecord(historyUpTo(history, count), body, keys, Math.max(nowMs, lastKeysMs(history, 0) + 1));
 }
 
 function complete(history: History | undefined, line: HistoryLine, keys: readonly SigningKey[]): History {

@@ -69,13 +69,6 @@ export function sharedLines(a: History, b: History): number {
   return parting === -1 ? a.lines.length : parting;
 }
 
-/** The first `count` lines of a history, at least one. */
-export function historyUpTo(history: History, count: number): History {
-  let end = 0;
-  for (let line = 0; line < count; line++) end = history.bytes.indexOf(LINE_FEED, end) + 1;
-  return { authority: history.authority, bytes: history.bytes.subarray(0, end), lines: history.lines.slice(0, count) };
-}
-
 /** The `keys` record that governs the next line. */
 export function keysInForce(history: History): KeysRecord {
   return history.lines.findLast(({ record }) => record.kind === "keys")!.record as KeysRecord;

@@ -7,24 +7,16 @@
  * every machine that publishes.
  *
  * **A history only grows.** A shorter one is a rollback, and another one a fork. The exception is a branch that begins with the
- * authority's latest word (`compare_histories.ts`): it strikes out what a stolen release key has signed.
+ * authority's latest word (`compare_histories.ts`): it strikes out what a stolen release key has signed (`revoke_key.ts`).
  *
  * **No source is believed** (`judge_offers.ts`). All are asked, and the history that is at least as good as every other counts.
  *
  * **Resolution has no version ranges** (`resolve_releases.ts`). A release fits a caller if its schema accepts the schema that
  * the caller was compiled against.
  */
-export { appendProposal, appendRecord, branchHistory, SignaturesMissing } from "./append_record.ts";
+export { appendProposal, appendRecord, SignaturesMissing } from "./append_record.ts";
 export { assertCurrent, warningsOf } from "./assert_current.ts";
-export {
-  type History,
-  historyUpTo,
-  keysInForce,
-  parseHistory,
-  readHistory,
-  sharedLines,
-  skimHistory,
-} from "./author_history.ts";
+export { type History, keysInForce, parseHistory, readHistory, sharedLines, skimHistory } from "./author_history.ts";
 export { type PublishedRelease, releasesByService, releasesOf } from "./author_releases.ts";
 export { compareHistories, type Relation } from "./compare_histories.ts";
 export { HistoryError } from "./history_error.ts";
@@ -50,3 +42,4 @@ export {
   resolveReleases,
   type Want,
 } from "./resolve_releases.ts";
+export { admissionOf, revokeKey } from "./revoke_key.ts";

@@ -4,7 +4,7 @@ import type { History } from "./author_history.ts";
 import { type PublishedRelease, releasesByService } from "./author_releases.ts";
 import { type PublicKey, type ReleaseDependency, shortKey } from "./registry_record.ts";
 
-/** The most releases of one resolution. A hostile author could else lead it from key to key for ever. */
+/** The most services of one resolution. A hostile author could else lead it from key to key for ever. */
 export const RESOLVED_MAX = 1024;
 /** After so many rounds, callers that dropped out keep their say. Then choices cannot swing, and the rounds end. */
 const FREE_ROUNDS_MAX = 8;
@@ -82,6 +82,8 @@ export async function resolveReleases(
 /** A want that nothing fits has an error. It is thrown only if its caller is still among the chosen at the end. */
 type Choices = Map<Want, PublishedRelease | CellError>;
 
+type Services = Map<string, PublishedRelease[]>;
+
 function releaseOrThrow(choice: PublishedRelease | CellError): PublishedRelease {
   if (choice instanceof CellError) throw choice;
   return choice;
@@ -108,13 +110,14 @@ function titleOf({ authority, service }: Pick<Want, "authority" | "service">, re
 }
 
 class Resolver {
-  readonly #authors = new Map<PublicKey, Promise<Map<string, PublishedRelease[]>>>();
+  readonly #authors = new Map<PublicKey, { mirrors: Set<string>; services: Promise<Services> }>();
   readonly #schemas = new Map<string, Promise<Schema>>();
 
   constructor(private readonly catalog: ReleaseCatalog, private readonly options: ResolveOptions) {}
 
   async choose(wants: readonly Want[]): Promise<Choices> {
     const choices: Choices = new Map();
+    for (const [authority, callers] of Map.groupBy(wants, (want) => want.authority)) this.#hear(authority, callers);
     await Promise.all([...Map.groupBy(wants, nameOf).values()].map(async (callers) => {
       try {
         await this.#chooseFor(callers, choices);
@@ -132,14 +135,14 @@ class Resolver {
       const reason = withdrawal.reason === undefined ? "" : `: ${withdrawal.reason}`;
       return [`${titleOf(release, release.release)} is locked, but its author has withdrawn it${reason}`];
     }
-    const all = await this.#releases({ ...release, mirrors: [] });
+    const all = await this.#releases(release);
     const newest = all.findLast((one) => one.withdrawal === undefined)!;
     const isHeldBack = newest !== release && !this.#isRipe(newest, all) && !this.#locked(all).includes(release);
     return isHeldBack ? [`${titleOf(release, newest.release)} is younger than min_age, and held back`] : [];
   }
 
   async #chooseFor(callers: readonly Want[], choices: Choices): Promise<void> {
-    const all = await this.#releases({ ...callers[0]!, mirrors: callers.flatMap((want) => want.mirrors) });
+    const all = await this.#releases(callers[0]!);
     const locked = this.#locked(all);
     const open = all.filter((one) => one.withdrawal === undefined && this.#isRipe(one, all)).reverse();
     const usual = locked[0] ?? open[0];
@@ -201,12 +204,17 @@ class Resolver {
     }).sort((a, b) => b.release - a.release);
   }
 
-  async #releases(want: Omit<Want, "species">): Promise<PublishedRelease[]> {
-    const { authority, service, mirrors } = want;
-    if (!this.#authors.has(authority)) {
-      this.#authors.set(authority, this.catalog.history(authority, [...new Set(mirrors)]).then(releasesByService));
-    }
-    const services = await this.#authors.get(authority)!;
+  /** Asks for an author's history. After a failure it asks again when a caller brings a new mirror. */
+  #hear(authority: PublicKey, callers: readonly Want[]): void {
+    const before = this.#authors.get(authority);
+    const mirrors = new Set([...before?.mirrors ?? [], ...callers.flatMap((want) => want.mirrors)]);
+    if (mirrors.size === before?.mirrors.size) return;
+    const ask = async (): Promise<Services> => releasesByService(await this.catalog.history(authority, [...mirrors]));
+    this.#authors.set(authority, { mirrors, services: before?.services.catch(ask) ?? ask() });
+  }
+
+  async #releases({ authority, service }: Pick<Want, "authority" | "service">): Promise<PublishedRelease[]> {
+    const services = await this.#authors.get(authority)!.services;
     const releases = services.get(service);
     if (releases !== undefined) return releases;
     const hint = didYouMean(service, [...services.keys()]);

@@ -1,0 +1,54 @@
+import { CellError, jsonText } from "../../base/mod.ts";
+import { type History, parseHistory } from "./author_history.ts";
+import { lastKeysMs } from "./compare_histories.ts";
+import { lineText } from "./history_line.ts";
+import { type SigningKey, signJson } from "./record_signature.ts";
+import { type KeysBody, type PublicKey, type RegistryRecord, shortKey } from "./registry_record.ts";
+
+/** The authority's decision about a stolen key. */
+export interface Revocation {
+  readonly stolen: PublicKey;
+  /** The number of the last line to keep. Releases and withdrawals after it are struck out. */
+  readonly lastKept: number;
+  /** The keys from now on. */
+  readonly next: KeysBody;
+  readonly authorityKey: SigningKey;
+  /** Signs the kept lines again, and is thrown away: the other signers need not be at hand. */
+  readonly passingKey: SigningKey;
+  readonly nowMs: number;
+}
+
+/** The number of the line that first admitted a key. Throws NOT_FOUND if none did. */
+export function admissionOf({ lines }: History, key: PublicKey): number {
+  const line = lines.find(({ record }) => record.kind === "keys" && record.keys.includes(key));
+  if (line !== undefined) return line.record.number;
+  throw new CellError("NOT_FOUND", `${shortKey(key)} has never been a release key of this author`);
+}
+
+/**
+ * A history that overrules every branch that the stolen key has signed or will sign. A thief can fork at any line since the key's
+ * admission, and only a `keys` line at the parting decides a fork. So the new history parts at the admission itself. The kept
+ * releases follow with their numbers, packages and times, and lock files stay valid.
+ */
+export function revokeKey(history: History, revocation: Revocation): History {
+  const { stolen, lastKept, next, authorityKey, passingKey } = revocation;
+  const shared = history.lines.slice(0, admissionOf(history, stolen) - 1);
+  const texts = shared.map(lineText);
+  let previous = shared.at(-1)?.hash ?? null;
+  const append = (record: Omit<RegistryRecord, "number" | "previous">, key: SigningKey): void => {
+    const place = { number: texts.length + 1, previous };
+    const json = jsonText({ ...place, ...record, ...place });
+    const text = lineText({ json, signatures: [signJson(json, key)] });
+    texts.push(text);
+    previous = Bun.SHA256.hash(text.slice(0, -1), "hex");
+  };
+  const timeMs = Math.max(revocation.nowMs, lastKeysMs(history, 0) + 1);
+  const passing: KeysBody = { ...next, keys: [passingKey.publicKey], threshold: 1 };
+  append({ time: new Date(timeMs).toISOString(), ...passing }, authorityKey);
+  for (const { record, json } of history.lines.slice(shared.length, lastKept)) {
+    // From the JSON, which still has the fields of later versions.
+    if (record.kind === "release" || record.kind === "withdraw") append(JSON.parse(json), passingKey);
+  }
+  append({ time: new Date(timeMs + 1).toISOString(), ...next }, authorityKey);
+  return parseHistory(history.authority, Buffer.from(texts.join("")));
+}
