@@ -65,6 +65,7 @@ async function runAgent(command: string[], { version, roles }: Program, detached
       if (!detached) say(line);
     },
     workerCommand: selfCommand("__worker"),
+    confineCommand: selfCommand("__confine"),
     bridgeCommand: selfCommand("__bridge"),
     command,
     versionCommand: selfCommand("--version"),

@@ -1,6 +1,7 @@
 import type { DeployAnswer, DeployRequest, Progress, ServiceStatus } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError } from "../lib/base/mod.ts";
+import { assertCapsidPaths } from "../lib/package/mod.ts";
 import { changeLine } from "./change_line.ts";
 import { changedChecks } from "./changed_checks.ts";
 import { stderrStyle } from "./color.ts";
@@ -24,6 +25,7 @@ import { tellingOfScaling } from "./scaling_news.ts";
 import { dismissSurplus, settleRole } from "./settle_role.ts";
 import { say } from "./stderr.ts";
 import { printJson } from "./stdout.ts";
+import { warn } from "./warn.ts";
 
 /** What is deployed as what. */
 export interface Release {
@@ -42,11 +44,15 @@ export async function releaseFile({ mode, source, name }: Release, options: Rele
   await using nucleus = await connectNucleus({ node: on });
   const release = await buildRelease(source, name, env);
   const { built } = release;
+  const { folder, config: { capsid } } = built;
+  // The agent checks the paths, too, but does not know their lines.
+  if (on === undefined && folder !== undefined && capsid !== undefined) assertCapsidPaths(folder, capsid);
   if (on !== undefined) await send(nucleus, release, on);
   await dismissSurplus(nucleus, source, built.service, options);
   const changes = await changedChecks(nucleus, built);
   const request = requestOf(mode, release, options);
   const answer = await tellingOfScaling(nucleus, request, on, () => deployPackage(nucleus, request, options));
+  warn(answer.sandboxWarnings?.map((line) => `${answer.service}: ${line}`) ?? []);
   announce(answer, options);
   if (answer.action === "swapping") { for (const change of changes) say(`  ${changeLine(change, stderrStyle())}`); }
   const last = options.detach ? undefined : await settle(nucleus, answer, on);

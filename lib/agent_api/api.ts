@@ -135,6 +135,8 @@ export interface DeployAnswer {
   /** "created": the first release. "swapping": a new one is being started. "configured": only settings changed. */
   action: "created" | "swapping" | "configured" | "unchanged";
   species: string;
+  /** The wishes for a sandbox that this node does not meet, one line each. */
+  sandboxWarnings?: string[];
 }
 
 /** How far a change has come. */
@@ -218,6 +220,8 @@ export interface AgentApi {
    */
   reach(service: string, species?: string): Promise<string>;
 
+  /** For workers in a sandbox: makes the lock of the instance. Returns the pid that the kernel names for the caller. */
+  takeName(registration: Registration): Promise<number>;
   /** For workers. */
   register(registration: Registration): Promise<RegistrationAnswer>;
   /** For workers that are held: resolves when the instance may run the code of its service. */

@@ -82,6 +82,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   status: { idempotent: true, remote: true },
   stop: { idempotent: true, remote: true },
   storePackage: { remote: true },
+  takeName: { idempotent: true, process: true },
   tokens: { idempotent: true, remote: true },
   tunnel: {},
   undrain: { idempotent: true, remote: true },

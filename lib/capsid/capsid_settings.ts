@@ -1,3 +1,5 @@
+import { CellError } from "../base/mod.ts";
+
 /** The values of `[cell.capsid] sandbox`. */
 export const SANDBOX_CHOICES = ["auto", "bubblewrap", "landlock", "off", "required"] as const;
 /** The values of `[cell.capsid] network`. */
@@ -29,3 +31,19 @@ export interface CapsidSettings {
 
 /** The settings of an empty table. */
 export const CAPSID_DEFAULTS: CapsidSettings = { sandbox: "auto", network: "all", read: [], write: [], limits: {} };
+
+/** The settings in a manifest. Throws INVALID_ARGUMENT for others: a sandbox that is not understood must not be left out. */
+export function parseCapsidSettings(value: unknown): CapsidSettings {
+  const { sandbox, network, read, write, limits } = Object(value) as CapsidSettings;
+  const { memoryBytes, cpuShare, processes } = Object(limits) as ResourceLimits;
+  const numbers = Object.entries({ memoryBytes, cpuShare, processes }).filter(([, limit]) => limit !== undefined);
+  const isWhole = SANDBOX_CHOICES.includes(sandbox) && NETWORK_CHOICES.includes(network) &&
+    [read, write].every((paths) => Array.isArray(paths) && paths.every(isPath)) &&
+    numbers.every(([, limit]) => typeof limit === "number" && limit > 0 && limit <= Number.MAX_SAFE_INTEGER);
+  if (isWhole) return { sandbox, network, read, write, limits: Object.fromEntries(numbers) };
+  throw new CellError("INVALID_ARGUMENT", "capsid: expected the settings of a sandbox that this version of cell knows");
+}
+
+function isPath(path: unknown): boolean {
+  return typeof path === "string" && path.startsWith("/") && !path.includes("\0");
+}

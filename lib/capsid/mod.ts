@@ -9,6 +9,7 @@ export {
   type CapsidSettings,
   NETWORK_CHOICES,
   type NetworkChoice,
+  parseCapsidSettings,
   type ResourceLimits,
   SANDBOX_CHOICES,
   type SandboxChoice,
@@ -26,3 +27,15 @@ export {
   Limiter,
   type Obstacle,
 } from "./limits/mod.ts";
+export { bubblewrapConfiner, tryBubblewrap } from "./bubblewrap.ts";
+export { chooseSandbox, type ChosenSandbox, viewOf } from "./level_choice.ts";
+export { localPathProblem, writtenPathProblem } from "./opened_paths.ts";
+export { planSandbox } from "./plan_sandbox.ts";
+export {
+  makeOwnFolder,
+  removeSandbox,
+  removeSandboxesBut,
+  type StoredSandbox,
+  storedSandboxes,
+  storeSandbox,
+} from "./sandbox_store.ts";

@@ -41,11 +41,16 @@ export async function claimName(name: string): Promise<Claim> {
 }
 
 /**
- * Takes the place of an instance of a deployed service for this process. Throws ALREADY_EXISTS when it is taken, or when
+ * Takes the place of an instance of a deployed service for the process `pid`. Throws ALREADY_EXISTS when it is taken, or when
  * somebody serves the whole name by himself.
  */
-export async function claimInstance(service: string, number: number, origin: InstanceOrigin): Promise<Claim> {
-  const claim = await take({ service, number }, origin);
+export async function claimInstance(
+  service: string,
+  number: number,
+  origin: InstanceOrigin,
+  pid: number = process.pid,
+): Promise<Claim> {
+  const claim = await take({ service, number }, origin, pid);
   // Whoever takes the name at this very instant sees this claim and gives the name up again.
   const holder = await heldFor(GIVING_WAY_MS_MAX, () => holderOf({ service, number: undefined }));
   if (holder === undefined) return claim;
@@ -88,12 +93,12 @@ export function resumeClaim(name: string, lockFd: number): Claim | undefined {
   return new HeldClaim(id, paths, lockFd, "owned", undefined);
 }
 
-async function take(id: InstanceId, origin?: InstanceOrigin): Promise<Claim> {
+async function take(id: InstanceId, origin?: InstanceOrigin, pid = process.pid): Promise<Claim> {
   const instance = formatInstanceId(id);
   const paths = namePaths(runDirectory(), instance);
   const lockFd = await lock(id, paths.lock);
   try {
-    signLock(lockFd, { pid: process.pid, ...origin, transports: TRANSPORTS_OFFERED });
+    signLock(lockFd, { pid, ...origin, transports: TRANSPORTS_OFFERED });
     removeSocket(paths.socket);
   } catch (error) {
     closeSync(lockFd);

@@ -46,6 +46,8 @@ export type Standing =
   | "held"
   /** No lock, or no socket: somebody has emptied `run/`. */
   | "removed"
+  /** Of a sandboxed worker: its own folder was removed with `run/`, and it cannot see a new one. */
+  | "cut off"
   /** The lock of another process. */
   | "taken"
   /** No home, or another folder in its place: the one that it was taken in was removed... */

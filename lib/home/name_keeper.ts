@@ -15,6 +15,7 @@ const MISSING_LOOK_MS = 1 * SECOND;
  */
 const LOOKS_MIN: { readonly [standing in Exclude<Standing, "held">]: number } = {
   removed: 2,
+  "cut off": 2,
   taken: 2,
   gone: 2,
   // Somebody may put it back at once.
@@ -91,7 +92,7 @@ export class NameKeeper {
   }
 
   #looksMin(standing: Exclude<Standing, "held">): number {
-    const isOfAgent = this.options.claim.number !== undefined && standing !== "removed" && standing !== "taken";
+    const isOfAgent = this.options.claim.number !== undefined && isHomeAway(standing);
     return LOOKS_MIN[standing] + (isOfAgent ? LOOKS_OF_AGENT : 0);
   }
 
@@ -99,7 +100,7 @@ export class NameKeeper {
     const found = this.options.claim.standing();
     const isThere = found === "held" || found === "removed";
     const standing = isThere && !this.options.needs.every((path) => existsSync(path)) ? "moved" : found;
-    abandonHome(standing === "gone" || standing === "moved" || standing === "unmounted");
+    abandonHome(isHomeAway(standing));
     return standing;
   }
 
@@ -124,9 +125,16 @@ export class NameKeeper {
     this.close();
     if (standing === "taken") {
       onLost(new CellError("ALREADY_EXISTS", `another process has taken the name ${instance} in ${home()}`));
+    } else if (standing === "cut off") {
+      const why = `${home()}/run was removed, and the sandbox of ${instance} cannot see a new one`;
+      onLost(new CellError("FAILED_PRECONDITION", why));
     } else {
       const why = `${home()} was removed or moved, and nobody can find ${instance} any more`;
       onLost(new CellError("FAILED_PRECONDITION", why));
     }
   }
+}
+
+function isHomeAway(standing: Standing): boolean {
+  return standing === "gone" || standing === "moved" || standing === "unmounted";
 }

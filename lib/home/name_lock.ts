@@ -13,6 +13,7 @@ import {
 import { join } from "node:path";
 import { CellError, errorCode } from "../base/mod.ts";
 import { tryLockExclusive, unlessReadOnly } from "../sys/mod.ts";
+import { ownFolder } from "./own_folder.ts";
 
 const LOCK_MODE = 0o600;
 /** A name that changes hands this often while we look at it is held, for all that we can say. */
@@ -138,8 +139,9 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** Removes what the crashed holder of a name left behind. Only for somebody who has the lock. */
+/** Removes what the crashed holder of a name left behind. Only for somebody who has the lock; a sandbox may not. */
 export function removeRemains(paths: NamePaths): void {
+  if (ownFolder() !== undefined) return;
   unlessReadOnly(() => {
     removeSocket(paths.socket);
     rmSync(paths.lock, { force: true });
@@ -162,7 +164,8 @@ export function removeSocket(path: string): void {
 }
 
 function open(path: string, absent: "create" | "leave"): number | undefined {
-  const flags = constants.O_RDWR | constants.O_NOFOLLOW | (absent === "create" ? constants.O_CREAT : 0);
+  const access = absent === "leave" && ownFolder() !== undefined ? constants.O_RDONLY : constants.O_RDWR;
+  const flags = access | constants.O_NOFOLLOW | (absent === "create" ? constants.O_CREAT : 0);
   try {
     return openSync(path, flags, LOCK_MODE);
   } catch (error) {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { existingRunDirectory, home, runDirectory } from "./home.ts";
 import { type InstanceId, parseInstanceId } from "./instance_id.ts";
 import { openLocked } from "./name_lock.ts";
+import { ownFolder } from "./own_folder.ts";
 
 const EXTENSION = "process";
 
@@ -17,11 +18,11 @@ const marks = new Map<string, Mark>();
 /**
  * Says that this process is one of `instance` although it does not hold the lock that says so: it has given its name up
  * and finishes its calls, or its parent holds the name. The mark, too, is a lock, and ends with the process. Gives what takes
- * it back. Without a mark that can be made, the process is taken for a command.
+ * it back. Without a mark that can be made, the process is taken for a command. The agent marks a sandboxed worker, by `pid`.
  */
-export function markProcess(instance: string): () => void {
+export function markProcess(instance: string, pid: number = process.pid): () => void {
   let isMarked = true;
-  const path = join(home(), "run", `${instance}.${process.pid}.${EXTENSION}`);
+  const path = join(home(), "run", `${instance}.${pid}.${EXTENSION}`);
   const known = marks.get(path);
   if (known !== undefined) known.count++;
   else {
@@ -66,7 +67,7 @@ export function markOf(pid: number): InstanceId | undefined {
     const locked = openLocked(path, "leave");
     if (locked === "held" && id !== undefined) return id;
     if (typeof locked !== "number") continue;
-    rmSync(path, { force: true });
+    if (ownFolder() === undefined) rmSync(path, { force: true });
     closeSync(locked);
   }
   return undefined;

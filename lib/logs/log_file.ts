@@ -4,6 +4,7 @@ import { redirect } from "../sys/mod.ts";
 import { cutLine } from "./cut_line.ts";
 import { LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
 import { assertInstanceId, type LogPaths, logPaths } from "./log_paths.ts";
+import { turnOver } from "./turn_over.ts";
 
 /** A log that reached this is put aside for a new one; with the old one it takes twice this on the disk. */
 export const LOG_BYTES_MAX = 4 * MIB;
@@ -27,6 +28,8 @@ export type WrittenStream = "stdout" | "stderr" | "system";
 export interface LogFileOptions {
   /** Standard output and error of this process become the log, now and after every rotation. @default false */
   readonly takesOutput?: boolean;
+  /** The files keep their names at a rotation, as a sandbox demands (`turn_over.ts`). @default false */
+  readonly staysInPlace?: boolean;
 }
 
 /**
@@ -38,6 +41,7 @@ export class LogFile {
   /** Undefined until there is a folder for logs. */
   #paths: LogPaths | undefined;
   readonly #takesOutput: boolean;
+  readonly #staysInPlace: boolean;
   /** Undefined while the file cannot be opened. */
   #fd: number | undefined;
   #inode = 0;
@@ -53,6 +57,7 @@ export class LogFile {
   constructor(private readonly instance: string, options: LogFileOptions = {}) {
     assertInstanceId(instance);
     this.#takesOutput = options.takesOutput ?? false;
+    this.#staysInPlace = options.staysInPlace ?? false;
     this.checkSize();
   }
 
@@ -175,6 +180,12 @@ export class LogFile {
   }
 
   #rotate(paths: LogPaths): void {
+    if (this.#staysInPlace) {
+      this.#size = 0;
+      // The agent may have rotated it since the last look.
+      if (fstatSync(this.#fd!).size >= LOG_BYTES_MAX / 2) turnOver(paths, 2 * LOG_BYTES_MAX);
+      return;
+    }
     // A predecessor that still drains may have rotated it, and somebody may have removed it: both make room just as well.
     const found = statSync(paths.current, { throwIfNoEntry: false });
     if (found?.ino === this.#inode) moveAside(paths);

@@ -26,4 +26,5 @@ export { LOG_BYTES_MAX, LogFile, type LogFileOptions, type WrittenStream } from 
 export { LINE_BYTES_MAX, type LogLine, type LogStream } from "./log_line.ts";
 export { loggedInstances, loggedServices, removeLogs } from "./log_paths.ts";
 export { lastLines, LINES_MAX, readLogs, type ReadLogsOptions } from "./read_logs.ts";
+export { boundLog, makeLogFiles } from "./turn_over.ts";
 export { appendSystemLine } from "./system_line.ts";

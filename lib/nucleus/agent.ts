@@ -22,7 +22,7 @@ import { keepGateway } from "./keep_gateway.ts";
 import { LocalRoles } from "./local_roles.ts";
 import { LocalServices } from "./local_services.ts";
 import type { RunNucleusOptions } from "./run_nucleus_options.ts";
-import { reapPassedOn, replaceFormerAgents } from "./process/mod.ts";
+import { reapPassedOn, replaceFormerAgents, Sandboxes, sweepSandboxes } from "./process/mod.ts";
 import { NucleusService } from "./nucleus_service.ts";
 import { RuleStore } from "./scaling/mod.ts";
 import { StateStore } from "../state/mod.ts";
@@ -69,7 +69,7 @@ export class Agent implements Role {
 
   async start(host: RoleHost): Promise<readonly object[]> {
     this.#host = host;
-    const { workerCommand, log } = this.options;
+    const { workerCommand, confineCommand, log } = this.options;
     await replaceFormerAgents(home());
     const settled = settleHome();
     if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
@@ -81,6 +81,7 @@ export class Agent implements Role {
     const swapModes = new SwapModes(swapsFile(), log);
     const { heartbeatMs } = this;
     const roles = new LocalRoles(this.options);
+    const sandboxes = sweepSandboxes();
     const { workers, leaving } = findWorkers(home(), START_TIMEOUT_MS);
     const heldBack = heldBackOf(store.services(), workers.map(({ id }) => id.service));
     const supervisor = new Supervisor({
@@ -92,13 +93,14 @@ export class Agent implements Role {
       environmentOf: (service, stored) => this.#kept!.environmentOf(service, stored),
       onEvent: (service) => this.#kept?.fleet.look(service),
       workerCommand,
+      sandboxes: confineCommand && new Sandboxes(confineCommand, log),
       heartbeatMs,
       log,
     });
     this.#services = new LocalServices(store, supervisor, roles, log);
-    for (const worker of workers) supervisor.adopt(worker);
+    for (const worker of workers) supervisor.adopt(worker, sandboxes);
     this.#leaving = leaving;
-    if (isResumed(host.claim)) void reapPassedOn(new Set(workers.map(({ pid }) => pid)));
+    if (isResumed(host.claim)) void reapPassedOn(supervisor.processes.launcherPids());
     return this.#parts(heldBack);
   }
 
@@ -153,6 +155,7 @@ export class Agent implements Role {
         this.#kept!.tenures.end((service) => supervisor.endEarly(service), () => supervisor.end(SHUTDOWN_MS_MAX)),
         answerWithin(Promise.all(this.#leaving), SHUTDOWN_MS_MAX),
       ]);
+      if (this.#leaving.length > 0) sweepSandboxes();
       // After the workers, whose last calls may cross a bridge.
       await this.#bridges.end();
       await this.#cluster!.end();

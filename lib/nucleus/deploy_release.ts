@@ -32,6 +32,7 @@ export async function deploy(
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
   const before = supervisor.catalog.get(service);
   const plan = await planDeployment(before, asked, code, packageSchema);
+  const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, env: plan.env })?.warnings ?? [];
   const hasOtherRules = keepRules(request, code, plan, supervisor);
   if (code.swap !== undefined) supervisor.swapModes.set(service, code.swap);
   const release = keep(store, service, code, plan, before);
@@ -41,7 +42,13 @@ export async function deploy(
   // Whoever deploys the same again means it: what had been given up is tried again.
   if (plan.action === "unchanged" && supervisor.core.service(service)?.state === "down") supervisor.restart(service);
   const action = plan.action === "unchanged" && hasOtherRules ? "configured" : plan.action;
-  return { service, release, action, species: code.species };
+  return {
+    service,
+    release,
+    action,
+    species: code.species,
+    ...sandboxWarnings.length > 0 && { sandboxWarnings: [...sandboxWarnings] },
+  };
 }
 
 /** Checks and stores the scaling rules that hold after a deploy. Says whether they have changed. */

@@ -36,6 +36,7 @@ import type { LocalServices } from "./local_services.ts";
 import { assertCount, assertTogether } from "./service_settings.ts";
 import type { StoredService } from "../state/mod.ts";
 import { healthOf, withError } from "./service_status.ts";
+import { takeName } from "./take_name.ts";
 import { unknownService } from "./unknown_service.ts";
 
 /** Every service has a row, a schema and at least a release: this many fit into any machine's memory. */
@@ -204,6 +205,10 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
     this.#find(`asking for the ports of ${service}`, service);
     const closed = await this.#gatewayPorts.closed(service, this.local.instances());
     return closed.length > 0 ? closed.join(" ") : this.#supervisor.lostPorts.newsOf(service) ?? null;
+  }
+
+  takeName(registration: Registration): Promise<number> {
+    return takeName(this.#supervisor, registration, currentCall()?.caller.pid);
   }
 
   async awaitTurn(registration: Registration): Promise<void> {

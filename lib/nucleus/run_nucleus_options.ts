@@ -8,6 +8,8 @@ export interface RunNucleusOptions extends RolesOptions {
   readonly log: (line: string) => void;
   /** Runs a worker; SERVICE, NUMBER, RELEASE and the package's SHA-256 are appended. */
   readonly workerCommand: readonly string[];
+  /** Runs `launchConfined`. A program that has no such command runs its workers bare. */
+  readonly confineCommand?: readonly string[];
   /** Runs a bridge to other nodes (`lib/reach`); its arguments are appended. */
   readonly bridgeCommand: readonly string[];
   /** What this process was started as: it is executed again when the binary was replaced. */

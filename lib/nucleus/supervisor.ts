@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { InstanceLoad } from "../agent_api/mod.ts";
 import { CellError, type Code, SECOND, toCellError } from "../base/mod.ts";
+import type { StoredSandbox } from "../capsid/mod.ts";
 import type { Variables } from "../cargo/mod.ts";
 import { formatInstanceId, runDirectory } from "../home/mod.ts";
 import { appendSystemLine, removeLogs } from "../logs/mod.ts";
@@ -13,7 +14,7 @@ import { failureError } from "./failure.ts";
 import { Followers } from "./followers.ts";
 import { LostPorts } from "./lost_ports.ts";
 import { MemoryWatch } from "./memory_watch.ts";
-import { ping, type Pong, Processes } from "./process/mod.ts";
+import { ping, type Pong, Processes, type Sandboxes } from "./process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
 import { type RuleStore, ScaledServices } from "./scaling/mod.ts";
 import type { RoleEntry } from "../role/mod.ts";
@@ -43,6 +44,7 @@ export interface SupervisorOptions {
   /** Something has happened to an instance of a service. */
   onEvent?(service: string): void;
   readonly workerCommand: readonly string[];
+  readonly sandboxes: Sandboxes | undefined;
   readonly heartbeatMs: number;
   log(line: string): void;
 }
@@ -62,6 +64,7 @@ export class Supervisor {
   readonly workers = new WorkerFacts();
   readonly turns = new WorkerTurns();
   readonly swapModes: SwapModes;
+  readonly sandboxes: Sandboxes | undefined;
   readonly lostPorts: LostPorts;
   readonly scaled: ScaledServices;
   /** Services whose logs stay when they end here: nobody has removed them. */
@@ -77,6 +80,7 @@ export class Supervisor {
   constructor(private readonly options: SupervisorOptions) {
     const { store, rolesInside, isOff, workerCommand, heartbeatMs, log } = options;
     this.swapModes = options.swapModes;
+    this.sandboxes = options.sandboxes;
     this.catalog = new DeployedCatalog(store, isOff);
     this.#restarts = new RestartCounts(store, log);
     this.core = new SupervisorCore({ heartbeatMs }, Math.random, () => this.#memory.roomForStarts());
@@ -85,6 +89,7 @@ export class Supervisor {
     this.scaled = new ScaledServices(this, options.rules, heartbeatMs, log);
     this.processes = new Processes({
       workerCommand,
+      sandboxes: this.sandboxes,
       rolesInside,
       log,
       onExit: (id, pid, status) => this.#onExit(id, pid, status),
@@ -97,9 +102,9 @@ export class Supervisor {
   }
 
   /** Looks after a worker that runs already; one that nobody wants is drained. */
-  adopt({ id, release, species, pid }: FoundWorker): void {
+  adopt({ id, release, species, pid }: FoundWorker, stored?: readonly StoredSandbox[]): void {
     this.workers.adopted(id, pid, this.now());
-    this.processes.adopt(id, pid);
+    this.processes.adopt(id, pid, stored);
     this.apply(this.core.adopt({ id, release, species, pid }, this.now()));
   }
 
@@ -149,6 +154,7 @@ export class Supervisor {
   }
 
   onRegistered(id: InstanceId, pid: number, species: string): void {
+    this.processes.showSocket(id);
     this.catalog.hasAnswered(id.service);
     this.apply(this.core.onRegistered(id, pid, species, this.now()));
   }
@@ -157,6 +163,7 @@ export class Supervisor {
     const effects = this.core.onHeartbeat(id, pid, load, this.now());
     if (effects === "unknown") return "unknown";
     this.workers.reported(id, pid, load);
+    this.processes.boundLog(id);
     this.#memory.look();
     this.apply(effects);
     return "known";

@@ -65,6 +65,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     ...(config.allow === undefined ? {} : { allow: config.allow }),
     ...(config.isPublic && { isPublic: true }),
     ...(config.routing === undefined ? {} : { routing: config.routing }),
+    ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
     ...(config.swap === undefined ? {} : { swap: config.swap }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   }, files);

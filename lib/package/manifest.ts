@@ -1,4 +1,5 @@
 import { CellError, toCellError } from "../base/mod.ts";
+import { type CapsidSettings, parseCapsidSettings } from "../capsid/mod.ts";
 import { assertServiceName } from "../home/mod.ts";
 import { parseSchema, type Schema, type ServiceEvents } from "../schema/mod.ts";
 import type { MethodOrigin, RemoteImports } from "../schema/typescript/mod.ts";
@@ -40,6 +41,8 @@ export interface PackageManifest {
   isPublic?: true;
   /** How it is called, and how it calls. */
   routing?: ServiceRouting;
+  /** Its sandbox; without it the agent decides. */
+  capsid?: CapsidSettings;
   /** The events that it handles and publishes; absent if there are none. */
   events?: ServiceEvents;
   /** Whether it starts beside the release before, or after its end; without it the agent decides. */
@@ -66,6 +69,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...(manifest.isPublic && { isPublic: true }),
     ...(manifest.routing === undefined ? {} : { routing: manifest.routing }),
     ...(swap === undefined ? {} : { swap }),
+    ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
     ...(tree === undefined
       ? {}
       : { tree: { ...tree, links: sorted(tree.links), native: sorted(tree.native), shown: sorted(tree.shown) } }),
@@ -128,6 +132,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["allow"] === undefined ? {} : { allow: nameList(fields["allow"], "allow") }),
     ...(fields["isPublic"] === true && { isPublic: true }),
     ...(fields["routing"] === undefined ? {} : { routing: usableServiceRouting(fields["routing"]) }),
+    ...(fields["capsid"] === undefined ? {} : { capsid: parseCapsidSettings(fields["capsid"]) }),
     // A value of a later version is for the agent to decide.
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
     ...(format === TREE_FORMAT ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),

@@ -41,6 +41,7 @@ export { checkEnvironment, parseEnvironment } from "./environment.ts";
 export { MANIFEST_FILE, type PackageManifest } from "./manifest.ts";
 export { assertRunsHere } from "./native_platform.ts";
 export {
+  completePackage,
   openPackage,
   type Package,
   packageManifest,
@@ -58,7 +59,7 @@ export {
 } from "./offered_packages.ts";
 export { storedState } from "./package_draft.ts";
 export { prunePackages } from "./prune_packages.ts";
-export { CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./service_config.ts";
+export { assertCapsidPaths, CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./service_config.ts";
 export { packRole, roleOf, type RoleSource } from "./role_package.ts";
 export { configIn, configOf, sourceEntry } from "./source_entry.ts";
 export { isLinkIntoPackage, showFiles } from "./shown_files.ts";

@@ -46,6 +46,12 @@ export async function openPackage(sha256: string): Promise<Package> {
   return { sha256, path, entry: join(path, tree?.entry ?? CODE_FILE), manifest, schema: readSchema(path, manifest) };
 }
 
+/** Makes the links of a restored package, for a worker that may not write there. Throws like `packageManifest`. */
+export function completePackage(sha256: string): void {
+  const { tree } = packageManifest(sha256);
+  if (tree !== undefined) completeTree(packagePath(sha256), tree);
+}
+
 /** The manifest of a package. Throws like `openPackage`, but reads no other file: a package may have thousands. */
 export function packageManifest(sha256: string): PackageManifest {
   return verifiedManifest(packagePath(sha256), sha256);

@@ -2,7 +2,9 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import type { ScalingRules } from "../autoscaler/rules/mod.ts";
 import { CellError, decodeText, didYouMean } from "../base/mod.ts";
+import type { CapsidSettings } from "../capsid/mod.ts";
 import type { ServiceRouting } from "../service/mod.ts";
+import { assertPathsHere, CAPSID_KEYS, readCapsid } from "./capsid_config.ts";
 import { CLUSTER_KEYS, type ClusterConfig, readCluster } from "./cluster_config.ts";
 import { type DependencyConfig, dependencyKeys, readDependencies, refuseShadowed } from "./dependency_config.ts";
 import { checkEnvironment } from "./environment.ts";
@@ -48,9 +50,11 @@ export interface ServiceConfig {
   routing?: ServiceRouting;
   /** `[cell.cluster]` */
   cluster?: ClusterConfig;
+  /** `[cell.capsid]` */
+  capsid?: CapsidSettings;
 }
 
-const TABLES = ["dependencies", "biology", "env", "access", "routing", "cluster"];
+const TABLES = ["dependencies", "biology", "env", "access", "routing", "capsid", "cluster"];
 const CELL_KEYS = ["name", "entry", "swap", "public", "external", "files", ...TABLES];
 const BIOLOGY_KEYS = ["min_replicas", "max_replicas", "idle_after", ...SCALING_KEYS];
 const ACCESS_KEYS = ["allow"];
@@ -63,6 +67,12 @@ export function readServiceConfig(folder: string): ServiceConfig {
   const path = join(folder, CONFIG_FILE);
   const text = readConfigText(path);
   return text === undefined ? {} : parseServiceConfig(path, text);
+}
+
+/** Throws like `readServiceConfig` when a path of `[cell.capsid]` is missing on this machine, or would open its cell home. */
+export function assertCapsidPaths(folder: string, capsid: CapsidSettings): void {
+  const path = join(folder, CONFIG_FILE);
+  assertPathsHere(new ConfigReader(path, readConfigText(path) ?? ""), capsid);
 }
 
 /** What the text of a `cell.toml` says. `path` is for errors. */
@@ -139,6 +149,7 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
     ...(allow === undefined ? {} : { allow }),
     ...(reader.isPublic(cell["public"]) && { isPublic: true }),
     ...(cell["routing"] === undefined ? {} : { routing: readRouting(reader, cell["routing"]) }),
+    ...(cell["capsid"] === undefined ? {} : { capsid: readCapsid(reader, cell["capsid"]) }),
     ...(cell["cluster"] === undefined ? {} : { cluster: readCluster(reader, cell["cluster"]) }),
   };
 }
@@ -155,6 +166,7 @@ function biologyAdvice(key: string): string {
 function placeOf(key: string): string {
   if (ACCESS_KEYS.includes(key)) return " Write it below [cell.access].";
   if (CLUSTER_KEYS.includes(key)) return " Write it below [cell.cluster].";
+  if (CAPSID_KEYS.includes(key)) return " Write it below [cell.capsid].";
   if (ROUTING_KEYS.includes(key)) return " Write it below [cell.routing].";
   return BIOLOGY_KEYS.includes(key) ? " Write it below [cell.biology]." : "";
 }

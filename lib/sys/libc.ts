@@ -13,6 +13,7 @@ export interface Libc extends Errno {
   execve(path: Uint8Array, argv: BigUint64Array, envp: BigUint64Array): number;
   poll(descriptors: Uint8Array, count: number, timeoutMs: number): number;
   sched_yield(): number;
+  setsid(): number;
   setrlimit(resource: number, limits: Uint8Array): number;
   waitpid(pid: number, status: Uint8Array, options: number): number;
   sigaction(signal: number, action: Uint8Array | null, old: Uint8Array | null): number;
@@ -44,6 +45,7 @@ function open(platform: Platform): Libc {
     execve: { args: ["ptr", "ptr", "ptr"], returns: "int" },
     poll: { args: ["ptr", "u64", "int"], returns: "int" },
     sched_yield: { args: [], returns: "int" },
+    setsid: { args: [], returns: "int" },
     setrlimit: { args: ["int", "ptr"], returns: "int" },
     waitpid: { args: ["int", "ptr", "int"], returns: "int" },
     sigaction: { args: ["int", "ptr", "ptr"], returns: "int" },

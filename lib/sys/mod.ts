@@ -58,7 +58,8 @@ export { execute, type ExecuteOptions, inheritable, releaseSignals } from "./exe
 export { isHungUp } from "./hang_up.ts";
 export { inheritedMark, markWithDescendants } from "./inherited_mark.ts";
 export { type ChildStatus, reapChild, reapChildren } from "./reap.ts";
-export { tryLockExclusive } from "./lock.ts";
+export { leadSession } from "./lead_session.ts";
+export { tryLockExclusive, tryLockShared } from "./lock.ts";
 export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./open_ports.ts";
 export { type ProcessEntry, processEntry } from "./process_entry.ts";
 export { allPids, commandOf, environmentOf } from "./process_texts.ts";

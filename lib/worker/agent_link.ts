@@ -78,17 +78,17 @@ export class AgentLink {
    * meanwhile. Throws what the agent has against it.
    */
   async awaitTurn(): Promise<void> {
-    for (;;) {
-      const client = await this.#connect();
-      try {
-        if (client !== undefined) return void await client.call("awaitTurn", [this.#registration()]);
-      } catch (thrown) {
-        const error = toCellError(thrown);
-        if (!ABSENT.has(error.code)) throw error;
-        this.close();
-      }
-      await Bun.sleep(LOOK_MS);
-    }
+    await this.#insist("awaitTurn", Infinity);
+  }
+
+  /** Has the agent make the lock of a sandboxed instance; returns the machine's pid of this process. Throws like `#insist`. */
+  async takeName(patienceMs: number): Promise<number> {
+    return await this.#insist("takeName", patienceMs) as number;
+  }
+
+  /** Says who this is, so that the agent shows the socket of a sandboxed instance. Throws like `#insist`. */
+  async register(): Promise<void> {
+    await this.#insist("register", 0);
   }
 
   /** False also without an answer, and from an agent of an earlier version. */
@@ -101,6 +101,23 @@ export class AgentLink {
     void this.#client?.close();
     this.#client = undefined;
     this.#isRegistered = false;
+  }
+
+  /** Throws what the agent has against the call, and UNAVAILABLE when none has answered within `patienceMs`. */
+  async #insist(method: "awaitTurn" | "takeName" | "register", patienceMs: number): Promise<unknown> {
+    for (const startedAt = performance.now();; await Bun.sleep(LOOK_MS)) {
+      const client = await this.#connect();
+      try {
+        if (client !== undefined) return await client.call(method, [this.#registration()]);
+      } catch (thrown) {
+        const error = toCellError(thrown);
+        if (!ABSENT.has(error.code)) throw error;
+        this.close();
+      }
+      if (performance.now() - startedAt >= patienceMs) {
+        throw new CellError("UNAVAILABLE", `starting ${this.worker.instance}: the nucleus does not answer`);
+      }
+    }
   }
 
   async #connect(): Promise<RpcClient | undefined> {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { CANARY_VARIABLE, FENCE_VARIABLE, HELD_VARIABLE } from "../agent_api/mod.ts";
 import { answerWithin } from "../base/mod.ts";
-import { claimInstance, markDescendants } from "../home/mod.ts";
+import { claimInstance, markDescendants, ownFolder } from "../home/mod.ts";
 import { LogFile } from "../logs/mod.ts";
 import { assertRunsHere, openPackage, type Package, roleOf, showFiles, withPaths } from "../package/mod.ts";
 import type { RoleEntry } from "../role/mod.ts";
@@ -22,9 +22,11 @@ import {
   watchSignalHandlers,
   WONDER_MS,
 } from "../service/mod.ts";
+import { scopeOwnSignals } from "../sys/mod.ts";
 import { mayFinish, untilTurn } from "./agent_link.ts";
 import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
+import { claimThroughAgent } from "./sandboxed_claim.ts";
 import { DRAIN_MS_MAX, handleSignals } from "./worker_signals.ts";
 import { parseWorkerArguments, type WorkerArguments } from "./worker_arguments.ts";
 
@@ -48,7 +50,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const worker = parseWorkerArguments(options.args);
   const isHeld = process.env[HELD_VARIABLE] !== undefined;
   delete process.env[HELD_VARIABLE];
-  const log = new LogFile(worker.instance, { takesOutput: true });
+  const log = new LogFile(worker.instance, { takesOutput: true, staysInPlace: ownFolder() !== undefined });
   captureOutput(log);
   process.on("exit", () => log.flush());
   const note = (line: string): void => log.line("system", line);
@@ -98,7 +100,12 @@ async function start(
     const { playRole } = await import("./play_role.ts");
     return { service: await playRole(worker, role, { roles, env: process.env, isHeld, log: note }) };
   }
-  const claim = await claimInstance(service, number, { species: schema.species, release });
+  const origin = { species: schema.species, release };
+  const folder = ownFolder();
+  const claim = folder === undefined
+    ? await claimInstance(service, number, origin)
+    : await claimThroughAgent(worker, origin, folder, note);
+  if (folder !== undefined) scopeOwnSignals();
   // Whoever ends this process, user code included, leaves nothing behind.
   process.on("exit", () => claim.release());
   process.argv.splice(1, Infinity, entry);

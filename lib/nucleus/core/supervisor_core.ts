@@ -83,6 +83,11 @@ export class SupervisorCore {
     return this.#at(id, undefined, now, (service, slot, turn) => service.onSpawned(slot, pid, turn));
   }
 
+  /** The process that `spawn` has led to is only a launcher: `pid` is the worker. */
+  onWorkerKnown(id: InstanceId, launcherPid: number, pid: number, now: number): Effect[] {
+    return this.#at(id, launcherPid, now, (_service, slot) => void (slot.pid = pid));
+  }
+
   /** A `spawn` has led to nothing. */
   onSpawnFailed(id: InstanceId, reason: string, now: number): Effect[] {
     return this.#at(id, undefined, now, (service, slot, turn) => {

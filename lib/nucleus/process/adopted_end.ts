@@ -13,13 +13,13 @@ const UNSEEN: ExitStatus = { code: null, signal: null };
 /**
  * Waits for the end of a process that this program did not start: its connection closes then. Costs nothing while the
  * connection is there. The status is known where the process is a child nevertheless, because the program that this
- * process executed before had started it.
+ * process executed before had started it. `launcher` ends with the worker, or is the worker.
  */
-export async function adoptedEnd(worker: ProcessIdentity, socket: string): Promise<ExitStatus> {
+export async function adoptedEnd(launcher: ProcessIdentity, workerPid: number, socket: string): Promise<ExitStatus> {
   for (;;) {
-    const status = statusOf(worker);
+    const status = statusOf(launcher);
     if (status !== "running") return status;
-    await connectionLost(socket, worker.pid);
+    await connectionLost(socket, workerPid);
     await Bun.sleep(POLL_MS);
   }
 }

@@ -27,3 +27,5 @@ export { ping, type Pong } from "./ping.ts";
 export { Processes, type ProcessesOptions, type WorkerCode } from "./processes.ts";
 export { isRunning, mayBeWorkerOf } from "./instance_processes.ts";
 export { processEntry } from "../../sys/mod.ts";
+export { Sandboxes } from "./sandboxes.ts";
+export { sweepSandboxes } from "./worker_processes.ts";

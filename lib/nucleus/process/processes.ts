@@ -1,13 +1,17 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { HELD_VARIABLE } from "../../agent_api/mod.ts";
+import { toCellError } from "../../base/mod.ts";
+import { type Launch, removeSandbox, type SandboxPlan, type StoredSandbox, storedSandboxes } from "../../capsid/mod.ts";
 import { dataDirectory, formatInstanceId, logsDirectory, runDirectory } from "../../home/mod.ts";
+import { boundLog, LOG_BYTES_MAX } from "../../logs/mod.ts";
 import type { RoleEntry } from "../../role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { adoptedEnd } from "./adopted_end.ts";
 import { workerEnvironment } from "./worker_environment.ts";
 import { Guests } from "./guests.ts";
-import { askToEnd, identityOf, killGroup, type ProcessIdentity } from "./signal.ts";
+import { ownPlaces, type Sandboxes } from "./sandboxes.ts";
+import { WorkerProcesses } from "./worker_processes.ts";
 
 const LOG_MODE = 0o600;
 /** Of 1000, which stands for all of the memory. */
@@ -28,6 +32,8 @@ export interface WorkerCode {
 export interface ProcessesOptions {
   /** SERVICE, NUMBER, RELEASE and the package's SHA-256 are appended. */
   readonly workerCommand: readonly string[];
+  /** @default none: workers run bare */
+  readonly sandboxes?: Sandboxes | undefined;
   /** Roles that are played in this process. @default none: every instance is a worker */
   readonly rolesInside?: readonly RoleEntry[];
   log(line: string): void;
@@ -40,7 +46,7 @@ export interface ProcessesOptions {
  * signals do not reach it, and whatever it starts can be ended with it.
  */
 export class Processes {
-  readonly #workers = new Map<string, ProcessIdentity>();
+  readonly #workers = new Map<string, WorkerProcesses>();
 
   readonly guests: Guests;
 
@@ -57,69 +63,126 @@ export class Processes {
     return this.guests.has(id) ? process.pid : this.#workerOf(id)?.pid;
   }
 
-  /** Starts a worker; returns its pid. Throws what keeps it from being started. */
+  /** The sandbox that an instance was started in; undefined for a role, and for a worker of a version without sandboxes. */
+  planOf(id: InstanceId): SandboxPlan | undefined {
+    return this.#workerOf(id)?.plan;
+  }
+
+  /** The processes that are waited for one by one. */
+  launcherPids(): Set<number> {
+    return new Set(this.#workers.values().map(({ launcher }) => launcher.pid));
+  }
+
+  /** Starts a worker; returns its pid, or that of its launcher until `meet`. Throws what keeps it from being started. */
   spawn(id: InstanceId, code: WorkerCode): number {
     if (this.guests.admit(id, code)) return process.pid;
-    const instance = formatInstanceId(id);
-    const log = openLog(instance);
+    const { sandboxes } = this.options;
+    const chosen = sandboxes?.choose(code);
+    const plan = chosen && sandboxes!.prepare(id, code, chosen);
     try {
-      const child = Bun.spawn(
-        [...this.options.workerCommand, id.service, String(id.number), String(code.release), code.package],
-        {
-          cwd: dataDirectory(id.service),
-          env: workerEnvironment(instance, code.env, code.isHeld ? { [HELD_VARIABLE]: "1" } : {}),
-          stdin: "ignore",
-          stdout: log ?? "ignore",
-          stderr: log ?? "ignore",
-          detached: true,
-          onExit: (ended, exitCode) =>
-            this.#onExit(id, worker, { code: exitCode, signal: signalName(ended.signalCode) }),
-        },
-      );
-      makeExpendable(child.pid);
-      const worker = identityOf(child.pid);
-      this.#workers.set(instance, worker);
-      return worker.pid;
-    } finally {
-      if (log !== undefined) closeSync(log);
+      const started = this.#start(id, code, plan);
+      this.#workers.set(formatInstanceId(id), started);
+      this.#attempt(`recording the sandbox of ${formatInstanceId(id)}`, () => started.store());
+      return started.pid;
+    } catch (error) {
+      if (plan !== undefined) removeSandbox(plan.ownFolder);
+      throw error;
     }
   }
 
   /** Takes over a worker that runs already. */
-  adopt(id: InstanceId, pid: number): void {
+  adopt(id: InstanceId, pid: number, stored: readonly StoredSandbox[] = storedSandboxes()): void {
     const instance = formatInstanceId(id);
-    const worker = identityOf(pid);
-    this.#workers.set(instance, worker);
-    void adoptedEnd(worker, join(runDirectory(), `${instance}.sock`)).then((status) =>
-      this.#onExit(id, worker, status)
+    const found = WorkerProcesses.found(id, pid, stored);
+    this.#workers.set(instance, found);
+    void adoptedEnd(found.launcher, pid, join(runDirectory(), `${instance}.sock`)).then((status) =>
+      this.#onExit(found, status)
     );
+  }
+
+  /** The instance, if `pid` is its sandboxed worker. From now on `pidOf` gives that pid. */
+  meet(id: InstanceId, pid: number): Pick<WorkerProcesses, "lendName"> | undefined {
+    const started = this.#workerOf(id);
+    if (started?.isConfined !== true || !started.meet(pid)) return undefined;
+    // The launcher may have forked before it got the value.
+    makeExpendable(pid);
+    return started;
+  }
+
+  /** A worker serves: callers may find it. */
+  showSocket(id: InstanceId): void {
+    this.#workerOf(id)?.showSocket();
+  }
+
+  /** Keeps the bound of a sandboxed worker's log. */
+  boundLog(id: InstanceId): void {
+    const instance = formatInstanceId(id);
+    if (this.#workerOf(id)?.isConfined) {
+      this.#attempt(`rotating the log of ${instance}`, () => boundLog(instance, LOG_BYTES_MAX));
+    }
   }
 
   drain(id: InstanceId): void {
     const worker = this.#workerOf(id);
-    if (worker !== undefined) askToEnd(worker);
+    if (worker !== undefined) worker.drain();
     else this.guests.end(id);
   }
 
   kill(id: InstanceId): void {
     const worker = this.#workerOf(id);
-    if (worker !== undefined) killGroup(worker);
+    if (worker !== undefined) worker.kill();
     else this.guests.end(id);
   }
 
   killAll(): void {
-    for (const worker of this.#workers.values()) killGroup(worker);
+    for (const worker of this.#workers.values()) worker.kill();
   }
 
-  #workerOf(id: InstanceId): ProcessIdentity | undefined {
+  #start(id: InstanceId, code: WorkerCode, plan: SandboxPlan | undefined): WorkerProcesses {
+    const instance = formatInstanceId(id);
+    const cwd = dataDirectory(id.service);
+    const own = { ...ownPlaces(id.service, plan), ...code.env };
+    const worker: Launch = {
+      command: [...this.options.workerCommand, id.service, String(id.number), String(code.release), code.package],
+      env: workerEnvironment(instance, own, code.isHeld ? { [HELD_VARIABLE]: "1" } : {}),
+      files: [],
+    };
+    const { command, env, files } = plan === undefined ? worker : this.options.sandboxes!.wrap(plan, worker);
+    const log = openLog(instance);
+    try {
+      const child = Bun.spawn([...command], {
+        cwd,
+        env,
+        stdio: ["ignore", log ?? "ignore", log ?? "ignore", ...files],
+        detached: true,
+        onExit: (ended, code) => void this.#onExit(started, { code, signal: signalName(ended.signalCode) }),
+      });
+      makeExpendable(child.pid);
+      const started = WorkerProcesses.started(id, child.pid, plan);
+      return started;
+    } finally {
+      for (const fd of log === undefined ? files : [log, ...files]) closeSync(fd);
+    }
+  }
+
+  #workerOf(id: InstanceId): WorkerProcesses | undefined {
     return this.#workers.get(formatInstanceId(id));
   }
 
-  #onExit(id: InstanceId, worker: ProcessIdentity, status: ExitStatus): void {
-    killGroup(worker);
-    const instance = formatInstanceId(id);
-    if (this.#workers.get(instance) === worker) this.#workers.delete(instance);
-    this.options.onExit(id, worker.pid, status);
+  async #onExit(ended: WorkerProcesses, status: ExitStatus): Promise<void> {
+    if (!ended.endRest()) await ended.untilGone();
+    const instance = formatInstanceId(ended.id);
+    if (this.#workers.get(instance) === ended) this.#workers.delete(instance);
+    this.#attempt(`removing the sandbox of ${instance}`, () => ended.removeFiles());
+    this.options.onExit(ended.id, ended.pid, ended.statusOf(status));
+  }
+
+  #attempt(what: string, work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.options.log(`error: ${what}: ${toCellError(error).message}`);
+    }
   }
 }
 

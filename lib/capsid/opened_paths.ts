@@ -1,0 +1,82 @@
+import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname, isAbsolute, join, resolve } from "node:path";
+import { home } from "../home/mod.ts";
+import type { CapsidSettings } from "./capsid_settings.ts";
+
+/** A path of `read` or `write` that no sandbox can open. */
+export interface PathProblem {
+  readonly key: "read" | "write";
+  /** Begins with the table and the key, and ends with an example. */
+  readonly message: string;
+}
+
+/** Whether `path` is `folder` or lies below it. Both are absolute and normal. */
+export function isWithin(path: string, folder: string): boolean {
+  return path === folder || path.startsWith(join(folder, "/"));
+}
+
+/** `path` without symbolic links, as far as it exists. */
+export function resolvedPath(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(resolvedPath(dirname(path)), basename(path));
+}
+
+/**
+ * The places of the cell home: the home itself, and the folders elsewhere that its links lead to. People move `data/`, or one
+ * service's folder, to a larger disk in that way. The data of `service` is left out.
+ */
+export function homePlaces(service?: string): string[] {
+  const real = resolvedPath(home());
+  const own = service === undefined ? undefined : resolvedPath(join(real, "data", service));
+  const linked = [real, join(real, "data")].filter(existsSync)
+    .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
+    .filter((path) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() && existsSync(path))
+    .map((path) => realpathSync(path))
+    .filter((path) => path !== own && statSync(path).isDirectory() && !isWithin(path, real) && !isWithin(real, path));
+  return [real, ...linked];
+}
+
+/** The first path that is wrong on every machine. */
+export function writtenPathProblem(settings: Pick<CapsidSettings, "read" | "write">): PathProblem | undefined {
+  return firstProblem(settings, (path) => {
+    if (!isAbsolute(path)) return path.startsWith("~") ? "is not absolute: ~ is not expanded" : "is not absolute";
+    // The service could put a link in its place, and the next instance would get whatever that leads to.
+    const above = settings.write.find((other) =>
+      isAbsolute(other) && resolve(other) !== resolve(path) && isWithin(resolve(path), resolve(other))
+    );
+    return systemProblem(resolve(path)) ??
+      (above === undefined ? undefined : `lies in ${above}, which write has already`);
+  });
+}
+
+/** The first path that is missing on this machine, or that would open the cell home. */
+export function localPathProblem(settings: Pick<CapsidSettings, "read" | "write">): PathProblem | undefined {
+  if (settings.read.length + settings.write.length === 0) return undefined;
+  const places = homePlaces();
+  return writtenPathProblem(settings) ?? firstProblem(settings, (path) => {
+    const real = resolvedPath(resolve(path));
+    const closed = "which has the keys of the node and the data of other services";
+    if (places.some((place) => isWithin(real, place))) return `belongs to the cell home ${home()}, ${closed}`;
+    if (places.some((place) => isWithin(place, real))) return `holds the cell home ${home()}, ${closed}`;
+    return systemProblem(real) ?? (existsSync(path) ? undefined : "does not exist on this machine");
+  });
+}
+
+function systemProblem(path: string): string | undefined {
+  if (path === "/") return 'is the whole machine: for that write sandbox = "off"';
+  return isWithin(path, "/proc") ? "shows other processes: the service has a /proc of its own" : undefined;
+}
+
+function firstProblem(
+  settings: Pick<CapsidSettings, "read" | "write">,
+  problemOf: (path: string) => string | undefined,
+): PathProblem | undefined {
+  for (const key of ["read", "write"] as const) {
+    for (const path of settings[key]) {
+      const problem = problemOf(path);
+      if (problem === undefined) continue;
+      const example = `Write for example ${key} = ["/srv/photos"]`;
+      return { key, message: `[cell.capsid] ${key}: ${JSON.stringify(path)} ${problem}. ${example}` };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,62 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { home } from "../home/mod.ts";
+import type { ChosenSandbox } from "./level_choice.ts";
+import { homePlaces, isWithin } from "./opened_paths.ts";
+import type { SandboxPlan } from "./sandbox_plan.ts";
+
+/** Programs and their libraries, on distributions with glibc and with musl. */
+const PROGRAMS = ["/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/nix/store"];
+/** The files of /etc that the loader, the resolver and TLS read. `ssl/private` and its like stay out. */
+const SETTINGS = [
+  ["ld.so.cache", "ld-musl-x86_64.path", "ld-musl-aarch64.path", "alternatives", "localtime", "passwd", "group"],
+  ["resolv.conf", "hosts", "nsswitch.conf"],
+  ["ssl/certs", "ssl/cert.pem", "ssl/openssl.cnf", "pki/tls/certs", "pki/tls/cert.pem", "pki/ca-trust"],
+  ["ca-certificates"],
+].flat().map((name) => `/etc/${name}`);
+
+/** The files of one instance. */
+export interface InstanceFiles {
+  readonly service: string;
+  /** SERVICE@NUMBER */
+  readonly instance: string;
+  /** The executable, and the sources where it is not compiled. */
+  readonly program: readonly string[];
+  /** The folder of its release's package. */
+  readonly package: string;
+  readonly logs: readonly string[];
+  readonly ownFolder: string;
+}
+
+/** The system's files that every program needs, as far as this machine has them. */
+export function systemFiles(): string[] {
+  return [...PROGRAMS, ...SETTINGS].filter(existsSync);
+}
+
+/** The plan of one instance. Of the home it lists what the worker needs; a file that a later version adds stays hidden. */
+export function planSandbox({ level, view, settings }: ChosenSandbox, files: InstanceFiles): SandboxPlan {
+  const hidden = homePlaces(files.service);
+  const inHome = (...names: string[]): string => join(home(), ...names);
+  // Releases share a working directory, whose links lead into the package of the newest one.
+  const code = view === "machine"
+    ? [inHome("packages"), ...files.program.filter((path) => hidden.some((place) => isWithin(path, place)))]
+    : [...systemFiles(), ...files.program, files.package];
+  const shared = [inHome("run"), inHome("keys", "local.key"), inHome("node.toml")].filter(existsSync);
+  return {
+    instance: files.instance,
+    level,
+    view,
+    hidden,
+    read: [...code, ...shared, ...settings.read.map((path) => resolve(path))],
+    write: [
+      inHome("data", files.service),
+      files.ownFolder,
+      ...files.logs,
+      ...settings.write.map((path) => resolve(path)),
+    ],
+    ownFolder: files.ownFolder,
+    network: settings.network,
+    limits: settings.limits,
+    isRequired: settings.sandbox === "required",
+  };
+}

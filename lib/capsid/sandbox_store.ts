@@ -1,0 +1,78 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { existingRunDirectory, runDirectory } from "../home/mod.ts";
+import type { SandboxPlan } from "./sandbox_plan.ts";
+
+/** In `run/`, because the socket in an own folder gets a hard link there. */
+const FOLDER = ".sandboxes";
+const EXTENSION = ".json";
+
+/** A pid, with the start time that tells its process from later ones. */
+export interface StartedProcess {
+  readonly pid: number;
+  readonly startTicks: number | undefined;
+}
+
+/** A sandbox that was started, as a later agent finds it. The file lies beside the own folder, out of the worker's reach. */
+export interface StoredSandbox {
+  readonly plan: SandboxPlan;
+  /** The process that the agent has started: bubblewrap, else the worker itself. */
+  readonly launcher: StartedProcess;
+  /** Under bubblewrap it is known once the worker has asked for its name. */
+  readonly worker?: StartedProcess;
+  /** The first process of the pid namespace, if there is one. Its end is the end of everything inside. */
+  readonly init?: StartedProcess;
+}
+
+/** Makes an empty own folder for one start of one instance. */
+export function makeOwnFolder(): string {
+  const folder = join(runDirectory(), FOLDER);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  return mkdtempSync(`${folder}/`);
+}
+
+/** Writes or replaces the record of a sandbox. It need not survive the machine, so nothing is synced. */
+export function storeSandbox(sandbox: StoredSandbox): void {
+  const draft = `${sandbox.plan.ownFolder}.draft`;
+  writeFileSync(draft, JSON.stringify(sandbox), { mode: 0o600 });
+  renameSync(draft, sandbox.plan.ownFolder + EXTENSION);
+}
+
+/** Removes an own folder and its record. */
+export function removeSandbox(ownFolder: string): void {
+  rmSync(ownFolder + EXTENSION, { force: true });
+  rmSync(ownFolder, { recursive: true, force: true });
+}
+
+/** The sandboxes of this home that have a record, whether they still run or not. */
+export function storedSandboxes(): StoredSandbox[] {
+  return entries().filter((path) => path.endsWith(EXTENSION)).flatMap((path) => {
+    try {
+      return [JSON.parse(readFileSync(path, "utf8")) as StoredSandbox];
+    } catch {
+      // The instance has just ended, or a loss of power has cut the file.
+      return [];
+    }
+  });
+}
+
+/** Removes all folders and records but those of `kept`. */
+export function removeSandboxesBut(kept: readonly StoredSandbox[]): void {
+  const paths = new Set(kept.flatMap(({ plan }) => [plan.ownFolder, plan.ownFolder + EXTENSION]));
+  for (const path of entries()) if (!paths.has(path)) rmSync(path, { recursive: true, force: true });
+}
+
+function entries(): string[] {
+  const run = existingRunDirectory();
+  if (run === undefined || !existsSync(join(run, FOLDER))) return [];
+  return readdirSync(join(run, FOLDER)).map((name) => join(run, FOLDER, name));
+}

@@ -1,0 +1,110 @@
+import { dirname, isAbsolute } from "node:path";
+import { INSTALLED_VARIABLE } from "../../agent_api/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import {
+  bubblewrapConfiner,
+  chooseSandbox,
+  type ChosenSandbox,
+  type Confiner,
+  landlockConfiner,
+  landlockGaps,
+  type Launch,
+  localPathProblem,
+  makeOwnFolder,
+  planSandbox,
+  type SandboxPlan,
+  type SandboxView,
+  viewOf,
+} from "../../capsid/mod.ts";
+import {
+  dataDirectory,
+  formatInstanceId,
+  localSecret,
+  NETWORK_VARIABLE,
+  OWN_FOLDER_VARIABLE,
+  SANDBOX_VARIABLE,
+} from "../../home/mod.ts";
+import { makeLogFiles } from "../../logs/mod.ts";
+import { completePackage, packageManifest, packagePath, roleOf } from "../../package/mod.ts";
+import type { InstanceId } from "../core/mod.ts";
+import type { WorkerCode } from "./processes.ts";
+
+/** The part of a release that decides its sandbox. */
+export type ReleaseCode = Pick<WorkerCode, "package" | "env">;
+
+/** Gives the releases of this node their sandboxes. */
+export class Sandboxes {
+  readonly #bubblewrap: { readonly [view in SandboxView]: Confiner };
+  readonly #landlock: Confiner;
+  /** By service: its warnings as they were logged last. */
+  readonly #told = new Map<string, string>();
+
+  /** `launcher` is the command that calls `launchConfined`: this program, and one word. */
+  constructor(private readonly launcher: readonly string[], private readonly log: (line: string) => void) {
+    this.#bubblewrap = { machine: bubblewrapConfiner("machine", launcher), own: bubblewrapConfiner("own", launcher) };
+    this.#landlock = landlockConfiner(launcher);
+  }
+
+  /**
+   * The sandbox that a release gets here. Undefined for a role, which is cell's own code and needs the node's keys. Throws
+   * FAILED_PRECONDITION for settings that this machine cannot keep, and like `packageManifest`.
+   */
+  choose({ package: sha256, env }: ReleaseCode): ChosenSandbox | undefined {
+    const isInstalled = env[INSTALLED_VARIABLE] !== undefined;
+    if (!isInstalled && roleOf(sha256) !== undefined) return undefined;
+    const wish = { settings: packageManifest(sha256).capsid, isInstalled };
+    const chosen = chooseSandbox(wish, (level) => this.#confiner(level, viewOf(wish)).problem());
+    const problem = chosen.level === "none" ? undefined : localPathProblem(chosen.settings);
+    if (problem !== undefined) throw new CellError("FAILED_PRECONDITION", problem.message);
+    const gaps = chosen.level === "landlock" ? landlockGaps() : [];
+    if (gaps.length === 0) return chosen;
+    return { ...chosen, warnings: [...chosen.warnings, `Landlock leaves open on this kernel: ${gaps.join(", ")}`] };
+  }
+
+  /** Makes the files that a worker cannot make in its sandbox, and plans it. The caller removes the plan's own folder. */
+  prepare(id: InstanceId, code: ReleaseCode, chosen: ChosenSandbox): SandboxPlan {
+    const instance = formatInstanceId(id);
+    const [executable, script] = this.launcher.filter((word) => isAbsolute(word));
+    const isConfined = chosen.level !== "none";
+    const warnings = chosen.warnings.join("; ");
+    if (warnings !== (this.#told.get(id.service) ?? "")) this.#tell(id.service, warnings);
+    dataDirectory(id.service);
+    if (isConfined) {
+      localSecret();
+      completePackage(code.package);
+    }
+    return planSandbox(chosen, {
+      service: id.service,
+      instance,
+      program: script === undefined ? [executable!] : [executable!, dirname(script)],
+      package: packagePath(code.package),
+      logs: isConfined ? makeLogFiles(instance) : [],
+      ownFolder: makeOwnFolder(),
+    });
+  }
+
+  /** The launch that runs `worker` under `plan`. */
+  wrap(plan: SandboxPlan, worker: Launch): Launch {
+    if (plan.level === "none") return worker;
+    const told = {
+      [SANDBOX_VARIABLE]: plan.level,
+      [OWN_FOLDER_VARIABLE]: plan.ownFolder,
+      ...plan.network !== "all" && { [NETWORK_VARIABLE]: plan.network },
+    };
+    return this.#confiner(plan.level, plan.view).wrap(plan, { ...worker, env: { ...worker.env, ...told } });
+  }
+
+  #tell(service: string, warnings: string): void {
+    this.#told.set(service, warnings);
+    if (warnings !== "") this.log(`warn: ${service}: ${warnings}`);
+  }
+
+  #confiner(level: "bubblewrap" | "landlock", view: SandboxView): Confiner {
+    return level === "bubblewrap" ? this.#bubblewrap[view] : this.#landlock;
+  }
+}
+
+/** The variables that differ for a worker that sees only its own files: the owner's folders are not there. */
+export function ownPlaces(service: string, plan: SandboxPlan | undefined): Record<string, string> {
+  return plan?.view === "own" && plan.level !== "none" ? { HOME: dataDirectory(service), TMPDIR: "/tmp" } : {};
+}
