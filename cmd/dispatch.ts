@@ -7,6 +7,7 @@ import { printLines } from "./stdout.ts";
 /** What the binary starts itself with; not for people, and in no help. */
 const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {
   __bridge: () => import("./hidden/bridge.ts"),
+  __build: () => import("./hidden/build_apart.ts"),
   __complete: () => import("./hidden/complete.ts"),
   __confine: () => import("./hidden/confine.ts"),
   __schema: () => import("./hidden/cache_schema.ts"),

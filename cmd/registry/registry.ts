@@ -1,5 +1,7 @@
 import { type AnyCommand, createCommand } from "../command.ts";
+import { publishCommand } from "./publish.ts";
 import { trustCommand } from "./trust.ts";
+import { verifyCommand } from "./verify.ts";
 
 /** `cell registry` */
 export function command(): AnyCommand {
@@ -13,5 +15,7 @@ export function command(): AnyCommand {
     ],
   })
     .helpCommand(false)
+    .addCommand(publishCommand())
+    .addCommand(verifyCommand())
     .addCommand(trustCommand());
 }

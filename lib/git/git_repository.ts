@@ -11,7 +11,7 @@ import { PipeTransport, sshCommand } from "./pipe_transport.ts";
 /** How a repository is reached. */
 export interface RepositoryOptions {
   /**
-   * For an address that a stranger has named: only HTTP is spoken, and without a token.
+   * For an address that a stranger has named: no token and no ssh key is used.
    * @default false
    */
   readonly isAnonymous?: boolean;
@@ -50,8 +50,8 @@ export class GitRepository {
 
   async #run<Job extends GitJob>(job: Job, signal?: AbortSignal, change: Change = async () => undefined) {
     const { address } = this;
-    if (this.#isAnonymous && address.kind !== "http") {
-      throw new CellError("PERMISSION_DENIED", "paths and ssh are used only when you name them yourself");
+    if (this.#isAnonymous && address.kind === "ssh") {
+      throw new CellError("PERMISSION_DENIED", "ssh is used only for an address that you named");
     }
     const gitdir = address.kind === "path" ? gitFolder(address.path) : undefined;
     const end = new AbortController();

@@ -20,6 +20,11 @@ export interface BuildOptions {
   schemaCommand?: readonly string[];
   /** A command that calls `runTrial`. Without it no npm package is loaded on trial. */
   trialCommand?: readonly string[];
+  /**
+   * Whether a macro is an error. Without macros and a trial, building runs no code of the source.
+   * @default false
+   */
+  refusesMacros?: boolean;
 }
 
 /** A package that is stored now. */
@@ -88,7 +93,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
 /** Schema and code of the same state of the source, also when it is being edited. */
 async function consistentSource(
   { file, name, config, folder }: SourceEntry,
-  { schemaCommand, trialCommand }: BuildOptions,
+  { schemaCommand, trialCommand, refusesMacros = false }: BuildOptions,
 ) {
   let source = await readSource(file, name, schemaCommand);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -99,6 +104,7 @@ async function consistentSource(
       configFolder: realpathSync(folder),
       options: source.runtimeOptions ?? {},
       trialCommand,
+      refusesMacros,
     });
     // Unless something has changed this is answered from the cache.
     const later = await readSource(file, name, schemaCommand);

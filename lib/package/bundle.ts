@@ -22,7 +22,7 @@ const FILE_EXPRESSION = "import.meta.dir+$1/";
  * Bundles a file with everything that it imports, except for "cell" and "cell:*". `options` are those of its tsconfig.json.
  * Throws INVALID_ARGUMENT with every problem of the user's files and its place.
  */
-export async function bundle(file: string, options: RuntimeOptions): Promise<ImportGraph> {
+export async function bundle(file: string, options: RuntimeOptions, refusesMacros = false): Promise<ImportGraph> {
   const config: Bun.BuildConfig = {
     entrypoints: [file],
     sourcemap: "external",
@@ -31,7 +31,7 @@ export async function bundle(file: string, options: RuntimeOptions): Promise<Imp
     naming: { asset: "file-[hash].[ext]" },
     publicPath: FILE_PREFIX,
   };
-  const graph = await importGraph({ source: file, options, config, isForgiven: isInstalled });
+  const graph = await importGraph({ source: file, options, config, refusesMacros, isForgiven: isInstalled });
   refusePages(file, graph.files);
   return graph;
 }

@@ -30,6 +30,9 @@ function problemOf({ message, position }: BuildMessage | ResolveMessage): Proble
 }
 
 function hintFor(message: string): string {
+  if (message.startsWith("Macros are disabled")) {
+    return "a macro can put the time or this machine's files into the code. Write its result into a file, and import that";
+  }
   const specifier = MISSING_PACKAGE.exec(message)?.[1];
   if (specifier === undefined || specifier.startsWith(".") || specifier.startsWith("/")) return "";
   return `install it beside the file: npm install ${specifier}`;

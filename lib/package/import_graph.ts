@@ -44,6 +44,8 @@ export interface GraphRequest {
   readonly source: string;
   readonly options: RuntimeOptions;
   readonly config: Bun.BuildConfig;
+  /** See `BuildOptions.refusesMacros`. */
+  readonly refusesMacros: boolean;
   /** Whether a mistake in a file is noted in `unreadable`, and is no error. */
   readonly isForgiven: (file: string) => boolean;
 }
@@ -58,11 +60,13 @@ export async function importGraph(request: GraphRequest): Promise<ImportGraph> {
   const unreadable = new Map<string, string>();
   const absent = new Map<string, string>();
   const rewritten = new Set<string>();
-  const { options } = request;
+  const { options, refusesMacros } = request;
   for (let round = 1;; round++) {
     const built = await runBundler(request, [...absent.keys()], [
       ...(unreadable.size === 0 ? [] : [emptying([...unreadable.keys()])]),
-      ...(options["emitDecoratorMetadata"] === true ? [looseMetadataPlugin(tsconfigText(options), rewritten)] : []),
+      ...(options["emitDecoratorMetadata"] === true
+        ? [looseMetadataPlugin(tsconfigText(options), rewritten, refusesMacros)]
+        : []),
     ]);
     if (built.success) {
       return { ...graphOf(built, absent), unreadable, isFaithful: unreadable.size + rewritten.size === 0 };
@@ -86,7 +90,7 @@ function isAbsentPackage(log: BuildMessage | ResolveMessage): log is ResolveMess
 }
 
 async function runBundler(
-  { source, options, config }: GraphRequest,
+  { source, options, config, refusesMacros }: GraphRequest,
   absent: readonly string[],
   plugins: readonly BunPlugin[],
 ): Promise<Bun.BuildOutput> {
@@ -95,6 +99,7 @@ async function runBundler(
   try {
     return await Bun.build({
       ...config,
+      ...(refusesMacros && { macros: false }),
       target: "bun",
       format: "esm",
       external: ["cell", `${SERVICE_PREFIX}*`, ...absent],

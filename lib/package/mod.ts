@@ -58,10 +58,12 @@ export {
   trimOffered,
 } from "./offered_packages.ts";
 export { storedState } from "./package_draft.ts";
+export { packageFiles, storeFiles } from "./package_files.ts";
 export { prunePackages } from "./prune_packages.ts";
 export { assertCapsidPaths, CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./service_config.ts";
 export { packRole, roleOf, type RoleSource } from "./role_package.ts";
-export { configIn, configOf, sourceEntry } from "./source_entry.ts";
+export { configIn, configOf, type SourceEntry, sourceEntry } from "./source_entry.ts";
 export { isLinkIntoPackage, showFiles } from "./shown_files.ts";
+export { type SourceSurvey, surveySource } from "./survey_source.ts";
 export { runTrial } from "./trial_run.ts";
 export { withPaths } from "./tree_manifest.ts";

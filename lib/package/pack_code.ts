@@ -22,6 +22,8 @@ export interface CodeRequest {
   readonly options: RuntimeOptions;
   /** See `BuildOptions.trialCommand`. */
   readonly trialCommand: readonly string[] | undefined;
+  /** See `BuildOptions.refusesMacros`. */
+  readonly refusesMacros?: boolean;
 }
 
 /** The code of a service as a package holds it. */
@@ -39,11 +41,9 @@ export interface PackedCode {
 
 /** Packs a service as a bundle where that is safe, else as a tree. Throws INVALID_ARGUMENT with the problems of the source. */
 export async function packCode(request: CodeRequest): Promise<PackedCode> {
-  const { file, config, options } = request;
-  const graph = await bundle(file, options);
-  const needsTree = (config.files?.length ?? 0) + (config.external?.length ?? 0) > 0 || !graph.isFaithful ||
-    graph.files.some((input) => placeDependence(input) !== undefined) || await renamesOwnCode(graph);
-  const code: PackedCode = needsTree
+  const { file, config, options, refusesMacros } = request;
+  const graph = await bundle(file, options, refusesMacros);
+  const code: PackedCode = await needsTree(config, graph)
     ? await (await import("./tree/mod.ts")).packTree(request)
     : { files: await bundledFiles(file, graph), services: graph.services, warnings: [], notes: [] };
   const own = graph.files.filter((input) => !isInstalled(input));
@@ -54,6 +54,12 @@ export async function packCode(request: CodeRequest): Promise<PackedCode> {
     ...code,
     warnings: hidden > 0 ? [...warnings.slice(0, WARNINGS_LISTED_MAX), `and ${hidden} more such places`] : warnings,
   };
+}
+
+/** Whether a bundle would not do what the files do. */
+export async function needsTree({ files = [], external = [] }: ServiceConfig, graph: ImportGraph): Promise<boolean> {
+  return files.length + external.length > 0 || !graph.isFaithful ||
+    graph.files.some((input) => placeDependence(input) !== undefined) || await renamesOwnCode(graph);
 }
 
 /** A line for each import of the user's, and one for all those of npm packages. */

@@ -34,7 +34,9 @@ export function placeDependence(file: string): string | undefined {
 function withoutComments(text: string, file: string): string {
   const loader = /\.[cm]?ts$/.test(file) ? "ts" : "tsx";
   try {
-    return new Bun.Transpiler({ loader, deadCodeElimination: false, trimUnusedImports: false }).transformSync(text);
+    // Looking at a file must not run its macros.
+    return new Bun.Transpiler({ loader, deadCodeElimination: false, trimUnusedImports: false, macro: false as never })
+      .transformSync(text);
   } catch {
     return text;
   }

@@ -57,3 +57,9 @@ export {
   type TrustedAuthor,
   trustedAuthors,
 } from "./trusted_authors.ts";
+export { serveBuild } from "./build/build_apart.ts";
+export { layOut, type PackageSource, sourceBytes, sourceOfBytes } from "./build/package_source.ts";
+export { GitMirror, mirrorText } from "./git/git_mirror.ts";
+export { type HistoryChange, type PushedHistory, pushHistory } from "./git/push_history.ts";
+export { publishService } from "./publish_service.ts";
+export { type SourceHolder, verifyRelease } from "./verify_release.ts";

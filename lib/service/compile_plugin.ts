@@ -30,11 +30,16 @@ export function compilePlugin(tsconfigText: string, changesClasses: boolean): Bu
  * For the bundler: loads the modules that need `withLooseMetadata` as that makes them, and adds their paths to `rewritten`.
  * Stacks of a bundle would have wrong lines for these.
  */
-export function looseMetadataPlugin(tsconfigText: string, rewritten: Set<string>): BunPlugin {
+export function looseMetadataPlugin(tsconfigText: string, rewritten: Set<string>, refusesMacros: boolean): BunPlugin {
   return {
     name: "cell: decorator metadata",
     setup(build) {
-      const transpiler = new Bun.Transpiler({ target: "bun", tsconfig: tsconfigText, trimUnusedImports: true });
+      const transpiler = new Bun.Transpiler({
+        target: "bun",
+        tsconfig: tsconfigText,
+        trimUnusedImports: true,
+        ...(refusesMacros && { macro: false as never }),
+      });
       build.onLoad({ filter: OWN_SOURCE }, async ({ path }) => {
         const source = readFileSync(path, "utf8");
         if (!CLASS.test(source)) return undefined;

@@ -21,4 +21,4 @@
  * **Turned down** (decision 0045): a bundle beside copied packages, which would load a shared dependency twice; copying
  * all of `node_modules`; and running the user's own code on trial, which would migrate databases and send mail.
  */
-export { packTree } from "./pack_tree.ts";
+export { packTree, surveyTree } from "./pack_tree.ts";

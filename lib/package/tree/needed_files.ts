@@ -121,7 +121,8 @@ export class NeededFiles {
   #graphOf(entrypoints: string[], isForgiven: (file: string) => boolean): Promise<ImportGraph> {
     // The runtime loads every file that is imported, also those that a bundle does without.
     const config = { entrypoints, ignoreDCEAnnotations: true, splitting: true, naming: "[name]-[hash].[ext]" };
-    return importGraph({ source: this.entry, options: this.request.options, config, isForgiven });
+    const { options, refusesMacros = false } = this.request;
+    return importGraph({ source: this.entry, options, config, refusesMacros, isForgiven });
   }
 
   async #visit({ files, edges, services, unreadable }: ImportGraph): Promise<void> {

@@ -68,6 +68,18 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
   };
 }
 
+/** The files of a service's tree, the links on the way to them, and the files that only a trial start has found. */
+export async function surveyTree(
+  request: CodeRequest,
+): Promise<Record<"files" | "links" | "services" | "tried", string[]>> {
+  const needed = new NeededFiles(request);
+  await needed.find();
+  const { files, links } = needed.content;
+  const found = { files: [...files], links: [...links.keys()], services: [...needed.services] };
+  if (request.trialCommand !== undefined) await tryInPlace(needed, request.trialCommand);
+  return { ...found, tried: [...files].slice(found.files.length) };
+}
+
 /** Loads the npm packages where they are installed, and takes what they open. Returns the imports that worked. */
 async function tryInPlace(needed: NeededFiles, command: readonly string[]): Promise<TrialImport[]> {
   const edges = [...Map.groupBy(needed.packageImports, ({ file }) => file).values()]

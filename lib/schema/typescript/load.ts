@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { findReading, keepReading } from "./cache.ts";
-import type { ReadOptions, ReadResult } from "./read.ts";
+import type { Reading, ReadOptions, ReadResult } from "./read.ts";
 
 /** How a service is read when what was read before may be used. */
 export interface LoadOptions extends ReadOptions {
@@ -13,8 +13,13 @@ export interface LoadOptions extends ReadOptions {
  * such file. Loads the compiler, which takes about 60 MB and 70 ms.
  */
 export async function readService(file: string, options: ReadOptions): Promise<ReadResult> {
+  return (await readWithEvidence(file, options)).result;
+}
+
+/** Like `readService`, but also tells every file that was looked at. */
+export async function readWithEvidence(file: string, options: ReadOptions): Promise<Reading> {
   const { read } = await import("./read.ts");
-  return (await read(file, options)).result;
+  return await read(file, options);
 }
 
 /** Like `readService`, but takes the result of an earlier reading while nothing that it depends on has changed. */

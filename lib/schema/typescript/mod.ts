@@ -43,7 +43,7 @@ export { configFileOf } from "./config_file.ts";
 export { sdkDeclaration } from "./sdk_declaration.ts";
 export type { MethodOrigin } from "./exports.ts";
 export type { RemoteImports } from "./imports.ts";
-export { loadCachedService, type LoadOptions, loadService, readService } from "./load.ts";
+export { loadCachedService, type LoadOptions, loadService, readService, readWithEvidence } from "./load.ts";
 export { locate, type Problem, problemLines, SchemaErrors } from "./problems.ts";
 export type { ReadOptions, ReadResult } from "./read.ts";
 export { type RuntimeOptions, runtimeOptionsOf } from "./runtime_options.ts";

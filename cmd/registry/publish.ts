@@ -1,0 +1,70 @@
+import { type AnyCommand, createSubcommand } from "../command.ts";
+import { EXIT } from "../exit_code.ts";
+import { OutcomeError } from "../outcome_error.ts";
+import { selfCommand } from "../self.ts";
+import { parseDeployedName } from "../service_name.ts";
+import { say } from "../stderr.ts";
+import { printJson, printLines } from "../stdout.ts";
+import { warn } from "../warn.ts";
+
+/** `cell registry publish` */
+export function publishCommand(): AnyCommand {
+  return createSubcommand("publish", "sign a release of a service, and push it", {
+    description: "Build a service so that anybody can build the same bytes, sign it as its next release, and push it " +
+      "with its source. The first time makes your keys.",
+    examples: [
+      ["cell registry publish ./exchange --mirror github.com/acme/exchange", "over HTTPS"],
+      ["cell registry publish ./exchange --mirror git@example.org:cells.git", "over ssh"],
+      ["cell registry publish ./exchange", "only for the cluster and other peers"],
+    ],
+    notes: "The token for HTTPS is CELL_GIT_TOKEN, else the answer of git credential fill.\n" +
+      "An unchanged service gets no new release, so a failed push can be repeated.",
+  })
+    .argument("[source]", "the service's folder or file", ".")
+    .option(
+      "-m, --mirror <url>",
+      "a git repository to push to; repeatable",
+      (url, before: string[] = []) => [...before, url],
+    )
+    .option("-n, --name <name>", "the service's name (default: as for cell deploy)", parseDeployedName)
+    .option("--json", "print { service, release, package, species, authority, isNew, mirrors }")
+    .action(async (path, { mirror = [], name, json }) => {
+      const registry = await import("../../lib/registry/mod.ts");
+      const { sourceEntry } = await import("../../lib/package/mod.ts");
+      const mirrors = mirror.map((text) => registry.mirrorText(text));
+      const entry = sourceEntry(path, name);
+      const { release, isNew, isFirst, pushed, failures, warnings } = await registry.publishService({
+        path,
+        entry,
+        mirrors,
+        schemas: {},
+        buildCommand: selfCommand("__build"),
+        trialCommand: selfCommand("__trial"),
+        peersOf: async () => [],
+      });
+      warn(warnings);
+      const { service, species, authority } = release;
+      if (json) {
+        await printJson({
+          service,
+          release: release.release,
+          package: release.package,
+          species,
+          authority,
+          isNew,
+          mirrors: pushed,
+        });
+      } else {
+        const where = `pushed to ${pushed.length} ${pushed.length === 1 ? "mirror" : "mirrors"}`;
+        await printLines([
+          `${service} ${release.release}: package ${release.package.slice(0, 8)}, signed by ${authority}, ${where}`,
+        ]);
+      }
+      if (!isNew) say(`${service} is unchanged, so this is no new release`);
+      if (mirrors.length === 0) say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
+      if (isFirst) say("your keys are new. Take the authority's off this machine: cell registry key export FILE");
+      if (failures.length === 0) return;
+      const lines = [...failures.map(({ message }) => message), "The same command pushes this release again."];
+      throw new OutcomeError(lines.join("\n"), EXIT.failed);
+    });
+}

@@ -1,0 +1,65 @@
+import { existsSync } from "node:fs";
+import { CellError } from "../../lib/base/mod.ts";
+import { type AnyCommand, createSubcommand } from "../command.ts";
+import { selfCommand } from "../self.ts";
+import { printJson, printLines } from "../stdout.ts";
+import { UsageError } from "../usage_error.ts";
+import { warn } from "../warn.ts";
+
+/** `cell registry verify` */
+export function verifyCommand(): AnyCommand {
+  return createSubcommand("verify", "build a release from its source, and compare", {
+    description: "Fetch the source of a release, build it, and compare the result with the package that its author " +
+      "signed. No code of the service runs.",
+    examples: [
+      ["cell registry verify exchange", "the newest release"],
+      ["cell registry verify alice/exchange --release 2 --source ./review", "and keep the source, to read it"],
+    ],
+  })
+    .argument("<service>", "NAME, or AUTHOR/NAME")
+    .option("--release <number>", "which release (default: the newest)", parseRelease)
+    .option(
+      "-m, --mirror <url>",
+      "one more git repository to ask; repeatable",
+      (url, before: string[] = []) => [...before, url],
+    )
+    .option("--source <folder>", "write the verified source into this new folder")
+    .option("--json", "print { service, release, package, authority, from }")
+    .action(async (text, { release: number, mirror = [], source: folder, json }) => {
+      if (folder !== undefined && existsSync(folder)) {
+        throw new UsageError(`--source: ${folder} exists. Name a new folder`);
+      }
+      const registry = await import("../../lib/registry/mod.ts");
+      const given = mirror.map((url) => registry.mirrorText(url));
+      const mirrorsOf = ({ mirrors }: { mirrors: readonly string[] }) =>
+        [...new Set([...given, ...mirrors])].map((name) => new registry.GitMirror(name));
+      const found = await registry.findService(text, async (author) => mirrorsOf(author));
+      warn(found.warnings);
+      const releases = registry.releasesOf(found.history, found.service);
+      const release = number === undefined
+        ? releases.findLast(({ withdrawal }) => !withdrawal) ?? releases.at(-1)
+        : releases[number - 1];
+      if (release === undefined) {
+        throw new CellError("NOT_FOUND", `${found.service} has no release ${number}: the newest is ${releases.length}`);
+      }
+      const title = `${release.service} ${release.release}`;
+      if (release.withdrawal !== undefined) warn([`${title} was withdrawn`]);
+      const { source, from, warnings } = await registry.verifyRelease(
+        release,
+        mirrorsOf(found.author),
+        selfCommand("__build"),
+      );
+      warn(warnings);
+      if (folder !== undefined) registry.layOut(source, folder);
+      const { service, authority } = release;
+      if (json) {
+        return await printJson({ service, release: release.release, package: release.package, authority, from });
+      }
+      await printLines([`${title}: same bytes, ${release.package.slice(0, 8)}`]);
+    });
+}
+
+function parseRelease(text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  throw new UsageError(`--release: expected a number from 1 on, found ${JSON.stringify(text)}`);
+}

@@ -1,0 +1,111 @@
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { CellError, type Code, MINUTE, toCellError } from "../../base/mod.ts";
+import type { GitFiles } from "../../git/mod.ts";
+import { packageFiles } from "../../package/mod.ts";
+import { type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
+import { foldersAbove } from "../../trust/mod.ts";
+import type { WorkingSource } from "./collect_source.ts";
+import { type PackageSource, sourceBytes, sourceOfBytes } from "./package_source.ts";
+
+/** The names in a build's temporary folder. */
+const SOURCE_FILE = "source";
+const ANSWER_FILE = "answer.json";
+const HOME_FOLDER = "home";
+const LAYOUT_FOLDER = "layout";
+/** The compiler and the bundler look for these in every folder above a source. */
+const FOUND_ABOVE = ["tsconfig.json", "package.json", "node_modules", ".cell/types"];
+/** The bundler heeds these variables: with NODE_ENV=production it compiles JSX to other calls. */
+const HEEDED_VARIABLE = /^(?:NODE_ENV|NODE_PATH|NODE_PRESERVE_SYMLINKS|BUN_.*)$/;
+/** A stranger's types can keep the compiler busy for ever. */
+const BUILD_MS_MAX = 15 * MINUTE;
+
+/** A package that is stored nowhere yet, with its source. */
+export interface ApartBuild extends Built {
+  readonly files: GitFiles;
+  readonly source: PackageSource;
+}
+
+interface Built {
+  readonly sha256: string;
+  readonly warnings: readonly string[];
+}
+
+type Answer = Built | { problems: readonly Problem[] } | { code: Code; message: string };
+
+/**
+ * Builds a service so that any machine gets the same bytes: in a fixed layout, in a process with an empty home and without the
+ * variables that the bundler heeds. `command` calls `serveBuild`. Throws like `collectSource` and `rebuildSource`.
+ */
+export async function buildApart(from: WorkingSource | PackageSource, command: readonly string[]): Promise<ApartBuild> {
+  const folder = mkdtempSync(join(bareFolder(), "cell-build-"));
+  try {
+    if ("files" in from) writeFileSync(join(folder, SOURCE_FILE), sourceBytes(from));
+    const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !HEEDED_VARIABLE.test(name)));
+    const child = Bun.spawn([...command], {
+      env: { ...env, CELL_HOME: join(folder, HOME_FOLDER) },
+      stdin: Buffer.from(JSON.stringify("files" in from ? null : from)),
+      stdout: "ignore",
+      stderr: "pipe",
+      timeout: BUILD_MS_MAX,
+    });
+    const [complaint] = await Promise.all([child.stderr.text(), child.exited]);
+    if (!existsSync(join(folder, ANSWER_FILE))) {
+      const how = child.signalCode ?? `exit code ${child.exitCode}`;
+      throw new CellError("ABORTED", `building: the process ended with ${how}. ${complaint.trim()}`.trim());
+    }
+    // The layout is gone when somebody reads a message.
+    const text = readFileSync(join(folder, ANSWER_FILE), "utf8").replaceAll(`${join(folder, LAYOUT_FOLDER)}/`, "");
+    const answer: Answer = JSON.parse(text);
+    if ("problems" in answer) throw new SchemaErrors(answer.problems);
+    if ("code" in answer) throw new CellError(answer.code, answer.message);
+    const files = packageFiles(answer.sha256, join(folder, HOME_FOLDER, "packages", answer.sha256));
+    return { ...answer, files, source: sourceOfBytes(readFileSync(join(folder, SOURCE_FILE))) };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** The child's part of `buildApart`. */
+export async function serveBuild(): Promise<void> {
+  const folder = dirname(process.env["CELL_HOME"]!);
+  let answer: Answer;
+  try {
+    answer = await buildIn(folder, await Bun.stdin.json() ?? undefined);
+  } catch (error) {
+    const { code, message } = toCellError(error, "INTERNAL");
+    answer = error instanceof SchemaErrors ? { problems: error.problems } : { code, message };
+  }
+  writeFileSync(join(folder, ANSWER_FILE), JSON.stringify(answer));
+}
+
+async function buildIn(folder: string, working: WorkingSource | undefined): Promise<Built> {
+  const inPlace = working && await (await import("./collect_source.ts")).collectSource(working);
+  if (inPlace !== undefined) writeFileSync(join(folder, SOURCE_FILE), sourceBytes(inPlace.source));
+  const source = sourceOfBytes(readFileSync(join(folder, SOURCE_FILE)));
+  const { rebuildSource } = await import("./rebuild_source.ts");
+  const { sha256, species, warnings } = await rebuildSource(source, join(folder, LAYOUT_FOLDER));
+  if (inPlace === undefined || inPlace.species === species) return { sha256, warnings };
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `building ${source.service}: a copy of its folder has other types than the folder itself. Either it was edited ` +
+      "meanwhile, or a package.json further up says what its imports mean: then put one into the folder.",
+  );
+}
+
+/** A folder for temporary files with nothing above it that a build would read. */
+function bareFolder(): string {
+  const folders = [...new Set([tmpdir(), "/tmp", "/var/tmp"])].filter(existsSync).map((path) => realpathSync(path));
+  const foundAbove = (folder: string): string | undefined =>
+    foldersAbove(folder).flatMap((above) => FOUND_ABOVE.map((name) => join(above, name))).find(existsSync);
+  const bare = folders.find((folder) => foundAbove(folder) === undefined);
+  if (bare !== undefined) return bare;
+  const why = folders[0] === undefined
+    ? "there is no folder for temporary files"
+    : `${foundAbove(folders[0])} would be read`;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `building apart: ${why}. Set TMPDIR to an empty folder outside of all projects.`,
+  );
+}

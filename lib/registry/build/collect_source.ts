@@ -1,0 +1,82 @@
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { basename, join, relative } from "node:path";
+import { CellError, decodeText, MIB } from "../../base/mod.ts";
+import { isGitPath } from "../../git/mod.ts";
+import { CONFIG_FILE, type SourceEntry, sourceEntry, surveySource } from "../../package/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { findPinnedSchema } from "../../service/mod.ts";
+import { ownFiles } from "./outside_influence.ts";
+import { type PackageSource, SOURCE_BYTES_MAX } from "./package_source.ts";
+
+/** A service where its author works on it. */
+export interface WorkingSource {
+  /** The file or folder, as `cell deploy` takes it. */
+  readonly path: string;
+  readonly name: string;
+  /** The schemas of the locked releases of its dependencies, by the name that the code imports. */
+  readonly schemas: { readonly [name: string]: Schema };
+  /** See `BuildOptions.trialCommand`. */
+  readonly trialCommand?: readonly string[];
+}
+
+/** Copies exactly the files that a build reads, and tells the species that they have in place. Throws like `ownFiles`. */
+export async function collectSource(working: WorkingSource): Promise<{ source: PackageSource; species: string }> {
+  const entry = withoutLinksAbove(sourceEntry(working.path, working.name));
+  const { file, folder, name, config } = entry;
+  const schemas = new Map(Object.entries(working.schemas));
+  const survey = await surveySource(entry, (service) => schemas.get(service), working.trialCommand);
+  const paths = ownFiles(entry, survey);
+  assertFits(entry, paths);
+  const files = new Map<string, Uint8Array>(paths.map((path) => [path, readFileSync(join(folder, path))]));
+  if (Object.keys(config).length > 0) files.set(CONFIG_FILE, publicConfig(entry));
+  for (const service of survey.services.filter((service) => service !== name)) {
+    const schema = schemas.get(service);
+    assertNotRecordedElsewhere(entry, service, schema);
+    if (schema !== undefined) files.set(`.cell/types/${service}.schema.json`, Buffer.from(JSON.stringify(schema)));
+  }
+  const source: PackageSource = {
+    service: name,
+    start: config.entry === undefined ? basename(file) : ".",
+    executables: paths.filter((path) => (statSync(join(folder, path)).mode & 0o100) !== 0),
+    files: new Map([...files].sort(([a], [b]) => a < b ? -1 : 1)),
+  };
+  return { source, species: survey.species };
+}
+
+/** Links above the service's folder change nothing. */
+function withoutLinksAbove(entry: SourceEntry): SourceEntry {
+  const folder = realpathSync(entry.folder);
+  return { ...entry, folder, file: join(folder, relative(entry.folder, entry.file)) };
+}
+
+function assertFits({ folder, name }: SourceEntry, paths: readonly string[]): void {
+  const wrong = paths.find((path) => !isGitPath(path));
+  if (wrong !== undefined) {
+    throw new CellError("INVALID_ARGUMENT", `building ${name}: it reads ${wrong}, and git holds no file of this name`);
+  }
+  const bytes = paths.reduce((sum, path) => sum + statSync(join(folder, path)).size, 0);
+  if (bytes <= SOURCE_BYTES_MAX) return;
+  throw new CellError(
+    "RESOURCE_EXHAUSTED",
+    `building ${name}: it reads ${Math.ceil(bytes / MIB)} MiB, and the limit is ${SOURCE_BYTES_MAX / MIB} MiB`,
+  );
+}
+
+/** The cell.toml without `[cell.env]`: no package holds its variables, and they may be passwords. */
+function publicConfig({ folder, config }: SourceEntry): Uint8Array {
+  const bytes = readFileSync(join(folder, CONFIG_FILE));
+  if (config.env === undefined) return bytes;
+  const { cell: { env: _, ...cell } } = Bun.TOML.parse(decodeText(bytes, CONFIG_FILE)) as { cell: { env: unknown } };
+  return Buffer.from(Bun.TOML.stringify({ cell })!);
+}
+
+/** `cell check` records the schema of whatever runs on this machine. A release is built against the locked release. */
+function assertNotRecordedElsewhere({ file, name }: SourceEntry, service: string, locked: Schema | undefined): void {
+  const recorded = findPinnedSchema(file, service);
+  if (recorded === undefined || recorded.species === locked?.species) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `building ${name}: .cell/types/${service}.schema.json was recorded from a ${service} that is not the published one, ` +
+      `so another machine could not build the same bytes. Publish that ${service} first, or remove the file.`,
+  );
+}

@@ -1,0 +1,70 @@
+import { readFileSync } from "node:fs";
+import { basename, relative } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { CONFIG_FILE, type SourceEntry, type SourceSurvey } from "../../package/mod.ts";
+import { locate, type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
+
+/**
+ * The files of a survey by their path below the service's folder. Throws FAILED_PRECONDITION for anything that another machine
+ * would not have, and `SchemaErrors` for imports of services that cell.toml does not list.
+ */
+export function ownFiles({ folder, name, config }: SourceEntry, survey: SourceSurvey): string[] {
+  const isInside = (path: string): boolean => path.startsWith(`${folder}/`);
+  const refuse = (path: string | undefined, why: string, advice: string): void => {
+    if (path === undefined) return;
+    const message = `building ${name}: ${path} ${why}, so another machine could not build the same bytes. ${advice}`;
+    throw new CellError("FAILED_PRECONDITION", message);
+  };
+  const above = `or publish the folder above, with a ${CONFIG_FILE} that says: [cell] entry = "FILE"`;
+  refuse(
+    [survey.configFile ?? []].flat().find((path) => !isInside(path)),
+    "applies from further up",
+    `Put a tsconfig.json into ${folder} (it may be just {}), ${above}`,
+  );
+  refuse(
+    survey.links.find(isInside),
+    "leads over a symbolic link",
+    "Put a copy in its place. For packages: npm install --install-links, or pnpm install --node-linker=hoisted",
+  );
+  // The layout has no package.json above it. Where one mattered, the build there fails or reads other files.
+  const outside = survey.files.filter((path) => !isInside(path) && basename(path) !== "package.json");
+  refuse(
+    outside.find((path) => path.includes("/node_modules/")),
+    "is installed further up",
+    `Install the packages in ${folder} itself, ${above}`,
+  );
+  refuse(outside[0], `lies outside of ${folder}`, `Move it there, ${above}`);
+  const [tried] = survey.tried;
+  const npmPackage = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(tried ?? "")?.[1];
+  const line = npmPackage ? `external = ["${npmPackage}"]` : `files = ["${relative(folder, tried ?? "")}"]`;
+  refuse(tried, "is found only by running an npm package", `Name it in ${CONFIG_FILE}: [cell] ${line}`);
+  const files = survey.files.filter(isInside);
+  const unlisted = survey.services.filter((one) => one !== name && !Object.hasOwn(config.dependencies ?? {}, one));
+  if (unlisted.length > 0) throw new SchemaErrors(unlisted.map((service) => unlistedImport(service, files)));
+  return files.map((path) => relative(folder, path));
+}
+
+function unlistedImport(service: string, files: readonly string[]): Problem {
+  const specifier = `cell:${service}`;
+  // A mention in a comment is the last choice.
+  const patterns = ["^(?!\\s*(?://|/?\\*)).*", "^.*"].map((before) =>
+    new RegExp(`${before}["'\`](?=${RegExp.escape(specifier)}["'\`])`, "m")
+  );
+  const sources = files.filter((file) => /\.[cm]?[jt]sx?$/.test(file)).map((file) => ({
+    file,
+    text: readFileSync(file, "utf8"),
+  }));
+  const places = patterns.flatMap((pattern) =>
+    sources.flatMap(({ file, text }) => {
+      const match = pattern.exec(text);
+      return match === null ? [] : [{ file, ...locate(text, match.index + match[0].length, specifier.length) }];
+    })
+  );
+  return {
+    ...places[0] ?? { file: files[0]!, line: 1, column: 1, excerpt: "" },
+    path: "",
+    message: `${specifier} is imported, and ${CONFIG_FILE} does not say whose service that is`,
+    hint:
+      `add to ${CONFIG_FILE}, below [cell.dependencies]: ${service} = { authority = "ed25519:...", mirrors = ["URL"] }`,
+  };
+}

@@ -1,0 +1,90 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { CellError, MIB, toCellError } from "../../base/mod.ts";
+import { type GitFiles, isGitPath } from "../../git/mod.ts";
+import { isServiceName } from "../../home/mod.ts";
+
+/** A source holds the declarations of npm packages too, so it may be larger than the largest package. */
+export const SOURCE_BYTES_MAX = 384 * MIB;
+const SOURCE_FORMAT = 1;
+/** In git, the recipe lies beside the folder with the files. */
+const RECIPE_FILE = "source.json";
+const FILES_FOLDER = "files/";
+
+/** How a source is built. */
+export interface Recipe {
+  readonly service: string;
+  /** The path that `cell deploy` would be given: the service's file, or "." where cell.toml names it. */
+  readonly start: string;
+  /** The files that may be executed. */
+  readonly executables: readonly string[];
+}
+
+/** Exactly the files that a package was built from, by their path below the service's folder. */
+export interface PackageSource extends Recipe {
+  readonly files: GitFiles;
+}
+
+/** The files of a commit below `refs/cell/source/`. */
+export function sourceTree({ service, start, executables, files }: PackageSource): GitFiles {
+  const recipe = `${JSON.stringify({ format: SOURCE_FORMAT, service, start, executables }, null, 2)}\n`;
+  return new Map([
+    [RECIPE_FILE, Buffer.from(recipe)],
+    ...[...files].map(([path, bytes]) => [FILES_FOLDER + path, bytes] as const),
+  ]);
+}
+
+/** Reads what `sourceTree` gave. Throws DATA_LOSS, also for a path that leads out of the folder. */
+export function sourceOfTree(tree: GitFiles): PackageSource {
+  return damagedUnless(() => {
+    const { format, service, start, executables } = JSON.parse(new TextDecoder().decode(tree.get(RECIPE_FILE)));
+    if (format !== SOURCE_FORMAT) throw new Error(`expected format ${SOURCE_FORMAT}, found ${format}`);
+    const below = [...tree].filter(([path]) => path.startsWith(FILES_FOLDER));
+    const files = new Map(below.map(([path, bytes]) => [path.slice(FILES_FOLDER.length), bytes]));
+    const wrong = files.keys().find((path) => !isGitPath(path));
+    if (wrong !== undefined) throw new Error(`expected paths inside of its folder, found ${JSON.stringify(wrong)}`);
+    if (typeof service !== "string" || !isServiceName(service)) throw new Error("expected the name of a service");
+    if (start !== "." && !files.has(start)) throw new Error("expected its start among its files");
+    if (!Array.isArray(executables)) throw new Error("expected a list of executables");
+    return { service, start, executables, files };
+  });
+}
+
+/** A source as one file, for peers: a line with the paths and sizes of `sourceTree` as JSON, then the contents. */
+export function sourceBytes(source: PackageSource): Uint8Array {
+  const tree = sourceTree(source);
+  const index = JSON.stringify([...tree].map(([path, { length }]) => [path, length]));
+  return Buffer.concat([Buffer.from(`${index}\n`), ...tree.values()]);
+}
+
+/** Reads what `sourceBytes` gave. Throws like `sourceOfTree`. */
+export function sourceOfBytes(bytes: Uint8Array): PackageSource {
+  return sourceOfTree(damagedUnless(() => {
+    let at = bytes.indexOf(10) + 1;
+    const tree = new Map<string, Uint8Array>();
+    for (const [path, size] of JSON.parse(new TextDecoder().decode(bytes.subarray(0, at)))) {
+      if (!Number.isSafeInteger(size) || size < 0) throw new Error("expected the size of each file");
+      tree.set(String(path), bytes.subarray(at, at += size));
+    }
+    if (at !== bytes.length) throw new Error(`expected ${at} bytes, found ${bytes.length}`);
+    return tree;
+  }));
+}
+
+/** Writes the files of a source into a new folder. */
+export function layOut({ files, executables }: PackageSource, folder: string): void {
+  const isExecutable = new Set(executables);
+  for (const [name, bytes] of files) {
+    const path = join(folder, name);
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    writeFileSync(path, bytes, { flag: "wx", mode: isExecutable.has(name) ? 0o700 : 0o600 });
+  }
+}
+
+function damagedUnless<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw new CellError("DATA_LOSS", `the source is damaged: ${toCellError(error).message}`, { cause: error });
+  }
+}

@@ -1,0 +1,21 @@
+import { join } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { buildPackage, type BuiltPackage, sourceEntry, surveySource } from "../../package/mod.ts";
+import { findPinnedSchema } from "../../service/mod.ts";
+import { ownFiles } from "./outside_influence.ts";
+import { layOut, type PackageSource } from "./package_source.ts";
+
+/**
+ * Builds a source below `parent`, and runs none of its code: it may be a stranger's. Throws like `buildPackage`, and like
+ * `ownFiles` for a source that reads beyond itself.
+ */
+export async function rebuildSource(source: PackageSource, parent: string): Promise<BuiltPackage> {
+  // The bundler names the default export of an index.ts after its folder.
+  const folder = join(parent, source.service);
+  layOut(source, folder);
+  const start = join(folder, source.start);
+  const entry = sourceEntry(start, source.service);
+  if (entry.folder !== folder) throw new CellError("DATA_LOSS", "the source is damaged: it starts in a subfolder");
+  ownFiles(entry, await surveySource(entry, (service) => findPinnedSchema(entry.file, service)));
+  return await buildPackage(start, { name: source.service, refusesMacros: true });
+}

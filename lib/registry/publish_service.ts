@@ -1,0 +1,133 @@
+import { version } from "../../package.json" with { type: "json" };
+import { type CellError, MIB } from "../base/mod.ts";
+import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
+import { holdPackage, holdSource, packageSchema, type SourceEntry, storeFiles } from "../package/mod.ts";
+import type { Schema } from "../schema/mod.ts";
+import type { HistorySource } from "./ask_sources.ts";
+import { type ApartBuild, buildApart } from "./build/build_apart.ts";
+import type { WorkingSource } from "./build/collect_source.ts";
+import { sourceBytes, sourceTree } from "./build/package_source.ts";
+import { MIRRORS_MAX, type PublicKey, type PublishedRelease, type ReleaseBody, releasesOf } from "./core/mod.ts";
+import { GitMirror, mirrorText, packageRef } from "./git/git_mirror.ts";
+import { type HistoryChange, pushHistory } from "./git/push_history.ts";
+import { noteOwnAuthor, ownSigner, requireHistory, signRecord } from "./own_signer.ts";
+
+/** A record lists so much for `search`. The rest is in the package. */
+const DESCRIPTION_LENGTH_MAX = 200;
+const METHODS_LISTED_MAX = 100;
+
+/** A service to publish, and where to. */
+export interface PublishRequest extends Omit<WorkingSource, "name"> {
+  /** `sourceEntry` of the path. */
+  readonly entry: SourceEntry;
+  /** As `mirrorText` gives them. Without any, only peers get the release. */
+  readonly mirrors: readonly string[];
+  /** See `buildApart`. */
+  readonly buildCommand: readonly string[];
+  /** Peers that may know more of the author's history than this machine. */
+  readonly peersOf: (authority: PublicKey) => Promise<readonly HistorySource[]>;
+}
+
+/** The outcome of `publishService`. */
+export interface Publication {
+  readonly release: PublishedRelease;
+  /** False if the last release has this package already. It was pushed all the same. */
+  readonly isNew: boolean;
+  /** Whether this call has made the author's keys. */
+  readonly isFirst: boolean;
+  readonly pushed: readonly string[];
+  /** The error of each mirror that lacks the release. */
+  readonly failures: readonly CellError[];
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Builds a service, signs its next release, pushes it, and offers it to peers. The first call makes the author's keys. Throws like
+ * `buildApart`, `signRecord` and `pushHistory`.
+ */
+export async function publishService(request: PublishRequest): Promise<Publication> {
+  const { entry, mirrors, buildCommand, peersOf, ...working } = request;
+  const build = await buildApart({ ...working, name: entry.name }, buildCommand);
+  const { sha256 } = build;
+  storeFiles(sha256, build.files);
+  const content = releaseContent(request, sha256, await packageSchema(sha256));
+  const { snapshots, warnings } = snapshotsOf(build);
+  const signer = await ownSigner();
+  const { authority } = signer;
+  let isNew = true;
+  const change: HistoryChange = (current) => {
+    const history = requireHistory(current, signer);
+    const releases = releasesOf(history, entry.name);
+    isNew = !isSame(releases.at(-1), content);
+    return isNew ? signRecord(history, { ...content, release: releases.length + 1 }, signer) : history;
+  };
+  // Peers must find the package as soon as a line names it. Nothing undoes a pin, so that waits for the push.
+  holdPackage(sha256);
+  holdSource(sha256, sourceBytes(build.source));
+  const others = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
+  const sources = signer.isNew ? [] : [...others.map((name) => new GitMirror(name)), ...await peersOf(authority)];
+  const outcome = await pushHistory(authority, mirrors, change, { snapshots, sources });
+  holdPackage(sha256, { isPinned: mirrors.length === 0 || snapshots.size < 2 });
+  const added = outcome.pushed.filter((mirror) => !signer.mirrors.includes(mirror));
+  await noteOwnAuthor({ authority, mirrors: added.slice(0, MIRRORS_MAX - signer.mirrors.length) });
+  return {
+    release: releasesOf(outcome.history, entry.name).findLast((release) => release.package === sha256)!,
+    isNew,
+    isFirst: signer.isNew,
+    pushed: outcome.pushed,
+    failures: outcome.failures,
+    warnings: [
+      ...build.warnings,
+      ...entry.config.env ? ["[cell.env] is not published, neither in the package nor with the source"] : [],
+      ...mirrors.length > 0 ? warnings : [],
+      ...outcome.warnings,
+    ],
+  };
+}
+
+type ReleaseContent = Omit<ReleaseBody, "release">;
+
+function releaseContent({ entry, schemas }: PublishRequest, sha256: string, schema: Schema): ReleaseContent {
+  const listed = Object.entries(entry.config.dependencies ?? {}).sort(([a], [b]) => a < b ? -1 : 1);
+  const description = schema.doc?.split(/\n\s*\n/, 1)[0]?.replace(/\s+/g, " ").slice(0, DESCRIPTION_LENGTH_MAX);
+  return {
+    kind: "release",
+    service: entry.name,
+    package: sha256,
+    species: schema.species,
+    dependencies: listed.map(([name, { service, authority, mirrors }]) => ({
+      name,
+      service,
+      authority,
+      ...(Object.hasOwn(schemas, name) && { species: schemas[name]!.species }),
+      mirrors: mirrors.map((mirror) => mirrorText(mirror, entry.folder)),
+    })),
+    cell: version,
+    ...(description && { description: description.toWellFormed() }),
+    methods: Object.keys(schema.methods).slice(0, METHODS_LISTED_MAX),
+  };
+}
+
+function isSame(last: PublishedRelease | undefined, content: ReleaseContent): boolean {
+  return last?.package === content.package && last.withdrawal === undefined &&
+    Bun.deepEquals(last.dependencies, content.dependencies);
+}
+
+/** The package and its source by their refs, where they are small enough for git. */
+function snapshotsOf({ sha256, files, source }: ApartBuild): { snapshots: Map<string, GitFiles>; warnings: string[] } {
+  const snapshots = new Map<string, GitFiles>();
+  const warnings: string[] = [];
+  for (const [part, tree] of [["package", files], ["source", sourceTree(source)]] as const) {
+    const bytes = tree.values().reduce((sum, { length }) => sum + length, 0);
+    if (bytes <= GIT_FILES_BYTES_MAX) snapshots.set(packageRef(part, sha256), tree);
+    else {
+      warnings.push(
+        `the ${part} has ${(bytes / MIB).toFixed(1)} MiB, and git takes ${
+          GIT_FILES_BYTES_MAX / MIB
+        } MiB: it comes from ` +
+          "peers only. Keep this node up, and offer it to strangers with cell registry serve",
+      );
+    }
+  }
+  return { snapshots, warnings };
+}

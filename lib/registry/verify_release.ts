@@ -1,0 +1,74 @@
+import { version } from "../../package.json" with { type: "json" };
+import { CellError, toCellError } from "../base/mod.ts";
+import { heldSourceFile, holdSource, isOffered } from "../package/mod.ts";
+import { buildApart } from "./build/build_apart.ts";
+import { type PackageSource, sourceBytes, sourceOfBytes } from "./build/package_source.ts";
+import type { PublishedRelease } from "./core/mod.ts";
+import { bytesIfThere } from "./registry_file.ts";
+
+/** A place that may have the source of a package. Nobody signs a source: only building it shows whether it is the right one. */
+export interface SourceHolder {
+  /** For messages. */
+  readonly name: string;
+  /** Undefined if it has none. */
+  fetchSource(sha256: string): Promise<PackageSource | undefined>;
+}
+
+/** A source that gives the signed package. */
+export interface Verification {
+  readonly source: PackageSource;
+  /** The name of its holder. */
+  readonly from: string;
+  /** One line for each holder before it that failed, or had another source. */
+  readonly warnings: readonly string[];
+}
+
+/** The source that this machine has published, installed or verified. */
+const THIS_MACHINE: SourceHolder = {
+  name: "this machine",
+  async fetchSource(sha256) {
+    const bytes = bytesIfThere(heldSourceFile(sha256));
+    return bytes && sourceOfBytes(bytes);
+  },
+};
+
+/**
+ * Builds the source of a release from one holder after the other, until it gives the signed package. Runs none of its code.
+ * Throws DATA_LOSS if sources were found and none gives it, UNAVAILABLE if none was found.
+ */
+export async function verifyRelease(
+  release: PublishedRelease,
+  holders: AsyncIterable<SourceHolder> | Iterable<SourceHolder>,
+  buildCommand: readonly string[],
+): Promise<Verification> {
+  const warnings: string[] = [];
+  let isFound = false;
+  for (const group of [[THIS_MACHINE], holders]) {
+    for await (const holder of group) {
+      try {
+        const source = await holder.fetchSource(release.package);
+        if (source === undefined) continue;
+        isFound = true;
+        const { sha256 } = await buildApart(source, buildCommand);
+        if (sha256 === release.package) {
+          if (isOffered(sha256)) holdSource(sha256, sourceBytes(source));
+          return { source, from: holder.name, warnings };
+        }
+        warnings.push(`the source from ${holder.name} builds the package ${sha256.slice(0, 8)}`);
+      } catch (error) {
+        const { code, message } = toCellError(error);
+        isFound ||= code === "DATA_LOSS";
+        warnings.push(message.includes(holder.name) ? message : `the source from ${holder.name}: ${message}`);
+      }
+    }
+  }
+  const title = `${release.service} ${release.release}`;
+  if (!isFound) {
+    throw new CellError("UNAVAILABLE", [`${title}: no mirror and no peer has its source`, ...warnings].join("\n"));
+  }
+  const versions = release.cell === version
+    ? []
+    : [`cell ${release.cell} built it, and this is cell ${version}: try that version`];
+  const verdict = `${title}: no source gives the signed package ${release.package.slice(0, 8)}`;
+  throw new CellError("DATA_LOSS", [verdict, ...warnings, ...versions].join("\n"));
+}
