@@ -64,3 +64,4 @@ export {
   type StreamLinkOptions,
 } from "./stream_link.ts";
 export { dialUnix, type DialUnixOptions, type Listener, listenUnix, type ListenUnixOptions } from "./unix.ts";
+export { knockAt, Mailbox, postLetter } from "./mailbox.ts";

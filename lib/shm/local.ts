@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import { CellError, SECOND } from "../base/mod.ts";
 import {
   dialUnix,
@@ -31,6 +32,8 @@ export interface DialLocalOptions extends DialUnixOptions {
 export interface ListenLocalOptions extends Omit<ListenUnixOptions, "onLink"> {
   /** Receives each connection whose peer is the same user or root. */
   onLink(link: Link): void;
+  /** The path that clients connect to, for a socket that is linked into a folder above. @default the socket's own */
+  readonly shownAt?: string;
   readonly secret: () => Uint8Array;
 }
 
@@ -56,7 +59,7 @@ export async function dialLocal(path: string, options: DialLocalOptions): Promis
   const socket = await dialUnix(path, options);
   if (transport === "uds") return socket;
   const when = transport === "shm" ? "asked" : "auto";
-  const link = new LocalLink(socket, { role: "client", when, secret, poller: poller() });
+  const link = new LocalLink(socket, { role: "client", when, secret, socket: path, poller: poller() });
   if (transport === "auto") return link;
   const timer = setTimeout(() => link.destroy(tooLate(path)), MOVE_MS_MAX);
   try {
@@ -72,12 +75,13 @@ export async function dialLocal(path: string, options: DialLocalOptions): Promis
 
 /** Listens at `path` like `listenUnix`, and lets those clients move into shared memory that ask for it. */
 export function listenLocal(path: string, options: ListenLocalOptions): Promise<Listener> {
-  const { secret } = options;
+  const { secret, shownAt = path } = options;
+  const places = { socket: shownAt, ownFolder: dirname(path) };
   return listenUnix(path, {
     ...options,
     onLink: (socket) =>
       options.onLink(
-        new LocalLink(socket, { role: "server", secret, budget: budget(), poller: poller() }),
+        new LocalLink(socket, { role: "server", secret, ...places, budget: budget(), poller: poller() }),
       ),
   });
 }

@@ -54,6 +54,9 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
+/** A process opens its own descriptors, so it needs no mailbox. */
+const NO_PATHS = { socket: "", ownFolder: "" };
+
 /** The two ends of a Unix socket. */
 async function sockets(): Promise<{ server: StreamLink<LocalPeer>; client: StreamLink<LocalPeer> }> {
   const folder = mkdtempSync(join(tmpdir(), "cell-test-"));
@@ -79,10 +82,11 @@ async function pair(
   const server = new LocalLink(ends.server, {
     role: "server",
     secret: () => SECRET,
+    ...NO_PATHS,
     budget,
     poller,
   });
-  const client = new LocalLink(ends.client, { role: "client", when, secret: () => secret, poller });
+  const client = new LocalLink(ends.client, { role: "client", when, secret: () => secret, ...NO_PATHS, poller });
   const atServer = new Recorder();
   const atClient = new Recorder();
   server.start(atServer, payloadBytesMax);
@@ -97,6 +101,7 @@ async function rawClient() {
   const server = new LocalLink(ends.server, {
     role: "server",
     secret: () => SECRET,
+    ...NO_PATHS,
     budget: new MemoryBudget(),
     poller,
   });
@@ -271,6 +276,7 @@ describe("a link between two processes of one machine", () => {
       role: "client",
       when: "asked",
       secret: () => SECRET,
+      ...NO_PATHS,
       poller: new Poller(),
     });
     send(ends.server, 7);
@@ -430,7 +436,7 @@ describe("a link between two processes of one machine", () => {
 
   test("tells its owner of a violation that came before anybody read", async () => {
     const ends = await sockets();
-    const options = { role: "client", when: "asked", secret: () => SECRET, poller: new Poller() } as const;
+    const options = { role: "client", when: "asked", secret: () => SECRET, ...NO_PATHS, poller: new Poller() } as const;
     const client = new LocalLink(ends.client, options);
     send(ends.server, 7);
     await client.moved.catch(() => {});

@@ -6,7 +6,7 @@
  * agree to move it: `upgrade/` is that conversation, `move.ts` carries it out. The protocol above (`lib/rpc`) sees one
  * `Link` all the time, `LocalLink`. The socket stays as the doorbell that wakes a sleeping side, and as the kernel's
  * word that the peer is gone. A connection that cannot move stays on its socket. `lib/sys` says how two processes share
- * memory without a name that could be guessed or left behind.
+ * memory without a name that could be guessed or left behind; `segment_mailbox.ts` gets it into a sandbox.
  *
  * **Waiting** decides the latency. `Poller` looks after all connections of a process, and `Pace` decides for each
  * whether it is worth staying awake for. `docs/decisions/0018-waiting-is-a-guess.md` has the options and their figures.

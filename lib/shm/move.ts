@@ -1,9 +1,10 @@
 import { CellError, type Code, SECOND } from "../base/mod.ts";
 import type { LocalPeer, StreamLink } from "../net/mod.ts";
-import { effectiveUserId } from "../sys/mod.ts";
+import { canOpenMemfdOf, canPassDescriptors, effectiveUserId } from "../sys/mod.ts";
+import { postSegment, SegmentMailbox } from "./segment_mailbox.ts";
 import type { MemoryBudget } from "./memory_budget.ts";
 import { type RingIndex, Segment } from "./segment.ts";
-import { ClientUpgrade, type MemoryHandle, ServerUpgrade, type UpgradeAction, writeUpgrade } from "./upgrade/mod.ts";
+import { ClientUpgrade, ServerUpgrade, type UpgradeAction, writeUpgrade } from "./upgrade/mod.ts";
 
 /** A client asks to move when it has committed this many frames: a command that makes one call sends fewer. */
 export const MOVE_AFTER_FRAMES = 8;
@@ -15,6 +16,8 @@ export type MoveOptions =
   & {
     /** This user's secret; asked for when it is needed. */
     readonly secret: () => Uint8Array;
+    /** The path that clients connect to. */
+    readonly socket: string;
   }
   & (
     | {
@@ -25,6 +28,8 @@ export type MoveOptions =
     | {
       readonly role: "server";
       readonly budget: MemoryBudget;
+      /** A folder for mailboxes: the socket's, or one below it. */
+      readonly ownFolder: string;
     }
   );
 
@@ -48,6 +53,8 @@ export class Move {
   readonly #upgrade: ClientUpgrade | ServerUpgrade;
   #framesLeft = MOVE_AFTER_FRAMES;
   #segment: Segment | undefined;
+  /** Of a server that waits for the client's descriptor. */
+  #mailbox: SegmentMailbox | undefined;
   /** What of the server's budget this connection has. */
   #takenRingBytes: number | undefined;
   #reservationTimer: ReturnType<typeof setTimeout> | undefined;
@@ -66,9 +73,12 @@ export class Move {
     promise.catch(() => {});
     const { secret } = options;
     const isSameUser = control.peer.uid === effectiveUserId();
-    this.#upgrade = options.role === "client"
-      ? new ClientUpgrade({ secret })
-      : new ServerUpgrade({ secret, isSameUser, grant: () => this.#grant(options) });
+    this.#upgrade = options.role === "client" ? new ClientUpgrade({ secret }) : new ServerUpgrade({
+      secret,
+      isSameUser,
+      grant: () => this.#grant(options),
+      openMailbox: () => this.#openMailbox(options),
+    });
     if (options.role === "server" || !isSameUser) this.#framesLeft = Infinity;
     if (!isSameUser) this.#reject(stays("shared memory is for processes of one user"));
   }
@@ -113,9 +123,9 @@ export class Move {
           this.control.flush();
           break;
         case "createMemory":
-          return this.#do(this.#create(action.ringBytesMax));
+          return this.#do(this.#create(action));
         case "openMemory":
-          return this.#do(this.#open(action.memory, action.ringBytesMax));
+          return this.#do(this.#open(action));
         case "startSendingInRing":
           this.link.sendInRing(this.#segment!, this.#isClient ? CLIENTS : SERVERS);
           this.#onDirectionMoved();
@@ -141,10 +151,11 @@ export class Move {
     return this.options.role === "client";
   }
 
-  #create(ringBytesMax: number): readonly UpgradeAction[] {
+  #create({ ringBytesMax, mailed }: UpgradeAction & { kind: "createMemory" }): readonly UpgradeAction[] {
     const upgrade = this.#upgrade as ClientUpgrade;
     try {
       this.#segment = Segment.create(ringBytesMax);
+      if (mailed !== undefined) postSegment(this.#segment, this.options.socket, mailed);
     } catch (error) {
       return upgrade.onMemoryFailed(error);
     }
@@ -155,7 +166,7 @@ export class Move {
   #grant({ budget }: MoveOptions & { role: "server" }): number | undefined {
     const { ringBytesMax } = budget;
     if (ringBytesMax === undefined || !this.#take(ringBytesMax)) return undefined;
-    this.#reservationTimer = setTimeout(() => this.#letGo(), RESERVED_MS);
+    this.#reservationTimer = setTimeout(() => this.#giveBack(), RESERVED_MS);
     this.#reservationTimer.unref();
     return ringBytesMax;
   }
@@ -167,14 +178,27 @@ export class Move {
     return true;
   }
 
-  #open(handle: MemoryHandle, ringBytesMax: number): readonly UpgradeAction[] {
+  #openMailbox({ socket, ownFolder }: MoveOptions & { role: "server" }): string | undefined {
+    if (!canPassDescriptors() || canOpenMemfdOf(this.control.peer)) return undefined;
+    this.#mailbox = new SegmentMailbox(socket, ownFolder);
+    return this.#mailbox.name;
+  }
+
+  #closeMailbox(): void {
+    this.#mailbox?.close();
+    this.#mailbox = undefined;
+  }
+
+  #open({ memory, ringBytesMax, mailed }: UpgradeAction & { kind: "openMemory" }): readonly UpgradeAction[] {
     const upgrade = this.#upgrade as ServerUpgrade;
     clearTimeout(this.#reservationTimer);
     try {
       if (this.#takenRingBytes === undefined && !this.#take(ringBytesMax)) {
         throw new CellError("RESOURCE_EXHAUSTED", "the offer came late, and others have the memory by now");
       }
-      this.#segment = Segment.open(handle, ringBytesMax, this.control.peer);
+      this.#segment = (mailed && this.#mailbox!.take(mailed.proof, ringBytesMax)) ??
+        Segment.open(memory, ringBytesMax, this.control.peer);
+      this.#closeMailbox();
     } catch (error) {
       this.#letGo();
       return upgrade.onMemoryFailed(error);
@@ -191,6 +215,11 @@ export class Move {
     this.#segment?.unlink();
     this.#segment?.release();
     this.#segment = undefined;
+    this.#closeMailbox();
+    this.#giveBack();
+  }
+
+  #giveBack(): void {
     if (this.#takenRingBytes !== undefined && this.options.role === "server") {
       this.options.budget.giveBack(this.#takenRingBytes);
     }

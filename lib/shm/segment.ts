@@ -3,6 +3,7 @@ import {
   createSharedMemory,
   type Credentials,
   openSharedMemory,
+  receiveMemfd,
   type SharedMemory,
   type SharedMemoryHandle,
   type SharedMemoryKind,
@@ -39,6 +40,12 @@ export class Segment {
   static open(handle: SharedMemoryHandle, ringBytesMax: number, peer: Credentials): Segment {
     verifyRingBytesMax(ringBytesMax);
     return new Segment(openSharedMemory(handle, segmentBytes(ringBytesMax), peer), ringBytesMax);
+  }
+
+  /** Like `open`, for a descriptor that the peer has sent. The descriptor stays the caller's. */
+  static receive(fd: number, ringBytesMax: number): Segment {
+    verifyRingBytesMax(ringBytesMax);
+    return new Segment(receiveMemfd(fd, segmentBytes(ringBytesMax)), ringBytesMax);
   }
 
   /** One in memory that is there already and of the right size; releases it when its first bytes cannot be allocated. */

@@ -1,10 +1,10 @@
-import { closeSync, fchmodSync, ftruncateSync, openSync, statSync } from "node:fs";
+import { closeSync, fchmodSync, ftruncateSync, openSync, readlinkSync, statSync } from "node:fs";
 import { errorCode } from "../base/mod.ts";
 import { attempt, errnoName, lastError } from "./errno.ts";
 import { MappedMemory } from "./mapped_memory.ts";
 import { memoryFunctions } from "./memory_functions.ts";
 import type { Credentials } from "./peer.ts";
-import { currentPlatform, MEMFD_FLAGS, MEMFD_NOT_EXECUTABLE } from "./platform.ts";
+import { currentPlatform, DUPLICATE_CLOSING, MEMFD_FLAGS, MEMFD_NOT_EXECUTABLE } from "./platform.ts";
 import { isSizeSealed, sealSize } from "./seals.ts";
 import { refusal, verifyOpen, verifyStats } from "./shared_file.ts";
 import type { SharedMemory } from "./shared_memory.ts";
@@ -12,8 +12,8 @@ import type { SharedMemory } from "./shared_memory.ts";
 /** What `/proc` shows behind the descriptor of shared memory. */
 const SHARED_LABEL = "cell";
 const OWNER_READS_AND_WRITES = 0o600;
-/** With what to do about it: the client is told, and a reason is short. */
-const OTHER_NAMESPACE = "one in another (a container): share it (--pid=container:NAME), or use the Unix socket";
+/** With what to do about it: the client is told, and a reason is short. Only older clients do not send their descriptor. */
+const OTHER_NAMESPACE = "one in another (a sandbox or container): update the client, or use the Unix socket";
 
 /** Memory without a name (memfd_create(2)): the kernel frees it with the last process that has it. Not allocated yet. */
 export function createMemfd(byteCount: number): SharedMemory {
@@ -37,11 +37,33 @@ export function openMemfd(peerFd: number, byteCount: number, peer: Credentials):
   const path = `/proc/${peer.pid}/fd/${peerFd}`;
   verifyStats(reach(what, () => statSync(path)), byteCount, what);
   const fd = reach(what, () => openSync(path, currentPlatform().memory.openFlags));
+  // It is looked at again: the descriptor may be another file by now.
+  return mapVerified(fd, peerFd, byteCount, what);
+}
+
+/** The memfd that a peer has sent, checked like one that is opened. `fd` stays the caller's. */
+export function receiveMemfd(fd: number, byteCount: number): SharedMemory {
+  const what = "the descriptor that the client sent as shared memory";
+  const { fcntl, errno } = memoryFunctions();
+  const own = fcntl(fd, DUPLICATE_CLOSING, 0);
+  if (own === -1) throw lastError(`keeping ${what}`, errno());
+  return mapVerified(own, own, byteCount, what);
+}
+
+/** Whether the kernel lets this process open the descriptors of a peer. It guards a process's `exe` by the same rule. */
+export function canOpenMemfdOf({ pid }: Credentials): boolean {
+  try {
+    return pid > 0 && readlinkSync(`/proc/${pid}/exe`) !== "";
+  } catch {
+    return false;
+  }
+}
+
+function mapVerified(fd: number, handleFd: number, byteCount: number, what: string): SharedMemory {
   return orClose(fd, () => {
-    // Again: the descriptor may be another file by now.
     verifyOpen(fd, byteCount, what);
     if (!isSizeSealed(fd)) throw refusal(what, "a memfd whose size is sealed", "one that can be cut off");
-    return new MappedMemory({ handle: { fd: peerFd }, fd, byteCount, keepsFile: true });
+    return new MappedMemory({ handle: { fd: handleFd }, fd, byteCount, keepsFile: true });
   });
 }
 

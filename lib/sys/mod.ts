@@ -7,7 +7,7 @@
  * - Putting another program in the place of this one.
  * - Killing this process at a certain time, whatever it does then.
  * - Confining this process: Landlock, seccomp, capabilities.
- * - Giving two processes the same memory.
+ * - Giving two processes the same memory, and one process an open file of another.
  * - Not hearing of datagrams that did not arrive, nor of some that did.
  * - Losing a datagram that the kernel refuses to send.
  * - Sending many datagrams as one, and receiving them through io_uring.
@@ -22,7 +22,7 @@
  *
  * **Shared memory** is a memfd on Linux: a file without a name. A killed process leaves nothing behind, nobody can
  * guess a name, and a full file system is not in the way. The peer opens `/proc/PID/fd/N`, with the pid that the kernel
- * gives for the socket's other end. The kernel allows that to the same user only. macOS has no memfd: there the memory
+ * gives for the socket's other end. Where the kernel forbids that, as in a sandbox, the descriptor is sent. macOS has no memfd: there the memory
  * has a name, which is removed as soon as the peer has it. `docs/decisions/0016-segments-have-no-name.md` has the
  * alternatives.
  *
@@ -37,8 +37,8 @@
  *
  * **libc** is reached through bun:ffi. The first call that needs it opens it, so a command that asks the kernel nothing
  * pays neither the start-up time (0.5 ms) nor the memory (200 KB). Differences between platforms stand in one table,
- * `platform.ts`; no struct layout and no constant appears anywhere else, except in the files for io_uring and for
- * confinement, which only Linux has.
+ * `platform.ts`; no struct layout and no constant appears anywhere else, except in the files that only Linux needs:
+ * io_uring, confinement, and the passing of descriptors.
  */
 export { anonymousFile } from "./anonymous_file.ts";
 export { closeToOthers } from "./close_to_others.ts";
@@ -50,12 +50,23 @@ export { loseNextDatagram } from "./datagram_loss.ts";
 export { DatagramRing, type RingReceiver } from "./datagram_ring.ts";
 export { datagramDescriptors, enlargeReceiveBuffer, setSegmentBytes } from "./datagram_tuning.ts";
 export { RawDatagramSocket } from "./raw_datagram_socket.ts";
+export {
+  bindForLetters,
+  canPassDescriptors,
+  knock,
+  type Letter,
+  receiveLetter,
+  sendLetter,
+  sendNow,
+  socketPair,
+} from "./descriptor_passing.ts";
+export { canOpenMemfdOf, receiveMemfd } from "./memfd.ts";
 export { drainMicrotasks } from "./microtasks.ts";
 export { yieldProcessor } from "./processor.ts";
 export type { SharedMemoryKind } from "./platform.ts";
 export { createSharedMemory, openSharedMemory, type SharedMemory, type SharedMemoryHandle } from "./shared_memory.ts";
 export { execute, type ExecuteOptions, inheritable, releaseSignals } from "./execute.ts";
-export { isHungUp } from "./hang_up.ts";
+export { isHungUp, isReadableWithin } from "./hang_up.ts";
 export { inheritedMark, markWithDescendants } from "./inherited_mark.ts";
 export { type ChildStatus, reapChild, reapChildren } from "./reap.ts";
 export { leadSession } from "./lead_session.ts";
@@ -64,7 +75,8 @@ export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./open_ports.
 export { type ProcessEntry, processEntry } from "./process_entry.ts";
 export { allPids, commandOf, environmentOf } from "./process_texts.ts";
 export { redirect } from "./redirect.ts";
-export { type Credentials, peerCredentials } from "./peer.ts";
+export { type Credentials, hasPeerEnded, peerCredentials } from "./peer.ts";
+export { isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./sandbox_mark.ts";
 export { syncPath } from "./sync_path.ts";
 export {
   machineMemory,

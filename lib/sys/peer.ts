@@ -1,5 +1,7 @@
+import { closeSync } from "node:fs";
 import { assert } from "../base/mod.ts";
-import { lastError } from "./errno.ts";
+import { errnoName, lastError } from "./errno.ts";
+import { isReadableWithin } from "./hang_up.ts";
 import { libc } from "./libc.ts";
 import { currentPlatform } from "./platform.ts";
 
@@ -26,6 +28,24 @@ export function peerCredentials(fd: number): Credentials {
   if (getpeereid(fd, bytesOf(uid), bytesOf(gid)) !== 0) throw lastError(`asking who is behind file descriptor ${fd}`);
   const [pid] = option(fd, peerQuery.level, peerQuery.pidOption, 1);
   return { pid: pid!, uid: uid[0]! };
+}
+
+/**
+ * Whether the process of `peerCredentials` has ended, so that its pid may be another one's. False where the kernel cannot tell:
+ * before Linux 6.5, and on other systems.
+ */
+export function hasPeerEnded(fd: number): boolean {
+  const { peerQuery } = currentPlatform();
+  if (peerQuery.kind !== "ucred") return false;
+  const pidfd = new Uint32Array(1);
+  const length = new Uint32Array([pidfd.byteLength]);
+  if (libc().getsockopt(fd, peerQuery.level, peerQuery.pidfdOption, bytesOf(pidfd), bytesOf(length)) !== 0) {
+    return ["ESRCH", "EINVAL"].includes(errnoName(libc().errno()));
+  }
+  // A pidfd turns readable when its process ends.
+  const hasEnded = isReadableWithin(pidfd[0]!, 0);
+  closeSync(pidfd[0]!);
+  return hasEnded;
 }
 
 /** A socket option that is `count` 32-bit numbers. */

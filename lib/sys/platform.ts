@@ -3,13 +3,13 @@ import { CellError, KIB } from "../base/mod.ts";
 /** How a platform is asked who is at the other end of a Unix socket. */
 export type PeerQuery =
   /** `getsockopt(SO_PEERCRED)` fills `struct ucred { pid_t pid; uid_t uid; gid_t gid; }`, 32 bits each (unix(7)). */
-  | { kind: "ucred"; level: number; option: number }
+  | { kind: "ucred"; level: number; option: number; pidfdOption: number }
   /** `getpeereid` gives the user and `getsockopt(LOCAL_PEERPID)` the process (unix(4), sys/un.h). */
   | { kind: "peereid"; level: number; pidOption: number };
 
 /** How two processes get the same memory. */
 export type SharedMemoryKind =
-  /** `memfd_create`: a file without a name, which the peer opens through `/proc`. */
+  /** `memfd_create`: a file without a name, which the peer opens through `/proc` or is sent. */
   | "memfd"
   /** `shm_open`: a name until both have mapped it. */
   | "shm_open";
@@ -72,7 +72,8 @@ export interface Platform {
   timerLibraries: readonly string[] | undefined;
 }
 
-const UCRED: PeerQuery = { kind: "ucred", level: 1, /* SOL_SOCKET */ option: 17 /* SO_PEERCRED */ };
+/** `SOL_SOCKET`, `SO_PEERCRED` and `SO_PEERPIDFD`. */
+const UCRED: PeerQuery = { kind: "ucred", level: 1, option: 17, pidfdOption: 77 };
 
 /** The C library of glibc, then of musl. */
 const LINUX_LIBRARIES = ["libc.so.6", "libc.musl-x86_64.so.1", "libc.musl-aarch64.so.1", "libc.so"];
@@ -141,7 +142,8 @@ export const LOCK_EXCLUSIVE_NOW = 2 | 4;
 /** `WNOHANG` of waitpid(2): the same on every platform. */
 export const WAIT_NOT = 1;
 
-/** `POLLERR` and `POLLHUP` of poll(2): the same on every platform. */
+/** `POLLIN`, `POLLERR` and `POLLHUP` of poll(2): the same on every platform. */
+export const POLL_READABLE = 0x01;
 export const POLL_FAILED = 0x08;
 export const POLL_HUNG_UP = 0x10;
 
@@ -159,6 +161,9 @@ export const OTHERS_MASK = 0o077;
 /** `MFD_CLOEXEC | MFD_ALLOW_SEALING` of memfd_create(2), and `MFD_NOEXEC_SEAL`, which kernels before 6.3 refuse. */
 export const MEMFD_FLAGS = 1 | 2;
 export const MEMFD_NOT_EXECUTABLE = 8;
+
+/** `F_DUPFD_CLOEXEC` of fcntl(2) on Linux. */
+export const DUPLICATE_CLOSING = 1030;
 
 /** `F_ADD_SEALS` and `F_GET_SEALS` of fcntl(2), which only Linux has. */
 export const ADD_SEALS = 1033;

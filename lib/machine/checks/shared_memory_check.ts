@@ -1,11 +1,10 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { answerWithin, errorCode, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { holders, localSecret, runDirectory } from "../../home/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "../../routing/mod.ts";
 import { dialLocal, listenLocal } from "../../shm/mod.ts";
-import { bareRuntime } from "../bare_runtime.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 
 /** What clients make of a transport that the environment chooses. */
@@ -23,8 +22,8 @@ const DIAL_MS_MAX = 2 * SECOND;
 const DIALED_MAX = 32;
 
 /**
- * Whether two processes here can call each other through shared memory, and what keeps them from it: this one and a child of
- * the same binary, then this one and each service that runs, which may have other rights or be in another container.
+ * Whether two processes here can call each other through shared memory, and what keeps them from it: this one and
+ * itself, then this one and each service that runs, which may have other rights or be in another container.
  */
 export const SHARED_MEMORY: Check = {
   name: "shared memory",
@@ -46,8 +45,6 @@ export const SHARED_MEMORY: Check = {
       const link = await dialLocal(path, { secret: localSecret, transport: "shm" });
       const micros = (performance.now() - started) * 1000;
       link.destroy();
-      const obstacle = await obstacleBetweenProcesses();
-      if (obstacle !== undefined) return examineRefusal(obstacle, choice);
       const refusals = await refusalsOfServices();
       if (refusals.length > 0) return examineRefusal(refusals.join("; "), choice);
       return ok(`a connection moved within ${micros.toFixed(0)} us${CHOSEN[choice]}`);
@@ -67,40 +64,18 @@ export function examineRefusal(why: string, choice: TransportChoice): Finding {
   }
   return warn(
     why,
-    "calls go over Unix sockets, at their speed, and nothing else is missing. Sharing takes processes with the same primary " +
-      "group, capabilities and PID namespace",
+    "calls go over Unix sockets, at their speed, and nothing else is missing. Sharing takes one user and one keys/local.key",
   );
 }
 
-/** What keeps a child of this process and this one from each other's memory, which they find in /proc. */
-export async function obstacleBetweenProcesses(): Promise<string | undefined> {
-  // Where there is no /proc, memory has a name.
-  if (!existsSync("/proc/self/fd")) return undefined;
-  const look = `try { fs.readdirSync("/proc/${process.pid}/fd") } catch (error) { console.log(error.code) }`;
-  const child = Bun.spawn([process.execPath, "-e", `${look}; await Bun.stdin.text()`], {
-    ...bareRuntime(),
-    stdin: "pipe",
-    stdout: "pipe",
-    stderr: "ignore",
-  });
-  const ours = closedFiles(child.pid);
-  child.stdin.end();
-  const [theirs] = await Promise.all([child.stdout.text(), child.exited]);
-  const code = ours ?? theirs.trim();
-  if (code === "") return undefined;
-  return `two processes of ${process.execPath} cannot open each other's memory (${code}): ` +
-    "capabilities of the file are the usual reason, see `getcap`";
-}
-
-/** Of the services that run and share memory: why a connection from here does not move, or theirs to here would not. */
+/** Of the services that run and share memory: why a connection from here does not move. */
 async function refusalsOfServices(): Promise<string[]> {
   const sharing = holders().filter(({ sharesMemory, socket }) => sharesMemory && existsSync(socket)).slice(
     0,
     DIALED_MAX,
   );
   const refusals = await Promise.all(sharing.map(async ({ instance, pid, socket }) => {
-    const code = pid === undefined ? "another PID namespace" : closedFiles(pid);
-    const why = code === undefined ? await refusalOf(socket) : `its memory is closed to this process (${code})`;
+    const why = await refusalOf(socket);
     return why === undefined ? [] : [`${instance} (pid ${pid ?? "unknown"}): ${why}`];
   }));
   return refusals.flat();
@@ -113,16 +88,4 @@ async function refusalOf(socket: string): Promise<string | undefined> {
     (error: unknown) => toCellError(error).message,
   );
   return await answerWithin(dialing, DIAL_MS_MAX);
-}
-
-/** Why the open files of a process cannot be looked into, as errno; undefined when they can, or the process has gone. */
-function closedFiles(pid: number): string | undefined {
-  if (!existsSync("/proc/self/fd")) return undefined;
-  try {
-    readdirSync(`/proc/${pid}/fd`);
-    return undefined;
-  } catch (error) {
-    const code = String(errorCode(error));
-    return code === "ENOENT" || code === "ESRCH" ? undefined : code;
-  }
 }

@@ -1,6 +1,14 @@
 import { CellError, type Code, toCellError } from "../../base/mod.ts";
 import type { MemoryHandle, UpgradeMessage } from "./upgrade_message.ts";
 
+/** How memory travels to a server that cannot open the client's descriptors. */
+export interface MailedMemory {
+  /** The name that the challenge gave. */
+  readonly mailbox: string;
+  /** The client's proof, which the descriptor comes with. */
+  readonly proof: Uint8Array;
+}
+
 /**
  * What the driver does, in the order given. One that works on memory is the last of its list; its outcome is told to the
  * upgrade by `onMemoryReady` or `onMemoryFailed`, which give the actions that follow.
@@ -8,10 +16,15 @@ import type { MemoryHandle, UpgradeMessage } from "./upgrade_message.ts";
 export type UpgradeAction =
   /** Commit this frame to the socket. */
   | { readonly kind: "send"; readonly message: UpgradeMessage }
-  /** The client only: make memory with rings that may grow to so many bytes. */
-  | { readonly kind: "createMemory"; readonly ringBytesMax: number }
+  /** The client only: make memory with rings that may grow to so many bytes, and post it if it is `mailed`. */
+  | { readonly kind: "createMemory"; readonly ringBytesMax: number; readonly mailed?: MailedMemory }
   /** The server only: map the client's memory, after checking everything about it. */
-  | { readonly kind: "openMemory"; readonly memory: MemoryHandle; readonly ringBytesMax: number }
+  | {
+    readonly kind: "openMemory";
+    readonly memory: MemoryHandle;
+    readonly ringBytesMax: number;
+    readonly mailed?: MailedMemory;
+  }
   /** From now on encode frames into the own ring. What was committed before stays in the socket, in front. */
   | { readonly kind: "startSendingInRing" }
   /** The peer's next frame is in its ring; the memory is mapped by both, so its name may go. */

@@ -131,7 +131,8 @@ export class ClientUpgrade {
     }
     const ringBytesMax = Math.min(challenge.ringBytesMax, this.ringBytesMax);
     this.state = { name: "creating", proof, ringBytesMax };
-    return [{ kind: "createMemory", ringBytesMax }];
+    const { mailbox } = challenge;
+    return [{ kind: "createMemory", ringBytesMax, ...(mailbox !== undefined && { mailed: { mailbox, proof } }) }];
   }
 
   private onAccept(): readonly UpgradeAction[] {

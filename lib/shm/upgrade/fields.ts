@@ -6,6 +6,8 @@ import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../layout.ts";
 export const UPGRADE_VERSION = 1;
 /** What memory with a name is called; `lib/sys` looks closer. */
 const MEMORY_NAME = /^\/cell-[A-Za-z0-9_-]{1,24}$/;
+/** A path that stays in the folder of the server's socket, or below it. */
+const MAILBOX_NAME = /^(?:\.?[\w@-][\w@.-]*\/){0,4}[0-9a-f]{16}\.mailbox$/;
 
 /** Whether rings may grow to so many bytes: a power of two that the layout knows. */
 export function isRingBytes(byteCount: unknown): byteCount is number {
@@ -26,6 +28,16 @@ export class Fields {
 
   get step(): unknown {
     return this.field("step");
+  }
+
+  has(name: string): boolean {
+    return this.field(name) !== undefined;
+  }
+
+  mailbox(name: string): string {
+    const value = this.text(name);
+    if (!MAILBOX_NAME.test(value)) throw this.unexpected(name, "a relative path such as 0123456789abcdef.mailbox");
+    return value;
   }
 
   text(name: string): string {

@@ -11,13 +11,16 @@
  * given only a socket and not the home, in a container or a sandbox. Each direction has a label of its own. Without it,
  * a side that lacks the secret could send a proof back to its author.
  *
+ * **A server in a sandbox cannot open the client's descriptor.** Its challenge names a mailbox, to which the client posts
+ * the descriptor before it makes its offer. An older client skips that name, is refused, and stays on the socket.
+ *
  * **Failing to move costs nothing.** Until both sides have mapped the memory, either may leave the connection on the
  * socket. After that, and whenever a side says what no correct peer says, the connection ends.
  *
  * **Two state machines** without I/O, time or memory of their own: payloads come in, actions go out, and a driver of a
  * few lines performs them (`lib/shm/move.ts`). So the tests try every message in every state.
  */
-export type { UpgradeAction } from "./action.ts";
+export type { MailedMemory, UpgradeAction } from "./action.ts";
 export { ClientUpgrade, type ClientUpgradeOptions } from "./client_upgrade.ts";
 export { UPGRADE_VERSION } from "./fields.ts";
 export { type MemoryHandle, readUpgrade, type UpgradeMessage, writeUpgrade } from "./upgrade_message.ts";

@@ -15,6 +15,11 @@ export interface ServerUpgradeOptions {
    * what it gives is the connection's until it gives up or ends. `openMemory` may still fail for want of memory.
    */
   grant(): number | undefined;
+  /**
+   * Makes a mailbox for the client's descriptor if one is needed, and gives its name. Asked at a hello; where it throws, the
+   * client is refused. @default none is needed
+   */
+  openMailbox?(): string | undefined;
   /** @default bytes by chance */
   nonce?(): Uint8Array;
 }
@@ -26,6 +31,7 @@ type State =
     readonly nonces: Nonces;
     readonly secret: Uint8Array;
     readonly ringBytesMax: number;
+    readonly mailbox: string | undefined;
   }
   | { readonly name: "opening" }
   | { readonly name: "accepted" }
@@ -115,19 +121,22 @@ export class ServerUpgrade {
     const nonces = { client: hello.nonce, server: nonce() };
     let proof: Uint8Array;
     let secret: Uint8Array;
+    let mailbox: string | undefined;
     try {
       secret = this.options.secret();
       proof = prove("server", secret, nonces);
+      mailbox = this.options.openMailbox?.();
     } catch (error) {
       return this.refuse(messageOf(error));
     }
-    this.state = { name: "challenged", nonces, secret, ringBytesMax };
-    return [{ kind: "send", message: { step: "challenge", nonce: nonces.server, proof, ringBytesMax } }];
+    this.state = { name: "challenged", nonces, secret, ringBytesMax, mailbox };
+    const challenge = { step: "challenge", nonce: nonces.server, proof, ringBytesMax } as const;
+    return [{ kind: "send", message: mailbox === undefined ? challenge : { ...challenge, mailbox } }];
   }
 
   private onOffer(offer: UpgradeOffer, challenged: State & { name: "challenged" }): readonly UpgradeAction[] {
-    const { memory, ringBytesMax } = offer;
-    if (!isProof(offer.proof, "client", challenged.secret, challenged.nonces)) {
+    const { memory, ringBytesMax, proof } = offer;
+    if (!isProof(proof, "client", challenged.secret, challenged.nonces)) {
       const reason = "moving a connection into shared memory: the client's proof is wrong, it does not have the secret";
       return [{ kind: "send", message: refusal(reason) }, ...this.broken(violation("PERMISSION_DENIED", reason))];
     }
@@ -139,7 +148,8 @@ export class ServerUpgrade {
       ));
     }
     this.state = { name: "opening" };
-    return [{ kind: "openMemory", memory, ringBytesMax }];
+    const { mailbox } = challenged;
+    return [{ kind: "openMemory", memory, ringBytesMax, ...(mailbox !== undefined && { mailed: { mailbox, proof } }) }];
   }
 
   private onSwitch(): readonly UpgradeAction[] {

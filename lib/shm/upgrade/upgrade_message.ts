@@ -23,6 +23,8 @@ export interface UpgradeChallenge {
   readonly nonce: Uint8Array;
   readonly proof: Uint8Array;
   readonly ringBytesMax: number;
+  /** Of a server that cannot open the client's descriptors: the mailbox to post one to, from its socket's folder. */
+  readonly mailbox?: string;
 }
 
 /** The client shows that it has the secret too, and where the memory is. */
@@ -84,6 +86,7 @@ export function readUpgrade(bytes: Uint8Array, start = 0, end = bytes.length): U
         nonce: fields.bytes("nonce", NONCE_BYTES),
         proof: fields.bytes("proof", PROOF_BYTES),
         ringBytesMax: fields.ringBytes("ringBytesMax"),
+        ...(fields.has("mailbox") && { mailbox: fields.mailbox("mailbox") }),
       };
     case "offer":
       return {
