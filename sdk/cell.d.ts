@@ -87,7 +87,8 @@ declare module "cell" {
     readonly caller: {
       /**
        * The calling service's name; undefined for the command line and scripts. A caller on another node has proved it
-       * with its certificate; one on this machine says it, and runs as this user or as root.
+       * with its certificate; the kernel tells it of a sandboxed one. Any other on this machine says it, and runs as this
+       * user or as root.
        */
       readonly service: string | undefined;
       /** The calling process; undefined when it is another node's. */
@@ -114,7 +115,7 @@ declare module "cell" {
      * What moves the bytes.
      *
      * - "auto": to an instance on this machine a connection begins on a Unix socket and moves into shared memory after its
-     *   first calls. It stays on the socket where that does not work: between containers, say, or where there is no memory
+     *   first calls. It stays on the socket where that does not work: between two users, say, or where there is no memory
      *   left for it. To an instance on another node it is QUIC, TLS over TCP where UDP is blocked, and TLS through the agent
      *   of that node where the instance cannot be reached directly. Instances that are near are preferred.
      * - "uds": it stays on the socket; instances on other nodes are not called.

@@ -20,6 +20,8 @@ interface Use {
   readonly remote?: true;
   /** Every process of a service may need it: it stands in the small schema that workers load. */
   readonly process?: true;
+  /** Sandboxed workers and their children may call it, like every `process` method. The others are closed to them. */
+  readonly sandboxed?: true;
 }
 
 /** Every method of the agent. A new one needs a row here, its declaration, and `make vectors`. */
@@ -88,3 +90,8 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   undrain: { idempotent: true, remote: true },
   watch: { remote: true, process: true },
 };
+
+/** The methods that a sandboxed worker may call. */
+export const SANDBOX_METHODS: ReadonlySet<string> = new Set(
+  Object.entries(METHODS).filter(([, use]) => use.process || use.sandboxed).map(([method]) => method),
+);

@@ -26,7 +26,7 @@ export { HELD_VARIABLE } from "./held_variable.ts";
 export { INSTALLED_VARIABLE } from "./installed_variable.ts";
 export { IDLE_MS_MIN } from "./idle_time.ts";
 export { FENCE_VARIABLE, KEPT_VARIABLE, LEASED_VARIABLE, SEALED_VARIABLE } from "./kept_variables.ts";
-export { METHODS, type NucleusApi } from "./methods.ts";
+export { METHODS, type NucleusApi, SANDBOX_METHODS } from "./methods.ts";
 export { PROCESS_SCHEMA } from "./process_schema.ts";
 export { NUCLEUS_SCHEMA } from "./nucleus_schema.ts";
 export type * from "./secrets_api.ts";

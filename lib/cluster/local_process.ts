@@ -2,6 +2,7 @@ import { CellError } from "../base/mod.ts";
 import { formatInstanceId, holdersOf, instanceOfProcess, NUCLEUS, serviceOfProcess } from "../home/mod.ts";
 import { COMMAND_SERVICE } from "../net/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
+import { isSandboxed } from "../service/mod.ts";
 import { processEntry } from "../sys/mod.ts";
 
 /** What a certificate says of a process. */
@@ -15,20 +16,23 @@ export class LocalProcess {
   /** Another process may get the pid, while a child of this one holds the connection. */
   readonly #startTicks: number | undefined;
 
-  private constructor(private readonly what: string, private readonly pid: number) {
+  /** `sandbox` is the service of a sandboxed process, which can be certified as nothing else. */
+  private constructor(private readonly what: string, private readonly pid: number, private readonly sandbox?: string) {
     this.#startTicks = processEntry(pid)?.startTicks;
   }
 
   /** The one that makes the running call. Throws PERMISSION_DENIED for calls that come from another node. */
   static calling(what: string): LocalProcess {
-    const pid = currentCall()?.caller.pid;
+    const call = currentCall();
+    const { pid, service } = call?.caller ?? {};
     if (pid === undefined) throw denied(what, "only a process of this node itself is told that");
-    return new LocalProcess(what, pid);
+    return new LocalProcess(what, pid, isSandboxed(call!.peer) ? service : undefined);
   }
 
   /** Throws PERMISSION_DENIED unless it is the instance that it says it is: now, for it may have given that up. */
   assertInstance(service: string, instance: string): void {
-    if (service !== NUCLEUS && service !== COMMAND_SERVICE && this.#serves(service, instance)) return;
+    const mayBe = service !== NUCLEUS && service !== COMMAND_SERVICE && service === (this.sandbox ?? service);
+    if (mayBe && this.#serves(service, instance)) return;
     throw denied(this.what, `process ${this.pid} does not serve ${instance.slice(0, 128)}`);
   }
 
@@ -44,17 +48,20 @@ export class LocalProcess {
       this.assertInstance(service, instance);
       return { service, instance };
     }
-    if (instance !== String(this.pid)) {
+    // In a pid namespace, a process does not know the pid that it has here.
+    if (this.sandbox === undefined && instance !== String(this.pid)) {
       throw denied(this.what, `the caller is process ${this.pid} and calls itself ${instance.slice(0, 16)}`);
     }
     const own = instanceOfProcess(this.pid);
     // The agent is a client, too: of the store, for its leases.
-    if (own?.service === NUCLEUS) return { service: NUCLEUS, instance: NUCLEUS };
+    if (own?.service === NUCLEUS && this.sandbox === undefined) return { service: NUCLEUS, instance: NUCLEUS };
     if (own !== undefined) {
       throw denied(this.what, `process ${this.pid} is no command at a shell: it serves ${formatInstanceId(own)}`);
     }
     const found = processEntry(this.pid)?.startTicks === this.#startTicks ? serviceOfProcess(this.pid) : undefined;
-    if (found === undefined) throw denied(this.what, `process ${this.pid} has ended, or its service is forgotten`);
+    if (found === undefined || found !== (this.sandbox ?? found)) {
+      throw denied(this.what, `process ${this.pid} has ended, or its service is forgotten`);
+    }
     return found === COMMAND_SERVICE ? { service, instance } : { service: found, instance: found };
   }
 

@@ -1,8 +1,8 @@
 import { readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { COMMAND_SERVICE } from "../net/mod.ts";
-import { inheritedMark, markWithDescendants, processEntry } from "../sys/mod.ts";
-import { firstInstanceOf, instanceOfProcess, servedNames } from "./holders.ts";
+import { inheritedMark, markAsSandboxed, markWithDescendants, processEntry, sandboxMarkOf } from "../sys/mod.ts";
+import { firstInstanceOf, idsOf, instanceOfProcess, servedNames } from "./holders.ts";
 import { home } from "./home.ts";
 import { isAlive } from "./name_lock.ts";
 import { isServiceName, NUCLEUS } from "./valid_names.ts";
@@ -20,7 +20,30 @@ const SERVICE_BITS = 32n;
  */
 export function markDescendants(service: string): void {
   // Where there is no mark, parents tell: that is all but orphans.
-  markWithDescendants(BigInt(hashOfHome()) << SERVICE_BITS | BigInt(hash(service)));
+  markWithDescendants(markOfService(service));
+}
+
+/** Like `markDescendants`, for a worker in a sandbox: no process below it can drop or change this mark. */
+export function markSandboxed(service: string): void {
+  markAsSandboxed(markOfService(service));
+}
+
+/**
+ * The service in whose sandbox a process runs; undefined for a process outside of all sandboxes. The service is undefined if
+ * the process has ended, is of another home, or has changed its mark and lost its parents. It is never the agent or a command.
+ */
+export function sandboxOfProcess(pid: number): { readonly service: string | undefined } | undefined {
+  const sandbox = sandboxMarkOf(pid);
+  if (sandbox === undefined) return undefined;
+  const ofHome = hashOfHome();
+  // An author can choose a name with the hash of another one.
+  const [marked, ...others] = sandbox.mark === undefined
+    ? []
+    : listedNames().filter((name) => markOfService(name, ofHome) === sandbox.mark);
+  const service = marked !== undefined && others.length === 0
+    ? marked
+    : firstInstanceOf([pid, ...ancestorsOf(pid)])?.service;
+  return { service: service === NUCLEUS ? undefined : service };
 }
 
 /**
@@ -32,6 +55,8 @@ export function markDescendants(service: string): void {
  * process in a container beside this one the kernel tells nothing, and it counts as a command.
  */
 export function serviceOfProcess(pid: number): string | undefined {
+  const sandbox = pid === 0 ? undefined : sandboxOfProcess(pid);
+  if (sandbox !== undefined) return sandbox.service;
   const own = instanceOfProcess(pid);
   if (own !== undefined) return own.service;
   if (pid !== 0 && !isAlive(pid)) return undefined;
@@ -60,13 +85,26 @@ function ancestorsOf(pid: number): number[] {
 
 /** Services that run, and those that were ever deployed here: each has a folder for its data. */
 function knownNames(): string[] {
-  let deployed: string[] = [];
+  return [...servedNames(), ...filesIn("data").filter(isServiceName)];
+}
+
+/** The same without a look at any lock, and each name once. */
+function listedNames(): string[] {
+  const running = idsOf(filesIn("run")).map(({ service }) => service);
+  return [...new Set([...running, ...filesIn("data").filter(isServiceName)])];
+}
+
+function filesIn(folder: "data" | "run"): string[] {
   try {
-    deployed = readdirSync(join(home(), "data")).filter(isServiceName);
+    return readdirSync(join(home(), folder));
   } catch {
-    // Nothing was deployed yet.
+    // Nothing was deployed yet, or this process is in a sandbox.
+    return [];
   }
-  return [...servedNames(), ...deployed];
+}
+
+function markOfService(service: string, ofHome: number = hashOfHome()): bigint {
+  return BigInt(ofHome) << SERVICE_BITS | BigInt(hash(service));
 }
 
 /** Differs between homes: one home's agent may run below another one's service. */

@@ -31,7 +31,7 @@
  */
 export { claimInstance, claimName, inheritClaim, resumeClaim } from "./claim.ts";
 export { closeSecrets } from "./close_secrets.ts";
-export { markDescendants, serviceOfProcess } from "./descent.ts";
+export { markDescendants, markSandboxed, sandboxOfProcess, serviceOfProcess } from "./descent.ts";
 export type { Claim, InstanceOrigin, Standing } from "./held_claim.ts";
 export { type Holder, holderOf, holders, holdersOf, instanceOfProcess, isListening, servedNames } from "./holders.ts";
 export { commandAs } from "./command_as.ts";

@@ -5,7 +5,10 @@ import type { Frame } from "../wire/mod.ts";
 export interface LocalPeer {
   readonly kind: "process";
   readonly uid: number;
+  /** 0 for a process outside of this one's pid namespace. */
   readonly pid: number;
+  /** Of the connection's socket while it is open, for more questions to the kernel. */
+  readonly descriptor?: number | undefined;
 }
 
 /** An instance on any machine, as its certificate vouches for it. */

@@ -137,5 +137,8 @@ function linkOf(socket: LinkSocket, peer: LocalPeer): StreamLink<LocalPeer> {
 
 function credentialsOf(socket: LinkSocket): LocalPeer {
   // The runtime has the property; its type declarations do not.
-  return { kind: "process", ...peerCredentials((socket as unknown as { fd: number }).fd) };
+  const { fd } = socket as unknown as { fd: number };
+  const peer: LocalPeer = { kind: "process", ...peerCredentials(fd) };
+  // The number of a closed socket may be another connection's.
+  return Object.defineProperty(peer, "descriptor", { get: () => socket.readyState > 0 ? fd : undefined });
 }

@@ -1,4 +1,4 @@
-import type { NodeStatus } from "../agent_api/mod.ts";
+import { type NodeStatus, SANDBOX_METHODS } from "../agent_api/mod.ts";
 import { answerWithin, CellError, SECOND, toCellError } from "../base/mod.ts";
 import { Cluster, ClusterService, HolderService } from "../cluster/mod.ts";
 import {
@@ -37,6 +37,7 @@ const EXECUTE_DELAY_MS = 50;
 
 /** The node's agent: keeps what was deployed running. */
 export class Agent implements Role {
+  readonly forSandboxes = SANDBOX_METHODS;
   readonly startedAt = new Date();
   readonly #startedAtMs = performance.now();
   #leaving: readonly Promise<void>[] = [];

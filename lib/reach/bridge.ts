@@ -1,7 +1,8 @@
-import { toCellError } from "../base/mod.ts";
+import { CellError, toCellError } from "../base/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { type Directory, DOUBT_MS, type Endpoint } from "../routing/mod.ts";
 import { DEFAULT_LIMITS } from "../rpc/mod.ts";
+import { isSandboxed } from "../service/mod.ts";
 import { type GoawayReason, writeGoaway } from "../wire/mod.ts";
 import { dialBest } from "./best_instance.ts";
 import type { BridgeTarget } from "./bridge_target.ts";
@@ -52,7 +53,14 @@ export class Bridge {
     const { service, species } = this.target;
     // A directory that has listed once hears of changes.
     await this.directory.list(service);
-    const { endpoint, link } = await dialBest(await this.directory.find(service), species);
+    // An instance of this machine would take the bridge for the caller, and believe the name that a request gives.
+    const found = (await this.directory.find(service)).filter(({ distance }) =>
+      distance > 0 || !isSandboxed(client.peer)
+    );
+    if (found.length === 0) {
+      throw new CellError("UNAVAILABLE", `${service} runs on this machine now: connect to it there`);
+    }
+    const { endpoint, link } = await dialBest(found, species);
     const connection = new BridgedConnection(client, link);
     this.#connections.set(connection, endpoint);
     if (this.#isDraining) connection.drain(GOING_DOWN);

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import type { NucleusApi } from "../agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
-import { assertServiceName, runDirectory, serviceOfProcess } from "../home/mod.ts";
+import { assertServiceName, runDirectory } from "../home/mod.ts";
 import type { Endpoint } from "../routing/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
-import { directoryFor } from "../service/mod.ts";
+import { directoryFor, originOf } from "../service/mod.ts";
 import type { BridgeProcesses } from "./bridge_processes.ts";
 import { bestFirst } from "./best_instance.ts";
 
@@ -19,11 +19,11 @@ export class ReachService implements Pick<NucleusApi, "reach"> {
     if (species !== undefined && !SPECIES_PATTERN.test(species)) {
       throw new CellError("INVALID_ARGUMENT", `reaching ${service}: expected a species of 16 hexadecimal digits`);
     }
-    const pid = currentCall()?.caller.pid;
+    const peer = currentCall()?.peer;
     const found = await find(service);
     const [best] = bestFirst(found, species);
     if (best!.distance === 0) return join(runDirectory(), `${best!.id}.sock`);
-    const caller = pid === undefined ? undefined : serviceOfProcess(pid);
+    const caller = peer?.kind === "process" ? originOf(peer)?.service() : undefined;
     if (caller === undefined) {
       throw new CellError(
         "PERMISSION_DENIED",

@@ -1,7 +1,7 @@
 import { answerWithin, Bell, CellError, MINUTE } from "../base/mod.ts";
 import { assertServiceName, markDescendants, serviceOfProcess } from "../home/mod.ts";
 import { COMMAND_SERVICE, listenUnix } from "../net/mod.ts";
-import { directoryFor, DRAIN_GRACE_MS } from "../service/mod.ts";
+import { directoryFor, DRAIN_GRACE_MS, originOf } from "../service/mod.ts";
 import { Bridge } from "./bridge.ts";
 import { bridgeSocket } from "./bridge_target.ts";
 
@@ -19,7 +19,7 @@ export async function runBridge([caller = "", service = "", species]: readonly s
   const bridge = new Bridge({ caller, service, species }, directoryFor(service, "auto"));
   const clientLeft = new Bell();
   const listener = await listenUnix(bridgeSocket(process.pid), {
-    onLink: (link) => void bridge.serve(link, serviceOfProcess(link.peer.pid)).then(() => clientLeft.ring()),
+    onLink: (link) => void bridge.serve(link, originOf(link.peer)?.service()).then(() => clientLeft.ring()),
   });
   console.log("listening");
   const agentEnded = new AbortController();

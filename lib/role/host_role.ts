@@ -38,6 +38,7 @@ export async function hostRole(role: Role, options: HostOptions): Promise<Runnin
     try {
       const service = await serve(schema, roleHandlers(schema, parts), claim, log, {
         needs: role.needs ?? [],
+        forSandboxes: role.forSandboxes,
         onLost: end,
         onDraining: () => role.draining?.(),
       });

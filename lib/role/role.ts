@@ -19,6 +19,8 @@ export interface RoleHost {
 export interface Role {
   /** Files of the home without which the role cannot go on. @default none */
   readonly needs?: readonly string[];
+  /** The methods that sandboxed workers of this machine may call. @default all */
+  readonly forSandboxes?: ReadonlySet<string>;
   /**
    * Begins: no other process plays this role under this name now. Resolves to the objects whose methods answer the calls of
    * the role's schema. Throws what keeps it from playing; then nothing of it may be left.

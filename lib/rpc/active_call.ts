@@ -116,7 +116,7 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
   }
 
   get caller(): ServerCall["caller"] {
-    return callerOf(this.link.peer, this.callerService ?? this.connection.serviceBehind);
+    return this.connection.callerClaiming(this.callerService);
   }
 
   /** The service that the caller has proved or claimed to be. Unlike `caller`, it never looks at the caller's process. */

@@ -1,10 +1,10 @@
-import { COMMAND_SERVICE, type Peer } from "../net/mod.ts";
+import { COMMAND_SERVICE, type LocalPeer, type Peer } from "../net/mod.ts";
 
 /** Who makes a call: what a handler may want to know of it. */
 export interface Caller {
   /**
    * The calling service; undefined for the command line and scripts. A caller from the network has proved it with its
-   * certificate, one of this machine says it and runs as this user or as root.
+   * certificate. The kernel tells it of a sandboxed one; another one of this machine says it, and runs as this user or as root.
    */
   readonly service: string | undefined;
   /** The process that calls; undefined when it is another node's. */
@@ -15,8 +15,24 @@ export interface Caller {
   readonly node: string | undefined;
 }
 
+/** The kernel's word on a process of this machine. */
+export interface ProcessOrigin {
+  /** As the node agent sees it. */
+  readonly pid: number;
+  readonly isSandboxed: boolean;
+  /** The service that it speaks for, COMMAND_SERVICE for a person's command; undefined if it is nobody's. May be slow once. */
+  service(): string | undefined;
+}
+
 /** Whom a caller without a certificate counts as: no service can be called so, and no access list can name it. */
 const NOBODY = "?";
+
+/** A process that calls. Its own word counts unless it is in a sandbox. */
+export function localCallerOf({ uid }: LocalPeer, origin: ProcessOrigin, claimed: string | undefined): Caller {
+  const service = origin.isSandboxed ? origin.service() ?? NOBODY : claimed ?? origin.service();
+  const isCommand = claimed === undefined && service === COMMAND_SERVICE;
+  return { service: isCommand ? undefined : service, pid: origin.pid, uid, node: undefined };
+}
 
 /** `claimed` is what the caller says of itself, which counts only where nothing was proved. */
 export function callerOf(peer: Peer, claimed: string | undefined): Caller {

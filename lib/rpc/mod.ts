@@ -67,7 +67,7 @@ export type { Handler, HandlerOptions } from "./served_method.ts";
 export { createServer, type RpcServer, type ServerLogEntry, type ServerOptions } from "./server.ts";
 export { maybeStarted, notStarted } from "./not_started.ts";
 export { markNested } from "./nested_error.ts";
-export type { Caller } from "./caller.ts";
+export type { Caller, ProcessOrigin } from "./caller.ts";
 export { currentCall, openCall, outsideCalls, type ServerCall } from "./server_call.ts";
 export {
   childContext,

@@ -358,7 +358,8 @@ test("a server that is full of busy connections still takes those of other insta
   const { schema, handlers } = serviceOf({ wait: method });
   let service = "shop";
   const limits = { connectionsMax: 1 };
-  const server = createServer({ schema, handlers, instance: "x", limits, serviceOfProcess: () => service });
+  const originOf = () => ({ pid: 1, isSandboxed: false, service: () => service });
+  const server = createServer({ schema, handlers, instance: "x", limits, originOf });
   const connectPeer = (): RawPeer => {
     const [there, here] = memoryLinks();
     server.accept(there);

@@ -1,10 +1,10 @@
 import { CellError, type Code, SECOND } from "../base/mod.ts";
 import { NUCLEUS } from "../home/mod.ts";
-import type { Link, Peer } from "../net/mod.ts";
+import type { Link, LocalPeer, Peer } from "../net/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import type { CallTotals } from "../wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
-import { callerOf } from "./caller.ts";
+import { callerOf, type ProcessOrigin } from "./caller.ts";
 import { CallerTallies } from "./caller_tallies.ts";
 import { DeadlineQueue } from "./deadline_queue.ts";
 import { DeadlineSweep, UNFIXED } from "./deadline_sweep.ts";
@@ -51,14 +51,16 @@ export interface ServerOptions {
   /**
    * Says what speaks against answering a peer: asked at the first request of a connection, and its answer holds for all of
    * them. What every server answers about itself is answered to processes of this machine all the same, so that whoever
-   * operates it sees it. @default everybody is answered
+   * operates it sees it. If it throws, the request fails and the next one asks again. @default everybody is answered
    */
   authorize?: (peer: Peer) => CellError | undefined;
+  /** Says what speaks against one call of a peer that is answered. Asked before its arguments are read. @default nothing */
+  restrict?: ((peer: Peer, method: string) => CellError | undefined) | undefined;
   /**
-   * The service that a process of this machine speaks for; undefined of a person's command. Asked once for each connection whose
-   * client names no service, when a handler looks at its caller. @default all of them are commands
+   * The origin of a process of this machine; undefined while it cannot be told. Asked whenever a handler looks at its caller.
+   * @default each process is what it says
    */
-  serviceOfProcess?: (pid: number) => string | undefined;
+  originOf?: (peer: LocalPeer) => ProcessOrigin | undefined;
   /**
    * Whether the server protects itself from overload: by a limit for each method that follows its latency
    * (`concurrency_limit.ts`), and a queue for handlers that compute (`handler_slices.ts`). @default false
@@ -97,7 +99,8 @@ export class Server implements RpcServer, LoadReport {
   readonly limits: ServerLimits;
   readonly log: (entry: ServerLogEntry) => void;
   readonly authorize: ServerOptions["authorize"];
-  readonly serviceOfProcess: ServerOptions["serviceOfProcess"];
+  readonly restrict: ServerOptions["restrict"];
+  readonly originOf: ServerOptions["originOf"];
   readonly advice: ServerOptions["advice"];
   readonly tracer: Tracer | undefined;
   readonly slices: HandlerSlices | undefined;
@@ -119,13 +122,14 @@ export class Server implements RpcServer, LoadReport {
   private onAllClosed: (() => void) | undefined;
 
   constructor(options: ServerOptions) {
-    const { schema, handlers, instance, limits, log, authorize, serviceOfProcess, shedsLoad = false } = options;
+    const { schema, handlers, instance, limits, log, authorize, restrict, originOf, shedsLoad = false } = options;
     this.schema = schema;
     this.instance = instance;
     this.limits = validateLimits(limits);
     this.log = log === undefined ? () => {} : unfailing(log);
     this.authorize = authorize;
-    this.serviceOfProcess = serviceOfProcess;
+    this.restrict = restrict;
+    this.originOf = originOf;
     this.advice = options.advice;
     this.tracer = options.tracer;
     this.slices = shedsLoad ? new HandlerSlices(schema.name, this.limits.queuedCallsMax) : undefined;
@@ -146,7 +150,7 @@ export class Server implements RpcServer, LoadReport {
     const { connectionsMax } = this.limits;
     const connection = new ServerConnection(this, link);
     const isFull = this.connections.size >= connectionsMax && !this.makeRoom() &&
-      this.connections.size >= connectionsMax + this.roomFor(link.peer, connection.serviceBehind);
+      this.connections.size >= connectionsMax + this.roomFor(link.peer, connection.callerClaiming(undefined).service);
     this.connections.add(connection);
     link.start(connection, connection.messageBytesMax);
     if (this.draining) connection.goaway("draining", drainingError(this.schema.name).message);

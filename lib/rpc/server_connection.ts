@@ -14,6 +14,7 @@ import {
 import { ActiveCall, handlerError } from "./active_call.ts";
 import { LATE } from "./call_observer.ts";
 import { CallTable } from "./call_table.ts";
+import { type Caller, callerOf, localCallerOf } from "./caller.ts";
 import type { CallerTally } from "./caller_tallies.ts";
 import { SWEPT_FROM_MS } from "./deadline_sweep.ts";
 import { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
@@ -50,8 +51,6 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   private goawaySent = false;
   /** Undefined until the peer was looked at. */
   private access: { readonly refusal: CellError | undefined } | undefined;
-  /** Undefined until a handler has asked. */
-  private behind: { readonly service: string | undefined } | undefined;
   /** The newest request that was accepted. */
   private lastCallId = 0;
   /** How many a stranger may still make. */
@@ -85,12 +84,12 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     return this.goawaySent;
   }
 
-  /** The service of a client that names none, as this machine knows it. */
-  get serviceBehind(): string | undefined {
+  /** The client, which says that it is the service `claimed`, or names none. */
+  callerClaiming(claimed: string | undefined): Caller {
     const { peer } = this.link;
-    if (peer.kind !== "process") return undefined;
-    this.behind ??= { service: this.server.serviceOfProcess?.(peer.pid) };
-    return this.behind.service;
+    if (peer.kind !== "process") return callerOf(peer, claimed);
+    const origin = this.server.originOf?.(peer);
+    return origin === undefined ? callerOf(peer, claimed) : localCallerOf(peer, origin, claimed);
   }
 
   callsInFlight(): ActiveCall[] {
@@ -310,6 +309,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   /** Throws what the server has against the peer. */
   private checkAccess(method: number): void {
     const { peer } = this.link;
+    if (method >= REFLECTION_FIRST && peer.kind === "process") return;
     if (this.access === undefined) {
       const refusal = this.server.authorize?.(peer);
       this.access = refusal === undefined ? OPEN : { refusal: notStarted(refusal) };
@@ -318,7 +318,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
       }
     }
     const { refusal } = this.access;
-    if (refusal !== undefined && (method < REFLECTION_FIRST || peer.kind !== "process")) throw refusal;
+    if (refusal !== undefined) throw refusal;
   }
 
   private startCall(frame: Frame): void {
@@ -326,6 +326,8 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const argsStart = metadata.read(frame);
     server.admit(this.calls.size, this.link.peer, metadata.service);
     const served = server.methodAt(frame.method);
+    const refusal = server.restrict?.(this.link.peer, served.name);
+    if (refusal !== undefined) throw refusal;
     const { gene } = served;
     if (frame.low !== gene.low || frame.high !== gene.high) this.checkNegotiated(frame, served);
     served.admit();

@@ -56,10 +56,11 @@ test("on this machine the lock of the caller's process decides, and who holds no
   expect(refused.message).toContain('add "cell" to [cell.access] allow in the cell.toml of pay');
   expect(authorizer("pay", ["cell"])!(HERE)).toBeUndefined();
   const trader = await claimName("trader");
-  expect(decide(HERE)).toBeUndefined();
+  // A peer is looked at once for each connection.
+  expect(decide({ ...HERE })).toBeUndefined();
   trader.release();
   const nucleus = await claimName("nucleus");
-  expect(decide(HERE)).toBeUndefined();
+  expect(decide({ ...HERE })).toBeUndefined();
   nucleus.release();
 });
 

@@ -1,14 +1,15 @@
 import { CellError } from "../base/mod.ts";
-import { NUCLEUS, serviceOfProcess } from "../home/mod.ts";
+import { NUCLEUS } from "../home/mod.ts";
 import { COMMAND_SERVICE, describePeer, type Peer } from "../net/mod.ts";
 import { isAllowed, parseAccessList } from "./access_list.ts";
+import { originOf } from "./peer_origin.ts";
 
 /** How `cell.toml` calls the list of those who may call a service. */
 export const ACCESS_KEY = "[cell.access] allow";
 
 /**
  * Decides whom a service answers: `patterns` are what its `cell.toml` allows; without any, everybody is answered. Who a peer is
- * says its certificate, on this machine the kernel (`serviceOfProcess`). The node agent is always answered: it looks after
+ * says its certificate, on this machine the kernel (`originOf`). The node agent is always answered: it looks after
  * the service. Throws INVALID_ARGUMENT for patterns that cannot be.
  */
 export function authorizer(
@@ -17,8 +18,9 @@ export function authorizer(
 ): ((peer: Peer) => CellError | undefined) | undefined {
   if (patterns === undefined) return undefined;
   const list = parseAccessList(patterns);
-  return (peer) => {
-    const caller = serviceOf(peer);
+  return (connected) => {
+    const caller = serviceOf(service, connected);
+    const peer = connected.kind === "process" ? { ...connected, pid: originOf(connected)!.pid } : connected;
     if (caller === NUCLEUS || (caller !== undefined && isAllowed(list, caller))) return undefined;
     const who = caller === COMMAND_SERVICE
       ? `commands at a shell and scripts (${COMMAND_SERVICE}), such as ${describeProcess(peer)},`
@@ -49,8 +51,15 @@ function nameless({ kind }: Peer): string {
     : "a peer without a certificate";
 }
 
-/** Undefined of a peer that is nobody. */
-function serviceOf(peer: Peer): string | undefined {
-  if (peer.kind === "instance") return peer.service;
-  return peer.kind === "process" ? serviceOfProcess(peer.pid) : undefined;
+/** Undefined of a peer that is nobody. Throws UNAVAILABLE while that cannot be told. */
+function serviceOf(called: string, peer: Peer): string | undefined {
+  if (peer.kind !== "process") return peer.kind === "instance" ? peer.service : undefined;
+  const origin = originOf(peer);
+  if (origin !== undefined) return origin.service();
+  throw new CellError(
+    "UNAVAILABLE",
+    `calling ${called}: it has an access list, and in its sandbox only the node agent can tell it who calls. ` +
+      "No agent answers: start it with cell up.",
+    { data: { started: false } },
+  );
 }

@@ -73,3 +73,5 @@ export { userFrames, withoutPackagePath } from "./user_frames.ts";
 export { openPortably } from "./portable_remote.ts";
 export { remoteFunctions } from "./remote_module.ts";
 export { compilePlugin, looseMetadataPlugin } from "./compile_plugin.ts";
+export { isSandboxed, originOf } from "./peer_origin.ts";
+export { sandboxRefusal } from "./sandbox_gate.ts";

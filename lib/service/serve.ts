@@ -1,10 +1,9 @@
 import { type CellError, SECOND } from "../base/mod.ts";
-import { type Claim, localSecret, markProcess, NameKeeper, NUCLEUS, serviceOfProcess } from "../home/mod.ts";
-import { COMMAND_SERVICE, type Listener } from "../net/mod.ts";
+import { type Claim, markProcess, NameKeeper, NUCLEUS } from "../home/mod.ts";
+import type { Listener } from "../net/mod.ts";
 import { createServer, type Handler, type RpcServer, type ServerStats } from "../rpc/mod.ts";
 import type { Canary } from "../routing/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import { listenLocal } from "../shm/mod.ts";
 import { openTracer, type OtlpTracer } from "../tracing/mod.ts";
 import type { CallTotals } from "../wire/mod.ts";
 import { parseAccessList } from "./access_list.ts";
@@ -12,6 +11,9 @@ import { authorizer } from "./authorize.ts";
 import { directoryFor } from "./directory_for.ts";
 import { DHT_SERVICE, Exposure } from "./federation/mod.ts";
 import { leaveLastReading } from "./last_readings.ts";
+import { listenForCalls } from "./listen_for_calls.ts";
+import { originOf } from "./peer_origin.ts";
+import { sandboxGate } from "./sandbox_gate.ts";
 import { logLine } from "./server_log_line.ts";
 import { localAgent, NetworkPresence, type NodeAgent } from "./network/mod.ts";
 import { adviser, type ServiceRouting } from "./service_routing.ts";
@@ -50,6 +52,8 @@ export interface RunningService {
 export interface ServeOptions {
   /** Which services may call, as `[cell.access] allow` in `cell.toml` says it. @default all */
   allow?: readonly string[] | undefined;
+  /** The methods that sandboxed workers of this machine may call. @default all */
+  forSandboxes?: ReadonlySet<string> | undefined;
   /** Whether other clusters can find it. Those whose keys are in `allow` can call it. @default false */
   isPublic?: boolean | undefined;
   /** What its cell.toml says of routing. @default nothing */
@@ -95,7 +99,8 @@ export async function serve(
     schema,
     handlers,
     ...(authorize === undefined ? {} : { authorize }),
-    serviceOfProcess: serviceBehind,
+    restrict: options.forSandboxes && sandboxGate(claim.name, options.forSandboxes),
+    originOf,
     tracer,
     shedsLoad: shedsLoad && routing?.shed !== false,
     ...(claim.name !== NUCLEUS && { advice: adviser(routing, canary) }),
@@ -105,29 +110,13 @@ export async function serve(
       if (line !== undefined) log(line);
     },
   });
-  const listen = (): Promise<Listener> =>
-    listenLocal(claim.socket, {
-      secret: localSecret,
-      onLink: (link) => server.accept(link),
-      onRefused: (error) => log(`warn: ${error.message}`),
-    });
+  const listen = (): Promise<Listener> => listenForCalls(claim, server, log);
   const listener = await listen();
   const clusters = options.isPublic ? parseAccessList(allow ?? []).clusters : undefined;
   const presence = presenceOf(schema, claim, server, log, options, clusters);
   const who = { service: claim.name, instance: claim.instance };
   const exposure = clusters && new Exposure(directoryFor(DHT_SERVICE, "auto", who), claim.name, [...clusters]);
   return new Served({ schema, claim, server, listen, listener, presence, exposure, tracer, log, options });
-}
-
-/** The service that a process speaks for, as handlers are told it. */
-function serviceBehind(pid: number): string | undefined {
-  try {
-    const service = serviceOfProcess(pid);
-    return service === COMMAND_SERVICE ? undefined : service;
-  } catch {
-    // A home that cannot be looked at must not fail a handler that asks who calls.
-    return undefined;
-  }
 }
 
 /** The agent itself is known to other nodes as their equal. */

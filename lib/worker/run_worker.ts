@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { CANARY_VARIABLE, FENCE_VARIABLE, HELD_VARIABLE } from "../agent_api/mod.ts";
 import { answerWithin } from "../base/mod.ts";
-import { claimInstance, markDescendants, ownFolder } from "../home/mod.ts";
+import { claimInstance, markDescendants, markSandboxed, ownFolder } from "../home/mod.ts";
 import { LogFile } from "../logs/mod.ts";
 import { assertRunsHere, openPackage, type Package, roleOf, showFiles, withPaths } from "../package/mod.ts";
 import type { RoleEntry } from "../role/mod.ts";
@@ -93,7 +93,8 @@ async function start(
   const opened = await openPackage(worker.package);
   const { entry, manifest, schema } = opened;
   assertRunsHere(manifest);
-  markDescendants(service);
+  if (ownFolder() === undefined) markDescendants(service);
+  else markSandboxed(service);
   const role = roleOf(worker.package);
   if (role !== undefined) {
     setOwnService(service, worker.instance);
