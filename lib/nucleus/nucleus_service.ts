@@ -23,6 +23,7 @@ import {
   parseInstanceId,
 } from "../home/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
+import { assertOwnSandbox } from "../service/mod.ts";
 import { endingError, isStopped, stoppedError } from "./activation.ts";
 import { workerOf } from "./adoption.ts";
 import type { InstanceId } from "./core/mod.ts";
@@ -224,6 +225,7 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
 
   heartbeat({ instance, pid, load }: Heartbeat): Promise<void> {
     const { service, number } = parseInstanceId(instance) ?? {};
+    assertOwnSandbox("a heartbeat for another service", service);
     if (service !== undefined && number !== undefined) {
       const isKnown = this.#supervisor.onHeartbeat({ service, number }, pid, load) === "known";
       if (isKnown && this.#supervisor.scaled.onHeartbeat(service, pid, load) === "known") return Promise.resolve();
@@ -251,6 +253,7 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
 
   /** A worker speaks of itself: it is looked after from now on if it was not before. */
   #meet({ service, number, release, species, pid }: Registration): InstanceId {
+    assertOwnSandbox("registering as another service", service);
     if (!SPECIES_PATTERN.test(species)) throw new CellError("INVALID_ARGUMENT", `registering ${service}: no species`);
     const id = { service, number };
     const known = this.#supervisor.processes.pidOf(id);

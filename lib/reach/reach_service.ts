@@ -1,10 +1,11 @@
 import { join } from "node:path";
 import type { NucleusApi } from "../agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
-import { assertServiceName, runDirectory } from "../home/mod.ts";
+import { storedSandboxes } from "../capsid/mod.ts";
+import { assertServiceName, parseInstanceId, runDirectory } from "../home/mod.ts";
 import type { Endpoint } from "../routing/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
-import { directoryFor, originOf } from "../service/mod.ts";
+import { directoryFor, isSandboxed, originOf } from "../service/mod.ts";
 import type { BridgeProcesses } from "./bridge_processes.ts";
 import { bestFirst } from "./best_instance.ts";
 
@@ -30,10 +31,24 @@ export class ReachService implements Pick<NucleusApi, "reach"> {
         `reaching ${service}: the caller has ended, or its service is forgotten`,
       );
     }
+    if (isSandboxed(peer!) && hasNoNetwork(caller)) {
+      throw new CellError(
+        "PERMISSION_DENIED",
+        `reaching ${service}: it runs on other nodes only, and ${caller} has network = "none" in [cell.capsid]. ` +
+          'Write "cluster" there to let it call them.',
+      );
+    }
     // Species that no instance has all lead to the same instances, so they share a bridge.
     const isServed = found.some((endpoint) => endpoint.species === species);
     return await this.bridges.socketOf({ caller, service, species: isServed ? species : undefined });
   }
+}
+
+/** While two releases of a service run, the narrower one counts: the kernel tells the service of a child, not its release. */
+function hasNoNetwork(service: string): boolean {
+  return storedSandboxes().some(({ plan }) =>
+    plan.network === "none" && parseInstanceId(plan.instance)?.service === service
+  );
 }
 
 /** The agent looks as every other client does, so the same services are woken and the errors are the same. */

@@ -1,8 +1,7 @@
 import type { ScalingApi } from "../agent_api/mod.ts";
 import { ruleFlaw, RULES, type ScalingRules } from "../autoscaler/rules/mod.ts";
 import { CellError, MIB, optionError, SECOND, toCellError } from "../base/mod.ts";
-import { currentCall } from "../rpc/mod.ts";
-import { isSandboxed, sandboxRefusal } from "../service/mod.ts";
+import { assertOwnSandbox } from "../service/mod.ts";
 import type * as Api from "./role_api.ts";
 
 /** The numeric fields of a policy: the rule that each stands for, the rule's units in one of the field's, and its values. */
@@ -23,11 +22,8 @@ export class PolicyService implements Pick<typeof Api, keyof typeof Api> {
 
   async registerPolicy(policy: Api.ScalingPolicy): Promise<Api.ScalingPolicy> {
     const { cell_name, min_instances: minReplicas, max_instances: maxReplicas, metric } = policy;
-    const call = currentCall();
     // The agent takes this role for its owner, so the role must not lend a sandboxed worker that right.
-    if (call !== undefined && isSandboxed(call.peer) && call.caller.service !== cell_name) {
-      throw sandboxRefusal(`setting how ${cell_name} scales`, call.peer);
-    }
+    assertOwnSandbox(`setting how ${cell_name} scales`, cell_name);
     if (minReplicas !== undefined && maxReplicas !== undefined && minReplicas > maxReplicas) {
       throw optionError("min_instances", `at most max_instances, which is ${maxReplicas}`, minReplicas);
     }

@@ -1,4 +1,5 @@
-import { type Claim, localSecret, NUCLEUS } from "../home/mod.ts";
+import { join } from "node:path";
+import { type Claim, home, localSecret, NUCLEUS } from "../home/mod.ts";
 import type { Listener } from "../net/mod.ts";
 import type { RpcServer } from "../rpc/mod.ts";
 import { listenLocal } from "../shm/mod.ts";
@@ -12,6 +13,7 @@ export async function listenForCalls(claim: Claim, server: RpcServer, log: (line
   try {
     const listener = await listenLocal(claim.socket, {
       secret: localSecret,
+      shownAt: join(home(), "run", `${claim.instance}.sock`),
       onLink: (link) => {
         desk?.answer();
         noteOrigin(link.peer);

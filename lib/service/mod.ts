@@ -74,4 +74,4 @@ export { openPortably } from "./portable_remote.ts";
 export { remoteFunctions } from "./remote_module.ts";
 export { compilePlugin, looseMetadataPlugin } from "./compile_plugin.ts";
 export { isSandboxed, originOf } from "./peer_origin.ts";
-export { sandboxRefusal } from "./sandbox_gate.ts";
+export { assertOwnSandbox } from "./sandbox_gate.ts";

@@ -1,9 +1,17 @@
 import { CellError } from "../base/mod.ts";
 import type { Peer } from "../net/mod.ts";
+import { currentCall } from "../rpc/mod.ts";
 import { isSandboxed, originOf } from "./peer_origin.ts";
 
+/** Throws PERMISSION_DENIED if the running call comes from the sandbox of another service than `service`. */
+export function assertOwnSandbox(attempted: string, service: string | undefined): void {
+  const call = currentCall();
+  if (call === undefined || !isSandboxed(call.peer) || call.caller.service === service) return;
+  throw sandboxRefusal(attempted, call.peer);
+}
+
 /** The error for a sandboxed caller that has `attempted` something outside of its own work. */
-export function sandboxRefusal(attempted: string, peer: Peer): CellError {
+function sandboxRefusal(attempted: string, peer: Peer): CellError {
   const service = peer.kind === "process" ? originOf(peer)?.service() : undefined;
   return new CellError(
     "PERMISSION_DENIED",

@@ -3,6 +3,7 @@ import { rulesAfter } from "../../autoscaler/rules/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Fleet, FleetEditor } from "../../fleet/mod.ts";
 import { parseInstanceId } from "../../home/mod.ts";
+import { assertOwnSandbox } from "../../service/mod.ts";
 import { packageSchema, roleOf } from "../../package/mod.ts";
 import type { KeptDeploys } from "../kept_deploys.ts";
 import type { LocalServices } from "../local_services.ts";
@@ -44,12 +45,14 @@ export class ScalingService implements ScalingApi {
 
   reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void> {
     const id = parseInstanceId(instance);
+    assertOwnSandbox("reporting the load of another service", id?.service);
     if (id !== undefined) this.local.supervisor.scaled.onReport(id.service, pid, sample);
     return Promise.resolve();
   }
 
   mayFinish(instance: string, pid: number): Promise<boolean> {
     const { service, number } = parseInstanceId(instance) ?? {};
+    assertOwnSandbox("prolonging the drain of another service", service);
     const { supervisor } = this.local;
     if (service === undefined || number === undefined) return Promise.resolve(false);
     const isScaledAway = supervisor.scaled.isScaledByCluster(service);
