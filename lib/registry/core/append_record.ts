@@ -50,6 +50,12 @@ export function appendProposal(history: History, proposal: HistoryLine, keys: re
         `${history.lines.length}. Its first signer has to make it again.`,
     );
   }
+  if (proposal.signatures.length === 0) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `signing ${recordText(record)}: it has no signature, so anybody may have written it`,
+    );
+  }
   return refusing(record, () => complete(history, proposal, keys));
 }
 
