@@ -1,4 +1,4 @@
-import { CellError, type Code } from "../lib/base/mod.ts";
+import { AmbiguousName, CellError, type Code } from "../lib/base/mod.ts";
 import { OutcomeError } from "./outcome_error.ts";
 import { UsageError } from "./usage_error.ts";
 
@@ -52,7 +52,7 @@ export function isAnswered(error: Error): boolean {
 
 /** The exit code that tells a script what went wrong. */
 export function exitCodeOf(error: unknown): number {
-  if (error instanceof UsageError) return EXIT.usage;
+  if (error instanceof UsageError || error instanceof AmbiguousName) return EXIT.usage;
   if (error instanceof OutcomeError) return error.exitCode;
   if (!(error instanceof CellError)) return EXIT.failed;
   const fixed = BY_CODE[error.code];

@@ -66,6 +66,7 @@ async function runAgent(command: string[], { version, roles }: Program, detached
     },
     workerCommand: selfCommand("__worker"),
     confineCommand: selfCommand("__confine"),
+    aliveCommand: selfCommand("registry", "alive", "--if-due"),
     bridgeCommand: selfCommand("__bridge"),
     command,
     versionCommand: selfCommand("--version"),

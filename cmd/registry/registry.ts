@@ -1,7 +1,11 @@
 import { type AnyCommand, createCommand } from "../command.ts";
+import { aliveCommand } from "./alive.ts";
+import { keyCommand } from "./key.ts";
 import { publishCommand } from "./publish.ts";
+import { searchCommand } from "./search.ts";
 import { trustCommand } from "./trust.ts";
 import { verifyCommand } from "./verify.ts";
+import { withdrawCommand } from "./withdraw.ts";
 
 /** `cell registry` */
 export function command(): AnyCommand {
@@ -17,5 +21,9 @@ export function command(): AnyCommand {
     .helpCommand(false)
     .addCommand(publishCommand())
     .addCommand(verifyCommand())
-    .addCommand(trustCommand());
+    .addCommand(withdrawCommand())
+    .addCommand(aliveCommand())
+    .addCommand(keyCommand())
+    .addCommand(trustCommand())
+    .addCommand(searchCommand());
 }

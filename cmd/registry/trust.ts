@@ -1,9 +1,11 @@
+import { publicKeyIn } from "../../lib/base/mod.ts";
 import { stdoutStyle } from "../color.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import { say } from "../stderr.ts";
 import { printJson, printLines } from "../stdout.ts";
 import { type Column, titledTable } from "../table.ts";
 import { UsageError } from "../usage_error.ts";
+import { mirrorOption } from "./mirror_option.ts";
 
 const COLUMNS: readonly Column[] = ["NAME", "AUTHORITY", "MIRRORS"].map((title) => ({ title, align: "left" }));
 
@@ -17,30 +19,52 @@ export function trustCommand(): AnyCommand {
       ["cell registry trust alice --mirror git.example.org/cells", "one more mirror"],
       ["cell registry trust alice --remove", "installed services stay"],
     ],
+    notes: 'The author for whom this machine publishes is trusted as "self".',
   })
     .argument("[name]", "your name for the author")
     .argument("[key]", "the author's authority, as publish prints it")
-    .option("-m, --mirror <url>", "a git repository with its services; repeatable", addMirror)
+    .addOption(mirrorOption("a git repository with its services"))
     .option("--remove", "stop trusting it; with --mirror, forget only that")
     .option("--json", "print { name, authority, mirrors }, or an array of them")
-    .action(async (text, key, { mirror: mirrors = [], remove, json }) => {
-      const registry = await import("../../lib/registry/mod.ts");
+    .action(async (text, key, { mirror = [], remove, json }) => {
       if (text === undefined) {
-        if (remove || mirrors.length > 0) throw new UsageError("which author? Name it before the options");
-        const authors = registry.trustedAuthors();
-        if (json) return await printJson(authors);
-        if (authors.length === 0) return say("no author is trusted; cell registry trust NAME KEY trusts one");
-        const rows = authors.map((author) => [author.name, author.authority, author.mirrors.join(", ") || "-"]);
-        return await printLines(titledTable(COLUMNS, rows, stdoutStyle()));
+        if (remove || mirror.length > 0) throw new UsageError("which author? Name it before the options");
+        return await list(json);
       }
-      const name = registry.authorNameOf(text);
-      if (remove) return await registry.distrustAuthor(name, mirrors);
-      const author = await registry.trustAuthor({ name, authority: registry.authorityOf(key), mirrors });
+      if (publicKeyIn(text) !== undefined) {
+        throw new UsageError(`give the author a name first: cell registry trust NAME ${text}`);
+      }
+      const registry = await import("../../lib/registry/mod.ts");
+      const { asUsage, usableKey } = await import("./usable_key.ts");
+      const name = asUsage(() => registry.authorNameOf(text));
+      const mirrors = asUsage(() => mirror.map((one) => registry.mirrorText(one)));
+      if (remove && key !== undefined) throw new UsageError("--remove takes the name alone");
+      if (remove) {
+        await (name === registry.OWN_NAME
+          ? registry.forgetOwnMirrors(mirrors)
+          : registry.distrustAuthor(name, mirrors));
+        return say(
+          mirrors.length > 0
+            ? `${name} is no longer asked for at ${mirrors.join(", ")}`
+            : `${name} is no longer trusted`,
+        );
+      }
+      if (name === registry.OWN_NAME) {
+        throw new UsageError(`"${name}" is the author for whom this machine publishes. Choose another name`);
+      }
+      const known = registry.trustedAuthors().find((author) => author.name === name);
+      const authority = key === undefined ? known?.authority : usableKey(key);
+      if (authority === undefined) throw new UsageError(`which key? Run: cell registry trust ${name} KEY`);
+      const author = await registry.trustAuthor({ name, authority, mirrors });
       if (json) return await printJson(author);
-      say(`${name} is trusted: ${author.authority}`);
+      say(`${name} is trusted: ${authority}, from ${[...author.mirrors, "peers"].join(", ")}`);
     });
 }
 
-function addMirror(text: string, before: string[] | undefined): string[] {
-  return [...before ?? [], text];
+async function list(json: true | undefined): Promise<void> {
+  const authors = (await import("../../lib/registry/mod.ts")).knownAuthors();
+  if (json) return await printJson(authors);
+  if (authors.length === 0) return say("no author is trusted; cell registry trust NAME KEY trusts one");
+  const rows = authors.map(({ name, authority, mirrors }) => [name, authority, mirrors.join(", ") || "-"]);
+  await printLines(titledTable(COLUMNS, rows, stdoutStyle()));
 }

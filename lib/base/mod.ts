@@ -3,6 +3,7 @@
  * state. Every room may import it, and it imports nothing.
  */
 export { Alarm } from "./alarm.ts";
+export { AmbiguousName } from "./ambiguous_name.ts";
 export { answerWithin } from "./answer_within.ts";
 export { Bell } from "./bell.ts";
 export { ByteReader } from "./byte_reader.ts";

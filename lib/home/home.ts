@@ -96,6 +96,11 @@ export function scalingFile(): string {
   return join(home(), "scaling.json");
 }
 
+/** The file of the home that says for which author of the registry this machine signs. It need not exist. */
+export function ownAuthorFile(): string {
+  return join(home(), "keys", "registry-author.json");
+}
+
 /** Which folder lies at a path, whatever it is called. */
 export interface Place {
   readonly device: number;

@@ -43,6 +43,7 @@ export {
   home,
   keysDirectory,
   logsDirectory,
+  ownAuthorFile,
   packagesDirectory,
   recordsFile,
   registryDirectory,

@@ -6,6 +6,7 @@ import type { RunningService } from "../service/mod.ts";
 import { releaseSignals } from "../sys/mod.ts";
 import { Agent } from "./agent.ts";
 import type { RunNucleusOptions } from "./run_nucleus_options.ts";
+import { signAliveWeekly } from "./sign_alive_weekly.ts";
 import { ENDING_SIGNALS, takeClaim } from "./upgrade.ts";
 
 /** A shell's exit code for a process that signal n ended is 128 + n. */
@@ -40,6 +41,7 @@ export async function runNucleus(options: RunNucleusOptions): Promise<void> {
     const { log } = options;
     hosted = hostRole(agent, { schema: NUCLEUS_SCHEMA, log, ...(claim === undefined ? {} : { claim }) });
     const service = await hosted;
+    using _alive = signAliveWeekly(options);
     await service.stopped;
     if (service.lost !== undefined) throw service.lost;
   } catch (error) {

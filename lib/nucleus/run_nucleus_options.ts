@@ -12,6 +12,8 @@ export interface RunNucleusOptions extends RolesOptions {
   readonly confineCommand?: readonly string[];
   /** Runs a bridge to other nodes (`lib/reach`); its arguments are appended. */
   readonly bridgeCommand: readonly string[];
+  /** Signs the weekly line of an author of the registry. */
+  readonly aliveCommand?: readonly string[];
   /** What this process was started as: it is executed again when the binary was replaced. */
   readonly command: readonly string[];
   /** Prints the version of the binary at `command` and ends: asked before that is executed. */

@@ -1,4 +1,4 @@
-import { CellError, didYouMean, publicKeyIn } from "../base/mod.ts";
+import { AmbiguousName, CellError, didYouMean, publicKeyIn } from "../base/mod.ts";
 import { assertServiceName } from "../home/mod.ts";
 import { type CurrentHistory, currentHistory, type HistorySource } from "./ask_sources.ts";
 import { type History, type PublicKey, releasesByService, shortKey } from "./core/mod.ts";
@@ -13,14 +13,6 @@ import {
   trustedAuthors,
 } from "./trusted_authors.ts";
 
-/** Several trusted authors have a service of this name. A command exits with 2. */
-export class AmbiguousService extends CellError {
-  constructor(service: string, authors: readonly TrustedAuthor[]) {
-    const choices = authors.map(({ name, authority }) => `\n  ${name}/${service}  ${authority}`).join("");
-    super("INVALID_ARGUMENT", `${authors.length} trusted authors have a service ${service}. Name one:${choices}`);
-  }
-}
-
 /** A service and its author. */
 export interface FoundService extends CurrentHistory {
   readonly service: string;
@@ -32,7 +24,7 @@ export type SourcesOf = (author: Pick<TrustedAuthor, "authority" | "mirrors">) =
 
 /**
  * Finds `exchange`, `alice/exchange` or `ed25519:.../exchange` among the trusted authors. `strangers` tells which other authors
- * have a service of the name, for the advice. Throws PERMISSION_DENIED with the `trust` command to run, `AmbiguousService`,
+ * have a service of the name, for the advice. Throws PERMISSION_DENIED with the `trust` command to run, `AmbiguousName`,
  * NOT_FOUND if the named author has no such service, and as `currentHistory`.
  */
 export async function findService(
@@ -46,7 +38,7 @@ export async function findService(
   const authors = slash === -1 ? knownAuthors() : [authorCalled(text.slice(0, slash))];
   const answers = await Promise.all(authors.map((author) => ask(author, sourcesOf)));
   const having = answers.filter(({ services }) => services.includes(service));
-  if (having.length > 1) throw new AmbiguousService(service, having.map(({ author }) => author));
+  if (having.length > 1) throw ambiguous(service, having.map(({ author }) => author));
   // An author whose history cannot be read may be the one that was meant, unless another one has the name.
   const answer = having[0] ?? answers.find(({ current }) => current instanceof CellError);
   if (answer?.current instanceof CellError) throw answer.current;
@@ -107,4 +99,9 @@ function unknownAuthor(why: string, authorities: readonly PublicKey[]): CellErro
       authorities.map((key) => `\n  cell registry trust NAME ${key}`).join("")
     }`;
   return new CellError("PERMISSION_DENIED", `${why} ${advice}`);
+}
+
+function ambiguous(service: string, authors: readonly TrustedAuthor[]): AmbiguousName {
+  const choices = authors.map(({ name, authority }) => `\n  ${name}/${service}  ${authority}`).join("");
+  return new AmbiguousName(`${authors.length} trusted authors have a service ${service}. Name one:${choices}`);
 }

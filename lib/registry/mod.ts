@@ -21,18 +21,28 @@
  *
  * Importing this room loads neither the curve nor git: their first use does.
  */
+export { type Amendment, readProposal, signAlive, signProposal, withdrawRelease } from "./amend_history.ts";
+export { authorityKeyOf, exportAuthority } from "./authority_file.ts";
+export { addKey, type KeyChange, removeKey, revokeStolenKey } from "./change_keys.ts";
+export { signAliveIfDue } from "./keep_alive.ts";
+export { type SearchHit, searchRegistry } from "./search_services.ts";
 export { type CurrentHistory, currentHistory, type HistorySource, refreshHistory } from "./ask_sources.ts";
 export {
+  admissionOf,
   authorPath,
   compareHistories,
   DEPENDENCIES_MAX,
   type History,
   HISTORY_BYTES_MAX,
   HistoryError,
+  isUsableKey,
+  keysInForce,
+  lineText,
   type LockedRelease,
   type PublicKey,
   type PublishedRelease,
   readHistory,
+  recordText,
   type ReleaseBody,
   type ReleaseCatalog,
   type ReleaseDependency,
@@ -43,9 +53,19 @@ export {
   shortKey,
   SignaturesMissing,
   type Want,
+  warningsOf,
 } from "./core/mod.ts";
-export { AmbiguousService, authorTitle, findService, type FoundService, knownAuthors } from "./find_author.ts";
-export { noteOwnAuthor, ownAuthor, type OwnSigner, ownSigner, signRecord } from "./own_signer.ts";
+export { authorTitle, findService, type FoundService, knownAuthors } from "./find_author.ts";
+export {
+  existingSigner,
+  forgetOwnMirrors,
+  noteOwnAuthor,
+  ownAuthor,
+  type OwnSigner,
+  ownSigner,
+  requireHistory,
+  signRecord,
+} from "./own_signer.ts";
 export { registrySettings } from "./registry_settings.ts";
 export { storedAuthorities, storedHistory, storedHistoryBytes, storeHistory } from "./stored_histories.ts";
 export {

@@ -1,12 +1,13 @@
-import { existsSync } from "node:fs";
+import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, jsonText, KIB } from "../base/mod.ts";
-import { home, keysDirectory } from "../home/mod.ts";
+import { keysDirectory, ownAuthorFile } from "../home/mod.ts";
 import { keyPairOfSeed, privateKeyPem, readKeyFile, readPrivateKey } from "../net/identity/mod.ts";
-import { createFile, replaceFile } from "../sys/mod.ts";
+import { createFile, replaceFile, syncPath } from "../sys/mod.ts";
 import {
   appendRecord,
   type History,
+  MIRRORS_MAX,
   type PublicKey,
   type RecordBody,
   type SigningKey,
@@ -20,9 +21,9 @@ import { authorityOf, mirrorList } from "./trusted_authors.ts";
 /** The files lie in `keys/`, which backups have and no worker sees. */
 export const AUTHORITY_FILE = "registry-authority.pem";
 const RELEASE_FILE = "registry-release.pem";
-const AUTHOR_FILE = "registry-author.json";
+const NEXT_RELEASE_FILE = "registry-release-next.pem";
 /** A key in PEM has 119 bytes. */
-export const KEY_FILE_BYTES_MAX = 16 * KIB;
+const KEY_FILE_BYTES_MAX = 16 * KIB;
 
 /** The author for whom this machine signs. */
 export interface OwnAuthor {
@@ -42,7 +43,7 @@ export interface OwnSigner extends OwnAuthor {
 
 /** The author for whom this machine signs; undefined before its first `publish`. Loads no cryptography. */
 export function ownAuthor(): OwnAuthor | undefined {
-  return readJsonFile(join(home(), "keys", AUTHOR_FILE), (value) => {
+  return readJsonFile(ownAuthorFile(), (value) => {
     const { authority, mirrors } = value as { authority?: unknown; mirrors?: unknown };
     return { authority: authorityOf(authority), mirrors: mirrorList(mirrors) };
   });
@@ -88,7 +89,21 @@ export function noteOwnAuthor({ authority, mirrors }: OwnAuthor): Promise<void> 
         `this home signs for ${known.authority} already. Set CELL_HOME to another folder for a second author.`,
       );
     }
-    writeAuthor({ authority, mirrors: mirrorList([...known?.mirrors ?? [], ...mirrors]) });
+    writeAuthor({ authority, mirrors: [...new Set([...known?.mirrors ?? [], ...mirrors])].slice(-MIRRORS_MAX) });
+  });
+}
+
+/** Stops pushing withdrawals, keys and `alive` to these mirrors. Throws NOT_FOUND for an unknown one, or for none. */
+export function forgetOwnMirrors(mirrors: readonly string[]): Promise<void> {
+  return underRegistryLock(() => {
+    const known = ownAuthor();
+    if (known === undefined || mirrors.length === 0 || mirrors.some((mirror) => !known.mirrors.includes(mirror))) {
+      throw new CellError(
+        "NOT_FOUND",
+        `name one of this machine's own mirrors: ${known?.mirrors.join(", ") || "it has none"}`,
+      );
+    }
+    writeAuthor({ ...known, mirrors: known.mirrors.filter((mirror) => !mirrors.includes(mirror)) });
   });
 }
 
@@ -122,9 +137,15 @@ export function signingKeyIn(pem: string): SigningKey {
   return signingKeyOf(Buffer.from(readPrivateKey(pem).privateKey.export({ format: "jwk" }).d!, "base64url"));
 }
 
-/** Puts another release key in the place of this machine's. */
-export function replaceReleaseKey(key: SigningKey): void {
-  replaceFile(join(keysDirectory(), RELEASE_FILE), signingKeyPem(key));
+/** The key that is to replace this machine's release key; the same one until `adoptNextReleaseKey`. */
+export function nextReleaseKey(): SigningKey {
+  return madeKey(NEXT_RELEASE_FILE);
+}
+
+/** Puts `nextReleaseKey` in the place of the release key. */
+export function adoptNextReleaseKey(): void {
+  renameSync(join(keysDirectory(), NEXT_RELEASE_FILE), join(keysDirectory(), RELEASE_FILE));
+  syncPath(keysDirectory());
 }
 
 function storedKey(name: string): SigningKey | undefined {
@@ -139,5 +160,6 @@ function madeKey(name: string): SigningKey {
 }
 
 function writeAuthor(author: OwnAuthor): void {
-  replaceFile(join(keysDirectory(), AUTHOR_FILE), `${jsonText(author, 2)}\n`);
+  keysDirectory();
+  replaceFile(ownAuthorFile(), `${jsonText(author, 2)}\n`);
 }

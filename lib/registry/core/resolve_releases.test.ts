@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError, seededRandom } from "../../base/mod.ts";
-import { compareSchemas, finishSchema, type Schema } from "../../schema/mod.ts";
+import { compareSchemas, finishSchema, type Method, type Schema } from "../../schema/mod.ts";
 import type { History } from "./author_history.ts";
 import type { HistoryLine } from "./history_line.ts";
 import type { ReleaseDependency } from "./registry_record.ts";
@@ -19,10 +19,9 @@ const schemas = new Map<string, Schema>();
 
 /** A schema with one method for each letter: "ab" accepts the callers of "a". */
 function schemaOf(letters: string): Schema {
-  const methods = Object.fromEntries(
-    [...letters].map((name) => [name, { params: [], result: { kind: "string" } }] as const),
-  );
-  const schema = finishSchema({ name: "any", methods: methods as Schema["methods"], types: {} });
+  const method: Omit<Method, "gene"> = { params: [], result: { kind: "string" } };
+  const methods = Object.fromEntries([...letters].map((name) => [name, method]));
+  const schema = finishSchema({ name: "any", methods, types: {} });
   schemas.set(schema.species, schema);
   return schema;
 }

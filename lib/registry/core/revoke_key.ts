@@ -22,7 +22,10 @@ export interface Revocation {
 export function admissionOf({ lines }: History, key: PublicKey): number {
   const line = lines.find(({ record }) => record.kind === "keys" && record.keys.includes(key));
   if (line !== undefined) return line.record.number;
-  throw new CellError("NOT_FOUND", `${shortKey(key)} has never been a release key of this author`);
+  throw new CellError(
+    "NOT_FOUND",
+    `${shortKey(key)} has never been a release key of this author, or is revoked already`,
+  );
 }
 
 /**

@@ -1,0 +1,58 @@
+import { writeFileSync } from "node:fs";
+import {
+  type Amendment,
+  existingSigner,
+  lineText,
+  mirrorText,
+  type PushedHistory,
+  recordText,
+  SignaturesMissing,
+} from "../../lib/registry/mod.ts";
+import { EXIT } from "../exit_code.ts";
+import { OutcomeError } from "../outcome_error.ts";
+import { say } from "../stderr.ts";
+import { printJson } from "../stdout.ts";
+import { warn } from "../warn.ts";
+
+/** The options of every command that changes the own history. */
+export interface AmendOptions {
+  readonly mirror?: readonly string[] | undefined;
+  readonly json?: true | undefined;
+}
+
+/** Runs a change with this machine's keys, and reports where it went. `done` says what holds afterwards. */
+export async function amend(
+  attempt: string,
+  { mirror = [], json }: AmendOptions,
+  change: (amendment: Amendment) => Promise<PushedHistory>,
+  done: (outcome: PushedHistory) => string,
+): Promise<void> {
+  const amendment = { mirrors: mirror.map((text) => mirrorText(text)), signer: await existingSigner(attempt) };
+  const outcome = await withProposal(() => change(amendment));
+  const { history, pushed, failures, warnings } = outcome;
+  warn(warnings);
+  if (json) await printJson({ authority: history.authority, lines: history.lines.length, mirrors: pushed });
+  else say(`${done(outcome)}; pushed to ${pushed.length} ${pushed.length === 1 ? "mirror" : "mirrors"}`);
+  if (failures.length === 0) return;
+  const advice =
+    "cell registry alive pushes the history again. cell registry trust self --remove --mirror URL forgets a mirror.";
+  throw new OutcomeError([...failures.map(({ message }) => message), advice].join("\n"), EXIT.failed);
+}
+
+/**
+ * Runs `sign`. A line that needs more signatures is written to a file in the working folder, for the next signer. That is a
+ * failure for scripts, since nothing is published yet.
+ */
+export async function withProposal<T>(sign: () => Promise<T>): Promise<T> {
+  try {
+    return await sign();
+  } catch (error) {
+    if (!(error instanceof SignaturesMissing)) throw error;
+    const file = `${recordText(error.proposal.record).replaceAll(" ", "-")}.proposal`;
+    writeFileSync(file, lineText(error.proposal));
+    throw new OutcomeError(
+      `${error.message}. Give ${file} to another signer, who runs: cell registry key sign ${file}`,
+      EXIT.failed,
+    );
+  }
+}

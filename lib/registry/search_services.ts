@@ -1,0 +1,141 @@
+import { CellError } from "../base/mod.ts";
+import { adoptOffers, askSources } from "./ask_sources.ts";
+import {
+  assertCurrent,
+  type History,
+  HistoryError,
+  type Judgement,
+  judgeOffers,
+  matchServices,
+  mayMatch,
+  type Offer,
+  parseHistory,
+  type PublicKey,
+  queryWords,
+  type ServiceMatch,
+  shortKey,
+  skimHistory,
+  warningsOf,
+} from "./core/mod.ts";
+import { knownAuthors, type SourcesOf } from "./find_author.ts";
+import { GitMirror } from "./git/git_mirror.ts";
+import { registrySettings } from "./registry_settings.ts";
+import { storedHistory, storedHistoryBytes } from "./stored_histories.ts";
+
+/** Up to so many new bytes, about 200 lines, a search checks every signature and stores what it saw. That takes 0.1 s. */
+const THOROUGH_BYTES_MAX = 100_000;
+
+/** A service in a search's result. */
+export interface SearchHit extends ServiceMatch {
+  /** Undefined for an author whom only other nodes know. */
+  readonly author: string | undefined;
+}
+
+/** The result of a search. */
+export interface SearchResult {
+  /** The best first; those of trusted authors before all others. */
+  readonly hits: readonly SearchHit[];
+  /** Whether the limit has cut the list. */
+  readonly isCut: boolean;
+  readonly warnings: readonly string[];
+  /** For each trusted author whose history was refused or not found. */
+  readonly failures: readonly CellError[];
+}
+
+/** An author's answers, unchecked. */
+interface Survey {
+  readonly authority: PublicKey;
+  readonly name: string | undefined;
+  readonly offers: readonly Offer[];
+  /** The offered files and the stored one. */
+  readonly files: readonly Uint8Array[];
+  readonly newBytes: number;
+}
+
+/** Searches the trusted authors at their mirrors and in the cluster, and the other authors that the cluster holds. */
+export function searchRegistry(query: string, limit: number): Promise<SearchResult> {
+  const mirrors = new Map<string, GitMirror>();
+  const mirrorAt = (text: string): GitMirror => mirrors.getOrInsertComputed(text, () => new GitMirror(text));
+  return searchServices(query, limit, (author) => Promise.resolve(author.mirrors.map(mirrorAt)), []);
+}
+
+/**
+ * Finds services of the trusted authors and of `strangers`. A signature takes 0.5 ms, so a large search checks only the authors
+ * that it lists, skims their histories, and stores nothing. An installation checks every line.
+ */
+export async function searchServices(
+  query: string,
+  limit: number,
+  sourcesOf: SourcesOf,
+  strangers: readonly PublicKey[],
+): Promise<SearchResult> {
+  const words = queryWords(query);
+  const surveys = await surveyAuthors(sourcesOf, strangers);
+  const isThorough = surveys.reduce((sum, { name, newBytes }) => sum + (name ? newBytes : 0), 0) <= THOROUGH_BYTES_MAX;
+  const terms = { ...registrySettings(), nowMs: Date.now() };
+  const hits: SearchHit[] = [];
+  const warnings = new Set<string>();
+  const failures: CellError[] = [];
+  const queue = surveys.map((survey) => ({ survey, hope: bestHope(survey, words) }))
+    .sort((a, b) => a.hope && b.hope ? byRank(a.hope, b.hope) : Number(!a.hope) - Number(!b.hope));
+  for (const { survey, hope } of queue) {
+    const { authority, name: author, offers } = survey;
+    const isStored = isThorough && author !== undefined;
+    const mayBeListed = hope !== undefined && (hits.length <= limit || byRank(hope, hits[limit]!) < 0);
+    const isSilent = author !== undefined && offers.every(({ answer }) => !(answer instanceof Uint8Array));
+    if (!isStored && !mayBeListed && !isSilent) continue;
+    try {
+      const judgement = isStored ? await adoptOffers(authority, offers) : skim(survey);
+      const history = assertCurrent(authority, judgement, { ...terms, author });
+      for (const warning of warningsOf(judgement)) warnings.add(`${author ?? shortKey(authority)}: ${warning}`);
+      hits.push(...hitsIn(history, author, words));
+      hits.sort(byRank);
+    } catch (error) {
+      if (!(error instanceof CellError)) throw error;
+      if (author === undefined) warnings.add(error.message);
+      else failures.push(error);
+    }
+  }
+  return { hits: hits.slice(0, limit), isCut: hits.length > limit, warnings: [...warnings], failures };
+}
+
+function surveyAuthors(sourcesOf: SourcesOf, strangers: readonly PublicKey[]): Promise<Survey[]> {
+  const known = knownAuthors();
+  const others = new Set(strangers).difference(new Set(known.map(({ authority }) => authority)));
+  const authors = [...known, ...[...others].map((authority) => ({ authority, name: undefined, mirrors: [] }))];
+  return Promise.all(authors.map(async (author): Promise<Survey> => {
+    const offers = await askSources(author.authority, await sourcesOf(author));
+    const stored = storedHistoryBytes(author.authority);
+    const files = [...offers.map(({ answer }) => answer), stored].filter((file) => file instanceof Uint8Array);
+    const newBytes = Math.max(0, ...files.map(({ length }) => length)) - (stored?.length ?? 0);
+    return { authority: author.authority, name: author.name, offers, files, newBytes };
+  }));
+}
+
+/** The best hit that any of an author's files claims. It only decides whether the author is worth checking. */
+function bestHope({ authority, name, files }: Survey, words: readonly string[]): SearchHit | undefined {
+  const different = files.filter((file, index) => files.findIndex((one) => Buffer.compare(one, file) === 0) === index);
+  return different.filter((file) => mayMatch(file, name ?? "", words)).flatMap((file) => {
+    try {
+      return hitsIn(parseHistory(authority, file), name, words);
+    } catch (error) {
+      // The check of the author names the source, if another file makes it worth one.
+      if (error instanceof HistoryError) return [];
+      throw error;
+    }
+  }).sort(byRank)[0];
+}
+
+function skim({ authority, offers }: Survey): Judgement {
+  return judgeOffers(authority, storedHistory(authority), offers, skimHistory);
+}
+
+function hitsIn(history: History, author: string | undefined, words: readonly string[]): SearchHit[] {
+  return matchServices(history, author ?? "", words).map((match) => ({ ...match, author }));
+}
+
+function byRank(a: SearchHit, b: SearchHit): number {
+  const nameOf = ({ release, author }: SearchHit): string => `${release.service} ${author ?? release.authority}`;
+  return Number(a.author === undefined) - Number(b.author === undefined) || a.rank - b.rank ||
+    (nameOf(a) < nameOf(b) ? -1 : 1);
+}
