@@ -3,6 +3,7 @@ import { checkFiles, type Problem } from "../lib/project/mod.ts";
 import { stderrStyle, stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { EXIT } from "./exit_code.ts";
+import { dependenciesToCheck } from "./registry/dependencies.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
 import { warn } from "./warn.ts";
@@ -26,7 +27,7 @@ export function command(): AnyCommand {
     .option("--json", "print { files, services, problems, warnings }")
     .action(async (files, { offline, json }) => {
       warnOfOthers(files);
-      const report = await checkFiles(files, { offline: offline === true });
+      const report = await checkFiles(files, offline ? { offline } : { dependenciesOf: dependenciesToCheck });
       if (json) await printJson(report);
       else {
         warn(report.warnings);

@@ -42,7 +42,7 @@ export async function releaseFile({ mode, source, name }: Release, options: Rele
   const env = environmentFor(options);
   // Whether there is somebody to deploy it is known sooner than whether it can be built.
   await using nucleus = await connectNucleus({ node: on });
-  const release = await buildRelease(source, name, env);
+  const release = await buildRelease(source, name, env, on);
   const { built } = release;
   const { folder, config: { capsid } } = built;
   // The agent checks the paths, too, but does not know their lines.

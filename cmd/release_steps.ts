@@ -19,6 +19,7 @@ import { stderrStyle } from "./color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
 import { ProgressLine } from "./progress_line.ts";
+import { dependenciesOfSource } from "./registry/dependencies.ts";
 import { scalingCall } from "./scaling_call.ts";
 import { selfCommand } from "./self.ts";
 import { say } from "./stderr.ts";
@@ -41,13 +42,14 @@ export function environmentFor(options: ReleaseOptions): Record<string, string> 
   return environmentOf(options);
 }
 
-/** Builds the package; says what it warns of. Throws what is wrong in the source. */
+/** Installs missing dependencies on `node` or this one, and builds the package; says what it warns of. Throws what is wrong in the source. */
 export async function buildRelease(
   source: DeploySource,
   name: string | undefined,
   env: Record<string, string> | undefined,
+  node?: string,
 ): Promise<BuiltRelease> {
-  const built = typeof source === "string" ? await build(source, name) : await pack(source, name);
+  const built = typeof source === "string" ? await build(source, name, node) : await pack(source, name);
   warn([...built.warnings, ...(env === undefined ? unreadEnvFiles(built) : [])]);
   for (const note of built.notes) say(stderrStyle().dim(note));
   return { built, env };
@@ -152,8 +154,9 @@ async function pack(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> 
   return packRole({ role: entry.name, schema: await roleSchema(entry, name), swap: entry.swap, env: entry.env });
 }
 
-async function build(path: string, name: string | undefined): Promise<BuiltPackage> {
+async function build(path: string, name: string | undefined, node: string | undefined): Promise<BuiltPackage> {
   warnOfOthers([path]);
+  await dependenciesOfSource(path, name, { install: "yes", node });
   const line = new ProgressLine();
   line.update(`building ${path}`);
   try {

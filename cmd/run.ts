@@ -31,6 +31,8 @@ export function command(): AnyCommand {
         const { serveFile } = await import("./serve_file.ts");
         return await serveFile(file, { args, ...(name === undefined ? {} : { name }) });
       }
+      // Their types are needed before the file is read.
+      await (await import("./registry/dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
       const { superviseFile } = await import("../lib/watch/mod.ts");
       process.exitCode = await superviseFile(file, {
         name: name ?? serviceNameOf(file),

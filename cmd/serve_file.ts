@@ -33,7 +33,10 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
   process.argv.splice(1, Infinity, resolve(file), ...args);
   const log = (line: string): void => say(line);
   warnOfOthers([file]);
-  const { allow, isPublic, routing, env = {} } = await configBeside(resolve(file));
+  const { allow, isPublic, routing, env = {}, dependencies } = await configBeside(resolve(file));
+  if (dependencies !== undefined) {
+    await (await import("./registry/dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
+  }
   // What the caller sets is as `--env` of a deploy, which wins as well.
   for (const [name, value] of Object.entries(env)) process.env[name] ??= value;
   const outcome = await runFile(file, {

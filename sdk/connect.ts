@@ -1,5 +1,5 @@
 import type { ClientOf, ConnectOptions } from "cell";
-import { connectService, ownService } from "../lib/service/mod.ts";
+import { aliasOf, connectService, ownService } from "../lib/service/mod.ts";
 import { clientOf } from "./dynamic_client.ts";
 
 /** Connects to a service by name. Throws NOT_FOUND, with near names, when nobody serves it. */
@@ -8,6 +8,9 @@ export async function connect<Service = unknown>(
   options: ConnectOptions = {},
 ): Promise<ClientOf<Service>> {
   const callerService = ownService();
-  const remote = await connectService(name, { ...options, ...(callerService === undefined ? {} : { callerService }) });
+  const remote = await connectService(aliasOf(name), {
+    ...options,
+    ...(callerService === undefined ? {} : { callerService }),
+  });
   return clientOf<Service>(remote);
 }

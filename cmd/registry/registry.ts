@@ -1,8 +1,10 @@
 import { type AnyCommand, createCommand } from "../command.ts";
 import { aliveCommand } from "./alive.ts";
+import { installCommand } from "./install.ts";
 import { keyCommand } from "./key.ts";
 import { publishCommand } from "./publish.ts";
 import { searchCommand } from "./search.ts";
+import { serveCommand } from "./serve.ts";
 import { trustCommand } from "./trust.ts";
 import { verifyCommand } from "./verify.ts";
 import { withdrawCommand } from "./withdraw.ts";
@@ -25,5 +27,7 @@ export function command(): AnyCommand {
     .addCommand(aliveCommand())
     .addCommand(keyCommand())
     .addCommand(trustCommand())
-    .addCommand(searchCommand());
+    .addCommand(searchCommand())
+    .addCommand(installCommand())
+    .addCommand(serveCommand());
 }

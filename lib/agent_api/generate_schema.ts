@@ -12,6 +12,7 @@ const INTERFACES = {
   "scaling_api.ts": "ScalingApi",
   "cluster_api.ts": "ClusterApi",
   "fleet_api.ts": "FleetApi",
+  "registry_api.ts": "RegistryApi",
   "secrets_api.ts": "SecretsApi",
   "holder_api.ts": "HolderApi",
   "readings_api.ts": "ReadingsApi",

@@ -3,11 +3,20 @@ import type { ClusterApi } from "./cluster_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { HolderApi } from "./holder_api.ts";
 import type { ReadingsApi } from "./readings_api.ts";
+import type { RegistryApi } from "./registry_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
 import type { SecretsApi } from "./secrets_api.ts";
 
 /** The methods of the service `nucleus`. */
-export type NucleusApi = AgentApi & ScalingApi & ClusterApi & FleetApi & SecretsApi & HolderApi & ReadingsApi;
+export type NucleusApi =
+  & AgentApi
+  & ScalingApi
+  & ClusterApi
+  & FleetApi
+  & SecretsApi
+  & RegistryApi
+  & HolderApi
+  & ReadingsApi;
 
 /** What holds for a method besides its types. */
 interface Use {
@@ -30,6 +39,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   addRecoveryKey: { remote: true },
   advertise: { process: true },
   awaitTurn: { idempotent: true, process: true },
+  borrow: {},
   cluster: { idempotent: true, remote: true, process: true },
   coordinates: { idempotent: true, remote: true },
   createToken: { remote: true },
@@ -49,6 +59,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   health: { idempotent: true, remote: true },
   heartbeat: { idempotent: true, process: true },
   holders: { idempotent: true, remote: true },
+  install: { remote: true },
   instances: { idempotent: true, remote: true },
   join: {},
   keep: { remote: true },
@@ -60,6 +71,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   measureRtt: { idempotent: true, remote: true },
   members: { idempotent: true, remote: true, process: true },
   move: { remote: true },
+  origins: { idempotent: true, remote: true },
   portNews: { idempotent: true, remote: true },
   promote: { idempotent: true, remote: true },
   reach: { idempotent: true, process: true },

@@ -29,6 +29,8 @@ export { FENCE_VARIABLE, KEPT_VARIABLE, LEASED_VARIABLE, SEALED_VARIABLE } from 
 export { METHODS, type NucleusApi, SANDBOX_METHODS } from "./methods.ts";
 export { PROCESS_SCHEMA } from "./process_schema.ts";
 export { NUCLEUS_SCHEMA } from "./nucleus_schema.ts";
+export type * from "./registry_api.ts";
+export { originIn, originVariable } from "./release_origin.ts";
 export type * from "./secrets_api.ts";
 export { type OpenTunnel, type TunnelLink, tunnelLink } from "./tunnel_link.ts";
 export { STOPPED_NOTE } from "./scaling_notes.ts";

@@ -18,6 +18,8 @@ export interface LocalNode {
   readonly cargo?: CargoHost | undefined;
   /** The records of kept services. */
   readonly fleet?: FleetListener | undefined;
+  /** The bytes of an item of the registry. Throws NOT_FOUND. */
+  lend?(item: string): AsyncGenerator<Uint8Array, void, void>;
   /** Whether a service of this name is deployed here. Throws FAILED_PRECONDITION where it is stopped. */
   has(service: string): boolean;
   /** Whether a call of it starts one here: it is deployed, and does not fail to start. */

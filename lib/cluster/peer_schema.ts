@@ -47,6 +47,8 @@ export interface PeerApi extends CargoPeer, RootPeer {
   relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
   /** `relay` of another node, which has tethered itself to this one. For every member's processes. */
   pass(node: string, instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
+  /** An item of the registry, such as "packages/HASH". NOT_FOUND: this node does not offer it. */
+  lend(item: string): AsyncGenerator<Uint8Array, void, void>;
   /** Whether the calling node speaks from none of its own addresses, as seen from here. */
   isBehindRouter(): Promise<boolean>;
   /** A connection in the other direction: this agent calls the methods of the calling one over it. */
@@ -87,6 +89,7 @@ export const PEER_SCHEMA: Schema = finishSchema({
     ...CARGO_METHODS,
     ...FLEET_METHODS,
     ...ROOT_METHODS,
+    lend: { params: [{ name: "item", type: name }], result: piece, resultStream: true },
     isBehindRouter: { params: [], result: answer, idempotent: true },
     tether: { params: [{ name: "bytes", type: piece, stream: true }], result: piece, resultStream: true },
     agent: { params: [{ name: "bytes", type: piece, stream: true }], result: piece, resultStream: true },

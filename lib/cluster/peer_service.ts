@@ -115,6 +115,13 @@ export class PeerService implements PeerApi {
     return Promise.resolve(this.#cargo().lendFile(id, assertAgent("sealedFile")));
   }
 
+  async *lend(item: string): AsyncGenerator<Uint8Array, void, void> {
+    assertAgent("lend");
+    const { node } = this.options;
+    if (node.lend === undefined) throw new CellError("UNIMPLEMENTED", "this node has no registry");
+    yield* node.lend(item);
+  }
+
   #cargo(): CargoHost {
     const { cargo } = this.options.node;
     if (cargo === undefined) throw new CellError("UNIMPLEMENTED", "this node keeps no services for the cluster");

@@ -253,6 +253,10 @@ export class PeerCalls implements PeerApi {
     return this.#ask("sealedFile", [id]);
   }
 
+  lend(item: string): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("lend", [item]);
+  }
+
   isBehindRouter(): Promise<boolean> {
     return this.#ask("isBehindRouter", [], { timeoutMs: PROBE_MS_MAX });
   }

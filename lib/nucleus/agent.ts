@@ -18,6 +18,7 @@ import { AgentFleet, heldBackOf } from "./agent_fleet.ts";
 import { AgentNode } from "./agent_node.ts";
 import { settleHome } from "../backup/mod.ts";
 import { START_TIMEOUT_MS } from "./core/mod.ts";
+import { InstallService } from "./install_service.ts";
 import { keepGateway } from "./keep_gateway.ts";
 import { LocalRoles } from "./local_roles.ts";
 import { LocalServices } from "./local_services.ts";
@@ -122,6 +123,7 @@ export class Agent implements Role {
     const around = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
     node.kept = this.#kept = new AgentFleet({ ...around, heldBack, log });
     parts.unshift(...this.#kept.parts);
+    parts.push(new InstallService({ ...around, isKept: (service) => this.#kept!.fleet.isKept(service) }));
     parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new ReachService(this.#bridges));
     return parts;
   }

@@ -34,6 +34,10 @@ export class AgentNode implements LocalNode {
     return this.kept?.cargo.cargo;
   }
 
+  async *lend(item: string): AsyncGenerator<Uint8Array, void, void> {
+    yield* (await import("../registry/mod.ts")).lendItem(item);
+  }
+
   has(service: string): boolean {
     const deployed = this.services.supervisor.catalog.get(service);
     if (deployed === undefined) return false;

@@ -35,7 +35,7 @@ export async function deploy(
   const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, env: plan.env })?.warnings ?? [];
   const hasOtherRules = keepRules(request, code, plan, supervisor);
   if (code.swap !== undefined) supervisor.swapModes.set(service, code.swap);
-  const release = keep(store, service, code, plan, before);
+  const release = keep(store, request, code, plan, before);
   // Also where nothing has changed: how the deploy before ended is no news of this one.
   supervisor.reload(service);
   if (request.replicas !== undefined) supervisor.rescale(service);
@@ -70,7 +70,7 @@ function keepRules(
 /** Makes a plan durable; returns the number of the release that it is about. */
 function keep(
   store: StateStore,
-  service: string,
+  { service, isUntried }: ReleaseRequest,
   { sha256, species }: Code,
   plan: Deployment,
   before: StoredService | undefined,
@@ -83,7 +83,9 @@ function keep(
     case "swapping":
       return store.atomically(() => {
         store.configure(service, settings);
-        return store.addCandidate(service, { package: sha256, species, env, parallel, observeMs });
+        const number = store.addCandidate(service, { package: sha256, species, env, parallel, observeMs });
+        if (isUntried) store.promote(service, number);
+        return number;
       });
     case "configured":
       store.configure(service, { ...settings, stopped: before !== undefined && staysStopped(before) });

@@ -3,8 +3,12 @@ import { type Change, compareSchemas, type Schema } from "../schema/mod.ts";
 import {
   CANARY_VARIABLE,
   type DeployAnswer,
+  INSTALLED_VARIABLE,
   KEPT_VARIABLE,
   LEASED_VARIABLE,
+  type Origin,
+  originIn,
+  originVariable,
   type ScaledDeployRequest,
 } from "../agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "./service_settings.ts";
@@ -22,6 +26,10 @@ export interface Code {
 /** What `deploy` and `deployCanary` ask for. */
 export interface ReleaseRequest extends ScaledDeployRequest {
   readonly canary?: number;
+  /** Marks the release as installed from elsewhere. */
+  readonly origin?: Origin;
+  /** The release becomes active at once, without an instance that proves it. */
+  readonly isUntried?: boolean;
 }
 
 /** What a deploy comes to. */
@@ -57,7 +65,10 @@ export async function planDeployment(
   // What was stopped does not run again beside what is deployed.
   const parallel = isBeside && existing?.stopped !== true;
   const previous = previousOf(existing?.releases ?? [], code);
-  const env = inherited(request.env ?? previous?.env ?? {});
+  // A package stays marked as installed, whatever request deploys it again.
+  const origin = request.origin ?? originIn(existing?.releases.find((one) => one.package === code.sha256)?.env ?? {});
+  const { [INSTALLED_VARIABLE]: _, ...variables } = inherited(request.env ?? previous?.env ?? {});
+  const env = { ...variables, ...origin && originVariable(origin) };
   const plan = { settings, env, parallel, observeMs, release: undefined };
   if (existing === undefined) return { ...plan, action: "created" };
   if (previous?.package === code.sha256 && isSameEnvironment(inherited(previous.env), env) && !isBeside) {

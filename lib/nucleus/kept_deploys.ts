@@ -1,4 +1,4 @@
-import { CANARY_VARIABLE, type KeepRequest, SEALED_VARIABLE } from "../agent_api/mod.ts";
+import { CANARY_VARIABLE, INSTALLED_VARIABLE, type KeepRequest, SEALED_VARIABLE } from "../agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
 import type { Cluster } from "../cluster/mod.ts";
 import type { DeploySeam, Release, RuleCheck } from "../fleet/mod.ts";
@@ -65,7 +65,7 @@ export class KeptDeploys implements DeploySeam {
   environmentOf(service: string): Readonly<Record<string, string>> | undefined {
     const release = this.local.supervisor.catalog.get(service)?.releases.at(-1);
     if (release === undefined || markOf(release) !== undefined || SEALED_VARIABLE in release.env) return undefined;
-    const { [CANARY_VARIABLE]: _, ...env } = release.env;
+    const { [CANARY_VARIABLE]: _, [INSTALLED_VARIABLE]: _origin, ...env } = release.env;
     return env;
   }
 

@@ -1,6 +1,6 @@
 import type { InstanceStatus, ServiceStatus } from "../agent_api/mod.ts";
 import { toCellError } from "../base/mod.ts";
-import { prunePackages } from "../package/mod.ts";
+import { prunePackages, trimOffered } from "../package/mod.ts";
 import type { LocalRoles } from "./local_roles.ts";
 import type { StateStore } from "../state/mod.ts";
 import { endingError } from "./activation.ts";
@@ -56,7 +56,10 @@ export class LocalServices {
       const spared = this.sparedPackages();
       if (spared === undefined) return;
       const needed = this.store.services().flatMap(({ releases }) => releases.map((release) => release.package));
-      for (const sha256 of prunePackages(new Set([...needed, ...spared]))) this.log(`removed the package ${sha256}`);
+      const offered = trimOffered(new Set(needed));
+      for (const sha256 of prunePackages(new Set([...needed, ...spared, ...offered]))) {
+        this.log(`removed the package ${sha256}`);
+      }
     } catch (error) {
       this.log(`warn: removing packages that nobody needs: ${toCellError(error).message}`);
     }

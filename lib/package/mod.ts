@@ -57,6 +57,7 @@ export {
   offeredPackages,
   trimOffered,
 } from "./offered_packages.ts";
+export { MANIFEST_BYTES_MAX } from "./package_limits.ts";
 export { storedState } from "./package_draft.ts";
 export { packageFiles, storeFiles } from "./package_files.ts";
 export { prunePackages } from "./prune_packages.ts";

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { home } from "../home/mod.ts";
+import { home, readNodeFile, REGISTRY_DEFAULTS } from "../home/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 import { packagePath } from "./open_package.ts";
 
@@ -41,13 +41,14 @@ export function holdSource(sha256: string, bytes: Uint8Array): void {
 }
 
 /**
- * Ends the offer of the oldest packages until the rest fits into `keepBytes`, and returns the rest. Packages in `needed` and pinned
+ * Ends the offer of the oldest packages until the rest fits into `[registry] keep`, and returns the rest. Packages in `needed` and pinned
  * ones stay in any case, and count first.
  */
-export function trimOffered(keepBytes: number, needed: ReadonlySet<string>): string[] {
+export function trimOffered(needed: ReadonlySet<string>): string[] {
   const offered = offeredPackages();
   const staying = offered.filter((sha256) => needed.has(sha256) || isPinnedPackage(sha256));
   if (staying.length === offered.length) return staying;
+  const { keepBytes } = readNodeFile(join(home(), "node.toml"))?.registry ?? REGISTRY_DEFAULTS;
   let totalBytes = staying.reduce((sum, sha256) => sum + bytesOf(sha256), 0);
   for (const sha256 of new Set(offered).difference(new Set(staying))) {
     totalBytes += bytesOf(sha256);

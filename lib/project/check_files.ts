@@ -29,6 +29,8 @@ const NAMELESS = "script";
 export interface CheckOptions {
   /** Against the schemas in `.cell/types` instead of those of running services. @default false */
   offline?: boolean;
+  /** The schemas of a file's dependencies, which need not run to be checked against. @default none */
+  dependenciesOf?: (file: string) => Promise<ReadonlyMap<string, Schema>>;
 }
 
 /** What a check found. */
@@ -49,12 +51,16 @@ export interface CheckReport {
  */
 export async function checkFiles(
   files: readonly string[],
-  { offline = false }: CheckOptions = {},
+  { offline = false, dependenciesOf }: CheckOptions = {},
 ): Promise<CheckReport> {
   const paths = [...new Set(files.map(sourceFile))];
   const report: CheckReport = { files: paths, services: [], problems: [], warnings: [] };
   for (const [project, members] of Map.groupBy(paths, projectFolder)) {
-    const { services, problems, warnings } = await checkProject(project, members, offline);
+    const known = new Map<string, Schema>();
+    for (const file of members) {
+      for (const [name, schema] of await dependenciesOf?.(file) ?? []) known.set(name, schema);
+    }
+    const { services, problems, warnings } = await checkProject(project, members, offline, known);
     report.services.push(...services);
     report.warnings.push(...warnings);
     report.problems.push(...problems);
@@ -67,13 +73,14 @@ async function checkProject(
   project: string,
   files: readonly string[],
   offline: boolean,
+  known: ReadonlyMap<string, Schema>,
 ): Promise<Omit<CheckReport, "files">> {
   const schemas = new Map<string, Schema>();
   const missing = new Map<string, CellError>();
   const declarations = [writeSdkDeclaration(project), writeTestDeclaration(project)];
   for (const name of [...new Set(files.flatMap((file) => [...ourImports(file).services]))].sort()) {
     try {
-      schemas.set(name, offline ? recordedSchema(project, name) : await liveSchema(name));
+      schemas.set(name, known.get(name) ?? (offline ? recordedSchema(project, name) : await liveSchema(name)));
     } catch (error) {
       if (!(error instanceof CellError)) throw error;
       missing.set(name, error);

@@ -5,7 +5,7 @@ import { loadRuntimeTypes, sdkDeclaration } from "../schema/typescript/mod.ts";
 import { ownNameOf } from "../service/mod.ts";
 import { foldersAbove, HiddenPackages } from "../trust/mod.ts";
 import { testDeclarations } from "./embed_client.ts" with { type: "macro" };
-import { typesFolder } from "./folder.ts";
+import { projectFolder, typesFolder } from "./folder.ts";
 import { readIfThere, writeIfChanged } from "./write.ts";
 
 /** Written when everything else of the runtime's types is there; its text changes with the runtime. */
@@ -39,6 +39,11 @@ export function writeServiceDeclaration(project: string, name: string, schema: S
   writeIfChanged(path, declareModule({ ...schema, name }) + forMocks);
   writeIfChanged(join(typesFolder(project), `${name}.schema.json`), JSON.stringify(recorded, null, 2) + "\n");
   return path;
+}
+
+/** Records the types of services in the project of a source file. */
+export function recordServices(file: string, schemas: Iterable<readonly [name: string, schema: Schema]>): void {
+  for (const [name, schema] of schemas) writeServiceDeclaration(projectFolder(file), name, schema);
 }
 
 /** Writes what a file declares that is imported with a `type`; returns the declaration's path. No service has a dot in its name. */

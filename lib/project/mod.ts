@@ -30,6 +30,7 @@
  */
 export { checkFiles, type CheckOptions, type CheckReport } from "./check_files.ts";
 export { type CreatedService, createService } from "./create.ts";
+export { recordServices } from "./declarations.ts";
 export { isFile, schemaOf, type SchemaSource } from "./reference.ts";
 export { type Problem } from "./problem.ts";
 export { testCommand } from "./test_run.ts";

@@ -54,7 +54,7 @@ export { type Instance, listInstances } from "./instances.ts";
 export { countersOf, takeLastReadings } from "./last_readings.ts";
 export { setMethodOptions } from "./handler_options.ts";
 export { ourImports } from "./imported_services.ts";
-export { installModules, type ModulesOptions } from "./modules.ts";
+export { aliasOf, installModules, type ModulesOptions } from "./modules.ts";
 export { assertRunnable, serveDefaultExport } from "./runnable.ts";
 export { assertCalledName, ownNameOf } from "./federation/mod.ts";
 export { findPinnedSchema } from "./pinned.ts";

@@ -22,6 +22,8 @@ export interface ModulesOptions {
   schemas?: ReadonlyMap<string, Schema>;
   /** By service, the names that the file and what it imports use: enough to make functions of while it does not run. */
   importedNames?: { readonly [service: string]: readonly string[] };
+  /** The names on this node of the services that installed code calls by other names. */
+  aliases?: { readonly [imported: string]: string } | undefined;
 }
 
 let current: ModulesOptions | undefined;
@@ -50,11 +52,17 @@ export function installedModules(): ModulesOptions | undefined {
   return current;
 }
 
+/** The name on this node of the service that the code calls `name`. */
+export function aliasOf(name: string): string {
+  const aliases = current?.aliases ?? {};
+  return Object.hasOwn(aliases, name) ? aliases[name]! : name;
+}
+
 async function loadService(service: string): Promise<OnLoadResult> {
   assertCalledName(service);
   const known = await knowledgeOf(service, current!);
   const callerService = ownService();
-  const remote = openService(service, {
+  const remote = openService(aliasOf(service), {
     ...(callerService === undefined ? {} : { callerService }),
     ...("schema" in known ? { schema: known.schema } : {}),
   });
@@ -68,13 +76,13 @@ async function loadService(service: string): Promise<OnLoadResult> {
 async function knowledgeOf(service: string, options: ModulesOptions): Promise<Knowledge> {
   const { source } = options;
   const recorded = source === undefined ? undefined : findPinnedSchema(source, service);
-  const schema = options.schemas?.get(service) ?? recorded ?? await liveSchema(service, "leave");
+  const schema = options.schemas?.get(service) ?? recorded ?? await liveSchema(aliasOf(service), "leave");
   if (schema !== undefined) return { schema };
   const names = options.importedNames?.[service]?.filter((name) => name !== "*") ?? [];
   if (names.length > 0) return { names };
-  const started = await liveSchema(service, "start");
+  const started = await liveSchema(aliasOf(service), "start");
   if (started !== undefined) return { schema: started };
-  throw await unknown(service);
+  throw await unknown(aliasOf(service));
 }
 
 /** The error for a service of which nothing is known, with near names of those that run. */

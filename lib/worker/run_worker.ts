@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CANARY_VARIABLE, FENCE_VARIABLE, HELD_VARIABLE } from "../agent_api/mod.ts";
+import { CANARY_VARIABLE, FENCE_VARIABLE, HELD_VARIABLE, originIn } from "../agent_api/mod.ts";
 import { answerWithin } from "../base/mod.ts";
 import { claimInstance, markDescendants, markSandboxed, ownFolder } from "../home/mod.ts";
 import { LogFile } from "../logs/mod.ts";
@@ -91,7 +91,9 @@ async function start(
 ): Promise<{ service: RunningService; handlers?: Record<string, Handler> }> {
   const { service, number, release } = worker;
   const opened = await openPackage(worker.package);
-  const { entry, manifest, schema } = opened;
+  const { entry, manifest } = opened;
+  // An installed service may have another name here than in its package.
+  const schema = { ...opened.schema, name: service };
   assertRunsHere(manifest);
   if (ownFolder() === undefined) markDescendants(service);
   else markSandboxed(service);
@@ -115,8 +117,8 @@ async function start(
   const [share, ...replaces] = process.env[CANARY_VARIABLE]?.split(" ").map(Number) ?? [];
   const canary = share === undefined ? undefined : { share, replaces };
   delete process.env[CANARY_VARIABLE];
-  const schemas = new Map([...Object.entries(manifest.imports), [service, schema] as const]);
-  installModules({ sdk, schemas, importedNames: manifest.remoteImports });
+  const schemas = new Map([...Object.entries(manifest.imports), [manifest.service, schema] as const]);
+  installModules({ sdk, schemas, importedNames: manifest.remoteImports, aliases: originIn(process.env)?.aliases });
   await untilAllowed(schema.species);
   prepareTree(opened, threadPreload);
   showFiles(opened, release, note);

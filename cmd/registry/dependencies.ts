@@ -1,0 +1,83 @@
+import { dirname, resolve } from "node:path";
+import { CellError } from "../../lib/base/mod.ts";
+import { serviceNameOf } from "../../lib/home/mod.ts";
+import { configIn, configOf, type ServiceConfig, sourceEntry } from "../../lib/package/mod.ts";
+import type { DependencyOptions, InstalledService } from "../../lib/registry/mod.ts";
+import type { Schema } from "../../lib/schema/mod.ts";
+import { say } from "../stderr.ts";
+import { UsageError } from "../usage_error.ts";
+import { warn } from "../warn.ts";
+
+type Options = Omit<DependencyOptions, "warn">;
+
+/** Provides the dependencies in the `cell.toml` beside a file, and says what was installed. Resolves to their schemas. */
+export function dependenciesOfFile(
+  path: string,
+  name: string | undefined,
+  options: Options,
+): Promise<ReadonlyMap<string, Schema>> {
+  const file = resolve(path);
+  const config = configOf(file);
+  return provideAndTell(
+    { file, folder: dirname(file), config, name: name ?? config.name ?? nameIfValid(file) },
+    options,
+  );
+}
+
+/** The same for `cell check`, which needs no agent. A faulty `cell.toml` does not keep anybody from checking a file. */
+export async function dependenciesToCheck(file: string): Promise<ReadonlyMap<string, Schema>> {
+  try {
+    configOf(file);
+  } catch (error) {
+    if (!(error instanceof CellError)) throw error;
+    warn([`no dependencies are installed: ${error.message}`]);
+    return new Map();
+  }
+  return await dependenciesOfFile(file, undefined, { install: "if-up" });
+}
+
+/** The same for what `cell deploy` builds: a file or a folder. */
+export async function dependenciesOfSource(path: string, name: string | undefined, options: Options): Promise<void> {
+  await provideAndTell(sourceEntry(path, name), options);
+}
+
+/** Installs the dependencies of the working folder. Throws UsageError if it has none. */
+export async function installOfFolder(options: Omit<Options, "install">): Promise<readonly InstalledService[]> {
+  if (configIn(process.cwd()).dependencies === undefined) {
+    throw new UsageError("which service? No cell.toml with dependencies is here. Name one: cell registry install NAME");
+  }
+  const { installed } = await provide(sourceEntry(".", undefined), { ...options, install: "yes" });
+  if (installed.length === 0) say("all dependencies are installed, as cell.lock has them");
+  return installed;
+}
+
+interface Source {
+  readonly file: string;
+  readonly folder: string;
+  readonly name: string | undefined;
+  readonly config: ServiceConfig;
+}
+
+async function provideAndTell(source: Source, options: Options): Promise<ReadonlyMap<string, Schema>> {
+  if (source.config.dependencies === undefined) return new Map();
+  const { schemas, installed } = await provide(source, options);
+  const { tellInstalled } = await import("./installed_lines.ts");
+  tellInstalled(installed.filter(({ action }) => action !== "unchanged"), options.node);
+  return schemas;
+}
+
+/** The registry is loaded only for a file with dependencies. */
+async function provide({ config: { dependencies = {} }, ...source }: Source, options: Options) {
+  const { provideDependencies } = await import("../../lib/registry/mod.ts");
+  return await provideDependencies({ ...source, dependencies }, { ...options, warn: (line) => warn([line]) });
+}
+
+/** A script may have any name. */
+function nameIfValid(file: string): string | undefined {
+  try {
+    return serviceNameOf(file);
+  } catch (error) {
+    if (error instanceof CellError) return undefined;
+    throw error;
+  }
+}

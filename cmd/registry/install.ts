@@ -1,0 +1,55 @@
+import { type AnyCommand, createSubcommand } from "../command.ts";
+import { ON_NODE } from "../on_node.ts";
+import { parseServiceName } from "../service_name.ts";
+import { printJson } from "../stdout.ts";
+import { UsageError } from "../usage_error.ts";
+import { warn } from "../warn.ts";
+
+/** `cell registry install` */
+export function installCommand(): AnyCommand {
+  return createSubcommand("install", "install a service of a trusted author", {
+    description: "Install the newest release of a service, and the services that it calls. They run in the " +
+      "sandbox, and sleep until they are called. Without a name, install the dependencies in this folder's cell.toml.",
+    examples: [
+      ["cell registry install exchange", "of the trusted author who has it"],
+      ["cell registry install bob/exchange --as bob-exchange", "beside another author's"],
+      ["cell registry install --update", "the newest releases, for cell.lock"],
+    ],
+    notes: "Packages come from the fastest holder: a node of the cluster, a peer that the\n" +
+      "DHT names, or a git mirror. Installing again updates; cell rm NAME uninstalls.",
+  })
+    .argument("[service]", "NAME, AUTHOR/NAME or KEY/NAME")
+    .option("--as <name>", "its name on this node", parseServiceName)
+    .option("-m, --mirror <url>", "ask this git repository, too; repeatable", collect)
+    .option("-e, --env <name=value>", "its environment, instead of the one before; repeatable", collect)
+    .option("--env-file <file>", "the same, NAME=VALUE lines of a file; --env wins")
+    .option("--update", "choose this folder's dependencies anew")
+    .option("--on <node>", ON_NODE)
+    .option("--json", "print [{ name, authority, release, action, from, ... }]")
+    .action(async (service, { update, on, json, ...given }) => {
+      const { tellInstalled } = await import("./installed_lines.ts");
+      if (service === undefined) {
+        if (Object.keys(given).length > 0) throw new UsageError("which service? Name it: cell registry install NAME");
+        const { installOfFolder } = await import("./dependencies.ts");
+        const installed = await installOfFolder({ node: on, isUpdate: update });
+        return json ? await printJson(installed) : tellInstalled(installed, on);
+      }
+      if (update) {
+        throw new UsageError("--update is for the dependencies of a folder; a named service is always updated");
+      }
+      const { installByName, mirrorText } = await import("../../lib/registry/mod.ts");
+      const hasVariables = given.env !== undefined || given.envFile !== undefined;
+      const installed = await installByName(service, {
+        name: given.as,
+        mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
+        env: hasVariables ? (await import("../release_steps.ts")).environmentFor(given) : undefined,
+        node: on,
+        warn: (line) => warn([line]),
+      });
+      return json ? await printJson(installed) : tellInstalled(installed, on);
+    });
+}
+
+function collect(value: string, before: string[] | undefined): string[] {
+  return [...before ?? [], value];
+}

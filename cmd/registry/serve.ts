@@ -1,0 +1,39 @@
+import { join } from "node:path";
+import { home, isHost, NETWORK_DEFAULTS, PORT_MAX, readNodeFile } from "../../lib/home/mod.ts";
+import { type AnyCommand, createSubcommand } from "../command.ts";
+import { parseCount } from "../count.ts";
+import { say } from "../stderr.ts";
+import { UsageError } from "../usage_error.ts";
+
+const PORT = 9046;
+
+/** `cell registry serve` */
+export function serveCommand(): AnyCommand {
+  return createSubcommand("serve", "offer this node's packages to strangers", {
+    description: "Offer the published and installed packages of this node to machines outside of the cluster, " +
+      "read-only, until SIGTERM or Ctrl-C. The role dht on this machine announces them.",
+    examples: [
+      ["cell deploy dht --public && cell registry serve", "a mirror for everybody"],
+      ["cell registry serve --host 192.168.1.5", "in one network"],
+    ],
+    notes: "Everybody who reaches the port and knows an author's key can read that author's\n" +
+      "packages and sources, also those of a private repository. Services that were\n" +
+      "deployed from files are never offered.",
+  })
+    .option("--host <address>", "listen here (default: as the node)", parseHost)
+    .option("--port <number>", `TCP; 0 for any (default: ${PORT})`, (text) => parseCount(text, 0, PORT_MAX))
+    .action(async ({ host = (readNodeFile(join(home(), "node.toml"))?.network ?? NETWORK_DEFAULTS).host, port }) => {
+      const { announceHoldings, serveLending } = await import("../../lib/registry/mod.ts");
+      const ending = new AbortController();
+      for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => ending.abort());
+      await using server = serveLending({ host, port: port ?? PORT, log: say });
+      say(`offering this node's packages at ${host}, port ${server.port}`);
+      await announceHoldings(server.port, ending.signal, say);
+    });
+}
+
+function parseHost(text: string): string {
+  const host = text.replace(/^\[(.*)\]$/, "$1");
+  if (isHost(host)) return host;
+  throw new UsageError(`--host: expected an address of this machine without a port, found ${JSON.stringify(text)}`);
+}

@@ -1,0 +1,49 @@
+/** The node agent's methods about services of the registry: part of `NucleusApi`. */
+import type { DeployAnswer } from "./api.ts";
+
+/** Where an installed release came from. */
+export interface Origin {
+  /** The author's key: "ed25519:" and 64 hexadecimal digits. */
+  authority: string;
+  /** The author's name for the service. */
+  service: string;
+  /** The author's number of the release. */
+  release: number;
+  /** The names on this node of the services that the code calls by other names. */
+  aliases: { [imported: string]: string };
+}
+
+/** One release to install. */
+export interface InstallRequest {
+  /** The service's name on this node. */
+  name: string;
+  /** SHA-256 of a package in `packages/` of the home. */
+  package: string;
+  origin: Origin;
+  /** Keeps the releases of other species beside the new one. */
+  parallel: boolean;
+  /** Replaces the environment of before. */
+  env?: { [name: string]: string };
+}
+
+/** One release of a deployed service. */
+export interface NamedRelease {
+  name: string;
+  package: string;
+  species: string;
+  /** Null for a release that was deployed from files. */
+  origin: Origin | null;
+}
+
+/** The caller checks signatures. The agent checks names, and marks each release for the sandbox. */
+export interface RegistryApi {
+  /**
+   * Deploys releases without starting them: a service sleeps until it is called, and one that runs is swapped. Throws
+   * ALREADY_EXISTS before any change if a name or its data belongs to another author.
+   */
+  install(requests: InstallRequest[]): Promise<DeployAnswer[]>;
+  /** Every release on this node, with its origin. */
+  origins(): Promise<NamedRelease[]>;
+  /** An item of the registry that another node of the cluster holds, such as "packages/HASH". NOT_FOUND: it has none. */
+  borrow(node: string, item: string): AsyncGenerator<Uint8Array, void, void>;
+}

@@ -1,0 +1,72 @@
+import { connectNucleus } from "../../agent_client/mod.ts";
+import { askSources } from "../ask_sources.ts";
+import { HistoryError, type PublicKey, releasesOf, resolveReleases, skimHistory } from "../core/mod.ts";
+import { findService } from "../find_author.ts";
+import { clusterAuthors, clusterSources } from "../peers/peer_sources.ts";
+import { registrySettings } from "../registry_settings.ts";
+import { type InstalledService, installReleases } from "./install_releases.ts";
+import { RegistrySupply } from "./registry_supply.ts";
+
+/** So many untrusted authors are looked through for the advice whom to trust. */
+const STRANGERS_MAX = 100;
+
+/** How a service is installed. */
+export interface InstallOptions {
+  /** Its name on the node. @default its author's name for it */
+  readonly name?: string | undefined;
+  /** Mirrors beside those of the trusted authors. */
+  readonly mirrors: readonly string[];
+  readonly env?: Record<string, string> | undefined;
+  /** @default this node */
+  readonly node?: string | undefined;
+  warn(line: string): void;
+}
+
+/**
+ * Installs the newest release of `exchange`, `alice/exchange` or `KEY/exchange`, and all that it needs. Throws as `findService`,
+ * `resolveReleases` and `installReleases`.
+ */
+export async function installByName(text: string, options: InstallOptions): Promise<InstalledService[]> {
+  const { name, mirrors, env, node, warn } = options;
+  await using agent = await connectNucleus({ node });
+  const supply = new RegistrySupply(warn);
+  const { service, author, history, warnings } = await findService(text, ({ authority }) => {
+    supply.name(authority, mirrors);
+    return supply.sources(authority);
+  }, (wanted) => untrustedAuthorsOf(wanted, warn));
+  warnings.forEach((line) => warn(line));
+  supply.adopt(history);
+  const { roots: [root], releases, notes } = await resolveReleases(
+    [{ service, authority: author.authority, mirrors: [] }],
+    supply,
+    { nowMs: Date.now(), minAgeMs: registrySettings().minAgeMs },
+  );
+  notes.forEach((line) => warn(line));
+  const roots = [{ name: name ?? service, release: root! }];
+  return await installReleases(
+    { agent, isRemote: node !== undefined, roots, releases, env, isProvided: () => false },
+    supply,
+  );
+}
+
+/** The authors of whom a node of the cluster holds a service of this name. */
+async function untrustedAuthorsOf(service: string, warn: (line: string) => void): Promise<PublicKey[]> {
+  const [authors, sources] = await Promise.all([clusterAuthors(warn), clusterSources()]);
+  const found: PublicKey[] = [];
+  for (const authority of authors.slice(0, STRANGERS_MAX)) {
+    const offers = await askSources(authority, sources);
+    if (offers.some(({ answer }) => answer instanceof Uint8Array && hasService(authority, answer, service))) {
+      found.push(authority);
+    }
+  }
+  return found;
+}
+
+function hasService(authority: PublicKey, bytes: Uint8Array, service: string): boolean {
+  try {
+    return releasesOf(skimHistory(authority, bytes), service).length > 0;
+  } catch (error) {
+    if (error instanceof HistoryError) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,114 @@
+import { expect, test } from "bun:test";
+import type { NamedRelease } from "../../agent_api/mod.ts";
+import { finishSchema, type Schema } from "../../schema/mod.ts";
+import type { PublishedRelease, ReleaseDependency } from "../core/mod.ts";
+import { type PlanInput, planInstall } from "./install_plan.ts";
+
+const schemas = new Map<string, Schema>();
+
+/** `methods` has a letter for each method, so "ab" accepts the callers of "a". */
+function release(author: string, service: string, number: number, methods = "a", calls: string[] = []) {
+  const method = { params: [], result: { kind: "undefined" } } as const;
+  const schema = finishSchema({
+    name: service,
+    methods: Object.fromEntries([...methods].map((name) => [name, { ...method, params: [] }])),
+    types: {},
+  });
+  const sha256 = `${author}/${service}/${number}`;
+  schemas.set(sha256, schema);
+  const dependencies = calls.map((call): ReleaseDependency => {
+    const [authority = "", service = ""] = call.split("/");
+    return { name: service, authority, service, mirrors: [] };
+  });
+  const place = { kind: "release", number, previous: null, time: "", cell: "", withdrawal: undefined } as const;
+  return {
+    ...place,
+    authority: author,
+    service,
+    release: number,
+    package: sha256,
+    species: schema.species,
+    dependencies,
+  };
+}
+
+function held(
+  { authority, service, release, package: sha256, species }: PublishedRelease,
+  name = service,
+): NamedRelease {
+  const aliases = name === service ? {} : { [service]: name };
+  return { name, package: sha256, species, origin: { authority, service, release, aliases } };
+}
+
+/** The first release is the root. One line for each step. */
+function plan(releases: PublishedRelease[], given: Partial<PlanInput> & { as?: string } = {}): string[] {
+  const steps = planInstall({
+    roots: [{ name: given.as ?? releases[0]!.service, release: releases[0]! }],
+    releases,
+    present: [],
+    isProvided: () => false,
+    isStanding: () => true,
+    schemaOf: (sha256) => schemas.get(sha256),
+    ...given,
+  });
+  return steps.map(({ name, release, request, successor }) => {
+    const aliases = Object.entries(request?.origin.aliases ?? {}).map(([from, to]) => ` ${from}=${to}`).join("");
+    const action = request ? request.parallel ? "beside" : "install" : successor ? `keep ${successor}` : "there";
+    return `${name} ${release.release}: ${action}${aliases}`;
+  });
+}
+
+test("a release that is there is left alone", () => {
+  const ledger = release("alice", "ledger", 1);
+  expect(plan([ledger], { present: [held(ledger)] })).toEqual(["ledger 1: there"]);
+});
+
+test.each([
+  ["the same species", "a", "install", "keep 2"],
+  ["a species that accepts the old callers", "ab", "install", "keep 2"],
+  ["a species that breaks them", "b", "beside", "beside"],
+])("a later release of %s meets an earlier one", (_, methods, upward, downward) => {
+  const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, methods)];
+  expect(plan([second], { present: [held(first)] })).toEqual([`ledger 2: ${upward}`]);
+  expect(plan([first], { present: [held(second)] })).toEqual([`ledger 1: ${downward}`]);
+});
+
+test("a withdrawn release gives way to an earlier one", () => {
+  const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, "ab")];
+  expect(plan([first], { present: [held(second)], isStanding: () => false })).toEqual(["ledger 1: install"]);
+});
+
+test("callers that need two species get both", () => {
+  const shop = release("alice", "shop", 1, "a", ["alice/ledger"]);
+  expect(plan([shop, release("alice", "ledger", 2, "b"), release("alice", "ledger", 1)]))
+    .toEqual(["shop 1: install", "ledger 1: install", "ledger 2: beside"]);
+});
+
+test("a renamed service is called by its new name, also by itself and around a cycle", () => {
+  const cycle = [release("bob", "shop", 1, "a", ["bob/ledger"]), release("bob", "ledger", 1, "a", ["bob/shop"])];
+  expect(plan(cycle, { as: "bob-shop" })).toEqual([
+    "bob-shop 1: install shop=bob-shop",
+    "ledger 1: install shop=bob-shop",
+  ]);
+});
+
+test("a dependency is found under the name that it was installed with", () => {
+  const [shop, ledger] = [release("bob", "shop", 1, "a", ["bob/ledger"]), release("bob", "ledger", 1)];
+  const present = [held(release("alice", "ledger", 1)), held(ledger, "bob-ledger")];
+  expect(plan([shop, ledger], { present })).toEqual(["shop 1: install ledger=bob-ledger", "bob-ledger 1: there"]);
+});
+
+test("two authors' services that need one name are refused with the way out", () => {
+  const releases = [
+    release("alice", "shop", 1, "a", ["alice/ledger", "bob/tax"]),
+    release("alice", "ledger", 1),
+    release("bob", "tax", 1, "a", ["bob/ledger"]),
+    release("bob", "ledger", 1),
+  ];
+  expect(() => plan(releases)).toThrow("cell registry install bob/ledger --as NAME");
+});
+
+test("a name that the caller provides is not installed", () => {
+  const cycle = [release("bob", "ledger", 1, "a", ["bob/shop"]), release("bob", "shop", 1, "a", ["bob/ledger"])];
+  expect(plan(cycle, { isProvided: (name) => name === "shop" })).toEqual(["ledger 1: install"]);
+});

@@ -1,0 +1,131 @@
+import type { InstallRequest, NamedRelease, Origin } from "../../agent_api/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import { compareSchemas, type Schema } from "../../schema/mod.ts";
+import type { PublishedRelease, ReleaseDependency } from "../core/mod.ts";
+
+/** A release that was asked for, and its name on this node. */
+export interface NamedRoot {
+  readonly name: string;
+  readonly release: PublishedRelease;
+}
+
+/** Everything that decides what is installed. */
+export interface PlanInput {
+  readonly roots: readonly NamedRoot[];
+  /** The roots and all that they need. */
+  readonly releases: readonly PublishedRelease[];
+  /** The releases that the node has. */
+  readonly present: readonly NamedRelease[];
+  /** Whether the caller provides a service itself: then nothing is installed under the name. */
+  isProvided(name: string, authority: string): boolean;
+  /** Whether an installed release is in its author's history, and not withdrawn. */
+  isStanding(origin: Origin, sha256: string): boolean;
+  /** Undefined for a package that only the other node has. */
+  schemaOf(sha256: string): Schema | undefined;
+}
+
+/** What becomes of one release under one name. */
+export interface PlanStep extends NamedRoot {
+  /** Absent where the node has the release, or a later one that answers its callers. */
+  readonly request?: InstallRequest;
+  /** The number of that later release. */
+  readonly successor?: number;
+}
+
+type Identity = Pick<Origin, "authority" | "service">;
+
+/** A release that a name has, or will have. */
+interface Held extends Omit<NamedRelease, "name" | "origin"> {
+  readonly origin: Origin;
+}
+
+/**
+ * Gives each release its name on the node, and says how it meets the releases that are there. Throws ALREADY_EXISTS if two
+ * authors' services need one name. A name that the node has given to another author is for the agent to refuse.
+ *
+ * - A later release that accepts the callers of an earlier one takes its place, and is never replaced by it.
+ * - Any other release of another species stays beside the new one: it may have callers.
+ * - A withdrawn release gives way.
+ */
+export function planInstall(input: PlanInput): PlanStep[] {
+  return [...namesOf(input)].filter(([name, { authority }]) => !input.isProvided(name, authority)).flatMap((
+    [name, identity],
+  ) => stepsOf(name, input.releases.filter((release) => isSame(release, identity)), input));
+}
+
+/** The service that each name will stand for. */
+function namesOf(input: PlanInput): Map<string, Identity> {
+  const names = new Map<string, Identity>();
+  const wanted = [
+    ...input.roots.map(({ name, release }) => [name, release] as const),
+    ...input.releases.flatMap(({ dependencies }) => dependencies.map((one) => [localName(one, input), one] as const)),
+  ];
+  for (const [name, identity] of wanted) {
+    const other = names.get(name) ?? identity;
+    names.set(name, other);
+    if (isSame(other, identity)) continue;
+    const [first, second] = [other, identity].map(({ authority, service }) => `${authority}/${service}`);
+    throw new CellError(
+      "ALREADY_EXISTS",
+      `installing: ${first} and ${second} both need the name ${name}. Nothing was installed. Give one another ` +
+        `name first: cell registry install ${second} --as NAME`,
+    );
+  }
+  return names;
+}
+
+/** A dependency is reached under the name that it has on the node already, and else gets the name that the code imports. */
+function localName(dependency: ReleaseDependency, { roots, present }: PlanInput): string {
+  const { name: imported } = dependency;
+  const names = [
+    ...roots.filter(({ release }) => isSame(release, dependency)),
+    ...present.filter(({ origin }) => origin !== null && isSame(origin, dependency)),
+  ].map(({ name }) => name);
+  return names.includes(imported) ? imported : names[0] ?? imported;
+}
+
+function stepsOf(name: string, releases: readonly PublishedRelease[], input: PlanInput): PlanStep[] {
+  const accepts = (server: string, caller: string): boolean => {
+    const [compiled, served] = [input.schemaOf(caller), input.schemaOf(server)];
+    return compiled !== undefined && served !== undefined &&
+      compareSchemas(compiled, served).every(({ compatible }) => compatible);
+  };
+  const isStanding = (one: Held) => input.isStanding(one.origin, one.package);
+  let held: Held[] = input.present.flatMap(({ origin, ...one }) =>
+    one.name === name && origin !== null && isSame(origin, releases[0]!) ? [{ ...one, origin }] : []
+  );
+  return releases.toSorted((a, b) => a.release - b.release).map((release): PlanStep => {
+    const { package: sha256, species } = release;
+    const origin = originOf(name, release, input);
+    const same = held.find((one) => one.package === sha256);
+    if (same !== undefined && Bun.deepEquals(same.origin, origin)) return { name, release };
+    const later = held.find((one) =>
+      same === undefined && one.origin.release > release.release && isStanding(one) &&
+      (one.species === species || accepts(one.package, sha256))
+    );
+    if (later !== undefined) return { name, release, successor: later.origin.release };
+    const mustStay = (one: Held): boolean =>
+      releases.some((needed) => needed.package === one.package) ||
+      (isStanding(one) && (one.origin.release > release.release || !accepts(sha256, one.package)));
+    const isReplacement = held.some((one) => one.species === species);
+    const parallel = !isReplacement && held.some(mustStay);
+    const staying = isReplacement || parallel ? held.filter((one) => one.species !== species) : [];
+    held = [...staying, { package: sha256, species, origin }];
+    return { name, release, request: { name, package: sha256, origin, parallel } };
+  });
+}
+
+/** The origin of a release that is installed under a name. */
+export function originOf(name: string, release: PublishedRelease, input: PlanInput): Origin {
+  const { authority, service, dependencies } = release;
+  const names = new Map([
+    [service, name],
+    ...dependencies.map((one) => [one.name, localName(one, input)] as const),
+  ]);
+  const aliases = Object.fromEntries([...names].filter(([imported, local]) => imported !== local));
+  return { authority, service, release: release.release, aliases };
+}
+
+function isSame(a: Identity, b: Identity): boolean {
+  return a.authority === b.authority && a.service === b.service;
+}

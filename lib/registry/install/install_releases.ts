@@ -1,0 +1,109 @@
+import type { NamedRelease, Origin } from "../../agent_api/mod.ts";
+import type { NucleusClient } from "../../agent_client/mod.ts";
+import { CellError, toCellError } from "../../base/mod.ts";
+import { isOffered, packageSchema, readArchive } from "../../package/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { type PublishedRelease, releasesOf } from "../core/mod.ts";
+import { storedHistory } from "../stored_histories.ts";
+import { originOf, type PlanInput, planInstall, type PlanStep } from "./install_plan.ts";
+import type { RegistrySupply } from "./registry_supply.ts";
+
+/** The releases to install, and where. */
+export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided"> {
+  readonly agent: NucleusClient;
+  /** The agent is another node's, and has to be sent the packages. */
+  readonly isRemote: boolean;
+  /** The environment of the roots, instead of the one before. */
+  readonly env?: Record<string, string> | undefined;
+}
+
+/** What became of one release. */
+export interface InstalledService {
+  /** Its name on the node. */
+  readonly name: string;
+  readonly service: string;
+  readonly authority: string;
+  readonly release: number;
+  readonly package: string;
+  readonly species: string;
+  /** "beside": other species of it stay. "superseded": the node keeps a later release, which answers its callers. */
+  readonly action: "installed" | "beside" | "unchanged" | "superseded";
+  /** Of "superseded": the number of the later release. */
+  readonly successor: number | null;
+  /** The peer or mirror that delivered the package; null if this node had it. */
+  readonly from: string | null;
+  /** False for a dependency of another one. */
+  readonly isRoot: boolean;
+}
+
+/** The steps that an installation would take now. Its packages are on this machine. Throws as `planInstall`. */
+export async function stepsFor({ agent, env, ...wanted }: Installation): Promise<PlanStep[]> {
+  const present = await agent.origins().catch(explainOldAgent);
+  const input = { ...wanted, present, isStanding, schemaOf: await schemasOf(wanted.releases, present) };
+  return planInstall(input).map((step) => {
+    const { name, release, request, successor } = step;
+    if (env === undefined || successor !== undefined || !isRoot(step, wanted)) return step;
+    const again = { name, package: release.package, origin: originOf(name, release, input), parallel: false };
+    return { ...step, request: { ...request ?? again, env } };
+  });
+}
+
+/**
+ * Fetches the packages and has the agent install them. No code of theirs runs, unless a service is awake and is swapped. Throws as
+ * `fetchPackage` and `RegistryApi.install`, and ABORTED if a swap is rolled back.
+ */
+export async function installReleases(installation: Installation, supply: RegistrySupply): Promise<InstalledService[]> {
+  const { agent, isRemote, releases } = installation;
+  await supply.packages(releases);
+  const steps = await stepsFor(installation);
+  const requests = steps.flatMap(({ request }) => request ?? []);
+  for (const { package: sha256 } of isRemote ? requests : []) await agent.storePackage(sha256, readArchive(sha256));
+  const answers = requests.length === 0 ? [] : await agent.install(requests);
+  for (const { service, action } of answers) if (action === "swapping") await Array.fromAsync(agent.follow(service));
+  return await Promise.all(steps.map(async (step): Promise<InstalledService> => {
+    const { name, request, successor, release: { service, authority, release, package: sha256, species } } = step;
+    const isChanged = request !== undefined && answers[requests.indexOf(request)]!.action !== "unchanged";
+    const untouched = successor === undefined ? "unchanged" : "superseded";
+    return {
+      name,
+      service,
+      authority,
+      release,
+      package: sha256,
+      species,
+      action: !isChanged ? untouched : request.parallel ? "beside" : "installed",
+      successor: successor ?? null,
+      from: await supply.package(step.release) ?? null,
+      isRoot: isRoot(step, installation),
+    };
+  }));
+}
+
+function isRoot({ name, release }: PlanStep, { roots }: Pick<Installation, "roots">): boolean {
+  return roots.some((root) => root.name === name && root.release === release);
+}
+
+/** A release that the authority has struck out is in the history no more. */
+function isStanding({ authority, service, release }: Origin, sha256: string): boolean {
+  const history = storedHistory(authority);
+  const found = history && releasesOf(history, service)[release - 1];
+  return found !== undefined && found.package === sha256 && found.withdrawal === undefined;
+}
+
+async function schemasOf(
+  releases: readonly PublishedRelease[],
+  present: readonly NamedRelease[],
+): Promise<(sha256: string) => Schema | undefined> {
+  const related = present.filter(({ origin }) => releases.some(({ service }) => service === origin?.service));
+  const schemas = new Map<string, Schema>();
+  for (const { package: sha256 } of [...releases, ...related]) {
+    if (isOffered(sha256) && !schemas.has(sha256)) schemas.set(sha256, await packageSchema(sha256));
+  }
+  return (sha256) => schemas.get(sha256);
+}
+
+function explainOldAgent(error: unknown): never {
+  if (toCellError(error).code !== "UNIMPLEMENTED") throw error;
+  const why = "the agent is of an earlier version, which has no sandbox. Update cell there, then: cell restart nucleus";
+  throw new CellError("FAILED_PRECONDITION", `installing: ${why}`, { cause: error });
+}

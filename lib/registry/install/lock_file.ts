@@ -1,0 +1,56 @@
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, decodeText, formatPublicKey, MIB, publicKeyIn } from "../../base/mod.ts";
+import { isServiceName } from "../../home/mod.ts";
+import { replaceFile } from "../../sys/mod.ts";
+import type { LockedRelease } from "../core/mod.ts";
+
+/** The file beside `cell.toml` that says which releases its dependencies mean. */
+export const LOCK_FILE = "cell.lock";
+
+const LOCK_BYTES_MAX = 1 * MIB;
+const FILE_MODE = 0o644;
+const LINE = /^(\S+)\s+(\S+)\s+([1-9]\d{0,8})\s+([0-9a-f]{64})$/i;
+const CONFLICT_MARK = /^(?:<{7}|={7}|>{7}|\|{7})/;
+
+/** The lines of a folder's lock file; none if it has no such file. Throws INVALID_ARGUMENT with the file and the line. */
+export function readLock(folder: string): LockedRelease[] {
+  const path = join(folder, LOCK_FILE);
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) return [];
+  if (!found.isFile() || found.size > LOCK_BYTES_MAX) {
+    throw new CellError("INVALID_ARGUMENT", `reading ${path}: expected a file of at most 1 MiB`);
+  }
+  return parseLock(path, decodeText(readFileSync(path), `reading ${path}`));
+}
+
+/** Writes a folder's lock file, unless it has these lines already. Throws as `readLock` and `replaceFile`. */
+export function writeLock(folder: string, releases: readonly LockedRelease[]): void {
+  const text = lockText(releases);
+  if (text !== lockText(readLock(folder))) replaceFile(join(folder, LOCK_FILE), text, FILE_MODE);
+}
+
+/** The releases that the text of a lock file names. `path` is for errors. */
+export function parseLock(path: string, text: string): LockedRelease[] {
+  return text.split(/\r\n?|\n/).map((line) => line.trim()).flatMap((line, index) => {
+    if (line === "" || line.startsWith("#")) return [];
+    const [, service = "", author = "", release, sha256 = ""] = LINE.exec(line) ?? [];
+    const key = publicKeyIn(author);
+    if (key !== undefined && isServiceName(service)) {
+      return [{ service, authority: formatPublicKey(key), release: Number(release), package: sha256.toLowerCase() }];
+    }
+    const why = CONFLICT_MARK.test(line)
+      ? "a merge has left a conflict. Keep the lines of one side"
+      : `expected a name, an author's key, a release and a package's hash, found ${JSON.stringify(line.slice(0, 80))}`;
+    throw new CellError("INVALID_ARGUMENT", `${path}:${index + 1}: ${why}. A service without a line is chosen anew.`);
+  });
+}
+
+/** One line for each release, sorted by name, author and number. */
+export function lockText(releases: readonly LockedRelease[]): string {
+  const nameOf = ({ service, authority }: LockedRelease) => `${service} ${authority}`;
+  const sorted = releases.toSorted((a, b) =>
+    nameOf(a) === nameOf(b) ? a.release - b.release : nameOf(a) < nameOf(b) ? -1 : 1
+  );
+  return [...new Set(sorted.map((line) => `${nameOf(line)} ${line.release} ${line.package}\n`))].join("");
+}

@@ -1,0 +1,195 @@
+import { connectNucleus, type NucleusClient } from "../../agent_client/mod.ts";
+import { CellError, toCellError } from "../../base/mod.ts";
+import { holderOf } from "../../home/mod.ts";
+import { type DependencyConfig, isOffered, packageSchema } from "../../package/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { findPinnedSchema } from "../../service/mod.ts";
+import {
+  type LockedRelease,
+  type PublishedRelease,
+  type ReleaseCatalog,
+  type ReleaseDependency,
+  releasesByService,
+  resolveReleases,
+} from "../core/mod.ts";
+import { mirrorText } from "../git/git_mirror.ts";
+import { ownAuthor } from "../own_signer.ts";
+import { hasAgent } from "../peers/cluster_lenders.ts";
+import { registrySettings } from "../registry_settings.ts";
+import { storedHistory } from "../stored_histories.ts";
+import { withoutDependencies } from "./cut_dependencies.ts";
+import type { NamedRoot } from "./install_plan.ts";
+import { type Installation, type InstalledService, installReleases, stepsFor } from "./install_releases.ts";
+import { LOCK_FILE, lockText, readLock, writeLock } from "./lock_file.ts";
+import { RegistrySupply } from "./registry_supply.ts";
+
+/** A source file with dependencies. */
+export interface DependentProject {
+  /** Absolute. */
+  readonly file: string;
+  /** The folder of its `cell.toml`. */
+  readonly folder: string;
+  /** The service's name; undefined for a script. */
+  readonly name: string | undefined;
+  readonly dependencies: Readonly<Record<string, DependencyConfig>>;
+}
+
+/** How far dependencies are provided. */
+export interface DependencyOptions {
+  /** "if-up" leaves them uninstalled where no agent runs, and "no" always does. */
+  readonly install: "yes" | "if-up" | "no";
+  /** @default this node */
+  readonly node?: string | undefined;
+  /** Chooses the newest releases, whatever the lock file and the recorded types say. @default false */
+  readonly isUpdate?: boolean | undefined;
+  /** Leaves out this author's own services that have no release yet: a cycle is published one by one. @default false */
+  readonly isPublishing?: boolean | undefined;
+  warn(line: string): void;
+}
+
+/** The dependencies of a project, as they were chosen. */
+export interface ProvidedDependencies {
+  /** By the name that the code imports. */
+  readonly schemas: ReadonlyMap<string, Schema>;
+  /** Empty if nothing was missing. */
+  readonly installed: readonly InstalledService[];
+}
+
+interface Choice {
+  readonly roots: readonly NamedRoot[];
+  readonly releases: readonly PublishedRelease[];
+  readonly notes: readonly string[];
+}
+
+/**
+ * Chooses, fetches and installs the dependencies of a project, and writes `cell.lock` and their types. If everything that is locked
+ * is there, no other machine is asked. Throws as `resolveReleases` and `installReleases`; the lock file is then unchanged.
+ */
+export async function provideDependencies(
+  project: DependentProject,
+  { install, node, isUpdate, isPublishing, warn }: DependencyOptions,
+): Promise<ProvidedDependencies> {
+  refuseOwnName(project);
+  const isInstalling = install === "yes" || (install === "if-up" && hasAgent());
+  await using agent = isInstalling ? await connectAgent(project, node) : undefined;
+  const isProvided = await providerOf(agent, node !== undefined);
+  const target = agent && { agent, isRemote: node !== undefined, isProvided };
+  const locked = isUpdate ? [] : readLock(project.folder);
+  let choice = await settledChoice(project, locked, target);
+  let installed: InstalledService[] = [];
+  if (choice === undefined) {
+    const supply = new RegistrySupply(warn);
+    for (const { authority, mirrors } of Object.values(project.dependencies)) {
+      supply.name(authority, mirrors.map((mirror) => mirrorText(mirror, project.folder)));
+    }
+    const isUnpublished = isPublishing ? await unpublishedOf(project, supply) : undefined;
+    choice = await choose(project, isUpdate ? undefined : locked, supply, isUnpublished);
+    if (target === undefined) await supply.packages(choice.releases);
+    else installed = await installReleases({ ...target, ...choice }, supply);
+  }
+  choice.notes.forEach((line) => warn(line));
+  return { schemas: await record(project, choice, warn), installed };
+}
+
+function refuseOwnName({ name, folder, dependencies }: DependentProject): void {
+  if (name === undefined || !Object.hasOwn(dependencies, name)) return;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `${folder}/cell.toml: the dependency ${name} has the name of this service. Give it another: ` +
+      `their-${name} = { authority = "...", service = "${dependencies[name]!.service}" }`,
+  );
+}
+
+/** The locked releases, if the lock file is complete and the node lacks none of them. */
+async function settledChoice(
+  project: DependentProject,
+  locked: readonly LockedRelease[],
+  target: Omit<Installation, "roots" | "releases"> | undefined,
+): Promise<Choice | undefined> {
+  if (locked.length === 0 || !locked.every((line) => isOffered(line.package))) return undefined;
+  // The attempt with all sources meets the same error again, unless a newer history cures it.
+  const choice = await choose(project, locked, STORED).catch((error: unknown) => {
+    if (!(error instanceof CellError)) throw error;
+  });
+  if (choice === undefined || lockText(choice.releases) !== lockText(locked)) return undefined;
+  const steps = target === undefined ? [] : await stepsFor({ ...target, ...choice });
+  return steps.some(({ request }) => request !== undefined) ? undefined : choice;
+}
+
+const STORED: ReleaseCatalog = {
+  history(authority) {
+    const history = storedHistory(authority);
+    return history ? Promise.resolve(history) : Promise.reject(new CellError("NOT_FOUND", "no stored history"));
+  },
+  schema: (release) => packageSchema(release.package),
+};
+
+type Named = Pick<DependencyConfig, "authority" | "service">;
+
+async function unpublishedOf({ dependencies }: DependentProject, supply: RegistrySupply) {
+  const own = ownAuthor()?.authority;
+  if (own === undefined || Object.values(dependencies).every(({ authority }) => authority !== own)) return undefined;
+  const published = releasesByService(await supply.history(own, []));
+  return ({ authority, service }: Named): boolean => authority === own && !published.has(service);
+}
+
+/** Without `locked` the newest releases are chosen. A cycle that leads back to the project's own name ends there. */
+async function choose(
+  { file, name: ownName, dependencies }: DependentProject,
+  locked: readonly LockedRelease[] | undefined,
+  catalog: ReleaseCatalog,
+  isLeftOut: (dependency: Named) => boolean = () => false,
+): Promise<Choice> {
+  const listed = Object.entries(dependencies).filter(([, dependency]) => !isLeftOut(dependency));
+  const wants = listed.map(([name, { authority, service }]) => {
+    const lines = locked?.filter((line) => line.authority === authority && line.service === service);
+    // A lock file that came with a merge is newer than the recorded types.
+    const schema = lines === undefined || lines.length === 1 ? undefined : findPinnedSchema(file, name);
+    return { authority, service, mirrors: [], schema };
+  });
+  const isCut = (one: ReleaseDependency) => one.name === ownName || isLeftOut(one);
+  const options = { nowMs: Date.now(), locked: locked ?? [], minAgeMs: registrySettings().minAgeMs };
+  const { roots, releases, notes } = await resolveReleases(wants, withoutDependencies(catalog, isCut), options);
+  return { roots: listed.map(([name], at) => ({ name, release: roots[at]! })), releases, notes };
+}
+
+/** An author may run its own services from files while it works on them. They are not missing. */
+async function providerOf(
+  agent: NucleusClient | undefined,
+  isRemote: boolean,
+): Promise<Installation["isProvided"]> {
+  const own = ownAuthor()?.authority;
+  const present = own === undefined ? [] : await agent?.origins() ?? [];
+  const isFromFiles = (service: string): boolean =>
+    present.some(({ name, origin }) => name === service && origin === null) ||
+    (!isRemote && holderOf({ service, number: undefined }) !== undefined);
+  return (name, authority) => authority === own && isFromFiles(name);
+}
+
+/** A folder that cannot be written keeps nothing from running. */
+async function record(
+  { file, folder }: DependentProject,
+  { roots, releases }: Choice,
+  warn: (line: string) => void,
+): Promise<Map<string, Schema>> {
+  const schemas = new Map<string, Schema>();
+  for (const { name, release } of roots) schemas.set(name, await packageSchema(release.package));
+  const stale = [...schemas].filter(([name, schema]) =>
+    !Bun.deepEquals(findPinnedSchema(file, name), { ...schema, name })
+  );
+  try {
+    writeLock(folder, releases);
+    if (stale.length > 0) (await import("../../project/mod.ts")).recordServices(file, stale);
+  } catch (error) {
+    warn(`writing ${LOCK_FILE} and the types of the dependencies: ${toCellError(error).message}`);
+  }
+  return schemas;
+}
+
+function connectAgent({ dependencies }: DependentProject, node: string | undefined): Promise<NucleusClient> {
+  return connectNucleus({ node }).catch((error: unknown) => {
+    const { code, message, data } = toCellError(error);
+    const names = Object.keys(dependencies).join(", ");
+    throw new CellError(code, `installing ${names}: ${message}`, { data, cause: error });
+  });
+}

@@ -1,0 +1,124 @@
+import { afterEach, beforeEach, expect, jest, test } from "bun:test";
+import { CellError, KIB, MIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { HEAD_START_MS, HEAT_BYTES, HEAT_SEATS, type Holder, raceHolders, SILENCE_MS } from "./download_race.ts";
+
+const STEP_MS = 10;
+
+beforeEach(() => jest.useFakeTimers());
+afterEach(() => jest.useRealTimers());
+
+interface Conduct {
+  /** @default 0 */
+  answerMs?: number;
+  /** @default true */
+  has?: boolean;
+  bytesPerSecond: number;
+  /** After so many bytes it falls silent, or fails. */
+  silentAt?: number;
+  failsAt?: number;
+}
+
+/** A holder on the virtual clock. */
+class FakeHolder implements Holder {
+  sentBytes = 0;
+  startsAtMs: number[] = [];
+
+  constructor(readonly name: string, private readonly conduct: Conduct, private readonly sizeBytes: number) {}
+
+  async has(): Promise<boolean> {
+    await new Promise((resolve) => setTimeout(resolve, this.conduct.answerMs ?? 0));
+    return this.conduct.has ?? true;
+  }
+
+  async download(signal: AbortSignal, onBytes: (count: number) => void): Promise<boolean> {
+    const { bytesPerSecond, silentAt = Infinity, failsAt = Infinity } = this.conduct;
+    this.startsAtMs.push(performance.now());
+    for (let bytes = 0; bytes < this.sizeBytes;) {
+      await new Promise((resolve) => setTimeout(resolve, STEP_MS));
+      signal.throwIfAborted();
+      if (bytes >= failsAt) throw new CellError("DATA_LOSS", "wrong hash");
+      const count = bytes >= silentAt ? 0 : bytesPerSecond * STEP_MS / SECOND;
+      [bytes, this.sentBytes] = [bytes + count, this.sentBytes + count];
+      onBytes(count);
+    }
+    return true;
+  }
+}
+
+async function race(sizeBytes: number, peers: Record<string, Conduct>, mirrors: Record<string, Conduct> = {}) {
+  const make = (all: typeof peers) => Object.entries(all).map(([name, one]) => new FakeHolder(name, one, sizeBytes));
+  const [peerHolders, mirrorHolders] = [make(peers), make(mirrors)];
+  const startMs = performance.now();
+  const running = raceHolders([Promise.resolve(peerHolders)], mirrorHolders);
+  while (Bun.peek.status(running) === "pending" && performance.now() - startMs < MINUTE) {
+    for (let turn = 0; turn < 20; turn++) await Promise.resolve();
+    jest.advanceTimersByTime(STEP_MS);
+  }
+  expect(Bun.peek.status(running)).toBe("fulfilled");
+  const { winner, setbacks } = await running;
+  const holders = Object.fromEntries([...peerHolders, ...mirrorHolders].map((holder) => [holder.name, holder]));
+  const failed = setbacks.map(({ holder }) => holder);
+  return { winner: winner?.name, failed, holders, startMs, tookMs: performance.now() - startMs };
+}
+
+const FAST = { bytesPerSecond: 10 * MIB };
+const SLOW = { bytesPerSecond: 100 * KIB };
+
+test.each([200 * KIB, 20 * MIB])("a slow peer that answers first does not hold up %d bytes", async (sizeBytes) => {
+  const alone = await race(sizeBytes, { fast: { ...FAST, answerMs: 50 } });
+  const both = await race(sizeBytes, { slow: SLOW, fast: { ...FAST, answerMs: 50 } });
+  expect(both.winner).toBe("fast");
+  expect(both.tookMs).toBeLessThanOrEqual(alone.tookMs + STEP_MS);
+});
+
+test("ten fast peers send little more than one copy together", async () => {
+  const { holders } = await race(20 * MIB, Object.fromEntries(Array.from({ length: 10 }, (_, at) => [at, FAST])));
+  const sentBytes = Object.values(holders).reduce((sum, { sentBytes }) => sum + sentBytes, 0);
+  expect(sentBytes).toBeLessThan(20 * MIB + HEAT_SEATS * HEAT_BYTES);
+});
+
+test("the next peer joins two seconds after the first has fallen silent", async () => {
+  const { winner, holders, startMs } = await race(5 * MIB, {
+    first: { ...FAST, silentAt: 2 * MIB },
+    next: { ...FAST, answerMs: 500 },
+  });
+  expect(winner).toBe("next");
+  expect(holders["next"]!.startsAtMs[0]! - startMs).toBeWithin(SILENCE_MS + 200, SILENCE_MS + 300);
+});
+
+test("peers that send a byte now and then count as silent", async () => {
+  const drip = { bytesPerSecond: 100 };
+  const { winner } = await race(MIB, { a: drip, b: drip, c: drip, d: drip, honest: { ...FAST, answerMs: 100 } });
+  expect(winner).toBe("honest");
+});
+
+test("a peer that lost the heat delivers after the winner has failed", async () => {
+  const { winner, failed } = await race(5 * MIB, {
+    liar: { ...FAST, failsAt: 3 * MIB },
+    honest: { bytesPerSecond: MIB },
+  });
+  expect({ winner, failed }).toEqual({ winner: "honest", failed: ["liar"] });
+});
+
+test("a quick peer spares the mirrors, and a slow one does not keep them waiting", async () => {
+  const mirrors = { one: FAST, two: FAST };
+  expect((await race(200 * KIB, { peer: FAST }, mirrors)).holders["one"]!.startsAtMs).toEqual([]);
+  const { winner, holders } = await race(200 * KIB, { peer: SLOW }, mirrors);
+  expect(winner).toBe("one");
+  expect(holders["two"]!.startsAtMs).toEqual([]);
+});
+
+test("mirrors are asked at once when no peer has the package, each after the one before has failed", async () => {
+  const { winner, failed, tookMs } = await race(200 * KIB, { peer: { ...FAST, has: false } }, {
+    damaged: { ...FAST, failsAt: 0 },
+    whole: FAST,
+  });
+  expect({ winner, failed }).toEqual({ winner: "whole", failed: ["damaged"] });
+  expect(tookMs).toBeLessThan(HEAD_START_MS);
+});
+
+test("a race without a winner names every holder that failed", async () => {
+  const damaged = { ...FAST, failsAt: 0 };
+  const { winner, failed } = await race(MIB, { a: damaged, b: { ...FAST, has: false } }, { c: damaged });
+  expect({ winner, failed }).toEqual({ winner: undefined, failed: ["a", "c"] });
+});

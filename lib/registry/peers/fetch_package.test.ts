@@ -1,0 +1,154 @@
+import { expect, test } from "bun:test";
+import { readdirSync, readFileSync, rmSync, utimesSync } from "node:fs";
+import { join } from "node:path";
+import { KIB } from "../../base/mod.ts";
+import { rejection } from "../../base/testing/mod.ts";
+import {
+  heldSourceFile,
+  holdPackage,
+  holdSource,
+  isOffered,
+  packagePath,
+  readArchive,
+  storedState,
+  trimOffered,
+} from "../../package/mod.ts";
+import { writePackage } from "../../package/write_package.ts";
+import { TestHome } from "../../service/testing/mod.ts";
+import type { PublishedRelease } from "../core/mod.ts";
+import { fetchPackage } from "./fetch_package.ts";
+import { lendItem } from "./lend_item.ts";
+import { borrowWhole, type Lender } from "./lender.ts";
+import { ADDRESS_LOANS_MAX, serveLending } from "./lending_server.ts";
+import { httpLender, LENDING_PATH } from "./stranger_lenders.ts";
+
+const SPECIES = "0123456789abcdef";
+const NEVER = new AbortController().signal;
+
+function stored(code: string | Uint8Array): string {
+  const files = new Map([["service.js", Buffer.from(code)], ["schema.json", Buffer.from("{}")]]);
+  const empty = { defaultClass: false, origins: {}, remoteImports: {}, imports: {} };
+  return writePackage({ format: 1, service: "exchange", entry: "a.ts", species: SPECIES, ...empty }, files).sha256;
+}
+
+async function bytesOf(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  return Buffer.concat(await Array.fromAsync(chunks));
+}
+
+/** A package that only the returned items hold. */
+async function elsewhere(): Promise<{ release: PublishedRelease; items: Record<string, Uint8Array> }> {
+  const sha256 = stored("export const price = 42;");
+  const items = {
+    manifests: readFileSync(join(packagePath(sha256), "manifest.json")),
+    packages: await bytesOf(readArchive(sha256)),
+    sources: Buffer.from("the sources"),
+  };
+  rmSync(packagePath(sha256), { recursive: true });
+  return { release: { service: "exchange", release: 1, package: sha256, species: SPECIES } as PublishedRelease, items };
+}
+
+function lenderOf(name: string, items: Record<string, Uint8Array>, ready?: Promise<unknown>): Lender {
+  return {
+    name,
+    async *open(item) {
+      await ready;
+      yield items[item.split("/")[0]!]!;
+    },
+  };
+}
+
+function fetchFrom(release: PublishedRelease, lenders: Lender[], warn: (line: string) => void = () => {}) {
+  return fetchPackage(release, [], warn, () => [Promise.resolve(lenders)]);
+}
+
+test("a package with any byte changed is refused with the name of its peer, and leaves nothing", async () => {
+  await using machine = new TestHome();
+  const { release, items } = await elsewhere();
+  for (const index of items["packages"]!.keys()) {
+    const packages = items["packages"]!.map((byte, at) => at === index ? byte ^ 1 : byte);
+    const error = await rejection(fetchFrom(release, [lenderOf("node pi", { ...items, packages })]));
+    expect(error).toMatchObject({ code: "DATA_LOSS", message: expect.stringContaining("\n  node pi: ") });
+  }
+  expect(readdirSync(join(machine.home, "packages"))).toEqual([]);
+});
+
+test("the next peer delivers after a damaged one, and the node becomes a mirror of package and sources", async () => {
+  await using _ = new TestHome();
+  const { release, items } = await elsewhere();
+  const { promise: hasLied, resolve } = Promise.withResolvers<void>();
+  const liar: Lender = {
+    name: "node liar",
+    async *open() {
+      yield Buffer.from("{}");
+      setImmediate(resolve);
+    },
+  };
+  const warnings: string[] = [];
+  const from = await fetchFrom(release, [liar, lenderOf("node pi", items, hasLied)], (line) => warnings.push(line));
+  expect(from).toBe("node pi");
+  expect(warnings).toEqual(["fetching exchange 1 from node liar: its manifest has a wrong hash"]);
+  for (const [kind, bytes] of Object.entries(items)) {
+    expect(await bytesOf(lendItem(`${kind}/${release.package}`))).toEqual(bytes);
+  }
+  expect(await fetchFrom(release, [])).toBeUndefined();
+});
+
+test("a package that nobody has is unavailable, and one that is not what its record says is never offered", async () => {
+  await using _ = new TestHome();
+  const { release, items } = await elsewhere();
+  expect((await rejection(fetchFrom(release, []))).code).toBe("UNAVAILABLE");
+  const error = await rejection(fetchFrom({ ...release, service: "bank" }, [lenderOf("node pi", items)]));
+  expect(error.message).toContain("its package is exchange");
+  expect(isOffered(release.package)).toBe(false);
+});
+
+test("strangers read offered packages and nothing else", async () => {
+  await using _ = new TestHome();
+  const [offered, byHand] = [stored(new Uint8Array(300 * KIB)), stored("private")];
+  holdPackage(offered);
+  await using server = serveLending({ host: "127.0.0.1", port: 0, log: () => {} });
+  const lender = httpLender(`127.0.0.1:${server.port}`);
+  const borrow = (item: string) => borrowWhole(lender, item, 400 * KIB, NEVER);
+  // More than the seats of one address: each loan gives its seat back.
+  for (let count = 0; count <= ADDRESS_LOANS_MAX; count++) expect(await borrow(`packages/${byHand}`)).toBeUndefined();
+  const archive = await bytesOf(readArchive(offered));
+  for (let count = 0; count <= ADDRESS_LOANS_MAX; count++) expect(await borrow(`packages/${offered}`)).toEqual(archive);
+  for (const item of ["authors", `manifests/${byHand}`, `sources/${offered}`, "packages/..%2Fnode.toml", "../x/y"]) {
+    expect(await borrow(item)).toBeUndefined();
+  }
+  const url = `http://127.0.0.1:${server.port}${LENDING_PATH}packages/${offered}`;
+  expect((await fetch(url, { method: "DELETE" })).status).toBe(405);
+  expect((await rejection(borrowWhole(lender, `packages/${offered}`, KIB, NEVER))).code).toBe("RESOURCE_EXHAUSTED");
+});
+
+test("a stranger's redirect is not followed", async () => {
+  const paths: string[] = [];
+  await using server = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    fetch: ({ url }) => (paths.push(new URL(url).pathname), Response.redirect("/elsewhere")),
+  });
+  const error = await rejection(borrowWhole(httpLender(`127.0.0.1:${server.port}`), "a/b", KIB, NEVER));
+  expect(error.message).toBe("it answers 302");
+  expect(paths).toEqual([`${LENDING_PATH}a/b`]);
+});
+
+test("offered packages stay up to [registry] keep, the oldest go first, and needed and pinned ones never", async () => {
+  await using machine = new TestHome();
+  const [needed, pinned, old, young] = [1, 2, 3, 4].map((fill) => {
+    const sha256 = stored(new Uint8Array(100 * KIB).fill(fill));
+    holdPackage(sha256, { isPinned: fill === 2 });
+    holdSource(sha256, new Uint8Array(KIB));
+    utimesSync(join(machine.home, "registry/offered", sha256), fill, fill);
+    return sha256;
+  }) as [string, string, string, string];
+  const trimmedTo = (keep: string) => {
+    machine.write("home/node.toml", `[node]\nid = "pi"\n[registry]\nkeep = "${keep}"\n`);
+    return trimOffered(new Set([needed])).sort();
+  };
+  expect(trimmedTo("2GiB")).toEqual([needed, pinned, old, young].sort());
+  expect(trimmedTo("350KiB")).toEqual([needed, pinned, young].sort());
+  expect([isOffered(old), await Bun.file(heldSourceFile(old)).exists()]).toEqual([false, false]);
+  expect(trimmedTo("0")).toEqual([needed, pinned].sort());
+  expect(storedState(pinned)).toBe("whole");
+});

@@ -1,0 +1,88 @@
+import { CellError, errorCode, toCellError } from "../../base/mod.ts";
+import { Seats } from "../../cluster/mod.ts";
+import { lendItem } from "./lend_item.ts";
+import { LENDING_PATH } from "./stranger_lenders.ts";
+
+/** Items that are sent at once, and how many of them to one address. Each holds a file open. */
+export const LOANS_MAX = 256;
+export const ADDRESS_LOANS_MAX = 32;
+/** A stranger that reads nothing for so long loses its connection. */
+const IDLE_SECONDS = 30;
+
+/** Where a lending server listens. */
+export interface LendingOptions {
+  readonly host: string;
+  /** 0 for any free port. */
+  readonly port: number;
+  log(line: string): void;
+}
+
+/** A server that is listening. */
+export interface LendingServer extends AsyncDisposable {
+  readonly port: number;
+}
+
+/**
+ * Offers the items of `lendItem` over HTTP, read-only. The list of authors is left out: a stranger gets only what it can name.
+ * Throws UNAVAILABLE if the address cannot be listened at.
+ */
+export function serveLending({ host, port, log }: LendingOptions): LendingServer {
+  const seats = new Seats({ max: LOANS_MAX, nodeMax: ADDRESS_LOANS_MAX });
+  const answer = async (request: Request, address: string): Promise<Response> => {
+    if (request.method !== "GET") return new Response("read-only\n", { status: 405, headers: { allow: "GET" } });
+    const path = URL.parse(request.url, "http://host")?.pathname ?? "";
+    const item = path.startsWith(LENDING_PATH) ? path.slice(LENDING_PATH.length) : "";
+    if (!item.includes("/")) return new Response("not found\n", { status: 404 });
+    try {
+      return await lent(item, seats.take(address, "lending"), request.signal);
+    } catch (thrown) {
+      const { code, message } = toCellError(thrown);
+      if (code === "NOT_FOUND") return new Response("not found\n", { status: 404 });
+      if (code === "RESOURCE_EXHAUSTED") return new Response("too many downloads at once\n", { status: 429 });
+      // The message has paths of this machine.
+      log(`warn: lending ${item}: ${message}`);
+      return new Response("this copy is damaged\n", { status: 500 });
+    }
+  };
+  try {
+    const server = Bun.serve({
+      hostname: host,
+      port,
+      idleTimeout: IDLE_SECONDS,
+      development: false,
+      maxRequestBodySize: 1,
+      fetch: (request, self) => answer(request, self.requestIP(request)?.address ?? ""),
+    });
+    return { port: server.port!, [Symbol.asyncDispose]: () => server.stop(true) };
+  } catch (error) {
+    const why = errorCode(error) === "EADDRINUSE" ? "the port is taken, or the address is not this machine's" : error;
+    throw new CellError("UNAVAILABLE", `listening at ${host}, port ${port}: ${why}`, { cause: error });
+  }
+}
+
+/** The first chunk decides the status. The others are read as the stranger takes them. */
+async function lent(item: string, seat: Disposable, signal: AbortSignal): Promise<Response> {
+  const chunks = lendItem(item);
+  const end = async (): Promise<void> => {
+    seat[Symbol.dispose]();
+    await chunks.return();
+  };
+  const next = () =>
+    chunks.next().catch(async (error: unknown) => {
+      await end();
+      throw error;
+    });
+  signal.addEventListener("abort", end);
+  let first: IteratorResult<Uint8Array, void> | undefined = await next();
+  const body = new ReadableStream<Uint8Array>({
+    async pull(controller) {
+      const { done, value } = first ?? await next();
+      first = undefined;
+      if (!done) return controller.enqueue(value);
+      await end();
+      controller.close();
+    },
+    cancel: end,
+  });
+  return new Response(body, { headers: { "content-type": "application/octet-stream" } });
+}
