@@ -14,6 +14,7 @@ import type { Peers } from "./peers.ts";
 import type { Presences } from "./presences.ts";
 import type { RootsMessage } from "./root_peer.ts";
 import { Seats } from "./seats.ts";
+import { relayToSandbox, sandboxSocketOf } from "./relay_to_sandbox.ts";
 
 /** Connections that are carried to instances of this node at once, and how many of them from one node. */
 export const RELAYS_MAX = 256;
@@ -145,14 +146,15 @@ export class PeerService implements PeerApi {
   }
 
   async *relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    const port = instance === NUCLEUS ? this.options.nodePort() : this.options.presences.of(instance)?.tlsPort ?? 0;
-    if (port === 0) {
+    const port = instance === NUCLEUS ? this.options.nodePort() : this.options.presences.of(instance)?.tlsPort;
+    const socket = port === 0 ? sandboxSocketOf(instance) : undefined;
+    if (!port && socket === undefined) {
       throw new CellError("NOT_FOUND", `relaying to ${instance.slice(0, 128)}: it does not listen on this node`, {
         data: { started: false },
       });
     }
     using _seat = this.#relays.take(currentCall()!.caller.node ?? "", `relaying to ${instance}`);
-    yield* pipeToTcp(bytes, { host: this.options.instanceHost, port });
+    yield* port ? pipeToTcp(bytes, { host: this.options.instanceHost, port }) : relayToSandbox(bytes, socket!);
   }
 
   async *pass(

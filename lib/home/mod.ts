@@ -85,4 +85,11 @@ export { systemHomes } from "./system_homes.ts";
 export { TomlFile, type TomlTable } from "./toml_file.ts";
 export { UnlockedHolders } from "./unlocked_holders.ts";
 export { borrowName, isNameShown, lendName, ownSocket, showSocket } from "./lent_name.ts";
-export { NETWORK_VARIABLE, OWN_FOLDER_VARIABLE, ownFolder, SANDBOX_VARIABLE } from "./own_folder.ts";
+export {
+  NETWORK_VARIABLE,
+  OWN_FOLDER_VARIABLE,
+  ownFolder,
+  ownNetwork,
+  relaySocket,
+  SANDBOX_VARIABLE,
+} from "./own_folder.ts";

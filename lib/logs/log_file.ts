@@ -4,14 +4,12 @@ import { redirect } from "../sys/mod.ts";
 import { cutLine } from "./cut_line.ts";
 import { LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
 import { assertInstanceId, type LogPaths, logPaths } from "./log_paths.ts";
-import { turnOver } from "./turn_over.ts";
+import { LOG_MODE, turnOver } from "./turn_over.ts";
 
 /** A log that reached this is put aside for a new one; with the old one it takes twice this on the disk. */
 export const LOG_BYTES_MAX = 4 * MIB;
 /** A child that was started before a rotation goes on writing into the old file: at so many times the bound it is emptied. */
 const OLD_FILE_FACTOR_MAX = 4;
-/** Only this user reads what services print. */
-const LOG_MODE = 0o600;
 const APPEND = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT;
 
 /** After so much of its own a writer looks at the size again, because others write into the file, too. */

@@ -8,6 +8,7 @@ import { RawLine } from "./raw_line.ts";
 /** So much of one log is read before it is the others' turn: there may be a thousand. */
 const TURN_BYTES_MAX = 64 * KIB;
 const NEWLINE = 10;
+const HEAD_BYTES = 64;
 
 /** What is read goes through here, for all logs: nothing of it is kept. */
 const block = new Uint8Array(TURN_BYTES_MAX);
@@ -21,6 +22,8 @@ export class LogTail implements Disposable {
   readonly #line = new RawLine();
   #file: { readonly fd: number; readonly inode: number } | undefined;
   #position = 0;
+  /** How the file begins: with the time of its first line. */
+  #head = "";
   #time: Date;
 
   /** Begins behind what `part` holds; with none, at the beginning of the log. */
@@ -43,9 +46,12 @@ export class LogTail implements Disposable {
       const file = this.#file!;
       // Looked at before the read: what was written before the rotation is in what is read after it.
       const current = statOf(this.#paths.current);
-      // Somebody truncated it.
-      if (fstatSync(file.fd).size < this.#position) this.#position = 0;
       const length = readSync(file.fd, block, 0, left, this.#position);
+      // Looked at after the read, which may have met other lines at that position.
+      if (this.#wasEmptied(file.fd, length)) {
+        this.#afterEmptying(lines);
+        continue;
+      }
       if (length === 0) {
         if (current === undefined || current.ino === file.inode) break;
         this.#next(file.inode, lines);
@@ -62,15 +68,38 @@ export class LogTail implements Disposable {
     this.#file = undefined;
   }
 
+  /** Whether the file was emptied since the last read, as a sandboxed worker does to rotate it. It may have grown again. */
+  #wasEmptied(fd: number, length: number): boolean {
+    if (length === 0) return fstatSync(fd).size < this.#position;
+    const head = headOf(fd);
+    if (this.#position > 0 && !head.startsWith(this.#head)) return true;
+    this.#head = head;
+    return false;
+  }
+
+  /** Goes on in the copy that a rotation has made, else at the beginning. */
+  #afterEmptying(lines: LogLine[]): void {
+    const [position, head] = [this.#position, this.#head];
+    this[Symbol.dispose]();
+    if (!this.#open("old")) return;
+    const { fd } = this.#file!;
+    if (this.#head.startsWith(head) && fstatSync(fd).size >= position) return void (this.#position = position);
+    // An old file that begins later is from a rotation that this reader has missed.
+    if (this.#head > head) return this.#tellOfGap(lines);
+    this[Symbol.dispose]();
+  }
+
+  #tellOfGap(lines: LogLine[]): void {
+    const text = "lines may be missing here: the log was rotated faster than it was read";
+    lines.push({ instance: this.instance, time: this.#time, stream: "system", text });
+  }
+
   /** The file was rotated or removed, and is read to its end: goes on with the one after it. */
   #next(inode: number, lines: LogLine[]): void {
     if (!this.#line.isEmpty) this.#add(lines);
     const old = statOf(this.#paths.old);
-    const isMissed = old !== undefined && old.ino !== inode;
-    if (isMissed) {
-      const text = "lines may be missing here: the log was rotated faster than it was read";
-      lines.push({ instance: this.instance, time: this.#time, stream: "system", text });
-    }
+    const isMissed = old !== undefined && old.ino !== inode && old.size > 0;
+    if (isMissed) this.#tellOfGap(lines);
     this[Symbol.dispose]();
     this.#open(isMissed ? "old" : "current");
   }
@@ -79,6 +108,7 @@ export class LogTail implements Disposable {
     try {
       const fd = openSync(this.#paths[which], "r");
       this.#file = { fd, inode: fstatSync(fd).ino };
+      this.#head = headOf(fd);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
       return false;
@@ -102,6 +132,11 @@ export class LogTail implements Disposable {
     if (timeMs !== undefined) this.#time = new Date(timeMs);
     lines.push({ instance: this.instance, time: this.#time, stream, text });
   }
+}
+
+function headOf(fd: number): string {
+  const head = Buffer.allocUnsafe(HEAD_BYTES);
+  return head.toString("latin1", 0, readSync(fd, head, 0, HEAD_BYTES, 0));
 }
 
 function statOf(path: string): Stats | undefined {

@@ -12,6 +12,9 @@
  * 2 on the same file, for all output that does not pass through here. The writer also rotates, so the bound holds
  * without an agent. A failing disk loses lines, which the log says later, and never disturbs the code that printed.
  *
+ * **In a sandbox** the worker has its two files and nothing else of the folder, so they keep their names: the log is copied
+ * and emptied (`turn_over.ts`). The agent does the same for a worker that does not (`watched_log.ts`).
+ *
  * **Reading is backwards.** To merge the last lines of many instances, the reader asks each file for its newest line,
  * then for the next, and reads only the blocks that hold them. Times order the lines of different instances only:
  * within one instance the order of the file is true, and the clock may have jumped. The reader knows a file by its
@@ -26,5 +29,6 @@ export { LOG_BYTES_MAX, LogFile, type LogFileOptions, type WrittenStream } from 
 export { LINE_BYTES_MAX, type LogLine, type LogStream } from "./log_line.ts";
 export { loggedInstances, loggedServices, removeLogs } from "./log_paths.ts";
 export { lastLines, LINES_MAX, readLogs, type ReadLogsOptions } from "./read_logs.ts";
-export { boundLog, makeLogFiles } from "./turn_over.ts";
+export { makeLogFiles } from "./turn_over.ts";
+export { WatchedLog } from "./watched_log.ts";
 export { appendSystemLine } from "./system_line.ts";

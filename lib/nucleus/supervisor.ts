@@ -163,7 +163,7 @@ export class Supervisor {
     const effects = this.core.onHeartbeat(id, pid, load, this.now());
     if (effects === "unknown") return "unknown";
     this.workers.reported(id, pid, load);
-    this.processes.boundLog(id);
+    this.processes.watchLog(id);
     this.#memory.look();
     this.apply(effects);
     return "known";

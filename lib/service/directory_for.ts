@@ -1,14 +1,16 @@
-import { NUCLEUS } from "../home/mod.ts";
+import { NUCLEUS, ownNetwork } from "../home/mod.ts";
 import { activateThroughNucleus } from "./activate.ts";
+import { BridgedDirectory } from "./bridged_directory.ts";
 import { type Directory, ServiceClient, type TransportChoice } from "../routing/mod.ts";
 import { DHT_SERVICE, FederatedDirectory, parseForeignName } from "./federation/mod.ts";
-import { LocalDirectory } from "./local_directory.ts";
+import { LocalDirectory, NATIVE_ACCESS } from "./local_directory.ts";
 import { ClusterDirectory, localAgent, NetworkDialer, OwnMachine, type Who } from "./network/mod.ts";
 
 /**
  * Where a client looks for a service: on this machine, and on all others of the cluster unless its transport reaches this
  * machine only. The node agent is that of this machine. `who` is the instance that calls, where a process has several.
- * A name with a key, `NAME@ed25519:...`, is looked for in that cluster.
+ * A name with a key, `NAME@ed25519:...`, is looked for in that cluster. A sandbox without a network calls other nodes
+ * through the bridges of its agent, or not at all.
  */
 export function directoryFor(service: string, transport: TransportChoice, who?: Who): Directory {
   const foreign = parseForeignName(service);
@@ -17,7 +19,8 @@ export function directoryFor(service: string, transport: TransportChoice, who?: 
     return new FederatedDirectory(foreign, dht, new NetworkDialer(localAgent(), who));
   }
   const local = new LocalDirectory(activateThroughNucleus);
-  if (service === NUCLEUS) return local;
+  if (service === NUCLEUS || ownNetwork() === "none") return local;
+  if (ownNetwork() === "cluster") return new BridgedDirectory(NATIVE_ACCESS, undefined);
   const agent = localAgent();
   if (transport === "uds" || transport === "shm") return new OwnMachine({ local, agent, transport });
   const dialer = new NetworkDialer(agent, who);

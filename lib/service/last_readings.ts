@@ -3,11 +3,23 @@
  * second, so the instance leaves them in a file. It does so only while a reader keeps the mark fresh: a node without a
  * gateway collects no files.
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import type { ProcessCounters, ProcessReading } from "../agent_api/mod.ts";
-import { MINUTE } from "../base/mod.ts";
-import { cacheDirectory, type Claim, home } from "../home/mod.ts";
+import { MIB, MINUTE } from "../base/mod.ts";
+import { cacheDirectory, type Claim, home, ownFolder } from "../home/mod.ts";
 import type { RpcServer, ServerStats } from "../rpc/mod.ts";
 
 const FOLDER = "last-readings";
@@ -15,6 +27,11 @@ const MARK = "wanted";
 const EXTENSION = ".json";
 /** A mark is good for this long, so that a gateway misses nothing while it is replaced. */
 const MARK_MS_MAX = 5 * MINUTE;
+/** In the own folder of a sandboxed worker, which cannot see `cache/`. */
+const OWN_FILE = "last-reading.json";
+const OWN_BYTES_MAX = 1 * MIB;
+
+type ReadProcess = Pick<ProcessReading, "service" | "instance" | "pid">;
 
 /** The counters in a server's answer to stats. Refused requests count where the server tells of them. */
 export function countersOf({ uptimeMs, inFlight, calls, errors, totals }: ServerStats): ProcessCounters {
@@ -30,17 +47,41 @@ export function countersOf({ uptimeMs, inFlight, calls, errors, totals }: Server
 
 /** Leaves the counters of a drained server, if a reader wants them. Never throws: the end of a service comes first. */
 export function leaveLastReading({ name: service, instance }: Claim, server: RpcServer): void {
+  const counters = (): ProcessCounters => countersOf({ ...server.stats(), totals: server.totals() });
+  const folder = ownFolder();
+  if (folder === undefined) return leave({ service, instance, pid: process.pid }, counters);
+  try {
+    writeFileSync(join(folder, OWN_FILE), JSON.stringify(counters()));
+  } catch {
+    // A full disk costs the calls of one second.
+  }
+}
+
+/** For the agent: passes on the counters that a sandboxed worker has left in its own folder. Never throws. */
+export function passLastReading(folder: string, worker: ReadProcess): void {
+  leave(worker, () => {
+    // The worker has made the file: it may be a link, a pipe or huge.
+    const fd = openSync(join(folder, OWN_FILE), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+    try {
+      const bytes = Buffer.allocUnsafe(OWN_BYTES_MAX);
+      return JSON.parse(bytes.toString("utf8", 0, readSync(fd, bytes))) as ProcessCounters;
+    } finally {
+      closeSync(fd);
+    }
+  });
+}
+
+function leave(worker: ReadProcess, counters: () => ProcessCounters): void {
   try {
     const folder = join(home(), "cache", FOLDER);
     const mark = statSync(join(folder, MARK), { throwIfNoEntry: false });
     if (mark === undefined || Date.now() - mark.mtimeMs > MARK_MS_MAX) return;
-    const counters = countersOf({ ...server.stats(), totals: server.totals() });
-    const reading: ProcessReading = { service, instance, pid: process.pid, cpuMs: null, memoryBytes: null, counters };
+    const reading: ProcessReading = { ...worker, cpuMs: null, memoryBytes: null, counters: counters() };
     const path = join(folder, crypto.randomUUID());
     writeFileSync(path, JSON.stringify(reading));
     renameSync(path, path + EXTENSION);
   } catch {
-    // A full or read-only disk costs the calls of one second.
+    // A full or read-only disk, or a worker that has crashed, costs the calls of one second.
   }
 }
 

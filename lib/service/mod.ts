@@ -51,7 +51,7 @@ export { handlersOf, type HandlersSource } from "./handlers.ts";
 export { ownService, setOwnService } from "./identity.ts";
 export { type Exports, importFile, type ImportOptions, WONDER_MS } from "./import_file.ts";
 export { type Instance, listInstances } from "./instances.ts";
-export { countersOf, takeLastReadings } from "./last_readings.ts";
+export { countersOf, passLastReading, takeLastReadings } from "./last_readings.ts";
 export { setMethodOptions } from "./handler_options.ts";
 export { ourImports } from "./imported_services.ts";
 export { aliasOf, installModules, type ModulesOptions } from "./modules.ts";

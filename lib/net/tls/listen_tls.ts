@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs";
 import { CellError, errorCode, toCellError } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import type { AnonymousPeer, RemotePeer, StreamLink } from "../mod.ts";
@@ -6,6 +7,7 @@ import { Incoming, type IncomingOwner, type IncomingSocket } from "./incoming.ts
 import { type TlsLimits, validateTlsLimits } from "./tls_limits.ts";
 import { LinkRegistry } from "./link_registry.ts";
 import { RefusalReports } from "../refusal_reports.ts";
+import { socketPath } from "../socket_path.ts";
 import { type CredentialsSource, serverOptions } from "./secure_options.ts";
 import { networkOf, type Refusal, StrangerGate } from "./stranger_gate.ts";
 import { formatAddress, plainAddress, type PortRange, portsOf, prepare } from "./tcp.ts";
@@ -17,6 +19,8 @@ export interface ListenTlsOptions {
   readonly host: string;
   /** 0 for any that is free; of a range the first one that is. */
   readonly port: number | PortRange;
+  /** A Unix socket to listen at in the place of the port, which is then 0. Its clients count as those of loopback. */
+  readonly path?: string;
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
   /** Which other clusters are let in. @default none */
@@ -68,7 +72,7 @@ class PortListener implements TlsListener, IncomingOwner {
   /** Who is inside of the gate, the first to come first. */
   private readonly inside = new Set<Incoming>();
   private readonly registry = new LinkRegistry();
-  private readonly listener: Bun.TCPSocketListener<Incoming | undefined>;
+  private readonly listener: Bun.SocketListener<Incoming | undefined>;
   /** Of those who were heard, and of those who were too many: neither shall hide the other. */
   private readonly refusals: RefusalReports;
   private readonly turnedAway: RefusalReports;
@@ -82,9 +86,10 @@ class PortListener implements TlsListener, IncomingOwner {
     const tell = (error: CellError) => options.onRefused?.(error);
     this.refusals = new RefusalReports(tell);
     this.turnedAway = new RefusalReports(tell);
-    this.listener = this.bind(options.host, options.port);
-    this.port = this.listener.port;
-    this.address = formatAddress(options.host, this.port);
+    const listener = options.path === undefined ? this.bind(options.host, options.port) : this.bindPath(options.path);
+    this.listener = listener;
+    this.port = options.path === undefined ? (listener as Bun.TCPSocketListener).port : 0;
+    this.address = options.path ?? formatAddress(options.host, this.port);
   }
 
   get strangers(): number {
@@ -142,12 +147,7 @@ class PortListener implements TlsListener, IncomingOwner {
     const ports = portsOf(port);
     for (const candidate of ports) {
       try {
-        return Bun.listen<Incoming | undefined>({
-          hostname: host,
-          port: candidate,
-          // What TLS is made of is seen here first.
-          socket: { open: (socket) => this.accept(socket), data: (socket, chunk) => socket.data?.onRecord(chunk) },
-        });
+        return Bun.listen({ hostname: host, port: candidate, socket: this.events() });
       } catch (error) {
         if (errorCode(error) === "EADDRINUSE" && candidate !== ports.at(-1)) continue;
         const last = ports.length > 1 ? ` to ${candidate}` : "";
@@ -157,11 +157,28 @@ class PortListener implements TlsListener, IncomingOwner {
     throw new CellError("INTERNAL", "a range of ports has at least one");
   }
 
+  private bindPath(path: string): Bun.UnixSocketListener<Incoming | undefined> {
+    const bindable = socketPath(path);
+    try {
+      rmSync(path, { force: true });
+      return Bun.listen({ unix: bindable.path, socket: this.events() });
+    } catch (error) {
+      throw networkError(`listening at ${path}`, error);
+    } finally {
+      bindable.release();
+    }
+  }
+
+  /** The records of TLS are seen here first. */
+  private events(): Bun.SocketHandler<Incoming | undefined> {
+    return { open: (socket) => this.accept(socket), data: (socket, chunk) => socket.data?.onRecord(chunk) };
+  }
+
   /** A client has connected and has sent nothing yet. */
   private accept(raw: IncomingSocket): void {
     const { remotePort } = raw;
     // It has none when its client has gone in the meantime, which the declared type does not say.
-    const remoteAddress = raw.remoteAddress as string | undefined;
+    const remoteAddress = this.options.path === undefined ? raw.remoteAddress as string | undefined : "127.0.0.1";
     if (remoteAddress === undefined) return raw.terminate();
     const host = plainAddress(remoteAddress);
     const why = this.enter(host);

@@ -13,6 +13,8 @@ export interface PipeToTcpOptions {
   /** @default "127.0.0.1" */
   readonly host?: string;
   readonly port: number;
+  /** A Unix socket to connect to in the place of the port. */
+  readonly path?: string;
   /** @default RELAY_IDLE_MS */
   readonly idleMs?: number;
   /** @default RELAY_CONNECT_MS */
@@ -73,10 +75,12 @@ class RelayedConnection {
   }
 
   async open(): Promise<void> {
-    const { host = "127.0.0.1", port, connectMs = RELAY_CONNECT_MS } = this.options;
+    const { host = "127.0.0.1", port, path, connectMs = RELAY_CONNECT_MS } = this.options;
     const attempted = `relaying to ${this.address}`;
     try {
-      const connected = Bun.connect<RelayedConnection>({ hostname: host, port, data: this, socket: EVENTS });
+      const connected = path === undefined
+        ? Bun.connect<RelayedConnection>({ hostname: host, port, data: this, socket: EVENTS })
+        : Bun.connect<RelayedConnection>({ unix: path, data: this, socket: EVENTS });
       await answerWithin(connected, connectMs, () => {
         const error = `${attempted}: nobody accepted within ${connectMs} ms`;
         throw new CellError("UNAVAILABLE", error, { data: { started: false } });

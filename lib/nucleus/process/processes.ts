@@ -4,7 +4,6 @@ import { HELD_VARIABLE } from "../../agent_api/mod.ts";
 import { toCellError } from "../../base/mod.ts";
 import { type Launch, removeSandbox, type SandboxPlan, type StoredSandbox, storedSandboxes } from "../../capsid/mod.ts";
 import { dataDirectory, formatInstanceId, logsDirectory, runDirectory } from "../../home/mod.ts";
-import { boundLog, LOG_BYTES_MAX } from "../../logs/mod.ts";
 import type { RoleEntry } from "../../role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { adoptedEnd } from "./adopted_end.ts";
@@ -114,12 +113,9 @@ export class Processes {
     this.#workerOf(id)?.showSocket();
   }
 
-  /** Keeps the bound of a sandboxed worker's log. */
-  boundLog(id: InstanceId): void {
-    const instance = formatInstanceId(id);
-    if (this.#workerOf(id)?.isConfined) {
-      this.#attempt(`rotating the log of ${instance}`, () => boundLog(instance, LOG_BYTES_MAX));
-    }
+  /** Looks after the log of a sandboxed worker. */
+  watchLog(id: InstanceId): void {
+    this.#workerOf(id)?.watchLog();
   }
 
   drain(id: InstanceId): void {

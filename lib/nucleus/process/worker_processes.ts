@@ -10,6 +10,8 @@ import {
   storeSandbox,
 } from "../../capsid/mod.ts";
 import { holderOf, type InstanceOrigin, lendName, markProcess, showSocket } from "../../home/mod.ts";
+import { WatchedLog } from "../../logs/mod.ts";
+import { passLastReading } from "../../service/mod.ts";
 import { processEntry } from "../../sys/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { isRunning } from "./instance_processes.ts";
@@ -31,6 +33,7 @@ export class WorkerProcesses {
   /** The lock of the name, until the worker has its share of it. */
   #lentLock: number | undefined;
   #unmark: (() => void) | undefined;
+  #log: WatchedLog | undefined;
   #hasEnded = false;
 
   private constructor(
@@ -44,6 +47,7 @@ export class WorkerProcesses {
   static started(id: InstanceId, pid: number, plan: SandboxPlan | undefined): WorkerProcesses {
     const started = new WorkerProcesses(id, identityOf(pid), plan);
     if (plan?.level !== "bubblewrap") started.#worker = started.launcher;
+    started.watchLog();
     return started;
   }
 
@@ -54,6 +58,7 @@ export class WorkerProcesses {
     const found = new WorkerProcesses(id, sandbox?.launcher ?? worker, sandbox?.plan);
     found.#worker = worker;
     found.#init = sandbox?.init;
+    found.watchLog();
     return found;
   }
 
@@ -110,6 +115,16 @@ export class WorkerProcesses {
     if (holderOf(this.id)?.pid === this.pid) showSocket(this.plan!.instance, this.plan!.ownFolder);
   }
 
+  /** Keeps the log of a sandboxed worker within its bound, and in its place. */
+  watchLog(): void {
+    if (!this.isConfined) return;
+    try {
+      (this.#log ??= new WatchedLog(this.plan!.instance)).look();
+    } catch {
+      // A disk that takes no file loses lines, as for every worker. The next heartbeat tries again.
+    }
+  }
+
   /** The signal goes to the worker: bubblewrap would end at once. A worker that is not known yet has run no service code. */
   drain(): void {
     if (this.#worker === undefined) return this.kill();
@@ -151,6 +166,11 @@ export class WorkerProcesses {
     this.#hasEnded = true;
     this.#closeLock();
     this.#unmark?.();
+    this.watchLog();
+    this.#log?.close();
+    if (this.isConfined) {
+      passLastReading(this.plan!.ownFolder, { service: this.id.service, instance: this.plan!.instance, pid: this.pid });
+    }
     if (this.plan !== undefined) removeSandbox(this.plan.ownFolder);
     // Looking at a name that nobody holds removes its lock and its socket.
     if (this.isConfined) holderOf(this.id);

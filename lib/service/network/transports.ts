@@ -1,10 +1,10 @@
 import type { CatalogInstance } from "../../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import { NUCLEUS } from "../../home/mod.ts";
+import { NUCLEUS, ownFolder, ownNetwork, relaySocket } from "../../home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { dialFirst, type Link, type RemotePeer } from "../../net/mod.ts";
 import { closeQuicLinks, dialQuic, listenQuic } from "../../net/quic/mod.ts";
-import { dialTls, LinkRegistry, listenTls } from "../../net/tls/mod.ts";
+import { dialTls, LinkRegistry, listenTls, type ListenTlsOptions } from "../../net/tls/mod.ts";
 import type { OwnCredentials, Standing } from "./own_credentials.ts";
 import { relayedPipe } from "./relay.ts";
 import { RememberedRoutes, type Route } from "./route.ts";
@@ -109,6 +109,7 @@ export async function listenToNetwork(own: OwnCredentials, options: NetworkListe
   const { host, portFirst, portLast } = certification;
   const port = portFirst === 0 ? 0 : { from: portFirst, to: portLast };
   const shared = { host, port, credentials: () => own.standing!.credentials, trust, ...options };
+  if (ownNetwork() !== "all") return await listenToRelay({ ...shared, path: relaySocket(ownFolder()!) });
   const [quic, tls] = await Promise.allSettled([listenQuic(shared), listenTls(shared)]);
   if (quic.status === "rejected" && tls.status === "rejected") throw tls.reason;
   const quicListener = quic.status === "fulfilled" ? quic.value : undefined;
@@ -121,6 +122,17 @@ export async function listenToNetwork(own: OwnCredentials, options: NetworkListe
     async close() {
       await Promise.all([quicListener?.close(), tlsListener?.close()]);
     },
+  };
+}
+
+/** A sandbox without a network has no ports, so other nodes take the route through its agent. */
+async function listenToRelay(options: ListenTlsOptions): Promise<NetworkListener> {
+  const listener = await listenTls(options);
+  return {
+    quicPort: 0,
+    tlsPort: 0,
+    closeOf: (nodes) => void listener.closeWhere(({ node }) => nodes.has(node), removed(nodes)),
+    close: () => listener.close(),
   };
 }
 
