@@ -5,11 +5,13 @@ import {
   readdirSync,
   readFileSync,
   renameSync,
+  rmdirSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { existingRunDirectory, runDirectory } from "../home/mod.ts";
+import { errorCode } from "../base/mod.ts";
+import { existingRunDirectory, home, runDirectory } from "../home/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /** In `run/`, because the socket in an own folder gets a hard link there. */
@@ -51,6 +53,7 @@ export function storeSandbox(sandbox: StoredSandbox): void {
 export function removeSandbox(ownFolder: string): void {
   rmSync(ownFolder + EXTENSION, { force: true });
   rmSync(ownFolder, { recursive: true, force: true });
+  removeIfEmpty();
 }
 
 /** The sandboxes of this home that have a record, whether they still run or not. */
@@ -69,6 +72,16 @@ export function storedSandboxes(): StoredSandbox[] {
 export function removeSandboxesBut(kept: readonly StoredSandbox[]): void {
   const paths = new Set(kept.flatMap(({ plan }) => [plan.ownFolder, plan.ownFolder + EXTENSION]));
   for (const path of entries()) if (!paths.has(path)) rmSync(path, { recursive: true, force: true });
+  removeIfEmpty();
+}
+
+/** `run/` is empty when nothing runs. */
+function removeIfEmpty(): void {
+  try {
+    rmdirSync(join(home(), "run", FOLDER));
+  } catch (error) {
+    if (!["ENOTEMPTY", "ENOENT", "EROFS"].includes(errorCode(error) ?? "")) throw error;
+  }
 }
 
 function entries(): string[] {

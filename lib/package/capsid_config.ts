@@ -1,4 +1,4 @@
-import { MIB, shareOf, sizeBytes } from "../base/mod.ts";
+import { didYouMean, MIB, shareOf, sizeBytes } from "../base/mod.ts";
 import {
   CAPSID_DEFAULTS,
   type CapsidSettings,
@@ -24,7 +24,13 @@ const PATHS_MAX = 100;
 /** Reads `[cell.capsid]`. Throws what `reader.refused` makes. The paths need not exist: another machine may run the service. */
 export function readCapsid(reader: ConfigReader, value: unknown): CapsidSettings {
   const table = reader.table("cell.capsid", value);
-  reader.refuseUnknown("cell.capsid", table, CAPSID_KEYS, () => "");
+  reader.refuseUnknown(
+    "cell.capsid",
+    table,
+    CAPSID_KEYS,
+    (key) =>
+      didYouMean(key, CAPSID_KEYS) || ` The keys are ${CAPSID_KEYS.join(", ")}. Write for example memory = "256MB"`,
+  );
   const field = <Value>(
     key: string,
     read: (value: unknown) => Value | undefined,

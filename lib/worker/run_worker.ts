@@ -26,6 +26,7 @@ import { scopeOwnSignals } from "../sys/mod.ts";
 import { mayFinish, untilTurn } from "./agent_link.ts";
 import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
+import { withSandboxAdvice } from "./sandbox_advice.ts";
 import { claimThroughAgent } from "./sandboxed_claim.ts";
 import { DRAIN_MS_MAX, handleSignals } from "./worker_signals.ts";
 import { parseWorkerArguments, type WorkerArguments } from "./worker_arguments.ts";
@@ -53,7 +54,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const log = new LogFile(worker.instance, { takesOutput: true, staysInPlace: ownFolder() !== undefined });
   captureOutput(log);
   process.on("exit", () => log.flush());
-  const note = (line: string): void => log.line("system", line);
+  const note = withSandboxAdvice(worker, (line) => log.line("system", line));
   const signals = handleSignals(note, () => mayFinish(worker));
   watchSignalHandlers(note);
   const guard = guardStart(worker.instance, note, "ends the process");

@@ -1,0 +1,95 @@
+/** The files that a service sees, and the settings that are refused. */
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { storedSandboxes } from "../../lib/capsid/mod.ts";
+import { NodeMachine } from "../nucleus/harness/mod.ts";
+import { lacks, tenant } from "./tenant.ts";
+
+describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
+  let machine: NodeMachine;
+  const sh = (service: string, lines: string) => machine.call<string>(service, "sh", lines);
+  const at = (path: string): string => join(machine.folder, path);
+
+  beforeAll(async () => {
+    machine = await NodeMachine.up();
+    for (const path of ["diary", "photos/cat", "out/.keep", "disk/secret"]) machine.write(path, path);
+    // The data of a neighbour that was moved to another disk.
+    mkdirSync(at("home/data"), { recursive: true, mode: 0o700 });
+    symlinkSync(at("disk"), at("home/data/neighbour"));
+    await machine.ok([...tenant(machine, "plain"), "--env", "TOKEN=hunter2"]);
+    await machine.ok(tenant(machine, "own", [`read = ["${at("photos")}"]`, `write = ["${at("out")}"]`]));
+  });
+  afterAll(() => machine[Symbol.asyncDispose]());
+
+  test("without settings a service sees the machine, but of the home only its own", async () => {
+    expect(await sh("plain", `cat ${at("diary")} && touch ${at("new")}`)).toBe("diary");
+    expect(existsSync(at("new"))).toBe(true);
+    expect(await sh("plain", "cd $CELL_HOME; echo * keys/* data/* logs/*")).toBe(
+      "data keys logs node.toml packages run keys/local.key data/plain logs/plain@1.log logs/plain@1.log.1",
+    );
+    expect(await sh("plain", `cat ${at("disk/secret")}`)).toContain("No such file");
+  });
+
+  test.skipIf(process.geteuid?.() !== 0)("a service of root still gives files away", async () => {
+    expect(await sh("plain", `touch ${at("given")} && chown 65534 ${at("given")}`)).toBe("");
+    expect(statSync(at("given")).uid).toBe(65534);
+  });
+
+  test("with settings it sees its paths, each as it was asked for, and nothing else of its owner's", async () => {
+    expect(await sh("own", `cat ${at("photos/cat")} && touch ${at("out/new")} /tmp/new ~/new`)).toBe("photos/cat");
+    expect([at("out/new"), at("home/data/own/new")].map(existsSync)).toEqual([true, true]);
+    expect(await sh("own", `touch ${at("photos/new")}`)).toContain("Read-only");
+    expect(await sh("own", `cat ${at("diary")}`)).toContain("No such file");
+    expect(await sh("own", "ls $CELL_HOME/packages | wc -l")).toBe("1");
+  });
+
+  test("the log says how to open what the sandbox has closed", async () => {
+    expect((await machine.cell(["call", "own", "read", at("diary")])).stderr).toContain("ENOENT");
+    expect((await machine.ok(["logs", "own"])).stdout).toContain('sandbox = "off"');
+  });
+
+  test("the variables of a service reach neither the command line nor the environment of bubblewrap", async () => {
+    const { launcher } = storedSandboxes().find(({ plan }) => plan.instance === "plain@1")!;
+    for (const file of ["cmdline", "environ"]) {
+      expect(readFileSync(`/proc/${launcher.pid}/${file}`, "utf8")).not.toContain("hunter2");
+    }
+    expect(await sh("plain", "echo $TOKEN")).toBe("hunter2");
+  });
+
+  test("a path that is missing or opens the home is refused at deploy, with its line", async () => {
+    symlinkSync(at("home/keys"), at("innocent"));
+    const paths = { missing: "does not exist", home: "belongs to", innocent: "belongs to", "": "holds the cell home" };
+    await Promise.all(
+      Object.entries(paths).map(async ([path, why], index) => {
+        const { exit, stderr } = await machine.cell(tenant(machine, `wrong${index}`, [`read = ["${at(path)}"]`]));
+        expect(exit).not.toBe(0);
+        expect(stderr).toMatch(new RegExp(`cell\\.toml:2: .*${why}.*for example read = `));
+      }),
+    );
+  });
+
+  test("a path that has become a link to the keys keeps the next instance from starting", async () => {
+    renameSync(at("photos"), at("photos.old"));
+    symlinkSync(at("home/keys"), at("photos"));
+    expect((await machine.cell(["restart", "own"])).stderr).toContain("belongs to the cell home");
+  });
+});
+
+test.skipIf(lacks("landlock"))(
+  "a bubblewrap that is installed and fails is passed over, unless it is required",
+  async () => {
+    await using machine = new NodeMachine();
+    const broken = machine.write(
+      "bin/bwrap",
+      '#!/bin/sh\necho "bwrap: setting up uid map: Permission denied" >&2; exit 1',
+    );
+    chmodSync(broken, 0o755);
+    await machine.ok(["up"], { env: { PATH: `${dirname(broken)}:${process.env["PATH"]}` } });
+    await machine.ok(tenant(machine, "plain"));
+    expect(storedSandboxes().map(({ plan }) => plan.level)).toEqual(["landlock"]);
+    const { exit, stderr } = await machine.cell(tenant(machine, "strict", ['sandbox = "required"']));
+    expect(exit).not.toBe(0);
+    expect(stderr).toContain("needs bubblewrap, but bubblewrap fails here (bwrap: setting up uid map");
+  },
+);
