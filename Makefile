@@ -17,7 +17,7 @@ SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/pag
 ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./test/arm64/emulated_placement.ts
 CROWD_TESTS := $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
 
-.PHONY: demo test test-projects test-arm64 test-fleet test-crowds test-gateway test-registry clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
+.PHONY: demo test test-projects test-arm64 test-fleet test-crowds test-gateway test-sandbox test-registry clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -54,6 +54,11 @@ test-gateway: build
 test-registry: build
 	@scripts/debian-packages.sh
 	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/registry/*.story.ts))
+
+# Services in their sandboxes, under bubblewrap and Landlock. `.ci/run` runs it. TESTS names some files.
+test-sandbox: build
+	@scripts/debian-packages.sh
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(addprefix ./,$(wildcard test/sandbox/*.story.ts)))
 
 # The generated clients of all languages, or of LANGUAGES="go c", against one suite. Takes minutes; `.ci/run` runs it.
 clients: build
