@@ -1,8 +1,10 @@
-import type { CatalogInstance, InstanceStatus, ServiceStatus } from "../lib/agent_api/mod.ts";
+import type { CatalogInstance, InstanceSandbox, InstanceStatus, ServiceStatus } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
+import { CellError } from "../lib/base/mod.ts";
 import { NUCLEUS } from "../lib/home/mod.ts";
 import { mergeProcesses, type ServiceProcess, takeSnapshot } from "../lib/machine/mod.ts";
 import { answeringMembers, askNodes, type NodeAnswer } from "./ask_nodes.ts";
+import { withSandboxes } from "./sandbox_columns.ts";
 
 /** A process and the node that it runs on. */
 export interface PlacedProcess extends ServiceProcess {
@@ -29,9 +31,9 @@ interface NodeProcesses {
 
 /**
  * Asks every node that is there what runs on it. With `near`, the processes are sorted by nearness to that node. Throws
- * UNAVAILABLE without an agent here, NOT_FOUND for an unknown node.
+ * UNAVAILABLE without an agent here, NOT_FOUND for an unknown node. `isWide` adds the sandboxes.
  */
-export async function clusterProcesses(near?: string): Promise<ClusterProcesses> {
+export async function clusterProcesses(near?: string, isWide = false): Promise<ClusterProcesses> {
   await using nucleus = await connectNucleus();
   const [members, catalog] = await Promise.all([nucleus.members(), nucleus.discover()]);
   const sorted = near === undefined ? undefined : await sorterNear(nucleus, near);
@@ -44,7 +46,7 @@ export async function clusterProcesses(near?: string): Promise<ClusterProcesses>
           ? takeSnapshot().then((snapshot) => snapshot.processes)
           : remote.instances().then((all) => remoteProcesses(all, catalog.filter(({ nodeId }) => nodeId === id))),
       ]);
-      return { processes, services };
+      return { processes: withSandboxes(processes, isWide ? await sandboxesOn(remote) : undefined), services };
     },
   );
   const answered = answers.flatMap(({ member, value }) => (value === undefined ? [] : [{ member, ...value }]));
@@ -71,14 +73,25 @@ async function sorterNear(
 }
 
 /** What runs on one other node: what was deployed there, and from the catalog what `cell run` serves. */
-export async function nodeProcesses(node: string): Promise<ServiceProcess[]> {
+export async function nodeProcesses(node: string, isWide = false): Promise<ServiceProcess[]> {
   await using nucleus = await connectNucleus({ node });
   const [statuses, { nodeId }, catalog] = await Promise.all([
     nucleus.instances(),
     nucleus.cluster(),
     nucleus.discover(),
   ]);
-  return remoteProcesses(statuses, catalog.filter((instance) => instance.nodeId === nodeId));
+  const processes = remoteProcesses(statuses, catalog.filter((instance) => instance.nodeId === nodeId));
+  return withSandboxes(processes, isWide ? await sandboxesOn(nucleus) : undefined);
+}
+
+/** An agent of an older version has neither the method nor sandboxes. */
+async function sandboxesOn(nucleus: NucleusClient): Promise<InstanceSandbox[]> {
+  try {
+    return await nucleus.sandboxes();
+  } catch (error) {
+    if (error instanceof CellError && error.code === "UNIMPLEMENTED") return [];
+    throw error;
+  }
 }
 
 /** Processes of another machine: what this one's kernel says of pids is not about them. */

@@ -31,7 +31,7 @@ export function command({ roles }: Program): AnyCommand {
         if (json) continue;
         await printLines([
           `${marks[finding.status]}  ${finding.name.padEnd(16)}  ${finding.found}`,
-          ...(finding.advice === undefined ? [] : [`      ${"".padEnd(16)}  ${style.bold(finding.advice)}`]),
+          ...(finding.advice?.split("\n") ?? []).map((line) => `      ${"".padEnd(16)}  ${style.bold(line)}`),
         ]);
       }
       if (json) await printJson(findings);

@@ -2,6 +2,7 @@ import { MIB } from "../lib/base/mod.ts";
 import type { ProcessState, RecentProcess, ServiceProcess } from "../lib/machine/mod.ts";
 import type { Style } from "./color.ts";
 import { formatDuration, formatMicros } from "./duration_text.ts";
+import { SANDBOX_COLUMNS, sandboxCells, type WithSandbox } from "./sandbox_columns.ts";
 import { type Column, titledTable } from "./table.ts";
 
 /** Where a terminal is too narrow, what another column or `--json` says as well goes first. */
@@ -32,7 +33,7 @@ const STEADY_COLUMNS = COLUMNS.toSpliced(ERRORS_AT, 0, { title: "ERR/S", align: 
  * With `isSteady` columns stay as wide as they are when figures change, and errors per second have one.
  */
 export function processTable(
-  processes: readonly RecentProcess[],
+  processes: readonly (RecentProcess & WithSandbox)[],
   width: number | undefined,
   style: Style,
   isSteady = false,
@@ -42,18 +43,18 @@ export function processTable(
     const cells = row(process, style);
     return isSteady ? cells.toSpliced(ERRORS_AT, 0, or(process.errorsPerSecond ?? null, formatRate)) : cells;
   });
-  return titledTable(columns, rows, style, width);
+  return tableOf(processes, columns, rows, style, width);
 }
 
 /** The same for processes of several nodes, with the node of each in the first column and its release in the last. */
 export function clusterTable(
-  processes: readonly (ServiceProcess & { readonly node: string })[],
+  processes: readonly (ServiceProcess & WithSandbox & { readonly node: string })[],
   width: number | undefined,
   style: Style,
 ): string[] {
   const columns: Column[] = [{ title: "NODE", align: "left" }, ...COLUMNS, { title: "RELEASE", align: "right" }];
   const rows = processes.map((process) => [process.node, ...row(process, style), or(process.release, String)]);
-  return titledTable(columns, rows, style, width);
+  return tableOf(processes, columns, rows, style, width);
 }
 
 /** Bytes as MiB with one digit. */
@@ -90,6 +91,19 @@ export function styleState(state: ProcessState, style: Style): string {
     case "crash-looping":
       return style.red(state);
   }
+}
+
+/** Processes that were asked for their sandboxes get those columns, too, and then nothing is left out. */
+function tableOf(
+  processes: readonly WithSandbox[],
+  columns: readonly Column[],
+  rows: readonly (readonly string[])[],
+  style: Style,
+  width: number | undefined,
+): string[] {
+  if (processes.every(({ sandbox }) => sandbox === undefined)) return titledTable(columns, rows, style, width);
+  const wide = processes.map((process, index) => [...rows[index]!, ...sandboxCells(process)]);
+  return titledTable([...columns, ...SANDBOX_COLUMNS], wide, style);
 }
 
 function row(process: ServiceProcess, style: Style): string[] {

@@ -1,12 +1,13 @@
 import type { ServiceStatus } from "../lib/agent_api/mod.ts";
 import { CellError, didYouMean } from "../lib/base/mod.ts";
 import { NUCLEUS } from "../lib/home/mod.ts";
-import { type ServiceProcess, type Snapshot, takeSnapshot } from "../lib/machine/mod.ts";
+import { instanceSandboxes, type ServiceProcess, type Snapshot, takeSnapshot } from "../lib/machine/mod.ts";
 import { sayUnanswered } from "./ask_nodes.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { EXIT } from "./exit_code.ts";
 import { clusterTable, processTable } from "./process_table.ts";
+import { gapNotes, withSandboxes } from "./sandbox_columns.ts";
 import { parseServiceName } from "./service_name.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
@@ -22,6 +23,7 @@ export function command(): AnyCommand {
       ["cell ps", "one line per instance"],
       ["cell ps hello", "those of one service"],
       ["cell ps --all", "those of every node of the cluster"],
+      ["cell ps --wide", "with the sandbox and the limits of each"],
       ["cell ps nucleus", "the agent itself, else left out"],
       ["cell ps --json", "with the counters of every method"],
     ],
@@ -33,23 +35,24 @@ export function command(): AnyCommand {
     .option("-a, --all", "of every node; exit code 1 if one does not answer or has failed")
     .option("--on <node>", "of another node of the cluster: its name or id")
     .option("--near <node>", "as --all, the nearest to this node first")
+    .option("-w, --wide", "add the sandbox and the limits that each instance got")
     .option("--json", "print an array of objects")
-    .action(async (service, { all, on, near, json }) => {
+    .action(async (service, { all, on, near, wide = false, json }) => {
       if (all && on !== undefined) throw new UsageError("--all is every node, --on is one: give one of them");
       if (near !== undefined && on !== undefined) {
         throw new UsageError("--near sorts every node, --on is one: give one of them");
       }
-      if (all || near !== undefined) return await listCluster(service, near, json);
-      if (on !== undefined) return await listNode(on, service, json);
+      if (all || near !== undefined) return await listCluster(service, near, wide, json);
+      if (on !== undefined) return await listNode(on, service, wide, json);
       const snapshot = await takeSnapshot();
-      const shown = wanted(snapshot.processes, service);
+      const shown = withSandboxes(wanted(snapshot.processes, service), wide ? instanceSandboxes() : undefined);
       if (service !== undefined && shown.length === 0) await assertKnown(service, snapshot);
       if (json) return await printJson(shown);
       if (shown.length > 0) {
         const style = stdoutStyle();
         await printLines([...processTable(shown, stdoutWidth(), style), ...await complaints(shown, style)]);
       }
-      for (const note of notes(shown, snapshot, service)) say(note);
+      for (const note of [...gapNotes(shown), ...notes(shown, snapshot, service)]) say(note);
     });
 }
 
@@ -63,10 +66,11 @@ function wanted<T extends ServiceProcess>(processes: readonly T[], service: stri
 async function listCluster(
   service: string | undefined,
   nearNode: string | undefined,
+  isWide: boolean,
   json: true | undefined,
 ): Promise<void> {
   const { clusterProcesses } = await import("./cluster_processes.ts");
-  const { processes, services, answers, failed } = await clusterProcesses(nearNode);
+  const { processes, services, answers, failed } = await clusterProcesses(nearNode, isWide);
   const shown = wanted(processes, service);
   const idle = services.filter(({ node, name }) =>
     (service === undefined || name === service) &&
@@ -81,6 +85,7 @@ async function listCluster(
   }
   if (json) await printJson(shown);
   else if (shown.length > 0) await printLines(clusterTable(shown, stdoutWidth(), stdoutStyle()));
+  if (!json) for (const note of gapNotes(shown)) say(note);
   if (idle.length > 0) {
     const named = idle.map(({ node, name, state }) => `${node}/${name} (${state}${idleAdvice(state)})`);
     say(`without instances: ${named.join(", ")}`);
@@ -88,13 +93,14 @@ async function listCluster(
   if (failed.length > 0) say(`failed, nobody knows what runs there: ${failed.join(", ")}`);
 }
 
-async function listNode(node: string, service: string | undefined, json: true | undefined): Promise<void> {
+async function listNode(node: string, service: string | undefined, isWide: boolean, json: true | undefined): Promise<void> {
   const { nodeProcesses } = await import("./cluster_processes.ts");
-  const processes = await nodeProcesses(node);
+  const processes = await nodeProcesses(node, isWide);
   const shown = wanted(processes, service);
   if (json) return await printJson(shown);
-  if (shown.length > 0) return await printLines(processTable(shown, stdoutWidth(), stdoutStyle()));
-  say(service === undefined ? `nothing is running on ${node}` : `no instance of ${service} runs on ${node}`);
+  if (shown.length > 0) await printLines(processTable(shown, stdoutWidth(), stdoutStyle()));
+  else say(service === undefined ? `nothing is running on ${node}` : `no instance of ${service} runs on ${node}`);
+  for (const note of gapNotes(shown)) say(note);
 }
 
 /** Throws NOT_FOUND unless the service is deployed: then it may well have no instance. */

@@ -9,6 +9,7 @@ import { METHODS, type NucleusApi } from "./methods.ts";
 /** The files that declare the methods, and the interfaces in them. */
 const INTERFACES = {
   "api.ts": "AgentApi",
+  "sandbox_api.ts": "SandboxApi",
   "scaling_api.ts": "ScalingApi",
   "cluster_api.ts": "ClusterApi",
   "fleet_api.ts": "FleetApi",

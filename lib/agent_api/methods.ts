@@ -4,12 +4,14 @@ import type { FleetApi } from "./fleet_api.ts";
 import type { HolderApi } from "./holder_api.ts";
 import type { ReadingsApi } from "./readings_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
+import type { SandboxApi } from "./sandbox_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
 import type { SecretsApi } from "./secrets_api.ts";
 
 /** The methods of the service `nucleus`. */
 export type NucleusApi =
   & AgentApi
+  & SandboxApi
   & ScalingApi
   & ClusterApi
   & FleetApi
@@ -85,6 +87,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   restart: { remote: true },
   revokeToken: { idempotent: true, remote: true },
   rollback: { remote: true },
+  sandboxes: { idempotent: true, remote: true },
   scale: { idempotent: true, remote: true },
   scaleByLoad: { idempotent: true, remote: true },
   scaling: { idempotent: true, remote: true },

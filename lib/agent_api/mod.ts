@@ -18,6 +18,7 @@ export * from "./api.ts";
 export * from "./cluster_api.ts";
 export type * from "./fleet_api.ts";
 export type * from "./readings_api.ts";
+export type * from "./sandbox_api.ts";
 export * from "./scaling_api.ts";
 export type * from "./holder_api.ts";
 export { findMember, isIdOf, shortNodeId } from "./find_member.ts";

@@ -17,16 +17,7 @@ export {
 export type { Confiner, Launch, SandboxLevel, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
 export { landlockConfiner, landlockGaps, withSignalsScoped } from "./landlock_confiner.ts";
 export { launchConfined } from "./landlock_launcher.ts";
-export {
-  type Controller,
-  type Delegation,
-  delegationOf,
-  type Keeper,
-  type Keepers,
-  keepersOf,
-  Limiter,
-  type Obstacle,
-} from "./limits/mod.ts";
+export * from "./limits/mod.ts";
 export { bubblewrapConfiner, tryBubblewrap } from "./bubblewrap.ts";
 export { chooseSandbox, type ChosenSandbox, viewOf } from "./level_choice.ts";
 export { localPathProblem, writtenPathProblem } from "./opened_paths.ts";

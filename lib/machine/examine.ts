@@ -3,11 +3,13 @@ import { type Check, fail, type Finding, warn } from "./finding.ts";
 import { CLOCK } from "./checks/clock_check.ts";
 import { DISK, GROWING, HOME, RUN_FOLDER } from "./checks/home_check.ts";
 import { IDENTITY, KEY_FILES } from "./checks/identity_check.ts";
+import { LIMITS } from "./checks/limits_check.ts";
 import { LINGER } from "./checks/linger_check.ts";
 import { ADDRESSES, CLUSTER, MULTICAST, NETWORK } from "./checks/network_check.ts";
 import { AGENT, NODE_FILE, STATE } from "./checks/nucleus_check.ts";
 import { CORES, FILE_DESCRIPTORS, MEMORY } from "./checks/resources_check.ts";
 import { KERNEL, LIBC, TYPE_CHECKER } from "./checks/runtime_check.ts";
+import { LANDLOCK, SANDBOX } from "./checks/sandbox_check.ts";
 import { PROCESSES, SESSIONS } from "./checks/sessions_check.ts";
 import { SHARED_MEMORY } from "./checks/shared_memory_check.ts";
 import { SERVICES, SOCKETS, STALE_SOCKETS } from "./checks/sockets_check.ts";
@@ -35,6 +37,9 @@ const CHECKS: readonly Check[] = [
   // Every later look at what runs removes them.
   STALE_SOCKETS,
   SHARED_MEMORY,
+  SANDBOX,
+  LANDLOCK,
+  LIMITS,
   LINGER,
   AGENT,
   SERVICES,

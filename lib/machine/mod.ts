@@ -20,6 +20,7 @@
 export { type Check, type Finding, type FindingStatus, ok, warn } from "./finding.ts";
 export { examineMachine } from "./examine.ts";
 export { mergeProcesses, type ProcessState, type ServiceProcess } from "./service_processes.ts";
+export { instanceSandboxes } from "./instance_sandboxes.ts";
 export { DurationSum } from "./duration_sum.ts";
 export { readProcesses } from "./process_readings.ts";
 export { type Increase, Increases } from "./reading_increase.ts";

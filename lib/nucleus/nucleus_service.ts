@@ -4,6 +4,7 @@ import type {
   DeployRequest,
   Health,
   Heartbeat,
+  InstanceSandbox,
   InstanceStatus,
   NodeStatus,
   ProcessReading,
@@ -81,6 +82,10 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
 
   async readings(): Promise<ProcessReading[]> {
     return await (await import("../machine/mod.ts")).readProcesses();
+  }
+
+  async sandboxes(): Promise<InstanceSandbox[]> {
+    return (await import("../machine/mod.ts")).instanceSandboxes();
   }
 
   async health(): Promise<Health> {

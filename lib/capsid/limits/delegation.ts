@@ -6,8 +6,9 @@ import { allPids, environmentOf, processEntry } from "../../sys/mod.ts";
 /** The leaf of the agent and of everything without limits. A unit may name it in `DelegateSubgroup=`. */
 export const AGENT_GROUP = "agent";
 const MOUNT = "sys/fs/cgroup";
-const CONTROLLERS = ["memory", "cpu", "pids"] as const;
 const SYSTEMCTL_MS_MAX = 5 * SECOND;
+/** The controllers that keep limits. */
+export const CONTROLLERS = ["memory", "cpu", "pids"] as const;
 
 /** A controller of cgroup v2 that keeps one of the limits. */
 export type Controller = typeof CONTROLLERS[number];

@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { errorCode } from "../../base/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
-import { AGENT_GROUP, type Controller, groupOf, textOf, wordsOf } from "./delegation.ts";
+import { AGENT_GROUP, type Controller, CONTROLLERS, groupOf, textOf, wordsOf } from "./delegation.ts";
 
 /** From this share of its limit on, an instance is slowed down and has to give its cached files back. */
 const HIGH_SHARE = 0.9;
@@ -55,6 +55,13 @@ export function removeEmptyGroups(folder: string): void {
   for (const name of readdirSync(folder).filter((name) => GROUP_NAME.test(name))) {
     unless(["EBUSY", "ENOENT", "ENOTEMPTY"], () => rmdirSync(join(folder, name)));
   }
+}
+
+/** The controllers that limit a process in the group of its instance; none if it has no such group. */
+export function controllersOver(pid: number): Controller[] {
+  const folder = groupOf(pid);
+  if (folder === undefined || !GROUP_NAME.test(folder)) return [];
+  return CONTROLLERS.filter((controller) => /^\d/.test(textOf(join(folder, `${controller}.max`))));
 }
 
 /** The control group of one worker and everything that it starts. */

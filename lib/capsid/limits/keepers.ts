@@ -8,8 +8,8 @@ export type Keeper = "cgroup" | "agent" | "nobody";
 export type Keepers = { readonly [limit in keyof ResourceLimits]-?: Keeper };
 
 /** The keepers on a machine where the agent has these controllers. The agent needs Linux's /proc to look. */
-export function keepersOf(controllers: readonly Controller[], platform: string = process.platform): Keepers {
-  const otherwise = platform === "linux" ? "agent" : "nobody";
+export function keepersOf(controllers: readonly Controller[], isAgentLooking: boolean = process.platform === "linux"): Keepers {
+  const otherwise = isAgentLooking ? "agent" : "nobody";
   return {
     memoryBytes: controllers.includes("memory") ? "cgroup" : otherwise,
     cpuShare: controllers.includes("cpu") ? "cgroup" : "nobody",
@@ -21,5 +21,5 @@ export function keepersOf(controllers: readonly Controller[], platform: string =
 export function unkeptLimits(limits: ResourceLimits, keepers: Keepers): string[] {
   const subjects = [["memoryBytes", "memory is"], ["cpuShare", "CPU is"], ["processes", "processes are"]] as const;
   return subjects.filter(([limit]) => limits[limit] !== undefined && keepers[limit] === "nobody")
-    .map(([, subject]) => `${subject} not limited: the agent has no control group for that (see \`cell doctor\`)`);
+    .map(([, subject]) => `${subject} not limited: no control group does that here (see \`cell doctor\`)`);
 }

@@ -24,7 +24,7 @@ export class LimitedWorker {
   /** `tree` is there if the agent keeps one of the limits. */
   constructor(
     private readonly plan: Pick<SandboxPlan, "level" | "limits">,
-    readonly keepers: Keepers,
+    private readonly keepers: Keepers,
     private readonly group: InstanceGroup | undefined,
     readonly tree: InstanceTree | undefined,
   ) {}

@@ -42,11 +42,6 @@ export class Limiter {
     return hasAny(limits) ? unkeptLimits(limits, this.#keepers()) : [];
   }
 
-  /** The keepers of a running instance's limits; undefined if it has no limits. */
-  keepersOf(instance: string): Keepers | undefined {
-    return this.#workers.get(instance)?.keepers;
-  }
-
   /**
    * Starts a worker under its limits. `spawn` gets the folder of the control group to start it in, if there is one. Throws
    * FAILED_PRECONDITION if the plan requires a limit that nobody keeps.
