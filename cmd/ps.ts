@@ -85,7 +85,7 @@ async function listCluster(
   }
   if (json) await printJson(shown);
   else if (shown.length > 0) await printLines(clusterTable(shown, stdoutWidth(), stdoutStyle()));
-  if (!json) for (const note of gapNotes(shown)) say(note);
+  if (!json) { for (const note of gapNotes(shown)) say(note); }
   if (idle.length > 0) {
     const named = idle.map(({ node, name, state }) => `${node}/${name} (${state}${idleAdvice(state)})`);
     say(`without instances: ${named.join(", ")}`);
@@ -93,7 +93,12 @@ async function listCluster(
   if (failed.length > 0) say(`failed, nobody knows what runs there: ${failed.join(", ")}`);
 }
 
-async function listNode(node: string, service: string | undefined, isWide: boolean, json: true | undefined): Promise<void> {
+async function listNode(
+  node: string,
+  service: string | undefined,
+  isWide: boolean,
+  json: true | undefined,
+): Promise<void> {
   const { nodeProcesses } = await import("./cluster_processes.ts");
   const processes = await nodeProcesses(node, isWide);
   const shown = wanted(processes, service);

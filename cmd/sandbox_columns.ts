@@ -47,5 +47,7 @@ export function gapNotes(processes: readonly (WithSandbox & { readonly node?: st
   const gaps = processes.flatMap(({ node, instance, sandbox }) =>
     (sandbox?.gaps ?? []).map((gap) => ({ gap, name: node === undefined ? instance : `${node}/${instance}` }))
   );
-  return [...Map.groupBy(gaps, ({ gap }) => gap)].map(([gap, all]) => `${all.map(({ name }) => name).join(", ")}: ${gap}`);
+  return [...Map.groupBy(gaps, ({ gap }) => gap)].map(([gap, all]) =>
+    `${all.map(({ name }) => name).join(", ")}: ${gap}`
+  );
 }

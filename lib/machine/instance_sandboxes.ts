@@ -17,7 +17,9 @@ export function instanceSandboxes(): InstanceSandbox[] {
   const hasAgent = holderOf({ service: NUCLEUS, number: undefined }) !== undefined;
   return storedSandboxes()
     .filter(({ launcher }) => processEntry(launcher.pid)?.startTicks === launcher.startTicks)
-    .map(({ plan, launcher }) => describeSandbox(plan, keepersOf(controllersOver(launcher.pid), hasAgent ? undefined : false)));
+    .map(({ plan, launcher }) =>
+      describeSandbox(plan, keepersOf(controllersOver(launcher.pid), hasAgent ? undefined : false))
+    );
 }
 
 /** The sandbox of an instance that was started by `plan`. */

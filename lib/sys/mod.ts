@@ -102,3 +102,4 @@ export {
 } from "./landlock.ts";
 export { type Capability, dropPrivileges } from "./privileges.ts";
 export { restrictBySeccomp, seccompFilter } from "./seccomp.ts";
+export { hasMarkOf, markStart } from "./start_mark.ts";

@@ -29,25 +29,32 @@ function outcome(filter: Uint8Array, audit: number, call: number, firstArgument 
 }
 
 for (const { name, processor, audit, header } of ABIS) {
-  test.skipIf(!existsSync(header))(`of all calls in the kernel's header for ${name}, only the listed ones are refused`, () => {
-    const defined = readFileSync(header, "utf8").matchAll(/^#define __NR_(\w+)\s+(\d+)$/gm);
-    const numbers = new Map(defined.map(([, call = "", number]) => [call, Number(number)]));
-    numbers.delete("syscalls");
-    expect(numbers.size).toBeGreaterThan(250);
-    const filter = seccompFilter({ processor });
-    for (const [call, number] of numbers) {
-      const expected = REFUSED.test(call) ? "EPERM" : call === "clone3" ? "ENOSYS" : "pass";
-      expect(outcome(filter, audit, number), call).toBe(expected);
-    }
-    for (const call of ["clone", "unshare"]) {
-      expect(outcome(filter, audit, numbers.get(call)!, CLONE_NEWUSER | 17)).toBe("EPERM");
-      expect(outcome(filter, audit, numbers.get(call)!, THREAD_FLAGS)).toBe("pass");
-    }
-    const prlimit = numbers.get("prlimit64")!;
-    const sharing = seccompFilter({ processor, sharesPids: true });
-    expect([outcome(filter, audit, prlimit, 1), outcome(sharing, audit, prlimit, 1), outcome(sharing, audit, prlimit)])
-      .toEqual(["pass", "EPERM", "pass"]);
-  });
+  test.skipIf(!existsSync(header))(
+    `of all calls in the kernel's header for ${name}, only the listed ones are refused`,
+    () => {
+      const defined = readFileSync(header, "utf8").matchAll(/^#define __NR_(\w+)\s+(\d+)$/gm);
+      const numbers = new Map(defined.map(([, call = "", number]) => [call, Number(number)]));
+      numbers.delete("syscalls");
+      expect(numbers.size).toBeGreaterThan(250);
+      const filter = seccompFilter({ processor });
+      for (const [call, number] of numbers) {
+        const expected = REFUSED.test(call) ? "EPERM" : call === "clone3" ? "ENOSYS" : "pass";
+        expect(outcome(filter, audit, number), call).toBe(expected);
+      }
+      for (const call of ["clone", "unshare"]) {
+        expect(outcome(filter, audit, numbers.get(call)!, CLONE_NEWUSER | 17)).toBe("EPERM");
+        expect(outcome(filter, audit, numbers.get(call)!, THREAD_FLAGS)).toBe("pass");
+      }
+      const prlimit = numbers.get("prlimit64")!;
+      const sharing = seccompFilter({ processor, sharesPids: true });
+      expect([
+        outcome(filter, audit, prlimit, 1),
+        outcome(sharing, audit, prlimit, 1),
+        outcome(sharing, audit, prlimit),
+      ])
+        .toEqual(["pass", "EPERM", "pass"]);
+    },
+  );
 }
 
 test.each<[string, Processor, number, number, string]>([

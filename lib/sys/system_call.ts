@@ -8,6 +8,7 @@ const NUMBERS = {
   capget: [125, 90],
   capset: [126, 91],
   prctl: [157, 167],
+  prlimit64: [302, 261],
   landlock_create_ruleset: [444, 444],
   landlock_add_rule: [445, 445],
   landlock_restrict_self: [446, 446],

@@ -16,7 +16,7 @@ export type Controller = typeof CONTROLLERS[number];
 /** The control group that an agent may divide, or why there is none. */
 export type Delegation =
   | { readonly folder: string; readonly controllers: readonly Controller[]; readonly obstacle?: undefined }
-  | { readonly folder?: undefined; readonly controllers: readonly []; readonly obstacle: Obstacle };
+  | { readonly folder?: undefined; readonly controllers: readonly Controller[]; readonly obstacle: Obstacle };
 
 /** "absent": the machine does not use cgroup v2. "shared": other programs run in the group. */
 export type Obstacle = "absent" | "read-only" | "shared" | "not delegated";

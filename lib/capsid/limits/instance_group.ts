@@ -50,9 +50,9 @@ export function divideGroup(folder: string, controllers: readonly Controller[]):
   }
 }
 
-/** Removes the groups of instances that have ended. The kernel refuses to remove one that has processes. */
-export function removeEmptyGroups(folder: string): void {
-  for (const name of readdirSync(folder).filter((name) => GROUP_NAME.test(name))) {
+/** Removes the groups of instances that have ended, but the `spared` folders. The kernel refuses to remove one that has processes. */
+export function removeEmptyGroups(folder: string, spared: ReadonlySet<string | undefined>): void {
+  for (const name of readdirSync(folder).filter((name) => GROUP_NAME.test(name) && !spared.has(join(folder, name)))) {
     unless(["EBUSY", "ENOENT", "ENOTEMPTY"], () => rmdirSync(join(folder, name)));
   }
 }

@@ -1,5 +1,5 @@
 import { KIB } from "../../base/mod.ts";
-import { allPids, type ProcessEntry, processEntry } from "../../sys/mod.ts";
+import { allPids, hasMarkOf, markStart, type ProcessEntry, processEntry } from "../../sys/mod.ts";
 import { textOf } from "./delegation.ts";
 import { unless } from "./instance_group.ts";
 
@@ -8,16 +8,21 @@ const STOP_ROUNDS_MAX = 50;
 
 /**
  * The processes of one instance on a machine without control groups. A process belongs to it if its parent does, or the leader
- * of its session did, or if it carries the instance's mark. Each pid is judged once, so a look costs little.
+ * of its session did, or if it carries the inherited mark of the first process. Each pid is judged once, so a look costs little.
  */
 export class InstanceTree {
   /** The start of each member, by its pid. */
   readonly #members = new Map<number, number>();
   readonly #strangers = new Set<number>();
+  readonly #first: ProcessEntry | undefined;
 
-  constructor(first: number, private readonly isMarked: (pid: number) => boolean) {
-    const entry = processEntry(first);
-    if (entry !== undefined) this.#members.set(first, entry.startTicks);
+  /** `first` is the process that the agent has started. */
+  constructor(first: number) {
+    this.#first = processEntry(first);
+    if (this.#first === undefined) return;
+    this.#members.set(first, this.#first.startTicks);
+    // Without the mark, only daemons are missed.
+    markStart(this.#first);
   }
 
   /** Zombies count: they take a pid. */
@@ -72,14 +77,15 @@ export class InstanceTree {
     const entry = processEntry(pid);
     if (entry === undefined) return false;
     this.#strangers.add(pid);
-    if (!this.#descends(entry) && !this.isMarked(pid)) return false;
+    if (!this.#descends(entry)) return false;
     this.#strangers.delete(pid);
     this.#members.set(pid, entry.startTicks);
     return true;
   }
 
-  #descends({ parent, session }: ProcessEntry): boolean {
-    return this.#isMember(parent) || this.#isMember(session);
+  #descends({ pid, parent, session }: ProcessEntry): boolean {
+    return this.#isMember(parent) || this.#isMember(session) ||
+      this.#first !== undefined && hasMarkOf(this.#first, pid);
   }
 
   #sums(file: string, figures: RegExp): number[] {

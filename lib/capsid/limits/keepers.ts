@@ -8,7 +8,10 @@ export type Keeper = "cgroup" | "agent" | "nobody";
 export type Keepers = { readonly [limit in keyof ResourceLimits]-?: Keeper };
 
 /** The keepers on a machine where the agent has these controllers. The agent needs Linux's /proc to look. */
-export function keepersOf(controllers: readonly Controller[], isAgentLooking: boolean = process.platform === "linux"): Keepers {
+export function keepersOf(
+  controllers: readonly Controller[],
+  isAgentLooking: boolean = process.platform === "linux",
+): Keepers {
   const otherwise = isAgentLooking ? "agent" : "nobody";
   return {
     memoryBytes: controllers.includes("memory") ? "cgroup" : otherwise,

@@ -25,7 +25,7 @@ export class LimitedWorker {
   constructor(
     private readonly plan: Pick<SandboxPlan, "level" | "limits">,
     private readonly keepers: Keepers,
-    private readonly group: InstanceGroup | undefined,
+    readonly group: InstanceGroup | undefined,
     readonly tree: InstanceTree | undefined,
   ) {}
 

@@ -1,5 +1,5 @@
 import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
-import { allPids, environmentOf } from "../../sys/mod.ts";
+import { allPids } from "../../sys/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import type { SandboxPlan } from "../sandbox_plan.ts";
 import { type Delegation, delegationOf } from "./delegation.ts";
@@ -19,8 +19,6 @@ export type LimitsPlan = Pick<SandboxPlan, "instance" | "level" | "limits" | "is
 /** The agent's side of a limiter. */
 export interface LimiterOptions {
   readonly home: string;
-  /** The variables, as NAME=VALUE, that the processes of an instance inherit. */
-  marksOf(instance: string): readonly string[];
   log(line: string): void;
   /** @default that of this process, found when the first limit needs it */
   readonly delegation?: Delegation;
@@ -37,25 +35,24 @@ export class Limiter {
     this.#delegation = options.delegation;
   }
 
-  /** A warning for each limit that this machine cannot keep. */
-  warningsOf({ limits }: Pick<LimitsPlan, "limits">): string[] {
-    return hasAny(limits) ? unkeptLimits(limits, this.#keepers()) : [];
+  /** A warning for each limit that this machine cannot keep. Throws FAILED_PRECONDITION instead if they are required. */
+  check({ limits, isRequired }: Pick<LimitsPlan, "limits" | "isRequired">): string[] {
+    const unkept = hasAny(limits) ? unkeptLimits(limits, this.#keepers()) : [];
+    if (!isRequired || unkept.length === 0) return unkept;
+    throw new CellError("FAILED_PRECONDITION", `[cell.capsid] sandbox = "required", but ${unkept.join("; ")}`);
   }
 
   /**
-   * Starts a worker under its limits. `spawn` gets the folder of the control group to start it in, if there is one. Throws
-   * FAILED_PRECONDITION if the plan requires a limit that nobody keeps.
+   * Starts a worker under its limits. `spawn` gets the folder of the control group to start it in, if there is one. Throws like
+   * `check`.
    */
   start<Child extends { readonly pid: number }>(
     plan: LimitsPlan,
-    spawn: (cgroup: { cgroup?: string }) => Child,
+    spawn: (options: { cgroup?: string }) => Child,
   ): Child {
     if (!hasAny(plan.limits)) return spawn({});
     const parent = this.#dividedGroup();
-    const unkept = this.warningsOf(plan);
-    if (plan.isRequired && unkept.length > 0) {
-      throw new CellError("FAILED_PRECONDITION", `sandbox = "required", but ${unkept.join("; ")}`);
-    }
+    this.check(plan);
     const group = parent === undefined ? undefined : InstanceGroup.create(parent, plan.instance);
     group?.limit(plan.limits, this.#delegated().controllers);
     const child = spawn(group === undefined ? {} : { cgroup: group.folder });
@@ -97,7 +94,7 @@ export class Limiter {
     try {
       if (!this.#isDivided) divideGroup(folder, controllers);
     } catch (error) {
-      this.options.log(`warning: dividing ${folder}: ${toCellError(error).message}; the agent keeps limits itself`);
+      this.options.log(`warn: dividing ${folder}: ${toCellError(error).message}; the agent keeps limits itself`);
       this.#delegation = { controllers: [], obstacle: "read-only" };
       return undefined;
     }
@@ -108,18 +105,17 @@ export class Limiter {
 
   #removeEmptyGroups(): void {
     const { folder } = this.#delegated();
-    if (this.#isDivided && folder !== undefined) {
-      this.#attempt("removing control groups", () => removeEmptyGroups(folder));
-    }
+    if (!this.#isDivided || folder === undefined) return;
+    // The group of a worker that has just died still has to say why.
+    const spared = new Set(this.#workers.values().map(({ group }) => group?.folder));
+    this.#attempt("removing control groups", () => removeEmptyGroups(folder, spared));
   }
 
   #watch(plan: LimitsPlan, pid: number, group: InstanceGroup | undefined): void {
     const keepers = group === undefined ? keepersOf([]) : this.#keepers();
     const isLookedAt = (["memoryBytes", "processes"] as const)
       .some((limit) => plan.limits[limit] !== undefined && keepers[limit] === "agent");
-    const marks = this.options.marksOf(plan.instance);
-    const isMarked = (other: number): boolean => new Set(environmentOf(other)).isSupersetOf(new Set(marks));
-    const tree = isLookedAt ? new InstanceTree(pid, isMarked) : undefined;
+    const tree = isLookedAt ? new InstanceTree(pid) : undefined;
     this.#workers.set(plan.instance, new LimitedWorker(plan, keepers, group, tree));
     this.#lookLater(LOOK_MS);
   }

@@ -34,7 +34,7 @@ function machineWith(path: string, pids: readonly number[], more: { [path: strin
 }
 
 function limiterWith(delegation: Delegation, log: (line: string) => void = () => expect.unreachable()): Limiter {
-  return new Limiter({ home: scratch, marksOf: () => ["NOBODY=has this"], log, delegation });
+  return new Limiter({ home: scratch, log, delegation });
 }
 
 const planOf = (limits: ResourceLimits, isRequired = false) =>
@@ -98,7 +98,7 @@ test("a group that cannot be divided is told, and then a required CPU limit refu
   const limiter = limiterWith({ folder, controllers: ALL }, (line) => lines.push(line));
   expect(() => limiter.start(planOf(LIMITS, true), () => expect.unreachable()))
     .toThrow('sandbox = "required", but CPU is not limited');
-  expect(lines).toEqual([expect.stringMatching(/^warning: dividing .*ENOTDIR/)]);
+  expect(lines).toEqual([expect.stringMatching(/^warn: dividing .*ENOTDIR/)]);
 });
 
 test("a group that stays throttled above memory.high is killed, and one that only gives its cache back is not", () => {
@@ -106,7 +106,11 @@ test("a group that stays throttled above memory.high is killed, and one that onl
     const group = InstanceGroup.create(scratch, "hello@1");
     const worker = new LimitedWorker(planOf(LIMITS), keepersOf(ALL), group, undefined);
     for (const second of [3, 6, 9]) {
-      const files = { "memory.high": `${90 * MIB}`, "memory.current": `${currentBytes}`, "memory.events": `high ${second}\n` };
+      const files = {
+        "memory.high": `${90 * MIB}`,
+        "memory.current": `${currentBytes}`,
+        "memory.events": `high ${second}\n`,
+      };
       folderWith(files, group.folder);
       worker.look(second * 1000);
     }

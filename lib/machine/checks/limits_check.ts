@@ -18,12 +18,13 @@ export interface LimitFacts {
 
 const UNIT = "run the agent in a systemd unit with `Delegate=yes` (docs/operations.md)";
 const OBSTACLES: { readonly [obstacle in Obstacle]: readonly [found: string, advice: string] } = {
-  absent: ["no cgroup v2", "boot with `systemd.unified_cgroup_hierarchy=1` (OpenRC: `rc_cgroup_mode=\"unified\"`)"],
+  absent: ["no cgroup v2", 'boot with `systemd.unified_cgroup_hierarchy=1` (OpenRC: `rc_cgroup_mode="unified"`)'],
   "read-only": ["the agent cannot write its control group", `${UNIT}; give a container a writable cgroup`],
   shared: ["the agent shares its control group with other programs", UNIT],
   "not delegated": ["systemd has not delegated the agent's control group", UNIT],
 };
-const RASPBERRY_PI = "add `cgroup_enable=memory` to the one line of /boot/firmware/cmdline.txt (or /boot/cmdline.txt) and reboot";
+const RASPBERRY_PI =
+  "add `cgroup_enable=memory` to the one line of /boot/firmware/cmdline.txt (or /boot/cmdline.txt) and reboot";
 const WITHOUT = {
   memory: "the agent watches memory",
   cpu: "CPU is not limited",
@@ -49,7 +50,10 @@ export function examineLimits(facts: LimitFacts): Finding {
   return facts.isMissed ? warn(`${found}: ${effects}`, advice) : { ...ok(`${found}: ${effects}`), advice };
 }
 
-function causeOf({ delegation: { obstacle }, hasAgent }: LimitFacts, missing: readonly string[]): readonly [string, string] {
+function causeOf(
+  { delegation: { obstacle }, hasAgent }: LimitFacts,
+  missing: readonly string[],
+): readonly [string, string] {
   if (!hasAgent && obstacle !== "absent") return ["an agent started from here gets no full control group", UNIT];
   if (obstacle !== undefined) return OBSTACLES[obstacle];
   const cure = "a user's unit gets a controller only if `user@.service` has `Delegate=memory cpu pids`";
@@ -58,7 +62,9 @@ function causeOf({ delegation: { obstacle }, hasAgent }: LimitFacts, missing: re
 
 function limitFacts(): LimitFacts {
   const agent = holderOf({ service: NUCLEUS, number: undefined })?.pid;
-  const limits = instanceSandboxes().flatMap(({ memoryBytes, cpuShare, processes }) => [memoryBytes, cpuShare, processes]);
+  const limits = instanceSandboxes().flatMap((
+    { memoryBytes, cpuShare, processes },
+  ) => [memoryBytes, cpuShare, processes]);
   return {
     platform: process.platform,
     delegation: delegationOf(agent ?? process.pid, home()),

@@ -59,7 +59,9 @@ export function examineLandlock({ platform, problem, isContainer, landlockAbi }:
   return warn(found, `it needs ${kernel}${isContainer ? ", and a container that allows the landlock calls" : ""}`);
 }
 
-function bubblewrapAdvice({ bwrap, distributions, isAppArmorStrict, closingSysctl, isContainer }: SandboxFacts): string {
+function bubblewrapAdvice(
+  { bwrap, distributions, isAppArmorStrict, closingSysctl, isContainer }: SandboxFacts,
+): string {
   if (bwrap === null) {
     const command = distributions.map((name) => INSTALLERS[name]).find((found) => found !== undefined);
     return `${command === undefined ? "install the package bubblewrap" : `\`${command}\``}, ${THEN}`;
@@ -94,7 +96,9 @@ function sandboxFacts(): SandboxFacts {
     problem: tryBubblewrap("own"),
     isAppArmorStrict: sysctl("kernel.apparmor_restrict_unprivileged_userns") === "1",
     closingSysctl: USER_NAMESPACE_SYSCTLS.find((setting) => sysctl(setting.split("=")[0]!) === "0"),
-    isContainer: ["/.dockerenv", "/run/.containerenv", "/run/systemd/container", "/run/secrets/kubernetes.io"].some(existsSync),
+    isContainer: ["/.dockerenv", "/run/.containerenv", "/run/systemd/container", "/run/secrets/kubernetes.io"].some(
+      existsSync,
+    ),
     landlockAbi: landlockAbi(),
   };
 }

@@ -64,7 +64,10 @@ test("Raspberry Pi OS is told to switch the memory controller on", () => {
 
 test("a missing delegation is a warning once a service has limits", () => {
   const facts: LimitFacts = { ...UNIT, delegation: { controllers: [], obstacle: "not delegated" } };
-  const told = { found: expect.stringContaining("CPU is not limited"), advice: expect.stringContaining("Delegate=yes") };
+  const told = {
+    found: expect.stringContaining("CPU is not limited"),
+    advice: expect.stringContaining("Delegate=yes"),
+  };
   expect(examineLimits(facts)).toEqual({ status: "ok", ...told });
   expect(examineLimits({ ...facts, isMissed: true })).toEqual({ status: "warn", ...told });
 });

@@ -94,6 +94,7 @@ export class Processes {
     const instance = formatInstanceId(id);
     const found = WorkerProcesses.found(id, pid, stored);
     this.#workers.set(instance, found);
+    if (found.plan !== undefined) this.options.sandboxes?.limiter.adopt(found.plan, found.launcher.pid);
     void adoptedEnd(found.launcher, pid, join(runDirectory(), `${instance}.sock`)).then((status) =>
       this.#onExit(found, status)
     );
@@ -146,13 +147,16 @@ export class Processes {
     const { command, env, files } = plan === undefined ? worker : this.options.sandboxes!.wrap(plan, worker);
     const log = openLog(instance);
     try {
-      const child = Bun.spawn([...command], {
-        cwd,
-        env,
-        stdio: ["ignore", log ?? "ignore", log ?? "ignore", ...files],
-        detached: true,
-        onExit: (ended, code) => void this.#onExit(started, { code, signal: signalName(ended.signalCode) }),
-      });
+      const spawn = (limited: { cgroup?: string }): Bun.Subprocess =>
+        Bun.spawn([...command], {
+          ...limited,
+          cwd,
+          env,
+          stdio: ["ignore", log ?? "ignore", log ?? "ignore", ...files],
+          detached: true,
+          onExit: (ended, code) => void this.#onExit(started, { code, signal: signalName(ended.signalCode) }),
+        });
+      const child = plan === undefined ? spawn({}) : this.options.sandboxes!.limiter.start(plan, spawn);
       makeExpendable(child.pid);
       const started = WorkerProcesses.started(id, child.pid, plan);
       return started;
@@ -170,7 +174,9 @@ export class Processes {
     const instance = formatInstanceId(ended.id);
     if (this.#workers.get(instance) === ended) this.#workers.delete(instance);
     this.#attempt(`removing the sandbox of ${instance}`, () => ended.removeFiles());
-    this.options.onExit(ended.id, ended.pid, ended.statusOf(status));
+    const own = ended.statusOf(status);
+    const overLimit = this.options.sandboxes?.limiter.end(instance, own.signal === "SIGKILL");
+    this.options.onExit(ended.id, ended.pid, { ...own, ...overLimit !== undefined && { overLimit } });
   }
 
   #attempt(what: string, work: () => void): void {

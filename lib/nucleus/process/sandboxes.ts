@@ -9,6 +9,7 @@ import {
   landlockConfiner,
   landlockGaps,
   type Launch,
+  Limiter,
   localPathProblem,
   makeOwnFolder,
   planSandbox,
@@ -19,6 +20,7 @@ import {
 import {
   dataDirectory,
   formatInstanceId,
+  home,
   localSecret,
   NETWORK_VARIABLE,
   OWN_FOLDER_VARIABLE,
@@ -34,6 +36,7 @@ export type ReleaseCode = Pick<WorkerCode, "package" | "env">;
 
 /** Gives the releases of this node their sandboxes. */
 export class Sandboxes {
+  readonly limiter: Limiter;
   readonly #bubblewrap: { readonly [view in SandboxView]: Confiner };
   readonly #landlock: Confiner;
   /** By service: its warnings as they were logged last. */
@@ -43,6 +46,7 @@ export class Sandboxes {
   constructor(private readonly launcher: readonly string[], private readonly log: (line: string) => void) {
     this.#bubblewrap = { machine: bubblewrapConfiner("machine", launcher), own: bubblewrapConfiner("own", launcher) };
     this.#landlock = landlockConfiner(launcher);
+    this.limiter = new Limiter({ home: home(), log });
   }
 
   /**
@@ -57,8 +61,12 @@ export class Sandboxes {
     const problem = chosen.level === "none" ? undefined : localPathProblem(chosen.settings);
     if (problem !== undefined) throw new CellError("FAILED_PRECONDITION", problem.message);
     const gaps = chosen.level === "landlock" ? landlockGaps() : [];
-    if (gaps.length === 0) return chosen;
-    return { ...chosen, warnings: [...chosen.warnings, `Landlock leaves open on this kernel: ${gaps.join(", ")}`] };
+    const open = gaps.length === 0 ? [] : [`Landlock leaves open on this kernel: ${gaps.join(", ")}`];
+    const unkept = this.limiter.check({
+      limits: chosen.settings.limits,
+      isRequired: chosen.settings.sandbox === "required",
+    });
+    return { ...chosen, warnings: [...chosen.warnings, ...open, ...unkept] };
   }
 
   /** Makes the files that a worker cannot make in its sandbox, and plans it. The caller removes the plan's own folder. */
