@@ -14,6 +14,8 @@ const ADDRESS_LENGTH_MAX = 1024;
 const SCP_FORM = /^((?:[^@/:]+@)?(?:\[[^\]]+\]|[^@/:]+)):(.+)$/;
 /** `HOST/PATH` or `HOST:PORT/PATH`. A host has a dot, and `old.git/mirror` is a folder. */
 const WEB_FORM = /^(?:[a-z0-9][a-z0-9-]*\.)+(?!git\/)[a-z0-9-]+(?::\d+)?\/./i;
+/** `USER:PASSWORD@HOST/PATH`, which would pass for the form of scp. */
+const WITH_PASSWORD = /^[^@/:]+:[^@/]+@[^@/]+\//;
 /** Neither part begins with a dash, which ssh would take for an option. */
 const SSH_HOST = /^(?:\w[\w.+-]*@)?[\w:][\w.:-]*$/;
 
@@ -28,6 +30,7 @@ export function parseGitAddress(given: string, folder: string = process.cwd()): 
   }
   if (/^[a-z][a-z0-9+]*:\/\//i.test(text)) return fromUrl(text);
   if (WEB_FORM.test(text)) return { ...fromUrl(`https://${text}`), text: text.replace(/\/+$/, "") };
+  if (WITH_PASSWORD.test(text)) return fromUrl(`https://${text}`);
   const [, host, path] = SCP_FORM.exec(text) ?? [];
   if (host !== undefined && path !== undefined) return overSsh(text, host, "", path);
   return atPath(resolve(folder, text.replace(/^~(?=\/)/, homedir)));

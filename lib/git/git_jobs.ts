@@ -1,11 +1,14 @@
 import * as fs from "node:fs";
 import * as git from "isomorphic-git";
 import { CellError, SECOND } from "../base/mod.ts";
+import { objectsOfPack, withoutPack } from "./fetched_objects.ts";
 import type { GitFiles, GitJob, JobHost, JobResults } from "./git_job.ts";
 import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
+import type { GitTransport } from "./git_transport.ts";
 import { readFiles, type Store, writeFiles } from "./git_trees.ts";
 import { memoryDisk } from "./memory_disk.ts";
-import { assertPackFits } from "./pack_size.ts";
+import { objectsInPlace } from "./objects_in_place.ts";
+import type { GitObject, ObjectReader } from "./pack_entry.ts";
 import { refClient } from "./ref_client.ts";
 
 /** Commits name no person: a signature says who published. */
@@ -18,25 +21,22 @@ const LOST_RACE =
 
 /** Does a job in this thread. */
 export async function runJob(job: GitJob, host: JobHost): Promise<JobResults[GitJob["kind"]]> {
-  const disk = memoryDisk((path, bytes) => path.endsWith(".pack") && assertPackFits(bytes));
-  const store: Store = { git, at: { fs: disk, gitdir: "/git", cache: {} } };
   switch (job.kind) {
     case "read": {
-      const from = job.gitdir === undefined ? store : { git, at: { fs, gitdir: job.gitdir, cache: {} } };
-      const commit = await (job.gitdir === undefined ? fetch(store, host, job.ref) : resolveInPlace(from, job.ref));
-      return commit === undefined ? undefined : await readFiles(from, await treeOf(from, commit), job.selection);
+      const { store, commit } = await (job.gitdir === undefined ? fetch(host, job.ref) : openInPlace(job.gitdir, job.ref));
+      return commit === undefined ? undefined : readFiles(store.objects, await treeOf(store, commit), job.selection);
     }
     case "change":
-      return await change(store, host, job.ref, job.path);
+      return await change(host, job.ref, job.path);
     case "snapshot":
-      return await snapshot(store, host, job.ref, job.files, job.message);
+      return await snapshot(host, job.ref, job.files, job.message);
   }
 }
 
-async function change(store: Store, host: JobHost, ref: string, path: string): Promise<JobResults["change"]> {
-  const parent = await fetch(store, host, ref);
+async function change(host: JobHost, ref: string, path: string): Promise<JobResults["change"]> {
+  const { store, commit: parent } = await fetch(host, ref);
   const base = parent === undefined ? undefined : await treeOf(store, parent);
-  const next = await host.change(base === undefined ? undefined : (await readFiles(store, base, [path])).get(path));
+  const next = await host.change(base === undefined ? undefined : readFiles(store.objects, base, [path]).get(path));
   if (next === undefined) return "unchanged";
   const tree = await writeFiles(store, base, new Map([[path, next.content]]));
   if (tree === base) return "unchanged";
@@ -45,34 +45,57 @@ async function change(store: Store, host: JobHost, ref: string, path: string): P
 }
 
 async function snapshot(
-  store: Store,
   host: JobHost,
   ref: string,
   files: GitFiles,
   message: string,
 ): Promise<JobResults["snapshot"]> {
+  const store = storeOf(() => undefined);
   const tree = await writeFiles(store, undefined, files);
   return await push(store, host, ref, await writeCommit(store, tree, undefined, message, SNAPSHOT_SECONDS), () => true);
 }
 
-/** Fetches the commit of a ref without its parents. Undefined when there is no such ref. */
-async function fetch({ at }: Store, host: JobHost, ref: string): Promise<string | undefined> {
-  const { commit, http, url } = await refClient(host, "git-upload-pack", ref);
-  if (commit !== undefined) await git.fetch({ ...at, http, url, ref, singleBranch: true, depth: 1 });
-  return commit;
+/** A repository, and the commit of a ref in it; undefined when there is no such ref. */
+interface Head {
+  readonly store: Store;
+  readonly commit: string | undefined;
 }
 
-async function resolveInPlace({ at }: Store, ref: string): Promise<string | undefined> {
+function storeOf(objects: ObjectReader): Store {
+  return { git, objects, at: { fs: memoryDisk(objects), gitdir: "/git", cache: {} } };
+}
+
+/** Fetches the commit of a ref without its parents. */
+async function fetch(host: JobHost, ref: string): Promise<Head> {
+  let fetched: ReadonlyMap<string, GitObject> | undefined;
+  const store = storeOf((oid) => fetched?.get(oid));
+  const unpacking: GitTransport = {
+    advertise: (service) => host.advertise(service),
+    async exchange(service, request) {
+      const { pack, rest } = withoutPack(await host.exchange(service, request));
+      fetched = objectsOfPack(pack);
+      return rest;
+    },
+  };
+  const { commit, http, url } = await refClient(unpacking, "git-upload-pack", ref);
+  if (commit !== undefined) await git.fetch({ ...store.at, http, url, ref, singleBranch: true, depth: 1 });
+  return { store, commit };
+}
+
+async function openInPlace(gitdir: string, ref: string): Promise<Head> {
+  const store = storeOf(objectsInPlace(gitdir));
   try {
-    return await git.resolveRef({ ...at, ref });
+    return { store, commit: await git.resolveRef({ fs, gitdir, ref }) };
   } catch (error) {
-    if (error instanceof git.Errors.NotFoundError) return undefined;
+    if (error instanceof git.Errors.NotFoundError) return { store, commit: undefined };
     throw error;
   }
 }
 
 async function treeOf({ at }: Store, oid: string): Promise<string> {
-  return (await git.readCommit({ ...at, oid })).commit.tree;
+  const { tree } = (await git.readCommit({ ...at, oid })).commit;
+  if (!/^[0-9a-f]{40}$/.test(tree)) throw new Error(`the commit ${oid} names no tree`);
+  return tree;
 }
 
 function writeCommit({ at }: Store, tree: string, parent: string | undefined, message: string, timestamp: number) {

@@ -1,7 +1,11 @@
+import { deflateSync } from "node:zlib";
 import type { PromiseFsClient } from "isomorphic-git";
+import { objectHead, type ObjectReader } from "./pack_entry.ts";
 
-/** As much of a file system as isomorphic-git needs for a bare repository. `check` may refuse a file by throwing. */
-export function memoryDisk(check: (path: string, bytes: Buffer) => void): PromiseFsClient {
+const OBJECT_FILE = /\/objects\/([0-9a-f]{2})\/([0-9a-f]{38})$/;
+
+/** As much of a file system as isomorphic-git needs for a bare repository. It has a file for each of `objects`. */
+export function memoryDisk(objects: ObjectReader): PromiseFsClient {
   const files = new Map<string, Buffer>();
   /** The names in each folder. */
   const folders = new Map<string, Set<string>>();
@@ -15,14 +19,12 @@ export function memoryDisk(check: (path: string, bytes: Buffer) => void): Promis
   };
   const promises = {
     async readFile(path: string, options?: string | { encoding?: string }): Promise<Buffer | string> {
-      const bytes = files.get(path);
+      const bytes = files.get(path) ?? objectFile(objects, path);
       if (bytes === undefined) throw missing(path);
       return (typeof options === "string" ? options : options?.encoding) === undefined ? bytes : bytes.toString();
     },
     async writeFile(path: string, content: Uint8Array | string): Promise<void> {
-      const bytes = Buffer.isBuffer(content) ? content : Buffer.from(content);
-      check(path, bytes);
-      files.set(path, bytes);
+      files.set(path, Buffer.isBuffer(content) ? content : Buffer.from(content));
       for (let rest = path; rest !== ""; rest = rest.slice(0, rest.lastIndexOf("/"))) {
         const [folder, name] = split(rest);
         folders.set(folder, (folders.get(folder) ?? new Set<string>()).add(name));
@@ -43,6 +45,12 @@ export function memoryDisk(check: (path: string, bytes: Buffer) => void): Promis
     symlink: noLinks,
   };
   return { promises };
+}
+
+function objectFile(objects: ObjectReader, path: string): Buffer | undefined {
+  const [, first, rest] = OBJECT_FILE.exec(path) ?? [];
+  const object = first === undefined ? undefined : objects(first + rest);
+  return object && deflateSync(Buffer.concat([objectHead(object), object.content]), { level: 0 });
 }
 
 function split(path: string): [folder: string, name: string] {

@@ -11,21 +11,23 @@ export function pktLine(text: string): string {
 
 /** Cuts a stream into pkt-lines. */
 export class PktLineReader {
-  #rest = "";
+  #rest: Buffer = Buffer.alloc(0);
 
-  /** The lines that a chunk completes, in Latin-1; undefined stands for a flush. Throws DATA_LOSS for other bytes. */
-  *lines(chunk: Uint8Array): Generator<string | undefined> {
-    this.#rest += Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString("latin1");
-    while (this.#rest.length >= PREFIX_BYTES) {
-      const prefix = this.#rest.slice(0, PREFIX_BYTES);
+  /** The lines that a chunk completes; undefined stands for a flush. Throws DATA_LOSS for other bytes. */
+  *lines(chunk: Uint8Array): Generator<Buffer | undefined> {
+    const bytes = Buffer.concat([this.#rest, chunk]);
+    let at = 0;
+    while (at + PREFIX_BYTES <= bytes.length) {
+      const prefix = bytes.toString("latin1", at, at + PREFIX_BYTES);
       if (!/^(?!000[1-3])[0-9a-f]{4}$/i.test(prefix)) {
-        throw new CellError("DATA_LOSS", `expected git's protocol, found ${JSON.stringify(this.#rest.slice(0, 60))}`);
+        const found = JSON.stringify(bytes.toString("utf8", at, at + 60));
+        throw new CellError("DATA_LOSS", `expected git's protocol, found ${found}`);
       }
-      const length = Math.max(PREFIX_BYTES, parseInt(prefix, 16));
-      if (length > this.#rest.length) return;
-      const line = this.#rest.slice(PREFIX_BYTES, length);
-      this.#rest = this.#rest.slice(length);
-      yield prefix === FLUSH ? undefined : line;
+      const end = at + Math.max(PREFIX_BYTES, parseInt(prefix, 16));
+      if (end > bytes.length) break;
+      yield prefix === FLUSH ? undefined : bytes.subarray(at + PREFIX_BYTES, end);
+      at = end;
     }
+    this.#rest = bytes.subarray(at);
   }
 }

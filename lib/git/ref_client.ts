@@ -41,7 +41,8 @@ function findRef(list: Uint8Array, ref: string): { commit: string | undefined; c
   let commit: string | undefined;
   let capabilities: string[] = [];
   let last: string | undefined = "";
-  for (last of new PktLineReader().lines(list)) {
+  for (const line of new PktLineReader().lines(list)) {
+    last = line?.toString("latin1");
     if (last?.startsWith("ERR ")) throw new CellError("PERMISSION_DENIED", last.slice(4, COMPLAINT_LENGTH_MAX).trim());
     const [entry = "", offered] = last?.trimEnd().split("\0") ?? [];
     if (offered !== undefined) capabilities = offered.split(" ").filter((name) => !name.startsWith("symref="));

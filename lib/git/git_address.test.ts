@@ -1,0 +1,37 @@
+import { expect, test } from "bun:test";
+import { parseGitAddress } from "./mod.ts";
+
+test.each([
+  ["github.com/acme/exchange", { kind: "http", url: "https://github.com/acme/exchange", text: "github.com/acme/exchange" }],
+  [" Git.Example.org:8443/a.git/ ", { kind: "http", url: "https://git.example.org:8443/a.git" }],
+  ["HTTPS://me@Example.org/A", { kind: "http", text: "https://example.org/A" }],
+  ["git@github.com:acme/exchange.git", { kind: "ssh", host: "git@github.com", port: "", path: "acme/exchange.git" }],
+  ["pi:/srv/a b.git", { kind: "ssh", host: "pi", path: "/srv/a b.git" }],
+  ["ssh://git@[::1]:2222/~/a%20b.git", { kind: "ssh", host: "git@::1", port: "2222", path: "~/a b.git" }],
+  ["mirror.git", { kind: "path", text: "/project/mirror.git" }],
+  ["old.git/", { kind: "path", text: "/project/old.git" }],
+  ["../a.b/c:d", { kind: "path", path: "/a.b/c:d" }],
+  ["file:///srv/a%20b.git", { kind: "path", path: "/srv/a b.git" }],
+])("%s is understood, and its text means the same from another folder", (text, expected) => {
+  const address = parseGitAddress(text, "/project");
+  expect(address).toMatchObject(expected);
+  expect(parseGitAddress(address.text, "/elsewhere")).toEqual(address);
+});
+
+test.each([
+  ["", "expected 1 to 1024 characters"],
+  ["a\nb", "on one line"],
+  ["git://example.org/a", "expected https, http, ssh or file, found git"],
+  ["https://example.org/a?x", "expected no ?"],
+  ["https://", "it is no URL"],
+  ["-oProxyCommand=x:a", "expected a host"],
+  ["ssh://-x/a", "expected a host"],
+  ["host:--help", "expected a path"],
+  ["ssh://host/a%0Ab", "expected a path"],
+])("%j is refused", (text, message) => {
+  expect(() => parseGitAddress(text)).toThrow(message);
+});
+
+test.each(["https://me:secret@example.org/a", "me:secret@example.org/a"])("%s is refused, and not repeated", (text) => {
+  expect(() => parseGitAddress(text)).toThrow(/^(?!.*secret).*Set CELL_GIT_TOKEN/);
+});
