@@ -6,6 +6,7 @@ import { parseDeployedName } from "../service_name.ts";
 import { say } from "../stderr.ts";
 import { printJson, printLines } from "../stdout.ts";
 import { warn } from "../warn.ts";
+import { mirrorOption } from "./mirror_option.ts";
 
 /** `cell registry publish` */
 export function publishCommand(): AnyCommand {
@@ -21,11 +22,7 @@ export function publishCommand(): AnyCommand {
       "An unchanged service gets no new release, so a failed push can be repeated.",
   })
     .argument("[source]", "the service's folder or file", ".")
-    .option(
-      "-m, --mirror <url>",
-      "a git repository to push to; repeatable",
-      (url, before: string[] = []) => [...before, url],
-    )
+    .addOption(mirrorOption("a git repository to push to"))
     .option("-n, --name <name>", "the service's name (default: as for cell deploy)", parseDeployedName)
     .option("--json", "print { service, release, package, species, authority, isNew, mirrors }")
     .action(async (path, { mirror = [], name, json }) => {
@@ -33,16 +30,17 @@ export function publishCommand(): AnyCommand {
       const { sourceEntry } = await import("../../lib/package/mod.ts");
       const mirrors = mirror.map((text) => registry.mirrorText(text));
       const entry = sourceEntry(path, name);
-      const { release, isNew, isFirst, pushed, failures, warnings } = await registry.publishService({
-        path,
-        entry,
-        mirrors,
-        schemas: {},
-        buildCommand: selfCommand("__build"),
-        trialCommand: selfCommand("__trial"),
-        peersOf: async () => [],
-      });
-      warn(warnings);
+      const { withProposal } = await import("./amend.ts");
+      const { release, isNew, isFirst, pushed, failures } = await withProposal(() =>
+        registry.publishService({
+          path,
+          entry,
+          mirrors,
+          buildCommand: selfCommand("__build"),
+          trialCommand: selfCommand("__trial"),
+          warn: (line) => warn([line]),
+        })
+      );
       const { service, species, authority } = release;
       if (json) {
         await printJson({

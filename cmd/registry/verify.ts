@@ -1,10 +1,12 @@
 import { existsSync } from "node:fs";
 import { CellError } from "../../lib/base/mod.ts";
+import type { GitMirror } from "../../lib/registry/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import { selfCommand } from "../self.ts";
 import { printJson, printLines } from "../stdout.ts";
 import { UsageError } from "../usage_error.ts";
 import { warn } from "../warn.ts";
+import { mirrorOption } from "./mirror_option.ts";
 
 /** `cell registry verify` */
 export function verifyCommand(): AnyCommand {
@@ -18,11 +20,7 @@ export function verifyCommand(): AnyCommand {
   })
     .argument("<service>", "NAME, or AUTHOR/NAME")
     .option("--release <number>", "which release (default: the newest)", parseRelease)
-    .option(
-      "-m, --mirror <url>",
-      "one more git repository to ask; repeatable",
-      (url, before: string[] = []) => [...before, url],
-    )
+    .addOption(mirrorOption("ask this git repository, too"))
     .option("--source <folder>", "write the verified source into this new folder")
     .option("--json", "print { service, release, package, authority, from }")
     .action(async (text, { release: number, mirror = [], source: folder, json }) => {
@@ -31,9 +29,15 @@ export function verifyCommand(): AnyCommand {
       }
       const registry = await import("../../lib/registry/mod.ts");
       const given = mirror.map((url) => registry.mirrorText(url));
-      const mirrorsOf = ({ mirrors }: { mirrors: readonly string[] }) =>
-        [...new Set([...given, ...mirrors])].map((name) => new registry.GitMirror(name));
-      const found = await registry.findService(text, async (author) => mirrorsOf(author));
+      const opened = new Map<string, GitMirror>();
+      const mirrorsOf = ({ mirrors }: { mirrors: readonly string[] }): GitMirror[] =>
+        [...new Set([...given, ...mirrors])].map((name) =>
+          opened.getOrInsertComputed(name, () => new registry.GitMirror(name))
+        );
+      const found = await registry.findService(
+        text,
+        async (author) => [...mirrorsOf(author), ...await registry.peerSources(author.authority)],
+      );
       warn(found.warnings);
       const releases = registry.releasesOf(found.history, found.service);
       const release = number === undefined

@@ -26,7 +26,9 @@ export function withoutPack(answer: Uint8Array): { pack: Buffer; rest: Buffer } 
 export function objectsOfPack(pack: Buffer): Map<string, GitObject> {
   if (pack.toString("latin1", 0, 4) !== "PACK") throw new Error("the server sent no pack");
   const count = pack.readUInt32BE(HEADER_BYTES - 4);
-  if (count > OBJECTS_MAX) throw new CellError("RESOURCE_EXHAUSTED", `the commit is over the limit of ${OBJECTS_MAX} objects`);
+  if (count > OBJECTS_MAX) {
+    throw new CellError("RESOURCE_EXHAUSTED", `the commit is over the limit of ${OBJECTS_MAX} objects`);
+  }
   const unpacker = new Unpacker();
   const entries: (PackEntry & { offset: number })[] = [];
   for (let offset = HEADER_BYTES; entries.length < count; offset = entries.at(-1)!.end) {

@@ -2,7 +2,11 @@ import { expect, test } from "bun:test";
 import { parseGitAddress } from "./mod.ts";
 
 test.each([
-  ["github.com/acme/exchange", { kind: "http", url: "https://github.com/acme/exchange", text: "github.com/acme/exchange" }],
+  ["github.com/acme/exchange", {
+    kind: "http",
+    url: "https://github.com/acme/exchange",
+    text: "github.com/acme/exchange",
+  }],
   [" Git.Example.org:8443/a.git/ ", { kind: "http", url: "https://git.example.org:8443/a.git" }],
   ["HTTPS://me@Example.org/A", { kind: "http", text: "https://example.org/A" }],
   ["git@github.com:acme/exchange.git", { kind: "ssh", host: "git@github.com", port: "", path: "acme/exchange.git" }],

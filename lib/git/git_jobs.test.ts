@@ -11,12 +11,16 @@ import { git, GitServer } from "./testing/mod.ts";
 const server = new GitServer();
 afterAll(() => server[Symbol.asyncDispose]());
 
+/** `make soak` damages every byte. */
+const STEP = process.env["CELL_SOAK"] === undefined ? 11 : 1;
 const JOB = { kind: "read", ref: "refs/heads/main", selection: [""] } as const;
 
 /** A packed repository whose files are so alike that git stores most as deltas. */
 function repositoryWith(name: string, count: number, lines: number) {
   const text = Array.from({ length: lines }, (_, line) => `line ${line}\n`).join("");
-  const files = new Map(Array.from({ length: count }, (_, at) => [`a/${at}`, Buffer.from(text.replace(`line ${at}\n`, "other\n"))]));
+  const files = new Map(
+    Array.from({ length: count }, (_, at) => [`a/${at}`, Buffer.from(text.replace(`line ${at}\n`, "other\n"))]),
+  );
   const place = server.create(name);
   const entries = [...files].map(([path, bytes]) => `M 644 inline ${path}\ndata ${bytes.length}\n${bytes}\n`);
   const stdin = Buffer.from(`commit ${JOB.ref}\ncommitter a <a@localhost> 1 +0000\ndata 0\n${entries.join("")}`);
@@ -49,14 +53,14 @@ test("an answer with any byte changed, or cut off anywhere, gives an error or th
   const list = await host.advertise("git-upload-pack");
   await runJob(JOB, { ...host, exchange: async (service, request) => answer = await host.exchange(service, request) });
   let errors = 0;
-  for (let at = 0; at < answer.length; at++) {
+  for (let at = 0; at < answer.length; at += STEP) {
     for (const damaged of [answer.map((byte, index) => index === at ? byte ^ 1 : byte), answer.subarray(0, at)]) {
       const found = await runJob(JOB, { ...host, advertise: async () => list, exchange: async () => damaged })
         .catch(() => (errors++, files));
       expect(found).toEqual(files);
     }
   }
-  expect(errors).toBeGreaterThan(answer.length);
+  expect(errors).toBeGreaterThan(answer.length / STEP);
 });
 
 function packOf(count: number, ...entries: Uint8Array[]): Buffer {

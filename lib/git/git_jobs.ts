@@ -23,7 +23,8 @@ const LOST_RACE =
 export async function runJob(job: GitJob, host: JobHost): Promise<JobResults[GitJob["kind"]]> {
   switch (job.kind) {
     case "read": {
-      const { store, commit } = await (job.gitdir === undefined ? fetch(host, job.ref) : openInPlace(job.gitdir, job.ref));
+      const { store, commit } =
+        await (job.gitdir === undefined ? fetch(host, job.ref) : openInPlace(job.gitdir, job.ref));
       return commit === undefined ? undefined : readFiles(store.objects, await treeOf(store, commit), job.selection);
     }
     case "change":

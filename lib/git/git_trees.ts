@@ -109,5 +109,7 @@ function* treeEntries(objects: ObjectReader, oid: string): Generator<Entry> {
 function treeBytes(entries: readonly Entry[]): Uint8Array {
   const key = ({ name, mode }: Entry): Buffer => Buffer.concat([name, Buffer.from(mode === FOLDER_MODE ? "/" : "")]);
   const sorted = entries.toSorted((a, b) => Buffer.compare(key(a), key(b)));
-  return Buffer.concat(sorted.flatMap(({ mode, name, oid }) => [Buffer.from(`${mode} `), name, Buffer.from(`00${oid}`, "hex")]));
+  return Buffer.concat(
+    sorted.flatMap(({ mode, name, oid }) => [Buffer.from(`${mode} `), name, Buffer.from(`00${oid}`, "hex")]),
+  );
 }

@@ -63,7 +63,9 @@ test("no token goes to a stranger's address, over a redirect to another server, 
   const moved = other.create("b.git").url;
   await expect(advertise(moved, true)).rejects.toThrow("only an address that you named");
   server.interfere = (request) =>
-    request.headers.has("authorization") ? Response.redirect(request.url.replace(url, moved)) : new Response("", { status: 401 });
+    request.headers.has("authorization")
+      ? Response.redirect(request.url.replace(url, moved))
+      : new Response("", { status: 401 });
   await expect(advertise()).rejects.toThrow("only an address that you named");
   expect(sent).toEqual(["", ""]);
   await expect(gitCredentials(new URL("http://git.invalid/a"), signal)).rejects.toThrow("Use https");
@@ -71,7 +73,8 @@ test("no token goes to a stranger's address, over a redirect to another server, 
 
 test("a repository that has moved is followed", async () => {
   const old = url.replace("a.git", "old.git");
-  server.interfere = (request, serve) => request.url.startsWith(old) ? Response.redirect(request.url.replace(old, url), 301) : serve();
+  server.interfere = (request, serve) =>
+    request.url.startsWith(old) ? Response.redirect(request.url.replace(old, url), 301) : serve();
   expect(Buffer.from(await advertise(old)).toString()).toContain("# service=git-upload-pack");
 });
 

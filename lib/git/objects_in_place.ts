@@ -33,6 +33,7 @@ export function objectsInPlace(gitdir: string): ObjectReader {
       const offset = offsetIn(index, oid);
       if (offset !== undefined) return inPack(pack, offset, 0);
     }
+    return undefined;
   }
 
   return (oid) => {
@@ -76,7 +77,10 @@ function offsetIn(index: Buffer, oid: string): number | undefined {
     else if (order > 0) low = middle + 1;
     else {
       const offset = index.readUInt32BE(offsetsAt + middle * 4);
-      return offset < IS_LARGE ? offset : Number(index.readBigUInt64BE(offsetsAt + count * 4 + (offset - IS_LARGE) * 8));
+      return offset < IS_LARGE
+        ? offset
+        : Number(index.readBigUInt64BE(offsetsAt + count * 4 + (offset - IS_LARGE) * 8));
     }
   }
+  return undefined;
 }

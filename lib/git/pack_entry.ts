@@ -49,7 +49,10 @@ export class Unpacker {
     // Only inflating an entry tells where it ends. No compressor makes it an eighth longer.
     const deflated = bytesAt(offset + head.at, size + (size >> 3) + KIB);
     const options = { info: true, maxOutputLength: size + 1, chunkSize: Math.max(64, size + 1) };
-    const { buffer, engine } = inflateSync(deflated, options) as unknown as { buffer: Buffer; engine: { bytesWritten: number } };
+    const { buffer, engine } = inflateSync(deflated, options) as unknown as {
+      buffer: Buffer;
+      engine: { bytesWritten: number };
+    };
     if (buffer.length !== size) throw new Error(`the object at ${offset} has a wrong size`);
     return { type, content: buffer, base, end: offset + head.at + engine.bytesWritten };
   }
@@ -63,7 +66,9 @@ export class Unpacker {
     while (steps.at < delta.length) {
       const step = steps.byte();
       const from = step & MORE ? steps.sparse(step & 15) : undefined;
-      const part = from === undefined ? steps.slice(step) : base.subarray(from, from + (steps.sparse((step >> 4) & 7) || LONGEST_COPY));
+      const part = from === undefined
+        ? steps.slice(step)
+        : base.subarray(from, from + (steps.sparse((step >> 4) & 7) || LONGEST_COPY));
       content.set(part, written);
       written += part.length;
     }
@@ -80,7 +85,10 @@ export class Unpacker {
 
   #take(bytes: number): number {
     if ((this.#roomBytes -= bytes) >= 0) return bytes;
-    throw new CellError("RESOURCE_EXHAUSTED", `the commit is over the limit of ${UNPACKED_BYTES_MAX / MIB} MiB, unpacked`);
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `the commit is over the limit of ${UNPACKED_BYTES_MAX / MIB} MiB, unpacked`,
+    );
   }
 }
 

@@ -3,29 +3,29 @@ import { type CellError, MIB } from "../base/mod.ts";
 import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
 import { holdPackage, holdSource, packageSchema, type SourceEntry, storeFiles } from "../package/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import type { HistorySource } from "./ask_sources.ts";
 import { type ApartBuild, buildApart } from "./build/build_apart.ts";
 import type { WorkingSource } from "./build/collect_source.ts";
 import { sourceBytes, sourceTree } from "./build/package_source.ts";
-import { MIRRORS_MAX, type PublicKey, type PublishedRelease, type ReleaseBody, releasesOf } from "./core/mod.ts";
+import { MIRRORS_MAX, type PublishedRelease, type ReleaseBody, releasesOf } from "./core/mod.ts";
 import { GitMirror, mirrorText, packageRef } from "./git/git_mirror.ts";
 import { type HistoryChange, pushHistory } from "./git/push_history.ts";
+import { provideDependencies } from "./install/project_dependencies.ts";
 import { noteOwnAuthor, ownSigner, requireHistory, signRecord } from "./own_signer.ts";
+import { peerSources } from "./peers/peer_sources.ts";
 
 /** A record lists so much for `search`. The rest is in the package. */
 const DESCRIPTION_LENGTH_MAX = 200;
 const METHODS_LISTED_MAX = 100;
 
 /** A service to publish, and where to. */
-export interface PublishRequest extends Omit<WorkingSource, "name"> {
+export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> {
   /** `sourceEntry` of the path. */
   readonly entry: SourceEntry;
   /** As `mirrorText` gives them. Without any, only peers get the release. */
   readonly mirrors: readonly string[];
   /** See `buildApart`. */
   readonly buildCommand: readonly string[];
-  /** Peers that may know more of the author's history than this machine. */
-  readonly peersOf: (authority: PublicKey) => Promise<readonly HistorySource[]>;
+  warn(line: string): void;
 }
 
 /** The outcome of `publishService`. */
@@ -38,7 +38,6 @@ export interface Publication {
   readonly pushed: readonly string[];
   /** The error of each mirror that lacks the release. */
   readonly failures: readonly CellError[];
-  readonly warnings: readonly string[];
 }
 
 /**
@@ -46,12 +45,15 @@ export interface Publication {
  * `buildApart`, `signRecord` and `pushHistory`.
  */
 export async function publishService(request: PublishRequest): Promise<Publication> {
-  const { entry, mirrors, buildCommand, peersOf, ...working } = request;
-  const build = await buildApart({ ...working, name: entry.name }, buildCommand);
+  const { entry, mirrors, buildCommand, warn, ...working } = request;
+  const schemas = await lockedSchemas(request);
+  const build = await buildApart({ ...working, name: entry.name, schemas }, buildCommand);
+  build.warnings.forEach(warn);
+  if (entry.config.env) warn("[cell.env] is not published, neither in the package nor with the source");
   const { sha256 } = build;
   storeFiles(sha256, build.files);
-  const content = releaseContent(request, sha256, await packageSchema(sha256));
-  const { snapshots, warnings } = snapshotsOf(build);
+  const content = releaseContent(entry, schemas, sha256, await packageSchema(sha256));
+  const snapshots = mirrors.length === 0 ? new Map() : snapshotsOf(build, warn);
   const signer = await ownSigner();
   const { authority } = signer;
   let isNew = true;
@@ -65,9 +67,10 @@ export async function publishService(request: PublishRequest): Promise<Publicati
   holdPackage(sha256);
   holdSource(sha256, sourceBytes(build.source));
   const others = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
-  const sources = signer.isNew ? [] : [...others.map((name) => new GitMirror(name)), ...await peersOf(authority)];
+  const sources = signer.isNew ? [] : [...others.map((name) => new GitMirror(name)), ...await peerSources(authority)];
   const outcome = await pushHistory(authority, mirrors, change, { snapshots, sources });
-  holdPackage(sha256, { isPinned: mirrors.length === 0 || snapshots.size < 2 });
+  outcome.warnings.forEach(warn);
+  holdPackage(sha256, { isPinned: snapshots.size < 2 });
   const added = outcome.pushed.filter((mirror) => !signer.mirrors.includes(mirror));
   await noteOwnAuthor({ authority, mirrors: added.slice(0, MIRRORS_MAX - signer.mirrors.length) });
   return {
@@ -76,18 +79,29 @@ export async function publishService(request: PublishRequest): Promise<Publicati
     isFirst: signer.isNew,
     pushed: outcome.pushed,
     failures: outcome.failures,
-    warnings: [
-      ...build.warnings,
-      ...entry.config.env ? ["[cell.env] is not published, neither in the package nor with the source"] : [],
-      ...mirrors.length > 0 ? warnings : [],
-      ...outcome.warnings,
-    ],
   };
+}
+
+/** The schemas of the releases in cell.lock, which is written where it lacks one. */
+async function lockedSchemas({ entry, warn }: PublishRequest): Promise<WorkingSource["schemas"]> {
+  const { dependencies } = entry.config;
+  if (dependencies === undefined) return {};
+  const { schemas } = await provideDependencies({ ...entry, dependencies }, {
+    install: "no",
+    isPublishing: true,
+    warn,
+  });
+  return Object.fromEntries(schemas);
 }
 
 type ReleaseContent = Omit<ReleaseBody, "release">;
 
-function releaseContent({ entry, schemas }: PublishRequest, sha256: string, schema: Schema): ReleaseContent {
+function releaseContent(
+  entry: SourceEntry,
+  schemas: WorkingSource["schemas"],
+  sha256: string,
+  schema: Schema,
+): ReleaseContent {
   const listed = Object.entries(entry.config.dependencies ?? {}).sort(([a], [b]) => a < b ? -1 : 1);
   const description = schema.doc?.split(/\n\s*\n/, 1)[0]?.replace(/\s+/g, " ").slice(0, DESCRIPTION_LENGTH_MAX);
   return {
@@ -114,14 +128,13 @@ function isSame(last: PublishedRelease | undefined, content: ReleaseContent): bo
 }
 
 /** The package and its source by their refs, where they are small enough for git. */
-function snapshotsOf({ sha256, files, source }: ApartBuild): { snapshots: Map<string, GitFiles>; warnings: string[] } {
+function snapshotsOf({ sha256, files, source }: ApartBuild, warn: (line: string) => void): Map<string, GitFiles> {
   const snapshots = new Map<string, GitFiles>();
-  const warnings: string[] = [];
   for (const [part, tree] of [["package", files], ["source", sourceTree(source)]] as const) {
     const bytes = tree.values().reduce((sum, { length }) => sum + length, 0);
     if (bytes <= GIT_FILES_BYTES_MAX) snapshots.set(packageRef(part, sha256), tree);
     else {
-      warnings.push(
+      warn(
         `the ${part} has ${(bytes / MIB).toFixed(1)} MiB, and git takes ${
           GIT_FILES_BYTES_MAX / MIB
         } MiB: it comes from ` +
@@ -129,5 +142,5 @@ function snapshotsOf({ sha256, files, source }: ApartBuild): { snapshots: Map<st
       );
     }
   }
-  return { snapshots, warnings };
+  return snapshots;
 }

@@ -4,6 +4,7 @@ import { heldSourceFile, holdSource, isOffered } from "../package/mod.ts";
 import { buildApart } from "./build/build_apart.ts";
 import { type PackageSource, sourceBytes, sourceOfBytes } from "./build/package_source.ts";
 import type { PublishedRelease } from "./core/mod.ts";
+import { sourceHolders } from "./peers/peer_sources.ts";
 import { bytesIfThere } from "./registry_file.ts";
 
 /** A place that may have the source of a package. Nobody signs a source: only building it shows whether it is the right one. */
@@ -38,28 +39,26 @@ const THIS_MACHINE: SourceHolder = {
  */
 export async function verifyRelease(
   release: PublishedRelease,
-  holders: AsyncIterable<SourceHolder> | Iterable<SourceHolder>,
+  mirrors: readonly SourceHolder[],
   buildCommand: readonly string[],
 ): Promise<Verification> {
   const warnings: string[] = [];
   let isFound = false;
-  for (const group of [[THIS_MACHINE], holders]) {
-    for await (const holder of group) {
-      try {
-        const source = await holder.fetchSource(release.package);
-        if (source === undefined) continue;
-        isFound = true;
-        const { sha256 } = await buildApart(source, buildCommand);
-        if (sha256 === release.package) {
-          if (isOffered(sha256)) holdSource(sha256, sourceBytes(source));
-          return { source, from: holder.name, warnings };
-        }
-        warnings.push(`the source from ${holder.name} builds the package ${sha256.slice(0, 8)}`);
-      } catch (error) {
-        const { code, message } = toCellError(error);
-        isFound ||= code === "DATA_LOSS";
-        warnings.push(message.includes(holder.name) ? message : `the source from ${holder.name}: ${message}`);
+  for await (const holder of holdersOf(release, mirrors)) {
+    try {
+      const source = await holder.fetchSource(release.package);
+      if (source === undefined) continue;
+      isFound = true;
+      const { sha256 } = await buildApart(source, buildCommand);
+      if (sha256 === release.package) {
+        if (isOffered(sha256)) holdSource(sha256, sourceBytes(source));
+        return { source, from: holder.name, warnings };
       }
+      warnings.push(`the source from ${holder.name} builds the package ${sha256.slice(0, 8)}`);
+    } catch (error) {
+      const { code, message } = toCellError(error);
+      isFound ||= code === "DATA_LOSS";
+      warnings.push(message.includes(holder.name) ? message : `the source from ${holder.name}: ${message}`);
     }
   }
   const title = `${release.service} ${release.release}`;
@@ -71,4 +70,10 @@ export async function verifyRelease(
     : [`cell ${release.cell} built it, and this is cell ${version}: try that version`];
   const verdict = `${title}: no source gives the signed package ${release.package.slice(0, 8)}`;
   throw new CellError("DATA_LOSS", [verdict, ...warnings, ...versions].join("\n"));
+}
+
+/** Peers are searched only when no mirror has helped. */
+async function* holdersOf(release: PublishedRelease, mirrors: readonly SourceHolder[]): AsyncGenerator<SourceHolder> {
+  yield* [THIS_MACHINE, ...mirrors];
+  yield* sourceHolders(release);
 }

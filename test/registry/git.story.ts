@@ -1,9 +1,9 @@
 import { afterAll, afterEach, describe, expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { rejection } from "../base/testing/mod.ts";
-import { GitRepository, parseGitAddress } from "./mod.ts";
-import { git, GitServer } from "./testing/mod.ts";
+import { rejection } from "../../lib/base/testing/mod.ts";
+import { GitRepository, parseGitAddress } from "../../lib/git/mod.ts";
+import { git, GitServer } from "../../lib/git/testing/mod.ts";
 
 const MAIN = "refs/heads/main";
 const server = new GitServer();

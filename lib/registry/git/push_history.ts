@@ -49,7 +49,9 @@ export async function pushHistory(
   // Two machines of one author must race at the same mirror.
   const names = [...new Set(mirrors)].sort();
   const warnings = await journal.settle(authority);
-  await refreshHistory(authority, [...names.slice(1).map((name) => new GitMirror(name)), ...sources]);
+  // A single mirror shows its history when it is pushed to.
+  const asked = names.length > 1 ? names.map((name) => new GitMirror(name)) : [];
+  await refreshHistory(authority, [...asked, ...sources]);
   if (names.length === 0) {
     return { history: await storeHistory(change(storedHistory(authority))), pushed: [], failures: [], warnings };
   }
