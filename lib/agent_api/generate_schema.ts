@@ -17,6 +17,7 @@ const INTERFACES = {
   "secrets_api.ts": "SecretsApi",
   "holder_api.ts": "HolderApi",
   "readings_api.ts": "ReadingsApi",
+  "events_api.ts": "EventsApi",
 };
 
 /** The texts of `schema.json`, which has every method, and of `process_schema.json`, which has those of `process`. */

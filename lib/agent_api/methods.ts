@@ -1,5 +1,6 @@
 import type { AgentApi } from "./api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
+import type { EventsApi } from "./events_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { HolderApi } from "./holder_api.ts";
 import type { ReadingsApi } from "./readings_api.ts";
@@ -18,7 +19,8 @@ export type NucleusApi =
   & SecretsApi
   & RegistryApi
   & HolderApi
-  & ReadingsApi;
+  & ReadingsApi
+  & EventsApi;
 
 /** What holds for a method besides its types. */
 interface Use {
@@ -47,13 +49,17 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   createToken: { remote: true },
   credentials: { process: true },
   credentialsWithRoots: { process: true },
+  deadLetters: { idempotent: true, remote: true },
   demote: { remote: true },
   deploy: { remote: true },
   deployCanary: { remote: true },
   deployScaled: { remote: true },
   discover: { idempotent: true, remote: true, process: true },
   drain: { remote: true },
+  dropEvent: { remote: true },
   endsForPort: { idempotent: true, remote: true },
+  eventParties: { idempotent: true, remote: true, process: true },
+  eventsStatus: { idempotent: true, remote: true },
   fleet: { idempotent: true, remote: true },
   follow: { remote: true },
   followKept: { remote: true },
@@ -73,9 +79,11 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   measureRtt: { idempotent: true, remote: true },
   members: { idempotent: true, remote: true, process: true },
   move: { remote: true },
+  offerEvents: { process: true },
   origins: { idempotent: true, remote: true },
   portNews: { idempotent: true, remote: true },
   promote: { idempotent: true, remote: true },
+  publishEvent: { idempotent: true, remote: true, process: true },
   reach: { idempotent: true, process: true },
   readings: { idempotent: true, remote: true },
   register: { idempotent: true, process: true },
@@ -85,6 +93,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   reportLoad: { process: true },
   mayFinish: { process: true },
   restart: { remote: true },
+  retryEvent: { remote: true },
   revokeToken: { idempotent: true, remote: true },
   rollback: { remote: true },
   sandboxes: { idempotent: true, remote: true },

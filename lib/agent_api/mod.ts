@@ -16,6 +16,7 @@
 export { agentCalls, type AgentConnection } from "./agent_calls.ts";
 export * from "./api.ts";
 export * from "./cluster_api.ts";
+export type * from "./events_api.ts";
 export type * from "./fleet_api.ts";
 export type * from "./readings_api.ts";
 export type * from "./sandbox_api.ts";

@@ -1,0 +1,81 @@
+/** The agent's methods for events: part of `NucleusApi`. An instance gets an event as a call of its handling method. */
+
+/** The answer to a published event. */
+export interface Published {
+  id: string;
+  /** The handlers that get it, as SERVICE.METHOD. The event is not stored if there is none. */
+  handlers: string[];
+}
+
+/** The events of one release of a service, or of one process of `cell run`, on one node. */
+export interface EventParty {
+  service: string;
+  /** The node's name. */
+  node: string;
+  /** `ServiceEvents` as JSON. */
+  events: string;
+}
+
+/** One handler of one event, summed over the nodes that answered. */
+export interface HandlerStatus {
+  event: string;
+  /** SERVICE.METHOD. */
+  handler: string;
+  /** Stored events that no instance has now, including events that wait for a retry. */
+  waiting: number;
+  /** Events that were handed to an instance and have no outcome yet. */
+  running: number;
+  /** The age of the oldest waiting or running event; null without one. */
+  oldestMs: number | null;
+  dead: number;
+}
+
+/** The events of the cluster. */
+export interface EventsStatus {
+  /** Sorted by event and handler. A handler that is gone is listed while it has waiting events or dead letters. */
+  handlers: HandlerStatus[];
+  /** The names of members that did not answer: their events are not counted. */
+  silent: string[];
+}
+
+/** An event that one handler gave up. */
+export interface DeadLetter {
+  id: string;
+  event: string;
+  /** SERVICE.METHOD. */
+  handler: string;
+  /** The name of the node that stores it. */
+  node: string;
+  publishedAt: Date;
+  diedAt: Date;
+  attempts: number;
+  /** The code and the message of the last error. */
+  code: string;
+  error: string;
+  /** The event as MessagePack; null unless it was asked for by its id. */
+  payload: Uint8Array | null;
+}
+
+/** The methods of the service `nucleus` that are about events. */
+export interface EventsApi {
+  /**
+   * Stores an event for its handlers, and resolves when it is on disk. `payload` is MessagePack of at most 1 MiB. The publisher
+   * chooses `id`, 8 to 64 letters, digits, "-" or "_", so that a repeated call is the same event. Throws INVALID_ARGUMENT, and
+   * a retryable RESOURCE_EXHAUSTED while 100,000 events or 1 GiB wait on this node.
+   */
+  publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published>;
+  /** The services of the cluster that handle or publish `event`, or any event. */
+  eventParties(event?: string): Promise<EventParty[]>;
+  /**
+   * For a process of `cell run`, which has no manifest: its service has `events`, `ServiceEvents` as JSON, while this call
+   * lasts. Yields once, when the reachable nodes know.
+   */
+  offerEvents(service: string, instance: string, events: string): AsyncGenerator<boolean, void, void>;
+  eventsStatus(): Promise<EventsStatus>;
+  /** The newest 1,000 dead letters of each node that this one manages, oldest first, or the letters of one event. */
+  deadLetters(id?: string): Promise<DeadLetter[]>;
+  /** Gives a dead event to its handlers again, with fresh retries. Returns them as SERVICE.METHOD. Throws NOT_FOUND. */
+  retryEvent(id: string): Promise<string[]>;
+  /** Deletes the dead letters of an event. Returns their handlers as SERVICE.METHOD. Throws NOT_FOUND. */
+  dropEvent(id: string): Promise<string[]>;
+}
