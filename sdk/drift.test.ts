@@ -47,7 +47,16 @@ test("the code is everything that the declaration promises", () => {
 test("the code exports nothing that the declaration keeps to itself", () => {
   const checked = check("export const kept: Code = declared;");
   expect(checked).toMatchObject({ exitCode: 0 });
-  expect(Object.keys(sdk).sort()).toEqual(["CellError", "connect", "context", "method"]);
+  expect(Object.keys(sdk).sort()).toEqual([
+    "CellError",
+    "EventHandler",
+    "ResourceRequirements",
+    "ShardBy",
+    "connect",
+    "context",
+    "event",
+    "method",
+  ]);
 });
 
 test("errors made by either class are errors of the other", () => {

@@ -11,5 +11,7 @@
  */
 export { connect } from "./connect.ts";
 export { context } from "./call_context.ts";
+export { EventHandler, ResourceRequirements, ShardBy } from "./decorators.ts";
+export { event } from "./event.ts";
 export { method } from "./method.ts";
 export { CellError } from "../lib/base/mod.ts";

@@ -28,7 +28,7 @@ export interface BuildOptions {
 }
 
 /** A package that is stored now. */
-export interface BuiltPackage extends StoredPackage {
+export interface BuiltPackage extends StoredPackage, Pick<ReadResult, "events" | "eventPlaces"> {
   readonly service: string;
   readonly species: string;
   readonly schema: Schema;
@@ -71,6 +71,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     ...(config.isPublic && { isPublic: true }),
     ...(config.routing === undefined ? {} : { routing: config.routing }),
     ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
+    ...(source.events === undefined ? {} : { events: source.events }),
     ...(config.swap === undefined ? {} : { swap: config.swap }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   }, files);
@@ -82,6 +83,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     species: schema.species,
     schema,
     config,
+    ...(source.events && { events: source.events, eventPlaces: source.eventPlaces! }),
     warnings,
     notes: source.isProgram
       ? [...code.notes, `${basename(file)} has no methods, and is kept running as a program`]
@@ -115,8 +117,8 @@ async function consistentSource(
 }
 
 function isSame(a: ReadResult, b: ReadResult): boolean {
-  return JSON.stringify([a.schema, a.origins, a.defaultClass, a.remoteImports, a.runtimeOptions]) ===
-    JSON.stringify([b.schema, b.origins, b.defaultClass, b.remoteImports, b.runtimeOptions]);
+  return JSON.stringify([a.schema, a.origins, a.defaultClass, a.remoteImports, a.runtimeOptions, a.events]) ===
+    JSON.stringify([b.schema, b.origins, b.defaultClass, b.remoteImports, b.runtimeOptions, b.events]);
 }
 
 /** The schemas that the project has recorded of the services that the code calls. */

@@ -1,7 +1,7 @@
 import { CellError, toCellError } from "../base/mod.ts";
 import { type CapsidSettings, parseCapsidSettings } from "../capsid/mod.ts";
 import { assertServiceName } from "../home/mod.ts";
-import { parseSchema, type Schema, type ServiceEvents } from "../schema/mod.ts";
+import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from "../schema/mod.ts";
 import type { MethodOrigin, RemoteImports } from "../schema/typescript/mod.ts";
 import { type ServiceRouting, usableServiceRouting } from "../service/mod.ts";
 import { PACKAGE_FILES_MAX } from "./package_limits.ts";
@@ -68,6 +68,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...(allow === undefined ? {} : { allow }),
     ...(manifest.isPublic && { isPublic: true }),
     ...(manifest.routing === undefined ? {} : { routing: manifest.routing }),
+    ...(manifest.events === undefined ? {} : { events: manifest.events }),
     ...(swap === undefined ? {} : { swap }),
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
     ...(tree === undefined
@@ -133,6 +134,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["isPublic"] === true && { isPublic: true }),
     ...(fields["routing"] === undefined ? {} : { routing: usableServiceRouting(fields["routing"]) }),
     ...(fields["capsid"] === undefined ? {} : { capsid: parseCapsidSettings(fields["capsid"]) }),
+    ...(fields["events"] === undefined ? {} : { events: parseServiceEvents(fields["events"]) }),
     // A value of a later version is for the agent to decide.
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
     ...(format === TREE_FORMAT ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),

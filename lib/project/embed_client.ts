@@ -6,7 +6,10 @@ import { bundledForNode } from "../node_bundle/mod.ts";
 const root = join(import.meta.dir, "../..");
 
 /** What each module exports of the bundle. */
-const MODULES = { index: ["CellError", "connect", "context", "method"], test: ["mock", "withContext"] };
+const MODULES = {
+  index: ["CellError", "EventHandler", "ResourceRequirements", "ShardBy", "connect", "context", "event", "method"],
+  test: ["mock", "mockEvent", "withContext"],
+};
 
 /**
  * The files of the module "cell" for Node and Bun, by name. All code is in one CommonJS file, so that `import` and `require`

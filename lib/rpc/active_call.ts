@@ -1,10 +1,11 @@
 import { CellError, type Code, CODES, toCellError } from "../base/mod.ts";
 import type { Link, Peer } from "../net/mod.ts";
-import type { Priority } from "../wire/mod.ts";
+import type { EventStamp, Priority } from "../wire/mod.ts";
 import { LATE } from "./call_observer.ts";
 import { callerOf } from "./caller.ts";
 import type { QueueEntry } from "./deadline_queue.ts";
 import { type Swept, UNFIXED } from "./deadline_sweep.ts";
+import type { Delivery } from "./event_turns.ts";
 import { IncomingStream, type IncomingStreamOwner } from "./incoming_stream.ts";
 import type { Sliced } from "./handler_slices.ts";
 import type { Gated } from "./method_gate.ts";
@@ -24,12 +25,13 @@ export interface Child {
 /**
  * One call on the server, from its request to its last answer:
  *
- *     waiting --(slice, gate)--> running --(answer, error)--> over
- *        \_________________________\________(shed, cancel, deadline, lost connection)__/
+ *     waiting --(key, slice, gate)--> running --(answer, error)--> over
+ *        \______________________________\________(shed, cancel, deadline, lost connection)__/
  *
  * Over means that the caller has its answer or is gone. The handler may still run then; whatever it gives is dropped.
  */
-export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStreamOwner, OutgoingStreamOwner {
+export class ActiveCall
+  implements Swept, ServerCall, Gated, Sliced, Delivery, IncomingStreamOwner, OutgoingStreamOwner {
   // What few calls have is not set before they do: with seven such fields a call took 50 ns more.
   /** Items that the caller streams. */
   declare incoming: IncomingStream | undefined;
@@ -39,6 +41,10 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
   declare priority: Priority | undefined;
   /** The caller will ask how long it took. */
   declare isTimed: true | undefined;
+  /** Of a call that delivers an event. */
+  declare event: EventStamp | undefined;
+  /** The size of the arguments of such a call. */
+  declare private eventBytes: number | undefined;
   /** When the handler of a call was called that had to wait for its turn. */
   declare ranAt: number | undefined;
   /** How it ended, if it failed. */
@@ -146,6 +152,13 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
     if (method.resultStream === true) this.outgoing = new OutgoingStream(this);
     if (streamParam !== -1) args[streamParam] = this.incoming = new IncomingStream(this);
     this.args = args;
+    if (this.event === undefined) return this.takeTurn(bytes);
+    this.eventBytes = bytes;
+    this.hold();
+    this.served.turns.enter(this, args[0]);
+  }
+
+  takeTurn(bytes = this.eventBytes!): void {
     const { slices } = this.connection.server;
     if (slices !== undefined && slices.isBusy) slices.add(this, bytes);
     else this.proceed();
@@ -207,12 +220,15 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
     const { children } = this;
     this.children = undefined;
     for (const child of children ?? []) child.abort(error);
+    if (this.event !== undefined && !this.hasStarted) this.served.turns.leave(this);
   }
 
   onDeadline(): void {
+    const isBehind = this.event !== undefined && this.served.turns.isBehind(this);
     const error = new CellError(
       "DEADLINE_EXCEEDED",
-      `${this.service}.${this.method} did not answer within ${Math.round(this.limitMs)} ms`,
+      `${this.service}.${this.method} did not answer within ${Math.round(this.limitMs)} ms` +
+        (isBehind ? ": an earlier event of the same key still runs" : ""),
     );
     this.connection.refuseCall(this, error);
   }
@@ -264,13 +280,13 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
   private streamDone(ended: boolean): void {
     this.settled();
     if (ended && !this.isOver) this.connection.sendEnd(this);
-    this.served.gate?.leave();
+    this.makeWay();
   }
 
   private handlerDone(value: unknown): void {
     this.settled();
     this.answer(value);
-    this.served.gate?.leave();
+    this.makeWay();
   }
 
   private answer(value: unknown): void {
@@ -282,7 +298,13 @@ export class ActiveCall implements Swept, ServerCall, Gated, Sliced, IncomingStr
   private handlerFailed(thrown: unknown): void {
     this.settled();
     if (!this.isOver) this.connection.failCall(this, thrown);
+    this.makeWay();
+  }
+
+  /** Lets the calls in that have waited for this one's handler. */
+  private makeWay(): void {
     this.served.gate?.leave();
+    if (this.event !== undefined) this.served.turns.leave(this);
   }
 
   /** The handler has returned, thrown or run out of items. Its caller hears of it before another call gets its place. */
@@ -328,4 +350,14 @@ export function handlerError(thrown: unknown): CellError {
   } catch {
     return new CellError("UNKNOWN", "an error was thrown that throws when it is looked at");
   }
+}
+
+/**
+ * Like `handlerError` for an event, where `retryable` decides between another attempt and the dead letters. A `CellError`
+ * keeps its word, also after a nested call has used its own retries. Any other error may be a passing one.
+ */
+export function deliveryError(thrown: unknown): CellError {
+  const { code, message, data, cause } = handlerError(thrown);
+  const retryable = thrown instanceof CellError ? thrown.retryable === true : true;
+  return new CellError(code, message, { retryable, data, cause });
 }

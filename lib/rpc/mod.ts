@@ -80,3 +80,4 @@ export {
   type Tracer,
   writeTraceparent,
 } from "./trace.ts";
+export { EVENTS_AHEAD_MAX } from "./event_turns.ts";

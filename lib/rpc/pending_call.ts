@@ -1,6 +1,6 @@
 import { CellError } from "../base/mod.ts";
 import type { Link } from "../net/mod.ts";
-import { CANCEL_LATE, CANCEL_OVERTAKEN, type Priority } from "../wire/mod.ts";
+import { CANCEL_LATE, CANCEL_OVERTAKEN, type EventStamp, type Priority } from "../wire/mod.ts";
 import type { ActiveCall, Child } from "./active_call.ts";
 import { type CallObserver, LATE, OVERTAKEN, type RunningCall, UNOBSERVED } from "./call_observer.ts";
 import type { ClientConnection } from "./client_connection.ts";
@@ -36,6 +36,8 @@ export interface CallOptions {
   trace?: string;
   /** Lets `RpcClient.timing` tell where this call's time went. */
   isTimed?: boolean;
+  /** Makes the call the delivery of an event. */
+  event?: EventStamp;
 }
 
 /** A call that failed, for whoever may make it again. */

@@ -1,4 +1,4 @@
-import { Flag, type Frame, type Metadata, type Priority, readMetadata } from "../wire/mod.ts";
+import { type EventStamp, Flag, type Frame, type Metadata, type Priority, readMetadata } from "../wire/mod.ts";
 
 /** Longer maps are read every time. */
 const REMEMBERED_BYTES_MAX = 64;
@@ -13,6 +13,7 @@ export class RequestMetadata implements Metadata {
   service: string | undefined = undefined;
   priority: Priority | undefined = undefined;
   isTimed: true | undefined = undefined;
+  event: EventStamp | undefined = undefined;
 
   /** The last map that named a service and nothing else, and that service. */
   private rememberedBytes = new Uint8Array(0);
@@ -26,6 +27,7 @@ export class RequestMetadata implements Metadata {
         this.service =
         this.priority =
         this.isTimed =
+        this.event =
           undefined;
       return start;
     }
@@ -34,13 +36,14 @@ export class RequestMetadata implements Metadata {
         this.trace =
         this.priority =
         this.isTimed =
+        this.event =
           undefined;
       this.service = this.rememberedService;
       return start + this.rememberedBytes.length;
     }
     const argsStart = readMetadata(bytes, start, end, this);
-    const { deadlineMs, trace, service, priority, isTimed } = this;
-    const isConstant = (deadlineMs ?? trace ?? priority ?? isTimed) === undefined && service !== undefined;
+    const { deadlineMs, trace, service, priority, isTimed, event } = this;
+    const isConstant = (deadlineMs ?? trace ?? priority ?? isTimed ?? event) === undefined && service !== undefined;
     if (isConstant && argsStart - start <= REMEMBERED_BYTES_MAX) {
       this.rememberedBytes = bytes.slice(start, argsStart);
       this.rememberedService = service;

@@ -1,6 +1,7 @@
 import { CellError, type Code } from "../base/mod.ts";
 import { compileMethod, type Method, type MethodCodec, type Schema } from "../schema/mod.ts";
 import { type Gene, geneOf, type OutcomeTotals } from "../wire/mod.ts";
+import { EventTurns } from "./event_turns.ts";
 import { LatencyHistogram } from "./latency_histogram.ts";
 import { LatencySampler } from "./latency_sampler.ts";
 import { DEFAULT_TIMEOUT_MS, type ServerLimits } from "./call_limits.ts";
@@ -28,6 +29,8 @@ export interface HandlerOptions {
   timeoutMs?: number;
   /** @default Infinity */
   maxConcurrency?: number;
+  /** The key of an event: deliveries with one key run one at a time. @default events have no key */
+  keyOf?: (event: unknown) => string | undefined;
 }
 
 /** One method of a server: its signature, its function, its counters. */
@@ -60,6 +63,7 @@ export class ServedMethod {
   /** The time of the last timed call that succeeded at once. It stands for calls that were not timed. */
   private lastMicros = 0;
   private compiled: MethodCodec | undefined;
+  private eventTurns: EventTurns | undefined;
 
   constructor(
     private readonly schema: Schema,
@@ -87,6 +91,11 @@ export class ServedMethod {
   /** Compiled by the first call. */
   get codec(): MethodCodec {
     return this.compiled ??= compileMethod(this.schema, this.name);
+  }
+
+  /** Made by the first event. */
+  get turns(): EventTurns {
+    return this.eventTurns ??= new EventTurns(this.name, this.handler.options?.keyOf ?? (() => undefined));
   }
 
   /** How long a call may take whose caller waits for `callerMs`; Infinity without a limit. */

@@ -1,6 +1,6 @@
 import type { AsyncLocalStorage } from "node:async_hooks";
 import type { Peer } from "../net/mod.ts";
-import type { Priority } from "../wire/mod.ts";
+import type { EventStamp, Priority } from "../wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import type { Caller } from "./caller.ts";
 
@@ -21,6 +21,8 @@ export interface ServerCall {
   readonly priority: Priority | undefined;
   readonly service: string;
   readonly method: string;
+  /** Of a call that delivers an event. */
+  readonly event?: EventStamp | undefined;
 }
 
 /** Made by the first server: a process that only calls has no use for it. */

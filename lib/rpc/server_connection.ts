@@ -11,7 +11,7 @@ import {
   Kind,
   readUint,
 } from "../wire/mod.ts";
-import { ActiveCall, handlerError } from "./active_call.ts";
+import { ActiveCall, deliveryError, handlerError } from "./active_call.ts";
 import { LATE } from "./call_observer.ts";
 import { CallTable } from "./call_table.ts";
 import { type Caller, callerOf, localCallerOf } from "./caller.ts";
@@ -248,7 +248,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
 
   /** Answers with what the handler threw, and logs it with its stack when it is no answer of the handler's own choice. */
   failCall(call: ActiveCall, thrown: unknown): void {
-    const error = handlerError(thrown);
+    const error = call.event === undefined ? handlerError(thrown) : deliveryError(thrown);
     const isBug = error.code === "UNKNOWN" || error.code === "INTERNAL" || error.code === "DATA_LOSS";
     this.server.log({
       level: isBug ? "error" : "debug",
@@ -331,6 +331,8 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const { gene } = served;
     if (frame.low !== gene.low || frame.high !== gene.high) this.checkNegotiated(frame, served);
     served.admit();
+    const { event } = metadata;
+    if (event !== undefined) served.turns.admit(served.abandoned);
     const args = served.codec.args.decode(frame.bytes, argsStart, frame.end);
     const { trace, service, priority, isTimed } = metadata;
     const limitMs = served.timeoutMs(metadata.deadlineMs);
@@ -339,6 +341,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const call = new ActiveCall(this, served, frame.callId, arrivedAt, limitMs, trace, service);
     if (priority !== undefined) call.priority = priority;
     if (isTimed !== undefined) call.isTimed = isTimed;
+    if (event !== undefined) call.event = event;
     if (!isSwept) call.fixDeadline(arrivedAt);
     this.caller ??= server.callers.of(call.namedCaller);
     this.calls.add(call);

@@ -135,6 +135,7 @@ class DocumentReader {
       ...flag(fields, "resultStream", path),
       ...flag(fields, "idempotent", path),
       ...number(fields, "timeoutMs", path),
+      ...(fields["on"] !== undefined && { on: text(fields["on"], `${path}.on`, NAME_LENGTH_MAX) }),
     };
   }
 

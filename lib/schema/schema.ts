@@ -42,6 +42,8 @@ export interface Method extends Annotations {
   /** Set by `method({ idempotent: true }, ...)`; like `timeoutMs` not part of the gene. */
   idempotent?: true;
   timeoutMs?: number;
+  /** The event that it handles; not part of the gene. The manifest has the other options of a handler. */
+  on?: string;
 }
 
 /** One parameter. Its name is documentation: arguments travel by position. */

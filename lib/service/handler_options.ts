@@ -1,26 +1,13 @@
-import { CellError, didYouMean } from "../base/mod.ts";
-import type { HandlerOptions } from "../rpc/mod.ts";
+import { CellError } from "../base/mod.ts";
+import { optionProblems, type WrittenOptions } from "../schema/mod.ts";
 
-/** What each option has to be; the message continues "expected ". */
-const RULES: { [Name in keyof Required<HandlerOptions>]: { expected: string; holds(value: unknown): boolean } } = {
-  idempotent: { expected: "true or false", holds: (value) => typeof value === "boolean" },
-  timeoutMs: {
-    expected: "a number of milliseconds greater than 0",
-    holds: (value) => typeof value === "number" && value > 0 && Number.isFinite(value),
-  },
-  maxConcurrency: {
-    expected: "a whole number of at least 1, or Infinity",
-    holds: (value) => typeof value === "number" && value >= 1 && (Number.isInteger(value) || value === Infinity),
-  },
-};
-
-const optionsOf = new WeakMap<object, HandlerOptions>();
+const optionsOf = new WeakMap<object, WrittenOptions>();
 
 /**
  * Remembers what a function's types cannot say. The function itself stays as it is, so that it can be called as before.
  * Throws INVALID_ARGUMENT for options that are unknown or out of their bounds, and for a function that has some already.
  */
-export function setMethodOptions(fn: object, options: HandlerOptions): void {
+export function setMethodOptions(fn: object, options: WrittenOptions): void {
   if (typeof fn !== "function") {
     throw new CellError("INVALID_ARGUMENT", `method(options, fn): expected a function, found ${typeof fn}`);
   }
@@ -33,24 +20,22 @@ export function setMethodOptions(fn: object, options: HandlerOptions): void {
       "method(options, fn): this function has options already; give each method a function of its own",
     );
   }
-  for (const [name, value] of Object.entries(options)) validate(name, value);
-  optionsOf.set(fn, { ...options });
+  assertOptions("method(options, fn)", options);
+  addMethodOptions(fn, options);
 }
 
-/** What `setMethodOptions` was told about a function. */
-export function methodOptionsOf(fn: object): HandlerOptions | undefined {
+/** Throws INVALID_ARGUMENT for options that are unknown or out of their bounds. `giver` begins the message. */
+export function assertOptions(giver: string, options: object): void {
+  const [problem] = optionProblems(options);
+  if (problem !== undefined) throw new CellError("INVALID_ARGUMENT", `${giver}: ${problem.message}`);
+}
+
+/** Adds valid options to those that a function has. */
+export function addMethodOptions(fn: object, options: WrittenOptions): void {
+  optionsOf.set(fn, { ...optionsOf.get(fn), ...options });
+}
+
+/** The options that a function was given. */
+export function methodOptionsOf(fn: object): WrittenOptions | undefined {
   return optionsOf.get(fn);
-}
-
-function validate(name: string, value: unknown): void {
-  if (!Object.hasOwn(RULES, name)) {
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      `method(options, fn): there is no option ${name}.${didYouMean(name, Object.keys(RULES))}`,
-    );
-  }
-  if (value === undefined) return;
-  const rule = RULES[name as keyof typeof RULES];
-  if (rule.holds(value)) return;
-  throw new CellError("INVALID_ARGUMENT", `method(options, fn): ${name}: expected ${rule.expected}, found ${value}`);
 }

@@ -1,12 +1,13 @@
 import { CellError } from "../base/mod.ts";
-import type { Handler } from "../rpc/mod.ts";
+import type { Handler, HandlerOptions } from "../rpc/mod.ts";
+import { eventKey, type Handling, type WrittenOptions } from "../schema/mod.ts";
 import type { ReadResult } from "../schema/typescript/mod.ts";
 import { thrownText } from "./error_text.ts";
 import type { Exports } from "./import_file.ts";
 import { methodOptionsOf } from "./handler_options.ts";
 
 /** What of a service's types says which export, or which member of the default class, a method is. */
-export type HandlersSource = Pick<ReadResult, "schema" | "origins" | "defaultClass">;
+export type HandlersSource = Pick<ReadResult, "schema" | "origins" | "defaultClass" | "events">;
 
 /**
  * The function behind each method: an export of the module, or a member of the one instance of its default-exported class.
@@ -15,7 +16,7 @@ export type HandlersSource = Pick<ReadResult, "schema" | "origins" | "defaultCla
 export function handlersOf(
   path: string,
   exports: Exports,
-  { schema, origins, defaultClass }: HandlersSource,
+  { schema, origins, defaultClass, events }: HandlersSource,
 ): Record<string, Handler> {
   const instance = defaultClass ? instantiate(path, exports["default"]) : undefined;
   const handlers: Record<string, Handler> = {};
@@ -29,7 +30,8 @@ export function handlersOf(
         `serving ${name} of ${path}: expected a function at run time, found ${fn === null ? "null" : typeof fn}`,
       );
     }
-    const options = methodOptionsOf(fn);
+    const handling = events !== undefined && Object.hasOwn(events.handles, name) ? events.handles[name] : undefined;
+    const options = servedOptions(`${name} of ${path}`, methodOptionsOf(fn), handling);
     if (options?.idempotent) method.idempotent = true;
     if (options?.timeoutMs !== undefined) method.timeoutMs = options.timeoutMs;
     handlers[name] = {
@@ -39,6 +41,22 @@ export function handlersOf(
     };
   }
   return handlers;
+}
+
+/** The function's own options over those that were read from the source, which a wrapping decorator may have hidden. */
+function servedOptions(
+  what: string,
+  given: WrittenOptions | undefined,
+  handling: Handling | undefined,
+): HandlerOptions | undefined {
+  if (given?.on !== undefined && given.on !== handling?.on) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `serving ${what}: it handles ${given.on}, which the source does not show without running it. ` +
+        `Write the options where the method is declared: export const handle = method({ on: "${given.on}" }, fn)`,
+    );
+  }
+  return handling === undefined ? given : { ...handling, ...given, keyOf: (event) => eventKey(handling, event) };
 }
 
 function instantiate(path: string, exported: unknown): Exports {

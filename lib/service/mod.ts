@@ -52,7 +52,17 @@ export { ownService, setOwnService } from "./identity.ts";
 export { type Exports, importFile, type ImportOptions, WONDER_MS } from "./import_file.ts";
 export { type Instance, listInstances } from "./instances.ts";
 export { countersOf, passLastReading, takeLastReadings } from "./last_readings.ts";
-export { setMethodOptions } from "./handler_options.ts";
+export { addMethodOptions, assertOptions, setMethodOptions } from "./handler_options.ts";
+export {
+  assertEventName,
+  EventPublisher,
+  type KnownEvent,
+  newEventId,
+  type Party,
+  publishEvent,
+  PUBLISHING,
+  readParties,
+} from "./publishing/mod.ts";
 export { ourImports } from "./imported_services.ts";
 export { aliasOf, installModules, type ModulesOptions } from "./modules.ts";
 export { assertRunnable, serveDefaultExport } from "./runnable.ts";

@@ -1,6 +1,6 @@
 import type { OnLoadResult } from "bun";
 import { CellError } from "../base/mod.ts";
-import type { Schema } from "../schema/mod.ts";
+import type { Schema, ServiceEvents } from "../schema/mod.ts";
 import { directoryFor } from "./directory_for.ts";
 import { assertCalledName } from "./federation/mod.ts";
 import { ownService } from "./identity.ts";
@@ -24,6 +24,8 @@ export interface ModulesOptions {
   importedNames?: { readonly [service: string]: readonly string[] };
   /** The names on this node of the services that installed code calls by other names. */
   aliases?: { readonly [imported: string]: string } | undefined;
+  /** The types that the source gives the events that it publishes. */
+  publishes?: ServiceEvents["publishes"] | undefined;
 }
 
 let current: ModulesOptions | undefined;

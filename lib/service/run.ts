@@ -6,6 +6,7 @@ import { handlersOf } from "./handlers.ts";
 import { setOwnService } from "./identity.ts";
 import { importFile } from "./import_file.ts";
 import { installModules } from "./modules.ts";
+import { offerEvents } from "./publishing/mod.ts";
 import { readSource } from "./read_source.ts";
 import { assertRunnable, serveDefaultExport } from "./runnable.ts";
 import { setRuntimeOptions } from "./runtime_tsconfig.ts";
@@ -90,7 +91,12 @@ export async function readSchema(
 async function runScript(path: string, source: ReadResult, options: RunOptions): Promise<void> {
   assertRunnable(path, source);
   setOwnService(undefined);
-  installModules({ sdk: options.sdk, source: path, importedNames: source.remoteImports });
+  installModules({
+    sdk: options.sdk,
+    source: path,
+    importedNames: source.remoteImports,
+    publishes: source.events?.publishes,
+  });
   serveDefaultExport(await importFile(path, { log: () => {} }), options.log);
 }
 
@@ -116,19 +122,23 @@ async function runService(
       source: path,
       schemas: new Map([[name, source.schema]]),
       importedNames: source.remoteImports,
+      publishes: source.events?.publishes,
     });
     watchSignalHandlers(options.log);
     const exports = await importFile(path, { log: options.log });
     const handlers = handlersOf(path, exports, source);
     const { allow, isPublic, routing } = options;
+    let offer: { close(): void } | undefined = undefined;
     const service = await serve(source.schema, handlers, claim, options.log, {
       allow,
       isPublic,
       routing,
       shedsLoad: true,
       isTraced: true,
+      onDraining: () => offer?.close(),
     });
     guard.onServing();
+    offer = source.events && await offerEvents(service, source.events, options.log);
     service.stopped.then(() => process.off("exit", release));
     return service;
   } catch (error) {

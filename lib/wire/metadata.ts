@@ -16,6 +16,16 @@ export const METADATA_BYTES_MAX = 8 * KIB;
 /** Longest value of a text key; a longer one is ignored. */
 export const METADATA_TEXT_MAX = ASCII_LENGTH_MAX;
 
+/** Marks a call as the delivery of an event. */
+export interface EventStamp {
+  /** Printable ASCII. */
+  readonly id: string;
+  /** From 1. */
+  readonly attempt: number;
+  /** Epoch milliseconds. */
+  readonly publishedAt: number;
+}
+
 /** What travels beside the arguments of a call. */
 export interface Metadata {
   /** Milliseconds that the caller still waits. */
@@ -28,6 +38,7 @@ export interface Metadata {
   priority?: Priority | undefined;
   /** The caller will ask how long the call has waited and run. */
   isTimed?: true | undefined;
+  event?: EventStamp | undefined;
 }
 
 /** Writes the metadata of one client's calls; what is the same for all of them is encoded once. */
@@ -58,10 +69,12 @@ export class MetadataWriter {
     trace: string | undefined,
     priority?: Priority,
     isTimed = false,
+    event?: EventStamp,
   ): void {
     const { serviceEntry } = this;
     const count = (deadlineMs === undefined ? 0 : 1) + (trace === undefined ? 0 : 1) +
-      (serviceEntry.length === 0 ? 0 : 1) + (priority === undefined ? 0 : 1) + (isTimed ? 1 : 0);
+      (serviceEntry.length === 0 ? 0 : 1) + (priority === undefined ? 0 : 1) + (isTimed ? 1 : 0) +
+      (event === undefined ? 0 : 1);
     writer.reserve(1 + DEADLINE_KEY.length + UINT_BYTES_MAX + serviceEntry.length + TRACE_KEY.length);
     writer.bytes[writer.length++] = 0x80 | count;
     if (deadlineMs !== undefined) {
@@ -75,7 +88,33 @@ export class MetadataWriter {
     }
     if (priority !== undefined) writeSmall(writer, "priority", PRIORITIES.indexOf(priority));
     if (isTimed) writeSmall(writer, "timed", 1);
+    if (event !== undefined) writeEvent(writer, event);
   }
+}
+
+function writeEvent(writer: Writer, { id, attempt, publishedAt }: EventStamp): void {
+  assert(id.length <= METADATA_TEXT_MAX, `an event's id has at most ${METADATA_TEXT_MAX} characters`);
+  writeAscii(writer, "event");
+  writer.reserve(1);
+  writer.bytes[writer.length++] = 0x83;
+  writeAscii(writer, "id");
+  writeAscii(writer, id);
+  writeAscii(writer, "attempt");
+  writeUint(writer, attempt);
+  writeAscii(writer, "publishedAt");
+  writeUint(writer, Math.floor(publishedAt));
+}
+
+/** Undefined without an id. */
+function readEvent(cursor: Cursor): EventStamp | undefined {
+  const event = { id: "", attempt: 1, publishedAt: 0 };
+  for (let entries = readMapHead(cursor); entries > 0; entries--) {
+    const key = readAscii(cursor);
+    if (key === "id") event.id = readAscii(cursor) ?? "";
+    else if (key === "attempt" || key === "publishedAt") event[key] = readUint(cursor);
+    else skipValue(cursor);
+  }
+  return event.id === "" ? undefined : event;
 }
 
 /** Appends an entry whose value is a number below 128. */
@@ -108,6 +147,7 @@ export function readMetadata(bytes: Uint8Array, start: number, end: number, into
     into.service =
     into.priority =
     into.isTimed =
+    into.event =
       undefined;
   const cursor = new Cursor(bytes, start, Math.min(end, start + METADATA_BYTES_MAX));
   try {
@@ -131,6 +171,7 @@ function readOther(cursor: Cursor, into: Metadata): void {
   else if (key === "trace" || key === "service") into[key] = readAscii(cursor);
   else if (key === "priority") into.priority = PRIORITIES[readUint(cursor)];
   else if (key === "timed") into.isTimed = readUint(cursor) > 0 || undefined;
+  else if (key === "event") into.event = readEvent(cursor);
   else skipValue(cursor);
 }
 

@@ -31,4 +31,4 @@ export { type Goaway, GOAWAY_REASONS, type GoawayReason, readGoaway, writeGoaway
 export { beginFrame, endFrame, GOAWAY_BYTES_MAX, UPGRADE_BYTES_MAX } from "./frame_header.ts";
 export { Cursor, readUint, writeUint } from "./message_pack.ts";
 export { PRIORITIES, type Priority } from "./priority.ts";
-export { type Metadata, METADATA_BYTES_MAX, MetadataWriter, readMetadata } from "./metadata.ts";
+export { type EventStamp, type Metadata, METADATA_BYTES_MAX, MetadataWriter, readMetadata } from "./metadata.ts";

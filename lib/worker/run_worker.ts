@@ -119,7 +119,13 @@ async function start(
   const canary = share === undefined ? undefined : { share, replaces };
   delete process.env[CANARY_VARIABLE];
   const schemas = new Map([...Object.entries(manifest.imports), [manifest.service, schema] as const]);
-  installModules({ sdk, schemas, importedNames: manifest.remoteImports, aliases: originIn(process.env)?.aliases });
+  installModules({
+    sdk,
+    schemas,
+    importedNames: manifest.remoteImports,
+    aliases: originIn(process.env)?.aliases,
+    publishes: manifest.events?.publishes,
+  });
   await untilAllowed(schema.species);
   prepareTree(opened, threadPreload);
   showFiles(opened, release, note);
@@ -138,8 +144,7 @@ async function start(
     return { service: await serve(schema, {}, claim, note, serving) };
   }
   const exports = await importFile(entry, { log: note, name: manifest.entry });
-  const { origins, defaultClass } = manifest;
-  const handlers = handlersOf(manifest.entry, exports, { schema, origins, defaultClass });
+  const handlers = handlersOf(manifest.entry, exports, { ...manifest, schema });
   return { service: await serve(schema, handlers, claim, note, serving), handlers };
 }
 

@@ -10,6 +10,8 @@
  * process of the binary as a proxy, which would double the time of a call.
  */
 export { CellError } from "../../lib/base/mod.ts";
+export { EventHandler, ResourceRequirements, ShardBy } from "../decorators.ts";
+export { event, mockEvent } from "./portable_event.ts";
 export { method } from "../method.ts";
 export { mock } from "./mock.ts";
 export { connect } from "./portable_connect.ts";

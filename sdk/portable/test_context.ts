@@ -3,6 +3,7 @@ import type { CallContext } from "cell";
 import type { ContextOptions } from "cell/test";
 import { CellError } from "../../lib/base/mod.ts";
 import { continueTrace } from "../../lib/rpc/mod.ts";
+import { newEventId } from "../../lib/service/mod.ts";
 
 /** What `service` and `method` say where a test does not. */
 const UNNAMED = "test";
@@ -30,7 +31,9 @@ export function withContext<T>(options: ContextOptions, action: () => T): T {
   return given.run(contextOf(options), action);
 }
 
-function contextOf({ caller, timeoutMs, signal, service = UNNAMED, method = UNNAMED }: ContextOptions): CallContext {
+function contextOf(
+  { caller, event, timeoutMs, signal, service = UNNAMED, method = UNNAMED }: ContextOptions,
+): CallContext {
   const deadline = timeoutMs === undefined ? undefined : Date.now() + timeoutMs;
   const signals = [signal ?? [], timeoutMs === undefined ? [] : AbortSignal.timeout(Math.ceil(timeoutMs))].flat();
   return {
@@ -41,5 +44,6 @@ function contextOf({ caller, timeoutMs, signal, service = UNNAMED, method = UNNA
     trace: continueTrace(undefined),
     service,
     method,
+    event: event && { id: newEventId(), attempt: 1, publishedAt: Date.now(), ...event },
   };
 }

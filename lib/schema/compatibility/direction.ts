@@ -59,6 +59,21 @@ export function resultOf(server: string): Direction {
   };
 }
 
+/** From a publisher to a handler. A publisher knows no receiver, so a handler may take only some fields of an event. */
+export const EVENTS: Direction = {
+  overlooksProperties: true,
+  differs: (sent, expected) => `the publisher sends ${sent}, the handler expects ${expected}`,
+  exceeds: (sent, expected) => `the publisher may send ${sent}, the handler expects ${expected}`,
+  fits: (sent, expected) => `the publisher sends ${sent}, and the handler accepts ${expected}`,
+  further: (accepted) => `the handler also accepts ${accepted}`,
+  missing: (what, isSometimesThere) =>
+    `the handler requires ${what} that the publisher ${isSometimesThere ? "may leave out" : "does not send"}`,
+  relaxed: (what) => `the handler does not require ${what} that the publisher sends`,
+  absent: (what) => `the handler accepts a further optional ${what}`,
+  unknown: (what) => `the publisher sends ${what} that the handler does not know`,
+  checks: (sent, expected) => checksText("the handler", expected, sent),
+};
+
 function checksText(server: string, now: string, before: string): string {
   return [
     ...(now === "" ? [] : [`${server} also enforces ${now}`]),

@@ -18,9 +18,9 @@
  * refused.
  */
 import { didYouMean } from "../../base/mod.ts";
-import type { Definitions, Method, Param, Schema } from "../schema.ts";
+import type { Definitions, Method, Param, Schema, Type } from "../schema.ts";
 import { type Change, Comparison, type ElementList } from "./comparison.ts";
-import { argumentsOf, resultOf } from "./direction.ts";
+import { argumentsOf, EVENTS, resultOf } from "./direction.ts";
 import { haveOtherChecks } from "./compare_checks.ts";
 
 export type { Change } from "./comparison.ts";
@@ -61,6 +61,20 @@ export function compareSchemas(old: Schema, current: Schema): Change[] {
  */
 export function compareMethods(caller: MethodWithTypes, server: MethodWithTypes): Change[] {
   return compare(caller, server, "the server");
+}
+
+/** The differences between the type of a published event and the type that a handler takes. Paths begin with `event`. */
+export function compareEventTypes(
+  published: { type: Type; types: Definitions },
+  taken: { type: Type; types: Definitions },
+): Change[] {
+  const comparison = new Comparison();
+  comparison.compare(published.type, taken.type, "event", {
+    sender: published.types,
+    receiver: taken.types,
+    direction: EVENTS,
+  });
+  return comparison.finish();
 }
 
 function compare(caller: MethodWithTypes, server: MethodWithTypes, serverName: string): Change[] {

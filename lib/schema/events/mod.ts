@@ -15,3 +15,16 @@ export {
   RETRIES,
   type ServiceEvents,
 } from "./handling.ts";
+export { type DecoratorName, decoratorOptions, DECORATORS } from "./decorator_options.ts";
+export { eventTypeOf, misfits, shardingProblem } from "./event_types.ts";
+export {
+  combinationProblems,
+  EVENT_NAME,
+  EVENT_NAME_RULE,
+  handlingOf,
+  isHandlerOption,
+  type OptionProblem,
+  optionProblems,
+  type WrittenOptions,
+} from "./option_rules.ts";
+export { parseEventType, parseServiceEvents } from "./parse_events.ts";

@@ -8,9 +8,11 @@ import { remoteImports } from "./imports.ts";
 import { type Doc, docField, docOf, fileDoc } from "./jsdoc.ts";
 import type { Draft } from "./kept_types.ts";
 import { type MarkedTypes, markTypes } from "./marked_types.ts";
+import { methodOptions } from "./method_options.ts";
 import { isProgram, warnOfMainTests } from "./non_methods.ts";
 import type { ProgramParts, SourceProgram } from "./program.ts";
 import type { ReadResult } from "./read.ts";
+import { type EventsDraft, readEvents } from "./read_events.ts";
 import { readMethod } from "./signatures.ts";
 import { UnionChecks } from "./union_checks.ts";
 
@@ -18,6 +20,8 @@ import { UnionChecks } from "./union_checks.ts";
 export interface Attempt {
   problems: ProblemList;
   draft: Draft;
+  /** Undefined for a program that could not be read at all. */
+  events?: EventsDraft;
   /** What there is to say besides; undefined for an attempt with problems. */
   about: Omit<ReadResult, "schema" | "files" | "runtimeOptions"> & { doc?: string } | undefined;
   /** The aliases whose constraints the checker has forgotten. */
@@ -50,13 +54,15 @@ export function readProgram(
   reportUnresolvedImports(context);
   if (problems.size > 0) return { ...attempt, about: undefined, marked: undefined, methods: new Map() };
   const { methods: sources, defaultClass } = findMethods(context);
-  for (const method of sources) {
-    const read = readMethod(context, method);
-    if (read !== undefined) attempt.draft.methods[method.name] = read;
+  const optioned = sources.map((source) => ({ source, options: methodOptions(context, source) }));
+  for (const { source, options } of optioned) {
+    const read = readMethod(context, source, options.values);
+    if (read !== undefined) attempt.draft.methods[source.name] = read;
   }
   definitions.finish();
   if (!definitions.isTooLarge) context.unionChecks.run(definitions.types, problems);
   else if (problems.size === 0) reportExcess(context, definitions.excess!, sources[0]!.place);
+  const events = readEvents(context, optioned, attempt.draft);
   if (sources.length === 0) warnOfMainTests(context);
   const about = {
     ...serviceDoc(context, defaultClass),
@@ -69,7 +75,7 @@ export function readProgram(
     sources.map((method) => [method.name, { node: method.place.node, hasResultType: hasResultType(method) }]),
   );
   const isMarked = marks !== undefined || problems.size > 0;
-  return { ...attempt, about, marked: isMarked ? undefined : markTypes(context), methods };
+  return { ...attempt, events, about, marked: isMarked ? undefined : markTypes(context), methods };
 }
 
 /** Whether the type of a method's result is written, not inferred. */

@@ -2,6 +2,7 @@ import type ts from "typescript";
 import { isFromLibrary, nameNode, ownNode, type Place, type ReadContext } from "./context.ts";
 import type { MethodSource } from "./exports.ts";
 import { isCallableObject } from "./non_methods.ts";
+import { isPublisher } from "./sdk_calls.ts";
 
 /** The public methods of the default-exported class. That the class cannot be instantiated is a problem. */
 export function membersOfDefaultClass(
@@ -30,7 +31,7 @@ export function membersOfDefaultClass(
     const memberDeclaration = member.valueDeclaration;
     if (memberDeclaration === undefined || !isPublicMember(context, member, memberDeclaration)) return [];
     const type = checker.getTypeOfSymbol(member);
-    if (type.getCallSignatures().length === 0 || isCallableObject(context, type)) return [];
+    if (type.getCallSignatures().length === 0 || isPublisher(type) || isCallableObject(context, type)) return [];
     return [{
       name: member.name,
       origin: { export: "default", member: member.name },

@@ -4,6 +4,7 @@ import { nameNode, ownNode, type Place, type ReadContext } from "./context.ts";
 import { membersOfDefaultClass } from "./default_class.ts";
 import { addMethod } from "./method_names.ts";
 import { isCallableObject, isInternal } from "./non_methods.ts";
+import { isPublisher } from "./sdk_calls.ts";
 
 /** Where the runtime finds a method's function. */
 export interface MethodOrigin {
@@ -78,7 +79,7 @@ export function findMethods(context: ReadContext): ServiceSource {
           ? "write its type, or /** @internal */ in front of it if it is no method"
           : adviceFor(module),
       );
-    } else if (type.getCallSignatures().length === 0) continue;
+    } else if (type.getCallSignatures().length === 0 || isPublisher(type)) continue;
     else if (!isCallableObject(context, type)) addMethod(context, found.methods, method, symbol);
     else if (!isMarked) context.problems.warn(place, NO_METHOD);
   }

@@ -1,31 +1,110 @@
 import type ts from "typescript";
-import type { Method } from "../schema.ts";
-import type { ReadContext } from "./context.ts";
-import { symbolOf } from "./written.ts";
-import { SDK_FILE } from "./virtual_files.ts";
+import {
+  combinationProblems,
+  type DecoratorName,
+  decoratorOptions,
+  DECORATORS,
+  isHandlerOption,
+  type OptionProblem,
+  optionProblems,
+  type WrittenOptions,
+} from "../events/mod.ts";
+import {
+  type ConstantField,
+  constantFields,
+  constantValue,
+  definitionOf,
+  NOT_CONSTANT,
+  unknownFields,
+} from "./constant_values.ts";
+import { ownNode, type ReadContext } from "./context.ts";
+import type { MethodSource } from "./exports.ts";
+import { sdkFunctionOf } from "./sdk_calls.ts";
 
-/**
- * What `export const f = method({ idempotent: true, timeoutMs: 500 }, ...)` says, as far as it is written as constants:
- * callers in other languages read it in the schema. The runtime asks the function itself.
- */
-export function methodOptions(
-  context: ReadContext,
-  declaration: ts.Node | undefined,
-): Pick<Method, "idempotent" | "timeoutMs"> {
-  const { compiler } = context;
-  const call = declaration === undefined ? undefined : initializerOf(context, declaration);
-  if (call === undefined || !compiler.isCallExpression(call) || !isMethod(context, call.expression)) return {};
-  const [options] = call.arguments;
-  if (options === undefined || !compiler.isObjectLiteralExpression(options)) return {};
-  const result: Pick<Method, "idempotent" | "timeoutMs"> = {};
-  for (const property of options.properties) {
-    if (!compiler.isPropertyAssignment(property)) continue;
-    const name = property.name.getText();
-    const value = constant(context, property.initializer);
-    if (name === "idempotent" && value === true) result.idempotent = true;
-    if (name === "timeoutMs" && typeof value === "number" && Number.isFinite(value)) result.timeoutMs = value;
+/** The options of a method, as far as they are written as constants. The runtime asks the function for the others. */
+export interface ReadOptionsOfMethod {
+  values: WrittenOptions;
+  /** Where each option is written. */
+  nodes: ReadonlyMap<string, ts.Node>;
+  /** The calls of `method` and of decorators that gave them. */
+  calls: readonly ts.CallExpression[];
+}
+
+const NEEDS_CONSTANTS = "must be known without running the code";
+const CONSTANTS_HINT = "write a literal, or a const that is one";
+
+/** Reads `method({ ... }, fn)` and the decorators of a method. Options that cannot be become problems, and are left out. */
+export function methodOptions(context: ReadContext, method: MethodSource): ReadOptionsOfMethod {
+  const calls = optionCalls(context, method.declaration);
+  const fields = new Map<string, ConstantField>();
+  const refuse = (node: ts.Node, message: string, hint: string): void =>
+    context.problems.add({ ...method.place, node: ownNode(context, node) ?? method.place.node }, message, hint);
+  for (const call of calls) {
+    const found = fieldsOf(context, call);
+    if (typeof found === "string") refuse(call, found, "");
+    for (const [name, field] of typeof found === "string" ? [] : found) {
+      if (fields.has(name)) refuse(field.node, `the option ${name} is given twice`, "keep one");
+      fields.set(name, field);
+    }
   }
-  return result;
+  const computed = [...fields].filter(([, { value }]) => value === NOT_CONSTANT).map(([name]) => name);
+  const unreadable = computed.filter(isHandlerOption);
+  for (const name of unreadable) {
+    refuse(fields.get(name)!.node, `the option ${name} ${NEEDS_CONSTANTS}`, CONSTANTS_HINT);
+  }
+  const values = Object.fromEntries(
+    [...fields].map(([name, { value }]) => [name, value === NOT_CONSTANT ? undefined : value]),
+  );
+  const nodes = new Map([...fields].map(([name, { node }]) => [name, node]));
+  const problems = unreadable.length > 0 ? [] : optionProblems(values);
+  if (problems.length + unreadable.length === 0) problems.push(...combinationProblems(values));
+  for (const problem of problems) reportOption(context, method, nodes, problem);
+  return { values: problems.length + unreadable.length === 0 ? values : {}, nodes, calls };
+}
+
+/** Notes a problem at the place of its option, with an example. */
+export function reportOption(
+  context: ReadContext,
+  { place }: MethodSource,
+  nodes: ReadOptionsOfMethod["nodes"],
+  { option, message, example }: OptionProblem,
+): void {
+  const node = ownNode(context, nodes.get(option)) ?? place.node;
+  context.problems.add({ ...place, node }, `${message.replace(/(?<![.?])$/, ".")} Example: ${example}`, "");
+}
+
+/** The options that one call gives, or what is wrong with its arguments. */
+function fieldsOf(context: ReadContext, call: ts.CallExpression): Map<string, ConstantField> | string {
+  const name = sdkFunctionOf(context, call);
+  if (name === "method") {
+    const [options] = call.arguments;
+    return options === undefined ? new Map() : constantFields(context, options) ?? unknownFields(context, options);
+  }
+  const args = call.arguments.flatMap((argument) =>
+    context.compiler.isSpreadElement(argument)
+      ? constantValue(context, argument.expression)
+      : [constantValue(context, argument)]
+  );
+  if (args.includes(NOT_CONSTANT)) return `the arguments of @${name} ${NEEDS_CONSTANTS}; ${CONSTANTS_HINT}`;
+  const options = decoratorOptions(name as DecoratorName, args);
+  if (typeof options === "string") return options;
+  return new Map(Object.entries(options).map(([option, value]) => [option, { value, node: call }]));
+}
+
+/** The decorators of "cell" on a declaration, and the call of `method` that it is initialised with. */
+function optionCalls(context: ReadContext, declaration: ts.Node | undefined): ts.CallExpression[] {
+  const { compiler } = context;
+  if (declaration === undefined) return [];
+  const callOf = (expression: ts.Expression | undefined, names: readonly string[]): ts.CallExpression[] => {
+    const call = expression && definitionOf(context, expression);
+    const isCall = call !== undefined && compiler.isCallExpression(call);
+    return isCall && names.includes(sdkFunctionOf(context, call) ?? "") ? [call] : [];
+  };
+  const decorators = compiler.canHaveDecorators(declaration) ? compiler.getDecorators(declaration) ?? [] : [];
+  return [
+    ...decorators.flatMap(({ expression }) => callOf(expression, DECORATORS)),
+    ...callOf(initializerOf(context, declaration), ["method"]),
+  ];
 }
 
 function initializerOf({ compiler }: ReadContext, declaration: ts.Node): ts.Expression | undefined {
@@ -33,33 +112,4 @@ function initializerOf({ compiler }: ReadContext, declaration: ts.Node): ts.Expr
     return declaration.initializer;
   }
   return compiler.isExportAssignment(declaration) ? declaration.expression : undefined;
-}
-
-function isMethod(context: ReadContext, callee: ts.Expression): boolean {
-  const symbol = symbolOf(context, callee);
-  return symbol?.name === "method" &&
-    symbol.declarations?.some((declaration) => declaration.getSourceFile().fileName === SDK_FILE) === true;
-}
-
-/** The value of a literal, a constant, or a product or sum of them. */
-function constant(context: ReadContext, expression: ts.Expression): number | boolean | undefined {
-  const { compiler, checker } = context;
-  const { SyntaxKind } = compiler;
-  if (expression.kind === SyntaxKind.TrueKeyword) return true;
-  if (compiler.isParenthesizedExpression(expression)) return constant(context, expression.expression);
-  if (!compiler.isBinaryExpression(expression)) {
-    const type = checker.getTypeAtLocation(expression);
-    return type.isNumberLiteral() ? type.value : undefined;
-  }
-  const left = constant(context, expression.left);
-  const right = constant(context, expression.right);
-  if (typeof left !== "number" || typeof right !== "number") return undefined;
-  switch (expression.operatorToken.kind) {
-    case SyntaxKind.AsteriskToken:
-      return left * right;
-    case SyntaxKind.PlusToken:
-      return left + right;
-    default:
-      return undefined;
-  }
 }

@@ -46,5 +46,6 @@ export type { RemoteImports } from "./imports.ts";
 export { loadCachedService, type LoadOptions, loadService, readService, readWithEvidence } from "./load.ts";
 export { locate, type Problem, problemLines, SchemaErrors } from "./problems.ts";
 export type { ReadOptions, ReadResult } from "./read.ts";
+export type { EventPlaces, SourcePlace } from "./read_events.ts";
 export { type RuntimeOptions, runtimeOptionsOf } from "./runtime_options.ts";
 export { loadRuntimeTypes } from "./runtime_types.ts";

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { HiddenPackages } from "../../trust/mod.ts";
+import type { ServiceEvents } from "../events/mod.ts";
 import { finishSchema } from "../fingerprint.ts";
 import { parseSchema } from "../parse.ts";
 import type { Schema } from "../schema.ts";
@@ -13,6 +14,7 @@ import type { Draft } from "./kept_types.ts";
 import { loadLibrary } from "./library.ts";
 import { type Problem, SchemaErrors } from "./problems.ts";
 import { createProgram, type ProgramParts, type SourceProgram } from "./program.ts";
+import { type EventPlaces, finishEvents } from "./read_events.ts";
 import type { RuntimeOptions } from "./runtime_options.ts";
 import { withRecovered } from "./recovered_constraints.ts";
 import { loadRuntimeTypes } from "./runtime_types.ts";
@@ -43,6 +45,10 @@ export interface ReadResult {
   isProgram?: true;
   /** Where the runtime finds the function of each method. */
   origins: { [method: string]: MethodOrigin };
+  /** The events that it handles and publishes; undefined if there are none. */
+  events?: ServiceEvents;
+  /** Where `events` are declared. */
+  eventPlaces?: EventPlaces;
   /** What the file says and nothing enforces; undefined if there is nothing of that kind. */
   warnings?: Problem[];
   /** What the runtime and the bundler need to know of the tsconfig.json that applies; undefined if that is nothing. */
@@ -140,7 +146,10 @@ async function readTypes(
   }
   const { attempt: { problems, about }, remotes, files: ownFiles } = reading;
   if (problems.size > 0 || about === undefined) throw new SchemaErrors(problems.sorted());
-  const draft = recoverConstraints(reading);
+  const { draft, publishes } = recoverConstraints(reading);
+  const declared = reading.attempt.events!;
+  const events = finishEvents({ ...declared, publishes }, draft);
+  if (events !== undefined) Object.assign(about, { events, eventPlaces: declared.places });
   return { draft, about, warnings: problems.sorted(problems.warnings), ownFiles, settings, remotes };
 }
 
@@ -159,9 +168,10 @@ function readParts(parts: ProgramParts): PartsReading {
 }
 
 /** What was read, with the constraints that only marked aliases show. */
-function recoverConstraints({ parts, attempt }: PartsReading): Draft {
+function recoverConstraints({ parts, attempt }: PartsReading): { draft: Draft; publishes: Draft } {
   const { draft, marked, methods, problems } = attempt;
-  if (marked === undefined) return draft;
+  const { publishes } = attempt.events!;
+  if (marked === undefined) return { draft, publishes };
   const program = createProgram({ ...parts, markedTexts: marked.texts, parsed: new Map(parts.parsed) });
   const other = readProgram(program, parts, marked.docs);
   const recovered = withRecovered(draft, other.draft, (method) => methods.get(method)!.hasResultType);
@@ -169,7 +179,8 @@ function recoverConstraints({ parts, attempt }: PartsReading): Draft {
     const { node } = methods.get(method)!;
     for (const path of paths) problems.warn({ path: `${method} → ${path}`, node, depth: 0 }, LOST);
   }
-  return recovered.draft;
+  const published = withRecovered(publishes, other.events?.publishes ?? publishes, () => false);
+  return { draft: recovered.draft, publishes: published.draft };
 }
 
 const LOST = "constraints of an alias or a property cannot be followed through this type and are not enforced; " +

@@ -1,17 +1,21 @@
 import type ts from "typescript";
+import type { WrittenOptions } from "../events/mod.ts";
 import type { Method } from "../schema.ts";
 import { refuseConstraints } from "./constraints.ts";
 import { inside, ownNode, type Place, type ReadContext } from "./context.ts";
 import { convertType } from "./convert.ts";
 import type { MethodSource } from "./exports.ts";
 import { docField, docOf } from "./jsdoc.ts";
-import { methodOptions } from "./method_options.ts";
 import { readParameters } from "./parameters.ts";
 import { type Stream, streamResult } from "./streams.ts";
 import { argument, type Written } from "./written.ts";
 
 /** Reads the signature of one method. Whatever it says that a call cannot carry becomes a problem. */
-export function readMethod(context: ReadContext, method: MethodSource): Omit<Method, "gene"> | undefined {
+export function readMethod(
+  context: ReadContext,
+  method: MethodSource,
+  { idempotent, timeoutMs, on }: WrittenOptions,
+): Omit<Method, "gene"> | undefined {
   const signature = onlySignature(context, method);
   if (signature === undefined) return undefined;
   const documented = documentedNode(context, method.declaration);
@@ -21,7 +25,9 @@ export function readMethod(context: ReadContext, method: MethodSource): Omit<Met
     ...docField(doc),
     params: readParameters(context, signature, doc, method.place),
     ...readResult(context, signature, method.place),
-    ...methodOptions(context, method.declaration),
+    ...(idempotent && { idempotent }),
+    ...(timeoutMs !== undefined && { timeoutMs }),
+    ...(on !== undefined && { on }),
   };
 }
 

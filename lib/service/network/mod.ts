@@ -25,7 +25,7 @@
  * connections with calls in flight, and callers that wait for one, keep a process alive. An instance of this node is
  * listed once, by its lock.
  */
-export { type AgentState, type NodeAgent } from "./node_agent.ts";
+export { type AgentState, ConnectedStream, type NodeAgent } from "./node_agent.ts";
 export { ClusterDirectory, type ClusterDirectoryOptions, type MachineDirectory } from "./cluster_directory.ts";
 export { localAgent } from "./local_agent.ts";
 export { NetworkDialer } from "./network_dialer.ts";
@@ -36,3 +36,4 @@ export { loadRelay, loadTransports } from "./load_transports.ts";
 export { notOnline } from "./not_online.ts";
 export type { OwnCredentials, Who } from "./own_credentials.ts";
 export { routesOf } from "./route.ts";
+export { StandingStream } from "./standing_stream.ts";

@@ -96,15 +96,15 @@ export class LocalAgent implements NodeAgent {
   }
 
   watch(service: string): AgentStream<CatalogInstance[]> {
-    return new ConnectedStream("watch", service);
+    return new ConnectedStream("watch", [service]);
   }
 
   credentials(request: CredentialsRequest): AgentStream<IssuedCredentials> {
-    return new ConnectedStream("credentialsWithRoots", request, "credentials");
+    return new ConnectedStream("credentialsWithRoots", [request], "credentials");
   }
 
   advertise(advertisement: Advertisement): AgentStream<boolean> {
-    return new ConnectedStream("advertise", advertisement);
+    return new ConnectedStream("advertise", [advertisement]);
   }
 
   async #ask<T>(method: keyof Questions, args: unknown[], timeoutMs = ANSWER_MS_MAX): Promise<T> {
@@ -127,20 +127,24 @@ async function whoIsSelf(client: RpcClient): Promise<OwnNode> {
 }
 
 /** A stream on a connection of its own, which ends with it and does not keep the process alive. */
-class ConnectedStream<T> implements AgentStream<T> {
+export class ConnectedStream<T> implements AgentStream<T> {
   #client: RpcClient | undefined;
   #isClosed = false;
 
   /** `older` is called instead at an agent that lacks `method`. */
-  constructor(private readonly method: string, private readonly argument: unknown, private readonly older?: string) {}
+  constructor(
+    private readonly method: string,
+    private readonly args: readonly unknown[],
+    private readonly older?: string,
+  ) {}
 
   async *[Symbol.asyncIterator](): AsyncGenerator<T, void, void> {
     const client = this.#client = await connect(lettingGo);
     try {
-      if (!this.#isClosed) yield* client.stream(this.method, [this.argument]) as AsyncGenerator<T, void, void>;
+      if (!this.#isClosed) yield* client.stream(this.method, this.args) as AsyncGenerator<T, void, void>;
     } catch (error) {
       if (this.older === undefined || toCellError(error).code !== "NOT_FOUND") throw error;
-      yield* client.stream(this.older, [this.argument]) as AsyncGenerator<T, void, void>;
+      yield* client.stream(this.older, this.args) as AsyncGenerator<T, void, void>;
     } finally {
       await client.close();
     }

@@ -1,0 +1,64 @@
+import { CellError } from "../base/mod.ts";
+
+/** An instance holds this many events of one handler at most, running or waiting. The others stay on disk. */
+export const EVENTS_AHEAD_MAX = 64;
+
+/** A call that delivers an event. */
+export interface Delivery {
+  /** No earlier event of its key runs any more. */
+  takeTurn(): void;
+}
+
+/**
+ * Lets one event of a key run at a time, in the order of arrival. The agent keeps this order, too, but it forgets a running
+ * event when the event times out or the agent crashes. Only the instance knows when the handler has really returned.
+ */
+export class EventTurns {
+  /** The key of each event that runs or waits. */
+  readonly #keys = new Map<Delivery, string | undefined>();
+  /** By key; the first one has the turn. */
+  readonly #lines = new Map<string, Delivery[]>();
+
+  constructor(private readonly method: string, private readonly keyOf: (event: unknown) => string | undefined) {}
+
+  /** Throws RESOURCE_EXHAUSTED, as not started, when the window is full. `abandoned` handlers do not count. */
+  admit(abandoned: number): void {
+    if (this.#keys.size - abandoned < EVENTS_AHEAD_MAX) return;
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `delivering to ${this.method}: it has ${EVENTS_AHEAD_MAX} events already`,
+      {
+        retryable: true,
+        data: { started: false, limit: "EVENTS_AHEAD_MAX" },
+      },
+    );
+  }
+
+  /** Gives the delivery its turn now, or when the earlier ones of its key have left. */
+  enter(delivery: Delivery, event: unknown): void {
+    const key = this.keyOf(event);
+    this.#keys.set(delivery, key);
+    const line = key === undefined ? undefined : this.#lines.get(key);
+    if (line !== undefined) return void line.push(delivery);
+    if (key !== undefined) this.#lines.set(key, [delivery]);
+    delivery.takeTurn();
+  }
+
+  /** Whether an earlier event of its key keeps the delivery from running. */
+  isBehind(delivery: Delivery): boolean {
+    const key = this.#keys.get(delivery);
+    return key !== undefined && this.#lines.get(key)![0] !== delivery;
+  }
+
+  /** The delivery's handler has returned, or will never run. A second call does nothing. */
+  leave(delivery: Delivery): void {
+    const key = this.#keys.get(delivery);
+    this.#keys.delete(delivery);
+    if (key === undefined) return;
+    const line = this.#lines.get(key)!;
+    const place = line.indexOf(delivery);
+    line.splice(place, 1);
+    if (line.length === 0) this.#lines.delete(key);
+    else if (place === 0) line[0]!.takeTurn();
+  }
+}

@@ -1,0 +1,81 @@
+import { type EventParty, PROCESS_SCHEMA, type Published } from "../../agent_api/mod.ts";
+import { CellError, jsonText, SECOND, toCellError, Writer } from "../../base/mod.ts";
+import type { RemoteService } from "../../routing/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import { type Codec, EVENT_NAME, EVENT_NAME_RULE, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
+import { codecOf, type KnownEvent, knownEvent, readParties, refusal } from "./known_event.ts";
+
+/** How a publisher connects to the agent. */
+export const PUBLISHING = { schema: PROCESS_SCHEMA, transport: "uds" } as const;
+/** The cluster's types of an event are asked for at most this often. A handler deployed meanwhile makes a misfit a dead letter. */
+const KNOWN_MS = 1 * SECOND;
+
+/** Throws INVALID_ARGUMENT for a name that no event can have. */
+export function assertEventName(name: unknown): void {
+  if (typeof name === "string" && EVENT_NAME.test(name)) return;
+  const found = typeof name === "string" ? jsonText(name.slice(0, 200)) : typeof name;
+  throw new CellError("INVALID_ARGUMENT", `the name of an event: expected ${EVENT_NAME_RULE}, found ${found}`);
+}
+
+/** The millisecond and 64 random bits, in base 36: ids sort roughly by age, which keeps the database's index compact. */
+export function newEventId(): string {
+  const [random] = crypto.getRandomValues(new BigUint64Array(1));
+  return Date.now().toString(36) + random!.toString(36).padStart(13, "0");
+}
+
+/** Checks events and hands them to the agent. */
+export class EventPublisher {
+  readonly #codecs = new Map<string, Codec>();
+  readonly #known = new Map<string, { askedAt: number; event: Promise<KnownEvent> }>();
+  readonly #untyped = unknownCodec("event");
+
+  /** `declared` has the types that this program's source gives its events. */
+  constructor(private readonly agent: Pick<RemoteService, "call">, declared: ServiceEvents["publishes"] = {}) {
+    for (const [name, type] of Object.entries(declared)) this.#codecs.set(name, codecOf(type));
+  }
+
+  /**
+   * Resolves when the event is on disk. Events leave in the order of the calls, also when nobody awaits them. Throws
+   * INVALID_ARGUMENT for a value that does not fit, UNAVAILABLE without an agent, and the agent's errors.
+   */
+  async publish(name: string, value: unknown): Promise<Published> {
+    const declared = this.#codecs.get(name);
+    const writer = new Writer(256);
+    try {
+      (declared ?? this.#untyped).encode(value, writer);
+    } catch (error) {
+      throw refusal(error);
+    }
+    const payload = writer.written();
+    if (declared === undefined) (await this.known(name)).check(payload);
+    return await this.#ask(name, "publishEvent", [name, newEventId(), payload]) as Published;
+  }
+
+  /** The types that the cluster knows of an event. */
+  known(name: string): Promise<KnownEvent> {
+    const now = performance.now();
+    const last = this.#known.get(name);
+    if (last !== undefined && now - last.askedAt < KNOWN_MS) return last.event;
+    for (const [other, { askedAt }] of this.#known) if (now - askedAt >= KNOWN_MS) this.#known.delete(other);
+    const event = outsideCalls(() => this.#ask(name, "eventParties", [name]))
+      .then((parties) => knownEvent(name, readParties(parties as EventParty[])));
+    // Later events wait for the same answer until it is there, so none overtakes.
+    const entry = { askedAt: Infinity, event };
+    this.#known.set(name, entry);
+    event.then(() => entry.askedAt = performance.now(), () => this.#known.delete(name));
+    return event;
+  }
+
+  async #ask(name: string, method: string, args: readonly unknown[]): Promise<unknown> {
+    try {
+      return await this.agent.call(method, args);
+    } catch (thrown) {
+      const error = toCellError(thrown);
+      if (error.code !== "NOT_FOUND") throw error;
+      const message = error.message.includes(method)
+        ? "the node agent is of a version without events: cell up replaces it"
+        : "the node agent, which stores events, does not run here: start it with cell up";
+      throw new CellError("UNAVAILABLE", `publishing ${name}: ${message}`, { cause: error });
+    }
+  }
+}

@@ -1,0 +1,14 @@
+/**
+ * The side of events that runs in a user's process: checking a value, handing it to the node agent, and telling the agent
+ * the events of a file that `cell run` serves. The agent stores and delivers (`lib/events`).
+ *
+ * **The publisher checks, the agent does not.** An event that the source declares as `event<T>("name")` is encoded by the
+ * codec of T, and T was compared with every handler at deploy. A shell, Node or an untyped call has no T. Its value is checked
+ * against the types that the cluster knows (`known_event.ts`).
+ *
+ * **The publisher makes the id**, so a call that is repeated after a lost answer stores the event once.
+ */
+export { assertEventName, EventPublisher, newEventId, PUBLISHING } from "./event_publisher.ts";
+export { type KnownEvent, knownEvent, type Party, readParties } from "./known_event.ts";
+export { offerEvents } from "./offer_events.ts";
+export { publishEvent } from "./publish_event.ts";

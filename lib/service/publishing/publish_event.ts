@@ -1,0 +1,18 @@
+import type { Published } from "../../agent_api/mod.ts";
+import { NUCLEUS } from "../../home/mod.ts";
+import { ownService } from "../identity.ts";
+import { installedModules } from "../modules.ts";
+import { openService } from "../remote.ts";
+import { EventPublisher, PUBLISHING } from "./event_publisher.ts";
+
+let publisher: EventPublisher | undefined;
+
+/** Publishes an event from a process that the binary runs, with the type that its source declares. */
+export function publishEvent(name: string, value: unknown): Promise<Published> {
+  const callerService = ownService();
+  publisher ??= new EventPublisher(
+    openService(NUCLEUS, { ...PUBLISHING, ...(callerService !== undefined && { callerService }) }),
+    installedModules()?.publishes,
+  );
+  return publisher.publish(name, value);
+}
