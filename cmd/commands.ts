@@ -31,6 +31,7 @@ export type Operand =
   | "action"
   | "key"
   | "member"
+  | "event"
   | "word";
 
 /** What a program is made of beside its commands. */
@@ -173,6 +174,23 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "watch the instances live",
     operands: ["service"],
     load: () => import("./top.ts"),
+  },
+  {
+    name: "publish",
+    group: "Services",
+    usage: "publish EVENT [FIELD...]",
+    summary: "publish an event to its handlers",
+    operands: ["event", "word"],
+    operandsRepeat: true,
+    load: () => import("./events/publish.ts"),
+  },
+  {
+    name: "events",
+    group: "Services",
+    usage: "events [dead|retry|drop]",
+    summary: "show events, their handlers and dead letters",
+    operands: ["action"],
+    load: () => import("./events/events.ts"),
   },
   {
     name: "up",

@@ -167,6 +167,8 @@ async function operandCandidates(
       return { candidates: await keyCandidates(program, word), files: false };
     case "member":
       return { candidates: await memberCandidates(program), files: false };
+    case "event":
+      return { candidates: await eventCandidates(), files: false };
     case "new":
     case "word":
       return NOTHING;
@@ -211,6 +213,13 @@ async function memberCompletion(action: string | undefined): Promise<{ candidate
   if (action !== "demote") return { candidates: await nodeCandidates(), files: false };
   const holders = await ask((nucleus) => nucleus.holders()) ?? [];
   return { candidates: holders.map(({ name }) => ({ value: name })), files: false };
+}
+
+async function eventCandidates(): Promise<Candidate[]> {
+  const { readParties } = await import("../lib/service/mod.ts");
+  const parties = readParties(await ask((nucleus) => nucleus.eventParties()) ?? []);
+  const names = parties.flatMap(({ handles }) => Object.values(handles).map(({ on }) => on));
+  return [...new Set(names)].map((value) => ({ value }));
 }
 
 async function nodeCandidates(): Promise<Candidate[]> {

@@ -7,6 +7,7 @@ import { changedChecks } from "./changed_checks.ts";
 import { stderrStyle } from "./color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
+import { checkEvents } from "./events/check_events.ts";
 import { firstExample } from "./example_call.ts";
 import { countInstances, followService } from "./follow_service.ts";
 import { gapNote, gapOf } from "./gap_note.ts";
@@ -43,6 +44,7 @@ export async function releaseFile({ mode, source, name }: Release, options: Rele
   // Whether there is somebody to deploy it is known sooner than whether it can be built.
   await using nucleus = await connectNucleus({ node: on });
   const release = await buildRelease(source, name, env, on);
+  await checkEvents(release.built, options);
   const { built } = release;
   const { folder, config: { capsid } } = built;
   // The agent checks the paths, too, but does not know their lines.

@@ -5,6 +5,7 @@ import { askNodes, NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
 import { stderrStyle, stdoutStyle } from "./color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
+import { checkEvents } from "./events/check_events.ts";
 import { progressText } from "./follow_service.ts";
 import { ProgressLine } from "./progress_line.ts";
 import {
@@ -57,6 +58,7 @@ export async function spreadRelease(
     say(`${stderrStyle().yellow("without a share:")} ${names.join(", ")}`);
   }
   const release = await buildRelease(source, name, env);
+  await checkEvents(release.built, options);
   const { service, species, sha256, config } = release.built;
   const [min, max] = [options.min ?? config.minReplicas, options.max ?? config.maxReplicas];
   assertBetween(replicas, min, max);

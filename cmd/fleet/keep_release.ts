@@ -5,6 +5,7 @@ import { changedChecks } from "../changed_checks.ts";
 import { changeLine } from "../change_line.ts";
 import { stderrStyle } from "../color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
+import { checkEvents } from "../events/check_events.ts";
 import { firstExample } from "../example_call.ts";
 import { nameList } from "../name_list.ts";
 import type { Release } from "../release_file.ts";
@@ -53,6 +54,7 @@ export async function keepRelease(
   );
   await using nucleus = await connectFleet();
   const release = await buildRelease(source, name, env);
+  await checkEvents(release.built, options);
   const { built } = release;
   const changes = await changedChecks(nucleus, built);
   const request = { ...requestOf(mode, release, settings), ...size, ...(options.leaveData && { leaveData: true }) };

@@ -44,6 +44,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   advertise: { process: true },
   awaitTurn: { idempotent: true, process: true },
   borrow: {},
+  capacity: { idempotent: true, remote: true },
   cluster: { idempotent: true, remote: true, process: true },
   coordinates: { idempotent: true, remote: true },
   createToken: { remote: true },

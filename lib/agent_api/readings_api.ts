@@ -26,8 +26,16 @@ export interface ProcessReading {
   counters: ProcessCounters | null;
 }
 
+/** The size of a node's machine. */
+export interface Capacity {
+  cores: number;
+  memoryBytes: number;
+}
+
 /** The methods of the service `nucleus` that measure. */
 export interface ReadingsApi {
+  /** All cores and memory of this node, used or not. */
+  capacity(): Promise<Capacity>;
   /** Asks every process of this node for its counters, deployed or not. Sorted by service and number. */
   readings(): Promise<ProcessReading[]>;
 }

@@ -1,5 +1,7 @@
+import { availableParallelism, totalmem } from "node:os";
 import type {
   AgentApi,
+  Capacity,
   DeployAnswer,
   DeployRequest,
   Health,
@@ -78,6 +80,10 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
 
   instances(): Promise<InstanceStatus[]> {
     return Promise.resolve(this.local.instances());
+  }
+
+  capacity(): Promise<Capacity> {
+    return Promise.resolve({ cores: availableParallelism(), memoryBytes: totalmem() });
   }
 
   async readings(): Promise<ProcessReading[]> {

@@ -55,6 +55,8 @@ export { countersOf, passLastReading, takeLastReadings } from "./last_readings.t
 export { addMethodOptions, assertOptions, setMethodOptions } from "./handler_options.ts";
 export {
   assertEventName,
+  type DeclaredEvents,
+  eventBreaks,
   EventPublisher,
   type KnownEvent,
   newEventId,

@@ -6,7 +6,7 @@ import { handlersOf } from "./handlers.ts";
 import { setOwnService } from "./identity.ts";
 import { importFile } from "./import_file.ts";
 import { installModules } from "./modules.ts";
-import { offerEvents } from "./publishing/mod.ts";
+import { offerEvents, warnOfEventBreaks } from "./publishing/mod.ts";
 import { readSource } from "./read_source.ts";
 import { assertRunnable, serveDefaultExport } from "./runnable.ts";
 import { setRuntimeOptions } from "./runtime_tsconfig.ts";
@@ -62,6 +62,8 @@ export async function runFile(file: string, options: RunOptions): Promise<RunOut
   for (const line of [...problemLines(source.warnings ?? []), ...keyWarnings(options.routing, source.schema)]) {
     options.log(`warning: ${line}`);
   }
+  const { events, eventPlaces } = source;
+  if (events && eventPlaces) await warnOfEventBreaks({ service: name, events, eventPlaces }, options.log);
   setCallerRouting(options.routing);
   setRuntimeOptions(source.runtimeOptions ?? {});
   if (options.threadPreload !== undefined) passModulesToThreads(options.threadPreload, source.files);

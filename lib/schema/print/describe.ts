@@ -12,13 +12,17 @@ export function describeMethod(name: string, method: Method, types: Definitions 
 export function describeSchema(schema: Schema): string {
   const printer = new TypePrinter(schema.types);
   const parts = Object.entries(schema.methods).map(([name, method]) =>
-    `${comment(methodDocumentation(method), "")}${name}${printer.signature(method, "")}\n`
+    `${comment([...methodDocumentation(method), ...handledEvent(method)], "")}${name}${printer.signature(method, "")}\n`
   );
   for (const [name, definition] of Object.entries(schema.types)) {
     if (!printer.twins.has(name)) parts.push(printer.definition(name, definition, "", ""));
   }
   return comment(schema.doc === undefined ? [] : [schema.doc], "") + (schema.doc === undefined ? "" : "\n") +
     parts.join("\n");
+}
+
+function handledEvent({ on }: Method): string[] {
+  return on === undefined ? [] : [`@handles ${on}`];
 }
 
 /** A method's description with a line for each parameter that has something to say. */

@@ -83,7 +83,10 @@ test("options may be constants of other files, and limits may be computed", asyn
 });
 
 const WRONG: [source: string, message: string][] = [
-  ['{ on: "a", shardBy: "protcol" }, (e: Found) => {}', 'Found has no field protcol. Did you mean protocol? Example: shardBy: "protocol"'],
+  [
+    '{ on: "a", shardBy: "protcol" }, (e: Found) => {}',
+    'Found has no field protcol. Did you mean protocol? Example: shardBy: "protocol"',
+  ],
   ['{ on: "a", shardBy: "user.name" }, (e: Found) => {}', "has no field user.name"],
   ['{ on: "a", shardBy: "at" }, (e: Found) => {}', "expected a field of text, number or bigint, and at is Date"],
   ['{ on: "a", shardBy: "note" }, (e: Found) => {}', "note is string | undefined"],

@@ -1,6 +1,13 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import type { EventParty } from "../../agent_api/mod.ts";
+import { answerWithin, SECOND, toCellError } from "../../base/mod.ts";
+import { NUCLEUS } from "../../home/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
+import { problemLines } from "../../schema/typescript/mod.ts";
 import { ConnectedStream, localAgent, StandingStream } from "../network/mod.ts";
+import { openService } from "../remote.ts";
+import { type DeclaredEvents, eventBreaks } from "./event_breaks.ts";
+import { PUBLISHING } from "./event_publisher.ts";
+import { readParties } from "./known_event.ts";
 
 /** The service starts without the agent's word after this long. */
 const OFFER_MS_MAX = 5 * SECOND;
@@ -32,4 +39,19 @@ export async function offerEvents(
     log(`warning: ${name} gets events once the node agent runs: cell up`);
   }
   return offer;
+}
+
+/** Warns where a file's events do not fit the cluster's. A deploy would be refused; a file that is being worked on may run. */
+export async function warnOfEventBreaks(declared: DeclaredEvents, log: (line: string) => void): Promise<void> {
+  let parties: EventParty[] = [];
+  if (localAgent().state() !== "absent") {
+    const agent = openService(NUCLEUS, { ...PUBLISHING, timeoutMs: OFFER_MS_MAX });
+    try {
+      parties = await agent.call("eventParties", []) as EventParty[];
+    } catch (error) {
+      log(`warning: the types of its events were not compared with the cluster's: ${toCellError(error).message}`);
+    }
+    await agent.close();
+  }
+  for (const line of problemLines(eventBreaks(declared, readParties(parties)))) log(`warning: ${line}`);
 }

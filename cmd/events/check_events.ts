@@ -1,0 +1,80 @@
+import type { Capacity, Member } from "../../lib/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/agent_client/mod.ts";
+import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
+import type { BuiltPackage } from "../../lib/package/mod.ts";
+import type { Handling } from "../../lib/schema/mod.ts";
+import { type Problem, problemLines, SchemaErrors } from "../../lib/schema/typescript/mod.ts";
+import { type DeclaredEvents, eventBreaks, readParties } from "../../lib/service/mod.ts";
+import { warn } from "../warn.ts";
+
+/** A node that takes longer to tell its size counts as one of unknown size. */
+const ASK_MS_MAX = 5 * SECOND;
+
+/**
+ * Refuses a release whose events do not fit those of the cluster, or whose handlers need more than any node has. Throws
+ * SchemaErrors with the places in the source; with `force` it warns.
+ */
+export async function checkEvents(
+  { service, events, eventPlaces }: BuiltPackage,
+  { force }: { force?: true | undefined },
+): Promise<void> {
+  if (events === undefined || eventPlaces === undefined) return;
+  const declared = { service, events, eventPlaces };
+  await using nucleus = await connectNucleus();
+  const problems = [
+    ...eventBreaks(declared, readParties(await nucleus.eventParties())),
+    ...await needsProblems(nucleus, declared),
+  ];
+  if (force) return warn(problemLines(problems));
+  if (problems.length > 0) {
+    throw new SchemaErrors(problems.map((one) => ({ ...one, hint: "--force deploys it anyway" })));
+  }
+}
+
+async function needsProblems(nucleus: NucleusClient, { events, eventPlaces }: DeclaredEvents): Promise<Problem[]> {
+  const own = await nucleus.capacity();
+  const large = Object.entries(events.handles).filter(([, handler]) => !fits(handler, own));
+  if (large.length === 0) return [];
+  const others = (await nucleus.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
+  const answers = await Promise.all(others.map(capacityOf));
+  const nodes = [own, ...answers.filter((answer) => answer !== undefined)];
+  const problems = large.filter(([, handler]) => !nodes.some((node) => fits(handler, node))).map((
+    [method, handler],
+  ) => ({
+    ...eventPlaces.handles[method]!.needs!,
+    path: method,
+    message: tooLarge(handler, nodes),
+    hint: "",
+  }));
+  if (!answers.includes(undefined)) return problems;
+  warn(problemLines(problems.map((problem) => ({ ...problem, hint: "some nodes did not tell their size" }))));
+  return [];
+}
+
+/** Undefined for a node that is away, of an earlier version, or not managed by this one. */
+async function capacityOf({ id }: Member): Promise<Capacity | undefined> {
+  try {
+    await using agent = await connectNucleus({ node: id, timeoutMs: ASK_MS_MAX });
+    return await agent.capacity();
+  } catch (error) {
+    if (error instanceof CellError) return undefined;
+    throw error;
+  }
+}
+
+function fits({ needs = {} }: Handling, { cores, memoryBytes }: Capacity): boolean {
+  return (needs.cpu ?? 0) <= cores && (needs.memoryBytes ?? 0) <= memoryBytes;
+}
+
+function tooLarge({ needs = {} }: Handling, nodes: readonly Capacity[]): string {
+  const sizeText = (cores: number | undefined, bytes: number | undefined): string =>
+    [cores && `${cores} ${cores === 1 ? "core" : "cores"}`, bytes && `${Math.floor(bytes / MIB)} MB`]
+      .filter((part) => part).join(" and ");
+  const order = (a: Capacity, b: Capacity): number =>
+    (needs.memoryBytes === undefined ? 0 : b.memoryBytes - a.memoryBytes) || b.cores - a.cores;
+  const { cores, memoryBytes } = nodes.toSorted(order)[0]!;
+  return `needs: no node has ${sizeText(needs.cpu, needs.memoryBytes)}; the largest has ${
+    sizeText(cores, memoryBytes)
+  }. ` +
+    'Example: needs: { cpu: 0.5, memory: "256MB" }';
+}

@@ -1,0 +1,97 @@
+import { connectNucleus } from "../../lib/agent_client/mod.ts";
+import { CellError, didYouMean } from "../../lib/base/mod.ts";
+import { readParties } from "../../lib/service/mod.ts";
+import { stdoutStyle } from "../color.ts";
+import { type AnyCommand, createCommand, createSubcommand } from "../command.ts";
+import { say } from "../stderr.ts";
+import { printJson, printLines } from "../stdout.ts";
+import { UsageError } from "../usage_error.ts";
+import { warn } from "../warn.ts";
+import { deadLines, letterJson, letterLines, statusLines } from "./event_lines.ts";
+
+/** `cell events` */
+export function command(): AnyCommand {
+  const events = createCommand("events", {
+    description: "Show the events of the cluster and their handlers: how many wait, run and were given up.",
+    examples: [
+      ["cell events", "a line for each handler"],
+      ["cell events dead", "the events that were given up, with their errors"],
+      ["cell events retry ID", "give one to its handler again"],
+    ],
+    notes: "A method handles an event by method({ on: NAME }, fn); see docs/events.md.",
+  }).helpCommand(false).allowExcessArguments().option("--json", "print { handlers, unhandled, silent }");
+  return events.addCommand(deadCommand()).addCommand(settleCommand("retry")).addCommand(settleCommand("drop"))
+    .action(({ json }) => {
+      const [action] = events.args;
+      if (action === undefined) return showStatus(json === true);
+      const names = events.commands.map((one) => one.name());
+      throw new UsageError(
+        `there is no action "${action}".${didYouMean(action, names) || " Expected dead, retry or drop."}`,
+      );
+    });
+}
+
+async function showStatus(json: boolean): Promise<void> {
+  await using nucleus = await connectNucleus();
+  const [{ handlers, silent }, parties] = await Promise.all([nucleus.eventsStatus(), nucleus.eventParties()]);
+  const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
+  const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
+  if (json) return await printJson({ handlers, unhandled, silent });
+  if (handlers.length + unhandled.length === 0) say("no service handles or publishes events: see docs/events.md");
+  else await printLines(statusLines(handlers, unhandled));
+  if (silent.length > 0) warn([`the events of ${silent.join(", ")} are not counted: no answer came`]);
+}
+
+function deadCommand(): AnyCommand {
+  return createSubcommand("dead", "list the events that were given up, or show one", {
+    description:
+      "List the dead letters: events that a handler refused, or that failed in every retry. They stay 7 days.",
+    examples: [["cell events dead", "all, oldest first"], [
+      "cell events dead ID",
+      "one, with its value and whole error",
+    ]],
+  })
+    .argument("[id]", "the id of an event")
+    .option("--json", "print [{ id, event, handler, attempts, code, error, ... }]")
+    .action(async (id, _, dead) => {
+      await using nucleus = await connectNucleus();
+      const letters = await nucleus.deadLetters(id);
+      if (id !== undefined && letters.length === 0) {
+        throw new CellError("NOT_FOUND", `there is no dead letter ${id}: cell events dead lists them`);
+      }
+      if (dead.optsWithGlobals().json) return await printJson(letters.map(letterJson));
+      if (letters.length === 0) return say("there are no dead letters");
+      if (id === undefined) return await printLines(deadLines(letters, Date.now(), stdoutStyle()));
+      await printLines(letters.flatMap((letter) => ["", ...letterLines(letter)]).slice(1));
+    });
+}
+
+const SETTLE = {
+  retry: {
+    summary: "give a dead event to its handlers again",
+    description: "Give dead events again to the handlers that gave them up, with the same id and all retries.",
+    done: "goes again to",
+  },
+  drop: { summary: "delete a dead event", description: "Delete dead events for good.", done: "is dropped for" },
+};
+
+function settleCommand(action: keyof typeof SETTLE): AnyCommand {
+  const { summary, description, done } = SETTLE[action];
+  return createSubcommand(action, summary, {
+    description,
+    examples: [[`cell events ${action} ID`, "an id that cell events dead lists"]],
+  })
+    .argument("<ids...>", "the ids of dead events")
+    .option("--json", "print [{ id, handlers }]")
+    .action(async (ids, _, settle) => {
+      const { json } = settle.optsWithGlobals();
+      await using nucleus = await connectNucleus();
+      const settled = [];
+      for (const id of new Set(ids)) {
+        const handlers = await (action === "retry" ? nucleus.retryEvent(id) : nucleus.dropEvent(id));
+        settled.push({ id, handlers });
+        if (!json) say(`${id} ${done} ${handlers.join(", ")}`);
+      }
+      if (json) await printJson(settled);
+    });
+}

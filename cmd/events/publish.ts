@@ -1,0 +1,74 @@
+import type { Published } from "../../lib/agent_api/mod.ts";
+import { connectNucleus } from "../../lib/agent_client/mod.ts";
+import { CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
+import { NUCLEUS } from "../../lib/home/mod.ts";
+import { assertEventName, EventPublisher, openService, PUBLISHING, readParties } from "../../lib/service/mod.ts";
+import { type AnyCommand, createCommand } from "../command.ts";
+import { say } from "../stderr.ts";
+import { stdinJson } from "../stdin_json.ts";
+import { printLines } from "../stdout.ts";
+import { UsageError } from "../usage_error.ts";
+import { eventOfJson, eventOfWords } from "./event_words.ts";
+
+/** `cell publish` */
+export function command(): AnyCommand {
+  return createCommand("publish", {
+    description: "Publish an event. Prints its id and how many handlers get it, once it is on disk.",
+    examples: [
+      ["cell publish yield-found protocol=aave amountUsd:=5", "fields, as for cell call"],
+      [`cell publish yield-found '{"protocol":"aave","amountUsd":5}'`, "the same as JSON"],
+      ["cell publish yield-found - < found.jsonl", "an event for each value, in order"],
+    ],
+    notes: "The event is checked against the types of its publishers and handlers. An event\n" +
+      "without handlers is no error, and is not kept. See docs/events.md.",
+  })
+    .argument("<event>", "the event's name")
+    .argument("[fields...]", "key=text, key:=json, JSON, or - for stdin")
+    .option("--json", "print { id, event, handlers } on a line")
+    .action(async (name, words, { json }) => {
+      assertEventName(name);
+      const isStdin = words.includes("-");
+      if (isStdin && words.length > 1) {
+        throw new UsageError('"-" takes the events from stdin: give no fields beside it');
+      }
+      await using nucleus = await connectNucleus();
+      const agent = openService(NUCLEUS, PUBLISHING);
+      const publisher = new EventPublisher(agent);
+      let isHandled = false;
+      const show = ({ id, handlers }: Published): Promise<void> => {
+        isHandled ||= handlers.length > 0;
+        const count = `${handlers.length} ${handlers.length === 1 ? "handler" : "handlers"}`;
+        return printLines([json ? jsonText({ id, event: name, handlers }) : `${id}  ${count}`]);
+      };
+      try {
+        if (isStdin) await publishStdin(publisher, name, show);
+        else await show(await publisher.publish(name, eventOfWords(name, words, await publisher.known(name))));
+      } finally {
+        await agent.close();
+      }
+      if (isHandled || json) return;
+      const handled = readParties(await nucleus.eventParties()).flatMap(({ handles }) => Object.values(handles));
+      const names = [...new Set(handled.map(({ on }) => on))];
+      say(
+        names.includes(name)
+          ? `no handler of ${name} wants this key, so nothing is kept`
+          : `no method handles ${name}, so nothing is kept.${didYouMean(name, names)}`,
+      );
+    });
+}
+
+/** Publishes the values of stdin one after the other. The first that fails ends it, with its line. */
+async function publishStdin(
+  publisher: EventPublisher,
+  name: string,
+  show: (published: Published) => Promise<void>,
+): Promise<void> {
+  for await (const { line, value } of stdinJson()) {
+    try {
+      await show(await publisher.publish(name, eventOfJson(value, await publisher.known(name))));
+    } catch (error) {
+      if (!(error instanceof CellError)) throw error;
+      throw new CellError(error.code, `stdin, line ${line}: ${error.message}`, { cause: error });
+    }
+  }
+}

@@ -1,0 +1,41 @@
+import { misfits, type ServiceEvents } from "../../schema/mod.ts";
+import type { EventPlaces, Problem } from "../../schema/typescript/mod.ts";
+import type { Party } from "./known_event.ts";
+
+/** The events of a source that is about to run. */
+export interface DeclaredEvents {
+  service: string;
+  events: ServiceEvents;
+  eventPlaces: EventPlaces;
+}
+
+/**
+ * Where a service's events and those of the others do not fit: its publishers against every handler, and its handlers against
+ * every publisher. The releases that it replaces do not count.
+ */
+export function eventBreaks({ service, events, eventPlaces }: DeclaredEvents, parties: readonly Party[]): Problem[] {
+  const own: Party = { service, ...events };
+  const others = parties.filter((party) => party.service !== service);
+  const asPublisher = others.flatMap((other) =>
+    breaksBetween(own, other).map(({ event, method, lines }) => ({
+      ...eventPlaces.publishes[event]!,
+      path: event,
+      message: `this type breaks the handler ${other.service}.${method}: ${lines}`,
+    }))
+  );
+  const asHandler = [own, ...others].flatMap((publisher) =>
+    breaksBetween(publisher, own).map(({ event, method, lines }) => ({
+      ...eventPlaces.handles[method]!.on,
+      path: method,
+      message: `this handler cannot take ${event} as ${publisher.service} publishes it: ${lines}`,
+    }))
+  );
+  return [...asPublisher, ...asHandler].map((problem) => ({ ...problem, hint: "" }));
+}
+
+function breaksBetween({ publishes }: Party, { handles }: Party): { event: string; method: string; lines: string }[] {
+  return Object.entries(handles).flatMap(([method, handler]) => {
+    const lines = Object.hasOwn(publishes, handler.on) ? misfits(publishes[handler.on]!, handler) : [];
+    return lines.length === 0 ? [] : [{ event: handler.on, method, lines: lines.join("; ") }];
+  });
+}
