@@ -34,6 +34,7 @@ export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.
 export { shareOf } from "./share.ts";
 export { sizeBytes } from "./size_bytes.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
+export { hashText, mixed } from "./text_hash.ts";
 export { TokenBucket } from "./token_bucket.ts";
 export { KIB, MIB, MINUTE, MS, SECOND } from "./units.ts";
 export { Writer } from "./writer.ts";

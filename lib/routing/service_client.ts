@@ -3,7 +3,6 @@ import { assertServiceName } from "../home/mod.ts";
 import { createClient, type Fallback, type Hello, openCall, type RpcClient, type ServerStats } from "../rpc/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { keyOfCall } from "./call_key.ts";
-import { hashText } from "./core/mod.ts";
 import type { Directory, Endpoint } from "./directory.ts";
 import { Hedger, isFinal } from "./hedger.ts";
 import { hopeless } from "./hopeless_call.ts";

@@ -1,6 +1,5 @@
 import { answerWithin, MS } from "../base/mod.ts";
 import type { ServerStats } from "../rpc/mod.ts";
-import { hashText } from "./core/mod.ts";
 import type { Pool } from "./pool/mod.ts";
 import { wait } from "./wait.ts";
 

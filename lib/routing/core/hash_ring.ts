@@ -1,4 +1,4 @@
-import { hashText, mixed } from "./text_hash.ts";
+import { hashText, mixed } from "../../base/mod.ts";
 
 /** Points of one member. With 128, members' parts of the ring differ by about 9 %. */
 const POINTS = 128;

@@ -34,4 +34,3 @@ export { RetryBudget } from "./retry_budget.ts";
 export { STRATEGIES, type StrategyName, strategyNamed } from "./strategies/by_name.ts";
 export type { StrategyKind } from "./strategies/strategy.ts";
 export { bandOf, rankOf, SUBSET_DEFAULT, SUBSET_MAX, subsetFor, subsetOf } from "./subset.ts";
-export { hashText } from "./text_hash.ts";

@@ -1,7 +1,6 @@
-import { MS } from "../../base/mod.ts";
+import { hashText, mixed, MS } from "../../base/mod.ts";
 import type { Distance } from "./known_instance.ts";
 import type { StrategyKind } from "./strategies/strategy.ts";
-import { hashText, mixed } from "./text_hash.ts";
 
 /** A caller connects to so many instances. More spread one busy caller further; with fewer, what it knows of each is fresher. */
 export const SUBSET_DEFAULT = 16;

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { SPILL_MS } from "../balancer.ts";
 import { SLOW_START_MS } from "../known_instance.ts";
 import { OneCaller } from "../testing/one_caller.ts";
-import { hashText } from "../text_hash.ts";
+import { hashText } from "../../../base/mod.ts";
 import { strategyNamed } from "./by_name.ts";
 import { LOAD_BOUND_MIN, LOAD_FACTOR } from "./consistent_hash.ts";
 

@@ -1,0 +1,118 @@
+import type { Handling } from "../../schema/mod.ts";
+import type { StoredEvent } from "./event_host.ts";
+import { MinHeap } from "./min_heap.ts";
+import { ShardMap, shardOf } from "./shard_map.ts";
+
+/** A stored event in memory. */
+export interface OpenEvent extends StoredEvent {
+  readonly jobs: Job[];
+  /** Its jobs that are not over. */
+  open: number;
+}
+
+/** One event for one handler. */
+export interface Job {
+  readonly event: OpenEvent;
+  readonly backlog: Backlog;
+  readonly key: string | null;
+  /** "new": not let in yet. "behind": an earlier job of its key is not over. "resting": it waits for a retry. */
+  state: "new" | "behind" | "ready" | "sent" | "resting" | "over";
+  attempts: number;
+  failures: number;
+  /** Attempts that ended with the death of the instance. */
+  crashes: number;
+  /** By the steady clock, while it rests. */
+  dueMs: number;
+}
+
+/** The unfinished jobs of one handler, in the order in which they may run. */
+export class Backlog {
+  /** Oldest first. */
+  readonly jobs = new Set<Job>();
+  /** Jobs in the state "sent", by `Seat.id`. */
+  readonly sent = new Map<string, number>();
+  map = new ShardMap([], undefined);
+  /** The revisions that `map` was made from. */
+  mapStamp = "";
+  /** Undefined while no node declares the handler. */
+  options: Handling | undefined;
+  orphanedMs: number | undefined;
+  /** Requests to wake the service since it last had an instance, and when the next is due. */
+  wakes = 0;
+  wakeDueMs = 0;
+  /** By key: its jobs in order. Only the first may run. */
+  readonly #lanes = new Map<string, Job[]>();
+  /** By place: the `Seat.id` of the holder for a job with a key, else the `Side`. */
+  #ready = new Map<string, MinHeap<Job>>();
+
+  constructor(readonly handler: string) {}
+
+  /** Puts a job behind the others of its key. */
+  line(job: Job): void {
+    const lane = job.key === null ? undefined : this.#lanes.get(job.key);
+    if (lane !== undefined) {
+      job.state = "behind";
+      lane.push(job);
+      return;
+    }
+    if (job.key !== null) this.#lanes.set(job.key, [job]);
+    this.#offer(job);
+  }
+
+  /** Makes a job that rested, or came back, ready again. */
+  resume(job: Job): void {
+    if (job.key !== null && this.#lanes.get(job.key)?.[0] !== job) this.line(job);
+    else this.#offer(job);
+  }
+
+  hasFollower({ key }: Job): boolean {
+    return key !== null && (this.#lanes.get(key)?.length ?? 0) > 1;
+  }
+
+  /** Takes a job out of its key's order, and lets the next one run. */
+  leave(job: Job): void {
+    const lane = job.key === null ? undefined : this.#lanes.get(job.key);
+    if (lane === undefined) return;
+    if (lane[0] !== job) {
+      const index = lane.lastIndexOf(job);
+      if (index !== -1) lane.splice(index, 1);
+      return;
+    }
+    lane.shift();
+    if (lane.length === 0) this.#lanes.delete(job.key!);
+    else if (lane[0]!.state === "behind") this.#offer(lane[0]!);
+  }
+
+  /** Takes a new map, and sorts the ready jobs anew if holders have changed. */
+  remap(map: ShardMap): void {
+    const isSame = map.signature === this.map.signature;
+    this.map = map;
+    if (isSame) return;
+    const heaps = [...this.#ready.values()];
+    this.#ready = new Map();
+    for (const heap of heaps) for (const job of heap.items) if (job.state === "ready") this.#offer(job);
+  }
+
+  /** The oldest ready job of each place. A job leaves its place when its state changes. */
+  *firsts(): Generator<[place: string, job: Job]> {
+    for (const [place, heap] of this.#ready) {
+      while (heap.first !== undefined && heap.first.state !== "ready") heap.removeFirst();
+      if (heap.first !== undefined) yield [place, heap.first];
+    }
+  }
+
+  /** Takes the job that `firsts` gave for a place. */
+  take(place: string): void {
+    this.#ready.get(place)!.removeFirst();
+  }
+
+  #offer(job: Job): void {
+    job.state = "ready";
+    const place = job.key === null
+      ? this.map.sideOf(shardOf(job.event.id))
+      : this.map.holderOf(shardOf(job.key))?.id ?? "";
+    let heap = this.#ready.get(place);
+    if (heap === undefined) this.#ready.set(place, heap = new MinHeap(({ event }) => event.sequence));
+    heap.add(job);
+  }
+}

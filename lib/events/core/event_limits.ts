@@ -1,0 +1,29 @@
+import { MIB, MINUTE, SECOND } from "../../base/mod.ts";
+
+/** The keys of a handler are hashed into this many shards. All nodes must agree on it. */
+export const SHARDS = 1024;
+/** Events that one instance has at once. One publishing node also sends it no more than these ahead. */
+export const WINDOW = 64;
+
+/** Publishing fails while this many events, or this many bytes of them, wait on the node. */
+export const WAITING_EVENTS_MAX = 100_000;
+export const WAITING_BYTES_MAX = 1024 * MIB;
+/** One event as MessagePack. */
+export const PAYLOAD_BYTES_MAX = 1 * MIB;
+/** Characters of a key. A longer one is cut, and ends in its hash. */
+export const KEY_LENGTH_MAX = 256;
+/** Characters of an error's message in a dead letter. */
+export const ERROR_LENGTH_MAX = 2000;
+
+/** The wait before the first retry. It doubles up to the second value. */
+export const RETRY_MS_FIRST = 1 * SECOND;
+export const RETRY_MS_MAX = 5 * MINUTE;
+/** Waiting raises an event by one level of priority in this time. */
+export const AGING_MS = 30 * SECOND;
+/** The events of a handler that no node declares become dead letters after this time. A service may be moving meanwhile. */
+export const ORPHAN_MS = 1 * MINUTE;
+
+/** A node reports its instances this often on each line. */
+export const REPORT_MS = 1 * SECOND;
+/** A line without a report for this long is lost, and its events go elsewhere. */
+export const SILENCE_MS_MAX = 10 * SECOND;

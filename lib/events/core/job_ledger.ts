@@ -1,0 +1,192 @@
+import { CellError, MIB } from "../../base/mod.ts";
+import { RETRIES } from "../../schema/mod.ts";
+import { Backlog, type Job, type OpenEvent } from "./backlog.ts";
+import type { EventHost, StoreChange, WaitingEvent } from "./event_host.ts";
+import { RETRY_MS_FIRST, RETRY_MS_MAX, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "./event_limits.ts";
+import type { Outcome } from "./line_messages.ts";
+import { MinHeap } from "./min_heap.ts";
+
+/** An instance without room is left alone for this long. */
+const REFUSED_MS = 200;
+/** A wait before a retry is longer or shorter by up to this share. */
+const JITTER = 0.2;
+
+/** An event on its way into the ledger. */
+export interface NewEvent {
+  readonly id: string;
+  readonly publishedAtMs: number;
+  readonly payload: Uint8Array;
+  readonly jobs: readonly { readonly handler: string; readonly key: string | null }[];
+  /** It was a dead letter of these handlers. */
+  readonly isRevived: boolean;
+}
+
+type Then = (error?: CellError) => void;
+
+/** The wait before the retry that follows the `failures`-th failure. `chance` is in [0, 1). */
+export function retryDelayMs(failures: number, chance: number): number {
+  const plainMs = Math.min(RETRY_MS_MAX, RETRY_MS_FIRST * 2 ** (failures - 1));
+  return Math.min(RETRY_MS_MAX, plainMs * (1 + JITTER * (2 * chance - 1)));
+}
+
+/** The events that this node stores: their way from the publisher to the disk, through retries, to done or dead. */
+export class JobLedger {
+  /** By handler; only handlers with jobs. */
+  readonly backlogs = new Map<string, Backlog>();
+  readonly #resting = new MinHeap<Job>((job) => job.dueMs);
+  /** By id: the callers that wait for the disk, or null once the event is on it. */
+  readonly #published = new Map<string, { event: OpenEvent; waiting: Then[] | null }>();
+  #sequence = 0;
+  #events = 0;
+  #bytes = 0;
+  /** While the disk works, an event runs beside its write. Otherwise it waits, so that a refused event does not run. */
+  #isDiskSound = false;
+  #heldEvents = 0;
+
+  constructor(private readonly host: EventHost, stored: Iterable<WaitingEvent>) {
+    for (const one of stored) {
+      const event = this.#open(one);
+      this.#published.set(one.id, { event, waiting: null });
+      for (const [index, job] of event.jobs.entries()) {
+        job.backlog.line(job);
+        const restMs = Math.min(RETRY_MS_MAX, one.jobs[index]!.dueAtMs - host.wallMs());
+        if (restMs > 0 && job.state === "ready") this.#rest(job, restMs);
+      }
+    }
+  }
+
+  get nextDueMs(): number {
+    return this.#resting.first?.dueMs ?? Infinity;
+  }
+
+  /** Stores an event, and calls `then` when it is on disk or cannot be. Throws RESOURCE_EXHAUSTED. */
+  add({ id, publishedAtMs, payload, jobs, isRevived }: NewEvent, then: Then): void {
+    const known = isRevived ? undefined : this.#published.get(id);
+    if (known !== undefined) return known.waiting === null ? then() : void known.waiting.push(then);
+    this.#assertRoom(payload.length);
+    const stored: WaitingEvent = {
+      sequence: this.#sequence + 1,
+      id,
+      publishedAtMs,
+      bytes: payload.length,
+      jobs: jobs.map(({ handler, key }) => ({ handler, key, attempts: 0, failures: 0, dueAtMs: 0 })),
+    };
+    const event = this.#open(stored);
+    const entry = { event, waiting: [then] as Then[] | null };
+    if (!isRevived) this.#published.set(id, entry);
+    const isHeld = !this.#isDiskSound || this.#heldEvents > 0;
+    if (isHeld) this.#heldEvents++;
+    else for (const job of event.jobs) job.backlog.line(job);
+    this.host.journal.write({ kind: "add", event: stored, payload, isRevived }, (error) => {
+      this.#isDiskSound = error === undefined;
+      if (isHeld) this.#heldEvents--;
+      if (error !== undefined) this.#withdraw(event);
+      else if (isHeld) event.jobs.filter(({ state }) => state === "new").forEach((job) => job.backlog.line(job));
+      const { waiting } = entry;
+      entry.waiting = null;
+      for (const tell of waiting!) tell(error);
+    });
+  }
+
+  /** Makes the jobs ready whose rest is over. */
+  resumeDue(): void {
+    const nowMs = this.host.steadyMs();
+    for (let job = this.#resting.first; job !== undefined && job.dueMs <= nowMs; job = this.#resting.first) {
+      this.#resting.removeFirst();
+      if (job.state === "resting") job.backlog.resume(job);
+    }
+  }
+
+  /** The line of a sent job has ended. It may have run, but it is not at fault. */
+  onLost(job: Job): void {
+    if (job.state !== "sent") return;
+    job.attempts++;
+    job.backlog.resume(job);
+  }
+
+  onOutcome(job: Job, { result, code, message }: Outcome): void {
+    if (job.state !== "sent") return;
+    if (result === "returned") return job.backlog.resume(job);
+    if (result === "refused") return this.#rest(job, REFUSED_MS);
+    job.attempts++;
+    const { backlog: { handler, options }, event: { sequence } } = job;
+    if (result === "done") return this.#end(job, { kind: "done", sequence, handler });
+    job.failures++;
+    if (result === "rejected" || job.failures > (options?.retries ?? RETRIES)) return this.giveUp(job, code, message);
+    const restMs = result === "crashed" ? 0 : retryDelayMs(job.failures, this.host.random());
+    const { attempts, failures } = job;
+    const dueAtMs = this.host.wallMs() + restMs;
+    this.host.journal.write({ kind: "retry", sequence, handler, attempts, failures, dueAtMs });
+    if (result === "crashed") {
+      job.crashes++;
+      return job.backlog.resume(job);
+    }
+    this.#rest(job, restMs);
+    if (options?.order === "none") job.backlog.leave(job);
+  }
+
+  /** Makes a dead letter of a job. */
+  giveUp(job: Job, code: string, message: string): void {
+    const { backlog: { handler }, event: { sequence }, attempts } = job;
+    this.#end(job, { kind: "dead", sequence, handler, attempts, diedAtMs: this.host.wallMs(), code, message });
+  }
+
+  /** The next job of the key waits until the disk has this end. Otherwise a crash would repeat this one after it. */
+  #end(job: Job, change: StoreChange): void {
+    job.state = "over";
+    this.host.journal.write(change, () => this.#close(job));
+    if (job.backlog.hasFollower(job)) this.host.journal.hurry();
+  }
+
+  #rest(job: Job, restMs: number): void {
+    job.state = "resting";
+    job.dueMs = this.host.steadyMs() + restMs;
+    this.#resting.add(job);
+  }
+
+  #open({ sequence, id, publishedAtMs, bytes, jobs }: WaitingEvent): OpenEvent {
+    const event: OpenEvent = { sequence, id, publishedAtMs, bytes, jobs: [], open: jobs.length };
+    for (const { handler, key, attempts, failures } of jobs) {
+      let backlog = this.backlogs.get(handler);
+      if (backlog === undefined) this.backlogs.set(handler, backlog = new Backlog(handler));
+      const job: Job = { event, backlog, key, state: "new", attempts, failures, crashes: 0, dueMs: 0 };
+      event.jobs.push(job);
+      backlog.jobs.add(job);
+    }
+    this.#sequence = sequence;
+    this.#events++;
+    this.#bytes += bytes;
+    return event;
+  }
+
+  /** The disk has refused an event. */
+  #withdraw(event: OpenEvent): void {
+    if (this.#published.get(event.id)?.event === event) this.#published.delete(event.id);
+    for (const job of event.jobs) {
+      if (job.state === "over") continue;
+      job.state = "over";
+      this.#close(job);
+    }
+  }
+
+  #close(job: Job): void {
+    const { backlog, event } = job;
+    backlog.jobs.delete(job);
+    backlog.leave(job);
+    if (--event.open > 0) return;
+    this.#events--;
+    this.#bytes -= event.bytes;
+    if (this.#published.get(event.id)?.event === event) this.#published.delete(event.id);
+  }
+
+  #assertRoom(bytes: number): void {
+    if (this.#events < WAITING_EVENTS_MAX && this.#bytes + bytes <= WAITING_BYTES_MAX) return;
+    const [longest] = [...this.backlogs.values()].sort((a, b) => b.jobs.size - a.jobs.size);
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `${this.#events} events of ${Math.round(this.#bytes / MIB)} MiB wait on this node, which keeps at most ` +
+        `${WAITING_EVENTS_MAX} or 1 GiB. Most wait for ${longest?.handler}: see cell events`,
+      { retryable: true },
+    );
+  }
+}

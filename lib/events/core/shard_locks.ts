@@ -1,0 +1,113 @@
+import type { EventHost } from "./event_host.ts";
+import type { ShardMessage } from "./line_messages.ts";
+
+/** One shard of one handler on this node. */
+export interface ShardLock {
+  readonly handler: string;
+  readonly shard: number;
+  /** The keys that run, and the instance that runs them. */
+  readonly keys: Set<string>;
+  instance: string;
+  /** Deliveries that wait on this node. */
+  wanted: number;
+  /** An event has started since this node last gave the shard away. */
+  hasRun: boolean;
+  /** By node: the ticket of this node's claim, or true once that node has granted it. */
+  readonly claims: Map<string, number | true>;
+  /** By node: the ticket of its claim that waits here. */
+  readonly askers: Map<string, number>;
+}
+
+/**
+ * Lets a shard run on one instance at a time, also while publishers disagree about its holder.
+ *
+ * A node needs a grant from every other reachable node of the handler, and keeps it until that node claims the shard (Carvalho and
+ * Roucairol 1983). So a shard that stays costs no message. A node grants when its running events of the shard are done. Of two
+ * nodes that both wait, the one with the smaller id goes first. A grant ends with the line that brought it.
+ */
+export class ShardLocks {
+  readonly #locks = new Map<string, Map<number, ShardLock>>();
+  readonly #asked = new Set<ShardLock>();
+  #ticket = 0;
+
+  constructor(private readonly host: Pick<EventHost, "selfId" | "request" | "reply">) {}
+
+  of(handler: string, shard: number): ShardLock {
+    let locks = this.#locks.get(handler);
+    if (locks === undefined) this.#locks.set(handler, locks = new Map());
+    let lock = locks.get(shard);
+    if (lock === undefined) {
+      const [keys, claims, askers] = [new Set<string>(), new Map(), new Map()];
+      locks.set(shard, lock = { handler, shard, keys, instance: "", wanted: 0, hasRun: false, claims, askers });
+    }
+    return lock;
+  }
+
+  /** Marks a key as running if it may. Otherwise claims the shard from the `rivals` that have not been asked. */
+  enter(lock: ShardLock, key: string, instance: string, rivals: readonly string[]): boolean {
+    let isGranted = true;
+    for (const node of rivals) {
+      if (lock.claims.get(node) === true) continue;
+      isGranted = false;
+      if (lock.claims.has(node)) continue;
+      lock.claims.set(node, ++this.#ticket);
+      this.host.request(node, { kind: "claim", ticket: this.#ticket, handler: lock.handler, shard: lock.shard });
+    }
+    if (!isGranted || (lock.hasRun && lock.askers.size > 0)) return false;
+    if (lock.keys.has(key) || (lock.keys.size > 0 && lock.instance !== instance)) return false;
+    lock.keys.add(key);
+    lock.instance = instance;
+    lock.hasRun = true;
+    return true;
+  }
+
+  onClaim(node: string, { handler, shard, ticket }: ShardMessage<"claim">): void {
+    const lock = this.of(handler, shard);
+    lock.askers.set(node, ticket);
+    this.#asked.add(lock);
+  }
+
+  onGrant(node: string, { handler, shard, ticket }: ShardMessage<"grant">): void {
+    const claims = this.#locks.get(handler)?.get(shard)?.claims;
+    if (claims?.get(node) === ticket) claims.set(node, true);
+  }
+
+  /** Grants the claims that need not wait. True if a waiting delivery has to claim its shard back. */
+  grant(): boolean {
+    let isWanted = false;
+    for (const lock of this.#asked) {
+      if (lock.keys.size > 0) continue;
+      const hasPrecedence = lock.wanted > 0 && !lock.hasRun;
+      for (const [node, ticket] of lock.askers) {
+        if (hasPrecedence && this.host.selfId() < node) continue;
+        lock.askers.delete(node);
+        // A grant of that node may be on its way. It is older than its claim, and must not count.
+        lock.claims.delete(node);
+        lock.hasRun = false;
+        isWanted ||= lock.wanted > 0;
+        this.host.reply(node, { kind: "grant", ticket, handler: lock.handler, shard: lock.shard });
+      }
+      if (lock.askers.size === 0) this.#asked.delete(lock);
+    }
+    return isWanted;
+  }
+
+  /** The line to a node has ended. */
+  forgetGrants(node: string): void {
+    for (const locks of this.#locks.values()) for (const lock of locks.values()) lock.claims.delete(node);
+  }
+
+  /** The line from a node has ended. */
+  forgetAsker(node: string): void {
+    for (const lock of this.#asked) lock.askers.delete(node);
+  }
+
+  /** Forgets the unused locks of handlers for which `isKept` is false. */
+  prune(isKept: (handler: string) => boolean): void {
+    for (const [handler, locks] of this.#locks) {
+      if (isKept(handler)) continue;
+      const isUsed = locks.values().some((lock) => lock.keys.size + lock.wanted + lock.askers.size > 0);
+      if (!isUsed) this.#locks.delete(handler);
+    }
+  }
+}

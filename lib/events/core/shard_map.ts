@@ -1,0 +1,69 @@
+import { hashText, mixed } from "../../base/mod.ts";
+import type { Handling } from "../../schema/mod.ts";
+import { SHARDS } from "./event_limits.ts";
+import type { Seat } from "./line_table.ts";
+import { isLargeEnough } from "./seat_score.ts";
+
+/** The shard of a key. */
+export function shardOf(key: string): number {
+  return hashText(key) % SHARDS;
+}
+
+/** A release on trial has the first shards, as many as its share says; the other releases have the rest. */
+export type Side = "trial" | "usual";
+
+/** The holder of each shard of one handler. Nodes that have the same reports compute the same map. */
+export class ShardMap {
+  /** The seats on nodes that are large enough. */
+  readonly seats: readonly Seat[];
+  /** Equal for maps that give every shard to the same holder. */
+  readonly signature: string;
+  readonly #sides: { readonly [side in Side]: readonly Seat[] };
+  readonly #trialShards: number;
+  readonly #byId: Map<string, { seat: Seat; hash: number; moved: Map<number, string> }>;
+
+  constructor(seats: readonly Seat[], needs: Handling["needs"]) {
+    this.seats = seats.filter(({ room }) => isLargeEnough(room, needs));
+    const trial = this.seats.filter(({ instance }) => instance.share !== null);
+    const usual = this.seats.filter(({ instance }) => instance.share === null);
+    this.#sides = { trial, usual };
+    const share = usual.length === 0 ? 1 : Math.max(0, ...trial.map(({ instance }) => instance.share!));
+    this.#trialShards = Math.ceil(share * SHARDS);
+    this.#byId = new Map(this.seats.map((seat) => [
+      seat.id,
+      { seat, hash: hashText(seat.id), moved: new Map(seat.moved.map(({ shard, to }) => [shard, to])) },
+    ]));
+    this.signature = JSON.stringify(this.seats.map(({ id, instance, moved }) => [id, instance.share, moved]));
+  }
+
+  seat(id: string): Seat | undefined {
+    return this.#byId.get(id)?.seat;
+  }
+
+  sideOf(shard: number): Side {
+    return shard < this.#trialShards ? "trial" : "usual";
+  }
+
+  seatsOn(side: Side): readonly Seat[] {
+    return this.#sides[side];
+  }
+
+  /** The winner of the rendezvous hash (Thaler and Ravishankar 1998), or the seat to which slow holders have passed the shard. */
+  holderOf(shard: number): Seat | undefined {
+    const side = this.#sides[this.sideOf(shard)];
+    const salt = mixed(shard + 1);
+    let holder: Seat | undefined;
+    let best = -1;
+    for (const seat of side) {
+      const rank = mixed(this.#byId.get(seat.id)!.hash ^ salt);
+      if (rank > best) [holder, best] = [seat, rank];
+    }
+    const passed: Seat[] = [];
+    while (holder !== undefined && !passed.includes(holder)) {
+      passed.push(holder);
+      const next = this.seat(this.#byId.get(holder.id)!.moved.get(shard) ?? "");
+      if (next !== undefined && side.includes(next)) holder = next;
+    }
+    return holder;
+  }
+}
