@@ -1,6 +1,7 @@
 import type { Health } from "../gossip/catalog/mod.ts";
 import type { Link } from "../net/mod.ts";
 import type { CargoHost } from "./cargo_peer.ts";
+import type { EventListener } from "./event_link.ts";
 import type { FleetListener } from "./fleet_link.ts";
 
 /** How an instance does. */
@@ -16,6 +17,7 @@ export interface Condition {
 export interface LocalNode {
   /** The packages and sealed settings of kept services. */
   readonly cargo?: CargoHost | undefined;
+  readonly events?: EventListener | undefined;
   /** The records of kept services. */
   readonly fleet?: FleetListener | undefined;
   /** The bytes of an item of the registry. Throws NOT_FOUND. */

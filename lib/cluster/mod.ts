@@ -76,6 +76,7 @@
 export { type CargoHost, type CargoPeer, SEALED_FILE_BYTES_MAX } from "./cargo_peer.ts";
 export { Cluster, type ClusterOptions } from "./cluster.ts";
 export { ClusterService } from "./cluster_service.ts";
+export type { EventAsker, EventLink, EventListener } from "./event_link.ts";
 export { HolderService } from "./holders/mod.ts";
 export type { Condition, LocalNode } from "./local_node.ts";
 export { Seats } from "./seats.ts";

@@ -21,6 +21,7 @@ import type { ClusterFile } from "./cluster_file.ts";
 import { CoordinateKeeper, measureRtt } from "./coordinates/mod.ts";
 import { dialAgent } from "./dial_agent.ts";
 import { Doorstep } from "./doorstep.ts";
+import { EventLink } from "./event_link.ts";
 import { FleetLink } from "./fleet_link.ts";
 import { Gatekeeper } from "./gatekeeper.ts";
 import { Holders } from "./holders/mod.ts";
@@ -104,6 +105,7 @@ export class Network implements CredentialsIssuer {
   #gossip: GossipNode | undefined;
   #coordinates: CoordinateKeeper | undefined;
   #fleet: FleetLink | undefined;
+  #events: EventLink | undefined;
   #published!: Published;
   #renewal!: NodeRenewal;
   #upkeep: Upkeep | undefined;
@@ -206,6 +208,11 @@ export class Network implements CredentialsIssuer {
   get fleet(): FleetLink {
     const own = { identity: () => this.identity, trust: () => this.#trust };
     return this.#fleet ??= new FleetLink(this.#begun(), this.neighbours, own);
+  }
+
+  /** The same object for as long as the network is on. */
+  get events(): EventLink {
+    return this.#events ??= new EventLink(this.#begun(), this.neighbours, this.#known, this.#revocations);
   }
 
   /** See `ClusterApi.measureRtt`. `node` is the id of another node. */

@@ -2,6 +2,7 @@ import { EXCHANGE_BYTES_MAX } from "../gossip/mod.ts";
 import { NODE_REQUEST_BYTES_MAX } from "../net/identity/mod.ts";
 import { finishSchema, type Schema, type Type } from "../schema/mod.ts";
 import { CARGO_METHODS, type CargoPeer } from "./cargo_peer.ts";
+import { EVENT_METHODS, type EventPeer } from "./event_link.ts";
 import { FLEET_METHODS } from "./fleet_link.ts";
 import { ROOT_METHODS, type RootPeer } from "./root_peer.ts";
 
@@ -26,7 +27,7 @@ const secret: Type = { kind: "bytes", maxLength: 64 };
 const pem: Type = { kind: "string", maxLength: 16 * 1024 };
 
 /** What the agents of two nodes say to each other, each with its certificate. */
-export interface PeerApi extends CargoPeer, RootPeer {
+export interface PeerApi extends CargoPeer, EventPeer, RootPeer {
   /** What the caller knows of the cluster, for what this node knows that the caller does not. */
   exchange(request: Uint8Array): Promise<Uint8Array>;
   /** One step of comparing the records of kept services. */
@@ -87,6 +88,7 @@ export const PEER_SCHEMA: Schema = finishSchema({
       resultStream: true,
     },
     ...CARGO_METHODS,
+    ...EVENT_METHODS,
     ...FLEET_METHODS,
     ...ROOT_METHODS,
     lend: { params: [{ name: "item", type: name }], result: piece, resultStream: true },

@@ -6,6 +6,7 @@ import type { Link, RemotePeer } from "../net/mod.ts";
 import { pipeToTcp } from "../net/tls/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import type { CargoHost } from "./cargo_peer.ts";
+import type { EventListener } from "./event_link.ts";
 import type { Holders } from "./holders/mod.ts";
 import { hostOfCaller } from "./host_of_caller.ts";
 import type { LocalNode } from "./local_node.ts";
@@ -127,6 +128,25 @@ export class PeerService implements PeerApi {
     const { cargo } = this.options.node;
     if (cargo === undefined) throw new CellError("UNIMPLEMENTED", "this node keeps no services for the cluster");
     return cargo;
+  }
+
+  askEvents(question: string, argument: Uint8Array): Promise<Uint8Array> {
+    const node = assertAgent("askEvents");
+    const assertManager = (): void => {
+      if (!this.options.isManager(node)) throw refusal(node, this.options.nameOf(node));
+    };
+    return this.#events().answerAgent({ node, assertManager }, question, argument);
+  }
+
+  eventLine(requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    const node = assertAgent("eventLine");
+    return this.#events().acceptLine(node, requests);
+  }
+
+  #events(): EventListener {
+    const { events } = this.options.node;
+    if (events === undefined) throw new CellError("UNIMPLEMENTED", "this node has no events");
+    return events;
   }
 
   roots(message: RootsMessage): Promise<RootsMessage> {

@@ -3,6 +3,7 @@ import { EXCHANGE_TIMEOUT_MS, type StreamTarget } from "../gossip/mod.ts";
 import { shortId } from "../net/identity/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { createClient, type RpcClient } from "../rpc/mod.ts";
+import { EVENT_ANSWER_MS_MAX } from "./event_link.ts";
 import { RECORDS_MS_MAX } from "./fleet_link.ts";
 import { PEER_SCHEMA, type PeerApi } from "./peer_schema.ts";
 import type { RootsMessage } from "./root_peer.ts";
@@ -257,6 +258,14 @@ export class PeerCalls implements PeerApi {
     return this.#stream("lend", [item]);
   }
 
+  askEvents(question: string, argument: Uint8Array): Promise<Uint8Array> {
+    return this.#ask("askEvents", [question, argument], { timeoutMs: EVENT_ANSWER_MS_MAX });
+  }
+
+  eventLine(requests: AsyncIterable<Uint8Array>, signal?: AbortSignal): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("eventLine", [requests], signal);
+  }
+
   isBehindRouter(): Promise<boolean> {
     return this.#ask("isBehindRouter", [], { timeoutMs: PROBE_MS_MAX });
   }
@@ -280,8 +289,8 @@ export class PeerCalls implements PeerApi {
     return answer;
   }
 
-  async *#stream(method: string, args: unknown[]): AsyncGenerator<Uint8Array, void, void> {
+  async *#stream(method: string, args: unknown[], signal?: AbortSignal): AsyncGenerator<Uint8Array, void, void> {
     const client = await this.client();
-    yield* client.stream(method, args) as AsyncGenerator<Uint8Array, void, void>;
+    yield* client.stream(method, args, signal && { signal }) as AsyncGenerator<Uint8Array, void, void>;
   }
 }

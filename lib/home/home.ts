@@ -76,6 +76,11 @@ export function swapsFile(): string {
   return join(home(), "swaps.json");
 }
 
+/** The folder of the home with stored events and the handlers of the cluster. It exists only where events are used. */
+export function eventsFolder(): string {
+  return join(home(), "events");
+}
+
 /** The file of the home with the records of kept services. They overrule `state.db`, so a restore replaces both. */
 export function recordsFile(): string {
   return join(home(), "fleet.records");

@@ -38,6 +38,7 @@ export { commandAs } from "./command_as.ts";
 export {
   cacheDirectory,
   dataDirectory,
+  eventsFolder,
   existingRunDirectory,
   HERE_SUFFIX,
   home,

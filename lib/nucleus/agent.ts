@@ -14,6 +14,7 @@ import {
 import { BridgeProcesses, ReachService } from "../reach/mod.ts";
 import type { Role, RoleHost } from "../role/mod.ts";
 import { findWorkers } from "./adoption.ts";
+import { AgentEvents } from "./agent_events.ts";
 import { AgentFleet, heldBackOf } from "./agent_fleet.ts";
 import { AgentNode } from "./agent_node.ts";
 import { settleHome } from "../backup/mod.ts";
@@ -48,6 +49,7 @@ export class Agent implements Role {
   #service: NucleusService | undefined;
   #cluster: Cluster | undefined;
   #kept: AgentFleet | undefined;
+  #events: AgentEvents | undefined;
   readonly #bridges: BridgeProcesses;
   #isServing = false;
   readonly #stopped = Promise.withResolvers<void>();
@@ -94,6 +96,7 @@ export class Agent implements Role {
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
       environmentOf: (service, stored) => this.#kept!.environmentOf(service, stored),
       onEvent: (service) => this.#kept?.fleet.look(service),
+      onApplied: () => this.#events?.look(),
       workerCommand,
       sandboxes: confineCommand && new Sandboxes(confineCommand, log),
       heartbeatMs,
@@ -122,8 +125,10 @@ export class Agent implements Role {
     });
     const around = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
     node.kept = this.#kept = new AgentFleet({ ...around, heldBack, log });
-    parts.unshift(...this.#kept.parts);
     parts.push(new InstallService({ ...around, isKept: (service) => this.#kept!.fleet.isKept(service) }));
+    const events = node.events = this.#events = new AgentEvents(this.services, this.#cluster, log);
+    this.services.announce = () => events.announce();
+    parts.unshift(...this.#kept.parts, events);
     parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new ReachService(this.#bridges));
     return parts;
   }
@@ -134,6 +139,7 @@ export class Agent implements Role {
     const { supervisor, roles } = this.services;
     this.#kept!.tenures.begin();
     supervisor.begin();
+    this.#events!.begin();
     void roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log)
       .then(() => keepGateway(this.#home!.gateway, supervisor.catalog, this.#service!, this.options));
     this.services.prune();
@@ -161,6 +167,7 @@ export class Agent implements Role {
       if (this.#leaving.length > 0) sweepSandboxes();
       // After the workers, whose last calls may cross a bridge.
       await this.#bridges.end();
+      await this.#events!.end();
       await this.#cluster!.end();
       store.close();
     } finally {
@@ -173,6 +180,7 @@ export class Agent implements Role {
   async #giveWay({ message }: CellError): Promise<void> {
     this.options.log(`error: ${message}. This agent ends and leaves the services to that one`);
     this.#kept!.tenures.close();
+    await this.#events!.end();
     await Promise.all([this.#kept!.end(), this.#cluster!.pause(), this.services.supervisor.processes.guests.pause()]);
     this.services.store.close();
   }
@@ -199,6 +207,7 @@ export class Agent implements Role {
         this.services.assertOpen(what);
         await this.services.supervisor.processes.guests.pause();
         await this.#cluster!.pause();
+        await this.#events!.flushed();
         executeAgain(this.options, this.#host!.claim);
       } catch (error) {
         this.options.log(`error: ${toCellError(error).message}; this program goes on`);

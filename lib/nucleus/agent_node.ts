@@ -17,6 +17,7 @@ const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "deg
 export class AgentNode implements LocalNode {
   /** Set before the network is turned on. */
   kept: AgentFleet | undefined;
+  events: LocalNode["events"];
   #server: RpcServer | undefined;
 
   /** `parts` answer the agent's methods; they are complete when the first connection comes. */

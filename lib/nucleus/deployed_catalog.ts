@@ -10,6 +10,8 @@ const NUMBERS_KEPT = 8;
  * wakes a service asks for it.
  */
 export class DeployedCatalog {
+  /** Grows with every change of a service. */
+  revision = 0;
   readonly #services = new Map<string, StoredService>();
   /** Why the last change of a service was undone, until something else is asked for. */
   readonly #failures = new Map<string, CellError>();
@@ -47,6 +49,7 @@ export class DeployedCatalog {
   /** Reads a service that has just been changed; undefined when it was removed. */
   reload(name: string): StoredService | undefined {
     const service = this.store.service(name);
+    this.revision++;
     this.#failures.delete(name);
     if (service !== undefined) this.#put(service);
     else {

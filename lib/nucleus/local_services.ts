@@ -11,6 +11,8 @@ import type { Supervisor } from "./supervisor.ts";
 export class LocalServices {
   /** Packages that stay although no release here needs them; undefined while that is not known. */
   sparedPackages: () => readonly string[] | undefined = () => [];
+  /** Resolves when the other nodes know the event handlers that are deployed here. */
+  announce: () => Promise<void> = () => Promise.resolve();
   readonly #turns = new Map<string, Promise<unknown>>();
   #isEnding = false;
 

@@ -124,6 +124,7 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
       await this.local.roles.assertFits(request, before);
       const answer = await deploy(request, code, this.local.store, this.#supervisor);
       this.local.prune();
+      await this.local.announce();
       return answer;
     });
   }

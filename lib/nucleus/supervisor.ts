@@ -43,6 +43,8 @@ export interface SupervisorOptions {
   environmentOf?(service: string, stored: Variables): Variables;
   /** Something has happened to an instance of a service. */
   onEvent?(service: string): void;
+  /** The services or their instances may have changed. */
+  onApplied?(): void;
   readonly workerCommand: readonly string[];
   readonly sandboxes: Sandboxes | undefined;
   readonly heartbeatMs: number;
@@ -194,6 +196,7 @@ export class Supervisor {
     this.#attempt("answering who waits", () => this.activations.settle((service) => this.#availability(service)));
     this.#attempt("looking for lost ports", () => this.lostPorts.look(this.now()));
     this.followers.wake();
+    this.options.onApplied?.();
     this.#timer.set(this.core.nextTickAt() - this.now());
   }
 

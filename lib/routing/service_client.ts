@@ -1,4 +1,4 @@
-import { CellError, toCellError } from "../base/mod.ts";
+import { CellError, hashText, toCellError } from "../base/mod.ts";
 import { assertServiceName } from "../home/mod.ts";
 import { createClient, type Fallback, type Hello, openCall, type RpcClient, type ServerStats } from "../rpc/mod.ts";
 import type { Schema } from "../schema/mod.ts";

@@ -1,4 +1,4 @@
-import { answerWithin, MS } from "../base/mod.ts";
+import { answerWithin, hashText, MS } from "../base/mod.ts";
 import type { ServerStats } from "../rpc/mod.ts";
 import type { Pool } from "./pool/mod.ts";
 import { wait } from "./wait.ts";

@@ -85,7 +85,12 @@ export class EventCore {
         else waiting++;
         oldestAtMs = Math.min(oldestAtMs, event.publishedAtMs);
       }
-      return { handler, waiting, running, oldestMs: jobs.size === 0 ? null : Math.max(0, this.outer.wallMs() - oldestAtMs) };
+      return {
+        handler,
+        waiting,
+        running,
+        oldestMs: jobs.size === 0 ? null : Math.max(0, this.outer.wallMs() - oldestAtMs),
+      };
     });
   }
 

@@ -67,7 +67,13 @@ export class Inlet {
     this.hasNews ||= desk?.instance.share !== instance.share;
     if (desk !== undefined) desk.instance = instance;
     else {
-      this.#desks.set(instance.name, { instance, waiting: [], running: 0, runningByHandler: new Map(), hasSuspect: false });
+      this.#desks.set(instance.name, {
+        instance,
+        waiting: [],
+        running: 0,
+        runningByHandler: new Map(),
+        hasSuspect: false,
+      });
     }
   }
 
@@ -136,7 +142,9 @@ export class Inlet {
     for (const node of nodes ?? this.#sources.keys()) this.host.reply(node, { kind: "report", room, instances });
   }
 
-  #reportOf({ instance: { name, share, handlers, cpuShare }, waiting, running, runningByHandler }: Desk): InstanceReport {
+  #reportOf(
+    { instance: { name, share, handlers, cpuShare }, waiting, running, runningByHandler }: Desk,
+  ): InstanceReport {
     const nowMs = this.host.steadyMs();
     const shares = [...runningByHandler].map(([handler, count]) => count / handlers.get(handler)!);
     return {

@@ -55,7 +55,10 @@ export class LineTable {
     for (const node of nodes) {
       let line = this.#lines.get(node);
       if (line === undefined) {
-        this.#lines.set(node, line = { report: undefined, isDialed: false, sinceMs: -Infinity, neededMs: 0, losses: 0 });
+        this.#lines.set(
+          node,
+          line = { report: undefined, isDialed: false, sinceMs: -Infinity, neededMs: 0, losses: 0 },
+        );
       }
       line.neededMs = nowMs;
       if (!line.isDialed && nowMs - line.sinceMs >= Math.min(REDIAL_MS_MAX, REDIAL_MS_FIRST * 2 ** (line.losses - 1))) {

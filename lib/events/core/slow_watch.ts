@@ -40,7 +40,11 @@ export class SlowWatch {
   /** Handlers of which the log says that all instances are slow. */
   readonly #hopeless = new Set<string>();
 
-  constructor(private readonly host: EventHost, private readonly book: HandlerBook, private readonly lines: LineTable) {}
+  constructor(
+    private readonly host: EventHost,
+    private readonly book: HandlerBook,
+    private readonly lines: LineTable,
+  ) {}
 
   /** Whether a review may change something although no event runs. */
   get isWatching(): boolean {

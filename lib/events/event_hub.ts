@@ -1,0 +1,196 @@
+import { join } from "node:path";
+import { Alarm, answerWithin, CellError, SECOND, toCellError } from "../base/mod.ts";
+import { outsideCalls } from "../rpc/mod.ts";
+import { parseServiceEvents } from "../schema/mod.ts";
+import { EventCore, type EventHost, type NewEvent, type Party } from "./core/mod.ts";
+import { EventStore } from "./event_store.ts";
+import { FreeRoom } from "./free_room.ts";
+import { LocalHandlers, type LocalParty } from "./local_handlers.ts";
+import { type EventCluster, NewsKeeper } from "./news_keeper.ts";
+import { PeerLines } from "./peer_lines.ts";
+
+/** After the agent's start, processes of `cell run` have this long to offer their events again. */
+const OFFER_AGAIN_MS = 5 * SECOND;
+/** An ending agent waits this long for its disk. */
+const CLOSE_MS_MAX = 5 * SECOND;
+
+/** The agent, as events need it. */
+export interface EventHubOptions {
+  /** Where the events and the book of handlers are kept. It is made at the first need. */
+  readonly folder: string;
+  readonly cluster: EventCluster;
+  /** The releases of this node that have events. */
+  deployed(): LocalParty[];
+  /** Starts a deployed service that sleeps. */
+  wake(service: string): void;
+  log(line: string): void;
+}
+
+/** Connects the core to the clock, the disk, the instances of this node and the other nodes. */
+export class EventHub {
+  readonly store: EventStore;
+  readonly news: NewsKeeper;
+  readonly lines: PeerLines;
+  #core!: EventCore;
+  readonly #handlers: LocalHandlers;
+  readonly #offered = new Set<LocalParty>();
+  /** The parties of the agent before this one that are no releases. */
+  #expected: readonly Party[] = [];
+  readonly #alarm = new Alarm(() => performance.now(), () => this.#advanceSoon());
+  readonly #ending = new AbortController();
+  #isAdvancing = false;
+  #isLeaving = false;
+
+  private constructor(private readonly options: EventHubOptions) {
+    const { folder, cluster, log } = options;
+    const tell = (news: (core: EventCore) => void): void => this.tell(news);
+    this.store = new EventStore(join(folder, "events.db"), log, () => this.#advanceSoon());
+    this.news = new NewsKeeper(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
+    this.lines = new PeerLines({ link: () => this.news.link, tell, log });
+    this.#handlers = new LocalHandlers({ tell, onChange: () => this.look(), log });
+  }
+
+  /** Reads what waits, and begins to deliver it. */
+  static async open(options: EventHubOptions): Promise<EventHub> {
+    const hub = new EventHub(options);
+    hub.#core = new EventCore(hub.#host(), hub.news.book, await hub.store.load());
+    const deployed = new Set(options.deployed().map(({ party }) => party.service));
+    hub.#expected = hub.news.book.own.parties.filter(({ service }) => !deployed.has(service));
+    setTimeout(() => {
+      hub.#expected = [];
+      hub.look();
+    }, OFFER_AGAIN_MS).unref();
+    hub.look();
+    hub.#advanceSoon();
+    void hub.#followCluster();
+    return hub;
+  }
+
+  get core(): Pick<EventCore, "counts"> {
+    return this.#core;
+  }
+
+  /** The releases or the instances of this node may have changed. */
+  look(): void {
+    if (this.#ending.signal.aborted) return;
+    const local = [...this.options.deployed(), ...this.#offered];
+    this.#handlers.follow(local);
+    const all = [...local.map(({ party }) => party), ...this.#handlers.parties, ...this.#expected];
+    const parties = [...new Map(all.map((party) => [`${party.service} ${party.sinceMs}`, party])).values()];
+    const { book } = this.news;
+    const { revision } = book;
+    book.declare(this.#isLeaving ? [] : parties, Date.now());
+    if (book.revision !== revision) this.news.look();
+  }
+
+  /** Adds the events of a process of `cell run`, and returns the function that takes them back. Throws INVALID_ARGUMENT. */
+  offer(service: string, instance: { name: string; pid: number }, text: string): () => void {
+    const local: LocalParty = {
+      party: { service, sinceMs: Date.now(), events: text },
+      events: offeredEvents(service, text),
+      share: null,
+      instances: [{ ...instance, cpuShare: 0 }],
+    };
+    this.#offered.add(local);
+    this.#expected = this.#expected.filter((party) => party.service !== service);
+    this.look();
+    return () => {
+      this.#offered.delete(local);
+      this.look();
+    };
+  }
+
+  /** Resolves when the event is on disk. Throws RESOURCE_EXHAUSTED, and the errors of the disk. */
+  add(event: NewEvent): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#ending.signal.aborted) throw new CellError("UNAVAILABLE", "the nucleus is going down");
+      this.store.assertRoom();
+      this.tell((core) => core.publish(event, (error) => (error === undefined ? resolve() : reject(error))));
+    });
+  }
+
+  /** Tells the core something. It acts once for all that it is told in one turn. */
+  tell(news: (core: EventCore) => void): void {
+    outsideCalls(() => news(this.#core));
+    this.#advanceSoon();
+  }
+
+  /** Withdraws this node's handlers from the other nodes while `leave` runs. Gossip cannot tell leaving from a shutdown. */
+  async leaving(leave: () => Promise<void>): Promise<void> {
+    this.#isLeaving = true;
+    try {
+      this.look();
+      await this.news.spread();
+      await leave();
+    } finally {
+      this.#isLeaving = false;
+      this.look();
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#ending.abort();
+    this.#alarm.stop();
+    this.news.close();
+    this.lines.close();
+    await answerWithin(this.store.close(), CLOSE_MS_MAX);
+    await this.#handlers.close();
+  }
+
+  #host(): EventHost {
+    const { lines, options: { wake, log } } = this;
+    const machine = new FreeRoom();
+    return {
+      journal: this.store,
+      selfId: () => this.news.link?.selfId ?? "",
+      steadyMs: () => performance.now(),
+      wallMs: Date.now,
+      random: Math.random,
+      room: () => machine.room,
+      dial: (node) => lines.dial(node),
+      hangUp: (node) => lines.hangUp(node),
+      request: (node, request) => lines.request(node, request),
+      reply: (node, reply) => lines.reply(node, reply),
+      run: (delivery, then) =>
+        void this.#handlers.deliver(delivery).then((outcome) => {
+          if (!this.#ending.signal.aborted) this.tell(() => then(outcome));
+        }),
+      wake,
+      log,
+    };
+  }
+
+  #advanceSoon(): void {
+    if (this.#isAdvancing) return;
+    this.#isAdvancing = true;
+    outsideCalls(() => queueMicrotask(() => this.#advance()));
+  }
+
+  #advance(): void {
+    this.#isAdvancing = false;
+    if (this.#ending.signal.aborted) return;
+    try {
+      this.#core.advance();
+    } catch (error) {
+      this.options.log(`error: delivering events: ${toCellError(error).message}`);
+    }
+    if (this.#core.nextDueMs < Infinity) this.#alarm.setFor(this.#core.nextDueMs);
+  }
+
+  async #followCluster(): Promise<void> {
+    const { changed } = this.options.cluster;
+    for (const { signal } = this.#ending; !signal.aborted;) {
+      const seen = changed.count;
+      this.news.look();
+      await changed.after(seen, signal);
+    }
+  }
+}
+
+function offeredEvents(service: string, text: string): LocalParty["events"] {
+  try {
+    return parseServiceEvents(JSON.parse(text));
+  } catch (error) {
+    throw new CellError("INVALID_ARGUMENT", `offering the events of ${service}: ${toCellError(error).message}`);
+  }
+}

@@ -1,0 +1,224 @@
+import { Database } from "bun:sqlite";
+import { existsSync } from "node:fs";
+import { Bell, CellError, MIB, MINUTE, MS, SECOND, toCellError } from "../base/mod.ts";
+import type { EventJournal, StoreChange, WaitingEvent } from "./core/mod.ts";
+import type { DeadRow } from "./event_tables.ts";
+import { ThreadedTables } from "./threaded_tables.ts";
+
+/** A change that nobody waits for is written after this time, unless a new event takes it along. */
+const COMPANY_MS = 2 * MS;
+/** After a failed write, the next is tried after this time. */
+const AGAIN_MS = 1 * SECOND;
+/** One transaction has at most this many bytes of events: copying them to the thread stalls the agent. */
+const BATCH_BYTES_MAX = 2 * MIB;
+/** Payloads in memory. Beyond this the oldest are read from the disk again. */
+const CACHED_BYTES_MAX = 16 * MIB;
+/** Publishing fails while the disk is this far behind. */
+export const UNWRITTEN_BYTES_MAX = 64 * MIB;
+/** Dead letters are swept this often, or after the second time if new ones have come. */
+const SWEEP_MS = 60 * MINUTE;
+const BUSY_SWEEP_MS = 1 * MINUTE;
+
+interface Write {
+  readonly change: StoreChange;
+  readonly then: ((error?: CellError) => void) | undefined;
+}
+
+/** The events of this node on its disk. All changes that come during one flush share the next. The file is made by the first event. */
+export class EventStore implements EventJournal {
+  readonly #tables: ThreadedTables;
+  #reader: Database | undefined;
+  #queue: Write[] = [];
+  #isUrgent = false;
+  #isWriting = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #written = new Bell();
+  /** By sequence, oldest first, with the number of unfinished jobs. */
+  readonly #cache = new Map<number, { readonly payload: Uint8Array; jobs: number }>();
+  #cachedBytes = 0;
+  #unwrittenBytes = 0;
+  #writtenSequence = 0;
+  /** The stored events could not be read, so a new one could take the place of one of them. */
+  #unusable: CellError | undefined;
+  #lastProblem = "";
+  #sweeper: ReturnType<typeof setInterval> | undefined;
+  #sweepDueMs = 0;
+
+  /** `onWritten` hears of each transaction, after the `then` of its changes. */
+  constructor(path: string, private readonly log: (line: string) => void, private readonly onWritten: () => void) {
+    this.#tables = new ThreadedTables(path);
+  }
+
+  /** The events that wait. If they cannot be read, that is logged and `assertRoom` throws it. */
+  async load(): Promise<WaitingEvent[]> {
+    if (!this.#exists) return [];
+    try {
+      const events = await this.#tables.ask("waiting");
+      await this.#sweep();
+      return events;
+    } catch (error) {
+      this.#unusable = toCellError(error);
+      this.#complain(error);
+      return [];
+    }
+  }
+
+  /** Throws unless an event can be written now. */
+  assertRoom(): void {
+    if (this.#unusable !== undefined) throw this.#unusable;
+    if (this.#unwrittenBytes < UNWRITTEN_BYTES_MAX) return;
+    const message = `${Math.round(this.#unwrittenBytes / MIB)} MiB of events wait for the disk of this node`;
+    throw new CellError("RESOURCE_EXHAUSTED", message, { retryable: true });
+  }
+
+  write(change: StoreChange, then?: (error?: CellError) => void): void {
+    this.#queue.push({ change, then });
+    if (change.kind === "add") {
+      this.#cache.set(change.event.sequence, { payload: change.payload, jobs: change.event.jobs.length });
+      this.#cachedBytes += change.payload.length;
+      this.#unwrittenBytes += change.payload.length;
+      return this.hurry();
+    }
+    const cached = this.#cache.get(change.sequence);
+    if (change.kind !== "retry" && cached !== undefined && --cached.jobs === 0) this.#uncache(change.sequence);
+    if (change.kind === "dead") this.#sweepDueMs = Math.min(this.#sweepDueMs, performance.now() + BUSY_SWEEP_MS);
+    this.#writeAfter(COMPANY_MS);
+  }
+
+  hurry(): void {
+    if (this.#isUrgent) return;
+    this.#isUrgent = true;
+    // After the deliveries of this turn have left, and with all events that the turn brings.
+    setImmediate(() => void this.#flush());
+  }
+
+  payloadOf(sequence: number): Uint8Array | undefined {
+    try {
+      return this.#cache.get(sequence)?.payload ?? this.#read(sequence);
+    } catch (error) {
+      this.#complain(error);
+      return undefined;
+    }
+  }
+
+  async deadCounts(): Promise<{ handler: string; dead: number }[]> {
+    return this.#exists ? await this.#tables.ask("deadCounts") : [];
+  }
+
+  /** See `EventTables.dead`. */
+  async dead(id: string | null): Promise<DeadRow[]> {
+    return this.#exists ? await this.#tables.ask("dead", id) : [];
+  }
+
+  /** See `EventTables.drop`. */
+  async drop(id: string): Promise<string[]> {
+    return this.#exists ? await this.#tables.ask("drop", id) : [];
+  }
+
+  /** Resolves when the changes so far are written, or a write has failed. */
+  async flushed(): Promise<void> {
+    do {
+      if (this.#queue.length === 0 && !this.#isWriting) return;
+      this.hurry();
+      await this.#written.after(this.#written.count);
+    } while (this.#lastProblem === "");
+  }
+
+  async close(): Promise<void> {
+    await this.flushed();
+    this.#queue = [];
+    clearTimeout(this.#timer);
+    clearInterval(this.#sweeper);
+    this.#reader?.close();
+    await this.#tables.close();
+  }
+
+  get #exists(): boolean {
+    return existsSync(this.#tables.path);
+  }
+
+  /** A reader of a write-ahead log does not wait for its writer. */
+  #read(sequence: number): Uint8Array | undefined {
+    this.#reader ??= new Database(this.#tables.path, { readonly: true });
+    const row = this.#reader.query("SELECT payload FROM events WHERE sequence = ?").get(sequence);
+    return (row as { payload: Uint8Array } | null)?.payload;
+  }
+
+  #writeAfter(delayMs: number): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      this.hurry();
+    }, delayMs);
+  }
+
+  async #flush(): Promise<void> {
+    if (this.#isWriting) return;
+    this.#isUrgent = false;
+    if (this.#queue.length === 0) return;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#isWriting = true;
+    const batch = this.#takeBatch();
+    const error = await this.#tables.ask("commit", batch.map(({ change }) => change)).catch(toCellError) ?? undefined;
+    this.#isWriting = false;
+    this.#settle(batch, error);
+    this.onWritten();
+    this.#written.ring();
+    if (this.#isUrgent) void this.#flush();
+    else if (this.#queue.length > 0) this.#writeAfter(error === undefined ? COMPANY_MS : AGAIN_MS);
+  }
+
+  #takeBatch(): Write[] {
+    let bytes = 0;
+    const last = this.#queue.findIndex(({ change }) =>
+      (bytes += change.kind === "add" ? change.payload.length : 0) >= BATCH_BYTES_MAX
+    );
+    const batch = this.#queue.splice(0, last === -1 ? Infinity : last + 1);
+    this.#isUrgent = this.#queue.length > 0;
+    return batch;
+  }
+
+  #settle(batch: readonly Write[], error: CellError | undefined): void {
+    if (error === undefined) this.#lastProblem = "";
+    else {
+      this.#complain(error);
+      this.#queue = [...batch.filter(({ change }) => change.kind !== "add"), ...this.#queue];
+    }
+    for (const { change, then } of batch) {
+      if (change.kind === "add") {
+        this.#unwrittenBytes -= change.payload.length;
+        this.#writtenSequence = change.event.sequence;
+        if (error !== undefined) this.#uncache(change.event.sequence);
+      }
+      if (error === undefined || change.kind === "add") then?.(error);
+    }
+    for (const sequence of this.#cache.keys()) {
+      if (this.#cachedBytes <= CACHED_BYTES_MAX || sequence > this.#writtenSequence) break;
+      this.#uncache(sequence);
+    }
+    if (error === undefined && this.#sweeper === undefined) void this.#sweep();
+  }
+
+  #uncache(sequence: number): void {
+    this.#cachedBytes -= this.#cache.get(sequence)?.payload.length ?? 0;
+    this.#cache.delete(sequence);
+  }
+
+  async #sweep(): Promise<void> {
+    this.#sweeper ??= setInterval(() => void this.#sweep(), BUSY_SWEEP_MS).unref();
+    if (performance.now() < this.#sweepDueMs) return;
+    this.#sweepDueMs = performance.now() + SWEEP_MS;
+    try {
+      const early = await this.#tables.ask("sweep", Date.now());
+      if (early > 0) this.log(`warn: deleted the ${early} oldest dead letters: a node keeps a million, or 1 GiB`);
+    } catch (error) {
+      this.#complain(error);
+    }
+  }
+
+  #complain(error: unknown): void {
+    const { message } = toCellError(error);
+    if (message !== this.#lastProblem) this.log(`error: events: ${message}`);
+    this.#lastProblem = message;
+  }
+}

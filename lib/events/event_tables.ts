@@ -1,0 +1,150 @@
+import { Database } from "bun:sqlite";
+import { closeSync, openSync } from "node:fs";
+import { MIB, MINUTE } from "../base/mod.ts";
+import type { StoreChange, StoredJob, WaitingEvent } from "./core/mod.ts";
+
+/** A dead letter is kept this long. */
+export const DEAD_MS_MAX = 7 * 24 * 60 * MINUTE;
+/** Beyond this many dead letters, or bytes of their events, the oldest go sooner. */
+export const DEAD_LETTERS_MAX = 1_000_000;
+export const DEAD_BYTES_MAX = 1024 * MIB;
+/** One listing has at most this many dead letters. */
+export const LISTED_MAX = 1000;
+
+const FORMAT = 1;
+const TABLES = `
+  CREATE TABLE events (sequence INTEGER PRIMARY KEY, id TEXT NOT NULL, publishedAtMs REAL NOT NULL, payload BLOB NOT NULL);
+  CREATE TABLE jobs (
+    sequence INTEGER NOT NULL, handler TEXT NOT NULL, key TEXT,
+    attempts INTEGER NOT NULL, failures INTEGER NOT NULL, dueAtMs REAL NOT NULL,
+    PRIMARY KEY (sequence, handler)
+  ) WITHOUT ROWID;
+  CREATE TABLE dead (
+    id TEXT NOT NULL, handler TEXT NOT NULL, key TEXT, publishedAtMs REAL NOT NULL, diedAtMs REAL NOT NULL,
+    attempts INTEGER NOT NULL, code TEXT NOT NULL, message TEXT NOT NULL, payload BLOB NOT NULL,
+    UNIQUE (id, handler)
+  );
+  CREATE INDEX dead_by_handler ON dead (handler);
+  PRAGMA user_version = ${FORMAT};
+`;
+
+/** An event that one handler gave up. */
+export interface DeadRow {
+  readonly id: string;
+  readonly handler: string;
+  readonly key: string | null;
+  readonly publishedAtMs: number;
+  readonly diedAtMs: number;
+  readonly attempts: number;
+  readonly code: string;
+  readonly message: string;
+  readonly payload: Uint8Array | null;
+}
+
+const DEAD_COLUMNS = "id, handler, key, publishedAtMs, diedAtMs, attempts, code, message";
+
+/** The database of a node's events. Every method blocks, and throws what SQLite throws. */
+export class EventTables {
+  readonly #database: Database;
+
+  /** Makes the file if there is none. */
+  constructor(path: string) {
+    closeSync(openSync(path, "a", 0o600));
+    const database = this.#database = new Database(path, { strict: true });
+    try {
+      const { user_version: format } = database.query("PRAGMA user_version").get() as { user_version: number };
+      if (format > FORMAT) throw new Error(`its format is ${format}, and this version of cell reads ${FORMAT}`);
+      if (format === 0) database.run("PRAGMA auto_vacuum = INCREMENTAL");
+      database.run("PRAGMA busy_timeout = 2000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
+      database.run(`PRAGMA journal_size_limit = ${16 * MIB}`);
+      if (format === 0) database.transaction(() => database.run(TABLES))();
+    } catch (error) {
+      database.close();
+      throw error;
+    }
+  }
+
+  /** In the order of their sequence. */
+  waiting(): WaitingEvent[] {
+    const rows = this.#database.query("SELECT * FROM jobs").all() as (StoredJob & { sequence: number })[];
+    const jobs = Map.groupBy(rows, ({ sequence }) => sequence);
+    const sql = "SELECT sequence, id, publishedAtMs, length(payload) AS bytes FROM events ORDER BY sequence";
+    const events = this.#database.query(sql).all() as Omit<WaitingEvent, "jobs">[];
+    return events.map((event) => ({ ...event, jobs: jobs.get(event.sequence) ?? [] }));
+  }
+
+  /** Writes all changes or none, with one flush of the disk. */
+  commit(changes: readonly StoreChange[]): void {
+    this.#database.transaction(() => changes.forEach((change) => this.#apply(change))).immediate();
+  }
+
+  deadCounts(): { handler: string; dead: number }[] {
+    return this.#database.query("SELECT handler, count(*) AS dead FROM dead GROUP BY handler").all() as never;
+  }
+
+  /** The letters of one event, with its payload; without `id` the newest of all, without payloads. */
+  dead(id: string | null): DeadRow[] {
+    if (id !== null) {
+      return this.#database.query(`SELECT ${DEAD_COLUMNS}, payload FROM dead WHERE id = ?`).all(id) as DeadRow[];
+    }
+    const sql = `SELECT ${DEAD_COLUMNS}, NULL AS payload FROM dead ORDER BY rowid DESC LIMIT ${LISTED_MAX}`;
+    return this.#database.query(sql).all() as DeadRow[];
+  }
+
+  /** Deletes the letters of one event, and returns their handlers. */
+  drop(id: string): string[] {
+    return this.#database.query("DELETE FROM dead WHERE id = ? RETURNING handler").values(id).flat() as string[];
+  }
+
+  /** Deletes old dead letters and gives free pages back. Returns how many letters went before their time. */
+  sweep(nowMs: number, lettersMax = DEAD_LETTERS_MAX, bytesMax = DEAD_BYTES_MAX): number {
+    this.#run("DELETE FROM dead WHERE diedAtMs < ?", nowMs - DEAD_MS_MAX);
+    const early = this.#run(
+      `DELETE FROM dead WHERE rowid <= (SELECT max(place) FROM (
+        SELECT rowid AS place, count(*) OVER newer AS letters, sum(length(payload)) OVER newer AS bytes FROM dead
+        WINDOW newer AS (ORDER BY rowid DESC)) WHERE letters > ? OR bytes > ?)`,
+      lettersMax,
+      bytesMax,
+    );
+    this.#database.run("PRAGMA incremental_vacuum");
+    return early;
+  }
+
+  close(): void {
+    this.#database.close();
+  }
+
+  #apply(change: StoreChange): void {
+    if (change.kind === "add") return this.#add(change);
+    const { sequence, handler } = change;
+    const job = "sequence = ? AND handler = ?";
+    if (change.kind === "retry") {
+      const { attempts, failures, dueAtMs } = change;
+      const sql = `UPDATE jobs SET attempts = ?, failures = ?, dueAtMs = ? WHERE ${job}`;
+      return void this.#run(sql, attempts, failures, dueAtMs, sequence, handler);
+    }
+    if (change.kind === "dead") {
+      const sql = `INSERT OR REPLACE INTO dead SELECT id, handler, key, publishedAtMs, ?, ?, ?, ?, payload
+        FROM jobs JOIN events USING (sequence) WHERE ${job}`;
+      this.#run(sql, change.diedAtMs, change.attempts, change.code, change.message, sequence, handler);
+    }
+    this.#run(`DELETE FROM jobs WHERE ${job}`, sequence, handler);
+    this.#run(
+      "DELETE FROM events WHERE sequence = ?1 AND NOT EXISTS (SELECT 1 FROM jobs WHERE sequence = ?1)",
+      sequence,
+    );
+  }
+
+  #add({ event: { sequence, id, publishedAtMs, jobs }, payload, isRevived }: StoreChange & { kind: "add" }): void {
+    this.#run("INSERT INTO events VALUES (?, ?, ?, ?)", sequence, id, publishedAtMs, payload);
+    for (const { handler, key } of jobs) {
+      this.#run("INSERT INTO jobs VALUES (?, ?, ?, 0, 0, 0)", sequence, handler, key);
+      if (isRevived) this.#run("DELETE FROM dead WHERE id = ? AND handler = ?", id, handler);
+    }
+  }
+
+  /** Returns the number of changed rows. */
+  #run(sql: string, ...values: (string | number | Uint8Array | null)[]): number {
+    return this.#database.query(sql).run(...values).changes;
+  }
+}

@@ -1,0 +1,172 @@
+import type { DeadLetter, EventParty, EventsApi, EventsStatus, HandlerStatus, Published } from "../agent_api/mod.ts";
+import { Bell, CellError, toCellError } from "../base/mod.ts";
+import type { EventAsker, EventListener } from "../cluster/mod.ts";
+import { parseInstanceId } from "../home/mod.ts";
+import { currentCall } from "../rpc/mod.ts";
+import { type ServiceEvents, unknownCodec } from "../schema/mod.ts";
+import { handlerParts, jobsFor, LOCAL, PAYLOAD_BYTES_MAX } from "./core/mod.ts";
+import type { EventHub } from "./event_hub.ts";
+import type { EventCluster } from "./news_keeper.ts";
+import { NodeAnswers, type StoreQuestion } from "./node_answers.ts";
+import { QUESTIONS, type Questions } from "./peer_forms.ts";
+
+const ID_PATTERN = /^[\w-]{8,64}$/;
+const ANY_VALUE = unknownCodec("event");
+
+/** Answers the agent's methods for events, and other agents. */
+export class EventsService implements EventsApi, EventListener {
+  readonly #answers: NodeAnswers;
+  /** The first exchange with the members of the present network. All early events wait for it, so they keep their order. */
+  #informed: { readonly link: unknown; readonly done: Promise<void> } | undefined;
+
+  constructor(private readonly hub: EventHub, private readonly cluster: EventCluster) {
+    this.#answers = new NodeAnswers(hub);
+  }
+
+  async publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published> {
+    try {
+      if (!ID_PATTERN.test(id)) throw invalid(`its id must be 8 to 64 letters, digits, "-" or "_"`);
+      if (payload.length > PAYLOAD_BYTES_MAX) throw invalid(`it has ${payload.length} bytes, and may have 1 MiB`);
+      await this.#inform();
+      let value: { readonly decoded: unknown } | undefined;
+      const valueOf = () => (value ??= { decoded: ANY_VALUE.decode(payload, 0, payload.length) }).decoded;
+      const jobs = jobsFor(this.hub.news.book, event, valueOf);
+      if (jobs.length > 0) await this.hub.add({ id, publishedAtMs: Date.now(), payload, jobs, isRevived: false });
+      return { id, handlers: jobs.map(({ handler }) => handlerParts(handler).handler) };
+    } catch (thrown) {
+      const { code, message, retryable } = toCellError(thrown);
+      throw new CellError(code, `publishing ${event.slice(0, 128)}: ${message}`, { retryable });
+    }
+  }
+
+  async eventParties(event?: string): Promise<EventParty[]> {
+    await this.#inform();
+    return this.hub.news.book.declarations.flatMap(({ node, parties }) =>
+      parties.filter(({ events }) => event === undefined || isAbout(events, event))
+        .map(({ service, events }) => ({ service, node: this.#nameOf(node), events }))
+    );
+  }
+
+  async *offerEvents(service: string, instance: string, events: string): AsyncGenerator<boolean, void, void> {
+    const { signal, caller: { pid } } = currentCall()!;
+    if (pid === undefined || parseInstanceId(instance)?.service !== service) {
+      throw invalid(
+        `offering events: ${instance.slice(0, 128)} is no instance of ${service.slice(0, 128)} on this node`,
+      );
+    }
+    const takeBack = this.hub.offer(service, { name: instance, pid }, events);
+    try {
+      await this.hub.news.spread();
+      yield true;
+      await new Bell().after(0, signal);
+    } finally {
+      takeBack();
+    }
+  }
+
+  async eventsStatus(): Promise<EventsStatus> {
+    await this.#inform();
+    const { answers, silent } = await this.#askAll("counts", null);
+    const rows = new Map<string, HandlerStatus>();
+    const rowOf = (id: string): HandlerStatus => {
+      if (!rows.has(id)) rows.set(id, { ...handlerParts(id), waiting: 0, running: 0, oldestMs: null, dead: 0 });
+      return rows.get(id)!;
+    };
+    for (const { id } of this.hub.news.book.handlers()) rowOf(id);
+    for (const { handler, waiting, running, oldestMs, dead } of answers.flatMap(({ answer }) => answer)) {
+      if (waiting + running + dead === 0) continue;
+      const row = rowOf(handler);
+      row.waiting += waiting;
+      row.running += running;
+      row.dead += dead;
+      if (oldestMs !== null) row.oldestMs = Math.max(oldestMs, row.oldestMs ?? 0);
+    }
+    return { handlers: [...rows.keys()].sort().map(rowOf), silent };
+  }
+
+  async deadLetters(id?: string): Promise<DeadLetter[]> {
+    const { answers } = await this.#askAll("dead", id ?? null);
+    return answers.flatMap(({ node, answer }) =>
+      answer.map(({ id, handler, publishedAtMs, diedAtMs, attempts, code, message, payload }) => ({
+        ...{ id, ...handlerParts(handler), node, publishedAt: new Date(publishedAtMs), diedAt: new Date(diedAtMs) },
+        ...{ attempts, code, error: message, payload },
+      })).reverse()
+    ).sort((a, b) => a.diedAt.getTime() - b.diedAt.getTime());
+  }
+
+  retryEvent(id: string): Promise<string[]> {
+    return this.#change("retry", id);
+  }
+
+  dropEvent(id: string): Promise<string[]> {
+    return this.#change("drop", id);
+  }
+
+  answerAgent(asker: EventAsker, question: string, bytes: Uint8Array): Promise<Uint8Array> {
+    return this.#answers.answer(asker, question, bytes);
+  }
+
+  acceptLine(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    return this.hub.lines.accept(node, requests);
+  }
+
+  #inform(): Promise<void> {
+    const { link } = this.hub.news;
+    if (this.#informed === undefined || (link !== undefined && this.#informed.link !== link)) {
+      const before = this.#informed?.done ?? Promise.resolve();
+      this.#informed = { link, done: before.then(() => this.hub.news.spread()) };
+    }
+    return this.#informed.done;
+  }
+
+  async #change(question: "retry" | "drop", id: string): Promise<string[]> {
+    const { answers, silent } = await this.#askAll(question, id);
+    const handlers = answers.flatMap(({ answer }) => answer.map((handler) => handlerParts(handler).handler));
+    if (handlers.length > 0) return handlers;
+    const unknown = silent.length === 0
+      ? ""
+      : `, unless it is on ${silent.join(", ")}, which did not answer or refused`;
+    throw new CellError(
+      "NOT_FOUND",
+      `there is no dead event ${id.slice(0, 64)}${unknown}: cell events dead lists them`,
+    );
+  }
+
+  /** Asks this node and every live member. Throws the error of this node; other nodes that fail are `silent`. */
+  async #askAll<Name extends StoreQuestion>(
+    question: Name,
+    argument: Questions[Name][0],
+  ): Promise<{ answers: { node: string; answer: Questions[Name][1] }[]; silent: string[] }> {
+    const { link } = this.hub.news;
+    const [argumentForm, answerForm] = QUESTIONS[question];
+    const answers = [{ node: this.cluster.name(), answer: await this.#answers.ask(question, argument) }];
+    if (link === undefined) return { answers, silent: [] };
+    const silent = link.failedNames();
+    await Promise.all(
+      link.liveMembers().map(async ({ id }) => {
+        try {
+          const bytes = await link.ask(id, question, argumentForm.encode(argument));
+          if (bytes !== undefined) answers.push({ node: link.nameOf(id), answer: answerForm.decode(bytes) });
+        } catch {
+          silent.push(link.nameOf(id));
+        }
+      }),
+    );
+    return { answers, silent: silent.sort() };
+  }
+
+  #nameOf(node: string): string {
+    return node === LOCAL ? this.cluster.name() : this.hub.news.link?.nameOf(node) ?? node;
+  }
+}
+
+function invalid(message: string): CellError {
+  return new CellError("INVALID_ARGUMENT", message);
+}
+
+/** `events` is `ServiceEvents` as JSON, which writes the name of an event between quotes as it is. */
+function isAbout(events: string, event: string): boolean {
+  if (!events.includes(JSON.stringify(event))) return false;
+  const { handles, publishes } = JSON.parse(events) as ServiceEvents;
+  return Object.hasOwn(publishes, event) || Object.values(handles).some(({ on }) => on === event);
+}

@@ -1,0 +1,86 @@
+import { join } from "node:path";
+import { type CellError, toCellError } from "../base/mod.ts";
+import { NUCLEUS, runDirectory } from "../home/mod.ts";
+import { dialUnix } from "../net/mod.ts";
+import { createClient, type RpcClient } from "../rpc/mod.ts";
+import { type Codec, compileCodec, type EventHandler, type ServiceEvents } from "../schema/mod.ts";
+import { type Delivery, ERROR_LENGTH_MAX, handlerId, type Outcome, plainOutcome, WINDOW } from "./core/mod.ts";
+
+interface Route {
+  readonly method: string;
+  readonly options: EventHandler;
+  /** Undefined for a method without a parameter. */
+  readonly codec: Codec | undefined;
+}
+
+/** The agent's connection to one instance of its node. A delivery is an ordinary call on it. */
+export class InstanceLine {
+  /** See `LocalInstance.handlers`. */
+  readonly limits = new Map<string, number>();
+  readonly #routes = new Map<string, Route>();
+
+  private constructor(private readonly client: RpcClient, service: string, { handles }: ServiceEvents) {
+    for (const [method, options] of Object.entries(handles)) {
+      const id = handlerId(options.on, service, method);
+      const codec = options.takes && compileCodec(options.takes.type, options.takes.types, "event");
+      this.#routes.set(id, { method, options, codec });
+      this.limits.set(id, Math.min(WINDOW, options.maxConcurrency ?? WINDOW));
+    }
+  }
+
+  /** `onDraining` hears once that the instance takes no more calls. Throws UNAVAILABLE. */
+  static async open(
+    name: string,
+    service: string,
+    events: ServiceEvents,
+    onDraining: () => void,
+  ): Promise<InstanceLine> {
+    const link = await dialUnix(join(runDirectory(), `${name}.sock`));
+    const client = createClient(link, { service, callerService: NUCLEUS, onDraining });
+    try {
+      await client.schema();
+    } catch (error) {
+      await client.close();
+      throw error;
+    }
+    return new InstanceLine(client, service, events);
+  }
+
+  get isDraining(): boolean {
+    return this.client.draining;
+  }
+
+  get closed(): Promise<unknown> {
+    return this.client.closed;
+  }
+
+  async deliver({ handler, id, attempt, publishedAtMs, payload }: Delivery): Promise<Outcome> {
+    const { method, options: { priority, timeoutMs }, codec } = this.#routes.get(handler)!;
+    try {
+      const args = codec === undefined ? [] : [codec.decode(payload, 0, payload.length)];
+      const event = { id, attempt, publishedAt: publishedAtMs };
+      await this.client.call(method, args, { event, priority, ...timeoutMs !== undefined && { timeoutMs } });
+      return plainOutcome("done");
+    } catch (thrown) {
+      const error = toCellError(thrown);
+      const message = error.message.slice(0, ERROR_LENGTH_MAX).toWellFormed();
+      return { result: resultOf(error, this.isDraining), code: error.code, message };
+    }
+  }
+
+  close(): Promise<void> {
+    return this.client.close();
+  }
+}
+
+/** The meaning of a failed call for its event. `isEnding`: the instance has said goodbye, or its connection is lost. */
+export function resultOf({ code, retryable, data }: CellError, isEnding: boolean): Outcome["result"] {
+  if (code === "INVALID_ARGUMENT") return "rejected";
+  if (code === "DEADLINE_EXCEEDED") return "failed";
+  if ((data as { started?: unknown } | null | undefined)?.started === false) {
+    if (isEnding) return "returned";
+    if (retryable) return "refused";
+  }
+  if (isEnding && (code === "UNAVAILABLE" || code === "CANCELLED")) return "crashed";
+  return retryable ? "failed" : "rejected";
+}

@@ -1,0 +1,115 @@
+import { SECOND, toCellError } from "../base/mod.ts";
+import { outsideCalls } from "../rpc/mod.ts";
+import type { ServiceEvents } from "../schema/mod.ts";
+import { type Delivery, type EventCore, type Outcome, type Party, plainOutcome } from "./core/mod.ts";
+import { InstanceLine } from "./instance_line.ts";
+
+/** An instance that could not be reached is tried again after this time. */
+const REDIAL_MS = SECOND / 2;
+
+/** A release of this node that has events, or a process of `cell run`. */
+export interface LocalParty {
+  readonly party: Party;
+  readonly events: ServiceEvents;
+  /** See `InstanceReport.share`. */
+  readonly share: number | null;
+  /** Its instances that answer calls. */
+  readonly instances: readonly { readonly name: string; readonly pid: number; readonly cpuShare: number }[];
+}
+
+interface Connection {
+  readonly name: string;
+  readonly party: Party;
+  /** Undefined while it is being opened. */
+  line: InstanceLine | undefined;
+}
+
+/** The surroundings of the connections. */
+export interface LocalHandlersOptions {
+  /** Tells the core something, and has it act. */
+  tell(news: (core: EventCore) => void): void;
+  /** A connection has opened or ended: `follow` is to be called again. */
+  onChange(): void;
+  log(line: string): void;
+}
+
+/** Keeps a connection to each instance of this node that has handlers. An instance takes events exactly while it is connected. */
+export class LocalHandlers {
+  /** By name and pid. */
+  readonly #connections = new Map<string, Connection>();
+  /** By name: the connections that the core knows. */
+  readonly #taking = new Map<string, Connection>();
+  #isClosed = false;
+
+  constructor(private readonly options: LocalHandlersOptions) {}
+
+  /** The parties of the connected instances. Other nodes must know of an instance until its last event is done. */
+  get parties(): Party[] {
+    return [...this.#connections.values()].flatMap(({ party, line }) => (line === undefined ? [] : [party]));
+  }
+
+  follow(parties: readonly LocalParty[]): void {
+    const wanted = new Set<Connection>();
+    for (const { party, events, share, instances } of parties) {
+      if (Object.keys(events.handles).length === 0) continue;
+      for (const { name, pid, cpuShare } of instances) {
+        const connection = this.#connections.get(`${name} ${pid}`) ?? this.#connect(name, pid, party, events);
+        const { line } = connection;
+        if (line === undefined || line.isDraining) continue;
+        const before = this.#taking.get(name);
+        if (before !== undefined && before !== connection) this.#retire(before);
+        wanted.add(connection);
+        this.#taking.set(name, connection);
+        this.options.tell((core) => core.putInstance({ name, handlers: line.limits, share, cpuShare }));
+      }
+    }
+    for (const connection of this.#taking.values()) if (!wanted.has(connection)) this.#retire(connection);
+  }
+
+  deliver(delivery: Delivery): Promise<Outcome> {
+    return this.#taking.get(delivery.instance)?.line?.deliver(delivery) ?? Promise.resolve(plainOutcome("returned"));
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([...this.#connections.values()].map(({ line }) => line?.close()));
+  }
+
+  #connect(name: string, pid: number, party: Party, events: ServiceEvents): Connection {
+    const connection: Connection = { name, party, line: undefined };
+    this.#connections.set(`${name} ${pid}`, connection);
+    void outsideCalls(() => this.#hold(connection, events)).then(() => {
+      this.#connections.delete(`${name} ${pid}`);
+      this.options.onChange();
+    });
+    return connection;
+  }
+
+  /** Resolves when a new connection may be made. */
+  async #hold(connection: Connection, events: ServiceEvents): Promise<void> {
+    const { name, party } = connection;
+    try {
+      const line = connection.line = await InstanceLine.open(
+        name,
+        party.service,
+        events,
+        () => this.#retire(connection),
+      );
+      if (this.#isClosed) return await line.close();
+      this.options.onChange();
+      await line.closed;
+      this.#retire(connection);
+    } catch (thrown) {
+      // The supervisor logs an instance that has ended.
+      const { code, message } = toCellError(thrown);
+      if (code !== "UNAVAILABLE") this.options.log(`warn: connecting to ${name} for its events: ${message}`);
+      await Bun.sleep(REDIAL_MS);
+    }
+  }
+
+  #retire(connection: Connection): void {
+    if (this.#taking.get(connection.name) !== connection) return;
+    this.#taking.delete(connection.name);
+    this.options.tell((core) => core.removeInstance(connection.name));
+  }
+}

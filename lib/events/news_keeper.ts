@@ -1,0 +1,139 @@
+import { mkdirSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { Bell, CellError, errorCode, SECOND, toCellError } from "../base/mod.ts";
+import type { EventLink } from "../cluster/mod.ts";
+import { parseServiceEvents, type ServiceEvents } from "../schema/mod.ts";
+import { replaceFile } from "../sys/mod.ts";
+import { type Declaration, HandlerBook, type HandlerNews, type Party } from "./core/mod.ts";
+import { NEWS } from "./peer_forms.ts";
+
+/** A deploy waits this long for the members to learn of its handlers. So does the first event, to learn of theirs. */
+const SPREAD_MS_MAX = 3 * SECOND;
+
+/** The cluster of this node, as events need it. */
+export interface EventCluster {
+  /** The name of this node. */
+  name(): string;
+  /** "away": the node is a member, but its network is not on now. "alone": it is no member of a cluster. */
+  link(): EventLink | "away" | "alone";
+  /** Rung when members or the network change. */
+  readonly changed: Bell;
+}
+
+/** Keeps the book of handlers: on the disk, for a node that starts while others are down, and in step with the other nodes. */
+export class NewsKeeper {
+  readonly book: HandlerBook;
+  /** False until this node has a use for the book. Until then it only listens. */
+  #isAsking = false;
+  #isClosed = false;
+  #saved: number;
+  readonly #parsed = new WeakMap<Party, ServiceEvents["handles"]>();
+  readonly #exchanged = new Bell();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(
+    private readonly path: string,
+    private readonly cluster: EventCluster,
+    private readonly onChange: () => void,
+    private readonly log: (line: string) => void,
+  ) {
+    this.book = new HandlerBook(this.#read(), (party) => this.#handlesOf(party));
+    this.#saved = this.book.revision;
+  }
+
+  get link(): EventLink | undefined {
+    const link = this.cluster.link();
+    return typeof link === "string" ? undefined : link;
+  }
+
+  /** Begins the exchanges that are due, and saves what has changed. */
+  look(): void {
+    if (this.#isClosed) return;
+    const link = this.cluster.link();
+    if (link !== "away") this.book.keepOnly(link === "alone" ? new Set() : link.memberIds());
+    clearTimeout(this.#timer);
+    if (typeof link !== "string" && (this.#isAsking || this.book.own.version > 0)) {
+      const members = link.liveMembers();
+      for (const node of this.book.beginExchanges(members, performance.now())) void this.#exchange(link, node);
+      const waitMs = this.book.nextExchangeMs(members) - performance.now();
+      if (waitMs < Infinity) this.#timer = setTimeout(() => this.look(), waitMs + 1).unref();
+    }
+    if (this.#saved === this.book.revision) return;
+    this.#saved = this.book.revision;
+    this.#save();
+    this.onChange();
+  }
+
+  /** Resolves when this node has exchanged its news with every member that answers, or after `SPREAD_MS_MAX`. */
+  async spread(): Promise<void> {
+    this.#isAsking = true;
+    const endMs = performance.now() + SPREAD_MS_MAX;
+    for (this.look(); !this.#isClosed && performance.now() < endMs; this.look()) {
+      const link = this.cluster.link();
+      const isArriving = link === "away" || (link !== "alone" && link.isArriving);
+      if (!isArriving && !this.book.isExchanging) return;
+      const bell = isArriving ? this.cluster.changed : this.#exchanged;
+      await bell.after(bell.count, undefined, endMs - performance.now());
+    }
+  }
+
+  /** Answers the exchange that another node has begun. Throws UNAVAILABLE. */
+  answer(news: HandlerNews): HandlerNews {
+    const selfId = this.link?.selfId;
+    if (selfId === undefined) throw new CellError("UNAVAILABLE", "the network of this node is not on yet");
+    this.book.learn(selfId, news);
+    this.look();
+    return this.book.news(selfId, news);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  async #exchange(link: EventLink, node: string): Promise<void> {
+    let isDone = true;
+    try {
+      const answer = await link.ask(node, "news", NEWS.encode(this.book.news(link.selfId)));
+      if (answer !== undefined) this.book.learn(link.selfId, NEWS.decode(answer));
+    } catch (thrown) {
+      isDone = false;
+      // The cluster logs members that do not answer.
+      const { code, message } = toCellError(thrown);
+      if (code === "INVALID_ARGUMENT") this.log(`warn: exchanging handlers with ${link.nameOf(node)}: ${message}`);
+    }
+    this.book.onExchanged(node, isDone, performance.now());
+    this.look();
+    this.#exchanged.ring();
+  }
+
+  #handlesOf(party: Party): ServiceEvents["handles"] {
+    let handles = this.#parsed.get(party);
+    if (handles !== undefined) return handles;
+    try {
+      handles = parseServiceEvents(JSON.parse(party.events)).handles;
+    } catch (error) {
+      this.log(`error: reading the handlers of ${party.service}: ${toCellError(error).message}; they get no events`);
+    }
+    this.#parsed.set(party, handles ??= {});
+    return handles;
+  }
+
+  #read(): readonly Declaration[] {
+    try {
+      return NEWS.decode(readFileSync(this.path)).declarations;
+    } catch (error) {
+      if (errorCode(error) !== "ENOENT") this.log(`warn: reading ${this.path}: ${toCellError(error).message}`);
+      return [];
+    }
+  }
+
+  #save(): void {
+    try {
+      mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
+      replaceFile(this.path, NEWS.encode({ versions: [], declarations: this.book.declarations }));
+    } catch (error) {
+      this.log(`warn: remembering the handlers of events: ${toCellError(error).message}`);
+    }
+  }
+}

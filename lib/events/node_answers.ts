@@ -1,0 +1,65 @@
+import { CellError } from "../base/mod.ts";
+import type { EventAsker } from "../cluster/mod.ts";
+import type { EventHub } from "./event_hub.ts";
+import { type Form, type NodeCounts, QUESTIONS, type Questions } from "./peer_forms.ts";
+
+/** The questions about this node's stored events. */
+export type StoreQuestion = Exclude<keyof Questions, "news">;
+
+type Answers = { [Name in StoreQuestion]: (argument: Questions[Name][0]) => Promise<Questions[Name][1]> };
+
+/** Answers for the events that this node stores: to its own commands, and to other agents. */
+export class NodeAnswers implements Answers {
+  /** The ids that are being retried now. A second retry must not add them twice. */
+  readonly #reviving = new Set<string>();
+
+  constructor(private readonly hub: EventHub) {}
+
+  async counts(): Promise<NodeCounts[]> {
+    // Counted before the dead letters, so that a dying event is in one of the two numbers.
+    await this.hub.store.flushed();
+    const open = this.hub.core.counts().map((counts) => ({ ...counts, dead: 0 }));
+    const dead = await this.hub.store.deadCounts();
+    return [...open, ...dead.map((counts) => ({ ...counts, waiting: 0, running: 0, oldestMs: null }))];
+  }
+
+  dead(id: string | null): Promise<Questions["dead"][1]> {
+    return this.hub.store.dead(id);
+  }
+
+  async retry(id: string): Promise<string[]> {
+    if (this.#reviving.has(id)) return [];
+    this.#reviving.add(id);
+    try {
+      const letters = await this.hub.store.dead(id);
+      if (letters.length === 0) return [];
+      const { publishedAtMs, payload } = letters[0]!;
+      await this.hub.add({ id, publishedAtMs, payload: payload!, jobs: letters, isRevived: true });
+      return letters.map(({ handler }) => handler);
+    } finally {
+      this.#reviving.delete(id);
+    }
+  }
+
+  drop(id: string): Promise<string[]> {
+    return this.hub.store.drop(id);
+  }
+
+  ask<Name extends StoreQuestion>(question: Name, argument: Questions[Name][0]): Promise<Questions[Name][1]> {
+    return (this as Answers)[question](argument);
+  }
+
+  /** Answers another agent. Dead letters hold users' data, so they are for the managers of this node. */
+  async answer(asker: EventAsker, question: string, bytes: Uint8Array): Promise<Uint8Array> {
+    if (!Object.hasOwn(QUESTIONS, question)) {
+      throw new CellError("UNIMPLEMENTED", `asking about events: this agent has no answer to ${question}`);
+    }
+    if (question === "news") {
+      this.hub.tell((core) => core.onHeardOf(asker.node));
+      return QUESTIONS.news[1].encode(this.hub.news.answer(QUESTIONS.news[0].decode(bytes)));
+    }
+    if (question !== "counts") asker.assertManager();
+    const [argument, answer] = QUESTIONS[question as StoreQuestion] as [Form<never>, Form<unknown>];
+    return answer.encode(await this.ask(question as StoreQuestion, argument.decode(bytes)));
+  }
+}

@@ -1,0 +1,127 @@
+/** The messages between two agents about events, as MessagePack. A receiver checks them against these types. */
+import { MIB, Writer } from "../base/mod.ts";
+import { compileCodec, type Type } from "../schema/mod.ts";
+import {
+  type BacklogCounts,
+  ERROR_LENGTH_MAX,
+  type HandlerNews,
+  KEY_LENGTH_MAX,
+  type LineReply,
+  type LineRequest,
+  PAYLOAD_BYTES_MAX,
+  SHARDS,
+} from "./core/mod.ts";
+import type { DeadRow } from "./event_tables.ts";
+
+/** Values of one type to bytes and back. Both directions throw INVALID_ARGUMENT. */
+export interface Form<T> {
+  encode(value: T): Uint8Array;
+  decode(bytes: Uint8Array): T;
+}
+
+/** The events of one handler on one node. */
+export interface NodeCounts extends BacklogCounts {
+  readonly dead: number;
+}
+
+/** The questions that one agent asks another, each with the type of its argument and of its answer. */
+export interface Questions {
+  news: [HandlerNews, HandlerNews];
+  counts: [null, NodeCounts[]];
+  dead: [id: string | null, DeadRow[]];
+  retry: [id: string, handlers: string[]];
+  drop: [id: string, handlers: string[]];
+}
+
+const name: Type = { kind: "string", maxLength: 1024 };
+const number: Type = { kind: "number", minimum: 0, maximum: Number.MAX_SAFE_INTEGER };
+const share: Type = { kind: "number", minimum: 0, maximum: 1 };
+const flag: Type = { kind: "boolean" };
+const shard: Type = { kind: "integer", format: "u16", maximum: SHARDS - 1 };
+const key = orNull({ kind: "string", maxLength: KEY_LENGTH_MAX });
+const message: Type = { kind: "string", maxLength: ERROR_LENGTH_MAX };
+const payload: Type = { kind: "bytes", maxLength: PAYLOAD_BYTES_MAX };
+const ofShard = { ticket: number, handler: name, shard };
+
+/** The requests of one turn on a line. */
+export const REQUESTS: Form<LineRequest[]> = formOf(listOf(oneOf({
+  deliver: {
+    ...{ ticket: number, handler: name, instance: name, id: name, key, attempt: number, publishedAtMs: number },
+    ...{ urgency: number, isSuspect: flag, payload },
+  },
+  claim: ofShard,
+  wake: { handler: name },
+})));
+
+const handlerReport = object({ handler: name, isSlow: flag, moved: listOf(object({ shard, to: name })) });
+const results = ["done", "failed", "rejected", "crashed", "returned", "refused"];
+
+/** The replies of one turn on a line. */
+export const REPLIES: Form<LineReply[]> = formOf(listOf(oneOf({
+  report: {
+    room: object({ cores: number, memoryBytes: number, freeCores: number, freeBytes: number }),
+    instances: listOf(
+      object({ name, share: orNull(share), busy: share, waiting: listOf(number), handlers: listOf(handlerReport) }),
+    ),
+  },
+  grant: ofShard,
+  outcome: { ticket: number, result: { kind: "union", members: results.map(literal) }, code: name, message },
+})));
+
+const party = object({ service: name, sinceMs: number, events: { kind: "string", maxLength: 4 * MIB } });
+
+/** Either half of an exchange, and the content of a node's file of handlers. */
+export const NEWS: Form<HandlerNews> = formOf(object({
+  versions: listOf(object({ node: name, version: number })),
+  declarations: listOf(object({ node: name, version: number, parties: listOf(party) })),
+}));
+
+const counts = object({ handler: name, waiting: number, running: number, oldestMs: orNull(number), dead: number });
+const deadRow = object({
+  ...{ id: name, handler: name, key, publishedAtMs: number, diedAtMs: number, attempts: number },
+  ...{ code: name, message, payload: orNull(payload) },
+});
+
+/** The forms of `Questions`. */
+export const QUESTIONS: { readonly [Name in keyof Questions]: [Form<Questions[Name][0]>, Form<Questions[Name][1]>] } = {
+  news: [NEWS, NEWS],
+  counts: [formOf({ kind: "null" }), formOf(listOf(counts))],
+  dead: [formOf(orNull(name)), formOf(listOf(deadRow))],
+  retry: [formOf(name), formOf(listOf(name))],
+  drop: [formOf(name), formOf(listOf(name))],
+};
+
+function formOf<T>(type: Type): Form<T> {
+  const codec = compileCodec(type, {}, "message");
+  return {
+    encode(value) {
+      const writer = new Writer();
+      codec.encode(value, writer);
+      return writer.written();
+    },
+    decode: (bytes) => codec.decode(bytes, 0, bytes.length) as T,
+  };
+}
+
+function object(fields: { [name: string]: Type }): Type {
+  return { kind: "object", properties: Object.fromEntries(Object.entries(fields).map(([at, type]) => [at, { type }])) };
+}
+
+function oneOf(kinds: { [kind: string]: { [name: string]: Type } }): Type {
+  return {
+    kind: "union",
+    members: Object.entries(kinds).map(([kind, rest]) => object({ kind: literal(kind), ...rest })),
+  };
+}
+
+function listOf(items: Type): Type {
+  return { kind: "array", items };
+}
+
+function orNull(type: Type): Type {
+  return { kind: "union", members: [type, { kind: "null" }] };
+}
+
+function literal(value: string): Type {
+  return { kind: "literal", value };
+}
