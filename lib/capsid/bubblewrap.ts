@@ -50,6 +50,7 @@ function enclose(plan: Enclosure, worker: Launch): Launch {
   const options = [
     ...bubblewrapOptions(plan, effectiveUserId() === 0),
     ...["--seccomp", String(optionsFd + 1), "--clearenv"],
+    ...worker.folder === undefined ? [] : ["--chdir", worker.folder],
     ...Object.entries(worker.env).flatMap(([name, value]) => ["--setenv", name, value]),
   ];
   return {

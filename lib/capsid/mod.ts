@@ -1,8 +1,24 @@
 /**
  * The capsid: the sandbox of a deployed service, without a container image or a daemon.
  *
- * The settings of a service (`[cell.capsid]`) and the abilities of the machine give the plan of one instance. A `Confiner`
- * turns the plan and the worker's command into the command that the agent starts.
+ * **From settings to a command.** The settings of a service (`[cell.capsid]`) and the abilities of the machine give a level
+ * and a view (`level_choice.ts`). With the files of one instance they give a plan, which is plain data (`plan_sandbox.ts`). A
+ * `Confiner` turns the plan and the worker's command into the command that the agent starts: `bubblewrap.ts`, else
+ * `landlock_confiner.ts`. Both apply the same seccomp filter. `limits/` bounds memory, CPU and processes at every level.
+ *
+ * **Two views.** A service with settings, or from elsewhere, sees only its own files and has namespaces of its own. The
+ * owner's service without settings sees the machine without the cell home, and keeps the machine's pids (decision 0083).
+ *
+ * **The home is listed, never masked.** A sandbox gets the few paths of the home that a worker needs. A file that a later
+ * version adds is hidden without anybody thinking of it.
+ *
+ * **The agent does for a worker what it may not**: it names its lock and socket (decision 0084), and watches its log (0085).
+ * Each sandbox has a record in `run/` (`sandbox_store.ts`), so a later agent finds the worker behind its launcher.
+ *
+ * **Invariants.** The variables of a service reach no process outside of its sandbox. The paths of `read` and `write` are
+ * checked before every start, since links change (`opened_paths.ts`). A package from elsewhere cannot widen its sandbox.
+ *
+ * **Turned down.** Container images, which need a daemon and a build step. A user for each service, which needs root.
  */
 export {
   CAPSID_DEFAULTS,
@@ -26,6 +42,7 @@ export {
   makeOwnFolder,
   removeSandbox,
   removeSandboxesBut,
+  SANDBOXES_FOLDER,
   type StoredSandbox,
   storedSandboxes,
   storeSandbox,

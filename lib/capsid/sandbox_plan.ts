@@ -32,6 +32,8 @@ export interface Launch {
   readonly env: { readonly [name: string]: string };
   /** Open files that the program gets as descriptors 3, 4 and so on. The caller closes them after the start. */
   readonly files: readonly number[];
+  /** The working directory, by the path that it has in the sandbox. @default that of the caller */
+  readonly folder?: string;
 }
 
 /** One way to confine a worker. */

@@ -11,11 +11,11 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { errorCode } from "../base/mod.ts";
-import { existingRunDirectory, home, runDirectory } from "../home/mod.ts";
+import { existingRunDirectory, home, ownLock, runDirectory } from "../home/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /** In `run/`, because the socket in an own folder gets a hard link there. */
-const FOLDER = ".sandboxes";
+export const SANDBOXES_FOLDER = ".sandboxes";
 const EXTENSION = ".json";
 
 /** A pid, with the start time that tells its process from later ones. */
@@ -35,11 +35,13 @@ export interface StoredSandbox {
   readonly init?: StartedProcess;
 }
 
-/** Makes an empty own folder for one start of one instance. */
+/** Makes an empty own folder, and the lock beside it, for one start of one instance. */
 export function makeOwnFolder(): string {
-  const folder = join(runDirectory(), FOLDER);
+  const folder = join(runDirectory(), SANDBOXES_FOLDER);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  return mkdtempSync(`${folder}/`);
+  const own = mkdtempSync(`${folder}/`);
+  writeFileSync(ownLock(own), "", { mode: 0o600 });
+  return own;
 }
 
 /** Writes or replaces the record of a sandbox. It need not survive the machine, so nothing is synced. */
@@ -49,10 +51,9 @@ export function storeSandbox(sandbox: StoredSandbox): void {
   renameSync(draft, sandbox.plan.ownFolder + EXTENSION);
 }
 
-/** Removes an own folder and its record. */
+/** Removes an own folder, its lock and its record. */
 export function removeSandbox(ownFolder: string): void {
-  rmSync(ownFolder + EXTENSION, { force: true });
-  rmSync(ownFolder, { recursive: true, force: true });
+  for (const path of filesOf(ownFolder)) rmSync(path, { recursive: true, force: true });
   removeIfEmpty();
 }
 
@@ -70,7 +71,7 @@ export function storedSandboxes(): StoredSandbox[] {
 
 /** Removes all folders and records but those of `kept`. */
 export function removeSandboxesBut(kept: readonly StoredSandbox[]): void {
-  const paths = new Set(kept.flatMap(({ plan }) => [plan.ownFolder, plan.ownFolder + EXTENSION]));
+  const paths = new Set(kept.flatMap(({ plan }) => filesOf(plan.ownFolder)));
   for (const path of entries()) if (!paths.has(path)) rmSync(path, { recursive: true, force: true });
   removeIfEmpty();
 }
@@ -78,14 +79,18 @@ export function removeSandboxesBut(kept: readonly StoredSandbox[]): void {
 /** `run/` is empty when nothing runs. */
 function removeIfEmpty(): void {
   try {
-    rmdirSync(join(home(), "run", FOLDER));
+    rmdirSync(join(home(), "run", SANDBOXES_FOLDER));
   } catch (error) {
     if (!["ENOTEMPTY", "ENOENT", "EROFS"].includes(errorCode(error) ?? "")) throw error;
   }
 }
 
+function filesOf(ownFolder: string): string[] {
+  return [ownFolder + EXTENSION, ownLock(ownFolder), ownFolder];
+}
+
 function entries(): string[] {
   const run = existingRunDirectory();
-  if (run === undefined || !existsSync(join(run, FOLDER))) return [];
-  return readdirSync(join(run, FOLDER)).map((name) => join(run, FOLDER, name));
+  if (run === undefined || !existsSync(join(run, SANDBOXES_FOLDER))) return [];
+  return readdirSync(join(run, SANDBOXES_FOLDER)).map((name) => join(run, SANDBOXES_FOLDER, name));
 }

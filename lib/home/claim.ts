@@ -12,7 +12,7 @@ import { NUCLEUS } from "./valid_names.ts";
  * How clients can reach a holder, as its lock file says. A server of an earlier version says nothing there and takes the
  * request to move a connection for a broken protocol, so clients do not ask it.
  */
-const TRANSPORTS_OFFERED: readonly string[] = ["uds", "shm"];
+export const TRANSPORTS_OFFERED: readonly string[] = ["uds", "shm"];
 /** Somebody who only looks whether a lock is held has it for some microseconds: this long it is tried again. */
 const LOOKERS_MS_MAX = 20 * MS;
 /** How long a lock is tried whose signer is not alive: the holder took it this very moment and has yet to sign it. */

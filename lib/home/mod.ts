@@ -16,6 +16,8 @@
  * species and the release, so one look into the folder tells a caller what runs and where, even while the agent is dead. A
  * name is held whole or by instances, never both: an experiment with `cell run` cannot take over a part of the calls.
  *
+ * **A sandboxed worker cannot write `run/`.** The agent gives its lock and its socket their names (`lent_name.ts`).
+ *
  * **Names are kept** (`name_keeper.ts`). A holder looks at its lock every few seconds. It puts removed files back, and hears
  * when another process has its name or the home is gone: a service that nobody can find must not run on.
  *
@@ -85,7 +87,16 @@ export { REGISTRY_DEFAULTS, type RegistrySettings } from "./registry_table.ts";
 export { systemHomes } from "./system_homes.ts";
 export { TomlFile, type TomlTable } from "./toml_file.ts";
 export { UnlockedHolders } from "./unlocked_holders.ts";
-export { borrowName, isNameShown, lendName, ownSocket, showSocket } from "./lent_name.ts";
+export {
+  hideSocket,
+  holdOwnLock,
+  isNameShown,
+  lendName,
+  ownLock,
+  ownSocket,
+  showSocket,
+  takeNameBack,
+} from "./lent_name.ts";
 export {
   NETWORK_VARIABLE,
   OWN_FOLDER_VARIABLE,

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { ByteReader, ByteWriter, CellError, errorCode } from "../base/mod.ts";
 import { tryLockExclusive } from "../sys/mod.ts";
 import { runDirectory } from "./home.ts";
+import { ownFolder } from "./own_folder.ts";
 
 const SUFFIX = ".permit";
 const FIELDS_BYTES = 24;
@@ -31,11 +32,11 @@ export class PermitFile {
     return new PermitFile(path, openSync(path, constants.O_RDWR | constants.O_CREAT, FILE_MODE));
   }
 
-  /** Undefined if there is none. */
+  /** Undefined if there is none. A sandboxed worker can only read and lock it. */
   static open(service: string): PermitFile | undefined {
     const path = pathOf(service);
     try {
-      return new PermitFile(path, openSync(path, "r+"));
+      return new PermitFile(path, openSync(path, ownFolder() === undefined ? "r+" : "r"));
     } catch (error) {
       if (errorCode(error) === "ENOENT") return undefined;
       throw error;

@@ -2,8 +2,6 @@ import { errnoName, lastError } from "./errno.ts";
 import { libc } from "./libc.ts";
 import { LOCK_EXCLUSIVE_NOW } from "./platform.ts";
 
-/** `LOCK_SH | LOCK_NB` of flock(2): the same on every platform. */
-const LOCK_SHARED_NOW = 1 | 4;
 /** A signal may interrupt flock(2) even when it does not wait; more often than this in a row is no accident. */
 const INTERRUPTIONS_MAX = 100;
 
@@ -13,17 +11,8 @@ const INTERRUPTIONS_MAX = 100;
  * dies. Throws what flock(2) reports otherwise.
  */
 export function tryLockExclusive(fd: number): boolean {
-  return tryLock(fd, LOCK_EXCLUSIVE_NOW);
-}
-
-/** Like `tryLockExclusive`, for a lock that several open files may have at once. An exclusive one of `fd` becomes shared. */
-export function tryLockShared(fd: number): boolean {
-  return tryLock(fd, LOCK_SHARED_NOW);
-}
-
-function tryLock(fd: number, operation: number): boolean {
   for (let interruptions = 0;; interruptions++) {
-    if (libc().flock(fd, operation) === 0) return true;
+    if (libc().flock(fd, LOCK_EXCLUSIVE_NOW) === 0) return true;
     const errno = libc().errno();
     const name = errnoName(errno);
     if (name === "EAGAIN" || name === "EWOULDBLOCK") return false;

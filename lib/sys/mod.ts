@@ -70,7 +70,7 @@ export { isHungUp, isReadableWithin } from "./hang_up.ts";
 export { inheritedMark, markWithDescendants } from "./inherited_mark.ts";
 export { type ChildStatus, reapChild, reapChildren } from "./reap.ts";
 export { leadSession } from "./lead_session.ts";
-export { tryLockExclusive, tryLockShared } from "./lock.ts";
+export { tryLockExclusive } from "./lock.ts";
 export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./open_ports.ts";
 export { type ProcessEntry, processEntry } from "./process_entry.ts";
 export { allPids, commandOf, environmentOf } from "./process_texts.ts";

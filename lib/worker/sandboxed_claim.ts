@@ -1,9 +1,9 @@
 import { closeSync, existsSync, statSync } from "node:fs";
 import { CellError, SECOND, toCellError } from "../base/mod.ts";
 import {
-  borrowName,
   type Claim,
   dataDirectory,
+  holdOwnLock,
   home,
   type InstanceOrigin,
   isNameShown,
@@ -28,15 +28,13 @@ export async function claimThroughAgent(
   note: (line: string) => void,
 ): Promise<Claim> {
   const agent = new AgentLink(worker, origin.species);
-  for (;;) {
-    const pid = await agent.takeName(AGENT_MS_MAX);
-    const lockFd = borrowName(worker.instance, pid);
-    if (lockFd === undefined) continue;
-    agent.close();
-    leadSession();
-    goByPid(pid);
-    return new SandboxedClaim(worker, origin, ownSocket(folder), lockFd, note);
-  }
+  const lockFd = holdOwnLock(folder);
+  const pid = await agent.takeName(AGENT_MS_MAX);
+  agent.close();
+  // Not sooner: until the agent knows the worker, it ends it by the launcher's process group.
+  leadSession();
+  goByPid(pid);
+  return new SandboxedClaim(worker, origin, ownSocket(folder), lockFd, note);
 }
 
 /**
@@ -65,7 +63,7 @@ class SandboxedClaim implements Claim {
     private readonly worker: WorkerArguments,
     readonly origin: InstanceOrigin,
     readonly socket: string,
-    public lockFd: number,
+    readonly lockFd: number,
     private readonly note: (line: string) => void,
   ) {
     this.name = worker.service;
@@ -105,11 +103,8 @@ class SandboxedClaim implements Claim {
     this.#isAsking = true;
     const agent = new AgentLink(this.worker, this.origin.species);
     try {
-      const lockFd = borrowName(this.instance, await agent.takeName(0));
-      if (lockFd === undefined) return;
-      closeSync(this.#isHeld ? this.lockFd : lockFd);
+      await agent.takeName(0);
       if (!this.#isHeld) return;
-      this.lockFd = lockFd;
       await agent.register();
       this.note(`warn: the files of ${this.instance} were removed from ${home()}/run; they are back`);
     } catch (error) {

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { InstanceStatus } from "../../lib/agent_api/mod.ts";
 import { storedSandboxes } from "../../lib/capsid/mod.ts";
 import { showSocket } from "../../lib/home/mod.ts";
 import { LOG_BYTES_MAX } from "../../lib/logs/mod.ts";
@@ -75,22 +76,31 @@ for (const level of ["bubblewrap", "landlock"] as const) {
       expect([load.failures, load.results.size]).toEqual([[], 2]);
     });
 
+    test("its lock is exclusive, and its files come back when they are removed", async () => {
+      const [{ instance, pid }] = await machine.untilUp("own", 1) as [InstanceStatus];
+      const [lock, socket] = ["lock", "sock"].map((kind) => inHome(`run/${instance}.${kind}`)) as [string, string];
+      expect(Bun.spawnSync(["flock", "--shared", "--nonblock", lock, "true"]).exitCode).toBe(1);
+      for (const path of [lock, socket]) rmSync(path);
+      await until(() => existsSync(socket), "the socket to be back");
+      expect(await machine.call<number>("own", "pid")).toBe(pid!);
+    });
+
     test("its death is told by its signal, also after the agent was executed anew", async () => {
       const pid = await workerPid();
       const { startedAt } = await machine.status();
       await machine.ok(["restart", "nucleus"]);
       expect((await machine.status()).startedAt).not.toEqual(startedAt);
-      process.kill(pid, "SIGKILL");
+      process.kill(pid, "SIGALRM");
       await untilReplaced(pid);
-      expect(readFileSync(inHome("logs/nucleus.log"), "utf8")).toContain("killed by SIGKILL");
+      expect(readFileSync(inHome("logs/nucleus.log"), "utf8")).toContain("killed by SIGALRM");
     });
 
     test("a link in the place of its socket is not shown to callers", async () => {
-      const { plan } = storedSandboxes()[0]!;
+      const { plan, worker } = storedSandboxes()[0]!;
       const folder = join(plan.ownFolder, "forged");
       await machine.call("own", "sh", `mkdir ${folder}`);
       symlinkSync(inHome("run/nucleus.sock"), join(folder, "socket"));
-      expect(() => showSocket(plan.instance, folder)).toThrow("no socket");
+      expect(() => showSocket(plan.instance, worker!.pid, folder)).toThrow("another kind of file");
       rmSync(folder, { recursive: true });
     });
 

@@ -1,6 +1,7 @@
 import { readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { errorCode } from "../../base/mod.ts";
+import { SANDBOXES_FOLDER } from "../../capsid/mod.ts";
 import { allPids, commandOf, environmentOf, type ProcessEntry, processEntry } from "../../sys/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
 
@@ -39,6 +40,10 @@ export function holdsLostLock(pid: number, home: string, file: string): boolean 
   const run = join(realPath(home), "run");
   const open = openPaths(pid);
   if (open.includes(`${join(run, file)} (deleted)`)) return true;
+  // A sandboxed worker has its lock open under another name, and closes it when it drains.
+  if (open.some((path) => basename(dirname(path)) === SANDBOXES_FOLDER && /\.lock( \(deleted\))?$/.test(path))) {
+    return isOfHome(pid, home);
+  }
   return open.some((path) => basename(path) === file && dirname(path) !== run) && isOfHome(pid, home);
 }
 

@@ -6,6 +6,10 @@
  * with it, and a terminal's signals do not reach it. A child that has made a session of its own has left on purpose,
  * and is left alone. Control groups would hold everything, but need a machine that delegates them.
  *
+ * **A worker runs in a sandbox** (`sandboxes.ts`). Under bubblewrap the agent's child is only a launcher, which passes on
+ * the worker's exit status. The kernel names the worker when it asks for its name, and it leads a session from then on.
+ * Signals go to the worker (`worker_processes.ts`).
+ *
  * **Two kinds of workers.** The runtime reports the end of a child. An adopted worker is usually no child of this
  * agent: the agent notices its end by the end of a connection to it, and then looks at its pid together with its start
  * time, because pids are used again. After the agent has executed its new binary, the workers are still its children,

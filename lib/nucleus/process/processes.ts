@@ -143,6 +143,7 @@ export class Processes {
       command: [...this.options.workerCommand, id.service, String(id.number), String(code.release), code.package],
       env: workerEnvironment(instance, own, code.isHeld ? { [HELD_VARIABLE]: "1" } : {}),
       files: [],
+      folder: cwd,
     };
     const { command, env, files } = plan === undefined ? worker : this.options.sandboxes!.wrap(plan, worker);
     const log = openLog(instance);

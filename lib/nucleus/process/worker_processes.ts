@@ -1,6 +1,5 @@
-import { closeSync } from "node:fs";
 import { constants } from "node:os";
-import { CellError, MS } from "../../base/mod.ts";
+import { MS } from "../../base/mod.ts";
 import {
   removeSandbox,
   removeSandboxesBut,
@@ -9,7 +8,15 @@ import {
   storedSandboxes,
   storeSandbox,
 } from "../../capsid/mod.ts";
-import { holderOf, type InstanceOrigin, lendName, markProcess, showSocket } from "../../home/mod.ts";
+import {
+  formatInstanceId,
+  hideSocket,
+  type InstanceOrigin,
+  lendName,
+  markProcess,
+  showSocket,
+  takeNameBack,
+} from "../../home/mod.ts";
 import { WatchedLog } from "../../logs/mod.ts";
 import { passLastReading } from "../../service/mod.ts";
 import { processEntry } from "../../sys/mod.ts";
@@ -30,11 +37,8 @@ const POLL_MS = 10 * MS;
 export class WorkerProcesses {
   #worker: ProcessIdentity | undefined;
   #init: ProcessIdentity | undefined;
-  /** The lock of the name, until the worker has its share of it. */
-  #lentLock: number | undefined;
   #unmark: (() => void) | undefined;
   #log: WatchedLog | undefined;
-  #hasEnded = false;
 
   private constructor(
     readonly id: InstanceId,
@@ -96,23 +100,14 @@ export class WorkerProcesses {
     return true;
   }
 
-  /** Makes the lock of the instance for the worker, unless it is there. Throws ALREADY_EXISTS like `claimInstance`. */
+  /** Makes the worker's lock that of the instance. Throws ALREADY_EXISTS like `claimInstance`. */
   async lendName(origin: InstanceOrigin): Promise<void> {
-    const { id, pid } = this;
-    if (holderOf(id)?.pid === pid) return;
-    const lock = await lendName(id.service, id.number, origin, pid);
-    this.#closeLock();
-    this.#lentLock = lock;
-    if (!this.#hasEnded) return;
-    this.#closeLock();
-    throw new CellError("CANCELLED", `lending a name to pid ${pid}: it has ended`);
+    await lendName(this.id.service, this.id.number, origin, this.pid, this.plan!.ownFolder);
   }
 
-  /** The worker has its lock and listens: callers may find it. */
+  /** The worker listens: callers may find it. */
   showSocket(): void {
-    if (!this.isConfined) return;
-    this.#closeLock();
-    if (holderOf(this.id)?.pid === this.pid) showSocket(this.plan!.instance, this.plan!.ownFolder);
+    if (this.isConfined) showSocket(this.plan!.instance, this.pid, this.plan!.ownFolder);
   }
 
   /** Keeps the log of a sandboxed worker within its bound, and in its place. */
@@ -130,6 +125,7 @@ export class WorkerProcesses {
     if (this.#worker === undefined) return this.kill();
     if (this.isConfined) this.#unmark ??= markProcess(this.plan!.instance, this.pid);
     askToEnd(this.#worker);
+    if (this.isConfined) hideSocket(this.plan!.instance, this.pid);
   }
 
   /** Ends the worker and its process group. The launcher then ends by itself, and tells how. */
@@ -163,22 +159,14 @@ export class WorkerProcesses {
 
   /** Removes the files of an instance that has ended. */
   removeFiles(): void {
-    this.#hasEnded = true;
-    this.#closeLock();
     this.#unmark?.();
+    takeNameBack(formatInstanceId(this.id), this.pid);
     this.watchLog();
     this.#log?.close();
     if (this.isConfined) {
       passLastReading(this.plan!.ownFolder, { service: this.id.service, instance: this.plan!.instance, pid: this.pid });
     }
     if (this.plan !== undefined) removeSandbox(this.plan.ownFolder);
-    // Looking at a name that nobody holds removes its lock and its socket.
-    if (this.isConfined) holderOf(this.id);
-  }
-
-  #closeLock(): void {
-    if (this.#lentLock !== undefined) closeSync(this.#lentLock);
-    this.#lentLock = undefined;
   }
 }
 
