@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, statSync } from "node:fs";
 import { LOG_BYTES_MAX } from "./log_file.ts";
-import { logPaths } from "./log_paths.ts";
+import { type LogPaths, logPaths } from "./log_paths.ts";
 import { copyLog, LOG_MODE, turnOver } from "./turn_over.ts";
 
 /** The worker rotates at the bound itself. The agent waits for twice as much, because two at once would lose lines. */
@@ -11,6 +11,8 @@ const WATCHED_BYTES_MAX = 2 * LOG_BYTES_MAX;
  * When somebody has removed or renamed the file, the worker cannot open another one, so its lines are copied into the new one.
  */
 export class WatchedLog {
+  /** Asking for them again would make a home anew that was removed. */
+  readonly #paths: LogPaths;
   /** The file that the worker writes. */
   readonly #fd: number;
   readonly #inode: number;
@@ -18,15 +20,16 @@ export class WatchedLog {
   #position: number;
 
   /** Throws what keeps the file from being opened. */
-  constructor(private readonly instance: string) {
-    this.#fd = openSync(logPaths(instance).current, "a+", LOG_MODE);
+  constructor(instance: string) {
+    this.#paths = logPaths(instance);
+    this.#fd = openSync(this.#paths.current, "a+", LOG_MODE);
     const { ino, size } = fstatSync(this.#fd);
     this.#inode = ino;
     this.#position = size;
   }
 
   look(): void {
-    const paths = logPaths(this.instance);
+    const paths = this.#paths;
     const [current, old] = [paths.current, paths.old].map((path) => statSync(path, { throwIfNoEntry: false }));
     if (current?.ino === this.#inode) this.#position = current.size;
     else this.#copyTo(paths.current);
