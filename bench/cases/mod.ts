@@ -23,6 +23,7 @@ import { idle } from "./idle.ts";
 import { kill, scale, swap } from "./no_failed_call.ts";
 import { node } from "./node.ts";
 import { QUIC_CASES } from "./quic/mod.ts";
+import { registrySearch } from "./registry_search.ts";
 import { ROUTING_CASES } from "./routing/mod.ts";
 import { SCALING_CASES } from "./scaling/mod.ts";
 import { SHM_CASES } from "./shm/mod.ts";
@@ -63,4 +64,5 @@ export const CASES: readonly Case[] = [
   dashboard,
   udp,
   ...DHT_CASES,
+  registrySearch,
 ];

@@ -29,14 +29,17 @@ async function searches(context: CaseContext, authors: number, words: Record<str
   const { path, url } = server.create("mirror.git");
   progress(`signing ${RELEASES} releases of ${authors} authors`);
   const authorities = fillMirror(resources.temporaryDirectory(), path, authors);
-  const trusted = JSON.stringify(authorities.map((authority, index) => ({ name: `a${index}`, authority, mirrors: [url] })));
+  const trusted = JSON.stringify(
+    authorities.map((authority, index) => ({ name: `a${index}`, authority, mirrors: [url] })),
+  );
   const search = (word: string): Promise<number> => {
     const home = resources.temporaryDirectory();
     mkdirSync(join(home, "registry"), { mode: 0o700 });
     writeFileSync(join(home, "registry", "trusted.json"), trusted);
     return runMs([binary, "registry", "search", word], { CELL_HOME: home }, "service-");
   };
-  const clone = () => runMs(["git", "clone", "--depth=1", "--branch=main", url, resources.temporaryDirectory()], PLAIN_GIT, "");
+  const clone = () =>
+    runMs(["git", "clone", "--depth=1", "--branch=main", url, resources.temporaryDirectory()], PLAIN_GIT, "");
   const measurements: Measurement[] = [];
   for (const [title, word] of Object.entries(words)) {
     measurements.push(compare(await interleave(ROUNDS, () => search(word), clone), {

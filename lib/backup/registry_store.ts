@@ -13,7 +13,9 @@ export const REGISTRY: BackupStore = {
     const source = join(home(), FOLDER);
     if (!existsSync(source)) return [];
     // Names with a dot in front are locks and unfinished files.
-    const paths = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((path) => basename(path)[0] !== ".");
+    const paths = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((path) =>
+      basename(path)[0] !== "."
+    );
     return [
       { path: FOLDER, source },
       ...paths.sort().map((path) => ({ path: `${FOLDER}/${path}`, source: join(source, path), mayGo: true })),

@@ -56,7 +56,11 @@ test("a history is stored when it is seen, and a shorter one is refused from the
 });
 
 test("a source that throws is named, and the next one serves", async () => {
-  const broken: HistorySource = { name: "broken", kind: "mirror", history: () => Promise.reject(new Error("no route")) };
+  const broken: HistorySource = {
+    name: "broken",
+    kind: "mirror",
+    history: () => Promise.reject(new Error("no route")),
+  };
   const { warnings } = await currentHistory(alice.authority, [broken, mirror(alice)]);
   expect(warnings).toEqual(["broken did not answer: no route"]);
 });
@@ -112,7 +116,9 @@ test("two trusted authors with one name are both written out, even if a mirror h
 
 test("damage is reported as damage, not as an unknown author", async () => {
   await trust({ alice });
-  await expect(findService("exchange", at(mirror(damaged(alice))))).rejects.toThrow("m is damaged: line 2: wrong signature");
+  await expect(findService("exchange", at(mirror(damaged(alice))))).rejects.toThrow(
+    "m is damaged: line 2: wrong signature",
+  );
 });
 
 test("a trusted name keeps its key; mirrors add up; removal keeps the history", async () => {
@@ -152,7 +158,9 @@ test("a search puts names before methods and strangers last, and stores only tru
   expect(await found("PRICE", sources)).toEqual(["bob/price 1", "bob/prices 1", "alice/exchange 1"]);
   expect(await found("price", sources, 1)).toEqual(["bob/price 1"]);
   expect(await found(" BA\u0308CKER alice", sources)).toEqual(["alice/exchange 1"]);
-  expect(await found("bob exch", at(mirror(alice, bob.release("exchange").withdraw("price", 1))))).toEqual(["bob/exchange 2"]);
+  expect(await found("bob exch", at(mirror(alice, bob.release("exchange").withdraw("price", 1))))).toEqual([
+    "bob/exchange 2",
+  ]);
   expect(await found("bob price", at())).toEqual(["bob/prices 1"]);
 });
 

@@ -19,6 +19,7 @@ import {
 } from "./core/mod.ts";
 import { knownAuthors, type SourcesOf } from "./find_author.ts";
 import { GitMirror } from "./git/git_mirror.ts";
+import { clusterAuthors, clusterSources } from "./peers/peer_sources.ts";
 import { registrySettings } from "./registry_settings.ts";
 import { storedHistory, storedHistoryBytes } from "./stored_histories.ts";
 
@@ -53,10 +54,16 @@ interface Survey {
 }
 
 /** Searches the trusted authors at their mirrors and in the cluster, and the other authors that the cluster holds. */
-export function searchRegistry(query: string, limit: number): Promise<SearchResult> {
+export async function searchRegistry(query: string, limit: number): Promise<SearchResult> {
+  const silent: string[] = [];
+  const [nodes, strangers] = await Promise.all([clusterSources(), clusterAuthors((line) => silent.push(line))]);
   const mirrors = new Map<string, GitMirror>();
   const mirrorAt = (text: string): GitMirror => mirrors.getOrInsertComputed(text, () => new GitMirror(text));
-  return searchServices(query, limit, (author) => Promise.resolve(author.mirrors.map(mirrorAt)), []);
+  const held = new Set(strangers);
+  const sourcesOf: SourcesOf = (author) =>
+    Promise.resolve([...author.mirrors.map(mirrorAt), ...held.has(author.authority) ? nodes : []]);
+  const result = await searchServices(query, limit, sourcesOf, strangers);
+  return { ...result, warnings: [...silent, ...result.warnings] };
 }
 
 /**

@@ -142,7 +142,15 @@ test("an exported authority ends a stolen release key, also for a user who has t
   const listing = await alice.fails(2, "--keep LINE", "key", "revoke", stolen);
   expect(listing.stdout).toMatch(/^ +3 .* release exchange 2 /m);
   await alice.fails(5, "--authority FILE", "key", "revoke", stolen, "--keep", "3");
-  await alice.fails(5, "has another key", "key", "revoke", stolen, "--keep=3", "--authority=home/keys/registry-release.pem");
+  await alice.fails(
+    5,
+    "has another key",
+    "key",
+    "revoke",
+    stolen,
+    "--keep=3",
+    "--authority=home/keys/registry-release.pem",
+  );
   const pem = readFileSync(join(alice.folder, "authority.pem"), "utf8");
   writeFileSync(join(alice.folder, "windows.pem"), `\uFEFF${pem.replaceAll("\n", "\r\n")}`, "utf16le");
   await alice.does("key", "revoke", stolen, "--keep", "3", "--authority", "windows.pem");
