@@ -11,7 +11,7 @@ const origins = new WeakMap<LocalPeer, ProcessOrigin>();
  * sees no other process, and asks the agent. Undefined while that does not answer.
  */
 export function originOf(peer: LocalPeer): ProcessOrigin | undefined {
-  const origin = origins.get(peer) ?? (isOutOfSight(peer) ? askAgentAbout(peer) : lookAt(peer));
+  const origin = origins.get(peer) ?? (isOutOfSight(peer) ? askAgentAbout(peer) : withAgent(peer, lookAt(peer)));
   if (origin !== undefined) origins.set(peer, origin);
   return origin;
 }
@@ -24,6 +24,13 @@ export function noteOrigin(peer: Peer): void {
 /** Whether the peer is a sandboxed worker of this machine, or a process that one has started. */
 export function isSandboxed(peer: Peer): boolean {
   return peer.kind === "process" && (originOf(peer)?.isSandboxed ?? true);
+}
+
+/** A sandbox hides `data/`, which has the names of stopped services. The agent knows the daemons that those have left. */
+function withAgent(peer: LocalPeer, seen: ProcessOrigin): ProcessOrigin {
+  if (!isMarkedAsSandboxed()) return seen;
+  let service: string | undefined;
+  return { ...seen, service: () => service ??= seen.service() ?? askAgentAbout(peer)?.service() };
 }
 
 function isOutOfSight({ pid }: LocalPeer): boolean {
