@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync, readFileSync } from "node:fs";
+import { accessSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { errorCode, SECOND } from "../../base/mod.ts";
 import { allPids, environmentOf, processEntry } from "../../sys/mod.ts";
@@ -86,10 +86,12 @@ function holdsOnlyAgent(group: string, agent: number, home: string): boolean {
 
 /** systemd takes back every change in a group that it has not delegated. */
 function isDelegatedUnit(folder: string): boolean {
+  const manager = /\/user@\d+\.service\//.test(folder) ? "--user" : "--system";
+  // The system's manager gives a group to a user only to delegate it. A user's manager owns all of its groups.
+  if (manager === "--system" && statSync(folder).uid !== 0) return true;
   const unit = folder.split("/").findLast((name) => /\.(service|scope)$/.test(name));
   const systemctl = Bun.which("systemctl");
   if (unit === undefined || systemctl === null) return false;
-  const manager = /\/user@\d+\.service\//.test(folder) ? "--user" : "--system";
   const command = [systemctl, manager, "show", "--property=Delegate", "--", unit];
   const { stdout } = Bun.spawnSync(command, { stdin: "ignore", stderr: "ignore", timeout: SYSTEMCTL_MS_MAX });
   return stdout.toString().trim() === "Delegate=yes";

@@ -1,5 +1,4 @@
 import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
-import { allPids } from "../../sys/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import type { SandboxPlan } from "../sandbox_plan.ts";
 import { type Delegation, delegationOf } from "./delegation.ts";
@@ -7,6 +6,7 @@ import { divideGroup, InstanceGroup, removeEmptyGroups } from "./instance_group.
 import { InstanceTree } from "./instance_tree.ts";
 import { type Keepers, keepersOf, unkeptLimits } from "./keepers.ts";
 import { LimitedWorker } from "./limited_worker.ts";
+import { PidListing } from "./pid_listing.ts";
 
 /** A program can take about 100 MiB, or start some hundred processes, between two looks. */
 const LOOK_MS = 100 * MS;
@@ -27,6 +27,7 @@ export interface LimiterOptions {
 /** Keeps the limits of a node's workers. */
 export class Limiter {
   readonly #workers = new Map<string, LimitedWorker>();
+  readonly #listing = new PidListing();
   #delegation: Delegation | undefined;
   #isDivided = false;
   #timer: Timer | undefined;
@@ -126,14 +127,16 @@ export class Limiter {
   }
 
   #look(): void {
-    let pids: ReadonlySet<number> | undefined;
+    const nowMs = performance.now();
+    const hasTrees = this.#workers.values().some(({ tree }) => tree !== undefined);
+    const pids = hasTrees ? this.#attempt("listing processes", () => this.#listing.next(nowMs)) : undefined;
     for (const [instance, worker] of this.#workers) {
       this.#attempt(`watching the limits of ${instance}`, () => {
-        worker.tree?.update(pids ??= new Set(allPids()));
-        worker.look(performance.now());
+        if (pids !== undefined) worker.tree?.update(pids);
+        worker.look(nowMs);
       });
     }
-    if (this.#workers.size > 0) this.#lookLater(pids === undefined ? SLOW_LOOK_MS : LOOK_MS);
+    if (this.#workers.size > 0) this.#lookLater(hasTrees ? LOOK_MS : SLOW_LOOK_MS);
   }
 
   #attempt<T>(what: string, work: () => T): T | undefined {

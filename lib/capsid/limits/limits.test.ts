@@ -69,7 +69,8 @@ test.each(["/cell", "/cell/agent"])("an agent alone in %s may divide /cell", (pa
 test("a group with another program, one that systemd manages, and version 1 are left alone", async () => {
   const obstacleOn = (root: string) => delegationOf(process.pid, scratch, root).obstacle;
   expect(obstacleOn(folderWith({ [`proc/${process.pid}/cgroup`]: "4:memory:/cell\n0::/\n" }))).toBe("absent");
-  expect(obstacleOn(machineWith("/cell", [process.pid], { "run/systemd/system/x": "" }))).toBe("not delegated");
+  const terminal = "/user@1000.service/no-unit";
+  expect(obstacleOn(machineWith(terminal, [process.pid], { "run/systemd/system/x": "" }))).toBe("not delegated");
   await using agent = Bun.spawn(["cat"], { stdin: "pipe", detached: true });
   await using other = Bun.spawn(["cat"], { stdin: "pipe", detached: true });
   const root = machineWith("/cell", [agent.pid, other.pid], { [`proc/${agent.pid}/cgroup`]: "0::/cell\n" });
