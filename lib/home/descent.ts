@@ -30,20 +30,36 @@ export function markSandboxed(service: string): void {
 
 /**
  * The service in whose sandbox a process runs; undefined for a process outside of all sandboxes. The service is undefined if
- * the process has ended, is of another home, or has changed its mark and lost its parents. It is never the agent or a command.
+ * the process has ended, is of another home, or has changed its mark. It is never the agent or a command.
  */
 export function sandboxOfProcess(pid: number): { readonly service: string | undefined } | undefined {
   const sandbox = sandboxMarkOf(pid);
   if (sandbox === undefined) return undefined;
-  const ofHome = hashOfHome();
-  // An author can choose a name with the hash of another one.
-  const [marked, ...others] = sandbox.mark === undefined
-    ? []
-    : listedNames().filter((name) => markOfService(name, ofHome) === sandbox.mark);
-  const service = marked !== undefined && others.length === 0
-    ? marked
-    : firstInstanceOf([pid, ...ancestorsOf(pid)])?.service;
+  const service = sandbox.mark === undefined ? serviceWithoutMark(pid) : serviceOfMark(sandbox.mark, pid);
   return { service: service === NUCLEUS ? undefined : service };
+}
+
+function serviceOfMark(mark: bigint, pid: number): string | undefined {
+  const names = listedNames().filter((name) => hash(name) === Number(BigInt.asUintN(32, mark)));
+  if (names.length === 1 && isOfThisHome(mark)) return names[0];
+  // An author can choose a name with the hash of another one, and two agents can spell one home in two ways.
+  const service = serviceByLocks(pid);
+  return names.find((name) => name === service);
+}
+
+/** Below a service of another home, a worker may find its limit too low for its mark. Elsewhere it has spoilt the mark. */
+function serviceWithoutMark(pid: number): string | undefined {
+  const own = inheritedMark("self");
+  return own === undefined || isOfThisHome(own) ? undefined : serviceByLocks(pid);
+}
+
+function serviceByLocks(pid: number): string | undefined {
+  return firstInstanceOf([pid, ...ancestorsOf(pid)])?.service;
+}
+
+/** In a sandbox with a view of its own, the path of the home has no links in it. */
+function isOfThisHome(mark: bigint): boolean {
+  return [hashOfHome(), hashOfPath(home())].includes(Number(mark >> SERVICE_BITS));
 }
 
 /**
@@ -103,8 +119,8 @@ function filesIn(folder: "data" | "run"): string[] {
   }
 }
 
-function markOfService(service: string, ofHome: number = hashOfHome()): bigint {
-  return BigInt(ofHome) << SERVICE_BITS | BigInt(hash(service));
+function markOfService(service: string): bigint {
+  return BigInt(hashOfHome()) << SERVICE_BITS | BigInt(hash(service));
 }
 
 /** Differs between homes: one home's agent may run below another one's service. */
@@ -115,6 +131,10 @@ function hashOfHome(): number {
   } catch {
     // A home that is not there has no services either.
   }
+  return hashOfPath(path);
+}
+
+function hashOfPath(path: string): number {
   return hash(path) >>> 1;
 }
 

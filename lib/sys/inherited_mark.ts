@@ -20,7 +20,7 @@ export function markWithDescendants(mark: bigint): boolean {
 }
 
 /** The mark that a process carries; undefined for one without, and where none can be read. */
-export function inheritedMark(pid: number): bigint | undefined {
+export function inheritedMark(pid: number | "self"): bigint | undefined {
   try {
     const mark = LIMIT_LINE.exec(readFileSync(`/proc/${pid}/limits`, "utf8"))?.[1];
     return mark === undefined ? undefined : BigInt(mark);
