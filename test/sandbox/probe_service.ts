@@ -12,11 +12,13 @@ export function read(path: string): string { return fs.readFileSync(path, "utf8"
 
 export function write(path: string): void { fs.writeFileSync(path, "written"); }
 
+export function link(target: string, path: string): void { fs.symlinkSync(target, path); }
+
 export function remove(path: string): void { fs.unlinkSync(path); }
 
 export function list(path: string): string[] { return fs.readdirSync(path).sort(); }
 
-/** SIGCONT does nothing to a process that runs, and SIGWINCH is ignored; the kernel checks the right for the second one. */
+/** A signal that does no harm if it arrives. */
 export function signal(pid: number): void { process.kill(pid, "SIGWINCH"); }
 
 export async function deploy(): Promise<void> {
@@ -30,6 +32,21 @@ export async function call(service: string, method: string, args: unknown[]): Pr
     return JSON.stringify(await client.call(method, args)) ?? "";
   } finally {
     await client.close();
+  }
+}
+
+/** Asks the agent for a certificate; gives the name in it. */
+export async function certify(service: string, instance: string): Promise<string> {
+  const { generateKeyPairSync, X509Certificate } = await import("node:crypto");
+  const publicKey = generateKeyPairSync("ed25519").publicKey.export({ format: "der", type: "spki" }).subarray(-32);
+  const agent = await connect("nucleus");
+  try {
+    for await (const issued of agent.stream("credentialsWithRoots", [{ service, instance, publicKey }])) {
+      return new X509Certificate((issued as { chain: string }).chain).subjectAltName ?? "";
+    }
+    return "";
+  } finally {
+    await agent.close();
   }
 }
 
