@@ -2,6 +2,7 @@ import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import {
   chmodSync,
+  copyFileSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -249,6 +250,39 @@ test("links are left out and named: where they lead may be anywhere", async () =
   symlinkSync("/etc/passwd", join(home(), "data/hello/link"));
   const { warnings } = await writeBackup(join(place.folder, "backup"));
   expect(warnings).toEqual(["data/hello/link is no file and no folder: left out"]);
+});
+
+test("a link that poses as the log of a database is left out, too", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  const [own, others] = [join(home(), "data/hello/shop.db"), join(place.folder, "others.db")];
+  using database = new Database(others);
+  database.run("PRAGMA journal_mode = WAL");
+  copyFileSync(others, own);
+  database.run("CREATE TABLE notes AS SELECT 'not for hello'");
+  symlinkSync(`${others}-wal`, `${own}-wal`);
+  const { file, warnings } = await writeBackup(join(place.folder, "backup"));
+  expect(readFileSync(file, "latin1")).not.toContain("not for hello");
+  expect(readFileSync(file, "latin1")).toContain("SQLite format 3");
+  expect(warnings).toContain("data/hello/shop.db-wal is no file and no folder: left out");
+});
+
+test.skipIf(process.platform !== "linux")("a folder that turns into a link during a backup is left out", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  const [folder, elsewhere] = [join(home(), "data/hello/swapped"), join(place.folder, "elsewhere")];
+  for (const path of [folder, elsewhere]) mkdirSync(path);
+  writeFileSync(join(elsewhere, "secret"), "not for hello");
+  const file = join(place.folder, "backup");
+  using writer = new BackupWriter(file, { node: "", createdAt: 0 });
+  for (const entry of DATA.entries(place.folder, () => {})) {
+    if (entry.source === folder) {
+      rmSync(folder, { recursive: true });
+      symlinkSync(elsewhere, folder);
+    }
+    writer.add(entry);
+  }
+  expect(readFileSync(file, "latin1")).not.toContain("not for hello");
 });
 
 test.skipIf(process.platform !== "linux")("names that are no UTF-8 come back as they were", async () => {

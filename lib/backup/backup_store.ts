@@ -8,6 +8,8 @@ export interface BackupEntry {
   readonly source: FilePath;
   /** Whether somebody may remove it before it is read: then the backup does without. @default false */
   readonly mayGo?: boolean;
+  /** A folder without links in its path. A source that a link leads out of it is left out. @default anywhere */
+  readonly within?: string;
 }
 
 /** A part of the home that is saved, and restored, as a whole. */

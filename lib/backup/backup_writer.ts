@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
+import { closeSync, constants, fstatSync, fsyncSync, openSync, readlinkSync, readSync, writeSync } from "node:fs";
 import { PREFIX_BYTES } from "../package/mod.ts";
 import { type BackupHead, CONTENT_BYTES_MAX, type EntryHead, FIRST_LINE } from "./backup_format.ts";
 import type { BackupEntry } from "./backup_store.ts";
@@ -27,16 +27,18 @@ export class BackupWriter implements Disposable {
   }
 
   /** Saves a file, or a folder without what is in it, as it is now. */
-  add({ path, source, mayGo = false }: BackupEntry): void {
+  add({ path, source, mayGo = false, within }: BackupEntry): void {
     let fd: number;
     try {
-      fd = openSync(source, "r");
+      // A file may have become a pipe since it was listed.
+      fd = openSync(source, constants.O_RDONLY | constants.O_NONBLOCK);
     } catch (error) {
       if (mayGo && isGone(error)) return;
       throw error;
     }
-    this.#isEmpty = false;
     try {
+      if (within !== undefined && !liesWithin(fd, within)) return;
+      this.#isEmpty = false;
       const found = fstatSync(fd);
       const kind = found.isDirectory() ? "folder" : "file";
       this.#writeHead({ ...written(path), kind, mode: found.mode & OWNER_BITS, modifiedAt: found.mtimeMs });
@@ -86,4 +88,16 @@ export class BackupWriter implements Disposable {
 
 function written(path: FilePath): Pick<EntryHead, "path" | "encoding"> {
   return typeof path === "string" ? { path } : { path: path.toString("latin1"), encoding: "latin1" };
+}
+
+/** Whether an open file is `folder` or lies in it. True where the system does not tell. */
+function liesWithin(fd: number, folder: string): boolean {
+  let path: string;
+  try {
+    path = readlinkSync(`/proc/self/fd/${fd}`);
+  } catch {
+    // There is no /proc, and so no sandbox that a service could leave.
+    return true;
+  }
+  return `${path}/`.startsWith(`${folder}/`);
 }

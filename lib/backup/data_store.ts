@@ -1,4 +1,4 @@
-import { existsSync, lstatSync, readdirSync, rmSync, type Stats, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, realpathSync, rmSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
 import { HERE_SUFFIX, home } from "../home/mod.ts";
 import { isLinkIntoPackage } from "../package/mod.ts";
@@ -42,9 +42,14 @@ function* folderEntries(path: FilePath, copy: string, warn: Warn): Generator<Bac
     if (found.isDirectory()) yield* folderEntries(inner, copy, warn);
     else if (!found.isFile()) warn(`${inner} is no file and no folder: left out`);
     // SQLite takes no path that is no text.
-    else if (typeof inner !== "string") yield* unsteadyEntries([inner], found, warn);
+    else if (typeof inner !== "string" || hasLinkAsLog(inner)) yield* unsteadyEntries([inner], found, warn);
     else if (!isPartOfDatabase(String(name), names)) yield* fileEntries(inner, found, copy, warn);
   }
+}
+
+/** Logs are copied by their names. A service could so have any file saved as its own, and read it after a restore. */
+function hasLinkAsLog(path: string): boolean {
+  return LOGS.some((suffix) => existsSync(join(home(), path + suffix)) && statsOf(path + suffix)?.isFile() === false);
 }
 
 /** SQLite's logs go with their database, and the index of a log is made anew. */
@@ -99,7 +104,8 @@ function* unsteadyEntries(paths: readonly FilePath[], found: Stats, warn: Warn):
 }
 
 function original(path: FilePath): BackupEntry {
-  return { path, source: pathIn(home(), path), mayGo: true };
+  const [, service = ""] = String(path).split("/");
+  return { path, source: pathIn(home(), path), mayGo: true, within: join(realpathSync(join(home(), FOLDER)), service) };
 }
 
 /** Undefined for what its service has removed meanwhile. */
