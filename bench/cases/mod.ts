@@ -25,6 +25,7 @@ import { node } from "./node.ts";
 import { QUIC_CASES } from "./quic/mod.ts";
 import { registrySearch } from "./registry_search.ts";
 import { ROUTING_CASES } from "./routing/mod.ts";
+import { sandbox } from "./sandbox.ts";
 import { SCALING_CASES } from "./scaling/mod.ts";
 import { SHM_CASES } from "./shm/mod.ts";
 import { start } from "./start.ts";
@@ -48,6 +49,7 @@ export const CASES: readonly Case[] = [
   idle,
   wake,
   deploy,
+  sandbox,
   crowd,
   swap,
   scale,
