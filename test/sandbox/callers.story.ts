@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { isAlive } from "../nucleus/harness/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../released/released_binary.ts";
-import { LEVELS } from "./greedy_service.ts";
 import { deployProbe } from "./probe_node.ts";
+import { lacks } from "./tenant.ts";
 
 // The released binary may have to be built first.
 setDefaultTimeout(600_000);
@@ -14,7 +14,7 @@ import { context } from "cell";
 export const caller = (): string => context().caller.service ?? "a command";
 `;
 
-describe.skipIf(LEVELS[0]!.isSkipped)("services in pid namespaces of their own", () => {
+describe.skipIf(lacks("bubblewrap"))("services in pid namespaces of their own", () => {
   let cluster: TestCluster;
   let node: ClusterNode;
   let other: ClusterNode;

@@ -6,8 +6,8 @@ import type { RemoteService } from "../../lib/routing/mod.ts";
 import { landlockAbi } from "../../lib/sys/mod.ts";
 import { Machine, processesOf, until } from "../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../nucleus/harness/mod.ts";
-import { LEVELS } from "./greedy_service.ts";
 import { deployProbe, outcome } from "./probe_node.ts";
+import { lacks } from "./tenant.ts";
 
 setDefaultTimeout(180_000);
 
@@ -33,8 +33,8 @@ function pathWithoutBubblewrap(machine: Machine): string {
   return folder;
 }
 
-for (const { level, isSkipped } of LEVELS) {
-  describe.skipIf(isSkipped)(`under ${level}`, () => {
+for (const level of ["bubblewrap", "landlock"] as const) {
+  describe.skipIf(lacks(level))(`under ${level}`, () => {
     const { hidden, readOnly } = ERRORS[level];
     const probes = new Map<string, RemoteService>();
     let machine: NodeMachine;
@@ -191,7 +191,7 @@ test("the methods that are open to sandboxes change nothing of what the node run
   expect([...closed, ...guarded].filter((method) => SANDBOX_METHODS.has(method))).toEqual([]);
 });
 
-test.skipIf(LEVELS[0]!.isSkipped)("a user deploys the probe, sees it fail, measures it, and ends it all", async () => {
+test.skipIf(lacks("bubblewrap"))("a user deploys the probe, sees it fail, measures it, and ends it all", async () => {
   await using machine = new Machine();
   await machine.cell(["up"]);
   await deployProbe(machine, "probe", "");
