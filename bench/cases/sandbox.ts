@@ -48,7 +48,10 @@ export const sandbox: Case = {
     const starts = await takeTurns(STARTS, bySide((name) => () => startOnce(home, name, wakers[name])));
     const clients = bySide((name) => new LoadClient(home.startClient("cell_client.ts", name)));
     for (const name of NAMES) await clients[name].program.answer();
-    const p50s = await takeTurns(LATENCIES, bySide((name) => async () => (await clients[name].latency(CALLS)).p50Micros));
+    const p50s = await takeTurns(
+      LATENCIES,
+      bySide((name) => async () => (await clients[name].latency(CALLS)).p50Micros),
+    );
     for (const name of NAMES) clients[name].assertTransport("shm");
     return NAMES.filter((name) => name !== "bare").flatMap((name) => {
       const about = (metric: string, unit: string) => ({

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { METHODS, SANDBOX_METHODS } from "../../lib/agent_api/mod.ts";
+import { initIdentity } from "../../lib/net/identity/mod.ts";
 import type { RemoteService } from "../../lib/routing/mod.ts";
 import { landlockAbi } from "../../lib/sys/mod.ts";
 import { Machine, processesOf, until } from "../harness/mod.ts";
@@ -25,6 +26,14 @@ const ERRORS = {
   landlock: { hidden: /EACCES/, readOnly: /EACCES/ },
 };
 
+/** Makes the files that a probe must not find: the node's key, which a single machine makes late, and its owner's notes. */
+async function layOut(machine: Machine): Promise<void> {
+  const keys = join(machine.home, "keys");
+  mkdirSync(keys, { recursive: true, mode: 0o700 });
+  await initIdentity(keys, "probed", Date.now());
+  machine.write("notes", "mine");
+}
+
 /** A PATH with the tools of these tests, and without bubblewrap. */
 function pathWithoutBubblewrap(machine: Machine): string {
   const folder = join(machine.folder, "bin");
@@ -45,6 +54,7 @@ for (const level of ["bubblewrap", "landlock"] as const) {
 
     beforeAll(async () => {
       machine = new NodeMachine();
+      await layOut(machine);
       await machine.ok(["up"], { env: level === "landlock" ? { PATH: pathWithoutBubblewrap(machine) } : {} });
       await Promise.all([
         machine.deploy("neighbour", NEIGHBOUR, ["--env", "PASSWORD=open-sesame"]),
@@ -91,7 +101,7 @@ for (const level of ["bubblewrap", "landlock"] as const) {
         });
 
         test(`${view === "own" ? "does not read" : "reads"} its owner's files`, async () => {
-          expect(await tries("read", machine.write("notes", "mine"))).toMatch(view === "own" ? hidden : /mine/);
+          expect(await tries("read", join(machine.folder, "notes"))).toMatch(view === "own" ? hidden : /mine/);
         });
 
         const hasPids = view === "own" && level === "bubblewrap";
@@ -118,7 +128,8 @@ for (const level of ["bubblewrap", "landlock"] as const) {
           const { species, release } = (await machine.instances("neighbour"))[0]!;
           const registration = { service: "neighbour", number: 1, release, species, pid: neighbourPid };
           const load = { inFlight: 0, calls: 0, errors: 0, callsPerSecond: 0, memoryBytes: 0, cpuShare: 0 };
-          const beat = { instance, pid: neighbourPid, load: { ...load, p50Micros: null, p99Micros: null } };
+          const times = { p50Micros: null, p99Micros: null, eventLoopLagMs: 0 };
+          const beat = { instance, pid: neighbourPid, load: { ...load, ...times } };
           const asks = (method: string, ...args: unknown[]) => tries("call", "nucleus", method, args);
           expect(await asks("register", { ...registration, startedAt: new Date() })).toMatch(REFUSED);
           expect(await asks("heartbeat", beat)).toMatch(REFUSED);
@@ -193,6 +204,7 @@ test("the methods that are open to sandboxes change nothing of what the node run
 
 test.skipIf(lacks("bubblewrap"))("a user deploys the probe, sees it fail, measures it, and ends it all", async () => {
   await using machine = new Machine();
+  await layOut(machine);
   await machine.cell(["up"]);
   await deployProbe(machine, "probe", "");
   expect((await machine.cell(["ps", "--wide"])).stdout).toMatch(/probe@1 .*bubblewrap/);
