@@ -5,7 +5,7 @@ import { isWithin, resolvedPath } from "./opened_paths.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /** With one of these root could undo a mount, look into another process, open a file by its inode or lift its seal. */
-const ROOT_LOSES = ["SYS_ADMIN", "SYS_PTRACE", "SYS_MODULE", "SYS_RESOURCE", "DAC_READ_SEARCH"];
+const ROOT_LOSES = ["SYS_ADMIN", "SYS_PTRACE", "PERFMON", "SYS_MODULE", "SYS_RESOURCE", "DAC_READ_SEARCH"];
 /** The folders of the home refuse to be used with a wider mode. */
 const CLOSED = ["--perms", "0700"];
 

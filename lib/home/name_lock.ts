@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { CellError, errorCode } from "../base/mod.ts";
-import { tryLockExclusive, unlessReadOnly } from "../sys/mod.ts";
+import { carriesSandboxMark, tryLockExclusive, unlessReadOnly } from "../sys/mod.ts";
 import { ownFolder } from "./own_folder.ts";
 
 const LOCK_MODE = 0o600;
@@ -141,7 +141,7 @@ export function isAlive(pid: number): boolean {
 
 /** Removes what the crashed holder of a name left behind. Only for somebody who has the lock; a sandbox may not. */
 export function removeRemains(paths: NamePaths): void {
-  if (ownFolder() !== undefined) return;
+  if (ownFolder() !== undefined || carriesSandboxMark()) return;
   unlessReadOnly(() => {
     removeSocket(paths.socket);
     rmSync(paths.lock, { force: true });
@@ -172,7 +172,8 @@ function open(path: string, absent: "create" | "leave"): number | undefined {
     if (absent === "leave") {
       if (errorCode(error) === "ENOENT") return undefined;
       // Who only looks need not write. Not always so: NFS locks no file that is open for reading.
-      if (errorCode(error) === "EROFS") return openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
+      const isClosed = errorCode(error) === "EROFS" || (errorCode(error) === "EACCES" && carriesSandboxMark());
+      if (isClosed) return openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
     }
     throw new CellError("FAILED_PRECONDITION", `opening the lock file ${path}: ${String(error)}`, { cause: error });
   }

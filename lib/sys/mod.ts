@@ -76,7 +76,7 @@ export { type ProcessEntry, processEntry } from "./process_entry.ts";
 export { allPids, commandOf, environmentOf } from "./process_texts.ts";
 export { redirect } from "./redirect.ts";
 export { type Credentials, hasPeerEnded, peerCredentials } from "./peer.ts";
-export { isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./sandbox_mark.ts";
+export { carriesSandboxMark, isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./sandbox_mark.ts";
 export { syncPath } from "./sync_path.ts";
 export {
   machineMemory,

@@ -47,6 +47,12 @@ export function isMarkedAsSandboxed(): boolean {
   return hasMarked;
 }
 
+/** Whether this process has the mark, its own or an inherited one. A child may have lost all variables that would tell. */
+export function carriesSandboxMark(): boolean {
+  const { mark, counter } = limitsOf("self") ?? {};
+  return mark !== undefined && counter !== undefined && mark + counter === SUM;
+}
+
 /**
  * The mark of a sandboxed process; undefined for any other. A process that has ended may have been anything, so it counts as
  * sandboxed without a mark.
