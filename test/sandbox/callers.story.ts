@@ -83,9 +83,12 @@ describe.skipIf(lacks("bubblewrap"))("services in pid namespaces of their own", 
     expect(insisting.stderr).toContain("update the client, or use the Unix socket");
   });
 
-  test("let nobody past an access list while no agent can tell who calls", async () => {
+  test("let nobody past an access list while the agent is frozen or dead", async () => {
     const { pid } = await node.json<{ pid: number }>(["call", "nucleus", "status"]);
-    process.kill(pid, "SIGKILL");
+    process.kill(pid, "SIGSTOP");
+    const held = await node.cell(["call", "vault", "ping"], { env: { CELL_TRANSPORT: "uds" } })
+      .finally(() => process.kill(pid, "SIGKILL"));
+    expect(held.stderr).toContain("No agent answers");
     await until(() => !isAlive(pid), "the agent to die");
     expect(await call("clerk", "ping")).toBe("pong");
     expect(await call("vault", "ping", "--timeout", "2s")).toContain("No agent answers");

@@ -170,14 +170,14 @@ for (const level of ["bubblewrap", "landlock"] as const) {
     }
 
     test("a service that forks or allocates without end is stopped", async () => {
-      for (const method of ["fork", "allocate"]) {
+      for (const [method, reason] of [["fork", /limit of 24 processes/], ["allocate", /limit of 12\d.* memory|memory.* limit/]] as const) {
         const [before] = await machine.untilUp("own", 1);
         const started = await probes.get("own")!.call(method, [], { timeoutMs: 120_000 }).catch(() => Infinity);
         // Where the kernel keeps the limit of processes, the worker lives on.
         if (started as number < 24) continue;
         await machine.untilInstances("own", "a new worker", ([one]) => one?.state === "up" && one.pid !== before!.pid);
+        expect((await machine.ok(["logs", "own"])).stdout).toMatch(reason);
       }
-      expect((await machine.ok(["logs", "own"])).stdout).toMatch(/memory/);
     });
 
     test("the next agent refuses the same to the workers that it adopts", async () => {
