@@ -33,8 +33,8 @@ interface Use {
   readonly remote?: true;
   /** Every process of a service may need it: it stands in the small schema that workers load. */
   readonly process?: true;
-  /** Sandboxed workers and their children may call it, like every `process` method. The others are closed to them. */
-  readonly sandboxed?: true;
+  /** Whether sandboxed workers and their children may call it. @default only if it is a `process` method */
+  readonly sandboxed?: boolean;
 }
 
 /** Every method of the agent. A new one needs a row here, its declaration, and `make vectors`. */
@@ -80,7 +80,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   measureRtt: { idempotent: true, remote: true },
   members: { idempotent: true, remote: true, process: true },
   move: { remote: true },
-  offerEvents: { process: true },
+  offerEvents: { process: true, sandboxed: false },
   origins: { idempotent: true, remote: true },
   portNews: { idempotent: true, remote: true },
   promote: { idempotent: true, remote: true },
@@ -118,5 +118,5 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
 
 /** The methods that a sandboxed worker may call. */
 export const SANDBOX_METHODS: ReadonlySet<string> = new Set(
-  Object.entries(METHODS).filter(([, use]) => use.process || use.sandboxed).map(([method]) => method),
+  Object.entries(METHODS).filter(([, use]) => use.sandboxed ?? use.process).map(([method]) => method),
 );

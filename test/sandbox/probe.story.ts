@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { METHODS, SANDBOX_METHODS } from "../../lib/agent_api/mod.ts";
+import { SANDBOX_METHODS } from "../../lib/agent_api/mod.ts";
 import { initIdentity } from "../../lib/net/identity/mod.ts";
 import type { RemoteService } from "../../lib/routing/mod.ts";
 import { landlockAbi } from "../../lib/sys/mod.ts";
@@ -135,6 +135,7 @@ for (const level of ["bubblewrap", "landlock"] as const) {
           expect(await asks("heartbeat", beat)).toMatch(REFUSED);
           expect(await asks("mayFinish", instance, neighbourPid)).toMatch(REFUSED);
           expect(await asks("takeName", { ...registration, startedAt: new Date() })).toMatch(/not its worker/);
+          expect(await tries("stream", "offerEvents", ["neighbour", instance, "{}"])).toMatch(REFUSED);
           expect(await asks("activate", "neighbour")).toMatch(/^answered/);
           expect(await asks("reach", "neighbour")).toContain("neighbour@1.sock");
         });
@@ -170,7 +171,7 @@ for (const level of ["bubblewrap", "landlock"] as const) {
     }
 
     test("a service that forks or allocates without end is stopped", async () => {
-      for (const [method, reason] of [["fork", /limit of 24 processes/], ["allocate", /limit of 12\d.* memory|memory.* limit/]] as const) {
+      for (const [method, reason] of [["fork", /over its limit of 24/], ["allocate", /memory limit of 128/]] as const) {
         const [before] = await machine.untilUp("own", 1);
         const started = await probes.get("own")!.call(method, [], { timeoutMs: 120_000 }).catch(() => Infinity);
         // Where the kernel keeps the limit of processes, the worker lives on.
@@ -195,11 +196,11 @@ for (const level of ["bubblewrap", "landlock"] as const) {
   });
 }
 
-test("the methods that are open to sandboxes change nothing of what the node runs", () => {
-  const closed = ["deploy", "keep", "scale", "stop", "restart", "remove", "shutdown", "storePackage", "tunnel", "logs"];
-  const guarded = ["createToken", "join", "promote", "secrets", "setSecret", "status", "instances"];
-  expect(Object.keys(METHODS)).toEqual(expect.arrayContaining([...closed, ...guarded]));
-  expect([...closed, ...guarded].filter((method) => SANDBOX_METHODS.has(method))).toEqual([]);
+test("the manual names exactly the methods that are open to sandboxes", () => {
+  const manual = readFileSync(join(import.meta.dir, "../../docs/security.md"), "utf8");
+  const rows = /^#### The agent's socket$[^#]*/m.exec(manual.replace(/\]\([^)]*\)/g, "]"))![0].match(/^\|.*/gm)!;
+  const named = rows.flatMap((row) => [...row.matchAll(/`(\w+)`/g)].map(([, method]) => method!));
+  expect(named.sort()).toEqual([...SANDBOX_METHODS].sort());
 });
 
 test.skipIf(lacks("bubblewrap"))("a user deploys the probe, sees it fail, measures it, and ends it all", async () => {

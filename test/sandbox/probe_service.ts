@@ -35,6 +35,16 @@ export async function call(service: string, method: string, args: unknown[]): Pr
   }
 }
 
+/** Opens a stream of the agent, and waits for its first item. */
+export async function stream(method: string, args: unknown[]): Promise<void> {
+  const agent = await connect("nucleus");
+  try {
+    for await (const _ of agent.stream(method, args)) return;
+  } finally {
+    await agent.close();
+  }
+}
+
 /** Asks the agent for a certificate; gives the name in it. */
 export async function certify(service: string, instance: string): Promise<string> {
   const { generateKeyPairSync, X509Certificate } = await import("node:crypto");
