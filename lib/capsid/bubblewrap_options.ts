@@ -3,6 +3,7 @@ import { dirname, join, relative } from "node:path";
 import { home } from "../home/mod.ts";
 import { isWithin, resolvedPath } from "./opened_paths.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
+import { shelfOf } from "./sandbox_store.ts";
 
 /** With one of these root could undo a mount, look into another process, open a file by its inode or lift its seal. */
 const ROOT_LOSES = ["SYS_ADMIN", "SYS_PTRACE", "PERFMON", "SYS_MODULE", "SYS_RESOURCE", "DAC_READ_SEARCH"];
@@ -10,7 +11,9 @@ const ROOT_LOSES = ["SYS_ADMIN", "SYS_PTRACE", "PERFMON", "SYS_MODULE", "SYS_RES
 const CLOSED = ["--perms", "0700"];
 
 /** The parts of a plan that bubblewrap carries out. */
-export type Enclosure = Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">;
+export type Enclosure =
+  & Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">
+  & Partial<Pick<SandboxPlan, "ownFolder" | "shelvedPackage">>;
 
 /**
  * The options of bubblewrap 0.8 for a plan. There is no `--die-with-parent`, because workers outlive their agent, and no
@@ -53,6 +56,7 @@ function ownView(plan: Enclosure): string[] {
     ...["/tmp", "/dev/shm"].flatMap((path) => [...size, "--tmpfs", path]),
     ...mounts({ ...plan, read: plan.read.filter(isOutside), write: plan.write.filter(isOutside) }, (path) => path),
     ...covered.flatMap((place) => [...CLOSED, "--tmpfs", place]),
+    ...plan.shelvedPackage === undefined ? [] : ["--ro-bind", shelfOf(plan.ownFolder!), join(home(), "packages")],
     ...mounts({ ...plan, read: plan.read.filter(isInside), write: plan.write.filter(isInside) }, (path) => path),
     ...covered.flatMap((place) => ["--remount-ro", place]),
     ...["--remount-ro", "/dev", "--remount-ro", "/"],

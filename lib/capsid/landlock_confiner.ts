@@ -1,9 +1,9 @@
 import { mkdirSync } from "node:fs";
-import { join } from "node:path";
 import { anonymousFile, type Capability, LANDLOCK_ALL_THREADS_ABI, landlockAbi } from "../sys/mod.ts";
 import { landlockGrants, type PathRule, withoutLinks } from "./landlock_grants.ts";
 import { type LaunchOrder, SIGNALS_ONLY } from "./landlock_launcher.ts";
 import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
+import { temporaryFolderOf } from "./sandbox_store.ts";
 
 const SIGNALS_ABI = 6;
 
@@ -64,16 +64,17 @@ export function landlockGaps(abi: number = landlockAbi()): string[] {
 /** The variables travel in a file: `LD_PRELOAD` or `BUN_OPTIONS` would run code in the launcher before it is confined. */
 function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): Launch {
   const seesMachine = plan.view === "machine";
+  const temporary = temporaryFolder(plan, worker);
   const order: LaunchOrder = {
     grants: landlockGrants([
       ...seesMachine ? MACHINE_VIEW : OWN_VIEW,
       ...plan.hidden.map((path): PathRule => [path, "none"]),
       ...plan.read.map((path): PathRule => [path, "read"]),
-      ...plan.write.map((path): PathRule => [path, "write"]),
+      ...[...plan.write, ...Object.values(temporary)].map((path): PathRule => [path, "write"]),
     ]),
     allowsTcp: plan.network === "all",
     capabilities: seesMachine ? ROOT_KEEPS : [],
-    env: { ...worker.env, ...temporaryFolder(plan, worker) },
+    env: { ...worker.env, ...temporary },
   };
   const files = [...worker.files, anonymousFile(JSON.stringify(order))];
   return { command: [...launcher, String(2 + files.length), ...worker.command], env: {}, files };
@@ -83,7 +84,7 @@ function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): L
 function temporaryFolder({ view, hidden, ownFolder }: SandboxPlan, { env }: Launch): { TMPDIR?: string } {
   const shared = `${withoutLinks(env["TMPDIR"] ?? "/tmp")}/`;
   if (view === "machine" && !hidden.some((path) => withoutLinks(path).startsWith(shared))) return {};
-  const TMPDIR = join(ownFolder, "tmp");
+  const TMPDIR = temporaryFolderOf(ownFolder);
   mkdirSync(TMPDIR, { recursive: true, mode: 0o700 });
   return { TMPDIR };
 }

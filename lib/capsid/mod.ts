@@ -37,6 +37,7 @@ export * from "./limits/mod.ts";
 export { bubblewrapConfiner, tryBubblewrap } from "./bubblewrap.ts";
 export { chooseSandbox, type ChosenSandbox, viewOf } from "./level_choice.ts";
 export { localPathProblem, writtenPathProblem } from "./opened_paths.ts";
+export { shelvePackage } from "./package_shelf.ts";
 export { planSandbox } from "./plan_sandbox.ts";
 export {
   makeOwnFolder,

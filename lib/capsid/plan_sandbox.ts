@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { home } from "../home/mod.ts";
 import type { ChosenSandbox } from "./level_choice.ts";
 import { homePlaces, isWithin } from "./opened_paths.ts";
@@ -24,6 +24,8 @@ export interface InstanceFiles {
   readonly program: readonly string[];
   /** The folder of its release's package. */
   readonly package: string;
+  /** Whether the working directory has links into the package. */
+  readonly showsFiles: boolean;
   readonly logs: readonly string[];
   readonly ownFolder: string;
 }
@@ -55,6 +57,7 @@ export function planSandbox({ level, view, settings }: ChosenSandbox, files: Ins
       ...settings.write.map((path) => resolve(path)),
     ],
     ownFolder: files.ownFolder,
+    ...files.showsFiles && level === "bubblewrap" && view === "own" && { shelvedPackage: basename(files.package) },
     network: settings.network,
     limits: settings.limits,
     isRequired: settings.sandbox === "required",

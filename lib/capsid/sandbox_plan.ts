@@ -20,6 +20,8 @@ export interface SandboxPlan {
   readonly write: readonly string[];
   /** The one folder in `run/` that the instance may write, for its sockets. It is in `write`, too. */
   readonly ownFolder: string;
+  /** The SHA-256 of its package, if its `packages/` is a shelf (`package_shelf.ts`). */
+  readonly shelvedPackage?: string;
   readonly network: NetworkChoice;
   readonly limits: ResourceLimits;
   /** A limit that the machine cannot keep is an error, not a warning. */

@@ -9,9 +9,9 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { errorCode } from "../base/mod.ts";
-import { existingRunDirectory, home, ownLock, runDirectory } from "../home/mod.ts";
+import { home, ownLock, runDirectory } from "../home/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /** In `run/`, because the socket in an own folder gets a hard link there. */
@@ -44,6 +44,16 @@ export function makeOwnFolder(): string {
   return own;
 }
 
+/** The folder that a sandbox has as `packages/`, if its plan says so. */
+export function shelfOf(ownFolder: string): string {
+  return `${ownFolder}.packages`;
+}
+
+/** The place of temporary files for a sandbox without a /tmp. It is not in the own folder, which every sandbox can read. */
+export function temporaryFolderOf(ownFolder: string): string {
+  return join(home(), "cache", SANDBOXES_FOLDER, basename(ownFolder));
+}
+
 /** Writes or replaces the record of a sandbox. It need not survive the machine, so nothing is synced. */
 export function storeSandbox(sandbox: StoredSandbox): void {
   const draft = `${sandbox.plan.ownFolder}.draft`;
@@ -51,7 +61,7 @@ export function storeSandbox(sandbox: StoredSandbox): void {
   renameSync(draft, sandbox.plan.ownFolder + EXTENSION);
 }
 
-/** Removes an own folder, its lock and its record. */
+/** Removes all files of a sandbox. */
 export function removeSandbox(ownFolder: string): void {
   for (const path of filesOf(ownFolder)) rmSync(path, { recursive: true, force: true });
   removeIfEmpty();
@@ -59,7 +69,7 @@ export function removeSandbox(ownFolder: string): void {
 
 /** The sandboxes of this home that have a record, whether they still run or not. */
 export function storedSandboxes(): StoredSandbox[] {
-  return entries().filter((path) => path.endsWith(EXTENSION)).flatMap((path) => {
+  return entries("run").filter((path) => path.endsWith(EXTENSION)).flatMap((path) => {
     try {
       return [JSON.parse(readFileSync(path, "utf8")) as StoredSandbox];
     } catch {
@@ -72,7 +82,9 @@ export function storedSandboxes(): StoredSandbox[] {
 /** Removes all folders and records but those of `kept`. */
 export function removeSandboxesBut(kept: readonly StoredSandbox[]): void {
   const paths = new Set(kept.flatMap(({ plan }) => filesOf(plan.ownFolder)));
-  for (const path of entries()) if (!paths.has(path)) rmSync(path, { recursive: true, force: true });
+  for (const path of [...entries("run"), ...entries("cache")]) {
+    if (!paths.has(path)) rmSync(path, { recursive: true, force: true });
+  }
   removeIfEmpty();
 }
 
@@ -86,11 +98,10 @@ function removeIfEmpty(): void {
 }
 
 function filesOf(ownFolder: string): string[] {
-  return [ownFolder + EXTENSION, ownLock(ownFolder), ownFolder];
+  return [ownFolder + EXTENSION, ownLock(ownFolder), shelfOf(ownFolder), temporaryFolderOf(ownFolder), ownFolder];
 }
 
-function entries(): string[] {
-  const run = existingRunDirectory();
-  if (run === undefined || !existsSync(join(run, SANDBOXES_FOLDER))) return [];
-  return readdirSync(join(run, SANDBOXES_FOLDER)).map((name) => join(run, SANDBOXES_FOLDER, name));
+function entries(parent: "run" | "cache"): string[] {
+  const folder = join(home(), parent, SANDBOXES_FOLDER);
+  return existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
 }

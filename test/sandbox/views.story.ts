@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { storedSandboxes } from "../../lib/capsid/mod.ts";
-import { NodeMachine } from "../nucleus/harness/mod.ts";
+import { Load, NodeMachine } from "../nucleus/harness/mod.ts";
 import { lacks, tenant } from "./tenant.ts";
 
 describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
@@ -57,6 +57,17 @@ describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
     expect(await sh("plain", "echo $TOKEN")).toBe("hunter2");
   });
 
+  test("each release reads its own files while a newer one runs beside it", async () => {
+    machine.write("site/cell.toml", '[cell]\nfiles = ["page.txt"]\n[cell.capsid]\n');
+    machine.write("site/page.txt", "old");
+    await machine.ok(tenant(machine, "site"));
+    await using load = await Load.start("site", { method: "read", args: ["page.txt"] });
+    machine.write("site/page.txt", "new");
+    await machine.ok([...tenant(machine, "site"), "--observe", "500ms"]);
+    await load.more(10);
+    expect([load.failures, [...load.results.keys()]]).toEqual([[], ["old", "new"]]);
+  });
+
   test("a path that is missing or opens the home is refused at deploy, with its line", async () => {
     symlinkSync(at("home/keys"), at("innocent"));
     const paths = { missing: "does not exist", home: "belongs to", innocent: "belongs to", "": "holds the cell home" };
@@ -88,6 +99,9 @@ test.skipIf(lacks("landlock"))(
     await machine.ok(["up"], { env: { PATH: `${dirname(broken)}:${process.env["PATH"]}` } });
     await machine.ok(tenant(machine, "plain"));
     expect(storedSandboxes().map(({ plan }) => plan.level)).toEqual(["landlock"]);
+    await machine.ok(tenant(machine, "own", []));
+    const note = await machine.call<string>("own", "sh", "echo private > $TMPDIR/note && echo $TMPDIR/note");
+    expect(await machine.call<string>("plain", "sh", `cat ${note}`)).toContain("Permission denied");
     const { exit, stderr } = await machine.cell(tenant(machine, "strict", ['sandbox = "required"']));
     expect(exit).not.toBe(0);
     expect(stderr).toContain("needs bubblewrap, but bubblewrap fails here (bwrap: setting up uid map");

@@ -15,6 +15,7 @@ import {
   planSandbox,
   type SandboxPlan,
   type SandboxView,
+  shelvePackage,
   viewOf,
 } from "../../capsid/mod.ts";
 import {
@@ -81,14 +82,18 @@ export class Sandboxes {
       localSecret();
       completePackage(code.package);
     }
-    return planSandbox(chosen, {
+    const showsFiles = Object.keys(packageManifest(code.package).tree?.shown ?? {}).length > 0;
+    const plan = planSandbox(chosen, {
       service: id.service,
       instance,
       program: script === undefined ? [executable!] : [executable!, dirname(script)],
       package: packagePath(code.package),
+      showsFiles,
       logs: isConfined ? makeLogFiles(instance) : [],
       ownFolder: makeOwnFolder(),
     });
+    if (showsFiles) shelvePackage(id.service, code.package, plan);
+    return plan;
   }
 
   /** The launch that runs `worker` under `plan`. */
