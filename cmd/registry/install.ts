@@ -4,6 +4,7 @@ import { parseServiceName } from "../service_name.ts";
 import { printJson } from "../stdout.ts";
 import { UsageError } from "../usage_error.ts";
 import { warn } from "../warn.ts";
+import { mirrorOption } from "./mirror_option.ts";
 
 /** `cell registry install` */
 export function installCommand(): AnyCommand {
@@ -20,7 +21,7 @@ export function installCommand(): AnyCommand {
   })
     .argument("[service]", "NAME, AUTHOR/NAME or KEY/NAME")
     .option("--as <name>", "its name on this node", parseServiceName)
-    .option("-m, --mirror <url>", "ask this git repository, too; repeatable", collect)
+    .addOption(mirrorOption("one more git repository to ask"))
     .option("-e, --env <name=value>", "its environment, instead of the one before; repeatable", collect)
     .option("--env-file <file>", "the same, NAME=VALUE lines of a file; --env wins")
     .option("--update", "choose this folder's dependencies anew")

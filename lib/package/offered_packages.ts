@@ -42,14 +42,14 @@ export function holdSource(sha256: string, bytes: Uint8Array): void {
 
 /**
  * Ends the offer of the oldest packages until the rest fits into `[registry] keep`, and returns the rest. Packages in `needed` and pinned
- * ones stay in any case, and count first.
+ * ones stay in any case, and do not count.
  */
 export function trimOffered(needed: ReadonlySet<string>): string[] {
   const offered = offeredPackages();
   const staying = offered.filter((sha256) => needed.has(sha256) || isPinnedPackage(sha256));
   if (staying.length === offered.length) return staying;
   const { keepBytes } = readNodeFile(join(home(), "node.toml"))?.registry ?? REGISTRY_DEFAULTS;
-  let totalBytes = staying.reduce((sum, sha256) => sum + bytesOf(sha256), 0);
+  let totalBytes = 0;
   for (const sha256 of new Set(offered).difference(new Set(staying))) {
     totalBytes += bytesOf(sha256);
     if (totalBytes <= keepBytes) staying.push(sha256);

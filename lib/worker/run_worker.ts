@@ -24,6 +24,7 @@ import {
 } from "../service/mod.ts";
 import { scopeOwnSignals } from "../sys/mod.ts";
 import { mayFinish, untilTurn } from "./agent_link.ts";
+import { asInstalled } from "./as_installed.ts";
 import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import { withSandboxAdvice } from "./sandbox_advice.ts";
@@ -91,10 +92,9 @@ async function start(
   fail: (error: unknown) => never,
 ): Promise<{ service: RunningService; handlers?: Record<string, Handler> }> {
   const { service, number, release } = worker;
-  const opened = await openPackage(worker.package);
-  const { entry, manifest } = opened;
-  // An installed service may have another name here than in its package.
-  const schema = { ...opened.schema, name: service };
+  const installed = originIn(process.env);
+  const opened = asInstalled(await openPackage(worker.package), service, installed);
+  const { entry, manifest, schema } = opened;
   assertRunsHere(manifest);
   if (ownFolder() === undefined) markDescendants(service);
   else markSandboxed(service);
@@ -118,12 +118,12 @@ async function start(
   const [share, ...replaces] = process.env[CANARY_VARIABLE]?.split(" ").map(Number) ?? [];
   const canary = share === undefined ? undefined : { share, replaces };
   delete process.env[CANARY_VARIABLE];
-  const schemas = new Map([...Object.entries(manifest.imports), [manifest.service, schema] as const]);
+  const schemas = new Map([...Object.entries(manifest.imports), [installed?.service ?? service, schema] as const]);
   installModules({
     sdk,
     schemas,
     importedNames: manifest.remoteImports,
-    aliases: originIn(process.env)?.aliases,
+    aliases: installed?.aliases,
     publishes: manifest.events?.publishes,
   });
   await untilAllowed(schema.species);

@@ -147,7 +147,7 @@ test("offered packages stay up to [registry] keep, the oldest go first, and need
     return trimOffered(new Set([needed])).sort();
   };
   expect(trimmedTo("2GiB")).toEqual([needed, pinned, old, young].sort());
-  expect(trimmedTo("350KiB")).toEqual([needed, pinned, young].sort());
+  expect(trimmedTo("150KiB")).toEqual([needed, pinned, young].sort());
   expect([isOffered(old), await Bun.file(heldSourceFile(old)).exists()]).toEqual([false, false]);
   expect(trimmedTo("0")).toEqual([needed, pinned].sort());
   expect(storedState(pinned)).toBe("whole");

@@ -1,0 +1,122 @@
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { GitServer } from "../../lib/git/testing/mod.ts";
+import { type ClusterNode, TestCluster } from "../harness/mod.ts";
+import { publish, type Published, writeService } from "./publishing_node.ts";
+
+const LEDGER = `import { writeFileSync } from "node:fs";
+writeFileSync("ran", "");
+export const balance = (): number => 40;
+export const setting = (): string => process.env.RATE ?? "none";
+export const sees = (path: string): Promise<boolean> => Bun.file(path).exists();`;
+const LEDGER_OF_TEXTS = `export const balance = (): string => "forty-one";`;
+const BOBS_LEDGER = `import { name } from "cell:shop";
+export async function owner(): Promise<string> { return "ledger of " + await name(); }`;
+const BOBS_SHOP = `import { owner } from "cell:ledger";
+export const name = (): string => "bob";
+export async function ask(): Promise<string> { return await owner(); }`;
+const REPORT = `import { balance } from "cell:ledger";
+export async function total(): Promise<number> { return await balance() + 2; }`;
+
+const server = new GitServer();
+const mirror = server.create("mirror.git").url;
+const machines = TestCluster.ofHomes({ alice: {}, bob: {}, node: {} });
+const [alice, bob, node] = machines.nodes as [ClusterNode, ClusterNode, ClusterNode];
+const install = (...args: string[]) => node.cell(["registry", "install", ...args]);
+const releasesOf = async (name: string) =>
+  (await node.status()).services.find((service) => service.name === name)?.releases.map((one) => one.package);
+let ledger: Published;
+let bobKey: string;
+
+beforeAll(async () => {
+  const publishCycle = async () => {
+    bobKey =
+      (await publish(bob, { name: "shop", source: 'export const name = (): string => "bob";' }, mirror)).authority;
+    await publish(bob, { name: "ledger", source: BOBS_LEDGER, calls: { shop: bobKey } }, mirror);
+    await publish(bob, { name: "shop", source: BOBS_SHOP, calls: { ledger: bobKey } }, mirror);
+  };
+  [ledger] = await Promise.all([publish(alice, { name: "ledger", source: LEDGER }, mirror), publishCycle(), node.up()]);
+});
+
+afterAll(async () => {
+  await machines[Symbol.asyncDispose]();
+  await server[Symbol.asyncDispose]();
+});
+
+test("check installs a dependency of cell.toml without trust, locks it, knows its types, and runs none of its code", async () => {
+  const file = writeService(node, {
+    name: "report",
+    source: REPORT,
+    calls: { ledger: ledger.authority },
+    hint: mirror,
+  });
+  const { stderr } = await node.ok(["check", file]);
+  expect(stderr).toContain(`, from mirror ${mirror}\nok: ${file}, checked against ledger`);
+  const lock = readFileSync(join(node.folder, "report/cell.lock"), "utf8");
+  expect(lock).toBe(`ledger ${ledger.authority} 1 ${ledger.package}\n`);
+  expect(await node.ask("instances")).toEqual([]);
+  expect(existsSync(join(node.home, "data/ledger/ran"))).toBe(false);
+});
+
+test("deploy asks no mirror when nothing is missing, and the first call wakes the dependency", async () => {
+  let requests = 0;
+  server.interfere = (_, serve) => (requests++, serve());
+  await node.ok(["deploy", "report"]);
+  expect(requests).toBe(0);
+  expect(await node.call<number>("report", "total")).toBe(42);
+  expect(existsSync(join(node.home, "data/ledger/ran"))).toBe(true);
+});
+
+test("two trusted authors of one name exit with 2, and another author's service is never replaced", async () => {
+  await node.ok(["registry", "trust", "alice", ledger.authority, "--mirror", mirror]);
+  await node.ok(["registry", "trust", "bob", bobKey, "--mirror", mirror]);
+  const [either, namesake, needsNamesake, overOwn] = await Promise.all([
+    install("ledger"),
+    install("bob/ledger"),
+    install("shop"),
+    install("alice/ledger", "--as", "report"),
+  ]);
+  expect(either).toMatchObject({ exit: 2, stderr: expect.stringMatching(/alice\/ledger[^]*bob\/ledger/) });
+  for (const refused of [namesake, needsNamesake]) {
+    expect(refused).toMatchObject({ exit: 1, stderr: expect.stringContaining(`install ${bobKey}/ledger --as NAME`) });
+  }
+  expect(overOwn).toMatchObject({ exit: 1, stderr: expect.stringContaining("deployed from files") });
+  expect((await node.status()).services.map(({ name }) => name)).toEqual(["ledger", "report"]);
+  expect(await releasesOf("ledger")).toEqual([ledger.package]);
+});
+
+test("--as lets both authors' services live on one node, and a cycle finds the renamed one", async () => {
+  const { stderr } = await install("bob/ledger", "--as", "bob-ledger");
+  expect(stderr).toMatch(/^ledger 1 of bob as bob-ledger, from .*; shop 2 came along\n$/);
+  expect(await node.call<string>("shop", "ask")).toBe("ledger of bob");
+  expect(await node.call<number>("ledger", "balance")).toBe(40);
+});
+
+test("--env swaps a service that is awake, and it stays in the sandbox of installed code", async () => {
+  expect((await install("alice/ledger", "--env", "RATE=7")).exit).toBe(0);
+  expect(await node.call<string>("ledger", "setting")).toBe("7");
+  expect(await node.call<boolean>("ledger", "sees", join(node.folder, "report/report.ts"))).toBe(false);
+});
+
+test("a release that breaks callers runs beside the old one, and each caller reaches its own", async () => {
+  const second = await publish(alice, { name: "ledger", source: LEDGER_OF_TEXTS }, mirror);
+  expect((await install("alice/ledger")).stderr).toContain("ledger has several species now");
+  expect(await releasesOf("ledger")).toEqual([ledger.package, second.package]);
+  expect(await node.call<string>("ledger", "balance")).toBe("forty-one");
+  expect(await node.call<number>("report", "total")).toBe(42);
+
+  // The locked release comes back for `run`, and callers without types still get the latest.
+  await node.ok(["rm", "ledger", "--species", ledger.species]);
+  const script = node.write("report/once.ts", 'import { balance } from "cell:ledger";\nconsole.log(await balance());');
+  expect((await node.ok(["run", script])).stdout).toBe("40\n");
+  expect(await releasesOf("ledger")).toEqual([ledger.package, second.package]);
+});
+
+test("the files of a removed service go to no other author, and no service gets the name of a role", async () => {
+  await node.ok(["rm", "ledger"]);
+  const [heir, role] = await Promise.all([install("bob/ledger"), install("bob/shop", "--as", "consensus")]);
+  expect(heir).toMatchObject({ exit: 1, stderr: expect.stringContaining("has left its files in") });
+  expect(role).toMatchObject({ exit: 1, stderr: expect.stringContaining("a role of cell has this name") });
+  expect((await install("alice/ledger")).stderr).toBe("ledger 2 of alice, from this node's copy\n");
+});
