@@ -24,6 +24,8 @@ import { kill, scale, swap } from "./no_failed_call.ts";
 import { node } from "./node.ts";
 import { QUIC_CASES } from "./quic/mod.ts";
 import { registrySearch } from "./registry_search.ts";
+import { registryInstall } from "./registry_install.ts";
+import { registryPeers } from "./registry_peers.ts";
 import { ROUTING_CASES } from "./routing/mod.ts";
 import { sandbox } from "./sandbox.ts";
 import { SCALING_CASES } from "./scaling/mod.ts";
@@ -67,4 +69,6 @@ export const CASES: readonly Case[] = [
   udp,
   ...DHT_CASES,
   registrySearch,
+  registryInstall,
+  registryPeers,
 ];

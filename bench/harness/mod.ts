@@ -24,6 +24,7 @@ export { anywhere, onOneCore, onTwoCores, type Placement } from "./placement.ts"
 export { startGrpc, startMoleculer } from "./peer_clients.ts";
 export { bundleForNode, grpcCommand, installPeers, moleculerCommand, PEERS_DIRECTORY } from "./peers.ts";
 export { Program } from "./program.ts";
+export { bulkyCode, installMs, publishCode, PUBLISHED } from "./published_service.ts";
 export { Resources } from "./resources.ts";
 export { type Result, resultsTable, toResult } from "./report.ts";
 export { greet, HelloService, ServiceProcess } from "./service.ts";
