@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { serviceNameOf } from "../lib/home/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { reportError } from "./report_error.ts";
@@ -32,7 +34,9 @@ export function command(): AnyCommand {
         return await serveFile(file, { args, ...(name === undefined ? {} : { name }) });
       }
       // Their types are needed before the file is read.
-      await (await import("./registry/dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
+      if (existsSync(file) && existsSync(join(dirname(file), "cell.toml"))) {
+        await (await import("./registry/dependencies.ts")).dependenciesToCheck(resolve(file), name);
+      }
       const { superviseFile } = await import("../lib/watch/mod.ts");
       process.exitCode = await superviseFile(file, {
         name: name ?? serviceNameOf(file),

@@ -24,8 +24,8 @@ export function dependenciesOfFile(
   );
 }
 
-/** The same for `cell check`, which needs no agent. A faulty `cell.toml` does not keep anybody from checking a file. */
-export async function dependenciesToCheck(file: string): Promise<ReadonlyMap<string, Schema>> {
+/** The same where the types are enough, so no agent has to run. A faulty `cell.toml` does not keep anybody from checking a file. */
+export async function dependenciesToCheck(file: string, name?: string): Promise<ReadonlyMap<string, Schema>> {
   try {
     configOf(file);
   } catch (error) {
@@ -33,7 +33,7 @@ export async function dependenciesToCheck(file: string): Promise<ReadonlyMap<str
     warn([`no dependencies are installed: ${error.message}`]);
     return new Map();
   }
-  return await dependenciesOfFile(file, undefined, { install: "if-up" });
+  return await dependenciesOfFile(file, name, { install: "if-up" });
 }
 
 /** The same for what `cell deploy` builds: a file or a folder. */

@@ -111,6 +111,10 @@ test("a release that breaks callers runs beside the old one, and each caller rea
   const script = node.write("report/once.ts", 'import { balance } from "cell:ledger";\nconsole.log(await balance());');
   expect((await node.ok(["run", script])).stdout).toBe("40\n");
   expect(await releasesOf("ledger")).toEqual([ledger.package, second.package]);
+
+  await node.ok(["registry", "install", "--update"], { cwd: join(node.folder, "report") });
+  expect(readFileSync(join(node.folder, "report/cell.lock"), "utf8")).toEndWith(` 2 ${second.package}\n`);
+  expect(readFileSync(join(node.folder, "report/.cell/types/ledger.d.ts"), "utf8")).toContain("Promise<string>");
 });
 
 test("the files of a removed service go to no other author, and no service gets the name of a role", async () => {

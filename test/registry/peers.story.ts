@@ -60,6 +60,11 @@ test("without its mirror, a service comes from a node of the cluster, answers, a
   expect(await laptop.call<number>("exchange", "price", "BTC")).toBe(42);
 });
 
+test("--on installs on another node", async () => {
+  await pi.ok(["registry", "install", "ledger", "--as", "spare", "--on", "laptop"]);
+  expect((await laptop.status()).services).toContainEqual(expect.objectContaining({ name: "spare", state: "idle" }));
+});
+
 test("a stranger finds a holder in the DHT, but only while that serves", async () => {
   const dht = ["deploy", "dht", "--port", "0", "--limits", "none"];
   await pi.ok(dht);

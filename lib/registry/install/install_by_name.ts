@@ -29,9 +29,9 @@ export interface InstallOptions {
 export async function installByName(text: string, options: InstallOptions): Promise<InstalledService[]> {
   const { name, mirrors, env, node, warn } = options;
   await using agent = await connectNucleus({ node });
-  const supply = new RegistrySupply(warn);
+  const supply = new RegistrySupply(warn, mirrors);
   const { service, author, history, warnings } = await findService(text, ({ authority }) => {
-    supply.name(authority, mirrors);
+    supply.name(authority, []);
     return supply.sources(authority);
   }, (wanted) => untrustedAuthorsOf(wanted, warn));
   warnings.forEach((line) => warn(line));

@@ -32,6 +32,8 @@ export interface DependentProject {
   /** The service's name; undefined for a script. */
   readonly name: string | undefined;
   readonly dependencies: Readonly<Record<string, DependencyConfig>>;
+  /** The folder has more dependencies than these, so its lock file is only read. @default false */
+  readonly isPartial?: boolean;
 }
 
 /** How far dependencies are provided. */
@@ -66,10 +68,11 @@ interface Choice {
  * is there, no other machine is asked. Throws as `resolveReleases` and `installReleases`; the lock file is then unchanged.
  */
 export async function provideDependencies(
-  project: DependentProject,
+  listing: DependentProject,
   { install, node, isUpdate, isPublishing, warn }: DependencyOptions,
 ): Promise<ProvidedDependencies> {
-  refuseOwnName(project);
+  const project = withoutItself(listing);
+  if (Object.keys(project.dependencies).length === 0) return { schemas: new Map(), installed: [] };
   const isInstalling = install === "yes" || (install === "if-up" && hasAgent());
   await using agent = isInstalling ? await connectAgent(project, node) : undefined;
   const isProvided = await providerOf(agent, node !== undefined);
@@ -91,12 +94,16 @@ export async function provideDependencies(
   return { schemas: await record(project, choice, warn), installed };
 }
 
-function refuseOwnName({ name, folder, dependencies }: DependentProject): void {
-  if (name === undefined || !Object.hasOwn(dependencies, name)) return;
+/** Services of one author may share a folder and its `cell.toml`. Throws INVALID_ARGUMENT if the namesake is another author's. */
+function withoutItself(project: DependentProject): DependentProject {
+  const { name, folder, dependencies } = project;
+  if (name === undefined || !Object.hasOwn(dependencies, name)) return project;
+  const { [name]: namesake, ...others } = dependencies;
+  if (namesake!.authority === ownAuthor()?.authority) return { ...project, dependencies: others, isPartial: true };
   throw new CellError(
     "INVALID_ARGUMENT",
     `${folder}/cell.toml: the dependency ${name} has the name of this service. Give it another: ` +
-      `their-${name} = { authority = "...", service = "${dependencies[name]!.service}" }`,
+      `their-${name} = { authority = "...", service = "${namesake!.service}" }`,
   );
 }
 
@@ -168,7 +175,7 @@ async function providerOf(
 
 /** A folder that cannot be written keeps nothing from running. */
 async function record(
-  { file, folder }: DependentProject,
+  { file, folder, isPartial }: DependentProject,
   { roots, releases }: Choice,
   warn: (line: string) => void,
 ): Promise<Map<string, Schema>> {
@@ -178,7 +185,7 @@ async function record(
     !Bun.deepEquals(findPinnedSchema(file, name), { ...schema, name })
   );
   try {
-    writeLock(folder, releases);
+    if (!isPartial) writeLock(folder, releases);
     if (stale.length > 0) (await import("../../project/mod.ts")).recordServices(file, stale);
   } catch (error) {
     warn(`writing ${LOCK_FILE} and the types of the dependencies: ${toCellError(error).message}`);

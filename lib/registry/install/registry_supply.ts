@@ -19,13 +19,14 @@ export class RegistrySupply implements ReleaseCatalog {
   readonly #histories = new Map<PublicKey, Promise<History>>();
   readonly #packages = new Map<string, Promise<string | undefined>>();
 
-  constructor(private readonly warn: (line: string) => void) {}
+  /** `everywhere` are mirrors that are asked about every author. */
+  constructor(private readonly warn: (line: string) => void, private readonly everywhere: readonly string[] = []) {}
 
   /** Takes mirrors that the user has named for an author. */
   name(authority: PublicKey, mirrors: readonly string[]): void {
     const trusted = knownAuthors().find((author) => author.authority === authority)?.mirrors ?? [];
     const known = this.#mirrorsOf.get(authority) ?? new Set();
-    for (const text of [...mirrors, ...trusted]) {
+    for (const text of [...this.everywhere, ...mirrors, ...trusted]) {
       if (!this.#named.has(text)) this.#named.set(text, new GitMirror(text));
       known.add(this.#named.get(text)!);
     }

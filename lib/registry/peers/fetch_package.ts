@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, toCellError } from "../../base/mod.ts";
 import {
   heldSourceFile,
   holdPackage,
@@ -13,9 +13,11 @@ import { sourceBytes } from "../build/package_source.ts";
 import type { PublishedRelease } from "../core/mod.ts";
 import type { GitMirror } from "../git/git_mirror.ts";
 import { type Holder, raceHolders, type Setback } from "./download_race.ts";
-import { borrowItem, borrowWhole, type Lender } from "./lender.ts";
+import { borrowInto, borrowItem, type Lender } from "./lender.ts";
 import { borrowSource, packageLenders } from "./peer_sources.ts";
 
+/** A holder that drips its manifest or the sources must not keep an installation from ending. */
+const EXTRA_MS_MAX = 1 * MINUTE;
 /** An error names so many of the holders that failed. */
 const NAMED_MAX = 8;
 /** Codes that mean wrong bytes, or too many. */
@@ -49,7 +51,7 @@ export async function fetchPackage(
   if (winner === undefined || existsSync(heldSourceFile(sha256))) return winner?.name;
   // With the sources, `verify` works after the last mirror has gone.
   try {
-    const source = await winner.source(new AbortController().signal);
+    const source = await winner.source(AbortSignal.timeout(EXTRA_MS_MAX));
     if (source !== undefined) holdSource(sha256, source);
   } catch (error) {
     warn(`the sources of ${title} did not come from ${winner.name}: ${toCellError(error).message}`);
@@ -75,9 +77,12 @@ function peerHolder(lender: Lender, sha256: string): PackageHolder {
   return {
     name: lender.name,
     async has(signal) {
-      const manifest = await borrowWhole(lender, `manifests/${sha256}`, MANIFEST_BYTES_MAX, signal);
-      if (manifest === undefined) return false;
-      if (Bun.CryptoHasher.hash("sha256", manifest, "hex") === sha256) return true;
+      // Only the hash is kept: dozens of strangers may each send the largest manifest.
+      const hasher = new Bun.CryptoHasher("sha256");
+      const bounded = AbortSignal.any([signal, AbortSignal.timeout(EXTRA_MS_MAX)]);
+      const take = (chunk: Uint8Array) => void hasher.update(chunk);
+      if (!await borrowInto(take, lender, `manifests/${sha256}`, MANIFEST_BYTES_MAX, bounded)) return false;
+      if (hasher.digest("hex") === sha256) return true;
       throw new CellError("DATA_LOSS", "its manifest has a wrong hash");
     },
     async download(signal, onBytes) {

@@ -1,7 +1,7 @@
-import { answerWithin, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MIB, SECOND, toCellError } from "../../base/mod.ts";
 
 /** A lender that sends nothing for so long has gone. */
-export const LENDER_SILENCE_MS_MAX = 15 * SECOND;
+const LENDER_SILENCE_MS_MAX = 15 * SECOND;
 
 /** Another machine that offers the items of `lendItem`. Nothing that it sends is believed. */
 export interface Lender {
@@ -35,29 +35,40 @@ export async function* borrowItem(
   }
 }
 
-/** A whole item; undefined if the lender has none. Throws RESOURCE_EXHAUSTED beyond `bytesMax`, and as `borrowItem`. */
+/** A whole item; undefined if the lender has none. Throws as `borrowInto`. */
 export async function borrowWhole(
   lender: Lender,
   item: string,
   bytesMax: number,
   signal: AbortSignal,
-  onBytes: (count: number) => void = () => {},
 ): Promise<Uint8Array | undefined> {
   const chunks: Uint8Array[] = [];
+  return await borrowInto((chunk) => chunks.push(chunk), lender, item, bytesMax, signal)
+    ? Buffer.concat(chunks)
+    : undefined;
+}
+
+/** Gives each chunk of an item to `take`. False if the lender has none. Throws RESOURCE_EXHAUSTED beyond `bytesMax`, and as `borrowItem`. */
+export async function borrowInto(
+  take: (chunk: Uint8Array) => unknown,
+  lender: Lender,
+  item: string,
+  bytesMax: number,
+  signal: AbortSignal,
+): Promise<boolean> {
   let totalBytes = 0;
   try {
     for await (const chunk of borrowItem(lender, item, signal)) {
       totalBytes += chunk.length;
       if (totalBytes > bytesMax) {
-        throw new CellError("RESOURCE_EXHAUSTED", `it sends more than the limit of ${bytesMax / 2 ** 20} MiB`);
+        throw new CellError("RESOURCE_EXHAUSTED", `it sends more than the limit of ${bytesMax / MIB} MiB`);
       }
-      chunks.push(chunk);
-      onBytes(chunk.length);
+      take(chunk);
     }
+    return true;
   } catch (error) {
     // A node of an earlier version has no registry.
-    if (["NOT_FOUND", "UNIMPLEMENTED"].includes(toCellError(error).code)) return undefined;
+    if (["NOT_FOUND", "UNIMPLEMENTED"].includes(toCellError(error).code)) return false;
     throw error;
   }
-  return Buffer.concat(chunks);
 }
