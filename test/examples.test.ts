@@ -15,7 +15,7 @@ async function serve(machine: Machine, name: string) {
 test("every example is here", () => {
   const files = readdirSync(EXAMPLES).filter((name) => name.endsWith(".ts"));
   expect(files.sort()).toEqual(
-    ["counter.ts", "hello.ts", "ledger.ts", "shop.ts", "telemetry.ts", "tour.ts", "types.ts"],
+    ["counter.ts", "hello.ts", "ledger.ts", "shop.ts", "telemetry.ts", "tour.ts", "types.ts", "yields.ts"],
   );
 });
 

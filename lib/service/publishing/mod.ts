@@ -10,6 +10,6 @@
  */
 export { type DeclaredEvents, eventBreaks } from "./event_breaks.ts";
 export { assertEventName, EventPublisher, newEventId, PUBLISHING } from "./event_publisher.ts";
-export { type KnownEvent, knownEvent, type Party, readParties } from "./known_event.ts";
+export { type KnownEvent, knownEvent, readParties } from "./known_event.ts";
 export { offerEvents, warnOfEventBreaks } from "./offer_events.ts";
 export { publishEvent } from "./publish_event.ts";

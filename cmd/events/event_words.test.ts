@@ -1,0 +1,46 @@
+import { expect, test } from "bun:test";
+import { type EventType, handlingOf } from "../../lib/schema/mod.ts";
+import { bigint, date, definitions, number, object, ref, string } from "../../lib/schema/type_builders.ts";
+import { knownEvent } from "../../lib/service/mod.ts";
+import { eventOfJson, eventOfWords } from "./event_words.ts";
+
+/** Two services may give one name to different types. */
+const named = (properties: Parameters<typeof object>[0]): EventType => ({
+  type: ref("Found"),
+  types: definitions({ Found: object(properties) }),
+});
+const FOUND = named({ protocol: string, amount: number });
+
+function known(taken: EventType[], published?: EventType) {
+  const handles = Object.fromEntries(
+    taken.map((takes, index) => [`m${index}`, { ...handlingOf({ on: "found" }), takes }]),
+  );
+  return knownEvent("found", [{ service: "a", handles, publishes: published ? { found: published } : {} }]);
+}
+
+test("words are read by the handler's type, and errors name the field", () => {
+  const read = (...words: string[]) => eventOfWords("found", words, known([FOUND]));
+  expect(read("protocol=3", "amount=5")).toEqual({ protocol: "3", amount: 5 });
+  expect(() => read("protocol:=3")).toThrow(/^protocol: expected string/);
+  expect(() => read("protocol=aave")).toThrow(/amount/);
+  expect(() => read("protocol=aave", "amout=5")).toThrow('found has no "amout". Did you mean amount?');
+});
+
+test("an event has the fields of all its handlers", () => {
+  const both = known([FOUND, named({ at: date, id: bigint })]);
+  const event = { protocol: "aave", amount: 5, at: new Date(0), id: 7n };
+  expect(eventOfWords("found", ["protocol=aave", "amount=5", "at=1970-01-01", "id=7"], both)).toEqual(event);
+  expect(eventOfJson({ ...event, at: 0, id: "7" }, both)).toEqual(event);
+  expect(() => eventOfWords("found", ["protocol=aave", "amount=5", "id=7"], both)).toThrow(/\bat\b/);
+});
+
+test("a publisher's type counts before the handlers'", () => {
+  const declared = known([named({ protocol: string })], FOUND);
+  expect(eventOfWords("found", ["protocol=a", "amount=5"], declared)).toEqual({ protocol: "a", amount: 5 });
+  expect(() => eventOfWords("found", ["protocol=a"], declared)).toThrow(/amount/);
+});
+
+test("an event that nobody knows is taken as it is written", () => {
+  const read = (...words: string[]) => eventOfWords("found", words, known([]));
+  expect([read("a=x", "b.c:=1"), read(), read("[1]")]).toEqual([{ a: "x", b: { c: 1 } }, {}, [1]]);
+});

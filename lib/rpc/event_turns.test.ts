@@ -1,0 +1,111 @@
+import { expect, test } from "bun:test";
+import { CellError } from "../base/mod.ts";
+import { rejection } from "../base/testing/mod.ts";
+import { memoryLinks } from "../net/mod.ts";
+import { finishSchema } from "../schema/mod.ts";
+import { createClient } from "./client.ts";
+import { EVENTS_AHEAD_MAX } from "./event_turns.ts";
+import { markNested } from "./nested_error.ts";
+import { createServer } from "./server.ts";
+import { currentCall } from "./server_call.ts";
+
+const SCHEMA = finishSchema({
+  name: "tally",
+  methods: { take: { params: [{ name: "label", type: { kind: "string" } }], result: { kind: "unknown" } } },
+  types: {},
+});
+
+/** A handler whose events have their first letter as key, and run until the test ends them. */
+function tally(maxConcurrency = Infinity) {
+  const running = new Map<string, PromiseWithResolvers<void>>();
+  const fn = async (label: string): Promise<unknown> => {
+    running.set(label, Promise.withResolvers());
+    await running.get(label)!.promise.finally(() => running.delete(label));
+    return currentCall()!.event;
+  };
+  const options = { maxConcurrency, keyOf: (label: unknown) => (label as string)[0] };
+  const server = createServer({ schema: SCHEMA, handlers: { take: { fn, options } }, instance: "tally" });
+  const connect = async () => {
+    const [here, there] = memoryLinks();
+    server.accept(there);
+    const client = createClient(here);
+    await client.isStream("take");
+    const deliver = (id: string, options: { timeoutMs?: number } = {}) =>
+      client.call("take", [id], { ...options, event: { id, attempt: 2, publishedAt: 1_800_000_000_000 } });
+    /** The labels that run, after the server has read everything that was sent. */
+    const started = async (): Promise<string[]> => (await client.stats(), [...running.keys()]);
+    return { client, deliver, started, [Symbol.asyncDispose]: () => client.close() };
+  };
+  return { connect, end: (label: string) => running.get(label)! };
+}
+
+test("the events of a key run one at a time and in order, beside other keys and ordinary calls", async () => {
+  const { connect, end } = tally();
+  await using agent = await connect();
+  const calls = [...["a1", "a2", "b1", "a3"].map((id) => agent.deliver(id)), agent.client.call("take", ["a-call"])];
+  expect(await agent.started()).toEqual(["a1", "b1", "a-call"]);
+  for (const label of ["a1", "b1", "a-call"]) end(label).resolve();
+  expect(await calls[0]).toEqual({ id: "a1", attempt: 2, publishedAt: 1_800_000_000_000 });
+  expect(await calls[4]).toBeNull();
+  expect(await agent.started()).toEqual(["a2"]);
+  end("a2").reject(new Error("failed"));
+  await rejection(calls[1]!);
+  expect(await agent.started()).toEqual(["a3"]);
+  end("a3").resolve();
+  await calls[3];
+});
+
+test("a handler keeps its key after its agent has gone", async () => {
+  const { connect, end } = tally();
+  const crashed = await connect();
+  const lost = rejection(crashed.deliver("a1"));
+  await crashed.started();
+  await crashed.client.close();
+  await lost;
+  await using agent = await connect();
+  const late = await rejection(agent.deliver("a2", { timeoutMs: 10 }));
+  expect(late.code).toBe("DEADLINE_EXCEEDED");
+  const again = agent.deliver("a3");
+  expect(await agent.started()).toEqual(["a1"]);
+  end("a1").resolve();
+  expect(await agent.started()).toEqual(["a3"]);
+  end("a3").resolve();
+  await again;
+});
+
+test("an event that waits for its key takes no place of maxConcurrency", async () => {
+  const { connect } = tally(2);
+  await using agent = await connect();
+  for (const id of ["a1", "a2", "b1", "c1"]) void rejection(agent.deliver(id));
+  expect(await agent.started()).toEqual(["a1", "b1"]);
+});
+
+test("a full window refuses the next event as not started, until one is done", async () => {
+  const { connect, end } = tally();
+  await using agent = await connect();
+  const first = agent.deliver("a0");
+  for (let count = 1; count < EVENTS_AHEAD_MAX; count++) void rejection(agent.deliver(`a${count}`));
+  expect(await rejection(agent.deliver("b1"))).toMatchObject({
+    code: "RESOURCE_EXHAUSTED",
+    retryable: true,
+    data: { started: false },
+  });
+  end("a0").resolve();
+  await first;
+  void rejection(agent.deliver("b2"));
+  expect(await agent.started()).toEqual(["a1", "b2"]);
+});
+
+test.each([
+  ["a plain error", new TypeError("fetch failed"), true],
+  ["a CellError", new CellError("NOT_FOUND", "no such user"), false],
+  ["a retryable CellError", new CellError("ABORTED", "conflict", { retryable: true }), true],
+  ["a nested call that has used its retries", markNested(new CellError("UNAVAILABLE", "ledger is down"), true), true],
+])("%s tells the agent whether to retry", async (_, thrown, retryable) => {
+  const { connect, end } = tally();
+  await using agent = await connect();
+  const failed = rejection(agent.deliver("a1"));
+  await agent.started();
+  end("a1").reject(thrown);
+  expect(await failed).toMatchObject({ message: thrown.message, retryable });
+});
