@@ -17,7 +17,7 @@ SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/pag
 ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./test/arm64/emulated_placement.ts
 CROWD_TESTS := $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
 
-.PHONY: demo test test-projects test-arm64 test-fleet test-crowds test-gateway test-sandbox test-registry clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
+.PHONY: demo test test-projects test-arm64 test-fleet test-crowds test-gateway test-sandbox test-registry test-events clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -60,6 +60,10 @@ test-sandbox: build
 	@scripts/debian-packages.sh
 	@$(BUN) scripts/test.ts $(or $(TESTS),$(addprefix ./,$(wildcard test/sandbox/*.story.ts)))
 
+# Events with real agents, some of them killed; `.ci/run` runs it. TESTS names some files.
+test-events: build
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/events/*.story.ts))
+
 # The generated clients of all languages, or of LANGUAGES="go c", against one suite. Takes minutes; `.ci/run` runs it.
 clients: build
 	@$(BUN) test/clients/suite/run_suite.ts $(LANGUAGES)
@@ -91,6 +95,7 @@ soak: build
 	@CELL_SOAK=1 $(BUN) test --timeout 3600000 test/hostile test/shm test/nucleus/power_loss test/nucleus/turmoil test/volatile fuzz rpc/hostile net/quic/hostile gossip/catalog/convergence gossip/catalog/hostile gossip/core gossip/attacks raft/core/storm raft/core/bugs consensus/storage/storm test/consensus lib/kv lease/partitions roots/convergence cluster/floods cluster/turmoil dht/core/simulation lib/fleet/core schema/codec schema/compatibility/wire json/members_of_json autoscaler/simulation lib/registry/core lib/git
 	@CELL_SOAK=1 $(BUN) test --timeout 120000 ./test/fleet/exactly_one.story.ts ./test/fleet/secrets.story.ts ./test/fleet/trust.story.ts
 	@CELL_SOAK=1 $(BUN) test --timeout 3600000 $(CROWD_TESTS) $(ARM64_TESTS)
+	@CELL_SOAK=1 $(BUN) test ./test/events/crashes.story.ts
 
 # Rewrites the golden vectors in docs/vectors from the code. A test fails when they differ from it.
 vectors: node_modules/.installed

@@ -69,11 +69,92 @@ declare module "cell" {
      * @default Infinity
      */
     maxConcurrency?: number;
+    /**
+     * The event that this method handles. One of the service's instances runs it for each event, at least once. This option
+     * and those below it are constants: they are read from the source.
+     */
+    on?: string;
+    /**
+     * The field of the event that is its key: text, a number or a bigint; "user.id" names a nested one. The events of one key
+     * run one at a time, in order, on one instance.
+     */
+    shardBy?: string;
+    /** Only events whose `shardBy` field has one of these values. @default all events */
+    only?: readonly (string | number | bigint)[];
+    /** Ascending bounds for a numeric `shardBy` field: each range is one key. A bound belongs to the range above it. */
+    ranges?: readonly number[];
+    /** "key": a failing event holds up the later ones of its key. "none": they pass it. @default "key" */
+    order?: "key" | "none";
+    /** An event goes only to an instance whose node has this much free. */
+    needs?: Needs;
+    /** Waiting raises an event one level per 30 s. @default "medium" */
+    priority?: Priority;
+    /** How long one event usually takes. Shards leave an instance that is much slower. @default the median of the last day */
+    expectedMs?: number;
+    /** How often a failed event is tried again, after 1 s doubling to 5 min, before it is a dead letter. @default 5 */
+    retries?: number;
+  }
+
+  /** The resources that a handler needs. */
+  export interface Needs {
+    /** Cores. The words stand for 0.1, 0.5, 1 and 2. */
+    cpu?: number | Priority;
+    /** Such as "256MB", or bytes. */
+    memory?: string | number;
   }
 
   /** Gives an exported function options: `export const add = method({ idempotent: true }, async (a: number) => ...)`. */
   // deno-lint-ignore ban-types -- a function type with parameters would give its `any` to those that have no annotation
   export function method<F extends Function>(options: MethodOptions, fn: F): F;
+
+  /** The receipt for an event that is on disk. */
+  export interface Published {
+    readonly id: string;
+    /** How many methods will get it. With 0 it is not kept. */
+    readonly handlers: number;
+  }
+
+  /** Publishes one event. Rejects with INVALID_ARGUMENT if it does not fit, and RESOURCE_EXHAUSTED if too many wait. */
+  export interface Publisher<T> {
+    (event: T): Promise<Published>;
+    /** The event's name. */
+    readonly event: string;
+  }
+
+  /** Declares an event: `const placed = event<Order>("order-placed"); await placed(order)`. Exported, it is no method. */
+  export function event<T = unknown>(name: string): Publisher<T>;
+
+  /** Decorates a method or a function-valued field of the default class, with or without `experimentalDecorators`. */
+  export type HandlerDecorator = (target: unknown, context: unknown, descriptor?: unknown) => void;
+
+  /** The options `on` and any others, as a decorator: `@EventHandler("order-placed", { retries: 3 })`. */
+  export function EventHandler(event: string, options?: Omit<MethodOptions, "on">): HandlerDecorator;
+
+  /** The options `shardBy` and `only`, as a decorator: `@ShardBy("region", "eu", "us")`, `@ShardBy("total", { ranges: [100] })`. */
+  export function ShardBy(
+    field: string,
+    ...only: (string | number | bigint | Pick<MethodOptions, "only" | "ranges" | "order">)[]
+  ): HandlerDecorator;
+
+  /** The fields of `@ResourceRequirements`. */
+  export interface Requirements
+    extends Needs, Pick<MethodOptions, "priority" | "expectedMs" | "timeoutMs" | "maxConcurrency"> {
+    /** Another spelling of `timeoutMs`. */
+    timeout?: number;
+  }
+
+  /** The option `needs` and the limits of a handler, as a decorator. */
+  export function ResourceRequirements(requirements: Requirements): HandlerDecorator;
+
+  /** The event that a handler was called for. */
+  export interface EventContext {
+    /** The same in every attempt: the key for a handler that must not act twice. */
+    readonly id: string;
+    /** From 1. */
+    readonly attempt: number;
+    /** Epoch milliseconds, by the clock of the publisher's node. */
+    readonly publishedAt: number;
+  }
 
   /** The call that is being answered. */
   export interface CallContext {
@@ -87,7 +168,8 @@ declare module "cell" {
     readonly caller: {
       /**
        * The calling service's name; undefined for the command line and scripts. A caller on another node has proved it
-       * with its certificate; one on this machine says it, and runs as this user or as root.
+       * with its certificate; the kernel tells it of a sandboxed one. Any other on this machine says it, and runs as this
+       * user or as root.
        */
       readonly service: string | undefined;
       /** The calling process; undefined when it is another node's. */
@@ -101,6 +183,8 @@ declare module "cell" {
     readonly trace: string;
     readonly service: string;
     readonly method: string;
+    /** Undefined in an ordinary call, also of a handler. */
+    readonly event?: EventContext | undefined;
   }
 
   /** The call that is being answered; throws FAILED_PRECONDITION outside of one. */
@@ -114,7 +198,7 @@ declare module "cell" {
      * What moves the bytes.
      *
      * - "auto": to an instance on this machine a connection begins on a Unix socket and moves into shared memory after its
-     *   first calls. It stays on the socket where that does not work: between containers, say, or where there is no memory
+     *   first calls. It stays on the socket where that does not work: between two users, say, or where there is no memory
      *   left for it. To an instance on another node it is QUIC, TLS over TCP where UDP is blocked, and TLS through the agent
      *   of that node where the instance cannot be reached directly. Instances that are near are preferred.
      * - "uds": it stays on the socket; instances on other nodes are not called.

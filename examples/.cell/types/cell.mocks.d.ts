@@ -1,6 +1,6 @@
 /** What tests of services import. `cell test` resolves it, and so does the npm package. */
 declare module "cell/test" {
-  import type { CallContext } from "cell";
+  import type { CallContext, EventContext, Publisher } from "cell";
 
   /** The services whose types are known, by name. `cell check` adds each one that it records. */
   // deno-lint-ignore no-empty-interface
@@ -36,6 +36,18 @@ declare module "cell/test" {
     handlers: Handlers<Name extends keyof Services ? Services[Name] : AnyService>,
   ): Mock;
 
+  /** An event that is kept from the agent. `using` ends it with its scope. */
+  export interface EventMock<T> {
+    /** Copies of the events that were published, in order. */
+    readonly published: readonly T[];
+    /** Ends the mock: events go to the mock before it, or to the agent. */
+    restore(): void;
+    [Symbol.dispose](): void;
+  }
+
+  /** Takes the events of a name, or of a publisher, in place of the agent. No handler gets them. */
+  export function mockEvent<T = unknown>(event: string | Publisher<T>): EventMock<T>;
+
   /** How the call of a test differs from one that a shell makes without a deadline. */
   export interface ContextOptions {
     /** Who calls: `{ service: "shop" }`. */
@@ -45,6 +57,8 @@ declare module "cell/test" {
     signal?: AbortSignal;
     service?: string;
     method?: string;
+    /** Makes the call the delivery of an event: `{}` is a first attempt, `{ id: "a", attempt: 2 }` a repeated one. */
+    event?: Partial<EventContext>;
   }
 
   /** Runs `action` as if it answered a call: `context()` gives these options there, also after an await. */

@@ -17,8 +17,8 @@ test("a handler may take fewer fields than are published, and neither more nor o
   const published = object({ protocol: string, amount: number });
   expect(breaks(published, object({ protocol: string, "note?": string }))).toEqual([]);
   expect(breaks(published, object({ amount: string, chain: string }))).toEqual([
-    "amount: the publisher sends number, the handler expects string",
     "chain: the handler requires a property that the publisher does not send",
+    "amount: the publisher sends number, the handler expects string",
   ]);
 });
 
