@@ -6,6 +6,7 @@ import type { Handling } from "../../lib/schema/mod.ts";
 import { type Problem, problemLines, SchemaErrors } from "../../lib/schema/typescript/mod.ts";
 import { type DeclaredEvents, eventBreaks, readParties } from "../../lib/service/mod.ts";
 import { warn } from "../warn.ts";
+import { askEvents } from "./ask_events.ts";
 
 /** A node that takes longer to tell its size counts as one of unknown size. */
 const ASK_MS_MAX = 5 * SECOND;
@@ -20,11 +21,10 @@ export async function checkEvents(
 ): Promise<void> {
   if (events === undefined || eventPlaces === undefined) return;
   const declared = { service, events, eventPlaces };
-  await using nucleus = await connectNucleus();
-  const problems = [
+  const problems = await askEvents(`deploying ${service}`, async (nucleus) => [
     ...eventBreaks(declared, readParties(await nucleus.eventParties())),
     ...await needsProblems(nucleus, declared),
-  ];
+  ]);
   if (force) return warn(problemLines(problems));
   if (problems.length > 0) {
     throw new SchemaErrors(problems.map((one) => ({ ...one, hint: "--force deploys it anyway" })));

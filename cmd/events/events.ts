@@ -1,4 +1,3 @@
-import { connectNucleus } from "../../lib/agent_client/mod.ts";
 import { CellError, didYouMean } from "../../lib/base/mod.ts";
 import { readParties } from "../../lib/service/mod.ts";
 import { stdoutStyle } from "../color.ts";
@@ -7,6 +6,7 @@ import { say } from "../stderr.ts";
 import { printJson, printLines } from "../stdout.ts";
 import { UsageError } from "../usage_error.ts";
 import { warn } from "../warn.ts";
+import { askEvents } from "./ask_events.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./event_lines.ts";
 
 /** `cell events` */
@@ -32,8 +32,10 @@ export function command(): AnyCommand {
 }
 
 async function showStatus(json: boolean): Promise<void> {
-  await using nucleus = await connectNucleus();
-  const [{ handlers, silent }, parties] = await Promise.all([nucleus.eventsStatus(), nucleus.eventParties()]);
+  const [{ handlers, silent }, parties] = await askEvents(
+    "listing events",
+    (nucleus) => Promise.all([nucleus.eventsStatus(), nucleus.eventParties()]),
+  );
   const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
   if (json) return await printJson({ handlers, unhandled, silent });
@@ -54,8 +56,7 @@ function deadCommand(): AnyCommand {
     .argument("[id]", "the id of an event")
     .option("--json", "print [{ id, event, handler, attempts, code, error, ... }]")
     .action(async (id, _, dead) => {
-      await using nucleus = await connectNucleus();
-      const letters = await nucleus.deadLetters(id);
+      const letters = await askEvents("listing dead letters", (nucleus) => nucleus.deadLetters(id));
       if (id !== undefined && letters.length === 0) {
         throw new CellError("NOT_FOUND", `there is no dead letter ${id}: cell events dead lists them`);
       }
@@ -85,10 +86,9 @@ function settleCommand(action: keyof typeof SETTLE): AnyCommand {
     .option("--json", "print [{ id, handlers }]")
     .action(async (ids, _, settle) => {
       const { json } = settle.optsWithGlobals();
-      await using nucleus = await connectNucleus();
       const settled = [];
       for (const id of new Set(ids)) {
-        const handlers = await (action === "retry" ? nucleus.retryEvent(id) : nucleus.dropEvent(id));
+        const handlers = await askEvents(`cell events ${action}`, (nucleus) => nucleus[`${action}Event`](id));
         settled.push({ id, handlers });
         if (!json) say(`${id} ${done} ${handlers.join(", ")}`);
       }

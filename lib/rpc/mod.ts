@@ -80,4 +80,3 @@ export {
   type Tracer,
   writeTraceparent,
 } from "./trace.ts";
-export { EVENTS_AHEAD_MAX } from "./event_turns.ts";

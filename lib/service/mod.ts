@@ -64,6 +64,7 @@ export {
   publishEvent,
   PUBLISHING,
   readParties,
+  withoutEvents,
 } from "./publishing/mod.ts";
 export { ourImports } from "./imported_services.ts";
 export { aliasOf, installModules, type ModulesOptions } from "./modules.ts";

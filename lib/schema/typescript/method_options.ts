@@ -30,6 +30,7 @@ export interface ReadOptionsOfMethod {
   calls: readonly ts.CallExpression[];
 }
 
+const PLAIN_OPTIONS = ["idempotent", "timeoutMs", "maxConcurrency"];
 const NEEDS_CONSTANTS = "must be known without running the code";
 const CONSTANTS_HINT = "write a literal, or a const that is one";
 
@@ -56,10 +57,16 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
     [...fields].map(([name, { value }]) => [name, value === NOT_CONSTANT ? undefined : value]),
   );
   const nodes = new Map([...fields].map(([name, { node }]) => [name, node]));
-  const problems = unreadable.length > 0 ? [] : optionProblems(values);
-  if (problems.length + unreadable.length === 0) problems.push(...combinationProblems(values));
+  const problems = unreadable.length > 0 ? [] : problemsOf(values);
   for (const problem of problems) reportOption(context, method, nodes, problem);
   return { values: problems.length + unreadable.length === 0 ? values : {}, nodes, calls };
+}
+
+/** The limits of a plain method are left to the runtime: the program may change their object before it is used. */
+function problemsOf(values: WrittenOptions): OptionProblem[] {
+  const isHandler = Object.keys(values).some(isHandlerOption);
+  const problems = optionProblems(values).filter(({ option }) => isHandler || !PLAIN_OPTIONS.includes(option));
+  return problems.length > 0 ? problems : combinationProblems(values);
 }
 
 /** Notes a problem at the place of its option, with an example. */

@@ -56,7 +56,10 @@ test("options may be constants of other files, and limits may be computed", asyn
     `import { COMMON, EVENTS, Level, ranges } from "./names.ts";
     import * as cell from "cell";
     export const a = cell.method({ ...COMMON, on: EVENTS.found, shardBy: "user.id", ranges, priority: Level.Low,
-      timeoutMs: Number(process.env.MS), only: [-1, 2n] }, (e: Found) => {});`,
+      timeoutMs: Number(process.env.MS), only: [-1, 2n] }, (e: Found) => {});
+    const limits = { timeoutMs: 0 };
+    limits.timeoutMs = 500;
+    export const plain = method(limits, () => {});`,
     {
       "names.ts": `import { event as declare } from "cell";
       const prefix = "yield";
@@ -78,6 +81,7 @@ test("options may be constants of other files, and limits may be computed", asyn
     only: ["-1", "2"],
   });
   expect(events!.handles["a"]!.timeoutMs).toBeUndefined();
+  expect(schema.methods["plain"]!.timeoutMs).toBeUndefined();
   expect(JSON.stringify(events!.publishes["paged"])).toContain('"minLength":3');
   expect(Object.keys(schema.types)).toEqual(["Found"]);
 });

@@ -25,8 +25,8 @@ export function readMethod(
     ...docField(doc),
     params: readParameters(context, signature, doc, method.place),
     ...readResult(context, signature, method.place),
-    ...(idempotent && { idempotent }),
-    ...(timeoutMs !== undefined && { timeoutMs }),
+    ...(idempotent === true && { idempotent }),
+    ...(Number.isFinite(timeoutMs) && timeoutMs! > 0 && { timeoutMs: timeoutMs! }),
     ...(on !== undefined && { on }),
   };
 }

@@ -23,6 +23,14 @@ export function newEventId(): string {
   return Date.now().toString(36) + random!.toString(36).padStart(13, "0");
 }
 
+/** The error with what to do, if it comes from an agent of a version without events; else undefined. */
+export function withoutEvents(attempted: string, error: unknown): CellError | undefined {
+  if (!(error instanceof CellError) || !error.message.includes("nucleus has no method")) return undefined;
+  const message =
+    `${attempted}: the agent is too old for events. Install this binary there, then: cell restart nucleus`;
+  return new CellError("FAILED_PRECONDITION", message, { cause: error });
+}
+
 /** Checks events and hands them to the agent. */
 export class EventPublisher {
   readonly #codecs = new Map<string, Codec>();
@@ -72,10 +80,11 @@ export class EventPublisher {
     } catch (thrown) {
       const error = toCellError(thrown);
       if (error.code !== "NOT_FOUND") throw error;
-      const message = error.message.includes(method)
-        ? "the node agent is of a version without events: cell up replaces it"
-        : "the node agent, which stores events, does not run here: start it with cell up";
-      throw new CellError("UNAVAILABLE", `publishing ${name}: ${message}`, { cause: error });
+      throw withoutEvents(`publishing ${name}`, error) ?? new CellError(
+        "UNAVAILABLE",
+        `publishing ${name}: the node agent, which stores events, does not run here: start it with cell up`,
+        { cause: error },
+      );
     }
   }
 }
