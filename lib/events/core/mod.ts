@@ -16,7 +16,7 @@
  * - Every acknowledged event is handled or dead, for each handler that its node knew.
  * - An event starts only after the earlier ones of its key and node are done or dead. An instance never sees them go backwards.
  * - An instance never runs two events of one key, more than `WINDOW` events, or more than `maxConcurrency` of a handler.
- * - While no agent crashes and no line breaks, the whole cluster runs one event of a key at a time.
+ * - While all nodes know and reach each other, the whole cluster runs one event of a key at a time.
  */
 export { type BacklogCounts, EventCore, jobsFor } from "./event_core.ts";
 export type { EventHost, EventJournal, StoreChange, StoredJob, WaitingEvent } from "./event_host.ts";

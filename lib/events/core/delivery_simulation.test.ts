@@ -1,0 +1,106 @@
+import { expect, test } from "bun:test";
+import { SECOND } from "../../base/mod.ts";
+import { forEachSeed } from "../../sim/mod.ts";
+import { EVENT, EventWorld } from "./testing/event_world.ts";
+
+const IS_SOAK = process.env["CELL_SOAK"] === "1";
+const NODES = ["a", "b", "c"];
+
+function eachSeed(name: string, run: (seed: number) => void): void {
+  const options = { file: "lib/events/core/delivery_simulation", test: name, count: IS_SOAK ? 2000 : 4 };
+  test(name, () => forEachSeed(options, run));
+}
+
+/** Three nodes with handlers of every kind, which fail now and then. */
+function busyWorld(seed: number): EventWorld {
+  const world = new EventWorld(seed, NODES);
+  world.deploy(NODES, "keyed", { shardBy: "key" }, { shardBy: "key", order: "none", maxConcurrency: 2, retries: 1 });
+  world.deploy(["b", "c"], "plain", { maxConcurrency: 3 });
+  const { chance } = world;
+  world.behave = () => ({
+    ms: chance.isOne(0.1) ? chance.whole(100, 1500) : chance.whole(1, 40),
+    result: chance.isOne(0.9) ? "done" : chance.pick(["failed", "failed", "rejected"] as const),
+  });
+  return world;
+}
+
+/** Publishes at all nodes for 40 s, and meanwhile does some of `troubles`. */
+function storm(world: EventWorld, troubles: readonly (() => void)[]): void {
+  const { chance } = world;
+  for (let round = 0; round < 80; round++) {
+    for (let count = chance.whole(0, 5); count > 0; count--) {
+      world.publish(chance.pick(NODES), `k${chance.whole(1, 5)}`);
+    }
+    world.pass(chance.whole(0, 20));
+    if (chance.isOne(0.6)) chance.pick(troubles)();
+    world.pass(chance.whole(0, SECOND));
+  }
+}
+
+function instanceTroubles(world: EventWorld): (() => void)[] {
+  const { chance } = world;
+  const seat = () => `${chance.pick(["a/keyed", "b/keyed", "c/keyed", "b/plain", "c/plain"])}@${chance.whole(1, 2)}`;
+  const start = () => world.start(seat());
+  return [start, start, () => world.stop(seat(), "drain"), () => world.stop(seat(), "kill")];
+}
+
+eachSeed("while instances come, drain and die, a key runs on one instance of the cluster at a time", (seed) => {
+  const world = busyWorld(seed);
+  world.pass(SECOND);
+  storm(world, instanceTroubles(world));
+  world.settle();
+  expect(
+    [...world.published.values()].every(({ state, handlers }) => state === "acknowledged" && handlers.length === 3),
+  )
+    .toBe(true);
+  expect(world.isCalm).toBe(true);
+});
+
+eachSeed("lost news, crashes, partitions and full disks lose no acknowledged event and keep the order", (seed) => {
+  const world = busyWorld(seed);
+  const { chance, nodes } = world;
+  world.newsLoss = 0.4;
+  world.isCalm = false;
+  const forSome = (maxMs: number, begin: () => void, end: () => void): void => {
+    begin();
+    world.timeline.after(chance.whole(1, maxMs), end);
+  };
+  storm(world, [
+    ...instanceTroubles(world),
+    (node = chance.pick(nodes)) => forSome(5 * SECOND, () => world.crashAgent(node), () => world.startAgent(node)),
+    (node = chance.pick(nodes)) => forSome(20 * SECOND, () => world.part(node, 1), () => world.part(node, 0)),
+    ({ disk } = chance.pick(nodes)) => forSome(SECOND, () => (disk.isFull = true), () => (disk.isFull = false)),
+  ]);
+  world.newsLoss = 0;
+  world.pass(35 * SECOND);
+  world.settle();
+  expect(world.done.size).toBeGreaterThan(0);
+  for (const { agent } of nodes) {
+    expect(agent!.book.handlersOf(EVENT).map((one) => one.nodes.length)).toEqual([3, 3, 2]);
+  }
+});
+
+test("an agent that crashes at any one step loses no acknowledged event and keeps the order", () => {
+  const run = (victim: string, crashStep: number): number => {
+    const world = new EventWorld(1, ["a", "b"]);
+    world.deploy(["b"], "keyed", { shardBy: "key" });
+    world.start("b/keyed@1");
+    world.behave = ({ id, attempt }) => ({ ms: 5, result: id === "event-1" && attempt === 1 ? "failed" : "done" });
+    world.pass(100);
+    let steps = 0;
+    world.onStep = (node) => {
+      if (node.id !== victim || ++steps !== crashStep) return;
+      world.crashAgent(node);
+      world.timeline.after(50, () => world.startAgent(node));
+    };
+    for (const key of ["k", "k", "other", "k"]) world.publish("a", key);
+    world.settle();
+    if (crashStep === Infinity) expect(world.done.size).toBe(4);
+    return steps;
+  };
+  for (const victim of ["a", "b"]) {
+    const steps = run(victim, Infinity);
+    expect(steps).toBeGreaterThan(10);
+    for (let step = 1; step <= steps; step++) run(victim, step);
+  }
+});
