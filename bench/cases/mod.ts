@@ -16,6 +16,7 @@ import { dashboard } from "./dashboard.ts";
 import { deploy } from "./deploy.ts";
 import { DHT_CASES } from "./dht/mod.ts";
 import { discovery } from "./discovery.ts";
+import { events } from "./events.ts";
 import { firstCall } from "./first_call.ts";
 import { FLEET_CASES } from "./fleet/mod.ts";
 import { gateway } from "./gateway.ts";
@@ -62,6 +63,7 @@ export const CASES: readonly Case[] = [
   ...CLUSTER_CASES,
   ...FLEET_CASES,
   ...CONSENSUS_CASES,
+  events,
   discovery,
   traces,
   gateway,

@@ -20,6 +20,7 @@ export { compileFloor } from "./compile.ts";
 export { findEtcd } from "./etcd.ts";
 export { freePort } from "./free_port.ts";
 export { LoadClient } from "./load_client.ts";
+export { findNatsServer } from "./nats_server.ts";
 export { anywhere, onOneCore, onTwoCores, type Placement } from "./placement.ts";
 export { startGrpc, startMoleculer } from "./peer_clients.ts";
 export { bundleForNode, grpcCommand, installPeers, moleculerCommand, PEERS_DIRECTORY } from "./peers.ts";
