@@ -1,0 +1,120 @@
+import { Database } from "bun:sqlite";
+import { expect, test } from "bun:test";
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type CellError, MIB } from "../base/mod.ts";
+import { eachInFolder, thrownBy } from "../base/testing/mod.ts";
+import type { StoreChange } from "./core/mod.ts";
+import { EventStore, UNWRITTEN_BYTES_MAX } from "./event_store.ts";
+import { DEAD_MS_MAX, EventTables } from "./event_tables.ts";
+
+let path: string;
+eachInFolder((folder) => void (path = join(folder, "events.db")));
+
+function add(sequence: number, handlers = ["h"], payload = Uint8Array.of(sequence)): StoreChange & { kind: "add" } {
+  const jobs = handlers.map((handler) => ({ handler, key: "k", attempts: 0, failures: 0, dueAtMs: 0 }));
+  const event = { sequence, id: `id-${sequence}`, publishedAtMs: 7, bytes: payload.length, jobs };
+  return { kind: "add", event, payload, isRevived: false };
+}
+
+function dead(sequence: number, diedAtMs = Date.now()): StoreChange {
+  return { kind: "dead", sequence, handler: "h", attempts: 6, diedAtMs, code: "UNKNOWN", message: "no" };
+}
+
+function written(store: EventStore, change: StoreChange): Promise<CellError | undefined> {
+  return new Promise((resolve) => store.write(change, resolve));
+}
+
+test("an event stays until its last handler is done, and a dead letter until it is revived or dropped", () => {
+  const tables = new EventTables(path);
+  const retry = { kind: "retry", sequence: 1, handler: "h", attempts: 2, failures: 1, dueAtMs: 9 } as const;
+  tables.commit([
+    add(1, ["g", "h"]),
+    add(2),
+    add(3),
+    { kind: "done", sequence: 1, handler: "g" },
+    retry,
+    dead(2),
+    dead(3),
+  ]);
+  expect(tables.waiting()).toMatchObject([{ id: "id-1", bytes: 1, jobs: [{ handler: "h", attempts: 2, dueAtMs: 9 }] }]);
+  expect(tables.deadCounts()).toEqual([{ handler: "h", dead: 2 }]);
+  expect(tables.dead(null)).toMatchObject([{ id: "id-3", payload: null }, { id: "id-2" }]);
+  expect(tables.dead("id-2")).toMatchObject([{ key: "k", attempts: 6, message: "no", payload: Uint8Array.of(2) }]);
+  tables.commit([{ ...add(2), isRevived: true }, { kind: "done", sequence: 1, handler: "h" }]);
+  expect([tables.drop("id-3"), tables.drop("id-3"), tables.dead(null)]).toEqual([["h"], [], []]);
+  expect(tables.waiting().map(({ id }) => id)).toEqual(["id-2"]);
+  tables.close();
+});
+
+test("dead letters go after 7 days, and the oldest go sooner beyond their bounds", () => {
+  const tables = new EventTables(path);
+  tables.commit([1, 2, 3, 4, 5].flatMap((sequence) => [add(sequence), dead(sequence, sequence)]));
+  const left = () => tables.dead(null).map(({ diedAtMs }) => diedAtMs);
+  expect([tables.sweep(DEAD_MS_MAX + 2), left()]).toEqual([0, [5, 4, 3, 2]]);
+  expect([tables.sweep(0, 3), left()]).toEqual([1, [5, 4, 3]]);
+  expect([tables.sweep(0, 3, 1), left()]).toEqual([2, [5]]);
+  tables.close();
+});
+
+test("the first event makes the file, changes of one turn share a flush, and the next store finds them", async () => {
+  let flushes = 0;
+  const store = new EventStore(path, expect.unreachable, () => flushes++);
+  expect([await store.load(), await store.dead(null), existsSync(path)]).toEqual([[], [], false]);
+  expect(await Promise.all([1, 2, 3].map((sequence) => written(store, add(sequence))))).toEqual(
+    Array(3).fill(undefined),
+  );
+  expect([flushes, statSync(path).mode & 0o777]).toEqual([1, 0o600]);
+  store.write({ kind: "done", sequence: 1, handler: "h" });
+  await store.close();
+
+  const next = new EventStore(path, expect.unreachable, () => {});
+  expect((await next.load()).map(({ sequence }) => sequence)).toEqual([2, 3]);
+  expect([next.payloadOf(3), next.payloadOf(1)]).toEqual([Uint8Array.of(3), undefined]);
+  await next.close();
+});
+
+test("a failed write refuses its events, and its outcomes are written later", async () => {
+  const log: string[] = [];
+  const store = new EventStore(path, (line) => log.push(line), () => {});
+  await written(store, add(1));
+  const done = written(store, { kind: "done", sequence: 1, handler: "h" });
+  // One handler twice breaks a constraint, and with it the transaction.
+  expect(await written(store, add(2, ["h", "h"]))).toMatchObject({ code: "UNAVAILABLE" });
+  expect([await written(store, add(3)), await done]).toEqual([undefined, undefined]);
+  expect((await store.load()).map(({ sequence }) => sequence)).toEqual([3]);
+  expect(log).toEqual([expect.stringContaining(`error: events: using ${path}`)]);
+  await store.close();
+});
+
+test("publishing fails while the disk is far behind", async () => {
+  const store = new EventStore(path, expect.unreachable, () => {});
+  // Counted as large, and small to write.
+  const payload = Object.defineProperty(new Uint8Array(1), "length", { value: MIB });
+  for (let sequence = 1; sequence <= UNWRITTEN_BYTES_MAX / MIB; sequence++) store.write(add(sequence, ["h"], payload));
+  expect(thrownBy(() => store.assertRoom())).toMatchObject({ code: "RESOURCE_EXHAUSTED", retryable: true });
+  await store.flushed();
+  store.assertRoom();
+  await store.close();
+});
+
+test.each([
+  ["a damaged file", () => writeFileSync(path, "no database ".repeat(99)), "DATA_LOSS", "cell restart nucleus"],
+  [
+    "a later format",
+    () => {
+      using database = new Database(path);
+      database.run("PRAGMA user_version = 2");
+    },
+    "UNAVAILABLE",
+    "its format is 2",
+  ],
+])("%s is left as it is, and publishing says why it fails", async (_, make, code, words) => {
+  make();
+  const before = readFileSync(path);
+  const store = new EventStore(path, () => {}, () => {});
+  expect(await store.load()).toEqual([]);
+  expect(thrownBy(() => store.assertRoom())).toMatchObject({ code, message: expect.stringContaining(words) });
+  await store.close();
+  expect(readFileSync(path)).toEqual(before);
+});
