@@ -178,6 +178,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "publish",
     group: "Services",
+    isEssential: true,
     usage: "publish EVENT [FIELD...]",
     summary: "publish an event to its handlers",
     operands: ["event", "word"],

@@ -24,7 +24,6 @@ export function helpText(version: string, style: Style): string {
   });
   return [
     `${style.bold(`cell ${version}`)}: a TypeScript file is a service`,
-    "",
     ...groups,
     "",
     style.bold("Examples"),
