@@ -53,6 +53,9 @@ test-gateway: build
 # The registry with git, OpenSSH and several nodes; `.ci/run` runs it. TESTS names some files.
 test-registry: build
 	@scripts/debian-packages.sh
+	@# Debian starts the server that it installs, so a developer's machine does not get it unasked.
+	@[ "$$CI" != true ] || scripts/debian-packages.sh openssh-client openssh-server
+	@$(BUN) test/registry/verifier/install.ts
 	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/registry/*.story.ts))
 
 # Services in their sandboxes, under bubblewrap and Landlock. `.ci/run` runs it. TESTS names some files.

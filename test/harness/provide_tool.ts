@@ -1,0 +1,43 @@
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+
+/** Runs a program to its end, and throws with its output when it fails. */
+export async function run(command: string[], cwd: string): Promise<string> {
+  const child = Bun.spawn(command, { cwd, stdin: "ignore", stdout: "pipe", stderr: "pipe" });
+  const [stdout, stderr, exit] = await Promise.all([child.stdout.text(), child.stderr.text(), child.exited]);
+  if (exit !== 0) throw new Error(`${command.join(" ")} exited with ${exit}\n${stdout}${stderr}`);
+  return stdout;
+}
+
+/** Makes a tool in a folder, unless it was made from the same `inputs`. Without `program` it is left out. */
+export async function provide(
+  path: string,
+  program: string,
+  inputs: string[],
+  make: (folder: string) => Promise<void>,
+) {
+  if (Bun.which(program) === null) return console.error(`${program} is absent: tests that need it will be skipped`);
+  mkdirSync(dirname(path), { recursive: true });
+  // Python's environment has its own path in its scripts.
+  const folder = join(realpathSync(dirname(path)), basename(path));
+  const [stamp, wanted] = [join(folder, "installed"), String(Bun.hash([folder, ...inputs].join("\n")))];
+  if (existsSync(stamp) && readFileSync(stamp, "utf8") === wanted) return;
+  console.error(`installing tools for the tests with ${program}; the first time may take minutes`);
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  try {
+    await make(folder);
+    writeFileSync(stamp, wanted);
+  } catch (error) {
+    rmSync(folder, { recursive: true, force: true });
+    console.error(`${(error as Error).message}\nthe tests that need these tools will be skipped`);
+  }
+}
+
+/** Makes a Python environment with the packages that a file of requirements names. */
+export function providePython(path: string, requirements: string): Promise<void> {
+  return provide(path, "python3", [readFileSync(requirements, "utf8")], async (folder) => {
+    await run(["python3", "-m", "venv", folder], folder);
+    await run([join(folder, "bin/python"), "-m", "pip", "install", "--quiet", "--requirement", requirements], folder);
+  });
+}
