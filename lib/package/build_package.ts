@@ -25,6 +25,8 @@ export interface BuildOptions {
    * @default false
    */
   refusesMacros?: boolean;
+  /** The files that an earlier trial has found, absolute. A tree takes them along. @default [] */
+  opened?: readonly string[];
 }
 
 /** A package that is stored now. */
@@ -95,7 +97,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
 /** Schema and code of the same state of the source, also when it is being edited. */
 async function consistentSource(
   { file, name, config, folder }: SourceEntry,
-  { schemaCommand, trialCommand, refusesMacros = false }: BuildOptions,
+  { schemaCommand, trialCommand, refusesMacros = false, opened = [] }: BuildOptions,
 ) {
   let source = await readSource(file, name, schemaCommand);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -107,6 +109,7 @@ async function consistentSource(
       options: source.runtimeOptions ?? {},
       trialCommand,
       refusesMacros,
+      opened,
     });
     // Unless something has changed this is answered from the cache.
     const later = await readSource(file, name, schemaCommand);

@@ -24,6 +24,8 @@ export interface CodeRequest {
   readonly trialCommand: readonly string[] | undefined;
   /** See `BuildOptions.refusesMacros`. */
   readonly refusesMacros?: boolean;
+  /** See `BuildOptions.opened`. */
+  readonly opened?: readonly string[];
 }
 
 /** The code of a service as a package holds it. */

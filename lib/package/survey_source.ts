@@ -16,8 +16,8 @@ export interface SourceSurvey {
   readonly links: readonly string[];
   /** The other services that are imported, also for their types alone. */
   readonly services: readonly string[];
-  /** The files that npm packages open when they are loaded, and that no import and no setting names. */
-  readonly tried: readonly string[];
+  /** The files among them that npm packages open when they are loaded, and that no import and no setting names. */
+  readonly opened: readonly string[];
   /** The tsconfig.json that applies. */
   readonly configFile: string | undefined;
   readonly species: string;
@@ -49,7 +49,7 @@ export async function surveySource(
     files: files.sort(),
     links: [...[...followed].filter((path) => realpathSync(path) !== path), ...tree?.links ?? []],
     services: [...new Set([...remotes.keys(), ...graph.services, ...tree?.services ?? []])].sort(),
-    tried: tree?.tried ?? [],
+    opened: tree?.opened ?? [],
     configFile,
     species: result.schema.species,
   };

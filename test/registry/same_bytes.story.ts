@@ -18,6 +18,12 @@ const MACRO =
 const USES_MACRO =
   'import { now } from "./macro.ts" with { type: "macro" };\nexport const price = (): number => now();\n';
 
+/** Shows that it ran, and reads a file that no import names. */
+const LOADS_RATES = `const fs = require("node:fs");
+fs.writeFileSync(process.env.HOME + "/ran", "");
+export const one = fs.readFileSync(require("node:path").join(import.meta.dir, "../../rates.txt")).length;
+`;
+
 function pack(folder: string, code = "export const one = 1;\n"): Files {
   return { [`${folder}/package.json`]: '{ "name": "pack", "type": "module" }', [`${folder}/index.js`]: code };
 }
@@ -74,12 +80,13 @@ test("the source holds exactly the files that were read, and gives the same byte
   expect(readFileSync(join(bob.folder, "review/cell.toml"), "utf8")).not.toContain("secret");
 });
 
-test("a service that is packed as its files is verified, too", async () => {
+test("a service that is packed as its files is verified, too, without loading its npm packages", async () => {
   await using alice = machineWith({
     "tool/cell.toml": '[cell]\nfiles = ["bin/*"]\n',
     "tool/index.ts": USES_PACK,
     "tool/bin/run": "#!/bin/sh\n",
-    ...pack("tool/node_modules/pack", "export const one = import.meta.dir.length;\n"),
+    ...pack("tool/node_modules/pack", LOADS_RATES),
+    "tool/rates.txt": "1",
   });
   chmodSync(join(alice.folder, "tool/bin/run"), 0o755);
   const { path } = server.create("tool.git");
@@ -87,8 +94,10 @@ test("a service that is packed as its files is verified, too", async () => {
   expect(JSON.parse(git(path, "show", `refs/cell/package/${sha256}:manifest.json`)).tree.executables).toEqual([
     "app/bin/run",
   ]);
+  expect(git(path, "show", `refs/cell/package/${sha256}:app/rates.txt`)).toBe("1");
   await using bob = await verifierOf(authority, path);
   expect(await bob.cell(["registry", "verify", "tool"])).toMatchObject({ exit: 0, stderr: "" });
+  expect(existsSync(join(bob.folder, "ran"))).toBe(false);
 });
 
 test.each<[string, Files, RegExp, link?: string]>([
@@ -111,19 +120,6 @@ test.each<[string, Files, RegExp, link?: string]>([
     "",
   ],
   ["a macro", { "s/macro.ts": MACRO, "s/index.ts": USES_MACRO }, /index.ts:2:[^]*a macro can put the time/],
-  [
-    "a file that only a running package names",
-    {
-      "s/cell.toml": '[cell]\nfiles = ["index.ts"]\n',
-      "s/index.ts": USES_PACK,
-      "s/rates.txt": "1",
-      ...pack(
-        "s/node_modules/pack",
-        'export const one = require("node:fs").readFileSync(process.env.HOME + "/s/rates.txt").length;',
-      ),
-    },
-    /files = \["rates.txt"\]/,
-  ],
   [
     "a service that cell.toml does not list",
     {
@@ -189,7 +185,7 @@ test("a mirror with another source is named, none of its code runs, and the next
     stderr: expect.stringContaining(`from ${bad.path} builds the package`),
   });
   const outside = await verifyWith({
-    "source.json": '{ "format": 1, "service": "exchange", "start": "../a", "executables": [] }',
+    "source.json": '{ "format": 1, "service": "exchange", "start": "../a", "executables": [], "opened": [] }',
   });
   expect(outside).toMatchObject({ exit: 1, stderr: expect.stringContaining("the source is damaged") });
   await bob.cell(["registry", "trust", "alice", "--mirror", good.path]);

@@ -27,7 +27,8 @@ const USUAL_LIBRARY = /^(?:lib(?:c|m|dl|rt|pthread|resolv|util|stdc\+\+|gcc_s)[.
 export async function packTree(request: CodeRequest): Promise<PackedCode> {
   const needed = new NeededFiles(request);
   await needed.find();
-  const { trialCommand } = request;
+  const { trialCommand, opened = [] } = request;
+  for (const file of opened) needed.addFile(file);
   const loaded = trialCommand === undefined ? [] : await tryInPlace(needed, trialCommand);
   assertSize(needed);
   const layout = new TreeLayout(needed.content, needed.entry);
@@ -71,13 +72,18 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
 /** The files of a service's tree, the links on the way to them, and the files that only a trial start has found. */
 export async function surveyTree(
   request: CodeRequest,
-): Promise<Record<"files" | "links" | "services" | "tried", string[]>> {
+): Promise<Record<"files" | "links" | "services" | "opened", string[]>> {
   const needed = new NeededFiles(request);
   await needed.find();
   const { files, links } = needed.content;
-  const found = { files: [...files], links: [...links.keys()], services: [...needed.services] };
+  const named = files.size;
   if (request.trialCommand !== undefined) await tryInPlace(needed, request.trialCommand);
-  return { ...found, tried: [...files].slice(found.files.length) };
+  return {
+    files: [...files],
+    links: [...links.keys()],
+    services: [...needed.services],
+    opened: [...files].slice(named),
+  };
 }
 
 /** Loads the npm packages where they are installed, and takes what they open. Returns the imports that worked. */

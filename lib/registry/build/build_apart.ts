@@ -85,7 +85,7 @@ async function buildIn(folder: string, working: WorkingSource | undefined): Prom
   if (inPlace !== undefined) writeFileSync(join(folder, SOURCE_FILE), sourceBytes(inPlace.source));
   const source = sourceOfBytes(readFileSync(join(folder, SOURCE_FILE)));
   const { rebuildSource } = await import("./rebuild_source.ts");
-  const { sha256, species, warnings } = await rebuildSource(source, join(folder, LAYOUT_FOLDER));
+  const { sha256, species, warnings } = await rebuildSource(source, join(folder, LAYOUT_FOLDER), working?.trialCommand);
   if (inPlace === undefined || inPlace.species === species) return { sha256, warnings };
   throw new CellError(
     "FAILED_PRECONDITION",

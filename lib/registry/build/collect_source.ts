@@ -38,6 +38,7 @@ export async function collectSource(working: WorkingSource): Promise<{ source: P
     service: name,
     start: config.entry === undefined ? basename(file) : ".",
     executables: paths.filter((path) => (statSync(join(folder, path)).mode & 0o100) !== 0),
+    opened: survey.opened.map((path) => relative(folder, path)).filter((path) => files.has(path)).sort(),
     files: new Map([...files].sort(([a], [b]) => a < b ? -1 : 1)),
   };
   return { source, species: survey.species };

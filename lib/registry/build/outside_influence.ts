@@ -34,10 +34,6 @@ export function ownFiles({ folder, name, config }: SourceEntry, survey: SourceSu
     `Install the packages in ${folder} itself, ${above}`,
   );
   refuse(outside[0], `lies outside of ${folder}`, `Move it there, ${above}`);
-  const [tried] = survey.tried;
-  const npmPackage = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(tried ?? "")?.[1];
-  const line = npmPackage ? `external = ["${npmPackage}"]` : `files = ["${relative(folder, tried ?? "")}"]`;
-  refuse(tried, "is found only by running an npm package", `Name it in ${CONFIG_FILE}: [cell] ${line}`);
   const files = survey.files.filter(isInside);
   const unlisted = survey.services.filter((one) => one !== name && !Object.hasOwn(config.dependencies ?? {}, one));
   if (unlisted.length > 0) throw new SchemaErrors(unlisted.map((service) => unlistedImport(service, files)));

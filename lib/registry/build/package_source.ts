@@ -18,6 +18,8 @@ export interface Recipe {
   readonly start: string;
   /** The files that may be executed. */
   readonly executables: readonly string[];
+  /** The files that npm packages open when they are loaded. With this list, a verifier need not load any. */
+  readonly opened: readonly string[];
 }
 
 /** Exactly the files that a package was built from, by their path below the service's folder. */
@@ -26,8 +28,8 @@ export interface PackageSource extends Recipe {
 }
 
 /** The files of a commit below `refs/cell/source/`. */
-export function sourceTree({ service, start, executables, files }: PackageSource): GitFiles {
-  const recipe = `${JSON.stringify({ format: SOURCE_FORMAT, service, start, executables }, null, 2)}\n`;
+export function sourceTree({ service, start, executables, opened, files }: PackageSource): GitFiles {
+  const recipe = `${JSON.stringify({ format: SOURCE_FORMAT, service, start, executables, opened }, null, 2)}\n`;
   return new Map([
     [RECIPE_FILE, Buffer.from(recipe)],
     ...[...files].map(([path, bytes]) => [FILES_FOLDER + path, bytes] as const),
@@ -37,7 +39,7 @@ export function sourceTree({ service, start, executables, files }: PackageSource
 /** Reads what `sourceTree` gave. Throws DATA_LOSS, also for a path that leads out of the folder. */
 export function sourceOfTree(tree: GitFiles): PackageSource {
   return damagedUnless(() => {
-    const { format, service, start, executables } = JSON.parse(new TextDecoder().decode(tree.get(RECIPE_FILE)));
+    const { format, service, start, executables, opened } = JSON.parse(new TextDecoder().decode(tree.get(RECIPE_FILE)));
     if (format !== SOURCE_FORMAT) throw new Error(`expected format ${SOURCE_FORMAT}, found ${format}`);
     const below = [...tree].filter(([path]) => path.startsWith(FILES_FOLDER));
     const files = new Map(below.map(([path, bytes]) => [path.slice(FILES_FOLDER.length), bytes]));
@@ -45,8 +47,10 @@ export function sourceOfTree(tree: GitFiles): PackageSource {
     if (wrong !== undefined) throw new Error(`expected paths inside of its folder, found ${JSON.stringify(wrong)}`);
     if (typeof service !== "string" || !isServiceName(service)) throw new Error("expected the name of a service");
     if (start !== "." && !files.has(start)) throw new Error("expected its start among its files");
-    if (!Array.isArray(executables)) throw new Error("expected a list of executables");
-    return { service, start, executables, files };
+    if (![executables, opened].every((list) => Array.isArray(list) && list.every((path) => files.has(path)))) {
+      throw new Error("expected executables and opened to list some of its files");
+    }
+    return { service, start, executables, opened, files };
   });
 }
 

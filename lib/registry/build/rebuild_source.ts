@@ -1,15 +1,20 @@
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { buildPackage, type BuiltPackage, sourceEntry, surveySource } from "../../package/mod.ts";
+import { buildPackage, type BuiltPackage, packageManifest, sourceEntry, surveySource } from "../../package/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import { ownFiles } from "./outside_influence.ts";
 import { layOut, type PackageSource } from "./package_source.ts";
 
 /**
  * Builds a source below `parent`, and runs none of its code: it may be a stranger's. Throws like `buildPackage`, and like
- * `ownFiles` for a source that reads beyond itself.
+ * `ownFiles` for a source that reads beyond itself. Only its author passes `trialCommand`, to learn whether the npm packages
+ * load from the package.
  */
-export async function rebuildSource(source: PackageSource, parent: string): Promise<BuiltPackage> {
+export async function rebuildSource(
+  source: PackageSource,
+  parent: string,
+  trialCommand?: readonly string[],
+): Promise<BuiltPackage> {
   // The bundler names the default export of an index.ts after its folder.
   const folder = join(parent, source.service);
   layOut(source, folder);
@@ -17,5 +22,14 @@ export async function rebuildSource(source: PackageSource, parent: string): Prom
   const entry = sourceEntry(start, source.service);
   if (entry.folder !== folder) throw new CellError("DATA_LOSS", "the source is damaged: it starts in a subfolder");
   ownFiles(entry, await surveySource(entry, (service) => findPinnedSchema(entry.file, service)));
-  return await buildPackage(start, { name: source.service, refusesMacros: true });
+  const options = {
+    name: source.service,
+    refusesMacros: true,
+    opened: source.opened.map((path) => join(folder, path)),
+  };
+  const built = await buildPackage(start, options);
+  if (trialCommand !== undefined && packageManifest(built.sha256).tree) {
+    await buildPackage(start, { ...options, trialCommand });
+  }
+  return built;
 }

@@ -26,6 +26,8 @@ export function reportUnresolvedImports(context: ReadContext): void {
   const isAmbient = (specifier: string): boolean =>
     ambient.some((pattern) => pattern === specifier || pattern.includes("*") && new Bun.Glob(pattern).match(specifier));
   for (const { specifier, node, file } of source.unresolved) {
+    // The compiler makes up an import of the JSX runtime, which has no place and needs no types.
+    if (node.pos < 0) continue;
     const isStatic = compiler.isImportDeclaration(node.parent) || compiler.isExportDeclaration(node.parent);
     if (!isStatic || !isOwnFile(context, file) || isAmbient(specifier)) continue;
     problems.hasUnknownModule = true;

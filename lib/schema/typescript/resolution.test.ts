@@ -227,3 +227,12 @@ test("a broken tsconfig.json leaves the defaults", async () => {
   });
   expect(schema.methods["f"]!.result).toMatchObject({ kind: "union" });
 });
+
+test("a JSX runtime without types is no problem", async () => {
+  const { schema } = await readSource({
+    "tsconfig.json": '{ "compilerOptions": { "jsxImportSource": "untyped" } }',
+    "page.tsx": "export const page = (): string => String(<b />);",
+    "service.ts": 'export { page } from "./page.tsx";',
+  });
+  expect(Object.keys(schema.methods)).toEqual(["page"]);
+});
