@@ -15,7 +15,7 @@ const COLUMNS: readonly Column[] = [
   { title: "PUBLISHED", align: "left" },
   { title: "ABOUT", align: "left" },
 ];
-const LIMIT_DEFAULT = 30;
+const LIMIT_DEFAULT = 20;
 const LIMIT_MAX = 1_000_000;
 const ABOUT_LENGTH_MAX = 60;
 /** One mirror that is gone can fail hundreds of authors. */

@@ -100,6 +100,7 @@ heartbeat = "5s"
 # managers = ["*"]               # nodes whose commands may look into this one and manage it; "*" for all
 
 # With a table [gateway] the agent keeps a gateway running: HTTP for services, a dashboard, metrics; docs/gateway.md.
+# A table [registry] refuses stale histories, and holds back fresh releases; docs/registry-trust.md.
 `;
 }
 

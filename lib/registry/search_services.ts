@@ -2,14 +2,13 @@ import { CellError } from "../base/mod.ts";
 import { adoptOffers, askSources } from "./ask_sources.ts";
 import {
   assertCurrent,
+  bestClaim,
+  type Claim,
   type History,
-  HistoryError,
   type Judgement,
   judgeOffers,
   matchServices,
-  mayMatch,
   type Offer,
-  parseHistory,
   type PublicKey,
   queryWords,
   type ServiceMatch,
@@ -42,6 +41,8 @@ export interface SearchResult {
   /** For each trusted author whose history was refused or not found. */
   readonly failures: readonly CellError[];
 }
+
+type Ranked = Claim & Pick<SearchHit, "author">;
 
 /** An author's answers, unchecked. */
 interface Survey {
@@ -80,7 +81,7 @@ export async function searchServices(
   const surveys = await surveyAuthors(sourcesOf, strangers);
   const isThorough = surveys.reduce((sum, { name, newBytes }) => sum + (name ? newBytes : 0), 0) <= THOROUGH_BYTES_MAX;
   const terms = { ...registrySettings(), nowMs: Date.now() };
-  const hits: SearchHit[] = [];
+  let hits: SearchHit[] = [];
   const warnings = new Set<string>();
   const failures: CellError[] = [];
   const queue = surveys.map((survey) => ({ survey, hope: bestHope(survey, words) }))
@@ -88,15 +89,14 @@ export async function searchServices(
   for (const { survey, hope } of queue) {
     const { authority, name: author, offers } = survey;
     const isStored = isThorough && author !== undefined;
-    const mayBeListed = hope !== undefined && (hits.length <= limit || byRank(hope, hits[limit]!) < 0);
+    const mayBeListed = hope !== undefined && (hits.length <= limit || byRank(hope, hits[limit - 1]!) < 0);
     const isSilent = author !== undefined && offers.every(({ answer }) => !(answer instanceof Uint8Array));
     if (!isStored && !mayBeListed && !isSilent) continue;
     try {
       const judgement = isStored ? await adoptOffers(authority, offers) : skim(survey);
       const history = assertCurrent(authority, judgement, { ...terms, author });
       for (const warning of warningsOf(judgement)) warnings.add(`${author ?? shortKey(authority)}: ${warning}`);
-      hits.push(...hitsIn(history, author, words));
-      hits.sort(byRank);
+      hits = hits.concat(hitsIn(history, author, words)).sort(byRank).slice(0, limit + 1);
     } catch (error) {
       if (!(error instanceof CellError)) throw error;
       if (author === undefined) warnings.add(error.message);
@@ -120,17 +120,10 @@ function surveyAuthors(sourcesOf: SourcesOf, strangers: readonly PublicKey[]): P
 }
 
 /** The best hit that any of an author's files claims. It only decides whether the author is worth checking. */
-function bestHope({ authority, name, files }: Survey, words: readonly string[]): SearchHit | undefined {
+function bestHope({ name, files }: Survey, words: readonly string[]): Ranked | undefined {
   const different = files.filter((file, index) => files.findIndex((one) => Buffer.compare(one, file) === 0) === index);
-  return different.filter((file) => mayMatch(file, name ?? "", words)).flatMap((file) => {
-    try {
-      return hitsIn(parseHistory(authority, file), name, words);
-    } catch (error) {
-      // The check of the author names the source, if another file makes it worth one.
-      if (error instanceof HistoryError) return [];
-      throw error;
-    }
-  }).sort(byRank)[0];
+  const claims = different.flatMap((file) => bestClaim(file, name ?? "", words) ?? []);
+  return claims.map((claim) => ({ ...claim, author: name })).sort(byRank)[0];
 }
 
 function skim({ authority, offers }: Survey): Judgement {
@@ -141,8 +134,8 @@ function hitsIn(history: History, author: string | undefined, words: readonly st
   return matchServices(history, author ?? "", words).map((match) => ({ ...match, author }));
 }
 
-function byRank(a: SearchHit, b: SearchHit): number {
-  const nameOf = ({ release, author }: SearchHit): string => `${release.service} ${author ?? release.authority}`;
+function byRank(a: Ranked, b: Ranked): number {
+  const byText = (x = "", y = ""): number => x === y ? 0 : x < y ? -1 : 1;
   return Number(a.author === undefined) - Number(b.author === undefined) || a.rank - b.rank ||
-    (nameOf(a) < nameOf(b) ? -1 : 1);
+    byText(a.service, b.service) || byText(a.author, b.author);
 }

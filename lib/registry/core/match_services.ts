@@ -1,12 +1,17 @@
 import type { History } from "./author_history.ts";
 import { type PublishedRelease, releasesByService } from "./author_releases.ts";
 
-/** A service that a search has found. */
-export interface ServiceMatch {
-  /** Its newest release that is not withdrawn. */
-  readonly release: PublishedRelease;
+/** How well a service matches. */
+export interface Claim {
+  readonly service: string;
   /** Lower is better. Each word adds 0 for the name itself, 1 for a part of it, 2 for a method, 3 for the rest. */
   readonly rank: number;
+}
+
+/** A service that a search has found. */
+export interface ServiceMatch extends Claim {
+  /** Its newest release that is not withdrawn. */
+  readonly release: PublishedRelease;
 }
 
 /** The words of a query, as `matchServices` takes them. */
@@ -19,22 +24,56 @@ export function matchServices(history: History, author: string, words: readonly 
   return [...releasesByService(history).values()].flatMap((releases) => {
     const release = releases.findLast(({ withdrawal }) => withdrawal === undefined);
     if (release === undefined) return [];
-    const rank = words.reduce((sum, word) => sum + rankOf(release, author, word), 0);
-    return rank === Infinity ? [] : [{ release, rank }];
+    const rank = rankOf(release, author, words);
+    return rank === Infinity ? [] : [{ service: release.service, release, rank }];
   });
 }
 
-/** False only if an author's file cannot match. It looks at the bytes, which is ten times faster than reading the records. */
-export function mayMatch(bytes: Uint8Array, author: string, words: readonly string[]): boolean {
-  const text = folded(new TextDecoder().decode(bytes));
+/**
+ * The best match that an author's file claims, without any check: a bound for `matchServices` at a fifth of its cost. Earlier and
+ * withdrawn releases count, too.
+ */
+export function bestClaim(bytes: Uint8Array, author: string, words: readonly string[]): Claim | undefined {
+  const text = new TextDecoder().decode(bytes);
+  const lower = folded(text);
   // JSON may spell any character as an escape.
-  return text.includes("\\") || words.every((word) => text.includes(word) || author.includes(word));
+  if (!lower.includes("\\") && words.some((word) => !lower.includes(word) && !author.includes(word))) return undefined;
+  let best = { service: "", rank: Infinity };
+  for (const line of text.split("\n")) {
+    const release = claimedRelease(line);
+    const rank = release === undefined ? Infinity : rankOf(release, author, words);
+    if (release !== undefined && (rank < best.rank || (rank === best.rank && release.service < best.service))) {
+      best = { service: release.service, rank };
+    }
+  }
+  return best.rank === Infinity ? undefined : best;
 }
 
-function rankOf({ service, methods = [], description = "" }: PublishedRelease, author: string, word: string): number {
-  if (service.includes(word)) return service === word ? 0 : 1;
-  if (methods.some((method) => folded(method).includes(word))) return 2;
-  return folded(description).includes(word) || author.includes(word) ? 3 : Infinity;
+type Searched = Pick<PublishedRelease, "service" | "methods" | "description">;
+
+function claimedRelease(line: string): Searched | undefined {
+  if (line === "") return undefined;
+  try {
+    const { service, methods = [], description = "" } = JSON.parse(line.slice(0, line.indexOf("\t")));
+    return [service, description, ...methods].every((text) => typeof text === "string")
+      ? { service, methods, description }
+      : undefined;
+  } catch {
+    // A damaged line claims nothing. The check of a file names its damage.
+    return undefined;
+  }
+}
+
+function rankOf(
+  { service, methods = [], description = "" }: Searched,
+  author: string,
+  words: readonly string[],
+): number {
+  return words.reduce((sum, word) => {
+    if (service.includes(word)) return sum + (service === word ? 0 : 1);
+    if (methods.some((method) => folded(method).includes(word))) return sum + 2;
+    return folded(description).includes(word) || author.includes(word) ? sum + 3 : Infinity;
+  }, 0);
 }
 
 function folded(text: string): string {

@@ -43,4 +43,4 @@ export {
   type Want,
 } from "./resolve_releases.ts";
 export { admissionOf, revokeKey } from "./revoke_key.ts";
-export { matchServices, mayMatch, queryWords, type ServiceMatch } from "./match_services.ts";
+export { bestClaim, type Claim, matchServices, queryWords, type ServiceMatch } from "./match_services.ts";

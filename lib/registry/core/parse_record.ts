@@ -9,7 +9,7 @@ type Fields = { readonly [name: string]: unknown };
 const KEY = /^ed25519:[0-9a-f]{64}$/;
 const HASH = /^[0-9a-f]{64}$/;
 const SPECIES = /^[0-9a-f]{16}$/;
-const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
+const TIME = /^\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d\.\d{3}Z$/;
 const SHOWN_LENGTH_MAX = 80;
 
 /** Checks the form of a record and drops unknown fields. Throws `HistoryError`, naming the field. */
@@ -127,9 +127,10 @@ function service(value: unknown, where: string): string {
   throw wrong(where, "the name of a service", value);
 }
 
-/** `Date` takes the 30th of February for a day in March, so the text is written back and compared. */
+/** `Date` takes the 30th of February for a day in March, and 24:00 for the next day. */
 function time(value: unknown): string {
-  if (typeof value === "string" && TIME.test(value) && new Date(value).toJSON() === value) return value;
+  const day = typeof value === "string" ? TIME.exec(value)?.[1] : undefined;
+  if (day !== undefined && new Date(value as string).getUTCDate() === Number(day)) return value as string;
   throw wrong("time", "a time such as 2026-01-31T12:00:00.000Z", value);
 }
 
