@@ -1,4 +1,4 @@
-import { type AnyCommand, createCommand } from "../command.ts";
+import { type AnyCommand, createCommand, HELP_WIDTH } from "../command.ts";
 import { aliveCommand } from "./alive.ts";
 import { installCommand } from "./install.ts";
 import { keyCommand } from "./key.ts";
@@ -15,11 +15,12 @@ export function command(): AnyCommand {
     description: "Publish services as signed packages, and install those of authors whom you trust. Packages are " +
       "kept in git, and come from whoever has them.",
     examples: [
-      ["cell registry publish ./exchange --mirror github.com/acme/exchange", "sign a release, and push it"],
-      ["cell registry trust alice ed25519:7a8f... --mirror github.com/acme/exchange", "on another machine"],
+      ["cell registry publish ./exchange -m URL", "sign a release, push it to git"],
+      ["cell registry trust alice KEY -m URL", "on another machine"],
       ["cell registry install exchange", "it sleeps until it is called"],
     ],
   })
+    .configureHelp({ helpWidth: HELP_WIDTH, subcommandTerm: (action) => action.name() })
     .helpCommand(false)
     .addCommand(publishCommand())
     .addCommand(verifyCommand())

@@ -6,14 +6,19 @@ import {
   judgeOffers,
   type Offer,
   type PublicKey,
+  skimHistory,
   type SourceName,
   warningsOf,
 } from "./core/mod.ts";
+import { ownAuthor } from "./own_signer.ts";
 import { registrySettings } from "./registry_settings.ts";
 import { storedHistory, storeHistory } from "./stored_histories.ts";
 
 /** A mirror sends all its authors at once, a peer one file. */
 const ANSWER_MS_MAX = { mirror: 120 * SECOND, peer: 30 * SECOND } as const;
+
+/** The wait for the others once one source has a history that is as good as the stored one. The DHT names holders that are gone. */
+const PATIENCE_MS = { mirror: 20 * SECOND, peer: 2 * SECOND } as const;
 
 /** A place that may have an author's file: a git mirror, a node of the cluster, a holder from the DHT. None is trusted. */
 export interface HistorySource extends SourceName {
@@ -38,7 +43,8 @@ export async function currentHistory(
   author?: string,
 ): Promise<CurrentHistory> {
   const judgement = await refreshHistory(authority, sources);
-  const history = assertCurrent(authority, judgement, { ...registrySettings(), nowMs: Date.now(), author });
+  const isOwn = ownAuthor()?.authority === authority;
+  const history = assertCurrent(authority, judgement, { ...registrySettings(), nowMs: Date.now(), author, isOwn });
   return { ...judgement, history, warnings: warningsOf(judgement) };
 }
 
@@ -55,19 +61,37 @@ export async function adoptOffers(authority: PublicKey, offers: readonly Offer[]
   return { ...judgement, history: await storeHistory(judgement.history) };
 }
 
-/** The answers of all sources, which are asked at once. */
+/** The answers of all sources, which are asked at once. A silent one is given up sooner when another has a good history. */
 export function askSources(authority: PublicKey, sources: readonly HistorySource[]): Promise<Offer[]> {
-  return Promise.all(sources.map(async (source): Promise<Offer> => {
-    const asking = new AbortController();
-    const timeoutMs = ANSWER_MS_MAX[source.kind];
-    const late = (): Error => {
-      asking.abort();
-      return new CellError("DEADLINE_EXCEEDED", `${timeoutMs / SECOND} s have passed`);
-    };
-    try {
-      return { source, answer: await answerWithin(source.history(authority, asking.signal), timeoutMs, late) };
-    } catch (error) {
-      return { source, answer: toCellError(error) };
-    }
+  const arrived: Offer[] = [];
+  let verdict = { count: 0, isGood: false };
+  const hasGoodOffer = (): boolean => {
+    if (verdict.count === arrived.length) return verdict.isGood;
+    const { reports } = judgeOffers(authority, storedHistory(authority), arrived, skimHistory);
+    verdict = { count: arrived.length, isGood: reports.some(({ state }) => state === "current") };
+    return verdict.isGood;
+  };
+  return Promise.all(sources.map(async (source) => {
+    const offer = { source, answer: await answerOf(source, authority, hasGoodOffer).catch(toCellError) };
+    arrived.push(offer);
+    return offer;
   }));
+}
+
+async function answerOf(
+  source: HistorySource,
+  authority: PublicKey,
+  canDoWithout: () => boolean,
+): Promise<Offer["answer"]> {
+  const asking = new AbortController();
+  const answer = source.history(authority, asking.signal);
+  for (let waitedMs = PATIENCE_MS[source.kind];; waitedMs += PATIENCE_MS[source.kind]) {
+    const bytes = await answerWithin(answer, PATIENCE_MS[source.kind], () => "silent" as const);
+    if (bytes !== "silent") return bytes;
+    const isLate = waitedMs >= ANSWER_MS_MAX[source.kind];
+    if (!isLate && !canDoWithout()) continue;
+    // Other authors may still wait for the same fetch of a mirror.
+    if (isLate || source.kind === "peer") asking.abort();
+    return new CellError("DEADLINE_EXCEEDED", `${waitedMs / SECOND} s have passed`);
+  }
 }

@@ -31,7 +31,7 @@
 export { type Amendment, readProposal, signAlive, signProposal, withdrawRelease } from "./amend_history.ts";
 export { authorityKeyOf, exportAuthority } from "./authority_file.ts";
 export { addKey, type KeyChange, removeKey, revokeStolenKey } from "./change_keys.ts";
-export { signAliveIfDue } from "./keep_alive.ts";
+export { signAliveIfDue } from "./alive_if_due.ts";
 export { type SearchHit, searchRegistry } from "./search_services.ts";
 export { type CurrentHistory, currentHistory, type HistorySource, refreshHistory } from "./ask_sources.ts";
 export {

@@ -18,6 +18,7 @@ import {
 } from "./core/mod.ts";
 import { knownAuthors, type SourcesOf } from "./find_author.ts";
 import { GitMirror } from "./git/git_mirror.ts";
+import { ownAuthor } from "./own_signer.ts";
 import { clusterAuthors, clusterSources } from "./peers/peer_sources.ts";
 import { registrySettings } from "./registry_settings.ts";
 import { storedHistory, storedHistoryBytes } from "./stored_histories.ts";
@@ -81,6 +82,7 @@ export async function searchServices(
   const surveys = await surveyAuthors(sourcesOf, strangers);
   const isThorough = surveys.reduce((sum, { name, newBytes }) => sum + (name ? newBytes : 0), 0) <= THOROUGH_BYTES_MAX;
   const terms = { ...registrySettings(), nowMs: Date.now() };
+  const own = ownAuthor()?.authority;
   let hits: SearchHit[] = [];
   const warnings = new Set<string>();
   const failures: CellError[] = [];
@@ -94,7 +96,7 @@ export async function searchServices(
     if (!isStored && !mayBeListed && !isSilent) continue;
     try {
       const judgement = isStored ? await adoptOffers(authority, offers) : skim(survey);
-      const history = assertCurrent(authority, judgement, { ...terms, author });
+      const history = assertCurrent(authority, judgement, { ...terms, author, isOwn: authority === own });
       for (const warning of warningsOf(judgement)) warnings.add(`${author ?? shortKey(authority)}: ${warning}`);
       hits = hits.concat(hitsIn(history, author, words)).sort(byRank).slice(0, limit + 1);
     } catch (error) {

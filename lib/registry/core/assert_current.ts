@@ -13,6 +13,8 @@ export interface FreshnessTerms {
   readonly maxAgeMs: number;
   /** For messages. @default the short key */
   readonly author?: string | undefined;
+  /** This machine signs for the author. A mirror then lags whenever it was left out of a push. @default false */
+  readonly isOwn?: boolean;
 }
 
 /**
@@ -23,7 +25,7 @@ export function assertCurrent(authority: PublicKey, judgement: Judgement, terms:
   const { history, isSplit, reports } = judgement;
   const attempt = `reading the history of ${terms.author ?? shortKey(authority)}`;
   const isConfirmed = !isSplit && reports.some(({ state }) => state === "current");
-  const refused = isConfirmed ? [] : reports.filter(isRefusal);
+  const refused = isConfirmed ? [] : reports.filter((report) => isRefusal(report, terms));
   if (isSplit || refused.length > 0) {
     const isForked = isSplit || refused.some(({ state }) => state === "forked");
     const advice = isForked ? ". A release key may be stolen; its author ends that with cell registry key revoke" : "";
@@ -47,9 +49,9 @@ export function warningsOf({ reports }: Judgement): string[] {
 }
 
 /** A peer has only what it last installed, so its shorter history is no rollback. */
-function isRefusal({ source, state }: SourceReport): boolean {
+function isRefusal({ source, state }: SourceReport, { isOwn }: FreshnessTerms): boolean {
   if (state === "damaged" || state === "forked") return true;
-  return source.kind === "mirror" && (state === "lags" || state === "overruled");
+  return source.kind === "mirror" && ((state === "lags" && !isOwn) || state === "overruled");
 }
 
 function refusalText(report: SourceReport): string {

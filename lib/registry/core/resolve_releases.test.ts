@@ -12,6 +12,7 @@ import {
   resolveReleases,
   type Want,
 } from "./resolve_releases.ts";
+import { START_MS, TestAuthor } from "./testing/test_author.ts";
 
 const ALICE = `ed25519:${"a".repeat(64)}`;
 const BOB = `ed25519:${"b".repeat(64)}`;
@@ -140,6 +141,17 @@ test("min_age holds back fresh releases and says so, but not locked ones", async
   await expect(shelf.chosen([need("ledger")], { ...terms, nowMs: 0 })).rejects.toThrow(
     "younger than [registry] min_age",
   );
+});
+
+test("a release that is dated back is as young as the lines before it", async () => {
+  const nowMs = START_MS + 100_000;
+  const { history } = TestAuthor.named("alice").release("ledger").alive(nowMs + 1e9).release("ledger").alive(
+    nowMs - 1000,
+  )
+    .release("ledger", {}, START_MS);
+  const catalog = { history: () => Promise.resolve(history), schema: () => Promise.reject(new Error("not needed")) };
+  const { roots } = await resolveReleases([need("ledger", "", history.authority)], catalog, { nowMs, minAgeMs: 5000 });
+  expect(roots[0]!.release).toBe(2);
 });
 
 test("a missing dependency matters only if its caller is chosen in the end", async () => {

@@ -101,6 +101,19 @@ function follow(roots: readonly Want[], choices: Choices): { reached: Set<Want>;
   return { reached, releases: [...releases] };
 }
 
+/**
+ * For each line, the latest time up to it: a thief could date a release back to pass `minAgeMs`. Times in the future come from a
+ * wrong clock, and a revocation puts new keys before old releases, so neither counts.
+ */
+function timeFloors({ lines }: History, nowMs: number): number[] {
+  let latestMs = 0;
+  return lines.map(({ record }) => {
+    const timeMs = Date.parse(record.time);
+    if (record.kind !== "keys" && timeMs <= nowMs) latestMs = Math.max(latestMs, timeMs);
+    return latestMs;
+  });
+}
+
 function nameOf({ authority, service }: Pick<Want, "authority" | "service">): string {
   return `${authority}/${service}`;
 }
@@ -111,6 +124,7 @@ function titleOf({ authority, service }: Pick<Want, "authority" | "service">, re
 
 class Resolver {
   readonly #authors = new Map<PublicKey, { mirrors: Set<string>; services: Promise<Services> }>();
+  readonly #floors = new Map<PublicKey, number[]>();
   readonly #schemas = new Map<string, Promise<Schema>>();
 
   constructor(private readonly catalog: ReleaseCatalog, private readonly options: ResolveOptions) {}
@@ -137,14 +151,14 @@ class Resolver {
     }
     const all = await this.#releases(release);
     const newest = all.findLast((one) => one.withdrawal === undefined)!;
-    const isHeldBack = newest !== release && !this.#isRipe(newest, all) && !this.#locked(all).includes(release);
+    const isHeldBack = newest !== release && !this.#isRipe(newest) && !this.#locked(all).includes(release);
     return isHeldBack ? [`${titleOf(release, newest.release)} is younger than min_age, and held back`] : [];
   }
 
   async #chooseFor(callers: readonly Want[], choices: Choices): Promise<void> {
     const all = await this.#releases(callers[0]!);
     const locked = this.#locked(all);
-    const open = all.filter((one) => one.withdrawal === undefined && this.#isRipe(one, all)).reverse();
+    const open = all.filter((one) => one.withdrawal === undefined && this.#isRipe(one)).reverse();
     const usual = locked[0] ?? open[0];
     let left = callers;
     for (const candidates of [locked, open]) {
@@ -182,11 +196,10 @@ class Resolver {
       compareSchemas(compiled, await this.#schema(release)).every((change) => change.compatible);
   }
 
-  /** A thief could date a release back, so it counts as no older than the release before it. */
-  #isRipe(release: PublishedRelease, all: readonly PublishedRelease[]): boolean {
+  #isRipe(release: PublishedRelease): boolean {
     const { nowMs, minAgeMs = 0 } = this.options;
-    const times = [release, all[release.release - 2] ?? release].map(({ time }) => Date.parse(time));
-    return minAgeMs === 0 || nowMs - Math.max(...times) >= minAgeMs;
+    const signedMs = Math.max(Date.parse(release.time), this.#floors.get(release.authority)?.[release.number - 1] ?? 0);
+    return minAgeMs === 0 || nowMs - signedMs >= minAgeMs;
   }
 
   /** The locked releases of a service, the newest first. */
@@ -209,7 +222,11 @@ class Resolver {
     const before = this.#authors.get(authority);
     const mirrors = new Set([...before?.mirrors ?? [], ...callers.flatMap((want) => want.mirrors)]);
     if (mirrors.size === before?.mirrors.size) return;
-    const ask = async (): Promise<Services> => releasesByService(await this.catalog.history(authority, [...mirrors]));
+    const ask = async (): Promise<Services> => {
+      const history = await this.catalog.history(authority, [...mirrors]);
+      this.#floors.set(authority, timeFloors(history, this.options.nowMs));
+      return releasesByService(history);
+    };
     this.#authors.set(authority, { mirrors, services: before?.services.catch(ask) ?? ask() });
   }
 
@@ -230,7 +247,7 @@ class Resolver {
   #noneFits(want: Want, all: readonly PublishedRelease[]): CellError {
     const species = want.schema?.species ?? want.species;
     const standing = all.filter((one) => one.withdrawal === undefined);
-    const young = standing.filter((one) => !this.#isRipe(one, all)).length;
+    const young = standing.filter((one) => !this.#isRipe(one)).length;
     const reason = all.at(-1)!.withdrawal?.reason;
     const why = standing.length === 0
       ? `its author has withdrawn every release${reason === undefined ? "" : `: ${reason}`}`

@@ -9,6 +9,7 @@ import { currentHistory, type HistorySource } from "./ask_sources.ts";
 import { authorPath } from "./core/mod.ts";
 import { TestAuthor } from "./core/testing/test_author.ts";
 import { findService, type SourcesOf } from "./find_author.ts";
+import { ownSigner, signRecord } from "./own_signer.ts";
 import { registrySettings } from "./registry_settings.ts";
 import { searchServices } from "./search_services.ts";
 import { storedAuthorities, storedHistory, storeHistory } from "./stored_histories.ts";
@@ -63,6 +64,31 @@ test("a source that throws is named, and the next one serves", async () => {
   };
   const { warnings } = await currentHistory(alice.authority, [broken, mirror(alice)]);
   expect(warnings).toEqual(["broken did not answer: no route"]);
+});
+
+test("a silent peer is given up once another source is good, but not for a damaged one", async () => {
+  const silent: HistorySource = {
+    name: "node gone",
+    kind: "peer",
+    history: (_, signal) => new Promise((resolve) => signal.addEventListener("abort", () => resolve(undefined))),
+  };
+  const first = currentHistory(alice.authority, [silent, mirror(alice)]);
+  // Its answer comes when the patience with both peers is over.
+  const slow: HistorySource = {
+    name: "node slow",
+    kind: "peer",
+    history: () => first.then(() => Bun.sleep(10)).then(() => bob.bytes),
+  };
+  const second = currentHistory(bob.authority, [slow, mirror(damaged(bob))]);
+  expect((await first).reports[0]).toMatchObject({ state: "unreachable" });
+  expect((await second).reports.map(({ state }) => state)).toEqual(["current", "damaged"]);
+});
+
+test("an author's own mirror may lag", async () => {
+  const signer = await ownSigner();
+  const first = storedHistory(signer.authority)!;
+  await storeHistory(signRecord(first, { kind: "alive" }, signer));
+  expect((await currentHistory(signer.authority, [mirror(first)])).warnings).toEqual(["m lags: it has 1 of 2 lines"]);
 });
 
 test("a slower writer puts neither a shorter history nor a fork over the stored one", async () => {
