@@ -34,9 +34,9 @@ export function command(): AnyCommand {
       await using nucleus = await connectNucleus();
       const agent = openService(NUCLEUS, PUBLISHING);
       const publisher = new EventPublisher(agent);
-      let isHandled = false;
+      let handlersMax: number | undefined;
       const show = ({ id, handlers }: Published): Promise<void> => {
-        isHandled ||= handlers.length > 0;
+        handlersMax = Math.max(handlersMax ?? 0, handlers.length);
         const count = `${handlers.length} ${handlers.length === 1 ? "handler" : "handlers"}`;
         return printLines([json ? jsonText({ id, event: name, handlers }) : `${id}  ${count}`]);
       };
@@ -46,7 +46,7 @@ export function command(): AnyCommand {
       } finally {
         await agent.close();
       }
-      if (isHandled || json) return;
+      if (handlersMax !== 0 || json) return;
       const handled = readParties(await nucleus.eventParties()).flatMap(({ handles }) => Object.values(handles));
       const names = [...new Set(handled.map(({ on }) => on))];
       say(

@@ -220,15 +220,23 @@ export class ActiveCall
     const { children } = this;
     this.children = undefined;
     for (const child of children ?? []) child.abort(error);
-    if (this.event !== undefined && !this.hasStarted) this.served.turns.leave(this);
+    if (this.event !== undefined && !this.hasStarted) this.giveUpTurn(this.event);
+  }
+
+  /** A handler that never returns blocks its key for good, and only this log tells why its successors time out. */
+  private giveUpTurn({ id }: EventStamp): void {
+    const { turns } = this.served;
+    if (turns.isBehind(this)) {
+      const message = `${this.method}: the event ${id} could not start, since an earlier event of its key still runs`;
+      this.connection.server.log({ level: "warn", message });
+    }
+    turns.leave(this);
   }
 
   onDeadline(): void {
-    const isBehind = this.event !== undefined && this.served.turns.isBehind(this);
     const error = new CellError(
       "DEADLINE_EXCEEDED",
-      `${this.service}.${this.method} did not answer within ${Math.round(this.limitMs)} ms` +
-        (isBehind ? ": an earlier event of the same key still runs" : ""),
+      `${this.service}.${this.method} did not answer within ${Math.round(this.limitMs)} ms`,
     );
     this.connection.refuseCall(this, error);
   }

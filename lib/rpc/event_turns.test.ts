@@ -23,20 +23,26 @@ function tally(maxConcurrency = Infinity) {
     await running.get(label)!.promise.finally(() => running.delete(label));
     return currentCall()!.event;
   };
+  const logged: string[] = [];
   const options = { maxConcurrency, keyOf: (label: unknown) => (label as string)[0] };
-  const server = createServer({ schema: SCHEMA, handlers: { take: { fn, options } }, instance: "tally" });
+  const server = createServer({
+    schema: SCHEMA,
+    handlers: { take: { fn, options } },
+    instance: "tally",
+    log: ({ message }) => void logged.push(message),
+  });
   const connect = async () => {
     const [here, there] = memoryLinks();
     server.accept(there);
     const client = createClient(here);
     await client.isStream("take");
-    const deliver = (id: string, options: { timeoutMs?: number } = {}) =>
+    const deliver = (id: string, options: { signal?: AbortSignal } = {}) =>
       client.call("take", [id], { ...options, event: { id, attempt: 2, publishedAt: 1_800_000_000_000 } });
     /** The labels that run, after the server has read everything that was sent. */
     const started = async (): Promise<string[]> => (await client.stats(), [...running.keys()]);
     return { client, deliver, started, [Symbol.asyncDispose]: () => client.close() };
   };
-  return { connect, end: (label: string) => running.get(label)! };
+  return { connect, logged, end: (label: string) => running.get(label)! };
 }
 
 test("the events of a key run one at a time and in order, beside other keys and ordinary calls", async () => {
@@ -55,18 +61,22 @@ test("the events of a key run one at a time and in order, beside other keys and 
   await calls[3];
 });
 
-test("a handler keeps its key after its agent has gone", async () => {
-  const { connect, end } = tally();
+test("a handler keeps its key after its agent has gone, and the log names the events that it holds up", async () => {
+  const { connect, logged, end } = tally();
   const crashed = await connect();
   const lost = rejection(crashed.deliver("a1"));
   await crashed.started();
   await crashed.client.close();
   await lost;
   await using agent = await connect();
-  const late = await rejection(agent.deliver("a2", { timeoutMs: 10 }));
-  expect(late.code).toBe("DEADLINE_EXCEEDED");
+  const patience = new AbortController();
+  const late = rejection(agent.deliver("a2", { signal: patience.signal }));
+  await agent.started();
+  patience.abort();
+  await late;
   const again = agent.deliver("a3");
   expect(await agent.started()).toEqual(["a1"]);
+  expect(logged).toEqual([expect.stringContaining("the event a2 could not start")]);
   end("a1").resolve();
   expect(await agent.started()).toEqual(["a3"]);
   end("a3").resolve();
