@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { errorCode, SECOND } from "../../base/mod.ts";
-import { allPids, environmentOf, processEntry } from "../../sys/mod.ts";
+import { commandOf, environmentOf, processEntry } from "../../sys/mod.ts";
 
 /** The leaf of the agent and of everything without limits. A unit may name it in `DelegateSubgroup=`. */
 export const AGENT_GROUP = "agent";
@@ -68,20 +68,18 @@ function isWritable(path: string): boolean {
   }
 }
 
-/** Allowed are the agent, the init of its container, and the relatives of processes that carry its home, such as workers. */
+/**
+ * Allowed are the agent, its supervisor, the init of its container, and processes that carry its home, with their descendants.
+ * Bubblewrap has no variables: after adoption only its name tells that it stands above a worker.
+ */
 function holdsOnlyAgent(group: string, agent: number, home: string): boolean {
-  const ours = allPids().filter((pid) => pid === agent || environmentOf(pid).includes(`CELL_HOME=${home}`));
-  const entries = ours.flatMap((pid) => processEntry(pid) ?? []);
-  const sessions = new Set(entries.map(({ session }) => session));
-  // Bubblewrap has no variables, and stands one or two levels above its worker.
-  const parents = new Set(entries.flatMap(({ parent }) => [parent, processEntry(parent)?.parent]));
-  const isRelative = (pid: number): boolean => {
+  const isOurs = (pid: number): boolean => {
     const entry = processEntry(pid);
-    return entry === undefined || sessions.has(entry.session) || entry.parent > 1 && isRelative(entry.parent);
+    if (entry === undefined || pid === agent || environmentOf(pid).includes(`CELL_HOME=${home}`)) return true;
+    return basename(commandOf(pid)[0] ?? "") === "bwrap" || entry.parent > 1 && isOurs(entry.parent);
   };
-  return wordsOf(join(group, "cgroup.procs")).map(Number).every((pid) =>
-    pid === 1 || parents.has(pid) || isRelative(pid)
-  );
+  const above = [1, processEntry(agent)?.parent];
+  return wordsOf(join(group, "cgroup.procs")).map(Number).every((pid) => above.includes(pid) || pid > 0 && isOurs(pid));
 }
 
 /** systemd takes back every change in a group that it has not delegated. */
