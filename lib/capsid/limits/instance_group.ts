@@ -14,9 +14,9 @@ const CPU_QUOTA_MICROS_MIN = 1000;
 const MOVES_MAX = 10;
 const GROUP_NAME = /@\d+\.[0-9a-f]{6}$/;
 
-/** `pids.max` counts threads. These are a worker's own: collectors, compilers, and a pool with one for each core. */
+/** `pids.max` counts threads. A worker has collectors, compilers, a pool with one for each core, and bubblewrap. */
 export function workerThreadsMax(cores: number = availableParallelism()): number {
-  return 8 + Math.min(cores, 8) * 2 + cores;
+  return 16 + Math.min(cores, 8) * 2 + cores;
 }
 
 /** The files of a group that keep `limits`, with their texts. */

@@ -7,6 +7,7 @@ import { InstanceTree } from "./instance_tree.ts";
 import { type Keepers, keepersOf, unkeptLimits } from "./keepers.ts";
 import { LimitedWorker } from "./limited_worker.ts";
 import { PidListing } from "./pid_listing.ts";
+import { guardRestart } from "./restart_guard.ts";
 
 /** A program can take about 100 MiB, or start some hundred processes, between two looks. */
 const LOOK_MS = 100 * MS;
@@ -66,7 +67,7 @@ export class Limiter {
     if (!hasAny(plan.limits)) return;
     const parent = this.#dividedGroup();
     const group = parent === undefined ? undefined : InstanceGroup.of(pid, parent);
-    // systemd switches the controllers off when it starts the unit again, and the limits go with them.
+    // The limits went with the controllers if `guardRestart` has switched those off.
     this.#attempt(`limiting ${plan.instance}`, () => group?.limit(plan.limits, this.#delegated().controllers));
     this.#watch(plan, pid, group);
   }
@@ -93,7 +94,10 @@ export class Limiter {
     const { folder, controllers } = this.#delegated();
     if (folder === undefined || controllers.length === 0) return undefined;
     try {
-      if (!this.#isDivided) divideGroup(folder, controllers);
+      if (!this.#isDivided) {
+        guardRestart(folder, controllers);
+        divideGroup(folder, controllers);
+      }
     } catch (error) {
       this.options.log(`warn: dividing ${folder}: ${toCellError(error).message}; the agent keeps limits itself`);
       this.#delegation = { controllers: [], obstacle: "read-only" };

@@ -2,6 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { until } from "../../../test/harness/until.ts";
 import { MIB } from "../../base/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import { type Delegation, delegationOf } from "./delegation.ts";
@@ -91,6 +92,17 @@ test("the agent leaves its group before it hands controllers on, and only for a 
   folderWith({ "cgroup.kill": "", "memory.events": "high 9\noom 1\noom_kill 3\n" }, cgroup);
   expect(limiter.end("hello@1", true)).toBe("killed for reaching its memory limit of 100 MiB ([cell.capsid] memory)");
   expect(read(cgroup, "cgroup.kill")).toBe("1");
+});
+
+test("the controllers of a unit are switched off when its agent dies", async () => {
+  const folder = join(folderWith({ "cell.service/cgroup.subtree_control": "+memory" }), "cell.service");
+  const read = () => readFileSync(join(folder, "cgroup.subtree_control"), "utf8");
+  const agent = `
+    import { guardRestart } from ${JSON.stringify(join(import.meta.dir, "restart_guard.ts"))};
+    guardRestart(${JSON.stringify(folder)}, ["memory", "pids"]);
+    process.kill(process.pid, "SIGKILL");`;
+  await Bun.spawn([process.execPath, "--eval", agent]).exited;
+  expect(await until(() => read().startsWith("-") && read(), "the guard")).toBe("-memory -pids\n");
 });
 
 test("a group that cannot be divided is told, and then a required CPU limit refuses the start", () => {
