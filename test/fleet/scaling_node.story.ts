@@ -91,7 +91,7 @@ test.concurrent("a scaled service falls asleep by idle_after, and a burst wakes 
 });
 
 test.concurrent("shrinking lets a call finish that outlasts the time for draining", async () => {
-  const gate = join(machine.home, "long.gate");
+  const gate = join(machine.folder, "long.gate");
   const source = `import { existsSync } from "node:fs";
 export async function hold(): Promise<string> {
   console.log("holding");

@@ -15,7 +15,7 @@ let broken: string;
 beforeAll(async () => {
   cluster = await TestCluster.start({ pi: {} });
   const node = cluster.node("pi");
-  broken = `${node.home}/broken`;
+  broken = `${node.folder}/broken`;
   node.write("shop.ts", SHOP);
   node.write(
     "pay.ts",
