@@ -9,7 +9,7 @@
  * `git receive-pack` for a push to a path, so that hooks and locks work and a killed push leaves nothing. A path is read
  * in place.
  *
- * **Packs** are unpacked here, with the runtime's zlib (`pack_entry.ts`): isomorphic-git takes five times as long as git, and has
+ * **Packs** are unpacked here, with the runtime's zlib (`pack_entry.ts`): isomorphic-git is several times slower than git, and has
  * no limit. It sees the objects of a fetch (`fetched_objects.ts`) or of a path (`objects_in_place.ts`) as single files.
  *
  * **Threads.** Unpacking stalls the event loop for a quarter of a second, so each job runs in a Worker of its own

@@ -1,3 +1,4 @@
+import { isatty } from "node:tty";
 import type { Subprocess } from "bun";
 import { answerWithin, CellError, SECOND } from "../base/mod.ts";
 import type { GitAddress } from "./git_address.ts";
@@ -72,9 +73,9 @@ export function sshCommand({ host, port, path }: GitAddress & { kind: "ssh" }, s
   const custom = process.env["GIT_SSH_COMMAND"];
   return [
     ...(custom
-      ? ["sh", "-c", `${/^\s*\w+=/.test(custom) ? "" : "exec "}${custom} "$@"`, "ssh"]
+      ? ["sh", "-c", `${custom} "$@"`, "ssh"]
       : [process.env["GIT_SSH"] || "ssh"]),
-    ...(process.stdin.isTTY ? [] : ["-o", "BatchMode=yes"]),
+    ...(isatty(0) ? [] : ["-o", "BatchMode=yes"]),
     ...(port === "" ? [] : ["-p", port]),
     host,
     // The shell at the other end reads this line.
