@@ -64,6 +64,7 @@ export const ENVIRONMENT_TEXT = `Environment variables
                             once a connection has made some calls; to others
                             QUIC, else TLS, else TLS through their agent
   CELL_UDP            what receives datagrams: runtime (default), or uring
+  CELL_GIT_TOKEN      the token for git mirrors of the registry, over HTTPS
   DHT_PORT, ...       the options of cell dht, in capitals
   GATEWAY_HTTP, ...   the options of cell gateway, likewise
   CELL_LOG            debug: cell discover says where it looked

@@ -72,9 +72,7 @@ export class PipeTransport implements GitTransport {
 export function sshCommand({ host, port, path }: GitAddress & { kind: "ssh" }, service: GitService): string[] {
   const custom = process.env["GIT_SSH_COMMAND"];
   return [
-    ...(custom
-      ? ["sh", "-c", `${custom} "$@"`, "ssh"]
-      : [process.env["GIT_SSH"] || "ssh"]),
+    ...(custom ? ["sh", "-c", `${custom} "$@"`, "ssh"] : [process.env["GIT_SSH"] || "ssh"]),
     ...(isatty(0) ? [] : ["-o", "BatchMode=yes"]),
     ...(port === "" ? [] : ["-p", port]),
     host,

@@ -13,6 +13,9 @@
  * **Names are local.** `exchange` means the service of the one trusted author who has that name (`find_author.ts`), and `alice`
  * is this machine's word for a key (`trusted_authors.ts`).
  *
+ * **Anybody can build the same bytes** (`build/`). Publishing builds a copy of exactly the files that were read, and pushes that
+ * copy beside the package (`git/`). A new line counts once a mirror has taken it, so two machines of one author make no fork.
+ *
  * **Every node that has a package is a mirror** (`peers/`). It lends items to its cluster through the agents, and to strangers over
  * HTTP. All holders race (`download_race.ts`). Installing (`install/`) resolves, fetches, plans names and species
  * (`install_plan.ts`), and hands the result to the agent, which marks each release for the sandbox.
@@ -20,6 +23,7 @@
  *     registry/offered/HASH             marks a package that this node lends
  *     registry/sources/HASH             its sources
  *     registry/owners/NAME              the service whose files `data/NAME` holds
+ *     registry/pushing.json             a line that is on its way to a mirror        push_journal.ts
  *     registry/trusted.json             names, keys and mirrors of trusted authors
  *     registry/authors/7a/7a8f...       the stored histories, laid out as in a mirror
  *     keys/registry-release.pem         this machine's release key                     own_signer.ts
