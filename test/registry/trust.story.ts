@@ -1,11 +1,20 @@
 import { afterAll, expect, test } from "bun:test";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { git, GitServer } from "../../lib/git/testing/mod.ts";
 import { authorPath, readHistory, releasesOf } from "../../lib/registry/core/mod.ts";
 import { TestAuthor } from "../../lib/registry/core/testing/test_author.ts";
 import { signingKeyPem } from "../../lib/registry/own_signer.ts";
-import { type Finished, Machine, until } from "../harness/mod.ts";
+import { type ClusterNode, type Finished, Machine, TestCluster, until } from "../harness/mod.ts";
 
 const server = new GitServer();
 afterAll(() => server[Symbol.asyncDispose]());
@@ -192,6 +201,29 @@ test("with a threshold of two, a release counts only after the second signer", a
   await alice.fails(1, "give a lower --threshold", "key", "remove", key);
   await alice.does("key", "remove", key, "--threshold", "1");
   await bob.fails(5, "none of the author's release keys", "withdraw", "ledger", "1");
+});
+
+test("search covers the cluster, and install heeds its history, min_age and withdrawals", async () => {
+  await using cluster = TestCluster.ofHomes({ pi: {}, laptop: {} });
+  const [pi, laptop] = cluster.nodes as [ClusterNode, ClusterNode];
+  await Promise.all([pi.up(), laptop.up()]);
+  await laptop.join(await pi.token());
+  await cluster.untilAgreed([pi, laptop]);
+  const fresh = one.withdraw("exchange", 1).release("ticker", { methods: ["price"] }, Date.now());
+  const [mirror, old] = [new Mirror(fresh.text), new Mirror(one.text)];
+  await pi.ok(["registry", "trust", "alice", authority, "--mirror", mirror.url]);
+  await pi.ok(["registry", "search"]);
+  expect((await laptop.ok(["registry", "search", "price"])).stdout).toMatch(
+    /^ticker +1 +ed25519:\w{8}\.\.\. \(not trusted\)/m,
+  );
+
+  await laptop.ok(["registry", "trust", "alice", authority, "--mirror", old.url]);
+  const withdrawn = await laptop.cell(["registry", "install", "exchange"]);
+  expect(withdrawn.stderr).toContain(`${old.url} lags: it has 2 of 4 lines`);
+  expect(withdrawn).toMatchObject({ exit: 1, stderr: expect.stringContaining("withdrawn every release: it is wrong") });
+  appendFileSync(join(laptop.home, "node.toml"), '\n[registry]\nmin_age = "10d"\n');
+  const young = await laptop.cell(["registry", "install", "ticker"]);
+  expect(young).toMatchObject({ exit: 1, stderr: expect.stringContaining("younger than [registry] min_age") });
 });
 
 test("trust takes a key in any spelling, and refuses what is no key or replaces one", async () => {
