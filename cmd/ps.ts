@@ -22,8 +22,6 @@ export function command(): AnyCommand {
     examples: [
       ["cell ps", "one line per instance"],
       ["cell ps hello", "those of one service"],
-      ["cell ps --all", "those of every node of the cluster"],
-      ["cell ps --wide", "with the sandbox and the limits of each"],
       ["cell ps nucleus", "the agent itself, else left out"],
       ["cell ps --json", "with the counters of every method"],
     ],

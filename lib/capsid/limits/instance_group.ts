@@ -52,6 +52,7 @@ export function divideGroup(folder: string, controllers: readonly Controller[]):
 
 /** Removes the groups of instances that have ended, but the `spared` folders. The kernel refuses to remove one that has processes. */
 export function removeEmptyGroups(folder: string, spared: ReadonlySet<string | undefined>): void {
+  if (!existsSync(folder)) return;
   for (const name of readdirSync(folder).filter((name) => GROUP_NAME.test(name) && !spared.has(join(folder, name)))) {
     unless(["EBUSY", "ENOENT", "ENOTEMPTY"], () => rmdirSync(join(folder, name)));
   }
