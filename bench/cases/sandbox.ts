@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { InstanceSandbox } from "../../lib/agent_api/mod.ts";
-import { CellError, MIB } from "../../lib/base/mod.ts";
+import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
 import { processEntry } from "../../lib/sys/mod.ts";
 import {
   AgentHome,
@@ -14,9 +14,10 @@ import {
 } from "../harness/mod.ts";
 import { readCosts } from "./process_costs.ts";
 
-const STARTS = { warmUps: 2, rounds: 21 };
+const STARTS = { warmUps: 1, rounds: 15 };
 const LATENCIES = { warmUps: 5, rounds: 21 };
-const CALLS = 50_000;
+/** A round has as many calls as fit into this time. A busy machine takes a hundred times longer for each. */
+const ROUND_MS = 100;
 const START_MS_MORE_MAX = 15;
 const MEMORY_MIB_MORE_MAX = 1;
 const P50_RATIO_MAX = 1.1;
@@ -48,10 +49,7 @@ export const sandbox: Case = {
     const starts = await takeTurns(STARTS, bySide((name) => () => startOnce(home, name, wakers[name])));
     const clients = bySide((name) => new LoadClient(home.startClient("cell_client.ts", name)));
     for (const name of NAMES) await clients[name].program.answer();
-    const p50s = await takeTurns(
-      LATENCIES,
-      bySide((name) => async () => (await clients[name].latency(CALLS)).p50Micros),
-    );
+    const p50s = await takeTurns(LATENCIES, bySide((name) => () => p50Micros(clients[name])));
     for (const name of NAMES) clients[name].assertTransport("shm");
     return NAMES.filter((name) => name !== "bare").flatMap((name) => {
       const about = (metric: string, unit: string) => ({
@@ -94,6 +92,11 @@ async function startOnce(home: AgentHome, name: Side, waker: Program): Promise<S
   let first = processEntry((await home.instances()).find(isIts)!.pid!)!;
   while (first.parent !== agent) first = processEntry(first.parent)!;
   return { ms: p50Micros / 1000, mib: readCosts(first.pid).privateBytes / MIB };
+}
+
+async function p50Micros(client: LoadClient): Promise<number> {
+  const callsPerSecond = await client.callsPerSecond(1, ROUND_MS);
+  return (await client.latency(Math.ceil(callsPerSecond * ROUND_MS / SECOND) + 1)).p50Micros;
 }
 
 function bySide<T>(make: (name: Side) => T): Record<Side, T> {
