@@ -76,7 +76,9 @@ function holdsOnlyAgent(group: string, agent: number, home: string): boolean {
   const isOurs = (pid: number): boolean => {
     const entry = processEntry(pid);
     if (entry === undefined || pid === agent || environmentOf(pid).includes(`CELL_HOME=${home}`)) return true;
-    return basename(commandOf(pid)[0] ?? "") === "bwrap" || entry.parent > 1 && isOurs(entry.parent);
+    const [program] = commandOf(pid);
+    // A process that is exiting has no command any more. The trial of bubblewrap leaves one behind for a moment.
+    return program === undefined || basename(program) === "bwrap" || entry.parent > 1 && isOurs(entry.parent);
   };
   const above = [1, processEntry(agent)?.parent];
   return wordsOf(join(group, "cgroup.procs")).map(Number).every((pid) => above.includes(pid) || pid > 0 && isOurs(pid));
