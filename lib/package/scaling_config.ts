@@ -1,5 +1,5 @@
 import { ruleFlaw, RULES, type ScalingRules } from "../autoscaler/rules/mod.ts";
-import { durationMs, KIB, shareOf } from "../base/mod.ts";
+import { durationMs, shareOf, sizeBytes } from "../base/mod.ts";
 import type { TomlTable } from "../home/mod.ts";
 import { type ConfigReader, isTable, show } from "./config_reader.ts";
 
@@ -61,8 +61,6 @@ function durationOf(value: unknown): number | undefined {
   return typeof value === "string" ? durationMs(value) : undefined;
 }
 
-/** The bytes of `512MB`, `1.5 GiB` or `512m`. All units are powers of 1024. */
 function sizeOf(value: unknown): number | undefined {
-  const [, digits, unit = ""] = /^(\d+(?:[.,]\d+)?)\s*([kmgt])i?b?$/.exec(textOf(value)?.toLowerCase() ?? "") ?? [];
-  return digits === undefined ? undefined : Math.round(Number(digits.replace(",", ".")) * KIB ** " kmgt".indexOf(unit));
+  return typeof value === "string" ? sizeBytes(value) : undefined;
 }

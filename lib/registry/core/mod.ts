@@ -18,10 +18,10 @@ export { appendProposal, appendRecord, SignaturesMissing } from "./append_record
 export { assertCurrent, warningsOf } from "./assert_current.ts";
 export { type History, keysInForce, parseHistory, readHistory, sharedLines, skimHistory } from "./author_history.ts";
 export { type PublishedRelease, releasesByService, releasesOf } from "./author_releases.ts";
-export { compareHistories, type Relation } from "./compare_histories.ts";
+export { compareHistories } from "./compare_histories.ts";
 export { HistoryError } from "./history_error.ts";
 export { type HistoryLine, lineText, parseLine } from "./history_line.ts";
-export { type Judgement, judgeOffers, type Offer, type SourceName, type SourceReport } from "./judge_offers.ts";
+export { type Judgement, judgeOffers, type Offer, type SourceName } from "./judge_offers.ts";
 export { DEPENDENCIES_MAX, HISTORY_BYTES_MAX, LINE_BYTES_MAX, MIRRORS_MAX } from "./record_limits.ts";
 export { isUsableKey, type SigningKey, signingKeyOf } from "./record_signature.ts";
 export {
@@ -30,7 +30,6 @@ export {
   type PublicKey,
   type RecordBody,
   recordText,
-  type RegistryRecord,
   type ReleaseBody,
   type ReleaseDependency,
   shortKey,
