@@ -17,8 +17,8 @@
  * copy beside the package (`git/`). A new line counts once a mirror has taken it, so two machines of one author make no fork.
  *
  * **Every node that has a package is a mirror** (`peers/`). It lends items to its cluster through the agents, and to strangers over
- * HTTP. All holders race (`download_race.ts`). Installing (`install/`) resolves, fetches, plans names and species
- * (`install_plan.ts`), and hands the result to the agent, which marks each release for the sandbox.
+ * HTTP. All holders race. Installing (`install/`) resolves, fetches, plans names and species,
+ * and hands the result to the agent, which marks each release for the sandbox.
  *
  *     registry/offered/HASH             marks a package that this node lends
  *     registry/sources/HASH             its sources
