@@ -8,7 +8,7 @@ const ASKED_MS_MAX = 15 * SECOND;
 /** More reasons than this do not help. */
 const REASONS_MAX = 8;
 
-/** Which processes of this node understand several roots. Each says so when it asks for certificates. */
+/** The processes of this node that understand several roots. Each says so when it asks for certificates. */
 export class ProcessVersions {
   readonly #startedAtMs = performance.now();
   readonly #processes = new Set<{ readonly instance: string; readonly knowsRoots: boolean }>();

@@ -30,7 +30,7 @@ export interface Release {
   readonly createdAtMs: number;
 }
 
-/** Which code a service runs. The subject is the service. */
+/** The code that a service runs. The subject is the service. */
 export interface CodeRecord extends Lineage {
   readonly kind: "code";
   /** "rolling": `releases[0]` is on trial. "undone": it has failed and is gone from `releases`. */

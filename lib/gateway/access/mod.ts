@@ -1,5 +1,5 @@
 /**
- * Which requests the gateway answers, and with which rights.
+ * The gate decides which requests the gateway answers, and with which rights.
  *
  * **A loopback address keeps machines out, not web pages.** Any page that the user opens can send requests to localhost. So
  * the gate refuses an unknown Host (DNS rebinding), an Origin that is not listed, and requests that the browser marks as
