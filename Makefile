@@ -15,9 +15,10 @@ SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
 
 ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./test/arm64/emulated_placement.ts
+STORE_TESTS := $(wildcard ./test/consensus/*.story.ts)
 CROWD_TESTS := $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
 
-.PHONY: demo test test-projects test-arm64 test-fleet test-crowds test-gateway test-sandbox test-registry test-events clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
+.PHONY: demo test test-projects test-arm64 test-fleet test-store test-crowds test-gateway test-sandbox test-registry test-events clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -38,9 +39,13 @@ test-arm64: build
 # Clusters of real agents: joining, calls, kept and scaled services; `.ci/run` runs it, too. TESTS names some files.
 test-fleet: build
 	@scripts/debian-packages.sh
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/*.story.ts ./test/cluster/*.story.ts ./test/fleet/*.story.ts))
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/*.story.ts ./test/cluster/*.story.ts ./test/fleet/*.story.ts ./test/nucleus/*.story.ts))
 
-# Dozens of processes or hundreds of clients at once; `.ci/run` runs it, too.
+# The store with real members, some of them killed or frozen; `.ci/run` runs it, too.
+test-store: build
+	@$(BUN) scripts/test.ts $(STORE_TESTS)
+
+# Dozens of processes, hundreds of clients, and shared memory under strain; `.ci/run` runs it, too.
 test-crowds: build
 	@$(BUN) scripts/test.ts $(CROWD_TESTS)
 
@@ -95,9 +100,9 @@ bench: build
 
 # Long random runs; never part of `make test`.
 soak: build
-	@CELL_SOAK=1 $(BUN) test --timeout 3600000 test/hostile test/shm test/nucleus/power_loss test/nucleus/turmoil test/volatile fuzz rpc/hostile net/quic/hostile gossip/catalog/convergence gossip/catalog/hostile gossip/core gossip/attacks raft/core/storm raft/core/bugs consensus/storage/storm test/consensus lib/kv lease/partitions roots/convergence cluster/floods cluster/turmoil dht/core/simulation lib/fleet/core schema/codec schema/compatibility/wire json/members_of_json autoscaler/simulation events/core/delivery_simulation lib/registry/core lib/git
+	@CELL_SOAK=1 $(BUN) test --timeout 3600000 test/hostile test/shm test/nucleus/power_loss test/nucleus/turmoil test/volatile fuzz rpc/hostile net/quic/hostile gossip/catalog/convergence gossip/catalog/hostile gossip/core gossip/attacks raft/core/storm raft/core/bugs consensus/storage/storm lib/kv lease/partitions roots/convergence cluster/floods cluster/turmoil dht/core/simulation lib/fleet/core schema/codec schema/compatibility/wire json/members_of_json autoscaler/simulation events/core/delivery_simulation lib/registry/core lib/git
 	@CELL_SOAK=1 $(BUN) test --timeout 120000 ./test/fleet/exactly_one.story.ts ./test/fleet/secrets.story.ts ./test/fleet/trust.story.ts
-	@CELL_SOAK=1 $(BUN) test --timeout 3600000 $(CROWD_TESTS) $(ARM64_TESTS)
+	@CELL_SOAK=1 $(BUN) test --timeout 3600000 $(STORE_TESTS) $(CROWD_TESTS) $(ARM64_TESTS)
 	@CELL_SOAK=1 $(BUN) test ./test/events/crashes.story.ts
 
 # Rewrites the golden vectors in docs/vectors from the code. A test fails when they differ from it.
