@@ -21,14 +21,34 @@ export async function checkEvents(
 ): Promise<void> {
   if (events === undefined || eventPlaces === undefined) return;
   const declared = { service, events, eventPlaces };
-  const problems = await askEvents(`deploying ${service}`, async (nucleus) => [
-    ...eventBreaks(declared, readParties(await nucleus.eventParties())),
-    ...await needsProblems(nucleus, declared),
-  ]);
+  const problems = await askEvents(`deploying ${service}`, async (nucleus) => {
+    const parties = readParties(await nucleus.eventParties());
+    warn(await orphanWarnings(nucleus, declared, parties));
+    return [...eventBreaks(declared, parties), ...await needsProblems(nucleus, declared)];
+  });
   if (force) return warn(problemLines(problems));
   if (problems.length > 0) {
     throw new SchemaErrors(problems.map((one) => ({ ...one, hint: "--force deploys it anyway" })));
   }
+}
+
+/** One line for each handler that the release removes or renames while events wait for it. */
+async function orphanWarnings(
+  nucleus: NucleusClient,
+  { service, events }: DeclaredEvents,
+  parties: ReturnType<typeof readParties>,
+): Promise<string[]> {
+  const removed = parties.filter((party) => party.service === service).flatMap(({ handles }) => Object.entries(handles))
+    .filter(([method, { on }]) => events.handles[method]?.on !== on).map(([method, { on }]) =>
+      `${on} ${service}.${method}`
+    );
+  if (removed.length === 0) return [];
+  return (await nucleus.eventsStatus()).handlers
+    .filter(({ event, handler, waiting }) => waiting > 0 && removed.includes(`${event} ${handler}`))
+    .map(({ event, handler, waiting }) =>
+      `this release has no handler ${handler} of ${event}, which has ${waiting} waiting. Its events become dead letters ` +
+      "a minute after it is gone: keep the method's name until cell events shows none"
+    );
 }
 
 async function needsProblems(nucleus: NucleusClient, { events, eventPlaces }: DeclaredEvents): Promise<Problem[]> {

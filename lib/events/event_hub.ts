@@ -53,7 +53,8 @@ export class EventHub {
   /** Reads what waits, and begins to deliver it. */
   static async open(options: EventHubOptions): Promise<EventHub> {
     const hub = new EventHub(options);
-    hub.#core = new EventCore(hub.#host(), hub.news.book, await hub.store.load());
+    const stored = await hub.store.load((late) => hub.tell((core) => core.restore(late)));
+    hub.#core = new EventCore(hub.#host(), hub.news.book, stored);
     const deployed = new Set(options.deployed().map(({ party }) => party.service));
     hub.#expected = hub.news.book.own.parties.filter(({ service }) => !deployed.has(service));
     setTimeout(() => {
@@ -76,7 +77,8 @@ export class EventHub {
     const local = [...this.options.deployed(), ...this.#offered];
     this.#handlers.follow(local);
     const all = [...local.map(({ party }) => party), ...this.#handlers.parties, ...this.#expected];
-    const parties = [...new Map(all.map((party) => [`${party.service} ${party.sinceMs}`, party])).values()];
+    // The first of each counts: a connection remembers its release as it was before a promotion.
+    const parties = [...Map.groupBy(all, (party) => `${party.service} ${party.sinceMs}`).values()].map(([one]) => one!);
     const { book } = this.news;
     const { revision } = book;
     book.declare(this.#isLeaving ? [] : parties, Date.now());

@@ -118,3 +118,19 @@ test.each([
   await store.close();
   expect(readFileSync(path)).toEqual(before);
 });
+
+test("a file that cannot be read at the start is read as soon as it can", async () => {
+  const tables = new EventTables(path);
+  tables.commit([add(1)]);
+  tables.close();
+  using database = new Database(path);
+  database.run("PRAGMA user_version = 2");
+  const store = new EventStore(path, () => {}, () => {});
+  const late = Promise.withResolvers<unknown>();
+  expect(await store.load(late.resolve)).toEqual([]);
+  expect(() => store.assertLoaded()).toThrow("its format is 2");
+  database.run("PRAGMA user_version = 1");
+  expect(await late.promise).toMatchObject([{ id: "id-1" }]);
+  store.assertRoom();
+  await store.close();
+});

@@ -7,7 +7,7 @@ import { ThreadedTables } from "./threaded_tables.ts";
 
 /** A change that nobody waits for is written after this time, unless a new event takes it along. */
 const COMPANY_MS = 2 * MS;
-/** After a failed write, the next is tried after this time. */
+/** After a failed write or load, the next is tried after this time. */
 const AGAIN_MS = 1 * SECOND;
 /** One transaction has at most this many bytes of events: copying them to the thread stalls the agent. */
 const BATCH_BYTES_MAX = 2 * MIB;
@@ -43,29 +43,37 @@ export class EventStore implements EventJournal {
   #lastProblem = "";
   #sweeper: ReturnType<typeof setInterval> | undefined;
   #sweepDueMs = 0;
+  #isClosed = false;
 
   /** `onWritten` hears of each transaction, after the `then` of its changes. */
   constructor(path: string, private readonly log: (line: string) => void, private readonly onWritten: () => void) {
     this.#tables = new ThreadedTables(path);
   }
 
-  /** The events that wait. If they cannot be read, that is logged and `assertRoom` throws it. */
-  async load(): Promise<WaitingEvent[]> {
+  /**
+   * The events that wait. If they cannot be read, that is logged and `assertLoaded` throws it. Unless the file is damaged, the
+   * store then tries on, and gives the events to `onLate` before it takes a new one.
+   */
+  async load(onLate: (events: WaitingEvent[]) => void = () => {}): Promise<WaitingEvent[]> {
     if (!this.#exists) return [];
     try {
       const events = await this.#tables.ask("waiting");
       await this.#sweep();
       return events;
     } catch (error) {
-      this.#unusable = toCellError(error);
-      this.#complain(error);
+      this.#onLoadFailed(error, onLate);
       return [];
     }
   }
 
+  /** Throws the reason while the stored events are unknown. */
+  assertLoaded(): void {
+    if (this.#unusable !== undefined) throw this.#unusable;
+  }
+
   /** Throws unless an event can be written now. */
   assertRoom(): void {
-    if (this.#unusable !== undefined) throw this.#unusable;
+    this.assertLoaded();
     if (this.#unwrittenBytes < UNWRITTEN_BYTES_MAX) return;
     const message = `${Math.round(this.#unwrittenBytes / MIB)} MiB of events wait for the disk of this node`;
     throw new CellError("RESOURCE_EXHAUSTED", message, { retryable: true });
@@ -125,6 +133,7 @@ export class EventStore implements EventJournal {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     await this.flushed();
     this.#queue = [];
     clearTimeout(this.#timer);
@@ -135,6 +144,23 @@ export class EventStore implements EventJournal {
 
   get #exists(): boolean {
     return existsSync(this.#tables.path);
+  }
+
+  #onLoadFailed(error: unknown, onLate: (events: WaitingEvent[]) => void): void {
+    this.#unusable = toCellError(error);
+    this.#complain(error);
+    if (this.#unusable.code !== "DATA_LOSS") setTimeout(() => void this.#loadAgain(onLate), AGAIN_MS).unref();
+  }
+
+  async #loadAgain(onLate: (events: WaitingEvent[]) => void): Promise<void> {
+    if (this.#isClosed) return;
+    const events = await this.#tables.ask("waiting").catch((error) => this.#onLoadFailed(error, onLate));
+    if (events === undefined || this.#isClosed) return;
+    this.#unusable = undefined;
+    this.#lastProblem = "";
+    this.log(`events: ${this.#tables.path} can be read again, and ${events.length} wait in it`);
+    onLate(events);
+    await this.#sweep();
   }
 
   /** A reader of a write-ahead log does not wait for its writer. */

@@ -31,7 +31,10 @@ export class EventsService implements EventsApi, EventListener {
       let value: { readonly decoded: unknown } | undefined;
       const valueOf = () => (value ??= { decoded: ANY_VALUE.decode(payload, 0, payload.length) }).decoded;
       const jobs = jobsFor(this.hub.news.book, event, valueOf);
-      if (jobs.length > 0) await this.hub.add({ id, publishedAtMs: Date.now(), payload, jobs, isRevived: false });
+      const publisher = currentCall()?.caller.service;
+      if (jobs.length > 0) {
+        await this.hub.add({ id, publishedAtMs: Date.now(), payload, jobs, isRevived: false, publisher });
+      }
       return { id, handlers: jobs.map(({ handler }) => handlerParts(handler).handler) };
     } catch (thrown) {
       const { code, message, retryable } = toCellError(thrown);
@@ -42,7 +45,7 @@ export class EventsService implements EventsApi, EventListener {
   async eventParties(event?: string): Promise<EventParty[]> {
     await this.#inform();
     return this.hub.news.book.declarations.flatMap(({ node, parties }) =>
-      parties.filter(({ events }) => event === undefined || isAbout(events, event))
+      parties.filter((party) => event === undefined || isAbout(this.hub.news.eventsOf(party), event))
         .map(({ service, events }) => ({ service, node: this.#nameOf(node), events }))
     );
   }
@@ -94,8 +97,18 @@ export class EventsService implements EventsApi, EventListener {
     ).sort((a, b) => a.diedAt.getTime() - b.diedAt.getTime());
   }
 
-  retryEvent(id: string): Promise<string[]> {
-    return this.#change("retry", id);
+  async retryEvent(id: string): Promise<string[]> {
+    await this.#inform();
+    const handlers = (await this.#askAll("dead", id)).answers.flatMap(({ answer }) => answer.map((one) => one.handler));
+    if (handlers.length > 0 && !handlers.some((handler) => this.hub.news.book.handler(handler))) {
+      const { event, handler } = handlerParts(handlers[0]!);
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `retrying ${id}: ${handler} was removed, or handles ${event} no more. Deploy a handler of that name first, ` +
+          `or publish the value again: cell events dead ${id} shows it`,
+      );
+    }
+    return await this.#change("retry", id);
   }
 
   dropEvent(id: string): Promise<string[]> {
@@ -164,9 +177,6 @@ function invalid(message: string): CellError {
   return new CellError("INVALID_ARGUMENT", message);
 }
 
-/** `events` is `ServiceEvents` as JSON, which writes the name of an event between quotes as it is. */
-function isAbout(events: string, event: string): boolean {
-  if (!events.includes(JSON.stringify(event))) return false;
-  const { handles, publishes } = JSON.parse(events) as ServiceEvents;
+function isAbout({ handles, publishes }: ServiceEvents, event: string): boolean {
   return Object.hasOwn(publishes, event) || Object.values(handles).some(({ on }) => on === event);
 }

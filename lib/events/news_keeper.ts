@@ -2,13 +2,15 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { Bell, CellError, errorCode, SECOND, toCellError } from "../base/mod.ts";
 import type { EventLink } from "../cluster/mod.ts";
-import { parseServiceEvents, type ServiceEvents } from "../schema/mod.ts";
+import { readPeerEvents, type ServiceEvents } from "../schema/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 import { type Declaration, HandlerBook, type HandlerNews, type Party } from "./core/mod.ts";
 import { NEWS } from "./peer_forms.ts";
 
 /** A deploy waits this long for the members to learn of its handlers. So does the first event, to learn of theirs. */
 const SPREAD_MS_MAX = 3 * SECOND;
+/** Lines in the log for one party that cannot be read whole. */
+const PROBLEMS_LOGGED_MAX = 10;
 
 /** The cluster of this node, as events need it. */
 export interface EventCluster {
@@ -27,7 +29,7 @@ export class NewsKeeper {
   #isAsking = false;
   #isClosed = false;
   #saved: number;
-  readonly #parsed = new WeakMap<Party, ServiceEvents["handles"]>();
+  readonly #parsed = new WeakMap<Party, ServiceEvents>();
   readonly #exchanged = new Bell();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -37,7 +39,7 @@ export class NewsKeeper {
     private readonly onChange: () => void,
     private readonly log: (line: string) => void,
   ) {
-    this.book = new HandlerBook(this.#read(), (party) => this.#handlesOf(party));
+    this.book = new HandlerBook(this.#read(), (party) => this.eventsOf(party).handles);
     this.#saved = this.book.revision;
   }
 
@@ -78,12 +80,24 @@ export class NewsKeeper {
   }
 
   /** Answers the exchange that another node has begun. Throws UNAVAILABLE. */
-  answer(news: HandlerNews): HandlerNews {
+  answer(asker: string, news: HandlerNews): HandlerNews {
     const selfId = this.link?.selfId;
     if (selfId === undefined) throw new CellError("UNAVAILABLE", "the network of this node is not on yet");
-    this.book.learn(selfId, news);
+    this.book.learnOfAsker(selfId, asker, news);
     this.look();
     return this.book.news(selfId, news);
+  }
+
+  /** The readable part of a party's events. The rest is logged once. */
+  eventsOf(party: Party): ServiceEvents {
+    let events = this.#parsed.get(party);
+    if (events !== undefined) return events;
+    const problems: string[] = [];
+    this.#parsed.set(party, events = readPeerEvents(party.events, (problem) => problems.push(problem)));
+    for (const problem of problems.slice(0, PROBLEMS_LOGGED_MAX)) {
+      this.log(`warn: reading the events of ${party.service}: ${problem}`);
+    }
+    return events;
   }
 
   close(): void {
@@ -95,7 +109,7 @@ export class NewsKeeper {
     let isDone = true;
     try {
       const answer = await link.ask(node, "news", NEWS.encode(this.book.news(link.selfId)));
-      if (answer !== undefined) this.book.learn(link.selfId, NEWS.decode(answer));
+      if (answer !== undefined) this.book.learn(link.selfId, node, NEWS.decode(answer));
     } catch (thrown) {
       isDone = false;
       // The cluster logs members that do not answer.
@@ -105,18 +119,6 @@ export class NewsKeeper {
     this.book.onExchanged(node, isDone, performance.now());
     this.look();
     this.#exchanged.ring();
-  }
-
-  #handlesOf(party: Party): ServiceEvents["handles"] {
-    let handles = this.#parsed.get(party);
-    if (handles !== undefined) return handles;
-    try {
-      handles = parseServiceEvents(JSON.parse(party.events)).handles;
-    } catch (error) {
-      this.log(`error: reading the handlers of ${party.service}: ${toCellError(error).message}; they get no events`);
-    }
-    this.#parsed.set(party, handles ??= {});
-    return handles;
   }
 
   #read(): readonly Declaration[] {

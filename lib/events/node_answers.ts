@@ -16,6 +16,7 @@ export class NodeAnswers implements Answers {
   constructor(private readonly hub: EventHub) {}
 
   async counts(): Promise<NodeCounts[]> {
+    this.hub.store.assertLoaded();
     // Counted before the dead letters, so that a dying event is in one of the two numbers.
     await this.hub.store.flushed();
     const open = this.hub.core.counts().map((counts) => ({ ...counts, dead: 0 }));
@@ -27,11 +28,12 @@ export class NodeAnswers implements Answers {
     return this.hub.store.dead(id);
   }
 
+  /** The letters of a handler that is gone stay dead. */
   async retry(id: string): Promise<string[]> {
     if (this.#reviving.has(id)) return [];
     this.#reviving.add(id);
     try {
-      const letters = await this.hub.store.dead(id);
+      const letters = (await this.hub.store.dead(id)).filter(({ handler }) => this.hub.news.book.handler(handler));
       if (letters.length === 0) return [];
       const { publishedAtMs, payload } = letters[0]!;
       await this.hub.add({ id, publishedAtMs, payload: payload!, jobs: letters, isRevived: true });
@@ -56,7 +58,7 @@ export class NodeAnswers implements Answers {
     }
     if (question === "news") {
       this.hub.tell((core) => core.onHeardOf(asker.node));
-      return QUESTIONS.news[1].encode(this.hub.news.answer(QUESTIONS.news[0].decode(bytes)));
+      return QUESTIONS.news[1].encode(this.hub.news.answer(asker.node, QUESTIONS.news[0].decode(bytes)));
     }
     if (question !== "counts") asker.assertManager();
     const [argument, answer] = QUESTIONS[question as StoreQuestion] as [Form<never>, Form<unknown>];

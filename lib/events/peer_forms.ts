@@ -68,7 +68,15 @@ export const REPLIES: Form<LineReply[]> = formOf(listOf(oneOf({
   outcome: { ticket: number, result: { kind: "union", members: results.map(literal) }, code: name, message },
 })));
 
-const party = object({ service: name, sinceMs: number, events: { kind: "string", maxLength: 4 * MIB } });
+const party: Type = {
+  kind: "object",
+  properties: {
+    service: { type: name },
+    sinceMs: { type: number },
+    isCandidate: { type: flag, optional: true },
+    events: { type: { kind: "string", maxLength: 4 * MIB } },
+  },
+};
 
 /** Either half of an exchange, and the content of a node's file of handlers. */
 export const NEWS: Form<HandlerNews> = formOf(object({

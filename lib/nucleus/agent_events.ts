@@ -175,8 +175,9 @@ export class AgentEvents implements EventsApi, EventListener {
         const events = known.has(sha256) ? known.get(sha256) : this.#read(name, sha256);
         this.#events.set(sha256, events);
         if (events === undefined) return [];
-        const share = role === "candidate" ? Number.parseFloat(env[CANARY_VARIABLE] ?? "") : NaN;
-        const party = { service: name, sinceMs: createdAt.getTime(), events: JSON.stringify(events) };
+        const isCandidate = role === "candidate";
+        const share = isCandidate ? Number.parseFloat(env[CANARY_VARIABLE] ?? "") : NaN;
+        const party = { service: name, sinceMs: createdAt.getTime(), isCandidate, events: JSON.stringify(events) };
         return [{ number, party, events, share: Number.isNaN(share) ? null : share }];
       })
     );

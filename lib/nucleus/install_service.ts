@@ -48,6 +48,7 @@ export class InstallService implements RegistryApi {
       answers.push(await local.inTurn(request.name, () => this.#install(request, codes[index]!)));
     }
     local.prune();
+    await local.announce();
     return answers;
   }
 

@@ -108,9 +108,7 @@ export class Backlog {
 
   #offer(job: Job): void {
     job.state = "ready";
-    const place = job.key === null
-      ? this.map.sideOf(shardOf(job.event.id))
-      : this.map.holderOf(shardOf(job.key))?.id ?? "";
+    const place = job.key === null ? this.map.sideOf(shardOf(job.event.id)) : this.map.holderOfKey(job.key)?.id ?? "";
     let heap = this.#ready.get(place);
     if (heap === undefined) this.#ready.set(place, heap = new MinHeap(({ event }) => event.sequence));
     heap.add(job);

@@ -79,7 +79,9 @@ export class Dispatcher {
     backlog.options = handler?.options;
     if (handler === undefined || !this.lines.need(handler.nodes)) return false;
     const stamp = `${this.book.revision} ${this.lines.revision}`;
-    if (backlog.mapStamp !== stamp) backlog.remap(new ShardMap(this.lines.seatsOf(handler), handler.options.needs));
+    if (backlog.mapStamp !== stamp) {
+      backlog.remap(new ShardMap(this.lines.seatsOf(handler), handler.options.needs, handler.variants));
+    }
     backlog.mapStamp = stamp;
     if (backlog.map.seats.length === 0) this.#wake(backlog, handler);
     else backlog.wakes = backlog.wakeDueMs = 0;

@@ -19,11 +19,12 @@ export interface BacklogCounts {
   readonly oldestMs: number | null;
 }
 
-/** The jobs of an event: one for each handler that wants it. `valueOf` is called only for handlers with `shardBy`. */
+/** The jobs of an event: one for each handler that wants it in any release. `valueOf` is called only for handlers with `shardBy`. */
 export function jobsFor(book: HandlerBook, event: string, valueOf: () => unknown): NewEvent["jobs"] {
-  return book.handlersOf(event).flatMap(({ id, options }) => {
-    const value = options.shardBy === undefined ? undefined : valueOf();
-    return isForHandler(options, value) ? [{ handler: id, key: shortKey(eventKey(options, value)) }] : [];
+  return book.handlersOf(event).flatMap(({ id, options, variants }) => {
+    const value = variants.some((one) => one.options.shardBy !== undefined) ? valueOf() : undefined;
+    const isWanted = variants.some((one) => isForHandler(one.options, value));
+    return isWanted ? [{ handler: id, key: shortKey(eventKey(options, value)) }] : [];
   });
 }
 
@@ -75,6 +76,11 @@ export class EventCore {
   /** See `JobLedger.add`. */
   publish(event: NewEvent, then: (error?: CellError) => void): void {
     this.#ledger.add(event, then);
+  }
+
+  /** See `JobLedger.restore`. */
+  restore(stored: Iterable<WaitingEvent>): void {
+    this.#ledger.restore(stored);
   }
 
   counts(): BacklogCounts[] {

@@ -8,6 +8,8 @@ export const WINDOW = 64;
 /** Publishing fails while this many events, or this many bytes of them, wait on the node. */
 export const WAITING_EVENTS_MAX = 100_000;
 export const WAITING_BYTES_MAX = 1024 * MIB;
+/** One service may fill this share of the room that the other publishers leave. */
+export const PUBLISHER_SHARE_MAX = 0.9;
 /** One event as MessagePack. */
 export const PAYLOAD_BYTES_MAX = 1 * MIB;
 /** Characters of a key. A longer one is cut, and ends in its hash. */

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { HandlerBook, LOCAL, type Party } from "./mod.ts";
+import { HandlerBook, jobsFor, LOCAL, type Party } from "./mod.ts";
 
 function book(): HandlerBook {
   return new HandlerBook([], ({ events }) => JSON.parse(events));
@@ -11,8 +11,8 @@ function party(service: string, sinceMs = 0, retries = 5): Party {
 
 function exchange(asker: HandlerBook, askerId: string, other: HandlerBook, otherId: string): void {
   const news = asker.news(askerId);
-  other.learn(otherId, news);
-  asker.learn(askerId, other.news(otherId, news));
+  other.learnOfAsker(otherId, askerId, news);
+  asker.learn(askerId, otherId, other.news(otherId, news));
 }
 
 test("a node learns the handlers of a node that is down from a third, and forgets them with the member", () => {
@@ -32,7 +32,7 @@ test("the options of the newest release hold, and late news changes nothing", ()
   a.declare([party("s", 20, 2)], 1);
   b.declare([party("s", 30, 3)], 1);
   exchange(a, "a", b, "b");
-  a.learn("a", late);
+  a.learn("a", "b", late);
   expect(a.handler("found s.take")).toMatchObject({ options: { retries: 3 }, nodes: [LOCAL, "b"] });
 });
 
@@ -57,4 +57,40 @@ test("an exchange is due after a change, after a member's start, and some time a
     .toEqual([true, false, true, false, true, false]);
   one.declare([party("s")], 1);
   expect(begun(2, 0)).toBe(true);
+});
+
+test("a candidate's options wait for its promotion, and an event is kept if any release wants it", () => {
+  const release = (sinceMs: number, only: string[], isCandidate: boolean): Party => {
+    const take = { on: "found", shardBy: "key", only, retries: sinceMs };
+    return { service: "s", sinceMs, isCandidate, events: JSON.stringify({ take }) };
+  };
+  const one = book();
+  const kept = () => ["a", "b", "c", "d"].filter((key) => jobsFor(one, "found", () => ({ key })).length > 0);
+  one.declare([release(1, ["a", "b"], false), release(2, ["a", "c"], true)], 1);
+  expect([one.handler("found s.take")!.options.retries, kept()]).toEqual([1, ["a", "b", "c"]]);
+  one.declare([release(2, ["a", "c"], false)], 1);
+  expect([one.handler("found s.take")!.options.retries, kept()]).toEqual([2, ["a", "c"]]);
+});
+
+test.each([5000, 2 ** 52, Number.MAX_SAFE_INTEGER])("a false word of version %d on a node does not last", (version) => {
+  const [a, b] = [book(), book()];
+  const askDue = (): void => {
+    for (const node of b.beginExchanges([{ id: "a", startedAtMs: 1 }], 0)) {
+      exchange(b, "b", a, node);
+      b.onExchanged(node, true, 0);
+    }
+  };
+  a.declare([party("s")], 1000);
+  askDue();
+  const wrong = { versions: [{ node: "a", version }], declarations: [{ node: "a", version, parties: [] }] };
+  b.learnOfAsker("b", "c", wrong);
+  expect(b.handlers()).toHaveLength(1);
+  b.learn("b", "c", wrong);
+  askDue();
+  expect(b.handlers()).toHaveLength(1);
+
+  a.learn("a", "c", wrong);
+  a.declare([party("next")], 1001);
+  exchange(a, "a", b, "b");
+  expect([Number.isSafeInteger(a.own.version), b.handlers()[0]!.service]).toEqual([true, "next"]);
 });

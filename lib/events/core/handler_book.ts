@@ -5,8 +5,10 @@ import { LOCAL } from "./line_messages.ts";
 /** The events of one release, or of one process of `cell run`. */
 export interface Party {
   readonly service: string;
-  /** When it was deployed or started. The options of the newest party of a handler hold for all its instances. */
+  /** When it was deployed or started. */
   readonly sinceMs: number;
+  /** The release is on trial, and may be undone. */
+  readonly isCandidate?: boolean;
   /** `ServiceEvents` as JSON. */
   readonly events: string;
 }
@@ -29,7 +31,10 @@ export interface KnownHandler {
   readonly id: string;
   readonly service: string;
   readonly method: string;
+  /** Of the newest party that is no candidate, if there is one. They hold for all instances, except for `only`. */
   readonly options: Handling;
+  /** The options in each party. An event is kept if any of them wants it. */
+  readonly variants: readonly { readonly options: Handling; readonly isCandidate: boolean }[];
   /** The nodes that declare it; `LOCAL` is first if it is among them. */
   readonly nodes: readonly string[];
 }
@@ -43,6 +48,8 @@ export interface LiveMember {
 /** A failed exchange is repeated after this time, which doubles up to the second value. */
 const AGAIN_MS_FIRST = SECOND / 4;
 const AGAIN_MS_MAX = MINUTE / 6;
+/** No clock reaches this version. A node follows another's word only so far, and so can always count on. */
+const HEARSAY_VERSION_MAX = 2 ** 52;
 
 /** The name of a handler in messages and in the database. */
 export function handlerId(event: string, service: string, method: string): string {
@@ -148,15 +155,30 @@ export class HandlerBook {
     };
   }
 
-  /** Takes either half of an exchange. */
-  learn(selfId: string, { versions, declarations }: HandlerNews): void {
+  /** Takes the first half of an exchange, in which the asker may speak only for itself. */
+  learnOfAsker(selfId: string, asker: string, { versions, declarations }: HandlerNews): void {
+    this.learn(selfId, asker, { versions, declarations: declarations.filter(({ node }) => node === asker) });
+  }
+
+  /** Takes an answer. Its word on a third node makes an exchange with that node due, which corrects a false one. */
+  learn(selfId: string, sender: string, { versions, declarations }: HandlerNews): void {
     for (const one of declarations) {
-      const isOther = one.node !== selfId && one.node !== LOCAL;
-      if (isOther && one.version > (this.#declarations.get(one.node)?.version ?? 0)) this.#put(one);
+      if (one.node === selfId || one.node === LOCAL || !this.#isNews(one, sender)) continue;
+      this.#put(one);
+      const exchange = this.#exchanges.get(one.node);
+      if (one.node !== sender && exchange !== undefined) exchange.stamp = "";
     }
     // After a restore, others remember a later declaration of this node than it does.
     const remembered = versions.find(({ node }) => node === selfId)?.version ?? 0;
-    if (remembered > this.own.version) this.#put({ ...this.own, version: remembered + 1 });
+    if (remembered > this.own.version && remembered <= HEARSAY_VERSION_MAX) {
+      this.#put({ ...this.own, version: remembered + 1 });
+    }
+  }
+
+  #isNews({ node, version }: Declaration, sender: string): boolean {
+    const known = this.#declarations.get(node)?.version ?? 0;
+    if (node !== sender) return version > known && version <= HEARSAY_VERSION_MAX;
+    return version > known || (known > HEARSAY_VERSION_MAX && version !== known);
   }
 
   #put(declaration: Declaration): void {
@@ -168,11 +190,15 @@ export class HandlerBook {
     this.revision++;
     const parties = this.declarations.flatMap(({ node, parties }) => parties.map((party) => ({ node, party })));
     this.#byId = new Map();
-    for (const { node, party } of parties.sort((a, b) => a.party.sinceMs - b.party.sinceMs)) {
+    const rank = ({ isCandidate }: Party): number => (isCandidate ? 0 : 1);
+    parties.sort((a, b) => rank(a.party) - rank(b.party) || a.party.sinceMs - b.party.sinceMs);
+    for (const { node, party } of parties) {
       for (const [method, options] of Object.entries(this.handlesOf(party))) {
         const id = handlerId(options.on, party.service, method);
-        const nodes = [...new Set([...this.#byId.get(id)?.nodes ?? [], node])].sort();
-        this.#byId.set(id, { id, service: party.service, method, options, nodes });
+        const before = this.#byId.get(id);
+        const nodes = [...new Set([...before?.nodes ?? [], node])].sort();
+        const variants = [...before?.variants ?? [], { options, isCandidate: party.isCandidate === true }];
+        this.#byId.set(id, { id, service: party.service, method, options, variants, nodes });
       }
     }
     this.#byEvent = Map.groupBy(this.handlers().sort((a, b) => (a.id < b.id ? -1 : 1)), ({ options }) => options.on);

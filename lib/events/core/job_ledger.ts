@@ -5,6 +5,7 @@ import type { EventHost, StoreChange, WaitingEvent } from "./event_host.ts";
 import { RETRY_MS_FIRST, RETRY_MS_MAX, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "./event_limits.ts";
 import type { Outcome } from "./line_messages.ts";
 import { MinHeap } from "./min_heap.ts";
+import { PublisherShares } from "./publisher_shares.ts";
 
 /** An instance without room is left alone for this long. */
 const REFUSED_MS = 200;
@@ -19,6 +20,8 @@ export interface NewEvent {
   readonly jobs: readonly { readonly handler: string; readonly key: string | null }[];
   /** It was a dead letter of these handlers. */
   readonly isRevived: boolean;
+  /** The publishing service; undefined for a person. */
+  readonly publisher?: string | undefined;
 }
 
 type Then = (error?: CellError) => void;
@@ -36,6 +39,7 @@ export class JobLedger {
   readonly #resting = new MinHeap<Job>((job) => job.dueMs);
   /** By id: the callers that wait for the disk, or null once the event is on it. */
   readonly #published = new Map<string, { event: OpenEvent; waiting: Then[] | null }>();
+  readonly #shares = new PublisherShares();
   #sequence = 0;
   #events = 0;
   #bytes = 0;
@@ -44,12 +48,17 @@ export class JobLedger {
   #heldEvents = 0;
 
   constructor(private readonly host: EventHost, stored: Iterable<WaitingEvent>) {
+    this.restore(stored);
+  }
+
+  /** Takes the events of the disk, in the order of `sequence`. To be called before the first `add`. */
+  restore(stored: Iterable<WaitingEvent>): void {
     for (const one of stored) {
       const event = this.#open(one);
       this.#published.set(one.id, { event, waiting: null });
       for (const [index, job] of event.jobs.entries()) {
         job.backlog.line(job);
-        const restMs = Math.min(RETRY_MS_MAX, one.jobs[index]!.dueAtMs - host.wallMs());
+        const restMs = Math.min(RETRY_MS_MAX, one.jobs[index]!.dueAtMs - this.host.wallMs());
         if (restMs > 0 && job.state === "ready") this.#rest(job, restMs);
       }
     }
@@ -60,10 +69,11 @@ export class JobLedger {
   }
 
   /** Stores an event, and calls `then` when it is on disk or cannot be. Throws RESOURCE_EXHAUSTED. */
-  add({ id, publishedAtMs, payload, jobs, isRevived }: NewEvent, then: Then): void {
+  add({ id, publishedAtMs, payload, jobs, isRevived, publisher }: NewEvent, then: Then): void {
     const known = isRevived ? undefined : this.#published.get(id);
     if (known !== undefined) return known.waiting === null ? then() : void known.waiting.push(then);
     this.#assertRoom(payload.length);
+    if (publisher) this.#shares.assertRoom(publisher, payload.length, { events: this.#events, bytes: this.#bytes });
     const stored: WaitingEvent = {
       sequence: this.#sequence + 1,
       id,
@@ -72,6 +82,7 @@ export class JobLedger {
       jobs: jobs.map(({ handler, key }) => ({ handler, key, attempts: 0, failures: 0, dueAtMs: 0 })),
     };
     const event = this.#open(stored);
+    if (publisher) this.#shares.add(publisher, event);
     const entry = { event, waiting: [then] as Then[] | null };
     if (!isRevived) this.#published.set(id, entry);
     const isHeld = !this.#isDiskSound || this.#heldEvents > 0;
@@ -174,6 +185,7 @@ export class JobLedger {
     backlog.jobs.delete(job);
     backlog.leave(job);
     if (--event.open > 0) return;
+    this.#shares.remove(event);
     this.#events--;
     this.#bytes -= event.bytes;
     if (this.#published.get(event.id)?.event === event) this.#published.delete(event.id);

@@ -1,6 +1,7 @@
 import { hashText, mixed } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
 import { SHARDS } from "./event_limits.ts";
+import type { KnownHandler } from "./handler_book.ts";
 import type { Seat } from "./line_table.ts";
 import { isLargeEnough } from "./seat_score.ts";
 
@@ -21,8 +22,9 @@ export class ShardMap {
   readonly #sides: { readonly [side in Side]: readonly Seat[] };
   readonly #trialShards: number;
   readonly #byId: Map<string, { seat: Seat; hash: number; moved: Map<number, string> }>;
+  readonly #variants: KnownHandler["variants"];
 
-  constructor(seats: readonly Seat[], needs: Handling["needs"]) {
+  constructor(seats: readonly Seat[], needs: Handling["needs"], variants: KnownHandler["variants"] = []) {
     this.seats = seats.filter(({ room }) => isLargeEnough(room, needs));
     const trial = this.seats.filter(({ instance }) => instance.share !== null);
     const usual = this.seats.filter(({ instance }) => instance.share === null);
@@ -33,7 +35,14 @@ export class ShardMap {
       seat.id,
       { seat, hash: hashText(seat.id), moved: new Map(seat.moved.map(({ shard, to }) => [shard, to])) },
     ]));
-    this.signature = JSON.stringify(this.seats.map(({ id, instance, moved }) => [id, instance.share, moved]));
+    const isKeyTheValue = variants.every(({ options: { shardBy, ranges } }) =>
+      ranges === undefined && shardBy === variants[0]!.options.shardBy
+    );
+    this.#variants = isKeyTheValue && trial.length > 0 && usual.length > 0 ? variants : [];
+    this.signature = JSON.stringify([
+      this.seats.map(({ id, instance, moved }) => [id, instance.share, moved]),
+      this.#variants.map(({ options, isCandidate }) => [options.only, isCandidate]),
+    ]);
   }
 
   seat(id: string): Seat | undefined {
@@ -48,9 +57,16 @@ export class ShardMap {
     return this.#sides[side];
   }
 
+  /** The holder of a key's shard. A key that `only` gives to one side of a trial stays on that side. */
+  holderOfKey(key: string): Seat | undefined {
+    const wanting = this.#variants.filter(({ options }) => options.only?.includes(key) ?? true);
+    const sides = new Set(wanting.map(({ isCandidate }): Side => (isCandidate ? "trial" : "usual")));
+    return this.holderOf(shardOf(key), sides.size === 1 ? [...sides][0] : undefined);
+  }
+
   /** The winner of the rendezvous hash (Thaler and Ravishankar 1998), or the seat to which slow holders have passed the shard. */
-  holderOf(shard: number): Seat | undefined {
-    const side = this.#sides[this.sideOf(shard)];
+  holderOf(shard: number, on: Side = this.sideOf(shard)): Seat | undefined {
+    const side = this.#sides[on];
     const salt = mixed(shard + 1);
     let holder: Seat | undefined;
     let best = -1;

@@ -161,3 +161,18 @@ test("if all instances are slow nothing moves, and each node says so once", () =
     ["a", "b", "c"].map((node) => `${node}: warn: all instances of found s.handle`),
   );
 });
+
+test("a key that only one side of a trial wants stays on that side", () => {
+  const variant = (only: string[], isCandidate: boolean) => ({
+    options: { on: "e", shardBy: "key", only, order: "key", priority: "medium", retries: 5 } as const,
+    isCandidate,
+  });
+  const keys = (name: string) => Array.from({ length: 40 }, (_, index) => `${name}${index}`);
+  const variants = [
+    variant([...keys("both"), ...keys("old")], false),
+    variant([...keys("both"), ...keys("new")], true),
+  ];
+  const map = new ShardMap([seat("a/s@1"), seat("a/s@2", { share: 0.5 })], undefined, variants);
+  const holdersOf = (name: string) => [...new Set(keys(name).map((key) => map.holderOfKey(key)!.id))].sort();
+  expect(["old", "new", "both"].map(holdersOf)).toEqual([["a/s@1"], ["a/s@2"], ["a/s@1", "a/s@2"]]);
+});

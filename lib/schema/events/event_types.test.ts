@@ -4,7 +4,7 @@ import { bigint, literal, number, object, string, union } from "../type_builders
 import { eventKey, isForHandler } from "./event_key.ts";
 import { misfits } from "./event_types.ts";
 import { handlingOf, type WrittenOptions } from "./option_rules.ts";
-import { parseServiceEvents } from "./parse_events.ts";
+import { parseServiceEvents, readPeerEvents } from "./parse_events.ts";
 
 function breaks(published: Type, taken: Type, options: WrittenOptions = {}): string[] {
   return misfits({ type: published, types: {} }, {
@@ -63,4 +63,15 @@ test("events from outside are read back as they were written, and checked", () =
   expect(() => parsed({ takes: { type: { kind: "ref", name: "Gone" }, types: {} } })).toThrow("Gone");
   expect(() => parseServiceEvents({ handles: {}, publishes: { "a b": takes } })).toThrow("expected a name");
   expect(() => parseServiceEvents(null)).toThrow("events");
+});
+
+test("of another node's events, only the unreadable parts are left out", () => {
+  const sound = { on: "a", shardBy: "id", only: ["1"], order: "key", priority: "medium", retries: 2 };
+  const later = { type: { kind: "ofLaterVersion" }, types: {} };
+  const handles = { sound, odd: { ...sound, priority: "idle", takes: later }, lost: { on: 5 } };
+  const problems: string[] = [];
+  const events = readPeerEvents(JSON.stringify({ handles, publishes: { a: later } }), (one) => problems.push(one));
+  expect<unknown>(events).toEqual({ handles: { sound, odd: sound }, publishes: {} });
+  expect(problems).toHaveLength(4);
+  for (const text of ["", "null", "{}"]) expect(readPeerEvents(text)).toEqual({ handles: {}, publishes: {} });
 });

@@ -27,4 +27,4 @@ export {
   optionProblems,
   type WrittenOptions,
 } from "./option_rules.ts";
-export { parseEventType, parseServiceEvents } from "./parse_events.ts";
+export { parseEventType, parseServiceEvents, readPeerEvents } from "./parse_events.ts";

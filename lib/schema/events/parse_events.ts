@@ -1,3 +1,4 @@
+import { toCellError } from "../../base/mod.ts";
 import { fail, namesOf, record } from "../document_fields.ts";
 import { METHOD_NAME, METHODS_MAX } from "../limits.ts";
 import { parseMethod } from "../parse.ts";
@@ -25,12 +26,54 @@ const PLAIN = [
   "maxConcurrency",
 ];
 
-/** The events of a service from a manifest or a peer. Unknown fields are dropped. Throws INVALID_ARGUMENT with the place. */
+/** The events of a service from a manifest or a local process. Unknown fields are dropped. Throws INVALID_ARGUMENT with the place. */
 export function parseServiceEvents(document: unknown): ServiceEvents {
   const { handles, publishes } = record(document, "events");
   return {
     handles: tableOf(handles, "events.handles", METHOD_NAME, "the name of a method", parseHandler),
     publishes: tableOf(publishes, "events.publishes", EVENT_NAME, EVENT_NAME_RULE, parseEventType),
+  };
+}
+
+/**
+ * The events of a service as JSON from another node, which may have a later version. Never throws: an unreadable option takes its
+ * default, an unreadable type is not checked, and any other unreadable entry is left out. `onProblem` hears of each.
+ */
+export function readPeerEvents(text: string, onProblem: (message: string) => void = () => {}): ServiceEvents {
+  const attempt = <T>(read: () => T): T | undefined => {
+    try {
+      return read();
+    } catch (error) {
+      onProblem(`${toCellError(error).message}; it is left out`);
+      return undefined;
+    }
+  };
+  const document = attempt(() => record(JSON.parse(text), "events")) ?? { handles: {}, publishes: {} };
+  const readTable = <T>(field: string, pattern: RegExp, read: (entry: unknown, path: string) => T) => {
+    const path = `events.${field}`;
+    const entries = attempt(() => record(document[field], path)) ?? {};
+    const names = attempt(() => namesOf(entries, path, METHODS_MAX).sort()) ?? [];
+    return Object.fromEntries(names.flatMap((name) =>
+      attempt((): [string, T][] => {
+        if (!pattern.test(name)) throw fail(path, "expected a name", name);
+        return [[name, read(entries[name], `${path}.${name}`)]];
+      }) ?? []
+    ));
+  };
+  // Each field joins the ones that were readable before it. `PLAIN` lists an option after the one that it needs.
+  const readHandler = (entry: unknown, path: string): EventHandler => {
+    const fields = record(entry, path);
+    let readable: object = { on: fields["on"] };
+    let handler = parseHandler(readable, path);
+    for (const name of [...PLAIN, "needs", "takes"].filter((name) => fields[name] !== undefined)) {
+      const more = { ...readable, [name]: fields[name] };
+      attempt(() => [handler, readable] = [parseHandler(more, path), more]);
+    }
+    return handler;
+  };
+  return {
+    handles: readTable("handles", METHOD_NAME, readHandler),
+    publishes: readTable("publishes", EVENT_NAME, parseEventType),
   };
 }
 

@@ -5,7 +5,7 @@ import {
   compileCodec,
   type EventType,
   isForHandler,
-  parseServiceEvents,
+  readPeerEvents,
   type ServiceEvents,
   unknownCodec,
 } from "../../schema/mod.ts";
@@ -23,10 +23,10 @@ export interface KnownEvent {
   check(payload: Uint8Array): void;
 }
 
-/** The agent's list, with each release once, on however many nodes it runs. */
+/** The agent's list, with each release once, on however many nodes it runs. The agent logs the parts that cannot be read. */
 export function readParties(parties: readonly EventParty[]): Party[] {
   const distinct = new Map(parties.map((party) => [`${party.service} ${party.events}`, party]));
-  return [...distinct.values()].map(({ service, events }) => ({ service, ...parseServiceEvents(JSON.parse(events)) }));
+  return [...distinct.values()].map(({ service, events }) => ({ service, ...readPeerEvents(events) }));
 }
 
 /** Collects the types of one event. */

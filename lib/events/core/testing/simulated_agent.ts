@@ -158,11 +158,11 @@ export class SimulatedAgent {
       let answer: typeof news | undefined;
       other.after(10, () => {
         if (!isCarried()) return;
-        other.book.learn(id, news);
+        other.book.learnOfAsker(id, node.id, news);
         if (isCarried()) answer = other.book.news(id, news);
       });
       this.after(20, () => {
-        if (answer !== undefined) book.learn(node.id, answer);
+        if (answer !== undefined) book.learn(node.id, id, answer);
         book.onExchanged(id, answer !== undefined, world.now);
       });
     }

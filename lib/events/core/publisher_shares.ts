@@ -1,0 +1,48 @@
+import { CellError, MIB } from "../../base/mod.ts";
+import type { StoredEvent } from "./event_host.ts";
+import { PUBLISHER_SHARE_MAX, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "./event_limits.ts";
+
+/** An amount of waiting events. */
+interface Amount {
+  readonly events: number;
+  readonly bytes: number;
+}
+
+const NOTHING: Amount = { events: 0, bytes: 0 };
+
+/** The waiting events of each publishing service, since the agent's start. One service must not take the room of all. */
+export class PublisherShares {
+  readonly #amounts = new Map<string, Amount>();
+  readonly #publishers = new WeakMap<StoredEvent, string>();
+
+  /** Throws RESOURCE_EXHAUSTED unless the service may add an event of `bytes`. `all` waits on the node now. */
+  assertRoom(service: string, bytes: number, all: Amount): void {
+    const own = this.#amounts.get(service) ?? NOTHING;
+    const eventsMax = PUBLISHER_SHARE_MAX * (WAITING_EVENTS_MAX - all.events + own.events);
+    const bytesMax = PUBLISHER_SHARE_MAX * (WAITING_BYTES_MAX - all.bytes + own.bytes);
+    if (own.events + 1 <= eventsMax && own.bytes + bytes <= bytesMax) return;
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `${own.events} events of ${
+        Math.round(own.bytes / MIB)
+      } MiB from ${service} wait on this node. A service may fill ` +
+        `${PUBLISHER_SHARE_MAX * 100}% of the room that other publishers leave: see cell events`,
+      { retryable: true },
+    );
+  }
+
+  add(service: string, event: StoredEvent): void {
+    const { events, bytes } = this.#amounts.get(service) ?? NOTHING;
+    this.#amounts.set(service, { events: events + 1, bytes: bytes + event.bytes });
+    this.#publishers.set(event, service);
+  }
+
+  /** An event waits no more. */
+  remove(event: StoredEvent): void {
+    const service = this.#publishers.get(event);
+    if (service === undefined) return;
+    const { events, bytes } = this.#amounts.get(service)!;
+    if (events === 1) this.#amounts.delete(service);
+    else this.#amounts.set(service, { events: events - 1, bytes: bytes - event.bytes });
+  }
+}
