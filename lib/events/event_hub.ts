@@ -5,6 +5,7 @@ import { parseServiceEvents } from "../schema/mod.ts";
 import { EventCore, type EventHost, type NewEvent, type Party } from "./core/mod.ts";
 import { EventStore } from "./event_store.ts";
 import { FreeRoom } from "./free_room.ts";
+import type { InstanceKeeper } from "./instance_watch.ts";
 import { LocalHandlers, type LocalParty } from "./local_handlers.ts";
 import { type EventCluster, NewsKeeper } from "./news_keeper.ts";
 import { PeerLines } from "./peer_lines.ts";
@@ -15,7 +16,7 @@ const OFFER_AGAIN_MS = 5 * SECOND;
 const CLOSE_MS_MAX = 5 * SECOND;
 
 /** The agent, as events need it. */
-export interface EventHubOptions {
+export interface EventHubOptions extends InstanceKeeper {
   /** Where the events and the book of handlers are kept. It is made at the first need. */
   readonly folder: string;
   readonly cluster: EventCluster;
@@ -23,7 +24,6 @@ export interface EventHubOptions {
   deployed(): LocalParty[];
   /** Starts a deployed service that sleeps. */
   wake(service: string): void;
-  log(line: string): void;
 }
 
 /** Connects the core to the clock, the disk, the instances of this node and the other nodes. */
@@ -47,7 +47,7 @@ export class EventHub {
     this.store = new EventStore(join(folder, "events.db"), log, () => this.#advanceSoon());
     this.news = new NewsKeeper(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
     this.lines = new PeerLines({ link: () => this.news.link, tell, log });
-    this.#handlers = new LocalHandlers({ tell, onChange: () => this.look(), log });
+    this.#handlers = new LocalHandlers({ tell, onChange: () => this.look(), keeper: options });
   }
 
   /** Reads what waits, and begins to deliver it. */

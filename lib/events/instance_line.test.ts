@@ -7,7 +7,8 @@ const unstarted = { data: { started: false } };
 test.each(
   [
     ["a retryable error", "failed", new CellError("UNKNOWN", "", { retryable: true }), false],
-    ["a timeout", "failed", new CellError("DEADLINE_EXCEEDED", "", unstarted), false],
+    ["a timeout", "failed", new CellError("DEADLINE_EXCEEDED", ""), false],
+    ["a timeout before the start", "refused", new CellError("DEADLINE_EXCEEDED", "", unstarted), false],
     ["an error that is not retryable", "rejected", new CellError("NOT_FOUND", ""), true],
     [
       "INVALID_ARGUMENT, even if retryable",

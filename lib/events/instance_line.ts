@@ -54,17 +54,23 @@ export class InstanceLine {
     return this.client.closed;
   }
 
-  async deliver({ handler, id, attempt, publishedAtMs, payload }: Delivery): Promise<Outcome> {
-    const { method, options: { priority, timeoutMs }, codec } = this.#routes.get(handler)!;
+  /** `stuckMs`: see `EventTurns.stuckMs`. */
+  async deliver(
+    { handler, id, attempt, publishedAtMs, payload }: Delivery,
+  ): Promise<{ outcome: Outcome; stuckMs?: number }> {
+    const { method, options: { priority }, codec } = this.#routes.get(handler)!;
     try {
       const args = codec === undefined ? [] : [codec.decode(payload, 0, payload.length)];
       const event = { id, attempt, publishedAt: publishedAtMs };
-      await this.client.call(method, args, { event, priority, ...timeoutMs !== undefined && { timeoutMs } });
-      return plainOutcome("done");
+      // The instance keeps the time: only it knows whether the handler has started. The supervisor ends a blocked one.
+      await this.client.call(method, args, { event, priority, timeoutMs: Infinity });
+      return { outcome: plainOutcome("done") };
     } catch (thrown) {
       const error = toCellError(thrown);
       const message = error.message.slice(0, ERROR_LENGTH_MAX).toWellFormed();
-      return { result: resultOf(error, this.isDraining), code: error.code, message };
+      const outcome = { result: resultOf(error, this.isDraining), code: error.code, message };
+      const stuckMs = (error.data as { stuckMs?: unknown } | null | undefined)?.stuckMs;
+      return outcome.result === "refused" && typeof stuckMs === "number" ? { outcome, stuckMs } : { outcome };
     }
   }
 
@@ -76,11 +82,11 @@ export class InstanceLine {
 /** The meaning of a failed call for its event. `isEnding`: the instance has said goodbye, or its connection is lost. */
 export function resultOf({ code, retryable, data }: CellError, isEnding: boolean): Outcome["result"] {
   if (code === "INVALID_ARGUMENT") return "rejected";
-  if (code === "DEADLINE_EXCEEDED") return "failed";
   if ((data as { started?: unknown } | null | undefined)?.started === false) {
     if (isEnding) return "returned";
-    if (retryable) return "refused";
+    if (retryable || code === "DEADLINE_EXCEEDED") return "refused";
   }
+  if (code === "DEADLINE_EXCEEDED") return "failed";
   if (isEnding && (code === "UNAVAILABLE" || code === "CANCELLED")) return "crashed";
   return retryable ? "failed" : "rejected";
 }

@@ -3,6 +3,7 @@ import { outsideCalls } from "../rpc/mod.ts";
 import type { ServiceEvents } from "../schema/mod.ts";
 import { type Delivery, type EventCore, type Outcome, type Party, plainOutcome } from "./core/mod.ts";
 import { InstanceLine } from "./instance_line.ts";
+import { type InstanceKeeper, InstanceWatch } from "./instance_watch.ts";
 
 /** An instance that could not be reached is tried again after this time. */
 const REDIAL_MS = SECOND / 2;
@@ -19,6 +20,7 @@ export interface LocalParty {
 
 interface Connection {
   readonly name: string;
+  readonly pid: number;
   readonly party: Party;
   /** Undefined while it is being opened. */
   line: InstanceLine | undefined;
@@ -30,7 +32,7 @@ export interface LocalHandlersOptions {
   tell(news: (core: EventCore) => void): void;
   /** A connection has opened or ended: `follow` is to be called again. */
   onChange(): void;
-  log(line: string): void;
+  readonly keeper: InstanceKeeper;
 }
 
 /** Keeps a connection to each instance of this node that has handlers. An instance takes events exactly while it is connected. */
@@ -39,9 +41,12 @@ export class LocalHandlers {
   readonly #connections = new Map<string, Connection>();
   /** By name: the connections that the core knows. */
   readonly #taking = new Map<string, Connection>();
+  readonly #watch: InstanceWatch;
   #isClosed = false;
 
-  constructor(private readonly options: LocalHandlersOptions) {}
+  constructor(private readonly options: LocalHandlersOptions) {
+    this.#watch = new InstanceWatch(options.keeper);
+  }
 
   /** The parties of the connected instances. Other nodes must know of an instance until its last event is done. */
   get parties(): Party[] {
@@ -66,8 +71,14 @@ export class LocalHandlers {
     for (const connection of this.#taking.values()) if (!wanted.has(connection)) this.#retire(connection);
   }
 
-  deliver(delivery: Delivery): Promise<Outcome> {
-    return this.#taking.get(delivery.instance)?.line?.deliver(delivery) ?? Promise.resolve(plainOutcome("returned"));
+  async deliver(delivery: Delivery): Promise<Outcome> {
+    const connection = this.#taking.get(delivery.instance);
+    if (connection?.line === undefined) return plainOutcome("returned");
+    const { outcome, stuckMs } = await connection.line.deliver(delivery);
+    if (this.#isClosed) return outcome;
+    if (stuckMs !== undefined) this.#watch.onStuck(connection, delivery, stuckMs);
+    this.#watch.onOutcome(connection, delivery, outcome);
+    return outcome;
   }
 
   async close(): Promise<void> {
@@ -76,7 +87,7 @@ export class LocalHandlers {
   }
 
   #connect(name: string, pid: number, party: Party, events: ServiceEvents): Connection {
-    const connection: Connection = { name, party, line: undefined };
+    const connection: Connection = { name, pid, party, line: undefined };
     this.#connections.set(`${name} ${pid}`, connection);
     void outsideCalls(() => this.#hold(connection, events)).then(() => {
       this.#connections.delete(`${name} ${pid}`);
@@ -102,7 +113,7 @@ export class LocalHandlers {
     } catch (thrown) {
       // The supervisor logs an instance that has ended.
       const { code, message } = toCellError(thrown);
-      if (code !== "UNAVAILABLE") this.options.log(`warn: connecting to ${name} for its events: ${message}`);
+      if (code !== "UNAVAILABLE") this.options.keeper.log(`warn: connecting to ${name} for its events: ${message}`);
       await Bun.sleep(REDIAL_MS);
     }
   }

@@ -10,11 +10,12 @@ import {
 import { toCellError } from "../base/mod.ts";
 import type { Cluster, EventAsker, EventListener } from "../cluster/mod.ts";
 import type { EventCluster, EventHub, EventsService, LocalParty } from "../events/mod.ts";
-import { eventsFolder, formatInstanceId } from "../home/mod.ts";
+import { eventsFolder, formatInstanceId, parseInstanceId } from "../home/mod.ts";
 import { packageManifest } from "../package/mod.ts";
 import { outsideCalls } from "../rpc/mod.ts";
 import type { ServiceEvents } from "../schema/mod.ts";
 import { isStopped } from "./activation.ts";
+import type { Effect, InstanceId, SupervisorCore } from "./core/mod.ts";
 import type { LocalServices } from "./local_services.ts";
 
 interface Opened {
@@ -127,6 +128,8 @@ export class AgentEvents implements EventsApi, EventListener {
         cluster,
         deployed: () => this.#parties(),
         wake: (service) => queueMicrotask(() => this.#wake(service)),
+        pardon: (instance) => this.#supervise(instance, (core, id, now) => core.pardon(id, now)),
+        renew: (instance, pid) => this.#supervise(instance, (core, id, now) => core.renew(id, pid, now)),
         log: this.log,
       });
       return this.#opened = { hub, service: new EventsService(hub, cluster) };
@@ -148,6 +151,14 @@ export class AgentEvents implements EventsApi, EventListener {
     const deployed = supervisor.catalog.get(service);
     if (deployed === undefined || isStopped(deployed) || isEnding) return;
     supervisor.apply(supervisor.core.demand(service, supervisor.now()));
+  }
+
+  /** Does nothing for a process of `cell run`, which has no supervisor. */
+  #supervise(instance: string, act: (core: SupervisorCore, id: InstanceId, now: number) => Effect[]): void {
+    const { supervisor, isEnding } = this.local;
+    const { service, number } = parseInstanceId(instance)!;
+    if (number === undefined || isEnding) return;
+    supervisor.apply(act(supervisor.core, { service, number }, supervisor.now()));
   }
 
   #parties(): LocalParty[] {

@@ -181,7 +181,10 @@ export class ActiveCall
 
   run(): void {
     this.hasStarted = this.isRunning = true;
-    if (this.ranAt !== undefined) this.ranAt = performance.now();
+    if (this.ranAt !== undefined) {
+      this.ranAt = performance.now();
+      if (this.event !== undefined) this.restartDeadline(this.ranAt);
+    }
     let result: unknown;
     try {
       result = runAs(this, invoke);
@@ -206,6 +209,12 @@ export class ActiveCall
     this.handlerDone(result);
   }
 
+  /** The time of an event counts from the start of its handler, so that a wait for its turn does not fail it. */
+  private restartDeadline(now: number): void {
+    this.fixedAt = now + this.limitMs;
+    if (this.queueEntry !== undefined) this.connection.server.requeue(this, now);
+  }
+
   /** Ends the call before its handler gave an answer: `error` is what the handler's signal and streams report. */
   abort(error: CellError, isError = true): void {
     if (this.isOver) return;
@@ -220,10 +229,12 @@ export class ActiveCall
     const { children } = this;
     this.children = undefined;
     for (const child of children ?? []) child.abort(error);
-    if (this.event !== undefined && !this.hasStarted) this.giveUpTurn(this.event);
+    if (this.event === undefined) return;
+    if (!this.hasStarted) this.giveUpTurn(this.event);
+    else if (this.isRunning) this.served.turns.abandon(this, performance.now());
   }
 
-  /** A handler that never returns blocks its key for good, and only this log tells why its successors time out. */
+  /** A handler that never returns blocks its key, and this log tells why its successors wait. */
   private giveUpTurn({ id }: EventStamp): void {
     const { turns } = this.served;
     if (turns.isBehind(this)) {
@@ -234,9 +245,13 @@ export class ActiveCall
   }
 
   onDeadline(): void {
+    const stuckMs = this.event === undefined || this.hasStarted
+      ? undefined
+      : this.served.turns.stuckMs(this, this.served.gate?.limit ?? Infinity, performance.now());
     const error = new CellError(
       "DEADLINE_EXCEEDED",
       `${this.service}.${this.method} did not answer within ${Math.round(this.limitMs)} ms`,
+      stuckMs === undefined ? {} : { data: { stuckMs } },
     );
     this.connection.refuseCall(this, error);
   }

@@ -16,7 +16,7 @@ const SCHEMA = finishSchema({
 });
 
 /** A handler whose events have their first letter as key, and run until the test ends them. */
-function tally(maxConcurrency = Infinity) {
+function tally(maxConcurrency = Infinity, timeoutMs = 30_000) {
   const running = new Map<string, PromiseWithResolvers<void>>();
   const fn = async (label: string): Promise<unknown> => {
     running.set(label, Promise.withResolvers());
@@ -24,7 +24,7 @@ function tally(maxConcurrency = Infinity) {
     return currentCall()!.event;
   };
   const logged: string[] = [];
-  const options = { maxConcurrency, keyOf: (label: unknown) => (label as string)[0] };
+  const options = { maxConcurrency, timeoutMs, keyOf: (label: unknown) => (label as string)[0] };
   const server = createServer({
     schema: SCHEMA,
     handlers: { take: { fn, options } },
@@ -36,7 +36,7 @@ function tally(maxConcurrency = Infinity) {
     server.accept(there);
     const client = createClient(here);
     await client.isStream("take");
-    const deliver = (id: string, options: { signal?: AbortSignal } = {}) =>
+    const deliver = (id: string, options: { signal?: AbortSignal; timeoutMs?: number } = {}) =>
       client.call("take", [id], { ...options, event: { id, attempt: 2, publishedAt: 1_800_000_000_000 } });
     /** The labels that run, after the server has read everything that was sent. */
     const started = async (): Promise<string[]> => (await client.stats(), [...running.keys()]);
@@ -82,6 +82,16 @@ test("a handler keeps its key after its agent has gone, and the log names the ev
   end("a3").resolve();
   await again;
 });
+
+test.each([["key", Infinity, "a2"], ["only place", 1, "b1"]])(
+  "an event says that it never started behind a timed-out handler that holds its %s",
+  async (_, maxConcurrency, next) => {
+    await using agent = await tally(maxConcurrency, 5).connect();
+    const timedOut = (id: string) => rejection(agent.deliver(id, { timeoutMs: Infinity }));
+    expect(await timedOut("a1")).toMatchObject({ code: "DEADLINE_EXCEEDED", data: undefined });
+    expect(await timedOut(next)).toMatchObject({ data: { started: false, stuckMs: expect.any(Number) } });
+  },
+);
 
 test("an event that waits for its key takes no place of maxConcurrency", async () => {
   const { connect } = tally(2);

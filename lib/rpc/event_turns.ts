@@ -18,6 +18,8 @@ export class EventTurns {
   readonly #keys = new Map<Delivery, string | undefined>();
   /** By key; the first one has the turn. */
   readonly #lines = new Map<string, Delivery[]>();
+  /** The handlers that still run after the end of their call, with the time of that end. Oldest first. */
+  readonly #abandoned = new Map<Delivery, number>();
 
   constructor(private readonly method: string, private readonly keyOf: (event: unknown) => string | undefined) {}
 
@@ -44,16 +46,30 @@ export class EventTurns {
     delivery.takeTurn();
   }
 
+  /** The delivery's call has ended, and its handler runs on. */
+  abandon(delivery: Delivery, now: number): void {
+    this.#abandoned.set(delivery, now);
+  }
+
   /** Whether an earlier event of its key keeps the delivery from running. */
   isBehind(delivery: Delivery): boolean {
     const key = this.#keys.get(delivery);
     return key !== undefined && this.#lines.get(key)![0] !== delivery;
   }
 
+  /** For how long abandoned handlers have held the key of a waiting delivery, or all `places`. Undefined if they do not. */
+  stuckMs(delivery: Delivery, places: number, now: number): number | undefined {
+    const since = this.isBehind(delivery)
+      ? this.#abandoned.get(this.#lines.get(this.#keys.get(delivery)!)![0]!)
+      : [...this.#abandoned.values()][Math.ceil(places) - 1];
+    return since === undefined ? undefined : Math.round(now - since);
+  }
+
   /** The delivery's handler has returned, or will never run. A second call does nothing. */
   leave(delivery: Delivery): void {
     const key = this.#keys.get(delivery);
     this.#keys.delete(delivery);
+    this.#abandoned.delete(delivery);
     if (key === undefined) return;
     const line = this.#lines.get(key)!;
     const place = line.indexOf(delivery);

@@ -254,6 +254,12 @@ export class Server implements RpcServer, LoadReport {
     else this.deadlines.add(call, call.arrivedAt);
   }
 
+  /** The deadline of a call in the queue has moved. */
+  requeue(call: ActiveCall, now: number): void {
+    this.deadlines.remove(call);
+    this.deadlines.add(call, now);
+  }
+
   /** A call has its last answer, or nobody waits for one any more. */
   onCallEnded(call: ActiveCall, errorCode: Code | undefined): void {
     const { served, arrivedAt } = call;

@@ -73,14 +73,17 @@ test("the event of an instance that dies goes to another one at once", () => {
   expect(world.attempts.map(({ attempt }) => attempt)).toEqual([1, 2]);
 });
 
-test("an event that kills its instances dies, and the events beside it do not", () => {
-  const world = oneNode({});
-  world.behave = ({ id }) => (id === "event-0" ? { ms: 10, result: "exit" } : { ms: 50 });
-  for (let count = 0; count < 10; count++) world.publish("a", "k");
-  world.settle();
-  expect(world.node("a").disk.dead).toMatchObject([{ id: "event-0", attempts: 6 }]);
-  expect(world.done.size).toBe(9);
-});
+test.each([[0, 3], [1, 4], [1000, 4]])(
+  "with %i retries only the event that kills %i instances dies",
+  (retries, attempts) => {
+    const world = oneNode({ retries });
+    world.behave = ({ id }) => (id === "event-0" ? { ms: 10, result: "exit" } : { ms: 50 });
+    for (let count = 0; count < 10; count++) world.publish("a", "k");
+    world.settle();
+    expect(world.node("a").disk.dead).toMatchObject([{ id: "event-0", attempts }]);
+    expect(world.done.size).toBe(9);
+  },
+);
 
 test.each([["key", [0, 2, 0, 1]], ["none", [0, 2, 1, 0]]] as const)(
   "a failing event with order %s",

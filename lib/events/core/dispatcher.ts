@@ -1,7 +1,7 @@
 import { SECOND } from "../../base/mod.ts";
 import type { Backlog, Job } from "./backlog.ts";
 import type { EventHost } from "./event_host.ts";
-import { ORPHAN_MS, WINDOW } from "./event_limits.ts";
+import { ORPHAN_MS, SUSPECT_CRASHES, WINDOW } from "./event_limits.ts";
 import { type HandlerBook, handlerParts, type KnownHandler } from "./handler_book.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { LOCAL, type Outcome, plainOutcome } from "./line_messages.ts";
@@ -11,8 +11,6 @@ import { ShardMap } from "./shard_map.ts";
 
 /** A service that was woken has this long to bring an instance. Then the next node that has it is asked. */
 const WAKE_MS = 3 * SECOND;
-/** An event is a suspect after this many deaths of instances. */
-const SUSPECT_CRASHES = 2;
 
 /** A ready job with the instance that has room for it. */
 interface Match {

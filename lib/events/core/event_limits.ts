@@ -20,6 +20,12 @@ export const ERROR_LENGTH_MAX = 2000;
 /** The wait before the first retry. It doubles up to the second value. */
 export const RETRY_MS_FIRST = 1 * SECOND;
 export const RETRY_MS_MAX = 5 * MINUTE;
+/**
+ * An instance's death may be any event's fault, or none's. An event is a suspect after the first number of deaths, and an
+ * instance runs one suspect at a time. It is a dead letter after the second number, which is below that of a crash loop.
+ */
+export const SUSPECT_CRASHES = 2;
+export const CRASHES_MAX = 4;
 /** Waiting raises an event by one level of priority in this time. */
 export const AGING_MS = 30 * SECOND;
 /** The events of a handler that no node declares become dead letters after this time. A service may be moving meanwhile. */

@@ -2,7 +2,14 @@ import { CellError, MIB } from "../../base/mod.ts";
 import { RETRIES } from "../../schema/mod.ts";
 import { Backlog, type Job, type OpenEvent } from "./backlog.ts";
 import type { EventHost, StoreChange, WaitingEvent } from "./event_host.ts";
-import { RETRY_MS_FIRST, RETRY_MS_MAX, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "./event_limits.ts";
+import {
+  CRASHES_MAX,
+  RETRY_MS_FIRST,
+  RETRY_MS_MAX,
+  SUSPECT_CRASHES,
+  WAITING_BYTES_MAX,
+  WAITING_EVENTS_MAX,
+} from "./event_limits.ts";
 import type { Outcome } from "./line_messages.ts";
 import { MinHeap } from "./min_heap.ts";
 import { PublisherShares } from "./publisher_shares.ts";
@@ -122,16 +129,16 @@ export class JobLedger {
     job.attempts++;
     const { backlog: { handler, options }, event: { sequence } } = job;
     if (result === "done") return this.#end(job, { kind: "done", sequence, handler });
-    job.failures++;
-    if (result === "rejected" || job.failures > (options?.retries ?? RETRIES)) return this.giveUp(job, code, message);
+    if (result === "crashed") job.crashes++;
+    if (result !== "crashed" || job.crashes > SUSPECT_CRASHES) job.failures++;
+    if (result === "rejected" || job.crashes >= CRASHES_MAX || job.failures > (options?.retries ?? RETRIES)) {
+      return this.giveUp(job, code, message);
+    }
     const restMs = result === "crashed" ? 0 : retryDelayMs(job.failures, this.host.random());
     const { attempts, failures } = job;
     const dueAtMs = this.host.wallMs() + restMs;
     this.host.journal.write({ kind: "retry", sequence, handler, attempts, failures, dueAtMs });
-    if (result === "crashed") {
-      job.crashes++;
-      return job.backlog.resume(job);
-    }
+    if (result === "crashed") return job.backlog.resume(job);
     this.#rest(job, restMs);
     if (options?.order === "none") job.backlog.leave(job);
   }

@@ -102,6 +102,13 @@ export class Service {
     this.reconcile(turn);
   }
 
+  /** Replaces the process of one slot, as a restart does. */
+  renew(slot: Slot, turn: Turn): void {
+    if (!slot.isUp) return;
+    slot.isStale = true;
+    this.reconcile(turn);
+  }
+
   /**
    * The instances have begun beside those before them and lack something because of that: replaces them once more, and from
    * now on after the end of the old ones.

@@ -69,6 +69,18 @@ test("what was given up gets one more try now and then, and is in order again wh
   expect(stage.instances).toEqual(["1 up"]);
 });
 
+test("pardoned failures are no crash loop, and a pardon ends one", () => {
+  const stage = new Stage();
+  stage.spec({});
+  for (let failure = 1; failure <= 9; failure++) {
+    stage.spawned(1);
+    stage.exit(1);
+    if (failure === 4) stage.did(stage.core.pardon(stage.id(1), stage.now));
+    expect(stage.wait(5 * SECOND)).toEqual(failure < 9 ? ["spawn 1"] : []);
+  }
+  expect(stage.did(stage.core.pardon(stage.id(1), stage.now))).toEqual(["spawn 1"]);
+});
+
 test("failures far apart are no crash loop", () => {
   const stage = new Stage();
   stage.spec({});

@@ -159,6 +159,19 @@ export class SupervisorCore {
     return this.#turn(now, (turn) => this.#services.get(name)?.restart(turn));
   }
 
+  /** One process shall make way for a fresh one. */
+  renew(id: InstanceId, pid: number, now: number): Effect[] {
+    return this.#at(id, pid, now, (service, slot, turn) => service.renew(slot, turn));
+  }
+
+  /** An instance's recent failures were the fault of an event, and do not count towards a crash loop. */
+  pardon(id: InstanceId, now: number): Effect[] {
+    return this.#at(id, undefined, now, (_, slot) => {
+      if (slot.phase === "crash-looping" && !slot.isExcluded) slot.revive(now);
+      slot.failures = 0;
+    });
+  }
+
   /** The instances of a service lack something because they began beside those before them: see `Service.turnRound`. */
   turnRound(name: string, reason: string, now: number): Effect[] {
     return this.#turn(now, (turn) => this.#services.get(name)?.turnRound(reason, turn));
