@@ -1,6 +1,7 @@
-import { lstatSync, readlinkSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { existsSync, lstatSync, readlinkSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
 import { home } from "../home/mod.ts";
+import { mountPoints } from "./mount_points.ts";
 import { isWithin, resolvedPath } from "./opened_paths.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 import { shelfOf } from "./sandbox_store.ts";
@@ -13,7 +14,7 @@ const CLOSED = ["--perms", "0700"];
 /** The parts of a plan that bubblewrap carries out. */
 export type Enclosure =
   & Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">
-  & Partial<Pick<SandboxPlan, "ownFolder" | "shelvedPackage">>;
+  & Partial<Pick<SandboxPlan, "ownFolder" | "shelvedPackage" | "copies">>;
 
 /**
  * The options of bubblewrap 0.8 for a plan. There is no `--die-with-parent`, because workers outlive their agent, and no
@@ -54,7 +55,7 @@ function ownView(plan: Enclosure): string[] {
     ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],
     ...["--dev", "/dev"],
     ...["/tmp", "/dev/shm"].flatMap((path) => [...size, "--tmpfs", path]),
-    ...mounts({ ...plan, read: plan.read.filter(isOutside), write: plan.write.filter(isOutside) }, (path) => path),
+    ...machineMounts({ ...plan, read: plan.read.filter(isOutside), write: plan.write.filter(isOutside) }),
     ...covered.flatMap((place) => [...CLOSED, "--tmpfs", place]),
     ...plan.shelvedPackage === undefined ? [] : ["--ro-bind", shelfOf(plan.ownFolder!), join(home(), "packages")],
     ...mounts({ ...plan, read: plan.read.filter(isInside), write: plan.write.filter(isInside) }, (path) => path),
@@ -67,17 +68,37 @@ function ownView(plan: Enclosure): string[] {
 function mounts({ read, write }: Enclosure, placeOf: (path: string) => string): string[] {
   const paths = [...new Set([...read, ...write])].sort();
   return paths.flatMap((path) => {
-    if (dirname(path) === "/" && !write.includes(path) && leadsInto(path, read)) {
-      return ["--symlink", readlinkSync(path), path];
-    }
     const parent = isWithin(dirname(path), home()) ? [...CLOSED, "--dir", dirname(placeOf(path))] : [];
-    const isWritable = write.includes(path);
-    const bind = !isWritable ? "--ro-bind" : isWithin(path, "/dev") ? "--dev-bind" : "--bind";
-    return [...parent, bind, resolvedPath(path), placeOf(path)];
+    return [...parent, bindOption(path, write.includes(path)), resolvedPath(path), placeOf(path)];
   });
 }
 
-/** Whether `path` is a link to a place in one of `folders`, as /bin is to /usr/bin. */
-function leadsInto(path: string, folders: readonly string[]): boolean {
-  return lstatSync(path).isSymbolicLink() && folders.some((folder) => isWithin(resolvedPath(path), folder));
+/** The mounts of the view "own" for paths outside of the home, where links are common. */
+function machineMounts({ read, write, copies }: Enclosure): string[] {
+  const paths = [...read, ...write];
+  const points = mountPoints(paths);
+  // Of two paths with one place the later one counts, so `write` wins.
+  const pathAt = new Map(paths.map((path) => [points.get(path)!, path]));
+  const places = [...pathAt.keys()].sort();
+  return places.flatMap((place) => {
+    const path = pathAt.get(place)!;
+    const real = resolvedPath(path);
+    if (write.includes(path)) return [bindOption(place, true), real, place];
+    // A folder shows it already. A mount of its own would keep the old file when the machine replaces it.
+    const above = places.findLast((folder) => folder !== place && isWithin(place, folder));
+    if (above !== undefined && (!write.includes(pathAt.get(above)!) || !existsSync(path))) return [];
+    if (place === path && staysLink(path, read)) return ["--symlink", readlinkSync(path), path];
+    return ["--ro-bind", copies?.[path] ?? real, place];
+  });
+}
+
+function bindOption(path: string, isWritable: boolean): string {
+  return !isWritable ? "--ro-bind" : isWithin(path, "/dev") ? "--dev-bind" : "--bind";
+}
+
+/** Whether `path` is a link into `folders` like /bin, or like /etc/localtime, whose target gives the time zone its name. */
+function staysLink(path: string, folders: readonly string[]): boolean {
+  if (dirname(path) !== "/" && path !== "/etc/localtime" || !lstatSync(path).isSymbolicLink()) return false;
+  return [resolve(dirname(path), readlinkSync(path)), resolvedPath(path)]
+    .every((target) => folders.some((folder) => isWithin(target, folder)));
 }

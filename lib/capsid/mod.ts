@@ -39,6 +39,7 @@ export { chooseSandbox, type ChosenSandbox, viewOf } from "./level_choice.ts";
 export { localPathProblem, writtenPathProblem } from "./opened_paths.ts";
 export { shelvePackage } from "./package_shelf.ts";
 export { planSandbox } from "./plan_sandbox.ts";
+export { renewResolverCopies, replacedFiles } from "./resolver_files.ts";
 export {
   makeOwnFolder,
   removeSandbox,

@@ -1,7 +1,10 @@
-import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { home } from "../home/mod.ts";
 import type { CapsidSettings } from "./capsid_settings.ts";
+
+/** The kernel follows no more links in one path. */
+export const LINKS_MAX = 40;
 
 /** A path of `read` or `write` that no sandbox can open. */
 export interface PathProblem {
@@ -48,17 +51,42 @@ export function writtenPathProblem(settings: Pick<CapsidSettings, "read" | "writ
   });
 }
 
-/** The first path that is missing on this machine, or that would open the cell home. */
+/** The first path that is missing on this machine, that would open the cell home, or that the service could redirect. */
 export function localPathProblem(settings: Pick<CapsidSettings, "read" | "write">): PathProblem | undefined {
   if (settings.read.length + settings.write.length === 0) return undefined;
   const places = homePlaces();
   return writtenPathProblem(settings) ?? firstProblem(settings, (path) => {
     const real = resolvedPath(resolve(path));
     const closed = "which has the keys of the node and the data of other services";
-    if (places.some((place) => isWithin(real, place))) return `belongs to the cell home ${home()}, ${closed}`;
+    const steps = entriesOnTheWay(resolve(path));
+    const passes = (folder: string): boolean => steps.some((step) => isWithin(dirname(step), folder));
+    if (places.some((place) => isWithin(real, place) || passes(place))) {
+      return `belongs to the cell home ${home()}, ${closed}`;
+    }
     if (places.some((place) => isWithin(place, real))) return `holds the cell home ${home()}, ${closed}`;
+    const above = settings.write.find((other) => passes(resolvedPath(resolve(other))));
+    if (above !== undefined) return `leads through ${above}, where the service could replace it with a link`;
     return systemProblem(real) ?? (existsSync(path) ? undefined : "does not exist on this machine");
   });
+}
+
+/** Every entry that the kernel looks up to find `path`, links included, each by the real path of its folder. */
+function entriesOnTheWay(path: string): string[] {
+  const entries: string[] = [];
+  const names = path.split("/");
+  let folder = "/";
+  for (let links = 0; names.length > 0 && links <= LINKS_MAX;) {
+    const name = names.shift()!;
+    const entry = join(folder, name);
+    if (!["", ".", ".."].includes(name)) entries.push(entry);
+    if (existsSync(entry) && lstatSync(entry).isSymbolicLink()) {
+      const target = readlinkSync(entry);
+      names.unshift(...target.split("/"));
+      if (isAbsolute(target)) folder = "/";
+      links++;
+    } else folder = entry;
+  }
+  return entries;
 }
 
 function systemProblem(path: string): string | undefined {

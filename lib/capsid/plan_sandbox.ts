@@ -1,8 +1,9 @@
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { home } from "../home/mod.ts";
 import type { ChosenSandbox } from "./level_choice.ts";
 import { homePlaces, isWithin } from "./opened_paths.ts";
+import { RESOLVER_FILES, RESOLVER_FOLDERS, resolverInodes } from "./resolver_files.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /** Programs and their libraries, on distributions with glibc and with musl. */
@@ -10,7 +11,7 @@ const PROGRAMS = ["/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/nix/sto
 /** The files of /etc that the loader, the resolver and TLS read. `ssl/private` and its like stay out. */
 const SETTINGS = [
   ["ld.so.cache", "ld-musl-x86_64.path", "ld-musl-aarch64.path", "alternatives", "localtime", "passwd", "group"],
-  ["resolv.conf", "hosts", "nsswitch.conf"],
+  ["nsswitch.conf", "protocols", "services", "timezone"],
   ["ssl/certs", "ssl/cert.pem", "ssl/openssl.cnf", "pki/tls/certs", "pki/tls/cert.pem", "pki/ca-trust"],
   ["ca-certificates"],
 ].flat().map((name) => `/etc/${name}`);
@@ -28,11 +29,19 @@ export interface InstanceFiles {
   readonly showsFiles: boolean;
   readonly logs: readonly string[];
   readonly ownFolder: string;
+  /** The copies of the resolver's files, if the sandbox mounts them. */
+  readonly copies: SandboxPlan["copies"];
 }
 
 /** The system's files that every program needs, as far as this machine has them. */
 export function systemFiles(): string[] {
-  return [...PROGRAMS, ...SETTINGS].filter(existsSync);
+  return [...PROGRAMS, ...SETTINGS, ...RESOLVER_FILES, ...javaSettings()].filter(existsSync);
+}
+
+/** Debian's Java links into these folders. One with passwords for remote management stays out. */
+function javaSettings(): string[] {
+  return readdirSync("/etc").filter((name) => name.startsWith("java-")).map((name) => `/etc/${name}`)
+    .filter((folder) => !existsSync(`${folder}/management/jmxremote.password`));
 }
 
 /** The plan of one instance. Of the home it lists what the worker needs; a file that a later version adds stays hidden. */
@@ -44,12 +53,15 @@ export function planSandbox({ level, view, settings }: ChosenSandbox, files: Ins
     ? [inHome("packages"), ...files.program.filter((path) => hidden.some((place) => isWithin(path, place)))]
     : [...systemFiles(), ...files.program, files.package];
   const shared = [inHome("run"), inHome("keys", "local.key"), inHome("node.toml")].filter(existsSync);
+  const isLandlocked = level === "landlock" && view === "own";
+  const resolver = isLandlocked ? RESOLVER_FOLDERS.filter(existsSync) : Object.keys(files.copies ?? {});
+  const asked = [...settings.read, ...settings.write];
   return {
     instance: files.instance,
     level,
     view,
     hidden,
-    read: [...code, ...shared, ...settings.read.map((path) => resolve(path))],
+    read: [...code, ...resolver, ...shared, ...settings.read.map((path) => resolve(path))],
     write: [
       inHome("data", files.service),
       files.ownFolder,
@@ -58,6 +70,8 @@ export function planSandbox({ level, view, settings }: ChosenSandbox, files: Ins
     ],
     ownFolder: files.ownFolder,
     ...files.showsFiles && level === "bubblewrap" && view === "own" && { shelvedPackage: basename(files.package) },
+    ...files.copies && { copies: files.copies },
+    ...isLandlocked && { resolverInodes: resolverInodes([...resolver, ...asked]) },
     network: settings.network,
     limits: settings.limits,
     isRequired: settings.sandbox === "required",

@@ -22,6 +22,10 @@ export interface SandboxPlan {
   readonly ownFolder: string;
   /** The SHA-256 of its package, if its `packages/` is a shelf (`package_shelf.ts`). */
   readonly shelvedPackage?: string;
+  /** Under bubblewrap: the agent's copies that stand in for paths of `read` (`resolver_files.ts`). */
+  readonly copies?: { readonly [path: string]: string };
+  /** Under Landlock: the inodes of the resolver's files at the start. The instance cannot read their successors. */
+  readonly resolverInodes?: { readonly [path: string]: number };
   readonly network: NetworkChoice;
   readonly limits: ResourceLimits;
   /** A limit that the machine cannot keep is an error, not a warning. */

@@ -166,6 +166,7 @@ export class Supervisor {
     if (effects === "unknown") return "unknown";
     this.workers.reported(id, pid, load);
     this.processes.watchLog(id);
+    this.sandboxes?.followResolver(this.processes.planOf(id));
     this.#memory.look();
     this.apply(effects);
     return "known";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { CANARY_VARIABLE, FENCE_VARIABLE, HELD_VARIABLE, originIn } from "../agent_api/mod.ts";
 import { answerWithin } from "../base/mod.ts";
-import { claimInstance, markDescendants, markSandboxed, ownFolder } from "../home/mod.ts";
+import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../home/mod.ts";
 import { LogFile } from "../logs/mod.ts";
 import { assertRunsHere, openPackage, type Package, roleOf, showFiles, withPaths } from "../package/mod.ts";
 import type { RoleEntry } from "../role/mod.ts";
@@ -109,7 +109,8 @@ async function start(
   const claim = folder === undefined
     ? await claimInstance(service, number, origin)
     : await claimThroughAgent(worker, origin, folder, note);
-  if (folder !== undefined) scopeOwnSignals();
+  // The level Landlock scopes signals already, and a second layer would forbid moving files between folders.
+  if (folder !== undefined && process.env[SANDBOX_VARIABLE] === "bubblewrap") scopeOwnSignals();
   // Whoever ends this process, user code included, leaves nothing behind.
   process.on("exit", () => claim.release());
   process.argv.splice(1, Infinity, entry);

@@ -6,9 +6,19 @@ import type { InstanceStatus } from "../../lib/agent_api/mod.ts";
 import { storedSandboxes } from "../../lib/capsid/mod.ts";
 import { showSocket } from "../../lib/home/mod.ts";
 import { LOG_BYTES_MAX } from "../../lib/logs/mod.ts";
+import { allPids } from "../../lib/sys/mod.ts";
 import { until } from "../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../nucleus/harness/mod.ts";
 import { lacks, tenant } from "./tenant.ts";
+
+/** Undefined for a process that has ended. */
+function commandOf(pid: number): string | undefined {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, "utf8");
+  } catch {
+    return undefined;
+  }
+}
 
 for (const level of ["bubblewrap", "landlock"] as const) {
   describe.skipIf(lacks(level))(level, () => {
@@ -31,6 +41,10 @@ for (const level of ["bubblewrap", "landlock"] as const) {
       expect(JSON.parse(readFileSync(inHome("run/own@1.lock"), "utf8")).pid).toBe(pid);
       expect(await machine.call<number>("own", "pid")).toBe(pid);
       expect(await machine.call<boolean>("own", "signalSelf", "SIGINT")).toBe(true);
+    });
+
+    test("it moves and links files between its folders", async () => {
+      expect(await machine.call<string>("own", "sh", "mkdir -p a/b && touch a/x && ln a/x a/b/x")).toBe("");
     });
 
     test("it writes neither a lock, its own included, nor another log", async () => {
@@ -105,11 +119,16 @@ for (const level of ["bubblewrap", "landlock"] as const) {
     });
 
     test("cell down leaves no process and no file", async () => {
+      const daemon = `sleep\0${600 + await workerPid() / 1e7}\0`;
+      const daemonRuns = (): boolean => allPids().some((pid) => commandOf(pid) === daemon);
+      await machine.call("own", "sh", `setsid ${daemon.replaceAll("\0", " ")} >/dev/null 2>&1 &`);
+      await until(daemonRuns, "the daemon");
       const pids = storedSandboxes().flatMap(({ launcher, worker, init }) => [launcher, worker, init ?? launcher]);
       expect(pids).toHaveLength(3);
       await machine.ok(["down"]);
       await until(() => !pids.some((one) => isAlive(one!.pid)), "the sandbox to be gone");
       expect(readdirSync(inHome("run"))).toEqual([]);
+      await until(() => !daemonRuns(), "the end of the daemon");
     });
   });
 }

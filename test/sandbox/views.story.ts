@@ -1,10 +1,27 @@
 /** The files that a service sees, and the settings that are refused. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, symlinkSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  statSync,
+  symlinkSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { storedSandboxes } from "../../lib/capsid/mod.ts";
 import { Load, NodeMachine } from "../nucleus/harness/mod.ts";
 import { lacks, tenant } from "./tenant.ts";
+
+/** The file that /etc/localtime links to directly; empty if it is no such link. */
+function resolvedZone(): string {
+  const isLink = existsSync("/etc/localtime") && lstatSync("/etc/localtime").isSymbolicLink();
+  return isLink && readlinkSync("/etc/localtime").includes("usr/") ? realpathSync("/etc/localtime") : "";
+}
 
 describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
   let machine: NodeMachine;
@@ -44,6 +61,14 @@ describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
     expect(await sh("own", "ls $CELL_HOME/packages | wc -l")).toBe("1");
   });
 
+  test("it has the agent's copy of /etc/hosts", async () => {
+    expect(await sh("own", "stat -c %i /etc/hosts")).toBe(String(statSync(at("home/cache/resolver/hosts")).ino));
+  });
+
+  test.skipIf(!resolvedZone().startsWith("/usr/"))("its time zone has the machine's name", async () => {
+    expect(await sh("own", "readlink -f /etc/localtime")).toBe(resolvedZone());
+  });
+
   test("the log says how to open what the sandbox has closed", async () => {
     expect((await machine.cell(["call", "own", "read", at("diary")])).stderr).toContain("ENOENT");
     expect((await machine.ok(["logs", "own"])).stdout).toContain('sandbox = "off"');
@@ -78,6 +103,17 @@ describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
         expect(stderr).toMatch(new RegExp(`cell\\.toml:2: .*${why}.*for example read = `));
       }),
     );
+  });
+
+  test("a link inside of another path leads to its target", async () => {
+    machine.write("far/sub/dog", "dog");
+    mkdirSync(at("app"));
+    symlinkSync(at("far"), at("app/absolute"));
+    symlinkSync("../out", at("app/relative"));
+    const paths = [`read = ["${at("app")}", "${at("app/absolute/sub")}"]`, `write = ["${at("app/relative")}"]`];
+    await machine.ok(tenant(machine, "linked", paths));
+    expect(await sh("linked", `cd ${at("app")}; cat absolute/sub/dog; touch relative/made`)).toBe("dog");
+    expect(existsSync(at("out/made"))).toBe(true);
   });
 
   test("a path that has become a link to the keys keeps the next instance from starting", async () => {

@@ -19,5 +19,6 @@
  */
 export { type Delegation, delegationOf, type Obstacle } from "./delegation.ts";
 export { controllersOver } from "./instance_group.ts";
+export { InstanceTree } from "./instance_tree.ts";
 export { type Keepers, keepersOf, unkeptLimits } from "./keepers.ts";
 export { Limiter } from "./limiter.ts";

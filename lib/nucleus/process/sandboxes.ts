@@ -1,6 +1,6 @@
 import { dirname, isAbsolute } from "node:path";
 import { INSTALLED_VARIABLE } from "../../agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, toCellError } from "../../base/mod.ts";
 import {
   bubblewrapConfiner,
   chooseSandbox,
@@ -13,6 +13,8 @@ import {
   localPathProblem,
   makeOwnFolder,
   planSandbox,
+  renewResolverCopies,
+  replacedFiles,
   type SandboxPlan,
   type SandboxView,
   shelvePackage,
@@ -42,6 +44,8 @@ export class Sandboxes {
   readonly #landlock: Confiner;
   /** By service: its warnings as they were logged last. */
   readonly #told = new Map<string, string>();
+  /** The sandboxes whose trouble with the resolver's files is in the log. */
+  readonly #toldOfResolver = new WeakSet<SandboxPlan>();
 
   /** `launcher` is the command that calls `launchConfined`: this program, and one word. */
   constructor(private readonly launcher: readonly string[], private readonly log: (line: string) => void) {
@@ -90,6 +94,7 @@ export class Sandboxes {
       package: packagePath(code.package),
       showsFiles,
       logs: isConfined ? makeLogFiles(instance) : [],
+      copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
       ownFolder: makeOwnFolder(),
     });
     if (showsFiles) shelvePackage(id.service, code.package, plan);
@@ -107,6 +112,25 @@ export class Sandboxes {
     return this.#confiner(plan.level, plan.view).wrap(plan, { ...worker, env: { ...worker.env, ...told } });
   }
 
+  /** Passes changes of the resolver's files on to a running sandbox, or logs once that it cannot have them. */
+  followResolver(plan: SandboxPlan | undefined): void {
+    if (plan === undefined) return;
+    const problem = resolverProblem(plan);
+    if (problem === undefined || this.#toldOfResolver.has(plan)) return;
+    this.#toldOfResolver.add(plan);
+    this.log(`warn: ${plan.instance} may fail to resolve names: ${problem}`);
+  }
+
+  /** A full disk must not keep a service from starting: it then gets the files themselves. */
+  #resolverCopies(): SandboxPlan["copies"] {
+    try {
+      return renewResolverCopies();
+    } catch (error) {
+      this.log(`warn: copying the resolver's files: ${toCellError(error).message}`);
+      return undefined;
+    }
+  }
+
   #tell(service: string, warnings: string): void {
     this.#told.set(service, warnings);
     if (warnings !== "") this.log(`warn: ${service}: ${warnings}`);
@@ -114,6 +138,16 @@ export class Sandboxes {
 
   #confiner(level: "bubblewrap" | "landlock", view: SandboxView): Confiner {
     return level === "bubblewrap" ? this.#bubblewrap[view] : this.#landlock;
+  }
+}
+
+function resolverProblem({ copies, resolverInodes = {} }: SandboxPlan): string | undefined {
+  try {
+    if (copies !== undefined) renewResolverCopies();
+    const [replaced] = replacedFiles(resolverInodes);
+    return replaced && `${replaced} was replaced, and Landlock opens the new file only after \`cell restart\``;
+  } catch (error) {
+    return toCellError(error).message;
   }
 }
 

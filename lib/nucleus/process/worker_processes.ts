@@ -1,6 +1,7 @@
 import { constants } from "node:os";
 import { MS } from "../../base/mod.ts";
 import {
+  InstanceTree,
   removeSandbox,
   removeSandboxesBut,
   type SandboxPlan,
@@ -39,13 +40,17 @@ export class WorkerProcesses {
   #init: ProcessIdentity | undefined;
   #unmark: (() => void) | undefined;
   #log: WatchedLog | undefined;
+  /** Landlock has no pid namespace that would end the daemons of a service that sees only its own files. */
+  readonly #tree: InstanceTree | undefined;
 
   private constructor(
     readonly id: InstanceId,
     readonly launcher: ProcessIdentity,
     /** Undefined for a role, and for a worker of a version without sandboxes. */
     readonly plan: SandboxPlan | undefined,
-  ) {}
+  ) {
+    if (plan?.level === "landlock" && plan.view === "own") this.#tree = new InstanceTree(launcher.pid);
+  }
 
   /** A process that this agent has just started. */
   static started(id: InstanceId, pid: number, plan: SandboxPlan | undefined): WorkerProcesses {
@@ -139,6 +144,7 @@ export class WorkerProcesses {
   /** The launcher has ended. Ends the rest, and says whether the worker is gone: somebody may have killed the launcher alone. */
   endRest(): boolean {
     killGroup(this.launcher);
+    this.#tree?.kill();
     const worker = this.#worker;
     if (worker === undefined || worker === this.launcher) return true;
     this.kill();
