@@ -1,6 +1,8 @@
+import { join as joinPath } from "node:path";
 import { type ClusterStatus, type Member, shortNodeId } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { decodeText, KIB, MS, SECOND } from "../lib/base/mod.ts";
+import { home, NETWORK_DEFAULTS, readNodeFile } from "../lib/home/mod.ts";
 import { stderrStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import type { Invitation } from "./join_words.ts";
@@ -86,8 +88,9 @@ function planOf(invitation: Invitation | undefined): string {
   if (invitation === undefined) return "coming back to the cluster";
   const { address, addresses } = invitation;
   if (address !== undefined) return `asking ${address} to be let in`;
-  if (addresses.length === 0) return "looking for the cluster on the LAN";
-  return `asking ${addresses.join(", ")} to be let in, and the LAN`;
+  const { isMulticast } = readNodeFile(joinPath(home(), "node.toml"))?.network ?? NETWORK_DEFAULTS;
+  if (addresses.length === 0) return `looking for the cluster${isMulticast ? " on the LAN" : ""}`;
+  return `asking ${addresses.join(", ")} to be let in${isMulticast ? ", and the LAN" : ""}`;
 }
 
 /** The others are known a moment after they have been met; who is alone is not kept waiting for long. */

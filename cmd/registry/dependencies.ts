@@ -2,7 +2,7 @@ import { dirname, resolve } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
 import { serviceNameOf } from "../../lib/home/mod.ts";
 import { configIn, configOf, type ServiceConfig, sourceEntry } from "../../lib/package/mod.ts";
-import type { DependencyOptions, InstalledService } from "../../lib/registry/mod.ts";
+import type { DependencyOptions, InstallOutcome } from "../../lib/registry/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import { say } from "../stderr.ts";
 import { UsageError } from "../usage_error.ts";
@@ -42,12 +42,11 @@ export async function dependenciesOfSource(path: string, name: string | undefine
 }
 
 /** Installs the dependencies of the working folder. Throws UsageError if it has none. */
-export async function installOfFolder(options: Omit<Options, "install">): Promise<readonly InstalledService[]> {
+export async function installOfFolder(options: Omit<Options, "install">): Promise<readonly InstallOutcome[]> {
   if (configIn(process.cwd()).dependencies === undefined) {
     throw new UsageError("which service? No cell.toml with dependencies is here. Name one: cell registry install NAME");
   }
   const { installed } = await provide(sourceEntry(".", undefined), { ...options, install: "yes" });
-  if (installed.length === 0) say("all dependencies are installed, as cell.lock has them");
   return installed;
 }
 
@@ -61,8 +60,8 @@ interface Source {
 async function provideAndTell(source: Source, options: Options): Promise<ReadonlyMap<string, Schema>> {
   if (source.config.dependencies === undefined) return new Map();
   const { schemas, installed } = await provide(source, options);
-  const { tellInstalled } = await import("./installed_lines.ts");
-  tellInstalled(installed.filter(({ action }) => action !== "unchanged"), options.node);
+  const { installedLines } = await import("./installed_lines.ts");
+  for (const line of installedLines(installed.filter(({ action }) => action !== "unchanged"), options.node)) say(line);
   return schemas;
 }
 

@@ -1,10 +1,11 @@
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import { ON_NODE } from "../on_node.ts";
 import { parseServiceName } from "../service_name.ts";
-import { printJson } from "../stdout.ts";
+import { printJson, printLines } from "../stdout.ts";
 import { UsageError } from "../usage_error.ts";
 import { warn } from "../warn.ts";
 import { mirrorOption } from "./mirror_option.ts";
+import { parsePublishedName } from "./published_name.ts";
 
 /** `cell registry install` */
 export function installCommand(): AnyCommand {
@@ -19,21 +20,27 @@ export function installCommand(): AnyCommand {
     notes: "Packages come from the fastest holder: a node of the cluster, a peer that the\n" +
       "DHT names, or a git mirror. Installing again updates; cell rm NAME uninstalls.",
   })
-    .argument("[service]", "NAME, AUTHOR/NAME or KEY/NAME")
+    .argument("[service]", "NAME, AUTHOR/NAME or KEY/NAME", parsePublishedName)
     .option("--as <name>", "its name on this node", parseServiceName)
     .addOption(mirrorOption("one more git repository to ask"))
     .option("-e, --env <name=value>", "its environment, instead of the one before; repeatable", collect)
     .option("--env-file <file>", "the same, NAME=VALUE lines of a file; --env wins")
     .option("--update", "choose this folder's dependencies anew")
+    .option("--force", "install it even if its event types do not fit")
     .option("--on <node>", ON_NODE)
     .option("--json", "print [{ name, authority, release, action, from, ... }]")
-    .action(async (service, { update, on, json, ...given }) => {
-      const { tellInstalled } = await import("./installed_lines.ts");
+    .action(async (service, { update, force, on, json, ...given }) => {
+      const { installedLines } = await import("./installed_lines.ts");
       if (service === undefined) {
         if (Object.keys(given).length > 0) throw new UsageError("which service? Name it: cell registry install NAME");
         const { installOfFolder } = await import("./dependencies.ts");
-        const installed = await installOfFolder({ node: on, isUpdate: update });
-        return json ? await printJson(installed) : tellInstalled(installed, on);
+        const installed = await installOfFolder({ node: on, isUpdate: update, isForced: force });
+        if (json) return await printJson(installed);
+        return await printLines(
+          installed.length === 0
+            ? ["all dependencies are installed, as cell.lock has them"]
+            : installedLines(installed, on),
+        );
       }
       if (update) {
         throw new UsageError("--update is for the dependencies of a folder; a named service is always updated");
@@ -45,9 +52,10 @@ export function installCommand(): AnyCommand {
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
         env: hasVariables ? (await import("../release_steps.ts")).environmentFor(given) : undefined,
         node: on,
+        isForced: force,
         warn: (line) => warn([line]),
       });
-      return json ? await printJson(installed) : tellInstalled(installed, on);
+      await (json ? printJson(installed) : printLines(installedLines(installed, on)));
     });
 }
 

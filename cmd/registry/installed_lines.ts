@@ -1,32 +1,35 @@
-import { authorTitle, type InstalledService } from "../../lib/registry/mod.ts";
+import { authorTitle, type InstallOutcome } from "../../lib/registry/mod.ts";
 import { onOption } from "../on_node.ts";
-import { say } from "../stderr.ts";
 
-/** Says what an installation has done: a line for each service that was asked for, and the others behind the last. */
-export function tellInstalled(installed: readonly InstalledService[], node: string | undefined): void {
-  const roots = installed.filter(({ isRoot }) => isRoot);
-  const along = installed.filter((one) => !one.isRoot && isNew(one)).map(titleOf);
-  const lines = roots.map(rootLine);
+/** What an installation has done: a line for each service that was asked for or was not simply added, and the others behind the roots. */
+export function installedLines(installed: readonly InstallOutcome[], node: string | undefined): string[] {
+  const lines = installed.filter(({ isRoot }) => isRoot).map(lineOf);
+  const others = installed.filter(({ isRoot, action }) => !isRoot && action !== "unchanged");
+  const along = others.filter(isAdded).map((one) => `${one.service} ${one.release}${aliasOf(one)}`);
   if (along.length > 0) lines.push([...lines.splice(-1), `${along.join(", ")} came along`].join("; "));
-  lines.forEach((line) => say(line));
+  lines.push(...others.filter((one) => !isAdded(one)).map(lineOf));
   for (const { name } of installed.filter(({ action }) => action === "beside")) {
     const end = `cell rm ${name} --species SPECIES${onOption(node)}`;
-    say(`${name} has several species now, each for its own callers. cell status lists them, and this ends one: ${end}`);
+    lines.push(
+      `${name} has several species now, each for its own callers. cell status lists them, and this ends one: ${end}`,
+    );
   }
+  return lines;
 }
 
-/** Whether a release was not on the node before. */
-function isNew({ action }: InstalledService): boolean {
-  return action === "installed" || action === "beside";
+function isAdded({ action, replaced }: InstallOutcome): boolean {
+  return action !== "superseded" && replaced.length === 0;
 }
 
-function rootLine({ name, service, release, authority, action, successor, from }: InstalledService): string {
-  const title = `${service} ${release} of ${authorTitle(authority)}${name === service ? "" : ` as ${name}`}`;
+function lineOf(outcome: InstallOutcome): string {
+  const { service, release, authority, action, successor, from, replaced } = outcome;
+  const title = `${service} ${release} of ${authorTitle(authority)}${aliasOf(outcome)}`;
   if (action === "unchanged") return `${title} is installed already`;
   if (action === "superseded") return `${title} is not installed: release ${successor} is, and answers its callers`;
-  return `${title}, from ${from ?? "this node's copy"}`;
+  const instead = replaced.length === 0 ? "" : `, instead of release ${replaced.join(" and ")}`;
+  return `${title}, from ${from ?? "this node's copy"}${instead}`;
 }
 
-function titleOf({ name, service, release }: InstalledService): string {
-  return `${service} ${release}${name === service ? "" : ` as ${name}`}`;
+function aliasOf({ name, service }: InstallOutcome): string {
+  return name === service ? "" : ` as ${name}`;
 }

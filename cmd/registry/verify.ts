@@ -7,6 +7,7 @@ import { printJson, printLines } from "../stdout.ts";
 import { UsageError } from "../usage_error.ts";
 import { warn } from "../warn.ts";
 import { mirrorOption } from "./mirror_option.ts";
+import { parsePublishedName } from "./published_name.ts";
 
 /** `cell registry verify` */
 export function verifyCommand(): AnyCommand {
@@ -18,7 +19,7 @@ export function verifyCommand(): AnyCommand {
       ["cell registry verify alice/exchange --release 2 --source ./review", "and keep the source, to read it"],
     ],
   })
-    .argument("<service>", "NAME, or AUTHOR/NAME")
+    .argument("<service>", "NAME, or AUTHOR/NAME", parsePublishedName)
     .option("--release <number>", "which release (default: the newest)", parseRelease)
     .addOption(mirrorOption("ask this git repository, too"))
     .option("--source <folder>", "write the verified source into this new folder")
@@ -35,7 +36,7 @@ export function verifyCommand(): AnyCommand {
           opened.getOrInsertComputed(name, () => new registry.GitMirror(name))
         );
       const found = await registry.findService(
-        text,
+        registry.renamedService(text, await registry.ownReleases()) ?? text,
         async (author) => [...mirrorsOf(author), ...await registry.peerSources(author.authority)],
       );
       warn(found.warnings);
@@ -50,7 +51,7 @@ export function verifyCommand(): AnyCommand {
       if (release.withdrawal !== undefined) warn([`${title} was withdrawn`]);
       const { source, from, warnings } = await registry.verifyRelease(
         release,
-        mirrorsOf(found.author),
+        mirrorsOf(found.author).filter(({ name }) => !found.lost.includes(name)),
         selfCommand("__build"),
       );
       warn(warnings);

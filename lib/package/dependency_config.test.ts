@@ -33,6 +33,7 @@ test.each([
   [`files = { authority = "${KEY}" }`, "Write this dependency below [cell.dependencies]"],
   [`a = { authority = "${KEY}" }\ndependencies.a = { authority = "${KEY}" }`, "Remove one of them"],
   [`dependencies.a = "1.0"`, "expected a table such as"],
+  [`a = "${KEY}"`, "A dependency is a table: a = { authority ="],
   [`a = { b = 1 }`, "there is no such key"],
 ])("%s is refused", (line, message) => {
   expect(() => read(`[cell]\n${line}`)).toThrow(message);

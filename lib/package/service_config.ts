@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import type { ScalingRules } from "../autoscaler/rules/mod.ts";
-import { CellError, decodeText, didYouMean } from "../base/mod.ts";
+import { CellError, decodeText, didYouMean, publicKeyIn } from "../base/mod.ts";
 import type { CapsidSettings } from "../capsid/mod.ts";
 import type { ServiceRouting } from "../service/mod.ts";
 import { assertPathsHere, CAPSID_KEYS, readCapsid } from "./capsid_config.ts";
@@ -95,7 +95,7 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
     "cell",
     cell,
     [...CELL_KEYS, ...dependencyKeys(cell, CELL_KEYS)],
-    placeOf,
+    (key) => dependencyAdvice(key, cell[key]) || placeOf(key),
   );
   refuseShadowed(reader, cell, CELL_KEYS);
   const dependencies = readDependencies(reader, cell, CELL_KEYS);
@@ -152,6 +152,12 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
     ...(cell["capsid"] === undefined ? {} : { capsid: readCapsid(reader, cell["capsid"]) }),
     ...(cell["cluster"] === undefined ? {} : { cluster: readCluster(reader, cell["cluster"]) }),
   };
+}
+
+/** How to write a dependency that was given as an author's key alone; empty for any other value. */
+function dependencyAdvice(key: string, value: unknown): string {
+  const isKey = typeof value === "string" && (/^ed25519:/i.test(value) || publicKeyIn(value) !== undefined);
+  return isKey ? ` A dependency is a table: ${key} = { authority = "ed25519:..." }` : "";
 }
 
 /** The role `autoscaler` says target_cpu for cpu_target. */

@@ -13,6 +13,7 @@ import {
 import { ownAuthor } from "./own_signer.ts";
 import { registrySettings } from "./registry_settings.ts";
 import { storedHistory, storeHistory } from "./stored_histories.ts";
+import { trustedAuthors } from "./trusted_authors.ts";
 
 /** A mirror sends all its authors at once, a peer one file. */
 const ANSWER_MS_MAX = { mirror: 120 * SECOND, peer: 30 * SECOND } as const;
@@ -31,6 +32,8 @@ export interface CurrentHistory extends Judgement {
   readonly history: History;
   /** One line for each source that lags, is damaged or forked, and for each mirror that is silent. Print them. */
   readonly warnings: readonly string[];
+  /** The mirrors whose repository does not exist. */
+  readonly lost: readonly string[];
 }
 
 /**
@@ -42,10 +45,33 @@ export async function currentHistory(
   sources: readonly HistorySource[],
   author?: string,
 ): Promise<CurrentHistory> {
-  const judgement = await refreshHistory(authority, sources);
+  const offers = await askSources(authority, sources);
+  const judgement = await adoptOffers(authority, offers.map((offer) => forReaders(offer, authority)));
   const isOwn = ownAuthor()?.authority === authority;
   const history = assertCurrent(authority, judgement, { ...registrySettings(), nowMs: Date.now(), author, isOwn });
-  return { ...judgement, history, warnings: warningsOf(judgement) };
+  return {
+    ...judgement,
+    history,
+    warnings: warningsOf(judgement),
+    lost: offers.filter(isLost).map(({ source }) => source.name),
+  };
+}
+
+function isLost({ source, answer }: Offer): boolean {
+  return source.kind === "mirror" && answer instanceof CellError && answer.code === "NOT_FOUND";
+}
+
+/** Git's error for a missing repository tells a publisher how to make one. A reader can only stop asking it. */
+function forReaders(offer: Offer, authority: PublicKey): Offer {
+  const { source, answer } = offer;
+  if (!(answer instanceof CellError) || !isLost(offer)) return offer;
+  const author = trustedAuthors().find((one) => one.authority === authority && one.mirrors.includes(source.name));
+  const forget = author &&
+    `. To forget it: cell registry trust ${author.name} --remove --mirror ${Bun.$.escape(source.name)}`;
+  return {
+    source,
+    answer: new CellError(answer.code, answer.message.replace(/\. To make one: .*/, "") + (forget ?? "")),
+  };
 }
 
 /** Asks all sources and stores the best history, but refuses nothing: for an author, whose mirrors may lag or be empty. */

@@ -46,7 +46,7 @@ export async function findService(
     const failures = answers.flatMap(({ current }) => current instanceof CellError ? [current.message] : []);
     return { ...answer.current, warnings: [...answer.current.warnings, ...failures], service, author: answer.author };
   }
-  const hint = didYouMean(service, answers.flatMap(({ services }) => services));
+  const hint = didYouMean(service, new Set(answers.flatMap(({ services }) => services)));
   if (slash !== -1) throw new CellError("NOT_FOUND", `${authors[0]!.name} has published no service ${service}.${hint}`);
   throw unknownAuthor(`no trusted author has a service ${service}.${hint}`, await strangers(service));
 }

@@ -95,7 +95,8 @@ export { type HistoryChange, type PushedHistory, pushHistory } from "./git/push_
 export { publishService } from "./publish_service.ts";
 export { type SourceHolder, verifyRelease } from "./verify_release.ts";
 export { installByName } from "./install/install_by_name.ts";
-export type { InstalledService } from "./install/install_releases.ts";
+export { ownReleases, renamedService } from "./install/installed_names.ts";
+export type { InstallOutcome } from "./install/checked_install.ts";
 export { type DependencyOptions, provideDependencies } from "./install/project_dependencies.ts";
 export { announceHoldings } from "./peers/announce_holdings.ts";
 export { lendItem } from "./peers/lend_item.ts";

@@ -55,12 +55,14 @@ export { countersOf, passLastReading, takeLastReadings } from "./last_readings.t
 export { addMethodOptions, assertOptions, setMethodOptions } from "./handler_options.ts";
 export {
   assertEventName,
+  breaksOfArrivals,
   type DeclaredEvents,
   eventBreaks,
   EventPublisher,
   type KnownEvent,
   knownEvent,
   newEventId,
+  type Party,
   publishEvent,
   PUBLISHING,
   readParties,

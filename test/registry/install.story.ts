@@ -18,6 +18,12 @@ export const name = (): string => "bob";
 export async function ask(): Promise<string> { return await owner(); }`;
 const REPORT = `import { balance } from "cell:ledger";
 export async function total(): Promise<number> { return await balance() + 2; }`;
+const TALLY = `import { method } from "cell";
+export const add = method({ on: "found" }, (found: { amount: number }): void => console.log(found.amount));`;
+const scannerOf = (type: string) =>
+  `import { event } from "cell";
+export const found = event<{ amount: ${type} }>("found");
+export const scan = (): number => 1;`;
 
 const server = new GitServer();
 const mirror = server.create("mirror.git").url;
@@ -87,10 +93,11 @@ test("two trusted authors of one name exit with 2, and another author's service 
 });
 
 test("--as lets both authors' services live on one node, and a cycle finds the renamed one", async () => {
-  const { stderr } = await install("bob/ledger", "--as", "bob-ledger");
-  expect(stderr).toMatch(/^ledger 1 of bob as bob-ledger, from .*; shop 2 came along\n$/);
+  const { stdout } = await install("bob/ledger", "--as", "bob-ledger");
+  expect(stdout).toMatch(/^ledger 1 of bob as bob-ledger, from .*; shop 2 came along\n$/);
   expect(await node.call<string>("shop", "ask")).toBe("ledger of bob");
   expect(await node.call<number>("ledger", "balance")).toBe(40);
+  expect((await install("bob-ledger")).stdout).toBe("ledger 1 of bob as bob-ledger is installed already\n");
 });
 
 test("--env swaps a service that is awake, and it stays in the sandbox of installed code", async () => {
@@ -101,7 +108,7 @@ test("--env swaps a service that is awake, and it stays in the sandbox of instal
 
 test("a release that breaks callers runs beside the old one, and each caller reaches its own", async () => {
   const second = await publish(alice, { name: "ledger", source: LEDGER_OF_TEXTS }, mirror);
-  expect((await install("alice/ledger")).stderr).toContain("ledger has several species now");
+  expect((await install("alice/ledger")).stdout).toContain("ledger has several species now");
   expect(await releasesOf("ledger")).toEqual([ledger.package, second.package]);
   expect(await node.call<string>("ledger", "balance")).toBe("forty-one");
   expect(await node.call<number>("report", "total")).toBe(42);
@@ -112,6 +119,7 @@ test("a release that breaks callers runs beside the old one, and each caller rea
   expect((await node.ok(["run", script])).stdout).toBe("40\n");
   expect(await releasesOf("ledger")).toEqual([ledger.package, second.package]);
 
+  node.write("report/cell.lock", "<<<<<<< HEAD\n=======\n>>>>>>> theirs\n");
   await node.ok(["registry", "install", "--update"], { cwd: join(node.folder, "report") });
   expect(readFileSync(join(node.folder, "report/cell.lock"), "utf8")).toEndWith(` 2 ${second.package}\n`);
   expect(readFileSync(join(node.folder, "report/.cell/types/ledger.d.ts"), "utf8")).toContain("Promise<string>");
@@ -122,5 +130,29 @@ test("the files of a removed service go to no other author, and no service gets 
   const [heir, role] = await Promise.all([install("bob/ledger"), install("bob/shop", "--as", "consensus")]);
   expect(heir).toMatchObject({ exit: 1, stderr: expect.stringContaining("has left its files in") });
   expect(role).toMatchObject({ exit: 1, stderr: expect.stringContaining("a role of cell has this name") });
-  expect((await install("alice/ledger")).stderr).toBe("ledger 2 of alice, from this node's copy\n");
+  expect((await install("alice/ledger")).stdout).toBe("ledger 2 of alice, from this node's copy\n");
+});
+
+test("a release whose events break a handler needs --force, and a lock file that is behind the node is told so", async () => {
+  const first = await publish(alice, { name: "scanner", source: scannerOf("number") }, mirror);
+  writeService(node, { name: "tally", source: TALLY, calls: { scanner: first.authority }, hint: mirror });
+  await Promise.all([node.ok(["deploy", "tally"]), install("scanner", "--as", "spare")]);
+  await publish(alice, { name: "scanner", source: scannerOf("string") }, mirror);
+  expect(await install("scanner")).toMatchObject({
+    exit: 1,
+    stderr: expect.stringContaining("the handler tally.add cannot take found as scanner publishes it: amount"),
+  });
+  expect(await releasesOf("scanner")).toEqual([first.package]);
+
+  const forced = await install("scanner", "--force");
+  expect(forced.stdout).toBe("scanner 2 of alice, from this node's copy, instead of release 1\n");
+  expect(forced.stderr).toMatch(/^warning: the handler tally\.add [^]*To update it: cell registry install spare\n$/);
+  const { stdout } = await node.ok(["registry", "install"], { cwd: join(node.folder, "tally") });
+  expect(stdout).toBe("scanner 1 of alice is not installed: release 2 is, and answers its callers\n");
+});
+
+test("a path or a version in place of a name exits with 2", async () => {
+  const [path, version] = await Promise.all([install("./ledger"), install("ledger@1")]);
+  expect(path).toMatchObject({ exit: 2, stderr: expect.stringContaining("is a path") });
+  expect(version).toMatchObject({ exit: 2, stderr: expect.stringContaining("write the name alone") });
 });

@@ -38,8 +38,8 @@ afterAll(async () => {
 test("a service comes from its git mirror with its dependency, and both sleep", async () => {
   git(mirror.path, "fsck", "--strict");
   await pi.ok(["registry", "trust", "alice", exchange.authority, "--mirror", mirror.url]);
-  const { stderr } = await pi.ok(["registry", "install", "exchange"]);
-  expect(stderr).toBe(`exchange 1 of alice, from mirror ${mirror.url}; ledger 1 came along\n`);
+  const { stdout } = await pi.ok(["registry", "install", "exchange"]);
+  expect(stdout).toBe(`exchange 1 of alice, from mirror ${mirror.url}; ledger 1 came along\n`);
   const { services } = await pi.status();
   expect(services.map(({ name, state }) => `${name} ${state}`)).toEqual(["exchange idle", "ledger idle"]);
 });
@@ -55,8 +55,9 @@ test("without its mirror, a service comes from a node of the cluster, answers, a
   await laptop.ok(["registry", "trust", "alice", exchange.authority, "--mirror", mirror.url]);
   const verified = await laptop.ok(["registry", "verify", "exchange"]);
   expect(verified.stdout).toBe(`exchange 1: same bytes, ${exchange.package.slice(0, 8)}\n`);
-  const { stderr } = await laptop.ok(["registry", "install", "exchange"]);
-  expect(stderr).toEndWith("exchange 1 of alice, from node pi; ledger 1 came along\n");
+  expect(verified.stderr).toMatch(/^warning: .* To forget it: cell registry trust alice --remove --mirror .*\n$/);
+  const { stdout } = await laptop.ok(["registry", "install", "exchange"]);
+  expect(stdout).toBe("exchange 1 of alice, from node pi; ledger 1 came along\n");
   expect(await laptop.call<number>("exchange", "price", "BTC")).toBe(42);
 });
 
@@ -77,8 +78,8 @@ test("a stranger finds a holder in the DHT, but only while that serves", async (
   await serving.until(() => serving.stderr.includes("announced in the DHT: 1 author, 2 packages"), "the announcements");
   const address = `127.0.0.1:${/port (\d+)/.exec(serving.stderr)![1]}`;
   expect(await stranger.json<string[]>(["dht", "peers", exchange.package, "--json"])).toEqual([address]);
-  const { stderr } = await stranger.ok(["registry", "install", "exchange"]);
-  expect(stderr).toBe(`exchange 1 of alice, from peer ${address}; ledger 1 came along\n`);
+  const { stdout } = await stranger.ok(["registry", "install", "exchange"]);
+  expect(stdout).toBe(`exchange 1 of alice, from peer ${address}; ledger 1 came along\n`);
   expect(await stranger.call<number>("exchange", "price", "BTC")).toBe(42);
 
   serving.signal("SIGTERM");

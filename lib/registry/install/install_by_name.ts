@@ -1,17 +1,26 @@
+import type { NamedRelease } from "../../agent_api/mod.ts";
 import { connectNucleus } from "../../agent_client/mod.ts";
 import { askSources } from "../ask_sources.ts";
-import { HistoryError, type PublicKey, releasesOf, resolveReleases, skimHistory } from "../core/mod.ts";
+import {
+  HistoryError,
+  type PublicKey,
+  type PublishedRelease,
+  releasesOf,
+  resolveReleases,
+  skimHistory,
+} from "../core/mod.ts";
 import { findService } from "../find_author.ts";
 import { clusterAuthors, clusterSources } from "../peers/peer_sources.ts";
 import { registrySettings } from "../registry_settings.ts";
-import { type InstalledService, installReleases } from "./install_releases.ts";
+import { checkedInstall, type EventTerms, type InstallOutcome } from "./checked_install.ts";
+import { releasesAt, renamedService } from "./installed_names.ts";
 import { RegistrySupply } from "./registry_supply.ts";
 
 /** So many untrusted authors are looked through for the advice whom to trust. */
 const STRANGERS_MAX = 100;
 
 /** How a service is installed. */
-export interface InstallOptions {
+export interface InstallOptions extends EventTerms {
   /** Its name on the node. @default its author's name for it */
   readonly name?: string | undefined;
   /** Mirrors beside those of the trusted authors. */
@@ -19,18 +28,19 @@ export interface InstallOptions {
   readonly env?: Record<string, string> | undefined;
   /** @default this node */
   readonly node?: string | undefined;
-  warn(line: string): void;
 }
 
 /**
- * Installs the newest release of `exchange`, `alice/exchange` or `KEY/exchange`, and all that it needs. Throws as `findService`,
- * `resolveReleases` and `installReleases`.
+ * Installs the newest release of `exchange`, `alice/exchange`, `KEY/exchange` or a renamed service of the node, and all that it
+ * needs. Throws as `findService`, `resolveReleases` and `checkedInstall`.
  */
-export async function installByName(text: string, options: InstallOptions): Promise<InstalledService[]> {
-  const { name, mirrors, env, node, warn } = options;
+export async function installByName(text: string, options: InstallOptions): Promise<InstallOutcome[]> {
+  const { mirrors, env, node, warn } = options;
   await using agent = await connectNucleus({ node });
+  const present = await releasesAt(agent);
+  const renamed = renamedService(text, present);
   const supply = new RegistrySupply(warn, mirrors);
-  const { service, author, history, warnings } = await findService(text, ({ authority }) => {
+  const { service, author, history, warnings } = await findService(renamed ?? text, ({ authority }) => {
     supply.name(authority, []);
     return supply.sources(authority);
   }, (wanted) => untrustedAuthorsOf(wanted, warn));
@@ -42,11 +52,26 @@ export async function installByName(text: string, options: InstallOptions): Prom
     { nowMs: Date.now(), minAgeMs: registrySettings().minAgeMs },
   );
   notes.forEach((line) => warn(line));
-  const roots = [{ name: name ?? service, release: root! }];
-  return await installReleases(
+  const name = options.name ?? (renamed === undefined ? service : text.trim().toLowerCase());
+  const roots = [{ name, release: root! }];
+  const installed = await checkedInstall(
     { agent, isRemote: node !== undefined, roots, releases, env, isProvided: () => false },
     supply,
+    options,
   );
+  for (const other of namesBehind(root!, present)) {
+    if (installed.some((one) => one.name === other)) continue;
+    const on = node === undefined ? "" : ` --on ${node}`;
+    warn(`${other} is an earlier release of this service. To update it: cell registry install ${other}${on}`);
+  }
+  return installed;
+}
+
+/** The names on the node that have only earlier releases of a service. */
+function namesBehind({ authority, service, release }: PublishedRelease, present: readonly NamedRelease[]): string[] {
+  const same = present.filter(({ origin }) => origin?.authority === authority && origin.service === service);
+  return [...Map.groupBy(same, ({ name }) => name)]
+    .filter(([, held]) => held.every(({ origin }) => origin!.release < release)).map(([name]) => name);
 }
 
 /** The authors of whom a node of the cluster holds a service of this name. */

@@ -24,10 +24,19 @@ export function readLock(folder: string): LockedRelease[] {
   return parseLock(path, decodeText(readFileSync(path), `reading ${path}`));
 }
 
-/** Writes a folder's lock file, unless it has these lines already. Throws as `readLock` and `replaceFile`. */
+/** Writes a folder's lock file, unless it has these lines already. A faulty one is replaced. Throws as `replaceFile`. */
 export function writeLock(folder: string, releases: readonly LockedRelease[]): void {
   const text = lockText(releases);
-  if (text !== lockText(readLock(folder))) replaceFile(join(folder, LOCK_FILE), text, FILE_MODE);
+  if (!hasLines(folder, text)) replaceFile(join(folder, LOCK_FILE), text, FILE_MODE);
+}
+
+function hasLines(folder: string, text: string): boolean {
+  try {
+    return text === lockText(readLock(folder));
+  } catch (error) {
+    if (error instanceof CellError) return false;
+    throw error;
+  }
 }
 
 /** The releases that the text of a lock file names. `path` is for errors. */
@@ -42,7 +51,8 @@ export function parseLock(path: string, text: string): LockedRelease[] {
     const why = CONFLICT_MARK.test(line)
       ? "a merge has left a conflict. Keep the lines of one side"
       : `expected a name, an author's key, a release and a package's hash, found ${JSON.stringify(line.slice(0, 80))}`;
-    throw new CellError("INVALID_ARGUMENT", `${path}:${index + 1}: ${why}. A service without a line is chosen anew.`);
+    const advice = "A service without a line is chosen anew, and cell registry install --update chooses all anew.";
+    throw new CellError("INVALID_ARGUMENT", `${path}:${index + 1}: ${why}. ${advice}`);
   });
 }
 

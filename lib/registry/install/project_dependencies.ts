@@ -17,9 +17,10 @@ import { ownAuthor } from "../own_signer.ts";
 import { hasAgent } from "../peers/cluster_lenders.ts";
 import { registrySettings } from "../registry_settings.ts";
 import { storedHistory } from "../stored_histories.ts";
+import { checkedInstall, type EventTerms, type InstallOutcome } from "./checked_install.ts";
 import { withoutDependencies } from "./cut_dependencies.ts";
 import type { NamedRoot } from "./install_plan.ts";
-import { type Installation, type InstalledService, installReleases, stepsFor } from "./install_releases.ts";
+import { type Installation, stepsFor } from "./install_releases.ts";
 import { LOCK_FILE, lockText, readLock, writeLock } from "./lock_file.ts";
 import { RegistrySupply } from "./registry_supply.ts";
 
@@ -37,7 +38,7 @@ export interface DependentProject {
 }
 
 /** How far dependencies are provided. */
-export interface DependencyOptions {
+export interface DependencyOptions extends EventTerms {
   /** "if-up" leaves them uninstalled where no agent runs, and "no" always does. */
   readonly install: "yes" | "if-up" | "no";
   /** @default this node */
@@ -46,15 +47,14 @@ export interface DependencyOptions {
   readonly isUpdate?: boolean | undefined;
   /** Leaves out this author's own services that have no release yet: a cycle is published one by one. @default false */
   readonly isPublishing?: boolean | undefined;
-  warn(line: string): void;
 }
 
 /** The dependencies of a project, as they were chosen. */
 export interface ProvidedDependencies {
   /** By the name that the code imports. */
   readonly schemas: ReadonlyMap<string, Schema>;
-  /** Empty if nothing was missing. */
-  readonly installed: readonly InstalledService[];
+  /** Empty if the node has exactly the locked releases. */
+  readonly installed: readonly InstallOutcome[];
 }
 
 interface Choice {
@@ -65,11 +65,12 @@ interface Choice {
 
 /**
  * Chooses, fetches and installs the dependencies of a project, and writes `cell.lock` and their types. If everything that is locked
- * is there, no other machine is asked. Throws as `resolveReleases` and `installReleases`; the lock file is then unchanged.
+ * is there, no other machine is asked. Throws as `resolveReleases` and `checkedInstall`; the lock file is then unchanged. An
+ * update also throws if it cannot write.
  */
 export async function provideDependencies(
   listing: DependentProject,
-  { install, node, isUpdate, isPublishing, warn }: DependencyOptions,
+  { install, node, isUpdate, isPublishing, isForced, warn }: DependencyOptions,
 ): Promise<ProvidedDependencies> {
   const project = withoutItself(listing);
   if (Object.keys(project.dependencies).length === 0) return { schemas: new Map(), installed: [] };
@@ -78,20 +79,22 @@ export async function provideDependencies(
   const isProvided = await providerOf(agent, node !== undefined);
   const target = agent && { agent, isRemote: node !== undefined, isProvided };
   const locked = isUpdate ? [] : readLock(project.folder);
-  let choice = await settledChoice(project, locked, target);
-  let installed: InstalledService[] = [];
+  const settled = await settledChoice(project, locked, target);
+  let choice: Choice | undefined = settled;
+  const supply = new RegistrySupply(warn);
   if (choice === undefined) {
-    const supply = new RegistrySupply(warn);
     for (const { authority, mirrors } of Object.values(project.dependencies)) {
       supply.name(authority, mirrors.map((mirror) => mirrorText(mirror, project.folder)));
     }
     const isUnpublished = isPublishing ? await unpublishedOf(project, supply) : undefined;
     choice = await choose(project, isUpdate ? undefined : locked, supply, isUnpublished);
     if (target === undefined) await supply.packages(choice.releases);
-    else installed = await installReleases({ ...target, ...choice }, supply);
   }
+  const installed = target === undefined || settled?.isExact
+    ? []
+    : await checkedInstall({ ...target, ...choice }, supply, { isForced, warn });
   choice.notes.forEach((line) => warn(line));
-  return { schemas: await record(project, choice, warn), installed };
+  return { schemas: await record(project, choice, { isUpdate, warn }), installed };
 }
 
 /** Services of one author may share a folder and its `cell.toml`. Throws INVALID_ARGUMENT if the namesake is another author's. */
@@ -107,12 +110,12 @@ function withoutItself(project: DependentProject): DependentProject {
   );
 }
 
-/** The locked releases, if the lock file is complete and the node lacks none of them. */
+/** The locked releases, if the lock file is complete and the node needs none of them. Not exact: later releases stand in for some. */
 async function settledChoice(
   project: DependentProject,
   locked: readonly LockedRelease[],
   target: Omit<Installation, "roots" | "releases"> | undefined,
-): Promise<Choice | undefined> {
+): Promise<Choice & { readonly isExact: boolean } | undefined> {
   if (locked.length === 0 || !locked.every((line) => isOffered(line.package))) return undefined;
   // The attempt with all sources meets the same error again, unless a newer history cures it.
   const choice = await choose(project, locked, STORED).catch((error: unknown) => {
@@ -120,7 +123,8 @@ async function settledChoice(
   });
   if (choice === undefined || lockText(choice.releases) !== lockText(locked)) return undefined;
   const steps = target === undefined ? [] : await stepsFor({ ...target, ...choice });
-  return steps.some(({ request }) => request !== undefined) ? undefined : choice;
+  if (steps.some(({ request }) => request !== undefined)) return undefined;
+  return { ...choice, isExact: steps.every(({ successor }) => successor === undefined) };
 }
 
 const STORED: ReleaseCatalog = {
@@ -173,11 +177,11 @@ async function providerOf(
   return (name, authority) => authority === own && isFromFiles(name);
 }
 
-/** A folder that cannot be written keeps nothing from running. */
+/** A folder that cannot be written keeps nothing from running, but fails an update. */
 async function record(
   { file, folder, isPartial }: DependentProject,
   { roots, releases }: Choice,
-  warn: (line: string) => void,
+  { isUpdate, warn }: Pick<DependencyOptions, "isUpdate" | "warn">,
 ): Promise<Map<string, Schema>> {
   const schemas = new Map<string, Schema>();
   for (const { name, release } of roots) schemas.set(name, await packageSchema(release.package));
@@ -188,7 +192,9 @@ async function record(
     if (!isPartial) writeLock(folder, releases);
     if (stale.length > 0) (await import("../../project/mod.ts")).recordServices(file, stale);
   } catch (error) {
-    warn(`writing ${LOCK_FILE} and the types of the dependencies: ${toCellError(error).message}`);
+    const message = `writing ${LOCK_FILE} and the types of the dependencies: ${toCellError(error).message}`;
+    if (!isUpdate) warn(message);
+    else throw new CellError("FAILED_PRECONDITION", `${message}. The node has the new releases`, { cause: error });
   }
   return schemas;
 }

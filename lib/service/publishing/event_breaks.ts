@@ -33,6 +33,25 @@ export function eventBreaks({ service, events, eventPlaces }: DeclaredEvents, pa
   return [...asPublisher, ...asHandler].map((problem) => ({ ...problem, hint: "" }));
 }
 
+/**
+ * The same for releases that arrive together and have no source here: one line for each handler and publisher that do not fit. The
+ * releases that they replace do not count.
+ */
+export function breaksOfArrivals(arrivals: readonly Party[], parties: readonly Party[]): string[] {
+  const staying = parties.filter(({ service }) => !arrivals.some((arrival) => arrival.service === service));
+  const pairs = arrivals.flatMap((arrival): [Party, Party][] => [
+    [arrival, arrival],
+    ...[...arrivals, ...staying].filter(({ service }) => service !== arrival.service)
+      .flatMap((other): [Party, Party][] => [[arrival, other], [other, arrival]]),
+  ]);
+  const breaks = pairs.flatMap(([publisher, handler]) =>
+    breaksBetween(publisher, handler).map(({ event, method, lines }) =>
+      `the handler ${handler.service}.${method} cannot take ${event} as ${publisher.service} publishes it: ${lines}`
+    )
+  );
+  return [...new Set(breaks)];
+}
+
 function breaksBetween({ publishes }: Party, { handles }: Party): { event: string; method: string; lines: string }[] {
   return Object.entries(handles).flatMap(([method, handler]) => {
     const lines = Object.hasOwn(publishes, handler.on) ? misfits(publishes[handler.on]!, handler) : [];

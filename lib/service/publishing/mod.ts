@@ -8,8 +8,8 @@
  *
  * **The publisher makes the id**, so a call that is repeated after a lost answer stores the event once.
  */
-export { type DeclaredEvents, eventBreaks } from "./event_breaks.ts";
+export { breaksOfArrivals, type DeclaredEvents, eventBreaks } from "./event_breaks.ts";
 export { assertEventName, EventPublisher, newEventId, PUBLISHING, withoutEvents } from "./event_publisher.ts";
-export { type KnownEvent, knownEvent, readParties } from "./known_event.ts";
+export { type KnownEvent, knownEvent, type Party, readParties } from "./known_event.ts";
 export { offerEvents, warnOfEventBreaks } from "./offer_events.ts";
 export { publishEvent } from "./publish_event.ts";

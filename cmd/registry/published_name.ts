@@ -1,0 +1,18 @@
+import { parseServiceName } from "../service_name.ts";
+import { UsageError } from "../usage_error.ts";
+
+/** Gives NAME, AUTHOR/NAME or KEY/NAME back. Throws UsageError for a path, a version or an invalid name. */
+export function parsePublishedName(text: string): string {
+  const shown = JSON.stringify(text);
+  if (/^\s*[.~/]/.test(text)) {
+    throw new UsageError(`${shown} is a path: expected NAME or AUTHOR/NAME. cell deploy runs a service from files`);
+  }
+  const service = text.slice(text.lastIndexOf("/") + 1).trim().toLowerCase();
+  if (/.@/.test(service)) {
+    throw new UsageError(
+      `${shown}: write the name alone. install takes the newest release, or the one in cell.lock; verify has --release`,
+    );
+  }
+  parseServiceName(service);
+  return text;
+}
