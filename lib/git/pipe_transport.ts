@@ -9,6 +9,31 @@ import { PktLineReader } from "./pkt_lines.ts";
 /** A shared ssh connection keeps the error stream open after the command has ended. */
 const LAST_WORDS_MS = 2 * SECOND;
 
+/**
+ * Variables about the caller's own repository, as a hook has them: those of `git rev-parse --local-env-vars`, and the last two. A
+ * server that inherits them writes objects and refs to the wrong place.
+ */
+const REPOSITORY_VARIABLES: readonly string[] = [
+  "GIT_ALTERNATE_OBJECT_DIRECTORIES",
+  "GIT_COMMON_DIR",
+  "GIT_CONFIG",
+  "GIT_CONFIG_COUNT",
+  "GIT_CONFIG_PARAMETERS",
+  "GIT_DIR",
+  "GIT_GRAFT_FILE",
+  "GIT_IMPLICIT_WORK_TREE",
+  "GIT_INDEX_FILE",
+  "GIT_INTERNAL_SUPER_PREFIX",
+  "GIT_NO_REPLACE_OBJECTS",
+  "GIT_OBJECT_DIRECTORY",
+  "GIT_PREFIX",
+  "GIT_REPLACE_REF_BASE",
+  "GIT_SHALLOW_FILE",
+  "GIT_WORK_TREE",
+  "GIT_NAMESPACE",
+  "GIT_QUARANTINE_PATH",
+];
+
 interface Conversation {
   readonly child: Subprocess<"pipe", "pipe", "pipe">;
   readonly output: { read(): Promise<{ value?: Uint8Array | undefined }> };
@@ -58,7 +83,7 @@ export class PipeTransport implements GitTransport {
       throw new CellError("FAILED_PRECONDITION", `it takes the program ${command[0]}, which is not installed`);
     }
     const child = Bun.spawn(command, {
-      env: { ...process.env, GIT_PROTOCOL: "version=0", LC_ALL: "C" },
+      env: { ...withoutRepository(process.env), GIT_PROTOCOL: "version=0", LC_ALL: "C" },
       stdin: "pipe",
       stdout: "pipe",
       stderr: "pipe",
@@ -79,6 +104,10 @@ export function sshCommand({ host, port, path }: GitAddress & { kind: "ssh" }, s
     // The shell at the other end reads this line.
     `${service} '${path.replace(/['!]/g, "'\\$&'")}'`,
   ];
+}
+
+function withoutRepository(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !REPOSITORY_VARIABLES.includes(name)));
 }
 
 async function endOf(stream: ReadableStream<Uint8Array>): Promise<string> {
