@@ -1,7 +1,15 @@
+import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
 import { serviceNameOf } from "../../lib/home/mod.ts";
-import { configIn, configOf, type ServiceConfig, sourceEntry } from "../../lib/package/mod.ts";
+import {
+  CONFIG_FILE,
+  configIn,
+  configOf,
+  readServiceConfig,
+  type ServiceConfig,
+  sourceEntry,
+} from "../../lib/package/mod.ts";
 import type { DependencyOptions, InstallOutcome } from "../../lib/registry/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import { say } from "../stderr.ts";
@@ -41,9 +49,13 @@ export async function dependenciesOfSource(path: string, name: string | undefine
   await provideAndTell(sourceEntry(path, name), options);
 }
 
-/** Installs the dependencies of the working folder. Throws UsageError if it has none. */
+/** Installs the dependencies of the working folder. After the last one has gone, empties `cell.lock`. Throws UsageError if there is nothing to do. */
 export async function installOfFolder(options: Omit<Options, "install">): Promise<readonly InstallOutcome[]> {
   if (configIn(process.cwd()).dependencies === undefined) {
+    const { emptyLock } = await import("../../lib/registry/mod.ts");
+    // `configIn` also has none for a file that other users may write.
+    const hasNone = existsSync(CONFIG_FILE) && readServiceConfig(".").dependencies === undefined;
+    if (hasNone && emptyLock(process.cwd())) return [];
     throw new UsageError("which service? No cell.toml with dependencies is here. Name one: cell registry install NAME");
   }
   const { installed } = await provide(sourceEntry(".", undefined), { ...options, install: "yes" });

@@ -96,6 +96,7 @@ export { publishService } from "./publish_service.ts";
 export { type SourceHolder, verifyRelease } from "./verify_release.ts";
 export { installByName } from "./install/install_by_name.ts";
 export { ownReleases, renamedService } from "./install/installed_names.ts";
+export { emptyLock } from "./install/lock_file.ts";
 export type { InstallOutcome } from "./install/checked_install.ts";
 export { type DependencyOptions, provideDependencies } from "./install/project_dependencies.ts";
 export { announceHoldings } from "./peers/announce_holdings.ts";

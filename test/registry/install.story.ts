@@ -133,7 +133,7 @@ test("the files of a removed service go to no other author, and no service gets 
   expect((await install("alice/ledger")).stdout).toBe("ledger 2 of alice, from this node's copy\n");
 });
 
-test("a release whose events break a handler needs --force, and a lock file that is behind the node is told so", async () => {
+test("a release whose events break a handler needs --force", async () => {
   const first = await publish(alice, { name: "scanner", source: scannerOf("number") }, mirror);
   writeService(node, { name: "tally", source: TALLY, calls: { scanner: first.authority }, hint: mirror });
   await Promise.all([node.ok(["deploy", "tally"]), install("scanner", "--as", "spare")]);
@@ -147,8 +147,14 @@ test("a release whose events break a handler needs --force, and a lock file that
   const forced = await install("scanner", "--force");
   expect(forced.stdout).toBe("scanner 2 of alice, from this node's copy, instead of release 1\n");
   expect(forced.stderr).toMatch(/^warning: the handler tally\.add [^]*To update it: cell registry install spare\n$/);
+});
+
+test("install says that the node is ahead of cell.lock, and empties that after the last dependency has gone", async () => {
   const { stdout } = await node.ok(["registry", "install"], { cwd: join(node.folder, "tally") });
   expect(stdout).toBe("scanner 1 of alice is not installed: release 2 is, and answers its callers\n");
+  writeService(node, { name: "tally", source: TALLY });
+  await node.ok(["registry", "install"], { cwd: join(node.folder, "tally") });
+  expect(readFileSync(join(node.folder, "tally/cell.lock"), "utf8")).toBe("");
 });
 
 test("a path or a version in place of a name exits with 2", async () => {
