@@ -1,5 +1,7 @@
 import {
+  chmodSync,
   existsSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -63,7 +65,7 @@ export function storeSandbox(sandbox: StoredSandbox): void {
 
 /** Removes all files of a sandbox. */
 export function removeSandbox(ownFolder: string): void {
-  for (const path of filesOf(ownFolder)) rmSync(path, { recursive: true, force: true });
+  for (const path of filesOf(ownFolder)) removeTree(path);
   removeIfEmpty();
 }
 
@@ -79,13 +81,37 @@ export function storedSandboxes(): StoredSandbox[] {
   });
 }
 
-/** Removes all folders and records but those of `kept`. */
+/** Removes all folders and records but those of `kept`. A path that cannot be removed stays, and is logged on stderr. */
 export function removeSandboxesBut(kept: readonly StoredSandbox[]): void {
   const paths = new Set(kept.flatMap(({ plan }) => filesOf(plan.ownFolder)));
   for (const path of [...entries("run"), ...entries("cache")]) {
-    if (!paths.has(path)) rmSync(path, { recursive: true, force: true });
+    try {
+      if (!paths.has(path)) removeTree(path);
+    } catch (error) {
+      // The files of one service must not keep the agent from starting.
+      console.error(`warn: removing ${path}, which a sandbox has left: ${(error as Error).message}`);
+    }
   }
   removeIfEmpty();
+}
+
+/** A service may leave folders that are read-only, as Go's module cache does. */
+function removeTree(path: string): void {
+  try {
+    rmSync(path, { recursive: true, force: true });
+  } catch {
+    openFolders(Buffer.from(path));
+    rmSync(path, { recursive: true, force: true });
+  }
+}
+
+/** Follows no link. Paths are bytes, because a name need not be UTF-8. */
+function openFolders(path: Buffer): void {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return;
+  chmodSync(path, 0o700);
+  for (const name of readdirSync(path, { encoding: "buffer" })) {
+    openFolders(Buffer.concat([path, Buffer.from("/"), name]));
+  }
 }
 
 /** `run/` is empty when nothing runs. */
