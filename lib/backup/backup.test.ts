@@ -21,6 +21,7 @@ import { TestHome } from "../service/testing/mod.ts";
 import { BackupWriter } from "./backup_writer.ts";
 import { DATA } from "./data_store.ts";
 import { restoreBackup, writeBackup } from "./mod.ts";
+import { isDatabase } from "./steady_copy.ts";
 import { contentsOf, fillHome, servicesOf } from "./testing/backup_home.ts";
 import { rejection } from "../base/testing/mod.ts";
 
@@ -283,6 +284,62 @@ test.skipIf(process.platform !== "linux")("a folder that turns into a link durin
     writer.add(entry);
   }
   expect(readFileSync(file, "latin1")).not.toContain("not for hello");
+});
+
+test.skipIf(process.platform !== "linux").each(["WAL", "DELETE"])(
+  "a folder that turns into a link after it was listed gives no database of another, in the mode %s",
+  async (mode) => {
+    await using place = new TestHome();
+    fillHome("hello");
+    const [folder, elsewhere] = [join(home(), "data/hello/swapped"), join(place.folder, "elsewhere")];
+    for (const path of [folder, elsewhere]) mkdirSync(path);
+    const databases = ["a.db", "b.db"].map((name) => {
+      writeFileSync(join(folder, name), "");
+      const database = new Database(join(elsewhere, name));
+      database.run(
+        `PRAGMA synchronous = OFF; PRAGMA journal_mode = ${mode}; CREATE TABLE notes AS SELECT 'not for hello'`,
+      );
+      return database;
+    });
+    const file = join(place.folder, "backup");
+    using writer = new BackupWriter(file, { node: "", createdAt: 0 });
+    for (const entry of DATA.entries(place.folder, () => {})) {
+      writer.add(entry);
+      if (!String(entry.path).endsWith(".db")) continue;
+      rmSync(folder, { recursive: true });
+      symlinkSync(elsewhere, folder);
+    }
+    for (const database of databases) database.close();
+    expect(readFileSync(file, "latin1")).not.toContain("not for hello");
+  },
+);
+
+test("a file that has become a pipe is not waited for", async () => {
+  await using place = new TestHome();
+  const pipe = join(place.folder, "pipe");
+  expect(Bun.spawnSync(["mkfifo", pipe]).success).toBe(true);
+  expect(isDatabase(pipe)).toBe(false);
+});
+
+test.skipIf(process.platform !== "linux")("a path that a restore might not make again is left out", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  mkdirSync(join(home(), "data/hello", `${"n".repeat(200)}/`.repeat(17)), { recursive: true });
+  const { warnings } = await writeBackup(join(place.folder, "backup"));
+  expect(warnings).toEqual([expect.stringContaining("is longer than 3072 bytes: left out")]);
+});
+
+// Root reads every file.
+test.skipIf(process.getuid!() === 0)("files that a service has closed are left out and named", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  const [folder, file] = [join(home(), "data/hello/folder"), join(home(), "data/hello/file")];
+  mkdirSync(folder, { mode: 0 });
+  writeFileSync(file, "", { mode: 0 });
+  const { warnings } = await writeBackup(join(place.folder, "backup")).finally(() => chmodSync(folder, 0o700));
+  expect(warnings.toSorted()).toEqual(
+    ["file", "folder"].map((name) => `data/hello/${name} cannot be read (EACCES): left out`),
+  );
 });
 
 test.skipIf(process.platform !== "linux")("names that are no UTF-8 come back as they were", async () => {

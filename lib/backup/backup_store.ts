@@ -6,7 +6,7 @@ export interface BackupEntry {
   readonly path: FilePath;
   /** Where it is read from. */
   readonly source: FilePath;
-  /** Whether somebody may remove it before it is read: then the backup does without. @default false */
+  /** Whether a service may remove or close it before it is read: then the backup does without. @default false */
   readonly mayGo?: boolean;
   /** A folder without links in its path. A source that a link leads out of it is left out. @default anywhere */
   readonly within?: string;

@@ -1,8 +1,9 @@
-import { closeSync, constants, fstatSync, fsyncSync, openSync, readlinkSync, readSync, writeSync } from "node:fs";
+import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
 import { PREFIX_BYTES } from "../package/mod.ts";
 import { type BackupHead, CONTENT_BYTES_MAX, type EntryHead, FIRST_LINE } from "./backup_format.ts";
 import type { BackupEntry } from "./backup_store.ts";
 import { type FilePath, isGone } from "./file_path.ts";
+import { type OpenFile, openWithin } from "./open_within.ts";
 
 const FILE_MODE = 0o600;
 const OWNER_BITS = 0o700;
@@ -28,16 +29,15 @@ export class BackupWriter implements Disposable {
 
   /** Saves a file, or a folder without what is in it, as it is now. */
   add({ path, source, mayGo = false, within }: BackupEntry): void {
-    let fd: number;
+    let file: OpenFile;
     try {
-      // A file may have become a pipe since it was listed.
-      fd = openSync(source, constants.O_RDONLY | constants.O_NONBLOCK);
+      file = openWithin(source, within);
     } catch (error) {
       if (mayGo && isGone(error)) return;
       throw error;
     }
+    const { fd } = file;
     try {
-      if (within !== undefined && !liesWithin(fd, within)) return;
       this.#isEmpty = false;
       const found = fstatSync(fd);
       const kind = found.isDirectory() ? "folder" : "file";
@@ -50,7 +50,7 @@ export class BackupWriter implements Disposable {
         at += count;
       }
     } finally {
-      closeSync(fd);
+      file[Symbol.dispose]();
     }
   }
 
@@ -88,16 +88,4 @@ export class BackupWriter implements Disposable {
 
 function written(path: FilePath): Pick<EntryHead, "path" | "encoding"> {
   return typeof path === "string" ? { path } : { path: path.toString("latin1"), encoding: "latin1" };
-}
-
-/** Whether an open file is `folder` or lies in it. True where the system does not tell. */
-function liesWithin(fd: number, folder: string): boolean {
-  let path: string;
-  try {
-    path = readlinkSync(`/proc/self/fd/${fd}`);
-  } catch {
-    // There is no /proc, and so no sandbox that a service could leave.
-    return true;
-  }
-  return `${path}/`.startsWith(`${folder}/`);
 }

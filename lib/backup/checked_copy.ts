@@ -1,13 +1,14 @@
 import { Database } from "bun:sqlite";
-import { copyFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { isGone } from "./file_path.ts";
+import { copyWithin } from "./open_within.ts";
 import { stampOf, textAt } from "./steady_copy.ts";
 
 /** A log begins anew after a thousand pages or so: of so many copies one is whole, unless the service writes without a pause. */
 const COPIES_MAX = 5;
 const LOG_HEADER_BYTES = 32;
 /** SQLite's, beside a database. */
-const ENDINGS = ["", "-wal", "-journal"];
+const LOGS = ["-wal", "-journal"];
 
 /** How the copy of a database turned out. */
 export interface CheckedCopy {
@@ -19,12 +20,13 @@ export interface CheckedCopy {
 
 /**
  * Copies a SQLite database that nobody else can read, because its service has locked it for good, or that changes too fast. The
- * copy is checked: it may be of several moments.
+ * copy is checked: it may be of several moments. Throws like `openWithin`.
  */
-export function checkedCopy(source: string, target: string): CheckedCopy {
+export function checkedCopy(source: string, target: string, within: string): CheckedCopy {
   for (let copies = 1;; copies++) {
     const before = generationOf(source);
-    for (const ending of ENDINGS) copyIfThere(source + ending, target + ending);
+    copyWithin(source, target, within);
+    for (const ending of LOGS) copyIfThere(source + ending, target + ending, within);
     const hasChanged = generationOf(source) !== before;
     const isLast = copies === COPIES_MAX;
     if (hasChanged && !isLast) continue;
@@ -41,10 +43,10 @@ function generationOf(path: string): string {
   return textAt(`${path}-wal`, 0, LOG_HEADER_BYTES) || stampOf(path);
 }
 
-function copyIfThere(source: string, target: string): void {
+function copyIfThere(source: string, target: string, within: string): void {
   rmSync(target, { force: true });
   try {
-    copyFileSync(source, target);
+    copyWithin(source, target, within);
   } catch (error) {
     if (!isGone(error)) throw error;
   }

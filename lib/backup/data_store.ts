@@ -6,12 +6,15 @@ import { unusableBackup } from "./backup_error.ts";
 import type { BackupEntry, BackupStore } from "./backup_store.ts";
 import { type CheckedCopy, checkedCopy } from "./checked_copy.ts";
 import { copyWithLog } from "./copy_with_log.ts";
-import { fileName, type FilePath, isGone, pathIn } from "./file_path.ts";
+import { fileName, type FilePath, isGone, pathIn, unreadable } from "./file_path.ts";
 import { isDatabase, steadyCopy } from "./steady_copy.ts";
 
 const FOLDER = "data";
 /** SQLite's, of a database that is written in WAL mode and otherwise. */
 const LOGS = ["-wal", "-journal"];
+
+/** Linux takes 4096 bytes. A restore needs the rest for its home and its temporary folder, or fails as a whole. */
+const PATH_BYTES_MAX = 3072;
 
 const WHOLE: CheckedCopy = { hasChanged: false, damage: undefined };
 
@@ -32,22 +35,30 @@ export const DATA: BackupStore = {
 };
 
 function* folderEntries(path: FilePath, copy: string, warn: Warn): Generator<BackupEntry, void, void> {
-  yield original(path);
   const names = namesIn(original(path).source).filter((name) => !String(name).endsWith(HERE_SUFFIX));
+  yield original(path);
   for (const name of names) {
     const inner = pathIn(path, name);
-    const found = statsOf(inner);
-    // An instance makes its links into its package anew.
-    if (found === undefined || (found.isSymbolicLink() && isLinkIntoPackage(original(inner).source))) continue;
-    if (found.isDirectory()) yield* folderEntries(inner, copy, warn);
-    else if (!found.isFile()) warn(`${inner} is no file and no folder: left out`);
-    // SQLite takes no path that is no text.
-    else if (typeof inner !== "string" || hasLinkAsLog(inner)) yield* unsteadyEntries([inner], found, warn);
-    else if (!isPartOfDatabase(String(name), names)) yield* fileEntries(inner, found, copy, warn);
+    if (Buffer.byteLength(inner) > PATH_BYTES_MAX) {
+      warn(`${inner} is longer than ${PATH_BYTES_MAX} bytes: left out`);
+      continue;
+    }
+    try {
+      const found = statsOf(inner);
+      // An instance makes its links into its package anew.
+      if (found === undefined || (found.isSymbolicLink() && isLinkIntoPackage(original(inner).source))) continue;
+      if (found.isDirectory()) yield* folderEntries(inner, copy, warn);
+      else if (!found.isFile()) warn(`${inner} is no file and no folder: left out`);
+      // SQLite takes no path that is no text.
+      else if (typeof inner !== "string" || hasLinkAsLog(inner)) yield* unsteadyEntries([inner], found, warn);
+      else if (!isPartOfDatabase(String(name), names)) yield* fileEntries(inner, found, copy, warn);
+    } catch (error) {
+      warn(unreadable(inner, error));
+    }
   }
 }
 
-/** Logs are copied by their names. A service could so have any file saved as its own, and read it after a restore. */
+/** SQLite would open such a log by its name, and wait for ever if it is a pipe. */
 function hasLinkAsLog(path: string): boolean {
   return LOGS.some((suffix) => existsSync(join(home(), path + suffix)) && statsOf(path + suffix)?.isFile() === false);
 }
@@ -61,16 +72,24 @@ function isPartOfDatabase(name: string, names: readonly FilePath[]): boolean {
 /** `copy` is where a copy may be made for as long as it is read. */
 function* fileEntries(path: string, found: Stats, copy: string, warn: Warn): Generator<BackupEntry, void, void> {
   const source = join(home(), path);
-  const isWhole = copyWithLog(source, copy) || (!existsSync(`${source}-wal`) && steadyCopy(source, copy));
+  const within = serviceFolderOf(path);
+  // A copy that failed half way may have left the log of another service.
+  removeCopy(copy);
+  const isWhole = copyWithLog(source, copy, within) ||
+    (!existsSync(`${source}-wal`) && steadyCopy(source, copy, within));
   if (!isWhole && !isDatabase(source)) {
     yield* unsteadyEntries(endings(source).map((suffix) => path + suffix), found, warn);
     return;
   }
-  const checked = isWhole ? WHOLE : unlessGone(() => checkedCopy(source, copy));
+  const checked = isWhole ? WHOLE : unlessGone(() => checkedCopy(source, copy, within));
   if (checked !== undefined) {
     warnOfCopy(path, checked, warn);
     for (const suffix of endings(copy)) yield { path: path + suffix, source: copy + suffix };
   }
+  removeCopy(copy);
+}
+
+function removeCopy(copy: string): void {
   for (const suffix of ["", ...LOGS]) rmSync(copy + suffix, { force: true });
 }
 
@@ -104,8 +123,13 @@ function* unsteadyEntries(paths: readonly FilePath[], found: Stats, warn: Warn):
 }
 
 function original(path: FilePath): BackupEntry {
+  return { path, source: pathIn(home(), path), mayGo: true, within: serviceFolderOf(path) };
+}
+
+/** The data folder that `path` belongs to, without links. A file from elsewhere would be the service's own after a restore. */
+function serviceFolderOf(path: FilePath): string {
   const [, service = ""] = String(path).split("/");
-  return { path, source: pathIn(home(), path), mayGo: true, within: join(realpathSync(join(home(), FOLDER)), service) };
+  return join(realpathSync(join(home(), FOLDER)), service);
 }
 
 /** Undefined for what its service has removed meanwhile. */

@@ -17,5 +17,12 @@ export function fileName(bytes: Buffer): FilePath {
 
 /** Whether a file could not be reached because it, or a folder above it, was removed or replaced meanwhile. */
 export function isGone(error: unknown): boolean {
-  return ["ENOENT", "ENOTDIR"].includes(String(errorCode(error)));
+  return ["ENOENT", "ENOTDIR", "ELOOP", "ENXIO"].includes(String(errorCode(error)));
+}
+
+/** The warning for a file that its service has closed or nested too deep. Throws any other error again. */
+export function unreadable(path: FilePath, error: unknown): string {
+  const code = String(errorCode(error));
+  if (!["EACCES", "ENAMETOOLONG"].includes(code)) throw error;
+  return `${path} cannot be read (${code}): left out`;
 }

@@ -1,6 +1,6 @@
-import { closeSync, copyFileSync, openSync, readSync, statSync } from "node:fs";
-import { errorCode } from "../base/mod.ts";
+import { fstatSync, readSync, statSync } from "node:fs";
 import { isGone } from "./file_path.ts";
+import { copyWithin, openWithin } from "./open_within.ts";
 
 /** The change counter of a SQLite database: https://sqlite.org/fileformat.html#the_database_header */
 const COUNTER_OFFSET = 24;
@@ -16,11 +16,11 @@ const PAUSE_MS = 5;
  * file is copied until no change came in between: a journal is there during each, and each raises the counter. False when changes
  * came too fast, or the file is something else or gone.
  */
-export function steadyCopy(source: string, target: string): boolean {
+export function steadyCopy(source: string, target: string, within: string): boolean {
   if (!isDatabase(source)) return false;
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     try {
-      if (copiedSteadily(source, target)) return true;
+      if (copiedSteadily(source, target, within)) return true;
     } catch (error) {
       if (isGone(error)) return false;
       throw error;
@@ -36,10 +36,10 @@ export function isDatabase(path: string): boolean {
 }
 
 /** Copies the file once; whether it stayed as it was meanwhile. */
-function copiedSteadily(source: string, target: string): boolean {
+function copiedSteadily(source: string, target: string, within: string): boolean {
   const before = stampOf(source);
   if (isChanging(source)) return false;
-  copyFileSync(source, target);
+  copyWithin(source, target, within);
   return !isChanging(source) && stampOf(source) === before;
 }
 
@@ -56,17 +56,13 @@ function isChanging(path: string): boolean {
 
 /** Bytes of a file, one a character. Empty where there is no file; shorter where it ends before. */
 export function textAt(path: string, at: number, length: number): string {
-  let fd: number;
   try {
-    fd = openSync(path, "r");
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return "";
-    throw error;
-  }
-  try {
+    using file = openWithin(path, undefined);
+    if (!fstatSync(file.fd).isFile()) return "";
     const bytes = Buffer.alloc(length);
-    return bytes.toString("latin1", 0, readSync(fd, bytes, 0, length, at));
-  } finally {
-    closeSync(fd);
+    return bytes.toString("latin1", 0, readSync(file.fd, bytes, 0, length, at));
+  } catch (error) {
+    if (isGone(error)) return "";
+    throw error;
   }
 }

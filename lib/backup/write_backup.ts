@@ -7,6 +7,7 @@ import { failedAttempt } from "./backup_error.ts";
 import { FIRST_LINE_PATTERN } from "./backup_format.ts";
 import { BackupWriter } from "./backup_writer.ts";
 import { DATA } from "./data_store.ts";
+import { unreadable } from "./file_path.ts";
 import { KEYS } from "./keys_store.ts";
 import { PartialFolder } from "./partial_folder.ts";
 import { assertSettled } from "./place_home.ts";
@@ -54,7 +55,14 @@ export async function writeBackup(
     {
       using writer = new BackupWriter(complete, { node: nodeName(), createdAt: Date.now() });
       for (const store of STORES.filter((one) => !left.includes(one))) {
-        for (const entry of store.entries(folder, (problem) => warnings.push(problem))) writer.add(entry);
+        for (const entry of store.entries(folder, (problem) => warnings.push(problem))) {
+          try {
+            writer.add(entry);
+          } catch (error) {
+            if (entry.mayGo !== true) throw error;
+            warnings.push(unreadable(entry.path, error));
+          }
+        }
       }
       if (writer.isEmpty) throw new CellError("FAILED_PRECONDITION", "there is nothing to save. Is CELL_HOME right?");
       writer.end();
