@@ -25,8 +25,12 @@ export const SIGNALS_ONLY = "signals";
  * restricted one.
  */
 export function launchConfined([how, ...command]: readonly string[]): never {
+  // The runtime looks for a missing library in the working directory, which the service can write.
+  const folder = process.cwd();
+  process.chdir("/");
   if (how === SIGNALS_ONLY) restrictSignals();
   const env = how === SIGNALS_ONLY ? process.env : obey(Number(how));
+  process.chdir(folder);
   return execute({ command, env, ignoredSignals: [], heldSignals: [] });
 }
 
