@@ -23,6 +23,7 @@ import { dependenciesOfSource } from "./registry/dependencies.ts";
 import { scalingCall } from "./scaling_call.ts";
 import { selfCommand } from "./self.ts";
 import { say } from "./stderr.ts";
+import { unreadConfig } from "./unread_config.ts";
 import { UsageError } from "./usage_error.ts";
 import { warn } from "./warn.ts";
 import { warnOfOthers } from "./warn_of_others.ts";
@@ -51,6 +52,7 @@ export async function buildRelease(
 ): Promise<BuiltRelease> {
   const built = typeof source === "string" ? await build(source, name, node) : await pack(source, name);
   warn([...built.warnings, ...(env === undefined ? unreadEnvFiles(built) : [])]);
+  if (typeof source === "string" && built.folder !== undefined) warn(unreadConfig(source, built.folder));
   for (const note of built.notes) say(stderrStyle().dim(note));
   return { built, env };
 }
