@@ -127,9 +127,9 @@ async function complaints(processes: readonly ServiceProcess[], style: Style): P
     const are = group.length === 1 ? "is" : `(and ${group.length - 1} more like it) is`;
     lines.push("", `${style.bold(instance)} ${are} ${state}${reason === null ? "" : `: ${reason}`}`);
     if (state !== "crash-looping" && state !== "down") continue;
-    const { lastError, lastWords, LINES_SHOWN_MAX } = await import("../lib/nucleus/last_words/mod.ts");
+    const { isSpawnFailure, lastError, lastWords, LINES_SHOWN_MAX } = await import("../lib/nucleus/last_words/mod.ts");
     const error = lastError(instance, reason ?? "").slice(0, LINES_SHOWN_MAX);
-    const said = error.length > 0 ? error : lastWords(instance, LINES_SHOWN_MAX);
+    const said = error.length > 0 || isSpawnFailure(reason ?? "") ? error : lastWords(instance, LINES_SHOWN_MAX);
     lines.push(...said.map((line) => style.dim(`  ${line}`)));
     if (state === "crash-looping") lines.push(`  try again: cell restart ${service}`);
   }
@@ -146,14 +146,19 @@ function idleAdvice(state: ServiceStatus["state"]): string {
 }
 
 /** What the table cannot show: services without instances, and an agent that is not there. */
-function notes(shown: readonly ServiceProcess[], { agent, node }: Snapshot, service: string | undefined): string[] {
+function notes(
+  shown: readonly ServiceProcess[],
+  { agent, refusal, node }: Snapshot,
+  service: string | undefined,
+): string[] {
   const withoutInstances = (node?.services ?? [])
     .filter(({ name }) => service === undefined || name === service)
     .filter(({ name }) => !shown.some((process) => process.service === name))
     .map(({ name, state }) => `${name} (${state}${idleAdvice(state)})`);
+  const silence = refusal === undefined ? "the nucleus does not answer" : `the nucleus refuses (${refusal})`;
   return [
     ...(withoutInstances.length === 0 ? [] : [`without instances: ${withoutInstances.join(", ")}`]),
-    ...(agent === "silent" ? ["the nucleus does not answer: states are what the instances say themselves"] : []),
+    ...(agent === "silent" ? [`${silence}: states are what the instances say themselves`] : []),
     ...(agent === "absent" && shown.some(({ number }) => number !== null)
       ? ["the nucleus is not running, nobody looks after these: cell up"]
       : []),

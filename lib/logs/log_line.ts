@@ -13,7 +13,7 @@ export type LogStream = "stdout" | "stderr" | "system" | "native";
 export interface LogLine {
   /** "hello@2", or the name of a service that runs once, such as the agent. */
   readonly instance: string;
-  /** When it was written. For native output: that of the line before; 1970 when there is none. */
+  /** When it was written. For native output: that of the line before, else of the line after, else of the file. */
   readonly time: Date;
   readonly stream: LogStream;
   /** Without the newline. Whatever the code printed: control characters are to be shown, not sent to a terminal. */

@@ -41,6 +41,6 @@ export function* newestFirst(instance: string, parts: readonly FilePart[]): Gene
       yield { instance, time: new Date(timeMs), stream, text };
     }
   }
-  // Nothing before it tells when it was.
-  yield* nativeAt(0);
+  // No line before it tells when it was: a child may have emptied the file.
+  yield* nativeAt(laterMs);
 }

@@ -80,7 +80,7 @@ test("a clock that jumped back hides no line and changes no instance's order", (
   expect(texts(readLogs("board", { sinceMs: NINE }))).toEqual(["a", "b"]);
 });
 
-test("native output has the time of the line before it", () => {
+test("native output has the time of the line before it, else of the one after it", () => {
   using home = new TemporaryHome();
   logsDirectory();
   writeFileSync(home.log("hello@1.log"), "first of all\n");
@@ -91,6 +91,7 @@ test("native output has the time of the line before it", () => {
   expect(texts(lines)).toEqual(["first of all", "a", "panic: this", "  and that", "without an end", "b"]);
   expect(lines.map(({ stream }) => stream)).toEqual(["native", "stdout", "native", "native", "native", "stdout"]);
   expect(lines[3]!.time).toEqual(new Date(NINE + SECOND));
+  expect(lines[0]!.time).toEqual(lines[1]!.time);
 });
 
 test("hostile content is read within the bounds", () => {

@@ -12,6 +12,8 @@ const AGENT_ANSWER_MS_MAX = 2 * SECOND;
 export interface Snapshot {
   /** "silent": it holds its name and does not answer. */
   agent: "running" | "absent" | "silent";
+  /** The words of an agent that is silent only to this process, which runs in a sandbox. */
+  refusal?: string;
   /** What the agent says of itself and its services; null unless it runs. */
   node: NodeStatus | null;
   /** Sorted by service and number. */
@@ -20,11 +22,11 @@ export interface Snapshot {
 
 /** Asks every live instance, and the agent if there is one. */
 export async function takeSnapshot(): Promise<Snapshot> {
-  const [found, { agent, node, statuses }] = await Promise.all([
+  const [found, { statuses, ...answer }] = await Promise.all([
     listInstances(),
     answerWithin(askAgent(), AGENT_ANSWER_MS_MAX, () => SILENT),
   ]);
-  return { agent, node, processes: mergeProcesses(found, statuses) };
+  return { ...answer, processes: mergeProcesses(found, statuses) };
 }
 
 /** Every instance on this machine with its counters, sorted by service and number. */
@@ -32,7 +34,7 @@ export async function listProcesses(): Promise<ServiceProcess[]> {
   return (await takeSnapshot()).processes;
 }
 
-interface AgentAnswer extends Pick<Snapshot, "agent" | "node"> {
+interface AgentAnswer extends Pick<Snapshot, "agent" | "refusal" | "node"> {
   statuses: InstanceStatus[];
 }
 
@@ -46,6 +48,7 @@ async function askAgent(): Promise<AgentAnswer> {
     return { agent: "running", node, statuses };
   } catch (error) {
     if (!(error instanceof CellError)) throw error;
+    if (error.code === "PERMISSION_DENIED") return { ...SILENT, refusal: `${error.code}: ${error.message}` };
     // Nobody holds the name, as opposed to somebody who does not answer, or answers something else.
     return error.code === "UNAVAILABLE" && !error.retryable ? ABSENT : SILENT;
   }

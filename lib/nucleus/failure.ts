@@ -2,7 +2,14 @@ import { CellError, type Code } from "../base/mod.ts";
 import { formatInstanceId } from "../home/mod.ts";
 import type { InstanceView } from "./core/mod.ts";
 import { holderOfPortIn } from "../service/mod.ts";
-import { errorIn, lastError, lastWords, LINES_SEARCHED_MAX, LINES_SHOWN_MAX } from "./last_words/mod.ts";
+import {
+  errorIn,
+  isSpawnFailure,
+  lastError,
+  lastWords,
+  LINES_SEARCHED_MAX,
+  LINES_SHOWN_MAX,
+} from "./last_words/mod.ts";
 
 /** How programs say that a lock, a device or a database is another process's. */
 const LOCKED =
@@ -22,7 +29,7 @@ export function failureError(
   reason: string,
   instances: readonly InstanceView[],
 ): CellError {
-  const instance = instanceOf(service, reason, instances);
+  const instance = isSpawnFailure(reason) ? undefined : instanceOf(service, reason, instances);
   const lines = instance === undefined ? [] : linesAbout(instance);
   const log = lines.length === 0
     ? ""

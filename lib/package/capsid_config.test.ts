@@ -53,6 +53,7 @@ test.each([
   ['network = "none"\nsandbox = "landlock"', "cannot be kept"],
   ['network = "cluster"\nsandbox = "off"', "cannot be kept"],
   ["colour = 1", "there is no such key"],
+  ['netwrok = "none"', 'Did you mean network? Write for example network = "all"'],
 ])("%s is refused with its line and an example", (line, why) => {
   const read = () => capsidOf(line);
   expect(read).toThrow(/^cell\.toml:2: \[cell\.capsid\] .*for example \w+ = /);

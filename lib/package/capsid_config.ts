@@ -9,8 +9,17 @@ import {
 } from "../capsid/mod.ts";
 import { type ConfigReader, show } from "./config_reader.ts";
 
+const EXAMPLES = {
+  sandbox: '"auto"',
+  network: '"all"',
+  read: '["/srv/photos"]',
+  write: '["/srv/photos"]',
+  memory: '"256MB"',
+  cpu: '"50%"',
+  processes: "64",
+} as const;
 /** The keys of `[cell.capsid]`. */
-export const CAPSID_KEYS: readonly string[] = ["sandbox", "network", "read", "write", "memory", "cpu", "processes"];
+export const CAPSID_KEYS: readonly string[] = Object.keys(EXAMPLES);
 /** An idle worker needs about this much with the pages of the runtime that it touches. */
 const MEMORY_BYTES_MIN = 32 * MIB;
 /** The kernel grants no less than 1 ms in each 100 ms. */
@@ -29,28 +38,28 @@ export function readCapsid(reader: ConfigReader, value: unknown): CapsidSettings
     table,
     CAPSID_KEYS,
     (key) =>
-      didYouMean(key, CAPSID_KEYS) || ` The keys are ${CAPSID_KEYS.join(", ")}. Write for example memory = "256MB"`,
+      `${didYouMean(key, CAPSID_KEYS) || ` The keys are ${CAPSID_KEYS.join(", ")}.`} Write for example ${
+        exampleNear(key)
+      }`,
   );
   const field = <Value>(
-    key: string,
+    key: keyof typeof EXAMPLES,
     read: (value: unknown) => Value | undefined,
     expected: string,
-    example: string,
   ) => {
     const found = table[key] === undefined ? undefined : read(table[key]);
     if (found !== undefined || table[key] === undefined) return found;
-    const why = `expected ${expected}, found ${show(table[key])}. Write for example ${key} = ${example}`;
+    const why = `expected ${expected}, found ${show(table[key])}. Write for example ${key} = ${EXAMPLES[key]}`;
     throw reader.refused(key, `[cell.capsid] ${key}: ${why}`);
   };
-  const paths = (key: string) =>
-    field(key, pathsOf, `a list of at most ${PATHS_MAX} paths in quotes`, '["/srv/photos"]') ?? [];
+  const paths = (key: "read" | "write") => field(key, pathsOf, `a list of at most ${PATHS_MAX} paths in quotes`) ?? [];
   const least = `at least ${MEMORY_BYTES_MIN / MIB}MB, which an idle worker needs`;
-  const memoryBytes = field("memory", memoryOf, `a size in quotes of ${least}`, '"256MB"');
-  const cpuShare = field("cpu", cpuOf, 'a share of one core in quotes, at least "1%"', '"50%"');
-  const processes = field("processes", countOf, `a whole number from 1 to ${PROCESSES_MAX}`, "64");
+  const memoryBytes = field("memory", memoryOf, `a size in quotes of ${least}`);
+  const cpuShare = field("cpu", cpuOf, 'a share of one core in quotes, at least "1%"');
+  const processes = field("processes", countOf, `a whole number from 1 to ${PROCESSES_MAX}`);
   const settings: CapsidSettings = {
-    sandbox: field("sandbox", oneOf(SANDBOX_CHOICES), listed(SANDBOX_CHOICES), '"auto"') ?? CAPSID_DEFAULTS.sandbox,
-    network: field("network", oneOf(NETWORK_CHOICES), listed(NETWORK_CHOICES), '"all"') ?? CAPSID_DEFAULTS.network,
+    sandbox: field("sandbox", oneOf(SANDBOX_CHOICES), listed(SANDBOX_CHOICES)) ?? CAPSID_DEFAULTS.sandbox,
+    network: field("network", oneOf(NETWORK_CHOICES), listed(NETWORK_CHOICES)) ?? CAPSID_DEFAULTS.network,
     read: paths("read"),
     write: paths("write"),
     limits: {
@@ -81,6 +90,13 @@ function assertNetworkFits(reader: ConfigReader, { sandbox, network }: CapsidSet
 
 function oneOf<Word extends string>(words: readonly Word[]): (value: unknown) => Word | undefined {
   return (value) => words.find((word) => typeof value === "string" && word === value.trim().toLowerCase());
+}
+
+/** A line with the key that an unknown one may stand for. */
+function exampleNear(unknown: string): string {
+  const guess = didYouMean(unknown, CAPSID_KEYS);
+  const key = (CAPSID_KEYS.find((known) => guess.includes(known)) ?? "memory") as keyof typeof EXAMPLES;
+  return `${key} = ${EXAMPLES[key]}`;
 }
 
 function listed(words: readonly string[]): string {

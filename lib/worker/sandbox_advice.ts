@@ -1,9 +1,14 @@
 import { INSTALLED_VARIABLE } from "../agent_api/mod.ts";
-import { home, SANDBOX_VARIABLE } from "../home/mod.ts";
+import { home, NETWORK_VARIABLE, SANDBOX_VARIABLE } from "../home/mod.ts";
 import { packageManifest } from "../package/mod.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
-const REFUSED = /\b(?:EROFS|EPERM|EACCES|ENETUNREACH)\b/;
+const REFUSED = /\b(?:EROFS|EPERM|EACCES)\b/;
+/** SQLite hides the system's error. It makes its journal beside the database. */
+const DATABASE = /\bSQLITE_(?:CANTOPEN|READONLY)|unable to open database file|attempt to write a readonly database/;
+/** The codes of sockets and of the resolver, and the words of `fetch`. */
+const UNREACHED =
+  /\b(?:ECONNREFUSED|ENETUNREACH|ENOTFOUND|EAI_AGAIN|ESERVFAIL|connect EACCES|Unable to connect|Failed to connect)\b|typo in the url/;
 const MISSING = /\bENOENT\b[^\n']*'(\/[^\n']*)'/;
 
 /**
@@ -14,11 +19,23 @@ export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) 
   const level = process.env[SANDBOX_VARIABLE];
   if (level === undefined) return note;
   const isInstalled = process.env[INSTALLED_VARIABLE] !== undefined;
+  const network = process.env[NETWORK_VARIABLE];
   let isTold = false;
+  let isToldOfNetwork = false;
   return (line) => {
     note(line);
+    if (network !== undefined && UNREACHED.test(line)) {
+      if (!isToldOfNetwork) {
+        note(
+          `the sandbox (${level}) may be the cause. With network = "${network}" it reaches services, but no address`,
+        );
+      }
+      isToldOfNetwork = true;
+      return;
+    }
+    const isDatabase = DATABASE.test(line);
     const missing = MISSING.exec(line)?.[1];
-    if (isTold || (missing === undefined && !REFUSED.test(line))) return;
+    if (isTold || (missing === undefined && !isDatabase && !REFUSED.test(line))) return;
     if (missing?.startsWith(`${home()}/data/${worker.service}/`) || missing?.startsWith(`${home()}/packages/`)) return;
     const seesMachine = !isInstalled && packageManifest(worker.package).capsid === undefined;
     if (seesMachine && missing?.startsWith(`${home()}/`) === false) return;
@@ -28,6 +45,7 @@ export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) 
       : `Below [cell.capsid] in cell.toml, ${
         seesMachine ? "" : "read and write open paths, and "
       }sandbox = "off" lifts it`;
-    note(`the sandbox (${level}) may be the cause. ${remedy}`);
+    const journal = isDatabase ? " A database needs its whole folder, for its journal." : "";
+    note(`the sandbox (${level}) may be the cause.${journal} ${remedy}`);
   };
 }

@@ -19,6 +19,7 @@ test.skipIf(lacks("bubblewrap"))(
     expect(await two.call<string>("far", "get", web.url.href)).toBe("page");
     for (const service of ["member", "hermit"]) {
       expect((await one.cell(["call", service, "get", web.url.href])).exit).not.toBe(0);
+      await until(async () => (await one.cell(["logs", service])).stdout.includes("but no address"), "the advice");
       expect(await two.call<number>(service, "pid")).toBe(await one.call<number>(service, "pid"));
     }
     expect(await one.call<number>("member", "pidOf", "far")).toBe(await two.call<number>("far", "pid"));

@@ -15,7 +15,8 @@ export const STATE: Check = { name: "state.db", run: () => examineState(join(hom
 export const AGENT: Check = {
   name: "nucleus",
   run: async () => {
-    const { agent, node, processes } = await takeSnapshot();
+    const { agent, refusal, node, processes } = await takeSnapshot();
+    if (refusal !== undefined) return warn(`refuses (${refusal})`, "run `cell doctor` outside of the sandbox");
     if (agent === "silent") {
       return warn("holds its name and does not answer", "it is starting, or hangs: `cell logs nucleus`");
     }

@@ -14,6 +14,11 @@ const ENDS =
 /** How the core's reason ends for a process that has ended itself, and not well. */
 const EXITED = /exited with code [1-9]\d*$/;
 
+/** Whether the core's reason says that no process was started. The log then has only the lines of earlier ones. */
+export function isSpawnFailure(reason: string): boolean {
+  return reason.includes("could not be started: ");
+}
+
 /** What the last process of an instance said at its end. Nothing where the log cannot be read. */
 export function lastWords(instance: string, linesMax: number): string[] {
   try {

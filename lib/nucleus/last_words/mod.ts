@@ -6,4 +6,12 @@
  * ends its process itself prints its reason in its own words; for that the last line that reads like an error is taken.
  * `errorIn` is the one place that decides this.
  */
-export { errorIn, headlineOf, lastError, lastWords, LINES_SEARCHED_MAX, LINES_SHOWN_MAX } from "./last_words.ts";
+export {
+  errorIn,
+  headlineOf,
+  isSpawnFailure,
+  lastError,
+  lastWords,
+  LINES_SEARCHED_MAX,
+  LINES_SHOWN_MAX,
+} from "./last_words.ts";
