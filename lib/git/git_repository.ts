@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, MINUTE, toCellError } from "../base/mod.ts";
+import { Bell, CellError, MINUTE, toCellError } from "../base/mod.ts";
 import type { GitAddress } from "./git_address.ts";
 import type { GitFiles, GitJob, JobHost, JobResults, Selection } from "./git_job.ts";
-import { JOB_MS_MAX } from "./git_limits.ts";
+import { ANONYMOUS_JOBS_MAX, JOB_MS_MAX } from "./git_limits.ts";
 import type { GitTransport } from "./git_transport.ts";
 import { HttpTransport } from "./http_transport.ts";
 import { PipeTransport, sshCommand } from "./pipe_transport.ts";
@@ -11,7 +11,7 @@ import { PipeTransport, sshCommand } from "./pipe_transport.ts";
 /** How a repository is reached. */
 export interface RepositoryOptions {
   /**
-   * For an address that a stranger has named: no token and no ssh key is used.
+   * For an address that a stranger has named: no token and no ssh key is used, and few such jobs run at once.
    * @default false
    */
   readonly isAnonymous?: boolean;
@@ -19,6 +19,9 @@ export interface RepositoryOptions {
 
 /** Decides on the next content of a file, given the present one. Undefined leaves the file as it is. */
 export type Change = JobHost["change"];
+
+/** The anonymous jobs of this process. Other jobs never wait for them. */
+const anonymousJobs = { running: 0, ends: new Bell() };
 
 /**
  * A git repository elsewhere. Its methods throw CellError with a message that goes on after the repository's name:
@@ -49,10 +52,25 @@ export class GitRepository {
   }
 
   async #run<Job extends GitJob>(job: Job, signal?: AbortSignal, change: Change = async () => undefined) {
-    const { address } = this;
-    if (this.#isAnonymous && address.kind === "ssh") {
+    if (!this.#isAnonymous) return await this.#runNow(job, signal, change);
+    if (this.address.kind === "ssh") {
       throw new CellError("PERMISSION_DENIED", "ssh is used only for an address that you named");
     }
+    while (anonymousJobs.running === ANONYMOUS_JOBS_MAX) {
+      await anonymousJobs.ends.after(anonymousJobs.ends.count, signal);
+      signal?.throwIfAborted();
+    }
+    anonymousJobs.running++;
+    try {
+      return await this.#runNow(job, signal, change);
+    } finally {
+      anonymousJobs.running--;
+      anonymousJobs.ends.ring();
+    }
+  }
+
+  async #runNow<Job extends GitJob>(job: Job, signal: AbortSignal | undefined, change: Change) {
+    const { address } = this;
     const gitdir = address.kind === "path" ? gitFolder(address.path) : undefined;
     const end = new AbortController();
     const late = new CellError("DEADLINE_EXCEEDED", `it took longer than ${JOB_MS_MAX / MINUTE} minutes`);

@@ -7,11 +7,12 @@ import { type ApartBuild, buildApart } from "./build/build_apart.ts";
 import type { WorkingSource } from "./build/collect_source.ts";
 import { sourceBytes, sourceTree } from "./build/package_source.ts";
 import { MIRRORS_MAX, type PublishedRelease, type ReleaseBody, releasesOf } from "./core/mod.ts";
-import { GitMirror, mirrorText, packageRef } from "./git/git_mirror.ts";
+import { mirrorText, packageRef } from "./git/git_mirror.ts";
 import { type HistoryChange, pushHistory } from "./git/push_history.ts";
 import { provideDependencies } from "./install/project_dependencies.ts";
 import { noteOwnAuthor, ownSigner, requireHistory, signRecord } from "./own_signer.ts";
 import { peerSources } from "./peers/peer_sources.ts";
+import { sealOf } from "./signed_sources.ts";
 
 /** A record lists so much for `search`. The rest is in the package. */
 const DESCRIPTION_LENGTH_MAX = 200;
@@ -31,7 +32,7 @@ export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> 
 /** The outcome of `publishService`. */
 export interface Publication {
   readonly release: PublishedRelease;
-  /** False if the last release has this package already. It was pushed all the same. */
+  /** False if the last release has this package and source already. It was pushed all the same. */
   readonly isNew: boolean;
   /** Whether this call has made the author's keys. */
   readonly isFirst: boolean;
@@ -52,7 +53,8 @@ export async function publishService(request: PublishRequest): Promise<Publicati
   if (entry.config.env) warn("[cell.env] is not published, neither in the package nor with the source");
   const { sha256 } = build;
   storeFiles(sha256, build.files);
-  const content = releaseContent(entry, schemas, sha256, await packageSchema(sha256));
+  const source = sourceBytes(build.source);
+  const content = { ...releaseContent(entry, schemas, sha256, await packageSchema(sha256)), source: sealOf(source) };
   const snapshots = mirrors.length === 0 ? new Map() : snapshotsOf(build, warn);
   const signer = await ownSigner();
   const { authority } = signer;
@@ -65,10 +67,11 @@ export async function publishService(request: PublishRequest): Promise<Publicati
   };
   // Peers must find the package as soon as a line names it. Nothing undoes a pin, so that waits for the push.
   holdPackage(sha256);
-  holdSource(sha256, sourceBytes(build.source));
-  const others = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
-  const sources = signer.isNew ? [] : [...others.map((name) => new GitMirror(name)), ...await peerSources(authority)];
-  const outcome = await pushHistory(authority, mirrors, change, { snapshots, sources });
+  holdSource(sha256, source);
+  // A client that has seen the new line would take a mirror without it for a rollback.
+  const followers = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
+  const sources = signer.isNew ? [] : await peerSources(authority);
+  const outcome = await pushHistory(authority, mirrors, change, { snapshots, followers, sources });
   outcome.warnings.forEach(warn);
   holdPackage(sha256, { isPinned: snapshots.size < 2 });
   const added = outcome.pushed.filter((mirror) => !signer.mirrors.includes(mirror));
@@ -123,7 +126,8 @@ function releaseContent(
 }
 
 function isSame(last: PublishedRelease | undefined, content: ReleaseContent): boolean {
-  return last?.package === content.package && last.withdrawal === undefined &&
+  return last?.package === content.package && last.source?.hash === content.source?.hash &&
+    last.withdrawal === undefined &&
     Bun.deepEquals(last.dependencies, content.dependencies);
 }
 

@@ -6,8 +6,9 @@ import { type PackageSource, sourceBytes, sourceOfBytes } from "./build/package_
 import type { PublishedRelease } from "./core/mod.ts";
 import { sourceHolders } from "./peers/peer_sources.ts";
 import { bytesIfThere } from "./registry_file.ts";
+import { assertSigned, signedSources } from "./signed_sources.ts";
 
-/** A place that may have the source of a package. Nobody signs a source: only building it shows whether it is the right one. */
+/** A place that may have the source of a package. None is trusted. */
 export interface SourceHolder {
   /** For messages. */
   readonly name: string;
@@ -15,7 +16,7 @@ export interface SourceHolder {
   fetchSource(sha256: string): Promise<PackageSource | undefined>;
 }
 
-/** A source that gives the signed package. */
+/** A signed source that gives the signed package. */
 export interface Verification {
   readonly source: PackageSource;
   /** The name of its holder. */
@@ -34,14 +35,17 @@ const THIS_MACHINE: SourceHolder = {
 };
 
 /**
- * Builds the source of a release from one holder after the other, until it gives the signed package. Runs none of its code.
- * Throws DATA_LOSS if sources were found and none gives it, UNAVAILABLE if none was found.
+ * Asks one holder after the other for the signed source of a release, and builds it. Runs none of its code. Throws DATA_LOSS if
+ * sources were found and none gives the signed package, UNAVAILABLE if none was found, FAILED_PRECONDITION if none is signed.
  */
 export async function verifyRelease(
   release: PublishedRelease,
   mirrors: readonly SourceHolder[],
   buildCommand: readonly string[],
 ): Promise<Verification> {
+  const title = `${release.service} ${release.release}`;
+  const seals = signedSources(release);
+  if (seals.length === 0) throw new CellError("FAILED_PRECONDITION", `${title}: its author has signed no source`);
   const warnings: string[] = [];
   let isFound = false;
   for await (const holder of holdersOf(release, mirrors)) {
@@ -49,9 +53,12 @@ export async function verifyRelease(
       const source = await holder.fetchSource(release.package);
       if (source === undefined) continue;
       isFound = true;
+      // The package's hash does not cover cell.toml's dependencies, nor files that the build leaves unread.
+      const bytes = sourceBytes(source);
+      assertSigned(bytes, seals);
       const { sha256 } = await buildApart(source, buildCommand);
       if (sha256 === release.package) {
-        if (isOffered(sha256)) holdSource(sha256, sourceBytes(source));
+        if (isOffered(sha256)) holdSource(sha256, bytes);
         return { source, from: holder.name, warnings };
       }
       warnings.push(`the source from ${holder.name} builds the package ${sha256.slice(0, 8)}`);
@@ -61,7 +68,6 @@ export async function verifyRelease(
       warnings.push(message.includes(holder.name) ? message : `the source from ${holder.name}: ${message}`);
     }
   }
-  const title = `${release.service} ${release.release}`;
   if (!isFound) {
     throw new CellError("UNAVAILABLE", [`${title}: no mirror and no peer has its source`, ...warnings].join("\n"));
   }

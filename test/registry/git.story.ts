@@ -2,6 +2,7 @@ import { afterAll, afterEach, describe, expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rejection } from "../../lib/base/testing/mod.ts";
+import { ANONYMOUS_JOBS_MAX } from "../../lib/git/git_limits.ts";
 import { GitRepository, parseGitAddress } from "../../lib/git/mod.ts";
 import { git, GitServer } from "../../lib/git/testing/mod.ts";
 
@@ -69,6 +70,27 @@ test("a hook that refuses a push is quoted", async () => {
   writeFileSync(join(path, "hooks/pre-receive"), "#!/bin/sh\necho main is protected >&2\nexit 1\n", { mode: 0o755 });
   const { code, message } = await rejection(write(repository, "a", "1"));
   expect([code, message]).toEqual(["PERMISSION_DENIED", expect.stringMatching(/hook declined.*main is protected/)]);
+});
+
+test("a stranger's address waits while the most such reads run, and the user's own does not", async () => {
+  const [silent, waiting, own] = [create(), create(), create()];
+  const [abort, full] = [new AbortController(), Promise.withResolvers<void>()];
+  const asked: string[] = [];
+  server.interfere = (request, serve) => {
+    if (request.url.startsWith(own.url)) return serve();
+    if (asked.push(request.url) === ANONYMOUS_JOBS_MAX) full.resolve();
+    return new Promise(() => {});
+  };
+  const reads = Promise.allSettled(
+    [...Array(ANONYMOUS_JOBS_MAX).fill(silent.url), waiting.url].map((url) =>
+      new GitRepository(parseGitAddress(url), { isAnonymous: true }).read(MAIN, [""], abort.signal)
+    ),
+  );
+  await full.promise;
+  await own.repository.read(MAIN, [""]);
+  abort.abort();
+  await reads;
+  expect(asked.filter((url) => url.startsWith(waiting.url))).toEqual([]);
 });
 
 test("a read ends with its signal, while the server is silent", async () => {

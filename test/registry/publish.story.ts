@@ -144,6 +144,41 @@ test("a damaged file of the author is replaced, and a fork is left alone", async
   expect(releasesIn(forked.path, authority)).toEqual(["exchange 1", "other 1"]);
 });
 
+test("a damaged file keeps the lines of another machine, and is left alone if they cannot be read", async () => {
+  await using alice = new AuthorMachine();
+  const { path } = server.create("salvage.git");
+  const { authority } = await alice.publish(alice.service("exchange", 1), [path]);
+  await using twin = alice.twin();
+  expect(await alice.cell(["registry", "withdraw", "exchange", "1"])).toMatchObject({ exit: 0 });
+  const file = () => git(path, "show", `main:${authorPath(authority)}`);
+  const whole = file();
+  const aliveAfter = async (text: string) => {
+    const damage = async () => ({ content: Buffer.from(text), message: "Damage" });
+    await new GitRepository(parseGitAddress(path)).change("refs/heads/main", authorPath(authority), damage);
+    return await twin.cell(["registry", "alive", "--mirror", path]);
+  };
+  const later = whole.replace('"withdraw"', '"later"');
+  expect(await aliveAfter(`${later}\n`)).toMatchObject({ exit: 1, stderr: expect.stringContaining("is not replaced") });
+  expect(file()).toBe(later);
+  expect(await aliveAfter(`${whole}\n\n`)).toMatchObject({ exit: 0, stderr: expect.stringContaining("is replaced") });
+  expect(file()).toStartWith(`${whole}\n{"number":4`);
+});
+
+test("with a repository for each service, each has the whole history, and a record leads to the other", async () => {
+  await using alice = new AuthorMachine();
+  await using bob = new AuthorMachine();
+  const [ledger, exchange] = [server.create("ledger.git"), server.create("exchange.git")];
+  const { authority } = await alice.publish(alice.service("ledger", 1), [ledger.url]);
+  const needing = (name: string, url: string) =>
+    `[cell]\n${name} = { authority = "${authority}", mirrors = ["${url}"] }\n`;
+  alice.write("exchange/cell.toml", needing("ledger", ledger.url));
+  await alice.publish(alice.service("exchange", 2), [exchange.url]);
+  expect(releasesIn(ledger.path, authority)).toEqual(["ledger 1", "exchange 1"]);
+  bob.write("shop/cell.toml", needing("exchange", exchange.url));
+  expect(await bob.cell(["check", `${bob.service("shop", 3)}/index.ts`])).toMatchObject({ exit: 0 });
+  expect(readFileSync(join(bob.folder, "shop/cell.lock"), "utf8")).toContain("\nledger ");
+});
+
 test("a package above 32 MiB stays out of git, and this node keeps it", async () => {
   await using alice = new AuthorMachine();
   const { path } = server.create("large.git");

@@ -178,11 +178,12 @@ test("a mirror with another source is named, none of its code runs, and the next
     await repository.snapshot(ref, new Map([...original!, ...changed]), "Other");
     return await bob.cell(["registry", "verify", "exchange", ...words]);
   };
-  const other = await verifyWith({ "files/index.ts": PRICE });
+  const other = await verifyWith({ "files/bunfig.toml": 'preload = ["./index.ts"]' }, "--source", "review");
+  expect(existsSync(join(bob.folder, "review"))).toBe(false);
   expect(other).toMatchObject({
     exit: 1,
     stdout: "",
-    stderr: expect.stringContaining(`from ${bad.path} builds the package`),
+    stderr: expect.stringContaining(`from ${bad.path}: wrong hash`),
   });
   const outside = await verifyWith({
     "source.json": '{ "format": 1, "service": "exchange", "start": "../a", "executables": [], "opened": [] }',
@@ -190,7 +191,7 @@ test("a mirror with another source is named, none of its code runs, and the next
   expect(outside).toMatchObject({ exit: 1, stderr: expect.stringContaining("the source is damaged") });
   await bob.cell(["registry", "trust", "alice", "--mirror", good.path]);
   const next = await verifyWith({ "files/index.ts": USES_MACRO, "files/macro.ts": MACRO });
-  expect(next).toMatchObject({ exit: 0, stderr: expect.stringContaining("Macros are disabled") });
+  expect(next).toMatchObject({ exit: 0, stderr: expect.stringContaining("wrong hash") });
   expect(existsSync(join(bob.folder, "ran"))).toBe(false);
 
   for (const mirror of [bad, good]) git(mirror.path, "update-ref", "-d", ref);

@@ -54,9 +54,9 @@ export function sourceOfTree(tree: GitFiles): PackageSource {
   });
 }
 
-/** A source as one file, for peers: a line with the paths and sizes of `sourceTree` as JSON, then the contents. */
+/** A source as one file, to send and to sign: a line with the sorted paths and sizes of `sourceTree` as JSON, then the contents. */
 export function sourceBytes(source: PackageSource): Uint8Array {
-  const tree = sourceTree(source);
+  const tree = new Map([...sourceTree(source)].sort(([a], [b]) => a < b ? -1 : 1));
   const index = JSON.stringify([...tree].map(([path, { length }]) => [path, length]));
   return Buffer.concat([Buffer.from(`${index}\n`), ...tree.values()]);
 }

@@ -33,6 +33,7 @@ export {
   type ReleaseBody,
   type ReleaseDependency,
   shortKey,
+  type SourceSeal,
 } from "./registry_record.ts";
 export {
   type LockedRelease,

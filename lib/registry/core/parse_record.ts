@@ -2,7 +2,14 @@ import { jsonText } from "../../base/mod.ts";
 import { isServiceName } from "../../home/mod.ts";
 import { HistoryError } from "./history_error.ts";
 import { DEPENDENCIES_MAX, KEYS_MAX, MIRRORS_MAX } from "./record_limits.ts";
-import type { KeysBody, RecordBody, RegistryRecord, ReleaseBody, ReleaseDependency } from "./registry_record.ts";
+import type {
+  KeysBody,
+  RecordBody,
+  RegistryRecord,
+  ReleaseBody,
+  ReleaseDependency,
+  SourceSeal,
+} from "./registry_record.ts";
 
 type Fields = { readonly [name: string]: unknown };
 
@@ -71,12 +78,18 @@ function releaseBody(fields: Fields): ReleaseBody {
     service: service(fields["service"], "service"),
     release: count(fields["release"], "release"),
     package: hash(fields["package"], "package"),
+    ...(fields["source"] !== undefined && { source: sourceSeal(fields["source"]) }),
     species: species(fields["species"], "species"),
     dependencies,
     cell: text(fields["cell"], "cell"),
     ...(fields["description"] !== undefined && { description: text(fields["description"], "description") }),
     ...(fields["methods"] !== undefined && { methods: list(fields["methods"], "methods", text) }),
   };
+}
+
+function sourceSeal(value: unknown): SourceSeal {
+  const fields = object(value, "source");
+  return { hash: hash(fields["hash"], "source.hash"), bytes: count(fields["bytes"], "source.bytes") };
 }
 
 function dependency(value: unknown, where: string): ReleaseDependency {

@@ -24,6 +24,13 @@ export interface ReleaseDependency {
   readonly mirrors: readonly string[];
 }
 
+/** Identifies a source in the form of one file, as peers send it. */
+export interface SourceSeal {
+  /** Its SHA-256. */
+  readonly hash: string;
+  readonly bytes: number;
+}
+
 /** Publishes one package of a service. */
 export interface ReleaseBody {
   readonly kind: "release";
@@ -32,6 +39,8 @@ export interface ReleaseBody {
   readonly release: number;
   /** The SHA-256 of the package's manifest. */
   readonly package: string;
+  /** The files that it was built from. Without this, the release cannot be verified. */
+  readonly source?: SourceSeal;
   readonly species: string;
   readonly dependencies: readonly ReleaseDependency[];
   /** The version of cell that built it. */

@@ -26,6 +26,8 @@ export interface LockedRelease {
 /** Everything that a resolution reads. Each author and each package is asked for once. */
 export interface ReleaseCatalog {
   history(authority: PublicKey, mirrors: readonly string[]): Promise<History>;
+  /** Hears of each caller's mirrors before a package is asked for, also when the author's history is known. */
+  hint?(want: Want): void;
   /** Asked only when a release has another species than a caller's. */
   schema(release: PublishedRelease): Promise<Schema>;
 }
@@ -131,6 +133,7 @@ class Resolver {
 
   async choose(wants: readonly Want[]): Promise<Choices> {
     const choices: Choices = new Map();
+    for (const want of wants) this.catalog.hint?.(want);
     for (const [authority, callers] of Map.groupBy(wants, (want) => want.authority)) this.#hear(authority, callers);
     await Promise.all([...Map.groupBy(wants, nameOf).values()].map(async (callers) => {
       try {

@@ -45,7 +45,7 @@ export class GitMirror implements HistorySource {
     return await this.#fetch(packageRef("package", sha256), signal, (files) => storeFiles(sha256, files)) !== undefined;
   }
 
-  /** The source of a package, which only a build can check; undefined if the mirror lacks it. Throws like `fetchPackage`. */
+  /** The source of a package, unchecked; undefined if the mirror lacks it. Throws like `fetchPackage`. */
   async fetchSource(sha256: string, signal?: AbortSignal): Promise<PackageSource | undefined> {
     return await this.#fetch(packageRef("source", sha256), signal, sourceOfTree);
   }
@@ -60,7 +60,12 @@ export class GitMirror implements HistorySource {
   }
 
   async #read(ref: string, folder: string, signal: AbortSignal | undefined): Promise<GitFiles | undefined> {
-    return await new GitRepository(parseGitAddress(this.name), { isAnonymous: this.#isHint }).read(
+    const address = parseGitAddress(this.name);
+    // `publish` signs absolute paths. Any other would depend on the user's working folder or home.
+    if (this.#isHint && address.kind === "path" && address.text !== this.name) {
+      throw new CellError("PERMISSION_DENIED", "a record may name a folder only by its absolute path");
+    }
+    return await new GitRepository(address, { isAnonymous: this.#isHint }).read(
       ref,
       [folder],
       signal,

@@ -1,10 +1,19 @@
 import { CellError, MS } from "../../base/mod.ts";
 import { type Change, type GitFiles, GitRepository, parseGitAddress } from "../../git/mod.ts";
-import { adoptOffers, type HistorySource, refreshHistory } from "../ask_sources.ts";
-import { authorPath, type History, judgeOffers, type PublicKey, recordText, shortKey } from "../core/mod.ts";
+import { adoptOffers, askSources, type HistorySource } from "../ask_sources.ts";
+import {
+  authorPath,
+  type History,
+  judgeOffers,
+  type Offer,
+  type PublicKey,
+  recordText,
+  shortKey,
+} from "../core/mod.ts";
 import { storedHistory, storeHistory } from "../stored_histories.ts";
 import { GitMirror, MAIN_REF, mirrorError } from "./git_mirror.ts";
 import { PushJournal } from "./push_journal.ts";
+import { assertNothingUnread, validPart } from "./salvage_history.ts";
 
 /** Each lost push is another publisher's success, so five publishers at once all get through. */
 const PUSHES_MAX = 5;
@@ -19,6 +28,8 @@ export type HistoryChange = (current: History | undefined) => History;
 export interface PushOptions {
   /** Commits without a parent, by ref. A mirror gets them before the line that names them. */
   readonly snapshots?: ReadonlyMap<string, GitFiles>;
+  /** Mirrors that get the history alone, after one of the others has it. Their failures are warnings. */
+  readonly followers?: readonly string[];
   /** Places that get nothing, and may know a longer history. */
   readonly sources?: readonly HistorySource[];
 }
@@ -43,15 +54,23 @@ export async function pushHistory(
   authority: PublicKey,
   mirrors: readonly string[],
   change: HistoryChange,
-  { snapshots = new Map(), sources = [] }: PushOptions = {},
+  { snapshots = new Map(), followers = [], sources = [] }: PushOptions = {},
 ): Promise<PushedHistory> {
   using journal = await PushJournal.open();
   // Two machines of one author must race at the same mirror.
   const names = [...new Set(mirrors)].sort();
   const warnings = await journal.settle(authority);
   // A single mirror shows its history when it is pushed to.
-  const asked = names.length > 1 ? names.map((name) => new GitMirror(name)) : [];
-  await refreshHistory(authority, [...asked, ...sources]);
+  const asked = names.length === 1 && followers.length === 0 ? [] : [...names, ...followers];
+  const offers = await askSources(authority, [...asked.map((name) => new GitMirror(name)), ...sources]);
+  const known = await adoptValidParts(authority, offers);
+  for (const offer of offers.filter(({ source }) => source.kind === "mirror")) {
+    try {
+      damageOf(authority, offer, known);
+    } catch (error) {
+      throw mirrorError(offer.source.name, error);
+    }
+  }
   if (names.length === 0) {
     return { history: await storeHistory(change(storedHistory(authority))), pushed: [], failures: [], warnings };
   }
@@ -64,7 +83,27 @@ export async function pushHistory(
     else failures.push(failure);
   }
   if (pushed.length === 0) throw new CellError(failures[0]!.code, failures.map(({ message }) => message).join("\n"));
+  for (const name of followers) {
+    const failure = await pushTo({ name, authority, snapshots: new Map(), next, journal, warnings });
+    if (failure !== undefined) warnings.push(`${failure.message}. It lags until the next push`);
+  }
   return { history: storedHistory(authority)!, pushed, failures, warnings };
+}
+
+/** Stores the best history among the offers, the valid starts of damaged files included, and resolves to it. */
+async function adoptValidParts(authority: PublicKey, offers: readonly Offer[]): Promise<History | undefined> {
+  const { history, reports } = await adoptOffers(authority, offers);
+  const damaged = offers.filter((_, index) => reports[index]!.state === "damaged");
+  if (damaged.length === 0) return history;
+  return (await adoptOffers(authority, damaged.map((offer) => validPart(authority, offer, history)))).history;
+}
+
+/** Describes the damage of an offer; undefined if it has none. Throws as `assertNothingUnread`. */
+function damageOf(authority: PublicKey, offer: Offer, known: History | undefined): string | undefined {
+  const { state, text } = judgeOffers(authority, known, [offer]).reports[0]!;
+  if (state !== "damaged" || !(offer.answer instanceof Uint8Array)) return undefined;
+  assertNothingUnread(offer.answer, text, known);
+  return text;
 }
 
 /** The work for one mirror. */
@@ -84,14 +123,18 @@ async function pushTo({ name, authority, snapshots, next, journal, warnings }: P
   const edit: Change = async (found) => {
     isOwnFault = true;
     const offer = { source: { name, kind: "mirror" }, answer: found } as const;
-    const judgement = await adoptOffers(authority, [offer]);
-    history = next(judgement.history);
+    const known = await adoptValidParts(authority, [offer]);
     isOwnFault = false;
-    const { state, text } = judgeOffers(authority, history, [offer]).reports[0]!;
+    const damage = damageOf(authority, offer, known);
+    isOwnFault = true;
+    history = next(known);
+    isOwnFault = false;
+    const valid = damage === undefined ? offer : validPart(authority, offer, known);
+    const { state, text } = judgeOffers(authority, history, [valid]).reports[0]!;
     if (state === "forked") throw new CellError("DATA_LOSS", `it ${text}. ${FORK_ADVICE}`);
-    if (state === "damaged") warnings.push(`mirror ${name} ${text}; the file is replaced`);
-    if (state === "current") return undefined;
-    if (history !== judgement.history) journal.begin(name, history);
+    if (damage !== undefined) warnings.push(`mirror ${name} ${damage}; the file is replaced`);
+    else if (state === "current") return undefined;
+    if (history !== known) journal.begin(name, history);
     return {
       content: history.bytes,
       message: `Sign ${recordText(history.lines.at(-1)!.record)} as ${shortKey(authority)}`,

@@ -15,6 +15,7 @@ export function withoutDependencies(
       const history = await catalog.history(authority, mirrors);
       return { ...history, lines: history.lines.map(cut) };
     },
+    hint: (want) => catalog.hint?.(want),
     schema: (release) => catalog.schema(release),
   };
 }

@@ -59,6 +59,9 @@ export async function installReleases(installation: Installation, supply: Regist
   const requests = steps.flatMap(({ request }) => request ?? []);
   for (const { package: sha256 } of isRemote ? requests : []) await agent.storePackage(sha256, readArchive(sha256));
   const answers = requests.length === 0 ? [] : await agent.install(requests);
+  for (const { service, sandboxWarnings = [] } of answers) {
+    for (const line of sandboxWarnings) supply.warn(`${service}: ${line}`);
+  }
   for (const { service, action } of answers) if (action === "swapping") await Array.fromAsync(agent.follow(service));
   return await Promise.all(steps.map(async (step): Promise<InstalledService> => {
     const { name, request, successor, release: { service, authority, release, package: sha256, species } } = step;

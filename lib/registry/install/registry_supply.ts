@@ -1,7 +1,14 @@
 import { packageSchema } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { currentHistory, type HistorySource } from "../ask_sources.ts";
-import { type History, MIRRORS_MAX, type PublicKey, type PublishedRelease, type ReleaseCatalog } from "../core/mod.ts";
+import {
+  type History,
+  MIRRORS_MAX,
+  type PublicKey,
+  type PublishedRelease,
+  type ReleaseCatalog,
+  type Want,
+} from "../core/mod.ts";
 import { authorTitle, knownAuthors } from "../find_author.ts";
 import { GitMirror } from "../git/git_mirror.ts";
 import { fetchPackage } from "../peers/fetch_package.ts";
@@ -9,6 +16,8 @@ import { peerSources } from "../peers/peer_sources.ts";
 
 /** Packages that are fetched at once. A peer sends 32 items to one address at a time. */
 const FETCHES_MAX = 4;
+/** The mirrors that records may add to one installation: one for each dependency of the largest release. */
+const HINTS_MAX = 256;
 
 /** The histories and packages of one installation, from mirrors and peers. Each is fetched once. */
 export class RegistrySupply implements ReleaseCatalog {
@@ -16,11 +25,13 @@ export class RegistrySupply implements ReleaseCatalog {
   readonly #named = new Map<string, GitMirror>();
   readonly #hinted = new Map<string, GitMirror>();
   readonly #mirrorsOf = new Map<PublicKey, Set<GitMirror>>();
+  /** The mirrors that callers name for a service. An author may keep each service in a repository of its own. */
+  readonly #hintsOf = new Map<string, Set<GitMirror>>();
   readonly #histories = new Map<PublicKey, Promise<History>>();
   readonly #packages = new Map<string, Promise<string | undefined>>();
 
   /** `everywhere` are mirrors that are asked about every author. */
-  constructor(private readonly warn: (line: string) => void, private readonly everywhere: readonly string[] = []) {}
+  constructor(readonly warn: (line: string) => void, private readonly everywhere: readonly string[] = []) {}
 
   /** Takes mirrors that the user has named for an author. */
   name(authority: PublicKey, mirrors: readonly string[]): void {
@@ -44,8 +55,20 @@ export class RegistrySupply implements ReleaseCatalog {
   }
 
   history(authority: PublicKey, hints: readonly string[]): Promise<History> {
-    if (!this.#histories.has(authority)) this.#histories.set(authority, this.#fetchHistory(authority, hints));
-    return this.#histories.get(authority)!;
+    return this.#histories.getOrInsertComputed(
+      authority,
+      () =>
+        this.#fetchHistory(authority, hints).catch((error: unknown) => {
+          // The next caller may bring a mirror that has it.
+          this.#histories.delete(authority);
+          throw error;
+        }),
+    );
+  }
+
+  hint({ authority, service, mirrors }: Want): void {
+    const known = this.#hintsOf.getOrInsert(`${authority}/${service}`, new Set());
+    for (const mirror of this.#mirrorsCalled(mirrors)) known.add(mirror);
   }
 
   async schema(release: PublishedRelease): Promise<Schema> {
@@ -56,7 +79,8 @@ export class RegistrySupply implements ReleaseCatalog {
   /** See `fetchPackage`. */
   package(release: PublishedRelease): Promise<string | undefined> {
     const key = `${release.authority}/${release.service}/${release.release}`;
-    const mirrors = [...this.#mirrorsOf.get(release.authority) ?? []];
+    const hints = this.#hintsOf.get(`${release.authority}/${release.service}`);
+    const mirrors = [...new Set([...this.#mirrorsOf.get(release.authority) ?? [], ...hints ?? []])];
     if (!this.#packages.has(key)) this.#packages.set(key, fetchPackage(release, mirrors, this.warn));
     return this.#packages.get(key)!;
   }
@@ -77,7 +101,7 @@ export class RegistrySupply implements ReleaseCatalog {
   async #fetchHistory(authority: PublicKey, hints: readonly string[]): Promise<History> {
     this.name(authority, []);
     const mirrors = this.#mirrorsOf.get(authority)!;
-    for (const text of hints.slice(0, MIRRORS_MAX)) mirrors.add(this.#hint(text));
+    for (const mirror of this.#mirrorsCalled(hints.slice(0, MIRRORS_MAX))) mirrors.add(mirror);
     // Authors may share a repository.
     if (mirrors.size === 0) {
       for (const mirror of [...this.#named.values()].slice(0, MIRRORS_MAX)) {
@@ -94,8 +118,14 @@ export class RegistrySupply implements ReleaseCatalog {
   }
 
   /** A mirror that only a stranger's record names gets no credentials. */
-  #hint(text: string): GitMirror {
-    if (!this.#hinted.has(text)) this.#hinted.set(text, new GitMirror(text, { isHint: true }));
-    return this.#named.get(text) ?? this.#hinted.get(text)!;
+  #mirrorsCalled(texts: readonly string[]): GitMirror[] {
+    return texts.flatMap((text) => {
+      const known = this.#named.get(text) ?? this.#hinted.get(text);
+      if (known !== undefined || this.#hinted.size === HINTS_MAX) return known ?? [];
+      if (this.#hinted.size === HINTS_MAX - 1) {
+        this.warn(`the records name ${HINTS_MAX} mirrors: no further one is asked`);
+      }
+      return this.#hinted.getOrInsert(text, new GitMirror(text, { isHint: true }));
+    });
   }
 }

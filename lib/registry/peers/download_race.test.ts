@@ -1,6 +1,14 @@
 import { afterEach, beforeEach, expect, jest, test } from "bun:test";
 import { CellError, KIB, MIB, MINUTE, SECOND } from "../../base/mod.ts";
-import { HEAD_START_MS, HEAT_BYTES, HEAT_SEATS, type Holder, raceHolders, SILENCE_MS } from "./download_race.ts";
+import {
+  HEAD_START_MS,
+  HEAT_BYTES,
+  HEAT_SEATS,
+  type Holder,
+  raceHolders,
+  SILENCE_MS,
+  TURN_MS,
+} from "./download_race.ts";
 
 const STEP_MS = 10;
 
@@ -16,6 +24,8 @@ interface Conduct {
   /** After so many bytes it falls silent, or fails. */
   silentAt?: number;
   failsAt?: number;
+  /** After so many bytes it sends just enough not to count as silent, without end. */
+  crawlsAt?: number;
 }
 
 /** A holder on the virtual clock. */
@@ -31,13 +41,13 @@ class FakeHolder implements Holder {
   }
 
   async download(signal: AbortSignal, onBytes: (count: number) => void): Promise<boolean> {
-    const { bytesPerSecond, silentAt = Infinity, failsAt = Infinity } = this.conduct;
+    const { bytesPerSecond, silentAt = Infinity, failsAt = Infinity, crawlsAt = Infinity } = this.conduct;
     this.startsAtMs.push(performance.now());
-    for (let bytes = 0; bytes < this.sizeBytes;) {
+    for (let bytes = 0; bytes < this.sizeBytes || bytes >= crawlsAt;) {
       await new Promise((resolve) => setTimeout(resolve, STEP_MS));
       signal.throwIfAborted();
       if (bytes >= failsAt) throw new CellError("DATA_LOSS", "wrong hash");
-      const count = bytes >= silentAt ? 0 : bytesPerSecond * STEP_MS / SECOND;
+      const count = bytes >= silentAt ? 0 : (bytes >= crawlsAt ? 20 * KIB : bytesPerSecond) * STEP_MS / SECOND;
       [bytes, this.sentBytes] = [bytes + count, this.sentBytes + count];
       onBytes(count);
     }
@@ -98,6 +108,22 @@ test("a peer that lost the heat delivers after the winner has failed", async () 
     honest: { bytesPerSecond: MIB },
   });
   expect({ winner, failed }).toEqual({ winner: "honest", failed: ["liar"] });
+});
+
+test("a peer that wins the heat and then crawls holds up a mirror or another peer for one turn", async () => {
+  const liar = { ...FAST, crawlsAt: MIB };
+  const late = { ...FAST, answerMs: 500 };
+  for (const { winner, tookMs } of [await race(5 * MIB, { liar }, { late }), await race(5 * MIB, { liar, late })]) {
+    expect(winner).toBe("late");
+    expect(tookMs).toBeLessThan(TURN_MS + SECOND);
+  }
+});
+
+test("a peer on trial that is no faster than the leader stops after its turn", async () => {
+  const steady = { bytesPerSecond: MIB };
+  const { winner, holders } = await race(35 * MIB, { first: steady, second: { ...steady, answerMs: 2000 } });
+  expect(winner).toBe("first");
+  expect(holders["second"]!.sentBytes).toBeWithin(9 * MIB, 11 * MIB);
 });
 
 test("a quick peer spares the mirrors, and a slow one does not keep them waiting", async () => {

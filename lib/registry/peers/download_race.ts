@@ -11,6 +11,11 @@ export const SILENCE_MS = 2 * SECOND;
 /** Less than this in `SILENCE_MS` is silence, too: a byte now and then must not hold a download. */
 const PROGRESS_BYTES_MIN = 16 * KIB;
 
+/** Bytes are checked only at the end of a file. So after each turn without a winner, another holder is tried beside the leader. */
+export const TURN_MS = 10 * SECOND;
+/** A holder on trial stays if it is so many times as fast as any other. Else it only takes their share of the line. */
+const TRIAL_LEAD_MIN = 2;
+
 /** A machine or a mirror that may have a package. */
 export interface Holder {
   /** For people: "node pi". */
@@ -49,6 +54,7 @@ interface Download<Kind> {
   readonly holder: Kind;
   readonly stop: AbortController;
   bytes: number;
+  bytesInTurn: number;
 }
 
 class DownloadRace<Kind extends Holder> {
@@ -58,6 +64,9 @@ class DownloadRace<Kind extends Holder> {
   readonly #waiting: Kind[] = [];
   readonly #downloads = new Map<Download<Kind>, Promise<void>>();
   readonly #setbacks: Setback[] = [];
+  readonly #tried = new Set<Kind>();
+  #trial: Download<Kind> | undefined;
+  #isFirstTurn = true;
   #openQuestions = 0;
   #isHeat = true;
   #winner: Kind | undefined;
@@ -72,6 +81,7 @@ class DownloadRace<Kind extends Holder> {
       });
     }
     let mirrorsAtMs = performance.now() + HEAD_START_MS;
+    let turnAtMs = performance.now() + TURN_MS;
     while (this.#winner === undefined) {
       const seen = this.#changes.count;
       if (mirrorsAtMs !== Infinity && (this.#isDry || performance.now() >= mirrorsAtMs)) {
@@ -79,8 +89,13 @@ class DownloadRace<Kind extends Holder> {
         mirrorsAtMs = Infinity;
       }
       if (this.#isDry) break;
+      if (performance.now() >= turnAtMs) {
+        this.#nextTurn();
+        turnAtMs = performance.now() + TURN_MS;
+      }
       this.#fillSeats();
       const waitMs = Math.min(
+        turnAtMs - performance.now(),
         mirrorsAtMs - performance.now(),
         SILENCE_MS - (this.#waiting.length > 0 ? this.#silenceMs : 0),
       );
@@ -116,18 +131,46 @@ class DownloadRace<Kind extends Holder> {
     this.#changes.ring();
   }
 
+  /** Judges the peer on trial, and tries the next. Each peer has one trial. */
+  #nextTurn(): void {
+    this.#isFirstTurn = false;
+    const [trial, all] = [this.#trial, [...this.#downloads.keys()]];
+    if (trial !== undefined && all.includes(trial) && !trial.stop.signal.aborted) {
+      const isRival = (other: Download<Kind>) =>
+        other !== trial && other.bytesInTurn * TRIAL_LEAD_MIN > trial.bytesInTurn;
+      if (all.some(isRival)) this.#unseat(trial);
+    }
+    for (const download of all) download.bytesInTurn = 0;
+    const next = this.#waiting.find((holder) => !this.mirrors.includes(holder) && !this.#tried.has(holder));
+    if (next !== undefined) this.#tried.add(next);
+    this.#trial = next && this.#seat(next);
+  }
+
   #fillSeats(): void {
     for (const holder of [...this.#waiting]) {
       const running = [...this.#downloads.keys()].filter(({ stop }) => !stop.signal.aborted);
       const hasSeat = this.mirrors.includes(holder)
-        ? this.#isHeat ? !running.some((other) => this.mirrors.includes(other.holder)) : running.length === 0
+        ? this.#isHeat || !this.#isFirstTurn
+          ? !running.some((other) => this.mirrors.includes(other.holder))
+          : running.length === 0
         : running.length < (this.#isHeat ? HEAT_SEATS : 1);
-      if (!hasSeat && this.#silenceMs < SILENCE_MS) continue;
-      this.#waiting.splice(this.#waiting.indexOf(holder), 1);
-      this.#progress = { atMs: performance.now(), bytesSince: 0 };
-      const download = { holder, stop: new AbortController(), bytes: 0 };
-      this.#downloads.set(download, Promise.resolve(download).then((one) => this.#download(one)));
+      if (hasSeat || this.#silenceMs >= SILENCE_MS) this.#seat(holder);
     }
+  }
+
+  #seat(holder: Kind): Download<Kind> {
+    this.#waiting.splice(this.#waiting.indexOf(holder), 1);
+    this.#progress = { atMs: performance.now(), bytesSince: 0 };
+    const download = { holder, stop: new AbortController(), bytes: 0, bytesInTurn: 0 };
+    this.#downloads.set(download, Promise.resolve(download).then((one) => this.#download(one)));
+    return download;
+  }
+
+  /** The holder waits again: the others may yet fail. */
+  #unseat({ holder, stop }: Download<Kind>): void {
+    if (stop.signal.aborted) return;
+    stop.abort();
+    this.#waiting.push(holder);
   }
 
   async #download(download: Download<Kind>): Promise<void> {
@@ -144,16 +187,12 @@ class DownloadRace<Kind extends Holder> {
 
   #onBytes(download: Download<Kind>, count: number): void {
     download.bytes += count;
+    download.bytesInTurn += count;
     this.#progress.bytesSince += count;
     if (this.#progress.bytesSince >= PROGRESS_BYTES_MIN) this.#progress = { atMs: performance.now(), bytesSince: 0 };
     if (!this.#isHeat || download.bytes < HEAT_BYTES) return;
     this.#isHeat = false;
-    for (const other of this.#downloads.keys()) {
-      if (other === download) continue;
-      other.stop.abort();
-      // The winner may yet fail.
-      this.#waiting.push(other.holder);
-    }
+    for (const other of this.#downloads.keys()) if (other !== download) this.#unseat(other);
     this.#changes.ring();
   }
 }

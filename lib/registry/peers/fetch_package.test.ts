@@ -16,6 +16,7 @@ import {
 import { writePackage } from "../../package/write_package.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { PublishedRelease } from "../core/mod.ts";
+import { sealOf } from "../signed_sources.ts";
 import { fetchPackage } from "./fetch_package.ts";
 import { lendItem } from "./lend_item.ts";
 import { borrowWhole, type Lender } from "./lender.ts";
@@ -44,7 +45,8 @@ async function elsewhere(): Promise<{ release: PublishedRelease; items: Record<s
     sources: Buffer.from("the sources"),
   };
   rmSync(packagePath(sha256), { recursive: true });
-  return { release: { service: "exchange", release: 1, package: sha256, species: SPECIES } as PublishedRelease, items };
+  const signed = { authority: `ed25519:${"a".repeat(64)}`, package: sha256, source: sealOf(items.sources) };
+  return { release: { service: "exchange", release: 1, species: SPECIES, ...signed } as PublishedRelease, items };
 }
 
 function lenderOf(name: string, items: Record<string, Uint8Array>, ready?: Promise<unknown>): Lender {
@@ -91,6 +93,22 @@ test("the next peer delivers after a damaged one, and the node becomes a mirror 
     expect(await bytesOf(lendItem(`${kind}/${release.package}`))).toEqual(bytes);
   }
   expect(await fetchFrom(release, [])).toBeUndefined();
+});
+
+test.each([
+  ["the sourcez", "wrong hash"],
+  ["the sources and more", "limit of 11 bytes"],
+])("sources that the author has not signed are not kept: %s", async (text, why) => {
+  await using _ = new TestHome();
+  const { release, items } = await elsewhere();
+  const warnings: string[] = [];
+  await fetchFrom(
+    release,
+    [lenderOf("node pi", { ...items, sources: Buffer.from(text) })],
+    (line) => warnings.push(line),
+  );
+  expect(warnings).toEqual([expect.stringContaining(why)]);
+  expect(await Bun.file(heldSourceFile(release.package)).exists()).toBe(false);
 });
 
 test("a package that nobody has is unavailable, and one that is not what its record says is never offered", async () => {

@@ -10,8 +10,9 @@ import {
   storedState,
 } from "../../package/mod.ts";
 import { sourceBytes } from "../build/package_source.ts";
-import type { PublishedRelease } from "../core/mod.ts";
+import type { PublishedRelease, SourceSeal } from "../core/mod.ts";
 import type { GitMirror } from "../git/git_mirror.ts";
+import { assertSigned, signedSources } from "../signed_sources.ts";
 import { type Holder, raceHolders, type Setback } from "./download_race.ts";
 import { borrowInto, borrowItem, type Lender } from "./lender.ts";
 import { borrowSource, packageLenders } from "./peer_sources.ts";
@@ -25,7 +26,7 @@ const DAMAGE = ["DATA_LOSS", "INVALID_ARGUMENT", "RESOURCE_EXHAUSTED"];
 
 /** A holder that may have the sources, too. */
 interface PackageHolder extends Holder {
-  source(signal: AbortSignal): Promise<Uint8Array | undefined>;
+  source(seals: readonly SourceSeal[], signal: AbortSignal): Promise<Uint8Array | undefined>;
 }
 
 /**
@@ -48,11 +49,14 @@ export async function fetchPackage(
     throw new CellError("DATA_LOSS", `fetching ${title}: its record says species ${release.species}, and ${found}`);
   }
   holdPackage(sha256);
-  if (winner === undefined || existsSync(heldSourceFile(sha256))) return winner?.name;
+  if (winner === undefined || release.source === undefined || existsSync(heldSourceFile(sha256))) return winner?.name;
   // With the sources, `verify` works after the last mirror has gone.
   try {
-    const source = await winner.source(AbortSignal.timeout(EXTRA_MS_MAX));
-    if (source !== undefined) holdSource(sha256, source);
+    const seals = signedSources(release);
+    const source = await winner.source(seals, AbortSignal.timeout(EXTRA_MS_MAX));
+    if (source === undefined) return winner.name;
+    assertSigned(source, seals);
+    holdSource(sha256, source);
   } catch (error) {
     warn(`the sources of ${title} did not come from ${winner.name}: ${toCellError(error).message}`);
   }
@@ -89,7 +93,7 @@ function peerHolder(lender: Lender, sha256: string): PackageHolder {
       await storeArchive(sha256, counted(borrowItem(lender, `packages/${sha256}`, signal), onBytes));
       return true;
     },
-    source: (signal) => borrowSource(lender, sha256, signal),
+    source: (seals, signal) => borrowSource(lender, sha256, seals, signal),
   };
 }
 
@@ -98,7 +102,7 @@ function mirrorHolder(mirror: GitMirror, sha256: string): PackageHolder {
   return {
     name: `mirror ${mirror.name}`,
     download: (signal) => mirror.fetchPackage(sha256, signal),
-    async source(signal) {
+    async source(_, signal) {
       const source = await mirror.fetchSource(sha256, signal);
       return source && sourceBytes(source);
     },

@@ -61,7 +61,8 @@ export async function borrowInto(
     for await (const chunk of borrowItem(lender, item, signal)) {
       totalBytes += chunk.length;
       if (totalBytes > bytesMax) {
-        throw new CellError("RESOURCE_EXHAUSTED", `it sends more than the limit of ${bytesMax / MIB} MiB`);
+        const limit = bytesMax % MIB === 0 ? `${bytesMax / MIB} MiB` : `${bytesMax} bytes`;
+        throw new CellError("RESOURCE_EXHAUSTED", `it sends more than the limit of ${limit}`);
       }
       take(chunk);
     }

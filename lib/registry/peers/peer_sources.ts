@@ -1,15 +1,19 @@
-import { KIB, MIB, publicKeyIn, toCellError } from "../../base/mod.ts";
+import { KIB, publicKeyIn, SECOND, toCellError } from "../../base/mod.ts";
 import type { HistorySource } from "../ask_sources.ts";
-import { sourceOfBytes } from "../build/package_source.ts";
-import { HISTORY_BYTES_MAX, type PublicKey, type PublishedRelease } from "../core/mod.ts";
+import { SOURCE_BYTES_MAX, sourceOfBytes } from "../build/package_source.ts";
+import { HISTORY_BYTES_MAX, type PublicKey, type PublishedRelease, type SourceSeal } from "../core/mod.ts";
+import { signedSources } from "../signed_sources.ts";
 import { authorityOf } from "../trusted_authors.ts";
 import type { SourceHolder } from "../verify_release.ts";
 import { clusterLenders } from "./cluster_lenders.ts";
-import { borrowWhole, type Lender } from "./lender.ts";
+import { borrowInto, borrowWhole, type Lender } from "./lender.ts";
 import { strangerLenders } from "./stranger_lenders.ts";
 
-/** The sources of one package as one file. */
-const SOURCE_BYTES_MAX = 256 * MIB;
+/** A peer has so long for an answer, and for a source the time that its size takes at the lowest speed. */
+const ANSWER_MS_MAX = 30 * SECOND;
+const BYTES_PER_SECOND_MIN = 64 * KIB;
+/** As one file, a source also has the list of its paths, and the schemas of its dependencies. */
+const SOURCE_FILE_BYTES_MAX = SOURCE_BYTES_MAX * 9 / 8;
 /** A list of some 14,000 authors. */
 const AUTHORS_BYTES_MAX = 1024 * KIB;
 
@@ -27,7 +31,7 @@ export function clusterSources(): Promise<HistorySource[]> {
 export async function clusterAuthors(warn: (line: string) => void): Promise<PublicKey[]> {
   const lists = await Promise.all((await clusterLenders()).map(async (lender) => {
     try {
-      return await borrowWhole(lender, "authors", AUTHORS_BYTES_MAX, new AbortController().signal);
+      return await borrowWhole(lender, "authors", AUTHORS_BYTES_MAX, AbortSignal.timeout(ANSWER_MS_MAX));
     } catch (error) {
       warn(`${lender.name} did not answer: ${toCellError(error).message}`);
       return undefined;
@@ -45,9 +49,23 @@ export function packageLenders(authority: PublicKey, sha256: string): Promise<Le
   return [clusterLenders(), ofPackage.then(unnamed), ofAuthor.then(unnamed)];
 }
 
-/** The sources of a package as a lender has them; undefined if it has none. Only a build can check them. */
-export function borrowSource(lender: Lender, sha256: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
-  return borrowWhole(lender, `sources/${sha256}`, SOURCE_BYTES_MAX, signal);
+/** The sources of a package as a lender has them; undefined if it has none. The seals bound size and time; the caller checks the hash. */
+export async function borrowSource(
+  lender: Lender,
+  sha256: string,
+  seals: readonly SourceSeal[],
+  signal?: AbortSignal,
+): Promise<Uint8Array | undefined> {
+  const bytesMax = Math.min(SOURCE_FILE_BYTES_MAX, Math.max(...seals.map(({ bytes }) => bytes)));
+  const late = AbortSignal.timeout(ANSWER_MS_MAX + Math.ceil(bytesMax / BYTES_PER_SECOND_MIN) * SECOND);
+  const whole = Buffer.allocUnsafe(bytesMax);
+  let length = 0;
+  const take = (chunk: Uint8Array): void => {
+    whole.set(chunk, length);
+    length += chunk.length;
+  };
+  const ended = signal === undefined ? late : AbortSignal.any([signal, late]);
+  return await borrowInto(take, lender, `sources/${sha256}`, bytesMax, ended) ? whole.subarray(0, length) : undefined;
 }
 
 /** The peers that may have the sources of a release. The DHT's answer is awaited only after the cluster was asked. */
@@ -55,7 +73,7 @@ export async function* sourceHolders(release: PublishedRelease): AsyncGenerator<
   const holderOf = (lender: Lender): SourceHolder => ({
     name: lender.name,
     async fetchSource(sha256) {
-      const bytes = await borrowSource(lender, sha256, new AbortController().signal);
+      const bytes = await borrowSource(lender, sha256, signedSources(release));
       return bytes && sourceOfBytes(bytes);
     },
   });

@@ -114,6 +114,10 @@ def check_release(record: Record) -> None:
     text(record, "package", HASH)
     text(record, "species", SPECIES)
     text(record, "cell", TEXT)
+    if "source" in record:
+        demand(isinstance(record["source"], dict), "the source is no object")
+        text(record["source"], "hash", HASH)
+        count(record["source"], "bytes")
     text(record, "description", TEXT, optional=True)
     if "methods" in record:
         texts(record, "methods", TEXT)
@@ -218,11 +222,26 @@ def check_package(mirror: str, release: Record) -> bool:
     return True
 
 
+def check_source(mirror: str, package: str, releases: list[Record]) -> None:
+    """Raises Invalid if the mirror has a source of the package that none of the releases has signed."""
+    ref = f"refs/cell/source/{package}"
+    seals = [one["source"]["hash"] for one in releases if one["package"] == package and "source" in one]
+    if not seals or not git(mirror, "for-each-ref", ref):
+        return
+    paths = git(mirror, "ls-tree", "-rz", "--name-only", ref).decode().split("\0")[:-1]
+    paths.sort(key=lambda path: path.encode("utf-16-be"))
+    files = {path: git(mirror, "cat-file", "blob", f"{ref}:{path}") for path in paths}
+    index = json.dumps([[path, len(data)] for path, data in files.items()], ensure_ascii=False, separators=(",", ":"))
+    demand(sha256(index.encode() + b"\n" + b"".join(files.values())) in seals, f"{ref}: other files")
+
+
 def verify_mirror(mirror: str, authority: str) -> None:
     demand(matches(authority, KEY), "the authority is no key")
     digits = authority.removeprefix("ed25519:")
     lines = read_history(authority, git(mirror, "cat-file", "blob", f"main:authors/{digits[:2]}/{digits}"))
-    for release in (line.record for line in lines if line.record["kind"] == "release"):
+    releases = [line.record for line in lines if line.record["kind"] == "release"]
+    for release in releases:
+        check_source(mirror, release["package"], releases)
         state = "valid" if check_package(mirror, release) else "signed, not in this mirror"
         print(f"{release['service']} {release['release']:.0f}: {state}")
     print(f"{len(lines)} lines")

@@ -1,0 +1,35 @@
+import { CellError } from "../../base/mod.ts";
+import { type History, HistoryError, type Offer, type PublicKey, readHistory } from "../core/mod.ts";
+
+const LINE_FEED = 10;
+/** Inside of a JSON text the quotes are escaped, so this finds only the numbers of records. */
+const RECORD_NUMBER = /"number":\s*(\d+)/g;
+
+/** An offer with only the valid lines at the start of its file. An author must not sign other lines in their place. */
+export function validPart(authority: PublicKey, offer: Offer, known: History | undefined): Offer {
+  if (!(offer.answer instanceof Uint8Array)) return offer;
+  // The form of all lines is checked before any signature, so the first error need not be the earliest.
+  for (let bytes = offer.answer; bytes.length > 0;) {
+    try {
+      readHistory(authority, bytes, known);
+      return { ...offer, answer: bytes };
+    } catch (error) {
+      if (!(error instanceof HistoryError)) throw error;
+      let end = 0;
+      for (let line = 1; line < (error.line ?? 1); line++) end = bytes.indexOf(LINE_FEED, end) + 1;
+      bytes = bytes.subarray(0, end);
+    }
+  }
+  return { ...offer, answer: undefined };
+}
+
+/** Throws DATA_LOSS if a damaged file has records beyond `known`. Others may have read them, so a new line would be a fork. */
+export function assertNothingUnread(file: Uint8Array, damage: string, known: History | undefined): void {
+  const count = known?.lines.length ?? 0;
+  if (new TextDecoder().decode(file).matchAll(RECORD_NUMBER).every(([, number]) => Number(number) <= count)) return;
+  throw new CellError(
+    "DATA_LOSS",
+    `it ${damage}. It has records beyond the ${count} that this machine knows, so it is not replaced. Run the command ` +
+      "on the machine that signed them, update cell, or restore the file with git",
+  );
+}
