@@ -18,6 +18,7 @@ import { changeLine } from "./change_line.ts";
 import { stderrStyle } from "./color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
+import { assertKnowsEvents } from "./events/ask_events.ts";
 import { ProgressLine } from "./progress_line.ts";
 import { dependenciesOfSource } from "./registry/dependencies.ts";
 import { scalingCall } from "./scaling_call.ts";
@@ -57,8 +58,9 @@ export async function buildRelease(
   return { built, env };
 }
 
-/** Sends the package to the agent of another node. */
-export async function sendPackage(nucleus: NucleusClient, { sha256 }: BuiltPackage): Promise<void> {
+/** Sends the package to the agent of another node. Throws FAILED_PRECONDITION if that is too old for its events. */
+export async function sendPackage(nucleus: NucleusClient, { sha256, service, events }: BuiltPackage): Promise<void> {
+  if (events !== undefined) await assertKnowsEvents(nucleus, service);
   await nucleus.storePackage(sha256, readArchive(sha256));
 }
 

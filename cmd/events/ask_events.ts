@@ -10,3 +10,13 @@ export async function askEvents<T>(attempted: string, ask: (nucleus: NucleusClie
     throw withoutEvents(attempted, error) ?? error;
   }
 }
+
+/** Throws FAILED_PRECONDITION for an agent without events. It would start a handler, and tell no publisher of it. */
+export async function assertKnowsEvents(target: NucleusClient, service: string): Promise<void> {
+  try {
+    // No event has this name, so the answer is empty.
+    await target.eventParties("");
+  } catch (error) {
+    throw withoutEvents(`deploying ${service}`, error) ?? error;
+  }
+}

@@ -7,6 +7,7 @@ import { type Problem, problemLines, SchemaErrors } from "../../lib/schema/types
 import { type DeclaredEvents, eventBreaks, readParties } from "../../lib/service/mod.ts";
 import { warn } from "../warn.ts";
 import { askEvents } from "./ask_events.ts";
+import { needsAboveLimits } from "./needs_above_limits.ts";
 
 /** A node that takes longer to tell its size counts as one of unknown size. */
 const ASK_MS_MAX = 5 * SECOND;
@@ -16,7 +17,7 @@ const ASK_MS_MAX = 5 * SECOND;
  * SchemaErrors with the places in the source; with `force` it warns.
  */
 export async function checkEvents(
-  { service, events, eventPlaces }: BuiltPackage,
+  { service, events, eventPlaces, config }: BuiltPackage,
   { force }: { force?: true | undefined },
 ): Promise<void> {
   if (events === undefined || eventPlaces === undefined) return;
@@ -24,7 +25,11 @@ export async function checkEvents(
   const problems = await askEvents(`deploying ${service}`, async (nucleus) => {
     const parties = readParties(await nucleus.eventParties());
     warn(await orphanWarnings(nucleus, declared, parties));
-    return [...eventBreaks(declared, parties), ...await needsProblems(nucleus, declared)];
+    return [
+      ...eventBreaks(declared, parties),
+      ...needsAboveLimits(declared, config),
+      ...await needsProblems(nucleus, declared),
+    ];
   });
   if (force) return warn(problemLines(problems));
   if (problems.length > 0) {

@@ -1,4 +1,4 @@
-import type { DeadLetter, HandlerStatus } from "../../lib/agent_api/mod.ts";
+import type { DeadLetter } from "../../lib/agent_api/mod.ts";
 import { jsonText } from "../../lib/base/mod.ts";
 import { toJson } from "../../lib/json/mod.ts";
 import { unknownCodec } from "../../lib/schema/mod.ts";
@@ -6,6 +6,7 @@ import type { Style } from "../color.ts";
 import { formatDuration } from "../duration_text.ts";
 import { type Column, table, titledTable } from "../table.ts";
 import { onOneLine } from "../without_controls.ts";
+import type { ExplainedStatus } from "./wait_reasons.ts";
 
 /** An error in a table is cut here; `cell events dead ID` shows all of it. */
 const ERROR_LENGTH_MAX = 80;
@@ -13,16 +14,18 @@ const ERROR_LENGTH_MAX = 80;
 const columns = (...titles: string[]): Column[] => titles.map((title) => ({ title, align: "left" }));
 
 /** A line for each handler, and for each event that has a publisher only. Each figure has its name, so a line can be grepped. */
-export function statusLines(handlers: readonly HandlerStatus[], unhandled: readonly string[]): string[] {
-  const rows = handlers.map(({ event, handler, waiting, dead, running, oldestMs }) => [
+export function statusLines(handlers: readonly ExplainedStatus[], unhandled: readonly string[]): string[] {
+  const rows = handlers.map(({ event, handler, waiting, dead, running, oldestMs, reason }) => [
     event,
     handler,
     `waiting ${waiting}`,
     `dead ${dead}`,
     `running ${running}`,
     `oldest ${oldestMs === null ? "-" : formatDuration(oldestMs)}`,
+    ...reason === null ? [] : [reason],
   ]);
-  return table(columns("", "", "", "", "", ""), [...rows, ...unhandled.map((event) => [event, "no handler"])]).slice(1);
+  return table(columns("", "", "", "", "", "", ""), [...rows, ...unhandled.map((event) => [event, "no handler"])])
+    .slice(1);
 }
 
 /** The table of dead letters. */

@@ -9,22 +9,58 @@ const UNTYPED: readonly EventType[] = [
   { type: { kind: "unknown" }, types: {} },
 ];
 
+/** Hears of a field that is kept although it looks like a misspelling. */
+type Warn = (line: string) => void;
+
 /** The event that words of a command line describe, as `cell call` reads them. Throws INVALID_ARGUMENT. */
-export function eventOfWords(name: string, words: readonly string[], known: KnownEvent): unknown {
-  return firstFitting(known, ({ type, types }) => {
+export function eventOfWords(name: string, words: readonly string[], known: KnownEvent, warn: Warn): unknown {
+  return readEvent(known, warn, ({ type, types }) => {
     const method = { gene: "", params: [{ name: "event", type }], result: { kind: "undefined" } as const };
     return readArguments(words, name, method, types).args[0];
   });
 }
 
-/** The event that a JSON value describes. Throws INVALID_ARGUMENT. */
-export function eventOfJson(json: unknown, known: KnownEvent): unknown {
-  return firstFitting(known, ({ type, types }) => fromJson(json, type, types, "args[0]", FROM_PROGRAM));
+/** The event that a JSON value describes. Fields that a publisher's type lacks are left out. Throws INVALID_ARGUMENT. */
+export function eventOfJson(json: unknown, known: KnownEvent, warn: Warn): unknown {
+  const options = known.published.length > 0 ? FROM_PROGRAM : {};
+  return readEvent(known, warn, ({ type, types }) => fromJson(json, type, types, "args[0]", options));
+}
+
+/** A publisher's type lists all fields of the event. A handler's may list only some, so further ones are kept. */
+function readEvent({ published, taken, check }: KnownEvent, warn: Warn, read: (type: EventType) => unknown): unknown {
+  if (published.length > 0 || taken.length === 0) {
+    return firstFitting(published.length > 0 ? published : UNTYPED, check, read);
+  }
+  const candidates = joined(taken);
+  let nearMiss: CellError | undefined;
+  try {
+    return firstFitting(candidates, check, read);
+  } catch (error) {
+    if (!(error instanceof CellError)) throw error;
+    if (error.message.includes("Did you mean")) nearMiss = error;
+  }
+  try {
+    const value = firstFitting(candidates.map(withAnyFields), check, read);
+    if (nearMiss !== undefined) warn(`${nearMiss.message} It is published as written.`);
+    return value;
+  } catch (error) {
+    throw nearMiss ?? error;
+  }
+}
+
+/** The same type, in which every object takes further fields of any type. */
+function withAnyFields(eventType: EventType): EventType {
+  const opened = (_: string, value: { kind?: unknown } | null): unknown =>
+    value?.kind === "object" ? { index: { kind: "unknown" }, ...value } : value;
+  return JSON.parse(JSON.stringify(eventType), opened) as EventType;
 }
 
 /** Reads by each type that the event may have, until the cluster's types accept the value. Throws the first refusal. */
-function firstFitting({ published, taken, check }: KnownEvent, read: (type: EventType) => unknown): unknown {
-  const candidates = published.length > 0 ? published : taken.length > 0 ? joined(taken) : UNTYPED;
+function firstFitting(
+  candidates: readonly EventType[],
+  check: KnownEvent["check"],
+  read: (type: EventType) => unknown,
+): unknown {
   let refusal: CellError | undefined;
   for (const candidate of candidates) {
     try {

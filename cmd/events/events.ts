@@ -8,6 +8,7 @@ import { UsageError } from "../usage_error.ts";
 import { warn } from "../warn.ts";
 import { askEvents } from "./ask_events.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./event_lines.ts";
+import { withReasons } from "./wait_reasons.ts";
 
 /** `cell events` */
 export function command(): AnyCommand {
@@ -32,10 +33,10 @@ export function command(): AnyCommand {
 }
 
 async function showStatus(json: boolean): Promise<void> {
-  const [{ handlers, silent }, parties] = await askEvents(
-    "listing events",
-    (nucleus) => Promise.all([nucleus.eventsStatus(), nucleus.eventParties()]),
-  );
+  const { handlers, silent, parties } = await askEvents("listing events", async (nucleus) => {
+    const [{ handlers, silent }, parties] = await Promise.all([nucleus.eventsStatus(), nucleus.eventParties()]);
+    return { handlers: await withReasons(nucleus, handlers, parties), silent, parties };
+  });
   const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
   if (json) return await printJson({ handlers, unhandled, silent });

@@ -8,6 +8,7 @@ import { say } from "../stderr.ts";
 import { stdinJson } from "../stdin_json.ts";
 import { printLines } from "../stdout.ts";
 import { UsageError } from "../usage_error.ts";
+import { warn } from "../warn.ts";
 import { eventOfJson, eventOfWords } from "./event_words.ts";
 
 /** `cell publish` */
@@ -42,7 +43,9 @@ export function command(): AnyCommand {
       };
       try {
         if (isStdin) await publishStdin(publisher, name, show);
-        else await show(await publisher.publish(name, eventOfWords(name, words, await publisher.known(name))));
+        else {await show(
+            await publisher.publish(name, eventOfWords(name, words, await publisher.known(name), warnOnce)),
+          );}
       } finally {
         await agent.close();
       }
@@ -65,10 +68,17 @@ async function publishStdin(
 ): Promise<void> {
   for await (const { line, value } of stdinJson()) {
     try {
-      await show(await publisher.publish(name, eventOfJson(value, await publisher.known(name))));
+      await show(await publisher.publish(name, eventOfJson(value, await publisher.known(name), warnOnce)));
     } catch (error) {
       if (!(error instanceof CellError)) throw error;
       throw new CellError(error.code, `stdin, line ${line}: ${error.message}`, { cause: error });
     }
   }
+}
+
+let lastWarning: string | undefined;
+
+/** The values of stdin mostly share their fields, and so their warning. */
+function warnOnce(line: string): void {
+  if (line !== lastWarning) warn([lastWarning = line]);
 }

@@ -7,6 +7,23 @@ export interface Published {
   handlers: string[];
 }
 
+/** An event on its way to the agent. */
+export interface OutgoingEvent {
+  event: string;
+  /** 8 to 64 letters, digits, "-" or "_". The publisher chooses it, so that a repeated call has the same events. */
+  id: string;
+  /** MessagePack of at most 1 MiB. */
+  payload: Uint8Array;
+}
+
+/** The agent's answer to one event of a batch. */
+export interface PublishOutcome {
+  /** See `Published`. */
+  handlers: string[];
+  /** Null unless the event was refused. */
+  error: { code: string; message: string; retryable: boolean } | null;
+}
+
 /** The events of one release of a service, or of one process of `cell run`, on one node. */
 export interface EventParty {
   service: string;
@@ -59,11 +76,10 @@ export interface DeadLetter {
 /** The methods of the service `nucleus` that are about events. */
 export interface EventsApi {
   /**
-   * Stores an event for its handlers, and resolves when it is on disk. `payload` is MessagePack of at most 1 MiB. The publisher
-   * chooses `id`, 8 to 64 letters, digits, "-" or "_", so that a repeated call is the same event. Throws INVALID_ARGUMENT, and
-   * a retryable RESOURCE_EXHAUSTED while 100,000 events or 1 GiB wait on this node.
+   * Stores events for their handlers, in this order, and resolves when they are on disk. Each is refused by itself: with
+   * INVALID_ARGUMENT, or with a retryable RESOURCE_EXHAUSTED while 100,000 events or 1 GiB wait on this node.
    */
-  publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published>;
+  publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]>;
   /** The services of the cluster that handle or publish `event`, or any event. */
   eventParties(event?: string): Promise<EventParty[]>;
   /**

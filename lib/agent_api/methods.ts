@@ -84,7 +84,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   origins: { idempotent: true, remote: true },
   portNews: { idempotent: true, remote: true },
   promote: { idempotent: true, remote: true },
-  publishEvent: { idempotent: true, remote: true, process: true },
+  publishEvents: { idempotent: true, remote: true, process: true },
   reach: { idempotent: true, process: true },
   readings: { idempotent: true, remote: true },
   register: { idempotent: true, process: true },

@@ -1,4 +1,13 @@
-import type { DeadLetter, EventParty, EventsApi, EventsStatus, HandlerStatus, Published } from "../agent_api/mod.ts";
+import type {
+  DeadLetter,
+  EventParty,
+  EventsApi,
+  EventsStatus,
+  HandlerStatus,
+  OutgoingEvent,
+  Published,
+  PublishOutcome,
+} from "../agent_api/mod.ts";
 import { Bell, CellError, toCellError } from "../base/mod.ts";
 import type { EventAsker, EventListener } from "../cluster/mod.ts";
 import { parseInstanceId } from "../home/mod.ts";
@@ -21,6 +30,15 @@ export class EventsService implements EventsApi, EventListener {
 
   constructor(private readonly hub: EventHub, private readonly cluster: EventCluster) {
     this.#answers = new NodeAnswers(hub);
+  }
+
+  publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
+    return Promise.all(events.map(({ event, id, payload }) =>
+      this.publishEvent(event, id, payload).then(
+        ({ handlers }) => ({ handlers, error: null }),
+        ({ code, message, retryable }: CellError) => ({ handlers: [], error: { code, message, retryable } }),
+      )
+    ));
   }
 
   async publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published> {

@@ -5,7 +5,8 @@ import {
   type EventParty,
   type EventsApi,
   type EventsStatus,
-  type Published,
+  type OutgoingEvent,
+  type PublishOutcome,
 } from "../agent_api/mod.ts";
 import { toCellError } from "../base/mod.ts";
 import type { Cluster, EventAsker, EventListener } from "../cluster/mod.ts";
@@ -76,9 +77,9 @@ export class AgentEvents implements EventsApi, EventListener {
     await (await this.#opening)?.hub.close();
   }
 
-  async publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published> {
+  async publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
     // Every call takes the same steps, or a later event could pass one that waits for the start.
-    return await (await this.#open()).service.publishEvent(event, id, payload);
+    return await (await this.#open()).service.publishEvents(events);
   }
 
   async eventParties(event?: string): Promise<EventParty[]> {

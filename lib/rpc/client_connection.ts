@@ -287,6 +287,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     this.readLoad(frame);
     if (call === undefined) return;
     if (call.incoming !== undefined) throw wrongKind(call, "a response");
+    if (call.options?.event !== undefined) return call.succeed(undefined);
     let value: unknown;
     try {
       value = call.method!.codec.result.decode(frame.bytes, frame.start, frame.end);

@@ -18,10 +18,12 @@ const SCHEMA = finishSchema({
 /** A handler whose events have their first letter as key, and run until the test ends them. */
 function tally(maxConcurrency = Infinity, timeoutMs = 30_000) {
   const running = new Map<string, PromiseWithResolvers<void>>();
+  const stamps: unknown[] = [];
   const fn = async (label: string): Promise<unknown> => {
     running.set(label, Promise.withResolvers());
     await running.get(label)!.promise.finally(() => running.delete(label));
-    return currentCall()!.event;
+    stamps.push(currentCall()!.event);
+    return Symbol("fits no type");
   };
   const logged: string[] = [];
   const options = { maxConcurrency, timeoutMs, keyOf: (label: unknown) => (label as string)[0] };
@@ -42,17 +44,20 @@ function tally(maxConcurrency = Infinity, timeoutMs = 30_000) {
     const started = async (): Promise<string[]> => (await client.stats(), [...running.keys()]);
     return { client, deliver, started, [Symbol.asyncDispose]: () => client.close() };
   };
-  return { connect, logged, end: (label: string) => running.get(label)! };
+  return { connect, logged, stamps, end: (label: string) => running.get(label)! };
 }
 
 test("the events of a key run one at a time and in order, beside other keys and ordinary calls", async () => {
-  const { connect, end } = tally();
+  const { connect, stamps, end } = tally();
   await using agent = await connect();
   const calls = [...["a1", "a2", "b1", "a3"].map((id) => agent.deliver(id)), agent.client.call("take", ["a-call"])];
   expect(await agent.started()).toEqual(["a1", "b1", "a-call"]);
   for (const label of ["a1", "b1", "a-call"]) end(label).resolve();
-  expect(await calls[0]).toEqual({ id: "a1", attempt: 2, publishedAt: 1_800_000_000_000 });
-  expect(await calls[4]).toBeNull();
+  // Only the ordinary call has a result to encode.
+  expect((await rejection(calls[4]!)).code).toBe("INTERNAL");
+  expect(await calls[0]).toBeUndefined();
+  const stamp = { attempt: 2, publishedAt: 1_800_000_000_000 };
+  expect(stamps).toEqual([{ id: "a1", ...stamp }, { id: "b1", ...stamp }, undefined]);
   expect(await agent.started()).toEqual(["a2"]);
   end("a2").reject(new Error("failed"));
   await rejection(calls[1]!);

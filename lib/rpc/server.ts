@@ -61,6 +61,8 @@ export interface ServerOptions {
    * @default each process is what it says
    */
   originOf?: (peer: LocalPeer) => ProcessOrigin | undefined;
+  /** Throws unless the peer may mark a call as the delivery of an event. @default every peer may */
+  assertDeliverer?: (peer: Peer) => void;
   /**
    * Whether the server protects itself from overload: by a limit for each method that follows its latency
    * (`concurrency_limit.ts`), and a queue for handlers that compute (`handler_slices.ts`). @default false
@@ -101,6 +103,7 @@ export class Server implements RpcServer, LoadReport {
   readonly authorize: ServerOptions["authorize"];
   readonly restrict: ServerOptions["restrict"];
   readonly originOf: ServerOptions["originOf"];
+  readonly assertDeliverer: ServerOptions["assertDeliverer"];
   readonly advice: ServerOptions["advice"];
   readonly tracer: Tracer | undefined;
   readonly slices: HandlerSlices | undefined;
@@ -130,6 +133,7 @@ export class Server implements RpcServer, LoadReport {
     this.authorize = authorize;
     this.restrict = restrict;
     this.originOf = originOf;
+    this.assertDeliverer = options.assertDeliverer;
     this.advice = options.advice;
     this.tracer = options.tracer;
     this.slices = shedsLoad ? new HandlerSlices(schema.name, this.limits.queuedCallsMax) : undefined;

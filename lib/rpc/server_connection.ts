@@ -332,7 +332,10 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     if (frame.low !== gene.low || frame.high !== gene.high) this.checkNegotiated(frame, served);
     served.admit();
     const { event } = metadata;
-    if (event !== undefined) served.turns.admit(served.abandoned);
+    if (event !== undefined) {
+      server.assertDeliverer?.(this.link.peer);
+      served.turns.admit(served.abandoned);
+    }
     const args = served.codec.args.decode(frame.bytes, argsStart, frame.end);
     const { trace, service, priority, isTimed } = metadata;
     const limitMs = served.timeoutMs(metadata.deadlineMs);

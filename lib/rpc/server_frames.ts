@@ -28,7 +28,10 @@ export class ServerFrames {
 
   /** Throws INTERNAL when the value does not fit its type; nothing is written then. */
   response(call: ActiveCall, value: unknown): void {
-    this.value(this.answer(call, Kind.response), call, value);
+    const start = this.answer(call, Kind.response);
+    // Nobody reads a handler's result, and one that does not fit must not fail an event that was handled.
+    if (call.event === undefined) this.value(start, call, value);
+    else endFrame(this.link.writer, start);
   }
 
   /** One item of a result stream; returns what it takes from the credit. Throws like `response`. */

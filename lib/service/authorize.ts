@@ -39,6 +39,21 @@ export function authorizer(
   };
 }
 
+/**
+ * Throws unless the peer is this node's agent. Handlers trust `context().event.id` to tell duplicates, so no other caller
+ * may choose it. The refusal is retryable: the agent keeps an event that a sandboxed instance could not yet attribute to it.
+ */
+export function assertDeliverer(peer: Peer): void {
+  if (peer.kind === "process" && originOf(peer)?.service() === NUCLEUS) return;
+  throw new CellError(
+    "PERMISSION_DENIED",
+    `only the agent of this node delivers events, and ${
+      describePeer(peer)
+    } is not it: publish the event, or make a plain call`,
+    { retryable: true, data: { started: false } },
+  );
+}
+
 /** A command on another node is known by the number of its process. */
 function describeProcess(peer: Peer): string {
   return peer.kind === "instance" ? `process ${describePeer(peer)}` : describePeer(peer);

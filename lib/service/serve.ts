@@ -7,7 +7,7 @@ import type { Schema } from "../schema/mod.ts";
 import { openTracer, type OtlpTracer } from "../tracing/mod.ts";
 import type { CallTotals } from "../wire/mod.ts";
 import { parseAccessList } from "./access_list.ts";
-import { authorizer } from "./authorize.ts";
+import { assertDeliverer, authorizer } from "./authorize.ts";
 import { directoryFor } from "./directory_for.ts";
 import { DHT_SERVICE, Exposure } from "./federation/mod.ts";
 import { leaveLastReading } from "./last_readings.ts";
@@ -101,6 +101,7 @@ export async function serve(
     ...(authorize === undefined ? {} : { authorize }),
     restrict: options.forSandboxes && sandboxGate(claim.name, options.forSandboxes),
     originOf,
+    assertDeliverer,
     tracer,
     shedsLoad: shedsLoad && routing?.shed !== false,
     ...(claim.name !== NUCLEUS && { advice: adviser(routing, canary) }),

@@ -3,7 +3,10 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { DeadLetter, HandlerStatus } from "../../lib/agent_api/mod.ts";
+import { rejection } from "../../lib/base/testing/mod.ts";
+import { dialUnix } from "../../lib/net/mod.ts";
 import { writeClientPackage } from "../../lib/project/client_package.ts";
+import { createClient } from "../../lib/rpc/mod.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
 import { runToEnd } from "../harness/run_to_end.ts";
 
@@ -185,4 +188,55 @@ test("the example is woken by its events, and its test needs no agent", async ()
     });`;
   await node.ok(["test", node.write("yields.test.ts", tests)], { env: { CELL_HOME: join(node.folder, "empty") } });
   await node.ok(["check", "yields.ts", "flaky.ts", "old/notes.ts"]);
+});
+
+test("events that nobody awaits keep their order over a restart, and a stopped handler is shown as such", async () => {
+  await node.deploy(
+    "tally",
+    `import { method } from "cell";
+    const seen = new Set<number>();
+    export const add = method({ on: "counted", shardBy: "key" }, (e: { key: string; n: number }): { fits: true } => {
+      seen.add(e.n);
+      return JSON.parse("{}");
+    });
+    export const all = () => [...seen];`,
+  );
+  await node.ok(["stop", "tally"]);
+  const script = `import { existsSync } from "node:fs";
+    import { event } from "cell";
+    const counted = event<{ key: string; n: number }>("counted");
+    const sent = [];
+    for (let n = 0; n < 400 && !existsSync("restarted"); n++) {
+      sent.push(counted({ key: "a", n }).then(() => [n], () => []));
+      await Bun.sleep(10);
+    }
+    console.log(JSON.stringify((await Promise.all(sent)).flat()));`;
+  const published = node.json<number[]>(["run", node.write("burst.ts", script)]);
+  await until(async () => (await statusOf("tally.add"))!.waiting > 0, "the first event");
+  await node.ok(["restart", "nucleus"]);
+  node.write("restarted", "");
+  const acknowledged = await published;
+  expect((await node.ok(["events"])).stdout).toMatch(/tally\.add .* stopped\n/);
+  await node.ok(["restart", "tally"]);
+  await until(async () => (await statusOf("tally.add"))!.oldestMs === null, "the events to be done");
+  const seen = await node.call<number[]>("tally", "all");
+  expect(seen).toEqual(seen.toSorted((a, b) => a - b));
+  expect(seen).toEqual(expect.arrayContaining(acknowledged));
+  expect((await statusOf("tally.add"))!.dead).toBe(0);
+});
+
+test("a caller that is not the agent cannot pass a call off as an event", async () => {
+  const link = await dialUnix(join(node.home, "run/aave@1.sock"));
+  const client = createClient(link, { service: "aave", callerService: "nucleus" });
+  const event = { id: "made-up-id", attempt: 1, publishedAt: 0 };
+  const refused = await rejection(client.call("aave", [{ protocol: "aave", amountUsd: 1 }], { event }));
+  await client.close();
+  expect(refused.code).toBe("PERMISSION_DENIED");
+});
+
+test("a need above the service's own limit is refused", async () => {
+  node.write("tight/cell.toml", '[cell]\nname = "tight"\n[cell.capsid]\nmemory = "128MB"\n');
+  const { exit, stderr } = await node.cell(["deploy", node.write("tight/tight.ts", AAVE.replace('"1MB"', '"129MB"'))]);
+  expect(exit).toBe(1);
+  expect(stderr).toContain("tight.ts:6:3: aave: needs.memory is 129 MB, and [cell.capsid] memory allows 128 MB");
 });

@@ -1,11 +1,18 @@
 /** Events between real nodes: who knows a handler when, and which instance gets an event. One cluster plays all tests in turn. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
-import { type DeadLetter, type EventsStatus, NUCLEUS_SCHEMA, type Published } from "../../lib/agent_api/mod.ts";
+import {
+  type DeadLetter,
+  type EventsStatus,
+  NUCLEUS_SCHEMA,
+  type Published,
+  type PublishOutcome,
+} from "../../lib/agent_api/mod.ts";
 import { Writer } from "../../lib/base/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { unknownCodec } from "../../lib/schema/mod.ts";
+import { EventOutbox } from "../../lib/service/publishing/event_outbox.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
 const TEST_MS = 240_000;
@@ -30,8 +37,10 @@ export const take = method({ on: "found", shardBy: "key" }, ({ key }: { key: str
 async function publishBytes(node: ClusterNode, payloads: readonly Uint8Array[], id?: string): Promise<Published[]> {
   const client = createClient(await dialUnix(`${node.home}/run/nucleus.sock`), { schema: NUCLEUS_SCHEMA });
   try {
-    const calls = payloads.map((payload) => client.call("publishEvent", ["found", id ?? crypto.randomUUID(), payload]));
-    return await Promise.all(calls) as Published[];
+    const outbox = new EventOutbox((events) => client.call("publishEvents", [events]) as Promise<PublishOutcome[]>);
+    return await Promise.all(
+      payloads.map((payload) => outbox.add({ event: "found", id: id ?? crypto.randomUUID(), payload })),
+    );
   } finally {
     await client.close();
   }

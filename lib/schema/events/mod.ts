@@ -23,6 +23,7 @@ export {
   EVENT_NAME_RULE,
   handlingOf,
   isHandlerOption,
+  optionExample,
   type OptionProblem,
   optionProblems,
   type WrittenOptions,

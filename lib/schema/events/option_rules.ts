@@ -36,6 +36,9 @@ export const RETRIES_MAX = 1000;
 /** The cores that the words of `needs.cpu` stand for. */
 const CORES: { readonly [level in Level]: number } = { low: 0.1, medium: 0.5, high: 1, critical: 2 };
 
+/** Other tools' names for `retries`, which are too far from it to pass for misspellings. */
+const RETRIES_ELSEWHERE = /retr[yi]|attempts/i;
+
 interface Rule {
   /** Continues "expected ". */
   expected: string;
@@ -132,7 +135,8 @@ export function isHandlerOption(option: string): boolean {
 export function optionProblems(options: object): OptionProblem[] {
   return Object.entries(options).flatMap(([option, value]): OptionProblem[] => {
     if (!Object.hasOwn(RULES, option)) {
-      const message = `there is no option ${option}.${didYouMean(option, Object.keys(RULES))}`;
+      const hint = didYouMean(RETRIES_ELSEWHERE.test(option) ? "retries" : option, Object.keys(RULES));
+      const message = `there is no option ${option}.${hint}`;
       return [{ option, message, example: '{ on: "order-placed", shardBy: "customerId", timeoutMs: 15_000 }' }];
     }
     if (value === undefined) return [];

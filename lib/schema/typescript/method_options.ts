@@ -5,6 +5,7 @@ import {
   decoratorOptions,
   DECORATORS,
   isHandlerOption,
+  optionExample,
   type OptionProblem,
   optionProblems,
   type WrittenOptions,
@@ -19,7 +20,7 @@ import {
 } from "./constant_values.ts";
 import { ownNode, type ReadContext } from "./context.ts";
 import type { MethodSource } from "./exports.ts";
-import { sdkFunctionOf } from "./sdk_calls.ts";
+import { sdkFunctionOf, sdkNameOf } from "./sdk_calls.ts";
 
 /** The options of a method, as far as they are written as constants. The runtime asks the function for the others. */
 export interface ReadOptionsOfMethod {
@@ -33,6 +34,11 @@ export interface ReadOptionsOfMethod {
 const PLAIN_OPTIONS = ["idempotent", "timeoutMs", "maxConcurrency"];
 const NEEDS_CONSTANTS = "must be known without running the code";
 const CONSTANTS_HINT = "write a literal, or a const that is one";
+const DECORATOR_EXAMPLES: { readonly [name in DecoratorName]: string } = {
+  EventHandler: '@EventHandler("order-placed")',
+  ShardBy: '@ShardBy("customerId")',
+  ResourceRequirements: '@ResourceRequirements({ cpu: 0.5, memory: "256MB" })',
+};
 
 /** Reads `method({ ... }, fn)` and the decorators of a method. Options that cannot be become problems, and are left out. */
 export function methodOptions(context: ReadContext, method: MethodSource): ReadOptionsOfMethod {
@@ -40,6 +46,12 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
   const fields = new Map<string, ConstantField>();
   const refuse = (node: ts.Node, message: string, hint: string): void =>
     context.problems.add({ ...method.place, node: ownNode(context, node) ?? method.place.node }, message, hint);
+  for (const { expression } of decoratorsOf(context, method.declaration)) {
+    const name = sdkNameOf(context, expression) as DecoratorName;
+    if (DECORATORS.includes(name)) {
+      refuse(expression, `@${name} needs its arguments. Example: ${DECORATOR_EXAMPLES[name]}`, "");
+    }
+  }
   for (const call of calls) {
     const found = fieldsOf(context, call);
     if (typeof found === "string") refuse(call, found, "");
@@ -51,7 +63,9 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
   const computed = [...fields].filter(([, { value }]) => value === NOT_CONSTANT).map(([name]) => name);
   const unreadable = computed.filter(isHandlerOption);
   for (const name of unreadable) {
-    refuse(fields.get(name)!.node, `the option ${name} ${NEEDS_CONSTANTS}`, CONSTANTS_HINT);
+    const example = optionExample(name as keyof WrittenOptions);
+    const hint = name === "on" ? `${CONSTANTS_HINT}: the event's name, not the result of event()` : CONSTANTS_HINT;
+    refuse(fields.get(name)!.node, `the option ${name} ${NEEDS_CONSTANTS}. Example: ${example}`, hint);
   }
   const values = Object.fromEntries(
     [...fields].map(([name, { value }]) => [name, value === NOT_CONSTANT ? undefined : value]),
@@ -92,7 +106,11 @@ function fieldsOf(context: ReadContext, call: ts.CallExpression): Map<string, Co
       ? constantValue(context, argument.expression)
       : [constantValue(context, argument)]
   );
-  if (args.includes(NOT_CONSTANT)) return `the arguments of @${name} ${NEEDS_CONSTANTS}; ${CONSTANTS_HINT}`;
+  if (args.includes(NOT_CONSTANT)) {
+    return `the arguments of @${name} ${NEEDS_CONSTANTS}; ${CONSTANTS_HINT}. Example: ${
+      DECORATOR_EXAMPLES[name as DecoratorName]
+    }`;
+  }
   const options = decoratorOptions(name as DecoratorName, args);
   if (typeof options === "string") return options;
   return new Map(Object.entries(options).map(([option, value]) => [option, { value, node: call }]));
@@ -107,11 +125,14 @@ function optionCalls(context: ReadContext, declaration: ts.Node | undefined): ts
     const isCall = call !== undefined && compiler.isCallExpression(call);
     return isCall && names.includes(sdkFunctionOf(context, call) ?? "") ? [call] : [];
   };
-  const decorators = compiler.canHaveDecorators(declaration) ? compiler.getDecorators(declaration) ?? [] : [];
   return [
-    ...decorators.flatMap(({ expression }) => callOf(expression, DECORATORS)),
+    ...decoratorsOf(context, declaration).flatMap(({ expression }) => callOf(expression, DECORATORS)),
     ...callOf(initializerOf(context, declaration), ["method"]),
   ];
+}
+
+function decoratorsOf({ compiler }: ReadContext, declaration: ts.Node | undefined): readonly ts.Decorator[] {
+  return declaration && compiler.canHaveDecorators(declaration) ? compiler.getDecorators(declaration) ?? [] : [];
 }
 
 function initializerOf({ compiler }: ReadContext, declaration: ts.Node): ts.Expression | undefined {

@@ -106,6 +106,8 @@ const WRONG_BEFORE_TYPES: [source: string, message: string][] = [
   ['{ on: "a" }, async (all: AsyncIterable<Found>) => {}', "a handler cannot take a stream"],
   ['{ on: "a" }, async function* (e: Found) { yield 1 }', "a handler cannot return a stream"],
   ['{ on: "a", shardby: "x" }, () => {}', "there is no option shardby. Did you mean shardBy?"],
+  ['{ on: "a", retry: 3 }, () => {}', "there is no option retry. Did you mean retries?"],
+  ['{ on: event("a") }, () => {}', 'without running the code. Example: on: "order-placed"'],
   ['{ on: "two words" }, () => {}', 'found "two words". Example: on: "order-placed"'],
   ['{ on: "a", needs: { memory: "lots" } }, () => {}', "needs.memory: expected a size"],
   ['{ on: "a", needs: { gpu: 1 } }, () => {}', "needs has no field gpu"],
@@ -131,7 +133,9 @@ test("wrong decorators and publishers are refused", async () => {
     @EventHandler("a") @ResourceRequirements({ memroy: "1GB" }) misspelt() {}
     @EventHandler(String(1)) computed() {}
     @ShardBy("protocol") alone(e: Found) {}
+    @EventHandler bare() {}
   }
+  @EventHandler("a") export function plain() {}
   event<Found>("no spaces");
   event<{ done: () => void }>("callback");
   event<string>("twice"), event<number>("twice");`);
@@ -140,6 +144,8 @@ test("wrong decorators and publishers are refused", async () => {
     "@ResourceRequirements has no field memroy. Did you mean memory?",
     expect.stringContaining("the arguments of @EventHandler must be known without running the code"),
     expect.stringContaining("shardBy means nothing without the option on"),
+    '@EventHandler needs its arguments. Example: @EventHandler("order-placed")',
+    expect.stringContaining("TypeScript has decorators only in classes"),
     expect.stringContaining("expected a name of 1 to 128 letters"),
     expect.stringContaining("function"),
     "this service also publishes it as string",

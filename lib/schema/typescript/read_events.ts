@@ -120,8 +120,14 @@ function warnOfLooseHandlers(
     const [options] = call.arguments;
     if (used.has(call) || options === undefined || call.getSourceFile() !== context.source.entry) continue;
     if (name !== "EventHandler" && !(name === "method" && constantFields(context, options)?.has("on"))) continue;
+    const place: Place = { path: "", node: call.expression, depth: 0 };
+    if (context.compiler.isDecorator(call.parent) && !context.compiler.canHaveDecorators(call.parent.parent)) {
+      const message = "TypeScript has decorators only in classes; give a function its options with method";
+      context.problems.add(place, `${message}. ${HANDLER_EXAMPLE}`, "");
+      continue;
+    }
     context.problems.warn(
-      { path: "", node: call.expression, depth: 0 },
+      place,
       "this handler gets no events, since it is no method; export it as it is, or make it a public member of the default class",
     );
   }

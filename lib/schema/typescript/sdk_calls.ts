@@ -5,6 +5,11 @@ import { symbolOf } from "./written.ts";
 
 /** The name of the function of "cell" that a call calls, however it was imported; undefined for other functions. */
 export function sdkFunctionOf(context: ReadContext, { expression }: ts.CallExpression): string | undefined {
+  return sdkNameOf(context, expression);
+}
+
+/** The name of the export of "cell" that an expression names; undefined for anything else. */
+export function sdkNameOf(context: ReadContext, expression: ts.Expression): string | undefined {
   const symbol = symbolOf(context, expression);
   return symbol !== undefined && isFromSdk(symbol) ? symbol.name : undefined;
 }

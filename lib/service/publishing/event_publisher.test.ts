@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import type { OutgoingEvent } from "../../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { handlingOf, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
@@ -19,9 +20,10 @@ function publisherWith(declared: ServiceEvents["publishes"]) {
     if (method === "eventParties") {
       return Promise.resolve([{ service: "a", node: "n", events: JSON.stringify(HANDLER) }]);
     }
-    const [, id, payload] = args as [string, string, Uint8Array];
-    stored.push({ id, value: unknownCodec("").decode(payload, 0, payload.length) });
-    return Promise.resolve({ id, handlers: ["a.aave"] });
+    return Promise.resolve((args[0] as OutgoingEvent[]).map(({ id, payload }) => {
+      stored.push({ id, value: unknownCodec("").decode(payload, 0, payload.length) });
+      return { handlers: ["a.aave"], error: null };
+    }));
   };
   return { publisher: new EventPublisher({ call }, declared), asked, stored };
 }
@@ -33,7 +35,7 @@ test("a declared event is checked by its own type, without asking the agent", as
     code: "INVALID_ARGUMENT",
     message: 'amount: expected number, found string "1"',
   });
-  expect(asked).toEqual(["publishEvent"]);
+  expect(asked).toEqual(["publishEvents"]);
 });
 
 test("an untyped event is checked by the handlers' types, also when its key is nobody's", async () => {

@@ -1,8 +1,9 @@
-import { type EventParty, PROCESS_SCHEMA, type Published } from "../../agent_api/mod.ts";
+import { type EventParty, PROCESS_SCHEMA, type Published, type PublishOutcome } from "../../agent_api/mod.ts";
 import { CellError, jsonText, SECOND, toCellError, Writer } from "../../base/mod.ts";
 import type { RemoteService } from "../../routing/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Codec, EVENT_NAME, EVENT_NAME_RULE, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
+import { EventOutbox } from "./event_outbox.ts";
 import { codecOf, type KnownEvent, knownEvent, readParties, refusal } from "./known_event.ts";
 
 /** How a publisher connects to the agent. */
@@ -36,6 +37,10 @@ export class EventPublisher {
   readonly #codecs = new Map<string, Codec>();
   readonly #known = new Map<string, { askedAt: number; event: Promise<KnownEvent> }>();
   readonly #untyped = unknownCodec("event");
+  readonly #outbox = new EventOutbox((events) => {
+    const names = new Set(events.map(({ event }) => event));
+    return this.#ask([...names].join(", "), "publishEvents", [events]) as Promise<PublishOutcome[]>;
+  });
 
   /** `declared` has the types that this program's source gives its events. */
   constructor(private readonly agent: Pick<RemoteService, "call">, declared: ServiceEvents["publishes"] = {}) {
@@ -56,7 +61,7 @@ export class EventPublisher {
     }
     const payload = writer.written();
     if (declared === undefined) (await this.known(name)).check(payload);
-    return await this.#ask(name, "publishEvent", [name, newEventId(), payload]) as Published;
+    return await this.#outbox.add({ event: name, id: newEventId(), payload });
   }
 
   /** The types that the cluster knows of an event. */

@@ -1,0 +1,63 @@
+import type { EventParty, HandlerStatus, ServiceStatus } from "../../lib/agent_api/mod.ts";
+import type { NucleusClient } from "../../lib/agent_client/mod.ts";
+import { readParties } from "../../lib/service/mod.ts";
+import { answeringMembers, askNodes } from "../ask_nodes.ts";
+
+/** Why a handler takes no events. "removed": no release has it any more, or it handles another event now. */
+export type WaitReason = "removed" | "stopped" | "failing" | "node away";
+
+/** A row of `cell events`. */
+export interface ExplainedStatus extends HandlerStatus {
+  /** Null unless the handler is removed, or its events wait and no node can run them. */
+  reason: WaitReason | null;
+}
+
+/** By node name: its services, or "away" for a node that is not alive. A node that did not tell is absent. */
+export type ServicesByNode = ReadonlyMap<string, readonly Pick<ServiceStatus, "name" | "state">[] | "away">;
+
+/** Adds the reasons. Only the nodes of handlers that stand still are asked. */
+export async function withReasons(
+  nucleus: NucleusClient,
+  handlers: readonly HandlerStatus[],
+  parties: readonly EventParty[],
+): Promise<ExplainedStatus[]> {
+  const names = new Set(handlers.filter(standsStill).flatMap((row) => partiesOf(row, parties)).map(({ node }) => node));
+  const members = names.size === 0 ? [] : (await nucleus.members()).filter(({ name }) => names.has(name));
+  const services = new Map<string, ServiceStatus[] | "away">([...names].map((name) => [name, "away"]));
+  const others = answeringMembers(members.filter(({ isSelf }) => !isSelf));
+  for (const { member, value } of await askNodes(others, (agent) => agent.status())) {
+    if (value === undefined) services.delete(member.name);
+    else services.set(member.name, value.services);
+  }
+  const self = members.find(({ isSelf }) => isSelf);
+  if (self !== undefined) services.set(self.name, (await nucleus.status()).services);
+  return handlers.map((row) => ({ ...row, reason: waitReason(row, parties, services) }));
+}
+
+/** The reason of one handler. A failing service is named before a stopped one, and that before a node that is away. */
+export function waitReason(
+  row: HandlerStatus,
+  parties: readonly EventParty[],
+  services: ServicesByNode,
+): WaitReason | null {
+  const own = partiesOf(row, parties);
+  if (own.length === 0) return "removed";
+  if (!standsStill(row)) return null;
+  const states = own.map(({ node, service }) => {
+    const found = services.get(node);
+    return found === "away" ? found : found?.find(({ name }) => name === service)?.state;
+  });
+  if (!states.every((state) => state === "down" || state === "stopped" || state === "away")) return null;
+  return states.includes("down") ? "failing" : states.includes("stopped") ? "stopped" : "node away";
+}
+
+function standsStill({ waiting, running }: HandlerStatus): boolean {
+  return waiting > 0 && running === 0;
+}
+
+function partiesOf({ event, handler }: HandlerStatus, parties: readonly EventParty[]): EventParty[] {
+  return parties.filter((party) =>
+    handler.startsWith(`${party.service}.`) &&
+    readParties([party]).some(({ handles }) => handles[handler.slice(party.service.length + 1)]?.on === event)
+  );
+}

@@ -1,0 +1,72 @@
+import type { OutgoingEvent, Published, PublishOutcome } from "../../agent_api/mod.ts";
+import { CellError, CODES, MIB } from "../../base/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+
+/** One call carries at most this many events. */
+export const BATCH_EVENTS_MAX = 1024;
+/** An event that would make a batch larger waits for the next one. */
+const BATCH_BYTES_MAX = 4 * MIB;
+/** A process holds at most this many events that the agent has not been sent yet. */
+export const UNSENT_EVENTS_MAX = 65_536;
+
+interface Unsent extends PromiseWithResolvers<Published> {
+  readonly event: OutgoingEvent;
+}
+
+/**
+ * Hands the events of a process to the agent in order. One call is in flight, and the next one takes the events that have
+ * gathered meanwhile. Concurrent calls would each be retried on their own when the agent restarts, and overtake each other.
+ */
+export class EventOutbox {
+  readonly #unsent: Unsent[] = [];
+  #isSending = false;
+
+  constructor(private readonly send: (events: OutgoingEvent[]) => Promise<PublishOutcome[]>) {}
+
+  /** Resolves when the event is on disk. Throws RESOURCE_EXHAUSTED, the agent's refusal, and the errors of `send`. */
+  add(event: OutgoingEvent): Promise<Published> {
+    if (this.#unsent.length >= UNSENT_EVENTS_MAX) {
+      const message =
+        `publishing ${event.event}: ${UNSENT_EVENTS_MAX} events of this process wait for the agent already`;
+      return Promise.reject(new CellError("RESOURCE_EXHAUSTED", message, { retryable: true }));
+    }
+    const unsent = { event, ...Promise.withResolvers<Published>() };
+    this.#unsent.push(unsent);
+    // A batch has the events of many calls, so it must not end with the call that began it.
+    if (!this.#isSending) outsideCalls(() => queueMicrotask(() => void this.#sendAll()));
+    this.#isSending = true;
+    return unsent.promise;
+  }
+
+  async #sendAll(): Promise<void> {
+    while (this.#unsent.length > 0) {
+      const batch = this.#takeBatch();
+      try {
+        const outcomes = await this.send(batch.map(({ event }) => event));
+        batch.forEach((unsent, index) => settle(unsent, outcomes[index]!));
+      } catch (error) {
+        // Without an agent each further batch would wait just as long.
+        const isAway = error instanceof CellError && ["UNAVAILABLE", "DEADLINE_EXCEEDED"].includes(error.code);
+        for (const { reject } of [...batch, ...isAway ? this.#unsent.splice(0) : []]) reject(error);
+      }
+    }
+    this.#isSending = false;
+  }
+
+  #takeBatch(): Unsent[] {
+    let bytes = 0;
+    const end = this.#unsent.findIndex(({ event }, index) =>
+      (bytes += event.payload.length) > BATCH_BYTES_MAX || index === BATCH_EVENTS_MAX
+    );
+    return this.#unsent.splice(0, end === -1 ? Infinity : Math.max(1, end));
+  }
+}
+
+function settle({ event: { id }, resolve, reject }: Unsent, { handlers, error }: PublishOutcome): void {
+  if (error === null) return resolve({ id, handlers });
+  reject(
+    new CellError(CODES.find((code) => code === error.code) ?? "UNKNOWN", error.message, {
+      retryable: error.retryable,
+    }),
+  );
+}
