@@ -74,7 +74,11 @@ const SETTLE = {
     description: "Give dead events again to the handlers that gave them up, with the same id and all retries.",
     done: "goes again to",
   },
-  drop: { summary: "delete a dead event", description: "Delete dead events for good.", done: "is dropped for" },
+  drop: {
+    summary: "delete a dead event",
+    description: "Delete dead events for good, or events that wait.",
+    done: "is dropped for",
+  },
 };
 
 function settleCommand(action: keyof typeof SETTLE): AnyCommand {
@@ -83,7 +87,7 @@ function settleCommand(action: keyof typeof SETTLE): AnyCommand {
     description,
     examples: [[`cell events ${action} ID`, "an id that cell events dead lists"]],
   })
-    .argument("<ids...>", "the ids of dead events")
+    .argument("<ids...>", "the ids of the events")
     .option("--json", "print [{ id, handlers }]")
     .action(async (ids, _, settle) => {
       const { json } = settle.optsWithGlobals();

@@ -92,6 +92,6 @@ export interface EventsApi {
   deadLetters(id?: string): Promise<DeadLetter[]>;
   /** Gives a dead event to its handlers again, with fresh retries. Returns them as SERVICE.METHOD. Throws NOT_FOUND. */
   retryEvent(id: string): Promise<string[]>;
-  /** Deletes the dead letters of an event. Returns their handlers as SERVICE.METHOD. Throws NOT_FOUND. */
+  /** Deletes an event's dead letters, or else its waiting jobs. Returns their handlers as SERVICE.METHOD. Throws NOT_FOUND. */
   dropEvent(id: string): Promise<string[]>;
 }

@@ -119,6 +119,15 @@ test.each([
   expect(readFileSync(path)).toEqual(before);
 });
 
+test("a file that was cut to nothing is used anew, with a warning", async () => {
+  writeFileSync(path, "");
+  const logged: string[] = [];
+  const store = new EventStore(path, (line) => void logged.push(line), () => {});
+  expect([await store.load(), await written(store, add(1))]).toEqual([[], undefined]);
+  await store.close();
+  expect(logged).toEqual([expect.stringContaining("events.db is empty")]);
+});
+
 test("a file that cannot be read at the start is read as soon as it can", async () => {
   const tables = new EventTables(path);
   tables.commit([add(1)]);

@@ -1,5 +1,5 @@
 import { Database } from "bun:sqlite";
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { Bell, CellError, MIB, MINUTE, MS, SECOND, toCellError } from "../base/mod.ts";
 import type { EventJournal, StoreChange, WaitingEvent } from "./core/mod.ts";
 import type { DeadRow } from "./event_tables.ts";
@@ -57,6 +57,8 @@ export class EventStore implements EventJournal {
   async load(onLate: (events: WaitingEvent[]) => void = () => {}): Promise<WaitingEvent[]> {
     if (!this.#exists) return [];
     try {
+      const { path } = this.#tables;
+      if (statSync(path).size === 0) this.log(`warn: ${path} is empty: any events and dead letters in it are lost`);
       const events = await this.#tables.ask("waiting");
       await this.#sweep();
       return events;

@@ -43,8 +43,12 @@ export class NodeAnswers implements Answers {
     }
   }
 
-  drop(id: string): Promise<string[]> {
-    return this.hub.store.drop(id);
+  /** An event with dead letters loses only these: its other handlers still get it. */
+  async drop(id: string): Promise<string[]> {
+    let handlers = await this.hub.store.drop(id);
+    if (handlers.length === 0) this.hub.tell((core) => handlers = core.drop(id));
+    await this.hub.store.flushed();
+    return handlers;
   }
 
   ask<Name extends StoreQuestion>(question: Name, argument: Questions[Name][0]): Promise<Questions[Name][1]> {

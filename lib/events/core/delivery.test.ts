@@ -117,8 +117,9 @@ test.each([[undefined, WINDOW], [3, 3]])(
 
 test("urgent events go first, and waiting makes any event urgent", () => {
   const world = oneNode({ priority: "high" }, { on: "chore", priority: "low" });
-  world.behave = () => ({ ms: SECOND });
-  const flood = () => Array.from({ length: WINDOW }, () => world.publish("a", "k"));
+  const inKeptPlace = world.publish("a", "k", "chore");
+  world.behave = ({ id }) => ({ ms: id === inKeptPlace.id ? 2 * MINUTE : SECOND });
+  const flood = () => Array.from({ length: WINDOW - 1 }, () => world.publish("a", "k"));
   flood();
   const chore = world.publish("a", "k", "chore");
   for (let second = 0; second < 65; second++) {
@@ -126,6 +127,52 @@ test("urgent events go first, and waiting makes any event urgent", () => {
     world.pass(SECOND);
   }
   expect(world.attempts.find(({ id }) => id === chore.id)!.atMs).toBeWithin(60 * SECOND, 62 * SECOND);
+});
+
+test.each(["a", "b"])("the old backlog of a slow handler does not hold up another handler's events from %s", (node) => {
+  const world = new EventWorld(1, ["a", "b"]);
+  world.deploy(["a"], "s", {}, { on: "quick" });
+  world.start("a/s@1");
+  world.behave = ({ handler }) => ({ ms: handler.startsWith("quick") ? 1 : 10 * MINUTE });
+  world.pass(SECOND);
+  for (let count = 0; count < 200; count++) world.publish(count % 2 ? "a" : "b", "k");
+  world.pass(70 * SECOND);
+  world.publish(node, "k", "quick");
+  world.pass(2 * SECOND);
+  expect(world.done.size).toBe(1);
+});
+
+test("handlers of one level share the places of an instance", () => {
+  const world = oneNode({}, { on: "other" });
+  world.behave = () => ({ ms: SECOND });
+  for (const event of [EVENT, "other"]) for (let count = 0; count < 200; count++) world.publish("a", "k", event);
+  world.pass(1.5 * SECOND);
+  expect(world.node("a").agent!.core.counts()).toMatchObject([{ running: WINDOW / 2 }, { running: WINDOW / 2 }]);
+});
+
+test("a change of shardBy under a backlog is logged once", () => {
+  const world = oneNode({ shardBy: "key" });
+  world.behave = () => ({ ms: MINUTE });
+  world.publish("a", "k");
+  for (const options of [{ shardBy: "key", retries: 1 }, { shardBy: "user" }]) {
+    world.pass(2 * SECOND);
+    expect(world.log).toEqual([]);
+    world.deploy(["a"], "s", options);
+  }
+  world.settle();
+  expect(world.log).toEqual([expect.stringContaining("waiting events keep their old keys")]);
+});
+
+test("a dropped event that waited for a retry frees its key", () => {
+  const world = oneNode({ shardBy: "key" });
+  world.behave = ({ id }) => ({ ms: 0, result: id === "event-0" ? "failed" : "done" });
+  for (let count = 0; count < 3; count++) world.publish("a", "k");
+  world.pass(100);
+  const { agent, disk } = world.node("a");
+  expect(["event-1", "event-0", "event-0"].map((id) => agent!.core.drop(id).length)).toEqual([1, 1, 0]);
+  for (const id of ["event-0", "event-1"]) world.done.add(`found s.handle ${id}`);
+  world.settle();
+  expect([started(world), disk.dead]).toEqual([[0, 2], []]);
 });
 
 test("publishing fails, retryably, while 100,000 events or 1 GiB wait", () => {

@@ -1,9 +1,11 @@
 import { SECOND } from "../../base/mod.ts";
+import type { Handling } from "../../schema/mod.ts";
 import type { Backlog, Job } from "./backlog.ts";
 import type { EventHost } from "./event_host.ts";
 import { ORPHAN_MS, SUSPECT_CRASHES, WINDOW } from "./event_limits.ts";
 import { type HandlerBook, handlerParts, type KnownHandler } from "./handler_book.ts";
 import type { JobLedger } from "./job_ledger.ts";
+import { hasPlace } from "./kept_places.ts";
 import { LOCAL, type Outcome, plainOutcome } from "./line_messages.ts";
 import type { LineTable, Seat } from "./line_table.ts";
 import { betterOfTwo, fittingSeats, levelOf, urgencyOf } from "./seat_score.ts";
@@ -74,6 +76,7 @@ export class Dispatcher {
   /** Brings a backlog's map up to date. False if its jobs have nowhere to go now. */
   #prepare(backlog: Backlog): boolean {
     const handler = this.book.handler(backlog.handler);
+    if (handler !== undefined && backlog.options !== handler.options) this.#warnOfNewKeys(backlog, handler);
     backlog.options = handler?.options;
     if (handler === undefined || !this.lines.need(handler.nodes)) return false;
     const stamp = `${this.book.revision} ${this.lines.revision}`;
@@ -84,6 +87,13 @@ export class Dispatcher {
     if (backlog.map.seats.length === 0) this.#wake(backlog, handler);
     else backlog.wakes = backlog.wakeDueMs = 0;
     return backlog.map.seats.length > 0;
+  }
+
+  #warnOfNewKeys({ options }: Backlog, handler: KnownHandler): void {
+    if (options?.shardBy === undefined || keyRuleOf(options) === keyRuleOf(handler.options)) return;
+    this.host.log(
+      `warn: shardBy or ranges of ${handler.id} has changed: waiting events keep their old keys, so new ones may pass them`,
+    );
   }
 
   #wake(backlog: Backlog, handler: KnownHandler): void {
@@ -97,14 +107,16 @@ export class Dispatcher {
     this.host.request(nodes[backlog.wakes++ % nodes.length]!, { kind: "wake", handler: handler.id });
   }
 
-  /** The match of the highest level, and of those the oldest. */
+  /** The match of the highest level. Within a level the handler with the fewest places goes first, and then the oldest job. */
   #best(backlogs: readonly Backlog[], wallMs: number): Match | undefined {
     let best: Match | undefined;
     for (const backlog of backlogs) {
       for (const [place, job] of backlog.firsts()) {
         const urgency = urgencyOf(backlog.options!.priority, wallMs - job.event.publishedAtMs);
         if (best !== undefined) {
-          const lead = levelOf(urgency) - levelOf(best.urgency) || best.job.event.sequence - job.event.sequence;
+          const lead = levelOf(urgency) - levelOf(best.urgency) ||
+            (best.job.backlog === backlog ? 0 : placesOf(best.job.backlog) - placesOf(backlog)) ||
+            best.job.event.sequence - job.event.sequence;
           if (lead <= 0) continue;
         }
         const seat = this.#seatFor(backlog, place, levelOf(urgency));
@@ -118,12 +130,20 @@ export class Dispatcher {
     const { needs, maxConcurrency = WINDOW } = options!;
     const busyOf = ({ id }: Seat): number =>
       Math.max((this.#ahead.get(id) ?? 0) / WINDOW, (sent.get(id) ?? 0) / maxConcurrency);
+    const isFree = (seat: Seat): boolean =>
+      busyOf(seat) < 1 &&
+      hasPlace(this.#ahead.get(seat.id) ?? 0, sent.get(seat.id) ?? 0, () => this.#countIdleHandlers(seat));
     if (place === "trial" || place === "usual") {
-      const free = fittingSeats(map.seatsOn(place), needs).filter((seat) => busyOf(seat) < 1);
+      const free = fittingSeats(map.seatsOn(place), needs).filter(isFree);
       return betterOfTwo(free, { needs, level, node: LOCAL, busyOf }, this.host.random);
     }
     const holder = map.seat(place);
-    return holder !== undefined && busyOf(holder) < 1 ? holder : undefined;
+    return holder !== undefined && isFree(holder) ? holder : undefined;
+  }
+
+  /** The handlers of an instance that have no event of this node there. */
+  #countIdleHandlers({ id, instance }: Seat): number {
+    return instance.handlers.filter(({ handler }) => !this.ledger.backlogs.get(handler)?.sent.has(id)).length;
   }
 
   #send({ job, place, seat, urgency }: Match): void {
@@ -161,6 +181,15 @@ export class Dispatcher {
     count(job.backlog.sent, seat.id, -1);
     return job;
   }
+}
+
+function placesOf({ sent }: Backlog): number {
+  return sent.values().reduce((sum, places) => sum + places, 0);
+}
+
+/** Equal for options that give each event the same key. */
+function keyRuleOf({ shardBy, ranges }: Handling): string {
+  return `${shardBy} ${ranges}`;
 }
 
 function count(counts: Map<string, number>, name: string, change: number): void {

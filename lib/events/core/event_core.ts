@@ -83,6 +83,11 @@ export class EventCore {
     this.#ledger.restore(stored);
   }
 
+  /** See `JobLedger.drop`. */
+  drop(id: string): string[] {
+    return this.#ledger.drop(id);
+  }
+
   counts(): BacklogCounts[] {
     return [...this.#ledger.backlogs.values()].map(({ handler, jobs }) => {
       let [waiting, running, oldestAtMs] = [0, 0, Infinity];

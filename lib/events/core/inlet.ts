@@ -2,6 +2,7 @@ import { LEVELS } from "../../schema/mod.ts";
 import type { EventHost } from "./event_host.ts";
 import { AGING_MS, WINDOW } from "./event_limits.ts";
 import type { HandlerBook } from "./handler_book.ts";
+import { hasPlace } from "./kept_places.ts";
 import { type Delivery, type InstanceReport, LOCAL, type Outcome, plainOutcome } from "./line_messages.ts";
 import type { LineTable } from "./line_table.ts";
 import { levelOf } from "./seat_score.ts";
@@ -159,8 +160,11 @@ export class Inlet {
   /** Takes the key of an event that may start now. `rivals` keeps `#rivalsOf` for one round. */
   #admit(desk: Desk, { delivery, lock }: Arrival, rivals: Map<string, readonly string[] | undefined>): boolean {
     const { handler, instance, key, isSuspect } = delivery;
-    if (desk.running >= WINDOW || (isSuspect && desk.hasSuspect)) return false;
-    if ((desk.runningByHandler.get(handler) ?? 0) >= desk.instance.handlers.get(handler)!) return false;
+    const { instance: { handlers }, running, runningByHandler } = desk;
+    const own = runningByHandler.get(handler) ?? 0;
+    if (own >= handlers.get(handler)! || (isSuspect && desk.hasSuspect)) return false;
+    const countIdle = (): number => [...handlers.keys()].filter((id) => !runningByHandler.get(id)).length;
+    if (!hasPlace(running, own, countIdle)) return false;
     if (lock === undefined) return true;
     if (!rivals.has(handler)) rivals.set(handler, this.#rivalsOf(handler));
     const nodes = rivals.get(handler);

@@ -143,6 +143,17 @@ export class JobLedger {
     if (options?.order === "none") job.backlog.leave(job);
   }
 
+  /** Deletes the jobs of an event that wait, and returns their handlers. */
+  drop(id: string): string[] {
+    const jobs = [...this.backlogs.values()].flatMap(({ jobs }) =>
+      [...jobs].filter(({ event, state }) => event.id === id && ["behind", "ready", "resting"].includes(state))
+    );
+    for (const job of jobs) {
+      this.#end(job, { kind: "done", sequence: job.event.sequence, handler: job.backlog.handler });
+    }
+    return jobs.map(({ backlog }) => backlog.handler);
+  }
+
   /** Makes a dead letter of a job. */
   giveUp(job: Job, code: string, message: string): void {
     const { backlog: { handler }, event: { sequence }, attempts } = job;
