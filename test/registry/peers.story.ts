@@ -56,7 +56,8 @@ test("without its mirror, a service comes from a node of the cluster, answers, a
   const verified = await laptop.ok(["registry", "verify", "exchange"]);
   expect(verified.stdout).toBe(`exchange 1: same bytes, ${exchange.package.slice(0, 8)}\n`);
   expect(verified.stderr).toMatch(/^warning: .* To forget it: cell registry trust alice --remove --mirror .*\n$/);
-  const { stdout } = await laptop.ok(["registry", "install", "exchange"]);
+  const { stdout, stderr } = await laptop.ok(["registry", "install", "exchange"]);
+  expect(stderr).not.toContain("from mirror");
   expect(stdout).toBe("exchange 1 of alice, from node pi; ledger 1 came along\n");
   expect(await laptop.call<number>("exchange", "price", "BTC")).toBe(42);
 });

@@ -39,12 +39,17 @@ export async function installByName(text: string, options: InstallOptions): Prom
   await using agent = await connectNucleus({ node });
   const present = await releasesAt(agent);
   const renamed = renamedService(text, present);
-  const supply = new RegistrySupply(warn, mirrors);
-  const { service, author, history, warnings } = await findService(renamed ?? text, ({ authority }) => {
+  // A lost mirror is named once, when the history is read, and not again for each package.
+  const named: string[] = [];
+  const supply = new RegistrySupply((line) => {
+    if (!named.some((mirror) => line.includes(` from mirror ${mirror}: `))) warn(line);
+  }, mirrors);
+  const { service, author, history, warnings, lost } = await findService(renamed ?? text, ({ authority }) => {
     supply.name(authority, []);
     return supply.sources(authority);
   }, (wanted) => untrustedAuthorsOf(wanted, warn));
   warnings.forEach((line) => warn(line));
+  named.push(...lost);
   supply.adopt(history);
   const { roots: [root], releases, notes } = await resolveReleases(
     [{ service, authority: author.authority, mirrors: [] }],
