@@ -1,7 +1,7 @@
 import { authorTitle, type InstallOutcome } from "../../lib/registry/mod.ts";
 import { onOption } from "../on_node.ts";
 
-/** What an installation has done: a line for each service that was asked for or was not simply added, and the others behind the roots. */
+/** The report of an installation: a line for each service that was asked for or was not simply added, and the others behind the roots. */
 export function installedLines(installed: readonly InstallOutcome[], node: string | undefined): string[] {
   const lines = installed.filter(({ isRoot }) => isRoot).map(lineOf);
   const others = installed.filter(({ isRoot, action }) => !isRoot && action !== "unchanged");

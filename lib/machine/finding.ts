@@ -6,7 +6,7 @@ export interface Finding {
   status: FindingStatus;
   /** What was found, on one line. */
   found: string;
-  /** What to do about it; there whenever the status is not ok. It may have several lines. */
+  /** The remedy; there whenever the status is not ok. It may have several lines. */
   advice?: string;
 }
 

@@ -11,7 +11,7 @@ export function bytesIfThere(path: string): Uint8Array | undefined {
   }
 }
 
-/** What `read` makes of a JSON file; undefined if there is none. Throws FAILED_PRECONDITION, also when `read` throws. */
+/** Reads a JSON file through `read`; undefined if there is none. Throws FAILED_PRECONDITION, also when `read` throws. */
 export function readJsonFile<T>(path: string, read: (value: unknown) => T): T | undefined {
   const bytes = bytesIfThere(path);
   if (bytes === undefined) return undefined;

@@ -13,7 +13,7 @@ export interface EventTerms {
   warn(line: string): void;
 }
 
-/** What became of one release, and of those that its name had before. */
+/** The outcome for one release, and for the releases that its name had before. */
 export interface InstallOutcome extends InstalledService {
   /** The numbers of the releases whose place it took. */
   readonly replaced: readonly number[];

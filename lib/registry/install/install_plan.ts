@@ -24,7 +24,7 @@ export interface PlanInput {
   schemaOf(sha256: string): Schema | undefined;
 }
 
-/** What becomes of one release under one name. */
+/** The plan for one release under one name. */
 export interface PlanStep extends NamedRoot {
   /** Absent where the node has the release, or a later one that answers its callers. */
   readonly request?: InstallRequest;

@@ -17,7 +17,7 @@ export interface Installation extends Pick<PlanInput, "roots" | "releases" | "is
   readonly env?: Record<string, string> | undefined;
 }
 
-/** What became of one release. */
+/** The outcome for one release. */
 export interface InstalledService {
   /** Its name on the node. */
   readonly name: string;
