@@ -201,6 +201,17 @@ test("a service is not said to be nowhere when the agent did not say so", async 
   ]);
 });
 
+test("a service is not said to be nowhere when the agent is too slow to name its own node", async () => {
+  const world = new World();
+  world.offer(NEAR);
+  const answering = world.agent.self;
+  world.agent.self = () => Promise.reject(new CellError("DEADLINE_EXCEEDED", "no answer"));
+  const error = await rejection(world.find());
+  expect([error.code, error.retryable, isNowhere(error)]).toEqual(["UNAVAILABLE", true, false]);
+  world.agent.self = answering;
+  expect(await world.find()).toEqual(["near/hello@1 1"]);
+});
+
 test("an agent that does not answer has not said that there is no such service elsewhere, and keeps nothing from here", async () => {
   const world = new World();
   world.agent.onLookup = () => Promise.reject(new CellError("UNAVAILABLE", "the agent is gone"));

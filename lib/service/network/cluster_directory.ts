@@ -113,7 +113,7 @@ export class ClusterDirectory implements Directory {
   /** Over the network only. What sleeps here is started, and found by the next attempt when it listens. */
   async #insist(service: string): Promise<Endpoint[]> {
     const { agent } = this.options;
-    const running = await this.#endpointsOf(agent.discover(service).catch(() => []));
+    const running = await this.#endpointsOf(agent.discover(service)).catch(() => []);
     if (running.length > 0) return running;
     const found = await this.#startHere(service, this.#lookUp(service));
     const elsewhere = found.filter(({ distance }) => distance > 0);
@@ -137,7 +137,7 @@ export class ClusterDirectory implements Directory {
 
   async #endpointsOf(asked: Promise<CatalogInstance[]>): Promise<Endpoint[]> {
     const [self, known] = await Promise.all([this.#whoIsSelf(), asked]);
-    return self === undefined ? [] : this.#endpoints(known, self);
+    return this.#endpoints(known, self);
   }
 
   /** Instances of this machine with the ids that other nodes know them by. */
@@ -162,8 +162,8 @@ export class ClusterDirectory implements Directory {
     return wanted.slice(0, ENDPOINTS_MAX).map((instance) => remoteEndpoint(instance, self, dialer));
   }
 
-  async #whoIsSelf(): Promise<OwnNode | undefined> {
-    return this.#self ??= await this.options.agent.self().catch(() => undefined);
+  async #whoIsSelf(): Promise<OwnNode> {
+    return this.#self ??= await this.options.agent.self();
   }
 
   /** Opens the stream of news, and waits for the first ones. */
@@ -181,7 +181,8 @@ export class ClusterDirectory implements Directory {
         },
       });
     }
-    if (this.#self === undefined) await this.#whoIsSelf();
+    // Without an answer a listing has this machine's instances; the next one asks again.
+    if (this.#self === undefined) await this.#whoIsSelf().catch(() => {});
     if (this.#known === undefined) await answerWithin(this.#firstNews.promise, NEWS_MS_MAX);
   }
 
