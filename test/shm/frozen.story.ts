@@ -17,7 +17,7 @@ test.each(TRANSPORTS)(
     const [control, witness] = [await machine.control("frozen"), await machine.control("witness")];
     await witness.call("open", ["target", 2]);
     await control.call("beginLoad", [["target"]]);
-    const answered = async () => (await control.call("report", []) as LoadReport).answered["target"] ?? 0;
+    const answered = async () => (await control.call("report", []) as LoadReport).answered["safe target"] ?? 0;
     for (let round = 0; round < 5; round++) {
       const goal = await answered() + 10;
       await until(async () => await answered() >= goal, "the load to go on");

@@ -63,9 +63,12 @@ describe.each(MOVING_TRANSPORTS.filter((transport) => KILLS[transport] > 0))("ov
     underLoad: (victim: Running) => Promise<void>,
     onEnd: (victim: Running) => void = () => {},
   ): Promise<void> {
+    let isEarly = false;
     for (let kills = 0; kills < count; kills++) {
       const victim = await start();
-      if (random() * EARLY_ONE_IN < 1) await Bun.sleep(random() * START_MS_MAX);
+      // Never two early kills in a row: a call has three attempts, and must not lose them all.
+      isEarly = !isEarly && random() * EARLY_ONE_IN < 1;
+      if (isEarly) await Bun.sleep(random() * START_MS_MAX);
       else {
         await underLoad(victim);
         await Bun.sleep(random() * KILL_AFTER_MS_MAX);
@@ -92,8 +95,11 @@ describe.each(MOVING_TRANSPORTS.filter((transport) => KILLS[transport] > 0))("ov
       const bytesBefore = privateBytesOf(caller.pid);
 
       await control.call("beginLoad", [names]);
-      const answeredBy = async (name: string): Promise<number> =>
-        (await control.call("report", []) as LoadReport).answered[name] ?? 0;
+      /** The answers of a service to each kind of call that is made again after a kill. */
+      const answeredBy = async (name: string): Promise<number[]> => {
+        const { answered } = await control.call("report", []) as LoadReport;
+        return ["safe", "echo"].map((kind) => answered[`${kind} ${name}`] ?? 0);
+      };
       await Promise.all(names.map(async (name, index) => {
         let running: Running | undefined = firsts[index]!;
         await killAgain(
@@ -104,8 +110,9 @@ describe.each(MOVING_TRANSPORTS.filter((transport) => KILLS[transport] > 0))("ov
             return victim;
           },
           async () => {
-            const goal = await answeredBy(name) + 3;
-            await until(async () => await answeredBy(name) >= goal, `${name} to be called`);
+            const earlier = await answeredBy(name);
+            const hasAnswered = async () => (await answeredBy(name)).every((count, kind) => count > earlier[kind]!);
+            await until(hasAnswered, `${name} to be called`);
           },
         );
       }));
@@ -116,7 +123,9 @@ describe.each(MOVING_TRANSPORTS.filter((transport) => KILLS[transport] > 0))("ov
       // They did hit calls that were being made, of whichever kind.
       const hit = ["once", "count", "total"].filter((kind) => report.failed[`${kind} UNAVAILABLE`] !== undefined);
       expect(hit, Bun.inspect(report.failed)).not.toEqual([]);
-      expect(report.answered).toMatchObject(Object.fromEntries(names.map((name) => [name, expect.any(Number)])));
+      expect(report.answered).toMatchObject(
+        Object.fromEntries(names.map((name) => [`safe ${name}`, expect.any(Number)])),
+      );
 
       // No wake-up was lost on the way: whoever sleeps is woken.
       for (const name of names) await control.call("open", [name, 1]);

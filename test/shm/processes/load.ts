@@ -17,7 +17,7 @@ const CHURN_CALLS = [1, 8, 40];
 
 /** What a load did so far. */
 export interface LoadReport {
-  /** Answers by what was called: "safe", "churn". */
+  /** Answers by what was called: "safe", "churn", "safe target-1". */
   answered: { [kind: string]: number };
   /** Errors by what was called and how it ended: "once UNAVAILABLE". */
   failed: { [kindAndCode: string]: number };
@@ -87,7 +87,7 @@ export class Load {
       try {
         await call();
         this.#tally(report.answered, kind);
-        this.#tally(report.answered, service);
+        this.#tally(report.answered, `${kind} ${service}`);
         if (pauseMs > 0) await Bun.sleep(pauseMs);
         else if (made % SMALL_CALLS_PER_PAUSE === 0) await Bun.sleep(SMALL_PAUSE_MS);
       } catch (thrown) {
