@@ -27,9 +27,9 @@ test: build
 	@scripts/debian-packages.sh
 	@$(BUN) scripts/test.ts $(TESTS)
 
-# Services on real packages from npm, and the npm package of Cell. Takes minutes; `.ci/run` runs it before `make test`.
+# Packing, services on real packages from npm, and the npm package of Cell. Takes minutes; `.ci/run` runs it before `make test`.
 test-projects: build
-	@$(BUN) scripts/test.ts ./test/projects/real_packages.ts ./test/projects/installed_from_npm.ts
+	@$(BUN) scripts/test.ts ./test/projects/real_packages.ts ./test/projects/installed_from_npm.ts ./test/projects/packing.story.ts
 
 # The arm64 binary under emulation; `.ci/run` runs it, too.
 test-arm64: build
