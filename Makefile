@@ -18,7 +18,7 @@ ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./
 STORE_TESTS := $(wildcard ./test/consensus/*.story.ts)
 CROWD_TESTS := $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
 
-.PHONY: demo test test-projects test-arm64 test-fleet test-store test-crowds test-gateway test-sandbox test-registry test-events clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
+.PHONY: demo test test-projects test-arm64 test-fleet test-agent test-store test-crowds test-gateway test-sandbox test-registry test-events clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -39,7 +39,12 @@ test-arm64: build
 # Clusters of real agents: joining, calls, kept and scaled services; `.ci/run` runs it, too. TESTS names some files.
 test-fleet: build
 	@scripts/debian-packages.sh
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/*.story.ts ./test/cluster/*.story.ts ./test/fleet/*.story.ts ./test/nucleus/*.story.ts))
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/*.story.ts ./test/cluster/*.story.ts ./test/fleet/*.story.ts))
+
+# One agent's deploys, crashes and adoptions, and the released binary beside this one; `.ci/run` runs it, too.
+test-agent: build
+	@scripts/debian-packages.sh
+	@$(BUN) scripts/test.ts $(wildcard ./test/nucleus/*.story.ts ./test/released/*.story.ts)
 
 # The store with real members, some of them killed or frozen; `.ci/run` runs it, too.
 test-store: build
