@@ -13,7 +13,7 @@ import { withdrawCommand } from "./withdraw.ts";
 export function command(): AnyCommand {
   return createCommand("registry", {
     description: "Publish services as signed packages, and install those of authors whom you trust. Packages are " +
-      "kept in git, and come from whoever has them.",
+      "kept in git, and come from a node that has them.",
     examples: [
       ["cell registry publish ./exchange -m URL", "sign a release, push it to git"],
       ["cell registry trust alice KEY -m URL", "on another machine"],

@@ -1,5 +1,5 @@
 /**
- * The registry: services as signed packages, kept in git and fetched from whoever has them.
+ * The registry: services as signed packages, kept in git and fetched from any node that has them.
  *
  * **The author's key decides; places are hints.** An author is an Ed25519 key, the authority. All that it has published is one
  * file, a chain of signed lines (`core/`). A line names a package by its hash. So mirrors and peers need no trust: they can
