@@ -18,7 +18,7 @@ ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./
 STORE_TESTS := $(wildcard ./test/consensus/*.story.ts)
 CROWD_TESTS := $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
 
-.PHONY: demo test test-projects test-arm64 test-fleet test-agent test-store test-crowds test-gateway test-sandbox test-registry test-events clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
+.PHONY: demo test test-projects test-arm64 test-fleet test-agent test-store test-crowds test-gateway test-sandbox test-registry test-events test-macros clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -76,6 +76,10 @@ test-sandbox: build
 # Events with real agents, some of them killed; `.ci/run` runs it. TESTS names some files.
 test-events: build
 	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/events/*.story.ts))
+
+# Macros with real services, type checkers and Python; `.ci/run` runs it. TESTS names some files.
+test-macros: build
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/macros/*.story.ts))
 
 # The generated clients of all languages, or of LANGUAGES="go c", against one suite. Takes minutes; `.ci/run` runs it.
 clients: build
