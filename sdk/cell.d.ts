@@ -107,6 +107,96 @@ declare module "cell" {
   // deno-lint-ignore ban-types -- a function type with parameters would give its `any` to those that have no annotation
   export function method<F extends Function>(options: MethodOptions, fn: F): F;
 
+  /** Declares a macro, which `@expand SERVICE.NAME` applies to a type: `export const stamped = macro(() => ({ ... }))`. */
+  export function macro(fn: Macro): Macro;
+
+  /** A method that is told a type, and answers with properties to add and files to write. */
+  export interface Macro {
+    (input: MacroInput): MacroAnswer | Promise<MacroAnswer>;
+    readonly __cellMacro?: true;
+  }
+
+  /** The one argument of a macro. */
+  export interface MacroInput {
+    /** The name of the tagged type. */
+    name: string;
+    /** The tagged type, with the properties that earlier macros added. */
+    type: Extract<SchemaType, { kind: "object" }>;
+    /** The named types that `type` refers to, and the tagged type itself with its description. */
+    types: { [name: string]: SchemaDefinition };
+    /** The `name=text` pairs of the tag: `@expand audit.pydantic out=models/order.py`. */
+    options: { [name: string]: string };
+  }
+
+  /** The result of a macro. */
+  export interface MacroAnswer {
+    /** Properties to add, by name, each as the text of a TypeScript type: `{ changedAt: "Date" }`. */
+    properties?: { [name: string]: string };
+    /** The texts of files to write, by path below the project's folder. */
+    files?: { [path: string]: string };
+  }
+
+  /** A named type or a property, with its comment. */
+  export interface SchemaDefinition {
+    type: SchemaType;
+    doc?: string;
+    title?: string;
+    deprecated?: string;
+    default?: string;
+    examples?: string[];
+  }
+
+  /** A type as `cell describe --json` prints it. Bounds are inclusive; `checks` holds further constraints. */
+  export type SchemaType =
+    | { kind: "unknown" }
+    | { kind: "null" }
+    | { kind: "undefined" }
+    | { kind: "boolean" }
+    | { kind: "date" }
+    | ({ kind: "number"; format?: "f32" } & SchemaRange<number>)
+    | ({ kind: "integer"; format: "i8" | "u8" | "i16" | "u16" | "i32" | "u32" } & SchemaRange<number>)
+    | ({ kind: "bigint"; format?: "i64" | "u64" } & SchemaRange<string>)
+    | { kind: "string"; pattern?: string; minLength?: number; maxLength?: number; checks?: SchemaTextChecks }
+    | { kind: "bytes"; minLength?: number; maxLength?: number; checks?: { minLength?: number; maxLength?: number } }
+    | { kind: "literal"; value: string | number | boolean }
+    | { kind: "bigintLiteral"; value: string }
+    | ({ kind: "array"; items: SchemaType } & SchemaCount)
+    | ({ kind: "set"; items: SchemaType } & SchemaCount)
+    | ({ kind: "map"; key: SchemaType; value: SchemaType } & SchemaCount)
+    | { kind: "tuple"; items: { type: SchemaType; optional?: true }[]; rest?: SchemaType }
+    | {
+      kind: "object";
+      properties: { [name: string]: SchemaDefinition & { optional?: true } };
+      /** The value type of an index signature. */
+      index?: SchemaType;
+      checks?: { minProperties?: number; maxProperties?: number; propertyNames?: SchemaTextChecks };
+    }
+    | { kind: "union"; members: SchemaType[] }
+    /** A name in `MacroInput.types`. */
+    | { kind: "ref"; name: string };
+
+  /** The constraints of a number; those of a bigint are decimal strings. */
+  export interface SchemaRange<T> {
+    minimum?: T;
+    maximum?: T;
+    checks?: { minimum?: T; maximum?: T; exclusiveMinimum?: T; exclusiveMaximum?: T; multipleOf?: T };
+  }
+
+  /** The constraints of an array, a set or a map. */
+  export interface SchemaCount {
+    minItems?: number;
+    maxItems?: number;
+    checks?: { minItems?: number; maxItems?: number; uniqueItems?: true };
+  }
+
+  /** Further constraints of a string. */
+  export interface SchemaTextChecks {
+    minLength?: number;
+    maxLength?: number;
+    patterns?: string[];
+    format?: string;
+  }
+
   /** The receipt for an event that is on disk. */
   export interface Published {
     readonly id: string;

@@ -55,6 +55,7 @@ test("the code exports nothing that the declaration keeps to itself", () => {
     "connect",
     "context",
     "event",
+    "macro",
     "method",
   ]);
 });
@@ -63,6 +64,15 @@ test("errors made by either class are errors of the other", () => {
   const checked = check(`
     export const one: InstanceType<Declared["CellError"]> = new code.CellError("NOT_FOUND", "", { retryable: true });
     export const other: InstanceType<Code["CellError"]> = new declared.CellError("NOT_FOUND", "", { data: 1 });
+  `);
+  expect(checked).toMatchObject({ exitCode: 0 });
+});
+
+test("a macro is declared to get the types of the schema document", () => {
+  const checked = check(`
+    type Sent = import(${JSON.stringify(join(root, "lib/schema/macro_signature.ts"))}).MacroInput;
+    export const got: import("cell").MacroInput = {} as Sent;
+    export const sent: Sent = {} as import("cell").MacroInput;
   `);
   expect(checked).toMatchObject({ exitCode: 0 });
 });

@@ -13,5 +13,6 @@ export { connect } from "./connect.ts";
 export { context } from "./call_context.ts";
 export { EventHandler, ResourceRequirements, ShardBy } from "./decorators.ts";
 export { event } from "./event.ts";
+export { macro } from "./macro.ts";
 export { method } from "./method.ts";
 export { CellError } from "../lib/base/mod.ts";

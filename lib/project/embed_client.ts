@@ -7,7 +7,17 @@ const root = join(import.meta.dir, "../..");
 
 /** What each module exports of the bundle. */
 const MODULES = {
-  index: ["CellError", "EventHandler", "ResourceRequirements", "ShardBy", "connect", "context", "event", "method"],
+  index: [
+    "CellError",
+    "EventHandler",
+    "ResourceRequirements",
+    "ShardBy",
+    "connect",
+    "context",
+    "event",
+    "macro",
+    "method",
+  ],
   test: ["mock", "mockEvent", "withContext"],
 };
 

@@ -37,6 +37,7 @@ export { type Alternative, type Decision, Row, rowOfPart, type Test } from "./de
 export { READER_FORMS, schemaForEarlier } from "./earlier_readers.ts";
 export * from "./events/mod.ts";
 export { canonicalMethod, finishSchema, type SchemaDraft } from "./fingerprint.ts";
+export { type MacroAnswer, type MacroInput } from "./macro_signature.ts";
 export { parseMethod, parseSchema } from "./parse.ts";
 export {
   comment,

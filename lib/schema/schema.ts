@@ -44,6 +44,8 @@ export interface Method extends Annotations {
   timeoutMs?: number;
   /** The event that it handles; not part of the gene. The manifest has the other options of a handler. */
   on?: string;
+  /** Set by `macro(...)`: `@expand` may name the method. Not part of the gene. */
+  macro?: true;
 }
 
 /** One parameter. Its name is documentation: arguments travel by position. */

@@ -12,6 +12,7 @@
 export { CellError } from "../../lib/base/mod.ts";
 export { EventHandler, ResourceRequirements, ShardBy } from "../decorators.ts";
 export { event, mockEvent } from "./portable_event.ts";
+export { macro } from "../macro.ts";
 export { method } from "../method.ts";
 export { mock } from "./mock.ts";
 export { connect } from "./portable_connect.ts";

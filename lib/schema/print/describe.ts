@@ -8,15 +8,20 @@ export function describeMethod(name: string, method: Method, types: Definitions 
   return name + new TypePrinter(types).signature(method, "", true);
 }
 
-/** What a service offers, for people: its methods and then its types, with their descriptions. */
+/** What a service offers, for people: its methods, its types and then its macros, with their descriptions. */
 export function describeSchema(schema: Schema): string {
   const printer = new TypePrinter(schema.types);
-  const parts = Object.entries(schema.methods).map(([name, method]) =>
+  const methods = Object.entries(schema.methods);
+  const parts = methods.filter(([, { macro }]) => !macro).map(([name, method]) =>
     `${comment([...methodDocumentation(method), ...handledEvent(method)], "")}${name}${printer.signature(method, "")}\n`
   );
   for (const [name, definition] of Object.entries(schema.types)) {
     if (!printer.twins.has(name)) parts.push(printer.definition(name, definition, "", ""));
   }
+  const macros = methods.filter(([, { macro }]) => macro).map(([name, method]) =>
+    `${comment(documentation(method), "")}@expand ${schema.name}.${name}\n`
+  );
+  if (macros.length > 0) parts.push(`// Macros\n${macros.join("")}`);
   return comment(schema.doc === undefined ? [] : [schema.doc], "") + (schema.doc === undefined ? "" : "\n") +
     parts.join("\n");
 }

@@ -1,5 +1,6 @@
 import type ts from "typescript";
 import type { WrittenOptions } from "../events/mod.ts";
+import { MACRO_SIGNATURE } from "../macro_signature.ts";
 import type { Method } from "../schema.ts";
 import { refuseConstraints } from "./constraints.ts";
 import { inside, ownNode, type Place, type ReadContext } from "./context.ts";
@@ -9,6 +10,9 @@ import { docField, docOf } from "./jsdoc.ts";
 import { readParameters } from "./parameters.ts";
 import { type Stream, streamResult } from "./streams.ts";
 import { argument, type Written } from "./written.ts";
+
+/** The property by which the type `Macro` of "cell" differs from other functions. */
+const MACRO_MARK = "__cellMacro";
 
 /** Reads the signature of one method. Whatever it says that a call cannot carry becomes a problem. */
 export function readMethod(
@@ -23,8 +27,12 @@ export function readMethod(
   refuseConstraints(context, doc, method.name, "a function");
   return {
     ...docField(doc),
-    params: readParameters(context, signature, doc, method.place),
-    ...readResult(context, signature, method.place),
+    ...(method.type.getProperty(MACRO_MARK) === undefined
+      ? {
+        params: readParameters(context, signature, doc, method.place),
+        ...readResult(context, signature, method.place),
+      }
+      : structuredClone(MACRO_SIGNATURE)),
     ...(idempotent === true && { idempotent }),
     ...(Number.isFinite(timeoutMs) && timeoutMs! > 0 && { timeoutMs: timeoutMs! }),
     ...(on !== undefined && { on }),
