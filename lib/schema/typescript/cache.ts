@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { MIB } from "../../base/mod.ts";
 import { readerVersion } from "./embed.ts" with { type: "macro" };
 import { configFileOf } from "./config_file.ts";
+import { expansionFileOf } from "./expansion_file.ts";
 import type { Reading, ReadResult } from "./read.ts";
 import { readSourceText } from "./source_text.ts";
 
@@ -21,6 +22,8 @@ interface Entry {
   /** The hash of each file that was read. */
   texts: [path: string, hash: string][];
   presence: [path: string, isThere: boolean][];
+  /** For each file with tags the place of its declaration, and whether it was there. */
+  expansions: [source: string, path: string | null, isThere: boolean][];
   /** The hash of the declarations of each other service; null where there were none. */
   remotes: [service: string, hash: string | null][];
   result: ReadResult;
@@ -46,6 +49,9 @@ export function findReading(
   const isCurrent = entry.configFile === (configFileOf(file) ?? null) &&
     entry.texts.every(([path, hash]) => hashOfFile(path) === hash) &&
     entry.presence.every(([path, isThere]) => exists(path) === isThere) &&
+    entry.expansions.every(([source, path, isThere]) =>
+      path === (expansionFileOf(source) ?? null) && isThere === (path !== null && exists(path))
+    ) &&
     entry.remotes.every(([service, hash]) => hashOrNull(remoteDeclarations(service)) === hash);
   if (!isCurrent) return undefined;
   // The name is not part of what was read.
@@ -63,6 +69,8 @@ export function keepReading(
     configFile: configFile ?? null,
     texts: [...evidence.texts].map(([path, text]) => [path, hashOf(text)]),
     presence: worthWatching(evidence.presence),
+    expansions: [...evidence.expansionFiles]
+      .map(([source, path]) => [source, path ?? null, path !== undefined && evidence.texts.has(path)]),
     remotes: [...remotes].map(([service, declarations]) => [service, hashOrNull(declarations)]),
     result,
   };

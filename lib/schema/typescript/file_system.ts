@@ -1,5 +1,6 @@
 import { realpathSync, statSync } from "node:fs";
 import { CellError } from "../../base/mod.ts";
+import { expansionFileOf } from "./expansion_file.ts";
 import { readSourceText } from "./source_text.ts";
 
 /** What a reading saw of the disk: the same look at the same disk later gives the same schema. */
@@ -8,16 +9,24 @@ export interface Evidence {
   readonly texts: ReadonlyMap<string, string>;
   /** Whether there was something at a path that was looked at but not read: a new file may change what an import means. */
   readonly presence: ReadonlyMap<string, boolean>;
+  /** For each file with tags the place of its declaration, which moves with the root of the project. */
+  readonly expansionFiles: ReadonlyMap<string, string | undefined>;
 }
 
 /** The disk as the compiler sees it, taking notes. */
 export class WatchedFileSystem implements Evidence {
   readonly texts = new Map<string, string>();
   readonly presence = new Map<string, boolean>();
+  readonly expansionFiles = new Map<string, string | undefined>();
   private readonly kinds = new Map<string, "file" | "folder" | "nothing">();
 
-  /** What `hidden` has looks as if it were not there. */
-  constructor(private readonly hidden: { has(path: string): boolean }) {}
+  /** The paths of `hidden` look as if they were not there. The texts of `given` stand for files on the disk. */
+  constructor(private readonly hidden: { has(path: string): boolean }, given: ReadonlyMap<string, string> = new Map()) {
+    for (const [path, text] of given) {
+      this.texts.set(path, text);
+      this.kinds.set(path, "file");
+    }
+  }
 
   fileExists(path: string): boolean {
     return this.kind(path) === "file";
@@ -42,6 +51,12 @@ export class WatchedFileSystem implements Evidence {
     this.texts.set(path, text);
     this.presence.delete(path);
     return text;
+  }
+
+  /** `expansionFileOf`, taking note. */
+  expansionOf(source: string): string | undefined {
+    if (!this.expansionFiles.has(source)) this.expansionFiles.set(source, expansionFileOf(source));
+    return this.expansionFiles.get(source);
   }
 
   realpath(path: string): string {

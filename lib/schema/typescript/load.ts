@@ -1,9 +1,9 @@
 import { resolve } from "node:path";
 import { findReading, keepReading } from "./cache.ts";
-import type { Reading, ReadOptions, ReadResult } from "./read.ts";
+import type { Reading, ReadOptions, ReadResult, Reusable } from "./read.ts";
 
 /** How a service is read when what was read before may be used. */
-export interface LoadOptions extends ReadOptions {
+export interface LoadOptions extends Omit<ReadOptions, "texts"> {
   /** Where readings are kept; created if it is not there. */
   cacheDirectory: string;
 }
@@ -17,9 +17,9 @@ export async function readService(file: string, options: ReadOptions): Promise<R
 }
 
 /** Like `readService`, but also tells every file that was looked at. */
-export async function readWithEvidence(file: string, options: ReadOptions): Promise<Reading> {
+export async function readWithEvidence(file: string, options: ReadOptions, reuse?: Reusable): Promise<Reading> {
   const { read } = await import("./read.ts");
-  return await read(file, options);
+  return await read(file, options, reuse);
 }
 
 /** Like `readService`, but takes the result of an earlier reading while nothing that it depends on has changed. */

@@ -30,6 +30,9 @@
  * mattered. Otherwise, or when a type might be made from `any` without being `any` (`hidden_any.ts`), a second reading
  * has them. The binary carries them, so `Bun.file(path).text()` is a string on a machine with nothing installed.
  *
+ * **A file with a tag `@expand` brings its declaration along** (`expansion_file.ts`). No import leads to the properties
+ * that macros have added, so the reader refers to that declaration as if the file did.
+ *
  * **Nothing is read twice.** `cache.ts` keeps a reading together with the hash of every file that was read and of the
  * declarations of other services. It also keeps every path that was looked at in vain, because an import may mean a new
  * file there. Turned down: times in place of hashes. A checkout and a copy change the times of unchanged files, and an
@@ -40,12 +43,13 @@
  */
 export { loadCompiler } from "./compiler.ts";
 export { configFileOf } from "./config_file.ts";
+export { EXPANSION_SUFFIX, expansionFileOf, mayHaveTags } from "./expansion_file.ts";
 export { sdkDeclaration } from "./sdk_declaration.ts";
 export type { MethodOrigin } from "./exports.ts";
 export type { RemoteImports } from "./imports.ts";
 export { loadCachedService, type LoadOptions, loadService, readService, readWithEvidence } from "./load.ts";
 export { locate, type Problem, problemLines, SchemaErrors } from "./problems.ts";
-export type { ReadOptions, ReadResult } from "./read.ts";
+export type { Reading, ReadOptions, ReadResult, Reusable } from "./read.ts";
 export type { EventPlaces, SourcePlace } from "./read_events.ts";
 export { type RuntimeOptions, runtimeOptionsOf } from "./runtime_options.ts";
 export { loadRuntimeTypes } from "./runtime_types.ts";

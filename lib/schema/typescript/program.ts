@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import type ts from "typescript";
+import { mayHaveTags } from "./expansion_file.ts";
 import type { WatchedFileSystem } from "./file_system.ts";
 import type { Library } from "./library.ts";
 import { Mentioned } from "./mentioned.ts";
@@ -113,6 +114,7 @@ export function createProgram(parts: ProgramParts): SourceProgram {
       const text = textOf(path);
       if (text === undefined) return undefined;
       const file = parse(path, parts.markedTexts?.get(path) ?? text, options);
+      if (isOwn(file) && mayHaveTags(text)) referTo(files.expansionOf(path), file);
       mentioned.add(file);
       return file;
     },
@@ -142,6 +144,12 @@ export function createProgram(parts: ProgramParts): SourceProgram {
     usesRuntime,
     hidesAny: usesRuntime && [...ownFiles].some((file) => turnsAnyIntoMore(compiler, file)),
   };
+}
+
+/** As a `/// <reference path>` does: roots cannot be added while the imports are being followed. The file may be missing. */
+function referTo(fileName: string | undefined, file: ts.SourceFile): void {
+  if (fileName === undefined || file.referencedFiles.some((known) => known.fileName === fileName)) return;
+  file.referencedFiles = [...file.referencedFiles, { fileName, pos: 0, end: 0 }];
 }
 
 function isOwn({ fileName, isDeclarationFile }: ts.SourceFile): boolean {

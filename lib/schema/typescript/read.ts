@@ -30,13 +30,15 @@ export interface ReadOptions {
    * that is imported from there is `any`.
    */
   remoteDeclarations: (service: string) => string | undefined;
+  /** Texts that stand for files on the disk, by absolute path. The files need not exist. @default none */
+  texts?: ReadonlyMap<string, string>;
 }
 
 /** What a file says about the service that it is. */
 export interface ReadResult {
   /** Without methods if the file exports nothing callable. */
   schema: Schema;
-  /** The files of the user that are involved, absolute: the entry, what it imports, its tsconfig.json. */
+  /** The files of the user that are involved, absolute: the entry, what it imports, their expansions, its tsconfig.json. */
   files: string[];
   remoteImports: RemoteImports;
   /** Whether the default export is a class, of which the service is an instance. */
@@ -71,7 +73,7 @@ export interface Reading {
 /** Reads a file. Throws SchemaErrors with every problem that keeps it from being a service. */
 export async function read(file: string, options: ReadOptions, reuse: Reusable = {}): Promise<Reading> {
   const entry = resolve(file);
-  const files = new WatchedFileSystem(new HiddenPackages(entry));
+  const files = new WatchedFileSystem(new HiddenPackages(entry), options.texts);
   if (files.readFile(entry) === undefined) {
     throw new CellError("NOT_FOUND", `cannot read ${file}: there is no such file`);
   }

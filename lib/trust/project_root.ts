@@ -1,0 +1,23 @@
+import { join } from "node:path";
+import { foldersAbove } from "./around.ts";
+import { canOthersAddTo, lookAt, usersThatCount } from "./ownership.ts";
+
+/** Any of these makes a folder the root of a project. The home is none: it has a `.cell`, but no types in it. */
+const MARKS = ["tsconfig.json", "package.json", join(".cell", "types")];
+
+/**
+ * The root of the project that a file belongs to; the file's own folder when nothing marks one that counts. Undefined if
+ * others can write that folder.
+ */
+export function projectRootOf(file: string): string | undefined {
+  const users = usersThatCount(file);
+  const folders = foldersAbove(file);
+  const counts = (path: string): boolean => {
+    const found = lookAt(path, users);
+    return found !== undefined && found.objection === undefined;
+  };
+  const root = folders.find((folder) => MARKS.some((mark) => counts(join(folder, mark))));
+  if (root !== undefined) return root;
+  const [own] = folders as [string];
+  return canOthersAddTo(own, users) ? undefined : own;
+}
