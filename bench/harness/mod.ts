@@ -13,6 +13,7 @@
  * too; processes are ended by their pid. An agent and its workers are nobody's children: they are found by their home.
  */
 export { AgentHome } from "./agent_home.ts";
+export { buildGoPeers, buildIceoryx2, cachedPeerFolder, runTool, skipsWithout } from "./built_peers.ts";
 export { ClusterHome } from "./cluster_home.ts";
 export { type Case, type CaseContext, type Measurement, type Target } from "./case.ts";
 export { compare, type Comparison, interleave, takeTurns } from "./compare.ts";
@@ -20,7 +21,7 @@ export { compileFloor } from "./compile.ts";
 export { findEtcd } from "./etcd.ts";
 export { freePort } from "./free_port.ts";
 export { LoadClient } from "./load_client.ts";
-export { findNatsServer } from "./nats_server.ts";
+export { findAnyNatsServer, findNatsServer } from "./nats_server.ts";
 export { anywhere, onOneCore, onTwoCores, type Placement } from "./placement.ts";
 export { startGrpc, startMoleculer } from "./peer_clients.ts";
 export { bundleForNode, grpcCommand, installPeers, moleculerCommand, PEERS_DIRECTORY } from "./peers.ts";

@@ -3,6 +3,7 @@ import { CellError } from "../../lib/base/mod.ts";
 import { unpackDebian } from "./debian_program.ts";
 import type { CaseContext } from "./case.ts";
 import { PEERS_DIRECTORY } from "./peers.ts";
+import type { Resources } from "./resources.ts";
 
 /** The version of Debian 13. Debian 12 has 2.9, which cannot sync each write. */
 const MODULE = "github.com/nats-io/nats-server/v2@v2.10.27";
@@ -17,15 +18,19 @@ export interface NatsServer {
   readonly canSync: boolean;
 }
 
+/** The path of this machine's nats-server, or else of Debian's. Throws UNAVAILABLE. */
+export function findAnyNatsServer({ resources }: CaseContext): string {
+  return installedServer() ?? debianServer(resources);
+}
+
 /**
  * The first nats-server that can sync each write: this machine's, Debian's, or one built with Go. Without Go it may be one that
  * cannot. Throws UNAVAILABLE where there is none at all.
  */
 export function findNatsServer({ resources, progress }: CaseContext): NatsServer {
-  const installed = Bun.which("nats-server", { PATH: `${BUILT_FOLDER}:${process.env["PATH"]}` });
+  const installed = installedServer();
   const hasGo = Bun.which("go") !== null;
-  const fromDebian = () => unpackDebian(resources, "nats-server", "usr/sbin/nats-server");
-  const path = installed ?? (hasGo && Bun.which("apt-get") === null ? undefined : fromDebian());
+  const path = installed ?? (hasGo && Bun.which("apt-get") === null ? undefined : debianServer(resources));
   const found = path === undefined ? undefined : serverAt(path);
   if (found !== undefined && (found.canSync || !hasGo)) return found;
   progress(`building ${MODULE} with Go (once): no nats-server here can sync each write`);
@@ -35,6 +40,14 @@ export function findNatsServer({ resources, progress }: CaseContext): NatsServer
   if (found === undefined) throw new CellError("UNAVAILABLE", `nats-server cannot be had: ${why}`);
   progress(why);
   return found;
+}
+
+function installedServer(): string | null {
+  return Bun.which("nats-server", { PATH: `${BUILT_FOLDER}:${process.env["PATH"]}` });
+}
+
+function debianServer(resources: Resources): string {
+  return unpackDebian(resources, "nats-server", "usr/sbin/nats-server");
 }
 
 function serverAt(path: string): NatsServer {

@@ -1,7 +1,6 @@
-import { copyFileSync, cpSync, mkdirSync } from "node:fs";
+import { copyFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { CellError } from "../../../lib/base/mod.ts";
-import type { CaseContext } from "../../harness/mod.ts";
+import { cachedPeerFolder, type CaseContext, runTool } from "../../harness/mod.ts";
 
 const BENCH = join(import.meta.dir, "..", "..");
 
@@ -38,23 +37,13 @@ export class Toolchain {
     return copy;
   }
 
-  /** A copy of this language's folder in bench/peers/grpc. It stays between runs, with what was downloaded and compiled. */
+  /** The lasting copy of this language's folder in bench/peers/grpc. */
   peerFolder(): string {
-    const folder = join(BENCH, "../node_modules/.cache/cell-bench", this.language);
-    this.context.progress(`building gRPC's client in ${this.language}; the first time takes minutes`);
-    mkdirSync(folder, { recursive: true });
-    cpSync(join(BENCH, "peers/grpc", this.language), folder, { recursive: true, preserveTimestamps: true });
-    return folder;
+    return cachedPeerFolder(this.context, `grpc/${this.language}`);
   }
 
-  /** Runs a tool to its end. Throws FAILED_PRECONDITION when it is not installed, and with its output when it fails. */
+  /** Runs a tool to its end, as `runTool` does. */
   async run(command: string[], cwd: string = this.folder): Promise<void> {
-    if (Bun.which(command[0]!) === null) {
-      throw new CellError("FAILED_PRECONDITION", `this case needs ${command[0]}, and there is none in the PATH`);
-    }
-    const env = { ...process.env, CELL_HOME: join(this.folder, "home") };
-    const child = Bun.spawn(command, { cwd, env, stdin: "ignore", stdout: "pipe", stderr: "pipe" });
-    const [code, stdout, stderr] = await Promise.all([child.exited, child.stdout.text(), child.stderr.text()]);
-    if (code !== 0) throw new CellError("INTERNAL", `${command.join(" ")} exited with ${code}:\n${stdout}${stderr}`);
+    await runTool(command, cwd, { CELL_HOME: join(this.folder, "home") });
   }
 }
