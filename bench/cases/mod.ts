@@ -10,6 +10,7 @@ import type { Case } from "../harness/mod.ts";
 import { CLIENT_CASES } from "./clients/mod.ts";
 import { CLUSTER_CASES } from "./cluster/mod.ts";
 import { codec } from "./codec.ts";
+import { commandLine } from "./command_line.ts";
 import { CONSENSUS_CASES } from "./consensus/mod.ts";
 import { crowd } from "./crowd.ts";
 import { dashboard } from "./dashboard.ts";
@@ -23,6 +24,7 @@ import { gateway } from "./gateway.ts";
 import { idle } from "./idle.ts";
 import { kill, scale, swap } from "./no_failed_call.ts";
 import { node } from "./node.ts";
+import { PEER_CASES } from "./peers/mod.ts";
 import { QUIC_CASES } from "./quic/mod.ts";
 import { registrySearch } from "./registry_search.ts";
 import { registryInstall } from "./registry_install.ts";
@@ -42,12 +44,14 @@ import { wake } from "./wake.ts";
 export const CASES: readonly Case[] = [
   start,
   firstCall,
+  commandLine,
   unixLatency,
   node,
   ...CLIENT_CASES,
   throughput,
   ...SHM_CASES,
   ...QUIC_CASES,
+  ...PEER_CASES,
   codec,
   idle,
   wake,
