@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { KIB } from "../base/mod.ts";
 import type { LocalPeer } from "./link.ts";
 import { attempt, isTrusted, refused } from "./socket_errors.ts";
@@ -14,6 +14,8 @@ const WRITE_BYTES_MAX = 64 * KIB;
  * peer's user, and `pid` is taken on trust.
  */
 export async function dialNodeSocket(path: string, pid: number): Promise<StreamLink<LocalPeer>> {
+  // A static import would load it into every process of the binary, which never comes here: 1.5 MB each.
+  const { connect } = await import("node:net");
   return await attempt("connecting to", path, async () => {
     const { uid } = statSync(path);
     const own = process.geteuid?.() ?? uid;
