@@ -14,8 +14,7 @@ export function mayHaveTags(text: string): boolean {
  * `shop.ts`, `.cell/types/src+shop.expand.d.ts` for `src/shop.ts`. The folder is flat, because the tsconfig.json of
  * `cell new` includes only `.cell/types/*.d.ts`. Undefined if the file has no project, see `projectRootOf`.
  */
-export function expansionFileOf(source: string): string | undefined {
-  const project = projectRootOf(source);
+export function expansionFileOf(source: string, project = projectRootOf(source)): string | undefined {
   if (project === undefined) return undefined;
   // No pattern of a tsconfig.json finds a name that begins with a dot.
   const name = relative(project, source).replace(/\.ts$/, "")
