@@ -166,6 +166,7 @@ async function build(path: string, name: string | undefined, node: string | unde
   try {
     return await buildPackage(path, {
       schemaCommand: selfCommand("__schema"),
+      macroCommand: selfCommand("__macros"),
       trialCommand: selfCommand("__trial"),
       ...(name === undefined ? {} : { name }),
     });

@@ -58,7 +58,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
         if (service.inFlight === 0) Bun.gc(true);
       }, TIDY_AFTER_MS).unref();
     },
-  });
+  }).catch(async (error) => (await import("./explain_macro.ts")).failWith(error, resolve(file)));
   if (outcome.kind === "script") return;
   await endWith(outcome.service, log);
 }

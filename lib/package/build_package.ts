@@ -21,10 +21,10 @@ export interface BuildOptions {
   /** A command that calls `runTrial`. Without it no npm package is loaded on trial. */
   trialCommand?: readonly string[];
   /**
-   * Whether a macro is an error. Without macros and a trial, building runs no code of the source.
-   * @default false
+   * A command that calls `serveMacroRun`. Without it one of Bun's macros is an error. Without macros and a trial, building
+   * runs no code of the source.
    */
-  refusesMacros?: boolean;
+  macroCommand?: readonly string[];
   /** The files that an earlier trial has found, absolute. A tree takes them along. @default [] */
   opened?: readonly string[];
 }
@@ -97,7 +97,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
 /** Schema and code of the same state of the source, also when it is being edited. */
 async function consistentSource(
   { file, name, config, folder }: SourceEntry,
-  { schemaCommand, trialCommand, refusesMacros = false, opened = [] }: BuildOptions,
+  { schemaCommand, trialCommand, macroCommand, opened = [] }: BuildOptions,
 ) {
   let source = await readSource(file, name, schemaCommand);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -108,7 +108,7 @@ async function consistentSource(
       configFolder: realpathSync(folder),
       options: source.runtimeOptions ?? {},
       trialCommand,
-      refusesMacros,
+      macroCommand,
       opened,
     });
     // Unless something has changed this is answered from the cache.

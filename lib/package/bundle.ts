@@ -20,9 +20,13 @@ const FILE_EXPRESSION = "import.meta.dir+$1/";
 
 /**
  * Bundles a file with everything that it imports, except for "cell" and "cell:*". `options` are those of its tsconfig.json.
- * Throws INVALID_ARGUMENT with every problem of the user's files and its place.
+ * For `macroCommand` see `BuildOptions`. Throws INVALID_ARGUMENT with every problem of the user's files and its place.
  */
-export async function bundle(file: string, options: RuntimeOptions, refusesMacros = false): Promise<ImportGraph> {
+export async function bundle(
+  file: string,
+  options: RuntimeOptions,
+  macroCommand?: readonly string[],
+): Promise<ImportGraph> {
   const config: Bun.BuildConfig = {
     entrypoints: [file],
     sourcemap: "external",
@@ -31,7 +35,7 @@ export async function bundle(file: string, options: RuntimeOptions, refusesMacro
     naming: { asset: "file-[hash].[ext]" },
     publicPath: FILE_PREFIX,
   };
-  const graph = await importGraph({ source: file, options, config, refusesMacros, isForgiven: isInstalled });
+  const graph = await importGraph({ source: file, options, config, macroCommand, isForgiven: isInstalled });
   refusePages(file, graph.files);
   return graph;
 }
@@ -40,14 +44,14 @@ export async function bundle(file: string, options: RuntimeOptions, refusesMacro
  * The files of a bundle's package, by name: the code as `service.js`, and what it imports as files. The same sources give
  * the same bytes, wherever they lie and whoever builds them.
  */
-export async function bundledFiles(file: string, { outputs }: ImportGraph): Promise<Map<string, Uint8Array>> {
+export function bundledFiles(file: string, { outputs }: ImportGraph): Map<string, Uint8Array> {
   const files = new Map<string, Uint8Array>();
   let code = "";
   let map = "";
   for (const output of outputs) {
-    if (output.kind === "entry-point") code = await output.text();
-    else if (output.kind === "sourcemap") map = await output.text();
-    else files.set(fileName(file, output.path), new Uint8Array(await output.arrayBuffer()));
+    if (output.kind === "entry-point") code = new TextDecoder().decode(output.bytes);
+    else if (output.kind === "sourcemap") map = new TextDecoder().decode(output.bytes);
+    else files.set(fileName(file, output.path), output.bytes);
   }
   refuseOutside(file, code);
   files.set(CODE_FILE, new TextEncoder().encode(finished(code, map)));

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { CellError } from "../base/mod.ts";
 import { locate, type Problem, SchemaErrors } from "../schema/typescript/mod.ts";
+import { type BundlerError, isRefusedMacro } from "./run_bundler.ts";
 
 const MISSING_PACKAGE = /^Could not resolve: "([^"]+)"/;
 
 /** The error for what the bundler complained about: every problem with its place, like those of the schema reader. */
-export function bundleError(file: string, logs: readonly (BuildMessage | ResolveMessage)[]): CellError {
-  const errors = logs.filter(({ level }) => level === "error");
+export function bundleError(file: string, errors: readonly BundlerError[]): CellError {
   const problems = errors.map(problemOf);
   if (problems.every((problem) => problem !== undefined)) return new SchemaErrors(problems as Problem[]);
   const texts = errors.map(({ message }) => message).join("\n");
@@ -14,8 +14,8 @@ export function bundleError(file: string, logs: readonly (BuildMessage | Resolve
 }
 
 /** Undefined for what has no place in a file. */
-function problemOf({ message, position }: BuildMessage | ResolveMessage): Problem | undefined {
-  if (position === null || position.file === "") return undefined;
+function problemOf({ message, position }: BundlerError): Problem | undefined {
+  if (position === undefined) return undefined;
   const { file, line, column, lineText, length } = position;
   const start = Math.max(0, column - 1);
   let place: Pick<Problem, "line" | "column" | "excerpt">;
@@ -30,7 +30,7 @@ function problemOf({ message, position }: BuildMessage | ResolveMessage): Proble
 }
 
 function hintFor(message: string): string {
-  if (message.startsWith("Macros are disabled")) {
+  if (isRefusedMacro({ message })) {
     return "a macro can put the time or this machine's files into the code. Write its result into a file, and import that";
   }
   const specifier = MISSING_PACKAGE.exec(message)?.[1];

@@ -1,15 +1,17 @@
-import { closeSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { resolve } from "node:path";
-import type { BunPlugin } from "bun";
-import type { RuntimeOptions } from "../schema/typescript/mod.ts";
-import { looseMetadataPlugin, tsconfigText } from "../service/mod.ts";
-import { anonymousFile } from "../sys/mod.ts";
-import { foreignCodePlugins } from "../trust/mod.ts";
 import { bundleError } from "./bundle_problems.ts";
+import { type MacroUse, runWithMacros } from "./macro_process.ts";
+import {
+  type BundlerOutput,
+  type BundlerResult,
+  type BundlerRun,
+  isRefusedMacro,
+  runBundler,
+  SERVICE_PREFIX,
+} from "./run_bundler.ts";
 
-/** How the name of another service is imported. */
-export const SERVICE_PREFIX = "cell:";
+const NO_MACROS: MacroUse = { calls: [], modules: [], printed: [] };
 /** Each round finds the failures that those of the round before have hidden. */
 const ROUNDS_MAX = 8;
 
@@ -25,7 +27,7 @@ export interface Edge {
 
 /** The files that some entries lead to. */
 export interface ImportGraph {
-  readonly outputs: readonly Bun.BuildArtifact[];
+  readonly outputs: readonly BundlerOutput[];
   readonly files: readonly string[];
   readonly edges: readonly Edge[];
   /** The other services that are imported, sorted. */
@@ -36,16 +38,13 @@ export interface ImportGraph {
   readonly unreadable: ReadonlyMap<string, string>;
   /** The packages that are not installed and that code asks for while it runs, each with a file that does. */
   readonly absent: ReadonlyMap<string, string>;
+  readonly macros: MacroUse;
 }
 
 /** What the bundler is given. */
-export interface GraphRequest {
-  /** The service's file: it decides whose files count. */
-  readonly source: string;
-  readonly options: RuntimeOptions;
-  readonly config: Bun.BuildConfig;
-  /** See `BuildOptions.refusesMacros`. */
-  readonly refusesMacros: boolean;
+export interface GraphRequest extends Pick<BundlerRun, "source" | "options" | "config"> {
+  /** See `BuildOptions.macroCommand`. */
+  readonly macroCommand: readonly string[] | undefined;
   /** Whether a mistake in a file is noted in `unreadable`, and is no error. */
   readonly isForgiven: (file: string) => boolean;
 }
@@ -59,74 +58,48 @@ export function isInstalled(file: string): boolean {
 export async function importGraph(request: GraphRequest): Promise<ImportGraph> {
   const unreadable = new Map<string, string>();
   const absent = new Map<string, string>();
-  const rewritten = new Set<string>();
-  const { options, refusesMacros } = request;
+  const { source, options, config, macroCommand, isForgiven } = request;
   for (let round = 1;; round++) {
-    const built = await runBundler(request, [...absent.keys()], [
-      ...(unreadable.size === 0 ? [] : [emptying([...unreadable.keys()])]),
-      ...(options["emitDecoratorMetadata"] === true
-        ? [looseMetadataPlugin(tsconfigText(options), rewritten, refusesMacros)]
-        : []),
-    ]);
-    if (built.success) {
-      return { ...graphOf(built, absent), unreadable, isFaithful: unreadable.size + rewritten.size === 0 };
+    const run = { source, options, config, external: [...absent.keys()], emptied: [...unreadable.keys()] };
+    const { result, macros } = await runAnywhere(run, macroCommand);
+    if (result.success) {
+      return {
+        ...graphOf(result, absent),
+        unreadable,
+        isFaithful: unreadable.size === 0 && !result.hasRewritten,
+        macros,
+      };
     }
-    const fatal = built.logs.filter((log) => {
-      const file = log.position?.file ?? "";
-      if (log.level !== "error") return false;
-      if (isAbsentPackage(log)) absent.set(log.specifier, file);
-      else if (file !== "" && request.isForgiven(file)) unreadable.set(file, log.message);
+    const fatal = result.errors.filter(({ message, position, lazyImport }) => {
+      const file = position?.file ?? "";
+      // An `import()` fails when it is reached and not before, so the code may never notice or may handle it.
+      if (lazyImport !== undefined && !/^[./]/.test(lazyImport)) absent.set(lazyImport, file);
+      else if (file !== "" && isForgiven(file)) unreadable.set(file, message);
       else return true;
       return false;
     });
-    if (fatal.length > 0) throw bundleError(request.source, fatal);
-    if (round === ROUNDS_MAX) throw bundleError(request.source, built.logs);
+    if (fatal.length > 0) throw bundleError(source, fatal);
+    if (round === ROUNDS_MAX) throw bundleError(source, result.errors);
   }
 }
 
-/** An `import()` fails when it is reached and not before, so the code may never notice or may handle it. */
-function isAbsentPackage(log: BuildMessage | ResolveMessage): log is ResolveMessage {
-  return "importKind" in log && String(log.importKind) === "dynamic-import" && !/^[./]/.test(log.specifier);
+/** Runs the bundler here, and again in a child if it meets a macro. The runtime runs no macros of npm packages. */
+async function runAnywhere(
+  run: BundlerRun,
+  macroCommand: readonly string[] | undefined,
+): Promise<{ result: BundlerResult; macros: MacroUse }> {
+  const result = await runBundler(run);
+  const hasMacros = result.errors.some((error) => isRefusedMacro(error) && !isInstalled(error.position?.file ?? ""));
+  return hasMacros && macroCommand !== undefined
+    ? await runWithMacros(macroCommand, run)
+    : { result, macros: NO_MACROS };
 }
 
-async function runBundler(
-  { source, options, config, refusesMacros }: GraphRequest,
-  absent: readonly string[],
-  plugins: readonly BunPlugin[],
-): Promise<Bun.BuildOutput> {
-  // Without a tsconfig.json of ours the bundler takes the nearest one of each file, whoever wrote it.
-  const tsconfig = anonymousFile(tsconfigText(options));
-  try {
-    return await Bun.build({
-      ...config,
-      ...(refusesMacros && { macros: false }),
-      target: "bun",
-      format: "esm",
-      external: ["cell", `${SERVICE_PREFIX}*`, ...absent],
-      // Code sees the environment of the instance, not that of the machine that built it.
-      env: "disable",
-      define: { "process.env.NODE_ENV": "process.env.NODE_ENV" },
-      tsconfig: `/dev/fd/${tsconfig}`,
-      plugins: [...foreignCodePlugins(source), ...plugins],
-      metafile: true,
-      throw: false,
-    });
-  } finally {
-    closeSync(tsconfig);
-  }
-}
-
-/** Any name can be imported from a CommonJS module, so the importers of these files stay valid. */
-function emptying(files: readonly string[]): BunPlugin {
-  const filter = new RegExp(`^(?:${files.map((file) => file.replace(/[^\w/]/g, "\\$&")).join("|")})$`);
-  return {
-    name: "cell: unreadable files",
-    setup: (build) => void build.onLoad({ filter }, () => ({ contents: "module.exports = globalThis;", loader: "js" })),
-  };
-}
-
-function graphOf(built: Bun.BuildOutput, absent: Map<string, string>): Omit<ImportGraph, "unreadable" | "isFaithful"> {
-  const inputs = Object.entries(built.metafile?.inputs ?? {});
+function graphOf(
+  built: BundlerResult,
+  absent: Map<string, string>,
+): Omit<ImportGraph, "unreadable" | "isFaithful" | "macros"> {
+  const inputs = Object.entries(built.inputs);
   const edges: Edge[] = [];
   const services = new Set<string>();
   for (const [input, { imports }] of inputs) {

@@ -26,6 +26,9 @@
  * lie cannot be bundled: native addons, workers, computed imports, templates. Such a service is packed as a tree: its
  * files as they were, below `app/`, run as `cell run` runs them (`tree/`).
  *
+ * **Bun's macros run in a child process** (`macro_process.ts`), because only a process can be ended in an endless loop. The
+ * bundler first runs here with macros refused. So a source without macros starts no child and has no time limit.
+ *
  * **Between machines** a package travels as a stream of its files (`archive.ts`), the manifest first. Once its hash is
  * the package's name, every following byte is known to be right or refused, and is written before the next comes.
  *
@@ -38,6 +41,8 @@ export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_pack
 export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./cluster_config.ts";
 export { DEPENDENCIES_MAX, type DependencyConfig } from "./dependency_config.ts";
 export { checkEnvironment, parseEnvironment } from "./environment.ts";
+export { throwMacroFailure } from "./macro_failure.ts";
+export { serveMacroRun } from "./macro_run.ts";
 export { MANIFEST_FILE, type PackageManifest } from "./manifest.ts";
 export { assertRunsHere } from "./native_platform.ts";
 export {

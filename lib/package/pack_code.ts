@@ -22,8 +22,8 @@ export interface CodeRequest {
   readonly options: RuntimeOptions;
   /** See `BuildOptions.trialCommand`. */
   readonly trialCommand: readonly string[] | undefined;
-  /** See `BuildOptions.refusesMacros`. */
-  readonly refusesMacros?: boolean;
+  /** See `BuildOptions.macroCommand`. */
+  readonly macroCommand?: readonly string[] | undefined;
   /** See `BuildOptions.opened`. */
   readonly opened?: readonly string[];
 }
@@ -43,25 +43,39 @@ export interface PackedCode {
 
 /** Packs a service as a bundle where that is safe, else as a tree. Throws INVALID_ARGUMENT with the problems of the source. */
 export async function packCode(request: CodeRequest): Promise<PackedCode> {
-  const { file, config, options, refusesMacros } = request;
-  const graph = await bundle(file, options, refusesMacros);
-  const code: PackedCode = await needsTree(config, graph)
+  const { file, config, options, macroCommand } = request;
+  const graph = await bundle(file, options, macroCommand);
+  const code: PackedCode = needsTree(config, graph)
     ? await (await import("./tree/mod.ts")).packTree(request)
-    : { files: await bundledFiles(file, graph), services: graph.services, warnings: [], notes: [] };
+    : { files: bundledFiles(file, graph), services: graph.services, warnings: [], notes: [] };
   const own = graph.files.filter((input) => !isInstalled(input));
   const shown = Object.keys(code.tree?.shown ?? {});
-  const warnings = [...code.warnings, ...workingPathWarnings(file, own, shown), ...absenceWarnings(graph)];
+  const warnings = [
+    ...macroWarnings(graph, code),
+    ...code.warnings,
+    ...workingPathWarnings(file, own, shown),
+    ...absenceWarnings(graph),
+  ];
   const hidden = warnings.length - WARNINGS_LISTED_MAX;
   return {
     ...code,
+    notes: [...graph.macros.printed, ...code.notes],
     warnings: hidden > 0 ? [...warnings.slice(0, WARNINGS_LISTED_MAX), `and ${hidden} more such places`] : warnings,
   };
 }
 
 /** Whether a bundle would not do what the files do. */
-export async function needsTree({ files = [], external = [] }: ServiceConfig, graph: ImportGraph): Promise<boolean> {
+export function needsTree({ files = [], external = [] }: ServiceConfig, graph: ImportGraph): boolean {
   return files.length + external.length > 0 || !graph.isFaithful ||
-    graph.files.some((input) => placeDependence(input) !== undefined) || await renamesOwnCode(graph);
+    graph.files.some((input) => placeDependence(input) !== undefined) || renamesOwnCode(graph);
+}
+
+/** A line for each line that calls one of Bun's macros. A tree holds the source, so there the runtime calls them. */
+function macroWarnings({ macros }: ImportGraph, { tree }: PackedCode): string[] {
+  const what = tree === undefined
+    ? "a macro has run here. Anything that it read of clock, environment or files is now part of the package"
+    : "this service is packed as files, so the macro runs again at every start, with the clock and environment of the instance";
+  return macros.calls.map((call) => `${call}: ${what}`);
 }
 
 /** A line for each import of the user's, and one for all those of npm packages. */

@@ -18,10 +18,10 @@ const NUMBERED = [
  * Whether the bundler has renamed a class or a function of the user's. It makes `User2` of the second `User`, and tables
  * and errors are named after classes. Only the text is looked at. A false alarm costs a larger package.
  */
-export async function renamesOwnCode({ files, outputs }: ImportGraph): Promise<boolean> {
+export function renamesOwnCode({ files, outputs }: ImportGraph): boolean {
   const own = files.filter((file) => !isInstalled(file) && CODE_NAME.test(file));
   const declared = new Set(own.flatMap((file) => namesIn(readFileSync(file, "utf8"), DECLARED)));
-  const code = await outputs.find(({ kind }) => kind === "entry-point")!.text();
+  const code = new TextDecoder().decode(outputs.find(({ kind }) => kind === "entry-point")!.bytes);
   return namesIn(code, NUMBERED).some((name) =>
     !declared.has(name) && stemsOf(name).some((stem) => declared.has(stem))
   );

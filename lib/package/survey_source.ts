@@ -38,9 +38,9 @@ export async function surveySource(
   };
   const { result, evidence, remotes, configFile } = await readWithEvidence(file, { name, remoteDeclarations });
   const options = result.runtimeOptions ?? {};
-  const graph = await bundle(file, options, true);
-  const request = { file, config, configFolder: realpathSync(folder), options, trialCommand, refusesMacros: true };
-  const tree = await needsTree(config, graph) ? await (await import("./tree/mod.ts")).surveyTree(request) : undefined;
+  const graph = await bundle(file, options);
+  const request = { file, config, configFolder: realpathSync(folder), options, trialCommand };
+  const tree = needsTree(config, graph) ? await (await import("./tree/mod.ts")).surveyTree(request) : undefined;
   const read = new Set([...evidence.texts.keys(), ...graph.files, ...tree?.files ?? []]);
   const folders = new Set([...new Set([...read].map(dirname))].flatMap(foldersAbove));
   const files = [...new Set([...read, ...[...folders].map((above) => join(above, "package.json"))])].filter(existsSync);

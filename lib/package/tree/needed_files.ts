@@ -121,11 +121,13 @@ export class NeededFiles {
   #graphOf(entrypoints: string[], isForgiven: (file: string) => boolean): Promise<ImportGraph> {
     // The runtime loads every file that is imported, also those that a bundle does without.
     const config = { entrypoints, ignoreDCEAnnotations: true, splitting: true, naming: "[name]-[hash].[ext]" };
-    const { options, refusesMacros = false } = this.request;
-    return importGraph({ source: this.entry, options, config, refusesMacros, isForgiven });
+    const { options, macroCommand } = this.request;
+    return importGraph({ source: this.entry, options, config, macroCommand, isForgiven });
   }
 
-  async #visit({ files, edges, services, unreadable }: ImportGraph): Promise<void> {
+  async #visit({ files, edges, services, unreadable, macros }: ImportGraph): Promise<void> {
+    // The runtime calls the macros when it loads the files.
+    for (const module of macros.modules) this.#scripts.add(module);
     for (const service of services) this.services.add(service);
     const own: string[] = [];
     for (const file of files.filter((file) => !this.#visited.has(file) && kindOf(file) === "file")) {

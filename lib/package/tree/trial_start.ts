@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MINUTE } from "../../base/mod.ts";
+import { endGroup } from "../end_group.ts";
 import type { TrialFailure, TrialOrders, TrialReport } from "../trial_run.ts";
 
 /** A small board loads the largest packages in less. */
@@ -39,14 +40,6 @@ export async function trialStart(command: readonly string[], orders: TrialOrders
     return { ...report, failures: [...report.failures, failureOfEnd(child, readFileSync(complaints, "utf8"))] };
   } finally {
     rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-function endGroup(leader: number): void {
-  try {
-    process.kill(-leader, "SIGKILL");
-  } catch {
-    // No process is left.
   }
 }
 

@@ -24,7 +24,6 @@ export async function rebuildSource(
   ownFiles(entry, await surveySource(entry, (service) => findPinnedSchema(entry.file, service)));
   const options = {
     name: source.service,
-    refusesMacros: true,
     opened: source.opened.map((path) => join(folder, path)),
   };
   const built = await buildPackage(start, options);

@@ -1,5 +1,10 @@
 import type ts from "typescript";
-import { reportForeignImports, reportSyntaxErrors, reportUnresolvedImports } from "./broken_files.ts";
+import {
+  reportForeignImports,
+  reportMacrosOfServices,
+  reportSyntaxErrors,
+  reportUnresolvedImports,
+} from "./broken_files.ts";
 import { ProblemList, type ReadContext } from "./context.ts";
 import { reportExcess } from "./convert.ts";
 import { DefinitionTable } from "./definitions.ts";
@@ -51,6 +56,7 @@ export function readProgram(
   const attempt = { problems, draft: { methods: {}, types: definitions.types } as Draft };
   reportForeignImports(context);
   reportSyntaxErrors(context);
+  reportMacrosOfServices(context);
   reportUnresolvedImports(context);
   if (problems.size > 0) return { ...attempt, about: undefined, marked: undefined, methods: new Map() };
   const { methods: sources, defaultClass } = findMethods(context);

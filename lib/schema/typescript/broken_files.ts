@@ -1,5 +1,6 @@
 import { findAbove, FOREIGN_SOURCE, objectionToPackage } from "../../trust/mod.ts";
 import { isOwnFile, type ReadContext } from "./context.ts";
+import { macroImports } from "./macro_imports.ts";
 
 /** Reports what keeps the parser from understanding the user's files. */
 export function reportSyntaxErrors({ compiler, source, problems }: ReadContext): void {
@@ -15,6 +16,22 @@ export function reportForeignImports({ source, problems }: ReadContext): void {
   for (const { node, file, path } of source.foreign) {
     const start = node.getStart(file);
     problems.addAt(file, start, node.getEnd() - start, { message: `refusing to import ${path}`, hint: FOREIGN_SOURCE });
+  }
+}
+
+/** Reports services that are imported as Bun's macros: the bundler cannot call them. */
+export function reportMacrosOfServices({ compiler, source, problems }: ReadContext): void {
+  for (const file of source.ownFiles) {
+    for (const { declaration: { moduleSpecifier }, specifier } of macroImports(compiler, file)) {
+      if (!specifier.startsWith("cell:")) continue;
+      const start = moduleSpecifier.getStart(file);
+      problems.addAt(file, start, moduleSpecifier.end - start, {
+        message: `${specifier} is a service, and cannot be imported as one of Bun's macros`,
+        hint: `write /** @expand ${
+          specifier.slice("cell:".length)
+        }.MACRO */ above an exported interface, or import it without the attribute to call it`,
+      });
+    }
   }
 }
 

@@ -48,6 +48,7 @@ export { sdkDeclaration } from "./sdk_declaration.ts";
 export type { MethodOrigin } from "./exports.ts";
 export type { RemoteImports } from "./imports.ts";
 export { loadCachedService, type LoadOptions, loadService, readService, readWithEvidence } from "./load.ts";
+export { macroImports } from "./macro_imports.ts";
 export { locate, type Problem, problemLines, SchemaErrors } from "./problems.ts";
 export type { Reading, ReadOptions, ReadResult, Reusable } from "./read.ts";
 export type { EventPlaces, SourcePlace } from "./read_events.ts";

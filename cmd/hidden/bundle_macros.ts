@@ -1,0 +1,6 @@
+import { serveMacroRun } from "../../lib/package/mod.ts";
+
+/** `cell __macros`: bundles a source that calls Bun's macros, so that the parent can end them. */
+export async function main(): Promise<void> {
+  await serveMacroRun();
+}
