@@ -389,6 +389,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("./check.ts"),
   },
   {
+    name: "expand",
+    group: "Development",
+    usage: "expand [FILE...]",
+    summary: "apply the macros that types name with @expand",
+    operands: ["file"],
+    operandsRepeat: true,
+    load: () => import("./expand.ts"),
+  },
+  {
     name: "diff",
     group: "Development",
     usage: "diff OLD NEW",

@@ -1,4 +1,5 @@
 import type { ExpandReport } from "./expand_report.ts";
+import { pinsFit } from "./pins_fit.ts";
 
 /** How tags are expanded. */
 export interface ExpandOptions {
@@ -8,10 +9,19 @@ export interface ExpandOptions {
   force?: boolean;
 }
 
-/** Expands the tags of the files and of their imports. Writes everything or nothing. */
-export async function expand(files: readonly string[], _options: ExpandOptions = {}): Promise<ExpandReport> {
-  return { files: [...files], expanded: [], written: [], removed: [], difference: [], warnings: [] };
+/**
+ * Expands the tags of the files and of their imports; without files, those of the working folder's project. Writes everything
+ * or nothing. Throws NOT_FOUND for a missing service or macro, DEADLINE_EXCEEDED for a silent one, else INVALID_ARGUMENT or
+ * ALREADY_EXISTS. Loads the compiler.
+ */
+export async function expand(files: readonly string[], options: ExpandOptions = {}): Promise<ExpandReport> {
+  const { runExpansion } = await import("./run_expansion.ts");
+  return await runExpansion(files, options);
 }
 
 /** Throws FAILED_PRECONDITION, naming `cell expand`, unless the pins fit. Calls nobody and changes no file of the project. */
-export async function verifyPins(_files: readonly string[]): Promise<void> {}
+export async function verifyPins(files: readonly string[]): Promise<void> {
+  if (pinsFit(files)) return;
+  const { runVerification } = await import("./run_expansion.ts");
+  await runVerification(files);
+}

@@ -31,6 +31,8 @@
 export { checkFiles, type CheckOptions, type CheckReport } from "./check_files.ts";
 export { type CreatedService, createService } from "./create.ts";
 export { recordServices } from "./declarations.ts";
+export { projectFolder } from "./folder.ts";
+export { showToEditors } from "./show_to_editors.ts";
 export { isFile, schemaOf, type SchemaSource } from "./reference.ts";
 export { type Problem } from "./problem.ts";
 export { testCommand } from "./test_run.ts";

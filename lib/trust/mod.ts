@@ -32,7 +32,7 @@
  * - Asking the user once for each folder: services start without anybody who could answer.
  */
 export { describeUser, sudoUser } from "./accounts.ts";
-export { findAbove, foldersAbove, passedOver } from "./around.ts";
+export { findAbove, foldersAbove, passedOver, realPath } from "./around.ts";
 export { objectionToPackage } from "./foreign_packages.ts";
 export { FOREIGN_SOURCE, ForeignSources } from "./foreign_sources.ts";
 export { HiddenPackages } from "./hidden_packages.ts";

@@ -1,0 +1,65 @@
+import type ts from "typescript";
+import type { Tag, TaggedType } from "./expand_tags.ts";
+import { sourcesOf } from "./tag_hints.ts";
+
+/** The order in which tags apply. */
+export interface TagOrder {
+  tags: Tag[];
+  /** For each type, the tagged types that it may be made of, and itself. */
+  parts: ReadonlyMap<TaggedType, ReadonlySet<TaggedType>>;
+}
+
+/**
+ * Puts the tags of a type after those of the types that it mentions. Types that mention each other take turns: all first
+ * tags, then all second ones. The order of two related tags does not depend on the file that the command names.
+ */
+export function orderTags(
+  compiler: typeof ts,
+  types: readonly TaggedType[],
+  parse: (file: string) => ts.SourceFile,
+): TagOrder {
+  const parts = new Map<TaggedType, Set<TaggedType>>();
+  for (const [file, own] of Map.groupBy(types, (type) => type.file)) {
+    const files = new Set(sourcesOf(file));
+    const candidates = types.filter((type) => files.has(type.file));
+    const mentions = mentionsIn(compiler, candidates.length === 1 ? [] : [...files].map(parse));
+    for (const type of own) {
+      const names = new Set([type.name]);
+      for (const name of names) for (const next of mentions.get(name) ?? []) names.add(next);
+      parts.set(type, new Set(candidates.filter(({ name }) => names.has(name))));
+    }
+  }
+  // A type has more parts than each type that it mentions, unless that one mentions it in turn.
+  const tags = types.flatMap((type) => type.tags).sort((a, b) =>
+    parts.get(a.on)!.size - parts.get(b.on)!.size ||
+    turnOf(parts, a) - turnOf(parts, b) ||
+    (a.on.file === b.on.file ? a.on.declaration.pos - b.on.declaration.pos : a.on.file < b.on.file ? -1 : 1)
+  );
+  return { tags, parts };
+}
+
+/** The tag's number on its type if the type is part of a cycle, else 0: the tags of other types stay together. */
+function turnOf(parts: TagOrder["parts"], tag: Tag): number {
+  const isInCycle = [...parts.get(tag.on)!].some((part) => part !== tag.on && parts.get(part)!.has(tag.on));
+  return isInCycle ? tag.on.tags.indexOf(tag) : 0;
+}
+
+/** For each name that the files declare or import, the names in its declarations. Equal names of two files count as one. */
+function mentionsIn(compiler: typeof ts, sources: readonly ts.SourceFile[]): Map<string, Set<string>> {
+  const mentions = new Map<string, Set<string>>();
+  const visit = (node: ts.Node, into: Set<string> | undefined): void => {
+    if (compiler.isIdentifier(node)) return void into?.add(node.text);
+    const name = into === undefined ? declaredName(compiler, node) : undefined;
+    if (name !== undefined && !mentions.has(name)) mentions.set(name, new Set());
+    compiler.forEachChild(node, (child) => visit(child, name === undefined ? into : mentions.get(name)));
+  };
+  for (const source of sources) visit(source, undefined);
+  return mentions;
+}
+
+function declaredName(compiler: typeof ts, node: ts.Node): string | undefined {
+  const declares = compiler.isInterfaceDeclaration(node) || compiler.isClassDeclaration(node) ||
+    compiler.isTypeAliasDeclaration(node) || compiler.isFunctionDeclaration(node) ||
+    compiler.isVariableDeclaration(node) || compiler.isImportSpecifier(node) || compiler.isExportSpecifier(node);
+  return declares && node.name !== undefined && compiler.isIdentifier(node.name) ? node.name.text : undefined;
+}

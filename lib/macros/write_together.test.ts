@@ -1,0 +1,20 @@
+import { expect, test } from "bun:test";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { writeTogether } from "./write_together.ts";
+
+test("a write that fails undoes those before it, byte for byte", () => {
+  const project = mkdtempSync(join(tmpdir(), "cell-test-"));
+  using _folder = { [Symbol.dispose]: () => rmSync(project, { recursive: true }) };
+  for (const name of ["changed", "removed"]) writeFileSync(join(project, name), "old\r\n");
+  const changes = [
+    { path: "removed", before: "old\n", text: undefined },
+    { path: "changed", before: "old\n", text: "new" },
+    { path: "new/file", before: undefined, text: "new" },
+    { path: "changed/below", before: undefined, text: "new" },
+  ];
+  expect(() => writeTogether([{ project, changes }])).toThrow();
+  expect(readdirSync(project).sort()).toEqual(["changed", "removed"]);
+  expect(readFileSync(join(project, "changed"), "utf8")).toBe("old\r\n");
+});
