@@ -408,6 +408,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "generate",
     group: "Development",
+    isEssential: true,
     usage: "generate SERVICE",
     summary: "write a client in Python, Go, Rust and more",
     operands: ["reference"],

@@ -25,7 +25,6 @@ export function helpText(version: string, style: Style): string {
   return [
     `${style.bold(`cell ${version}`)}: a TypeScript file is a service`,
     ...groups,
-    "",
     style.bold("Examples"),
     "  cell new hello && cell run hello/hello.ts",
     "  cell up && cell deploy hello/hello.ts --instances 3 && cell ps",
