@@ -35,7 +35,7 @@ class DynamicClient implements Client {
     return this.remote.call(method, args, options) as Promise<T>;
   }
 
-  callSync<T>(method: string, args: readonly unknown[] = [], options: { timeoutMs?: number } = {}): T {
+  callSync<T>(method: string, args: readonly unknown[] = [], options?: { timeoutMs?: number }): T {
     if (!Array.isArray(args)) throw this.#noList("callSync", method);
     return this.remote.callSync(method, args, options) as T;
   }

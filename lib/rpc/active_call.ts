@@ -346,7 +346,9 @@ export class ActiveCall
 
 function invoke(call: ActiveCall): unknown {
   const { fn, self } = call.served.handler;
-  return fn.apply(self, call.takeArgs() as never[]);
+  const args = call.takeArgs() as never[];
+  // `apply` copies the arguments in the runtime, and keeps the compiler from seeing into the function.
+  return args.length === 1 ? fn.call(self, args[0]!) : fn.apply(self, args);
 }
 
 function isThenable(value: unknown): value is PromiseLike<unknown> {

@@ -104,6 +104,9 @@ export function createClient(link: Link, options: ClientOptions = {}): RpcClient
   return new Client(link, options);
 }
 
+/** True for a request that has left before its call was made; the error of one that could not; undefined if none was tried. */
+type Ahead = true | CellError | undefined;
+
 /** Calls, and what they wait for before they can be sent. */
 class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
   readonly timeoutMs: number | undefined;
@@ -212,10 +215,11 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     options?: CallOptions,
     fallback?: Fallback,
   ): Promise<unknown> {
+    const parent = currentActiveCall();
+    const ahead = options === undefined && parent === undefined ? this.sendAhead(name, args) : undefined;
     return new Promise((resolve, reject) => {
-      const parent = currentActiveCall();
       const call = new PendingCall(this, name, args, options, parent, resolve, reject, fallback);
-      this.submit(call, DEFAULT_TIMEOUT_MS);
+      this.submit(call, DEFAULT_TIMEOUT_MS, ahead);
     });
   }
 
@@ -231,12 +235,14 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
       const message = `calling ${this.service}.${name} synchronously: ${obstacle}`;
       throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
     }
+    const parent = currentActiveCall();
+    const ahead = options === undefined && parent === undefined ? this.sendAhead(name, args) : undefined;
     let result: unknown;
     let failure: CellError | undefined;
     const succeed = (value: unknown) => void (result = value);
     const fail = (error: CellError) => void (failure = error);
-    const call = new PendingCall(this, name, args, options, currentActiveCall(), succeed, fail, undefined);
-    this.submit(call, DEFAULT_TIMEOUT_MS);
+    const call = new PendingCall(this, name, args, options, parent, succeed, fail, undefined);
+    this.submit(call, DEFAULT_TIMEOUT_MS, ahead);
     // Calls in front of it may wait for a microtask only, which does not come while this waits.
     if (!call.isSent) this.onRoom();
     waitSync(call, link);
@@ -284,11 +290,22 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     return this.connection.hasRoom(this.setup.server?.connectionCallsMax ?? DEFAULT_LIMITS.connectionCallsMax);
   }
 
-  private submit(call: PendingCall, provisionalTimeoutMs: number): void {
+  /** Sends the request of a call without options and parent at once, where it needs nothing but its arguments. */
+  private sendAhead(name: string, args: readonly unknown[]): Ahead {
+    const { connection } = this;
+    const method = this.setup.remembered(name);
+    if (method === undefined || !method.isPlain || this.timeoutMs !== undefined) return undefined;
+    if (connection.drainingError !== undefined || this.waiting.size > 0 || !this.hasRoom) return undefined;
+    return connection.sendAhead(method, args) ?? true;
+  }
+
+  private submit(call: PendingCall, provisionalTimeoutMs: number, ahead?: Ahead): void {
     const method = this.setup.known(call.name);
     call.method = method;
     if (this.observer !== undefined) call.timedAt = this.observer.onBegin();
     call.begin(method === undefined ? provisionalTimeoutMs : method.defaultTimeoutMs);
+    if (ahead === true) return this.connection.follow(call);
+    if (ahead !== undefined) return call.fail(ahead);
     if (method !== undefined) return this.sendOrWait(call);
     call.hold();
     call.context = keepContext();

@@ -3,6 +3,7 @@ import type { Link, LinkReceiver } from "../net/mod.ts";
 import { Cursor, Flag, type Frame, type Goaway, type GoawayReason, Kind, readGoaway, readUint } from "../wire/mod.ts";
 import { CallTable } from "./call_table.ts";
 import { ClientFrames, type ClientFramesOwner } from "./client_frames.ts";
+import type { ClientMethod } from "./client_method.ts";
 import { DeadlineQueue } from "./deadline_queue.ts";
 import { DeadlineSweep, UNFIXED } from "./deadline_sweep.ts";
 import { readError } from "./error_payload.ts";
@@ -55,7 +56,8 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   private readonly resolveClosed: (error: CellError | undefined) => void;
   private lastCallId = 0;
   private goaway: (Goaway & { lastCallId: number }) | undefined;
-  private isClosed = false;
+  /** Why the link is closed; undefined while it is open. */
+  private lost: CellError | undefined;
   private isReading = false;
 
   constructor(readonly link: Link, private readonly owner: ClientConnectionOwner) {
@@ -74,6 +76,10 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
 
   get isBusy(): boolean {
     return this.calls.size > 0;
+  }
+
+  private get isClosed(): boolean {
+    return this.lost !== undefined;
   }
 
   /** Whether the process waits for an answer. */
@@ -111,14 +117,44 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     } catch (thrown) {
       return call.fail(notStarted(asCellError(thrown)));
     }
-    call.id = this.lastCallId = id;
+    this.lastCallId = id;
+    this.enter(call);
+    this.link.commit();
+    if (source !== undefined && !call.isOver) call.pump(source);
+  }
+
+  /**
+   * Sends a plain request whose call does not exist yet. The caller makes the call while the server works, and gives it to
+   * `follow` before any other code runs. Returns the error of arguments that do not fit; nothing was sent then.
+   */
+  sendAhead(method: ClientMethod, args: readonly unknown[]): CellError | undefined {
+    const id = this.calls.freeId(this.lastCallId);
+    try {
+      this.frames.plainRequest(method, args, id);
+    } catch (thrown) {
+      return notStarted(asCellError(thrown));
+    }
+    this.lastCallId = id;
+    this.link.commit();
+    return undefined;
+  }
+
+  /** Takes the call of the request that `sendAhead` has just sent. */
+  follow(call: PendingCall): void {
+    call.endOffset = this.link.committedBytes;
+    this.enter(call);
+    // The link may have broken in the commit.
+    if (this.lost !== undefined) this.failLost(call, this.lost);
+  }
+
+  /** The newest request is that of `call`. */
+  private enter(call: PendingCall): void {
+    call.id = this.lastCallId;
     call.isSent = true;
     if (call !== this.background && !this.isAwaited) this.link.ref();
     this.calls.add(call);
     this.keepAlive.onCall();
     if (call.fixedAt === UNFIXED) this.sweep.onCall();
-    this.link.commit();
-    if (source !== undefined && !call.isOver) call.pump(source);
   }
 
   /** Sends one item of the caller's stream; returns what it takes from the credit. Throws when it does not fit. */
@@ -259,23 +295,25 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   }
 
   onClose(error: CellError | undefined): void {
-    this.isClosed = true;
     this.waitingForLink = [];
     this.keepAlive.stop();
-    const { link, goaway } = this;
+    const { goaway } = this;
     const code = goaway === undefined ? error?.code ?? "UNAVAILABLE" : GOAWAY_CODES[goaway.reason];
     const why = goaway?.message || error?.message;
     const { service } = this.owner;
     const what = goaway === undefined ? `the connection to ${service} was lost` : `${service} ended the connection`;
     const lost = new CellError(code, `${what}${why === undefined ? "" : `: ${why}`}`, { cause: error });
+    this.lost = lost;
     this.drain(lost);
-    const leftBytes = link.committedBytes - link.queuedBytes;
-    for (const call of this.calls.values()) {
-      const neverArrived = call.endOffset > leftBytes ||
-        (goaway !== undefined && isNewerCall(call.id, goaway.lastCallId));
-      call.fail(neverArrived ? notStarted(lost) : lost);
-    }
+    for (const call of this.calls.values()) this.failLost(call, lost);
     this.resolveClosed(error ?? (goaway === undefined || goaway.reason === "draining" ? undefined : lost));
+  }
+
+  private failLost(call: PendingCall, lost: CellError): void {
+    const { link, goaway } = this;
+    const neverArrived = call.endOffset > link.committedBytes - link.queuedBytes ||
+      (goaway !== undefined && isNewerCall(call.id, goaway.lastCallId));
+    call.fail(neverArrived ? notStarted(lost) : lost);
   }
 
   onSilence(silentMs: number): void {

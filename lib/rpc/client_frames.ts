@@ -11,6 +11,7 @@ import {
   writeGoaway,
   writeUint,
 } from "../wire/mod.ts";
+import type { ClientMethod } from "./client_method.ts";
 import { itemCost } from "./incoming_stream.ts";
 import type { PendingCall } from "./pending_call.ts";
 
@@ -61,6 +62,26 @@ export class ClientFrames {
     }
     endFrame(writer, start);
     return writer.length - start;
+  }
+
+  /** Like `request`, for a call without deadline, trace, priority and event. */
+  plainRequest({ index, gene, codec, name }: ClientMethod, args: readonly unknown[], callId: number): void {
+    const { writer } = this.link;
+    const { metadata } = this.owner;
+    const flags = metadata.isEmpty ? 0 : Flag.metadata;
+    const start = beginFrame(writer, Kind.request, flags, index, callId, gene.low, gene.high);
+    this.isEncoding = true;
+    try {
+      if (flags !== 0) metadata.write(writer, undefined, undefined);
+      codec.args.encode(args as unknown[], writer);
+      this.checkSize(writer.length - start - HEADER_BYTES, "arguments", name);
+    } catch (thrown) {
+      writer.length = start;
+      throw thrown;
+    } finally {
+      this.isEncoding = false;
+    }
+    endFrame(writer, start);
   }
 
   /** One item of the caller's stream; returns what it takes from the credit. Throws when it does not fit. */

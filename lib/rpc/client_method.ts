@@ -16,6 +16,8 @@ export interface ClientMethod {
   readonly timeoutMs: number | undefined;
   /** How long a call waits when its caller does not say. */
   readonly defaultTimeoutMs: number;
+  /** It has neither streams nor a time limit of its own: a request needs nothing but the arguments. */
+  readonly isPlain: boolean;
 }
 
 /** A method of the schema that the client calls with, at `index` of the server's. */
@@ -33,6 +35,7 @@ export function clientMethod(schema: Schema, name: string, index: number): Clien
     resultStream,
     timeoutMs: method.timeoutMs,
     defaultTimeoutMs: method.timeoutMs ?? (hasStreams ? Infinity : DEFAULT_TIMEOUT_MS),
+    isPlain: !hasStreams && method.timeoutMs === undefined,
   };
 }
 
@@ -47,5 +50,6 @@ export function reservedMethod(name: string, index: number): ClientMethod {
     resultStream: false,
     timeoutMs: undefined,
     defaultTimeoutMs: DEFAULT_TIMEOUT_MS,
+    isPlain: true,
   };
 }

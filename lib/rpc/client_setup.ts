@@ -71,9 +71,13 @@ export class ClientSetup {
 
   /** A method that can be called, as far as that is known without asking. */
   known(name: string): ClientMethod | undefined {
+    return this.remembered(name) ?? this.unasked(name);
+  }
+
+  /** A method that was known before. Never throws. */
+  remembered(name: string): ClientMethod | undefined {
     // The same one as before needs no look-up, which takes 20 ns.
-    if (this.last?.name === name) return this.last;
-    return this.last = this.methods.get(name) ?? this.unasked(name);
+    return this.last?.name === name ? this.last : this.last = this.methods.get(name);
   }
 
   /** The error for a name that the schema does not have; undefined when it has it, or is not known yet. */

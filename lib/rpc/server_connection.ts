@@ -395,10 +395,11 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     if ((flags & Flag.last) !== 0) incoming.end();
   }
 
-  /** The last frame of a call is written. */
+  /** The last frame of a call is written. The call is counted while that frame travels. */
   private finish(call: ActiveCall, errorCode: Code | undefined): void {
-    call.close(errorCode);
     this.commit();
+    // A link that breaks in the commit has ended its calls.
+    if (!call.isOver) call.close(errorCode);
   }
 
   private sendPong(frame: Frame): void {

@@ -194,6 +194,8 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     this.isQuiet = false;
     this.isAwaited = true;
     this.control.ref();
+    // The request may have been committed already.
+    if (!this.isAwake && this.#producer !== undefined) this.options.poller.expect(this);
   }
 
   unref(): void {

@@ -51,11 +51,12 @@ export function beginFrame(
   writer.reserve(HEADER_BYTES);
   const start = writer.length;
   const { view } = writer;
-  view.setUint32(start, 0, true);
-  view.setUint32(start + 4, kind | (flags << 8) | (method << 16), true);
-  view.setUint32(start + 8, callId, true);
-  view.setUint32(start + 12, low, true);
-  view.setUint32(start + 16, high, true);
+  // The bits are the same. Given a fraction or 2^31 and more, `setUint32` is a call into the runtime: 170 instructions.
+  view.setInt32(start, 0, true);
+  view.setInt32(start + 4, kind | (flags << 8) | (method << 16), true);
+  view.setInt32(start + 8, callId | 0, true);
+  view.setInt32(start + 12, low | 0, true);
+  view.setInt32(start + 16, high | 0, true);
   writer.length = start + HEADER_BYTES;
   return start;
 }
