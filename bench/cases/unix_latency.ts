@@ -41,7 +41,7 @@ export const unixLatency: Case = {
     });
     const reference = "raw Bun echo";
     return [
-      compare(comparison("p50Micros"), { metric: "p50 of a call", unit: "us", reference, target: { ratioMax: 1.3 } }),
+      compare(comparison("p50Micros"), { metric: "p50 of a call", unit: "us", reference, target: { ratioMax: 1.15 } }),
       compare(comparison("p99Micros"), { metric: "p99 of a call", unit: "us", reference }),
     ];
   },

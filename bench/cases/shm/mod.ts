@@ -10,5 +10,6 @@ import { call } from "./call.ts";
 import { echo } from "./echo.ts";
 import { rate } from "./rate.ts";
 import { ring } from "./ring.ts";
+import { synchronous } from "./synchronous.ts";
 
-export const SHM_CASES: readonly Case[] = [ring, call, rate, afterIdle, echo, busy];
+export const SHM_CASES: readonly Case[] = [ring, call, synchronous, rate, afterIdle, echo, busy];
