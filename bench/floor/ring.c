@@ -10,8 +10,8 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { CONTROL_BYTES = 4096, RING_WORDS = 128, TAIL = 0, HEAD = 32, WRAP = -1 };
-enum { CAPACITY = 1 << 20, RECORD_BYTES = 64, RECORD_NUMBERS = RECORD_BYTES / 8, STRIDE = 72 };
+enum { CONTROL_BYTES = 4096, RING_WORDS = 128, TAIL = 0, STAMP = 1, COPY = 2, HEAD = 32, WRAP = -1 };
+enum { CAPACITY = 1 << 20, RECORD_BYTES = 64, RECORD_NUMBERS = RECORD_BYTES / 8, STRIDE = 72, BATCH_BYTES_MAX = 4096 };
 
 /* Some seconds: by then the other process is gone. */
 enum { LOOKS_MAX = 1 << 30 };
@@ -22,6 +22,7 @@ struct ring {
   uint32_t position;  /* this side's */
   uint32_t published; /* what the other side knows of it */
   uint32_t seen;      /* the other side's, as it was last seen */
+  uint32_t batch;     /* the producer publishes when so many bytes wait */
   uint32_t looks;     /* in a row that found nothing */
 };
 
@@ -43,8 +44,10 @@ static void look(struct ring *ring, int word) {
   ring->seen = (uint32_t)__atomic_load_n(&ring->words[word], __ATOMIC_ACQUIRE);
 }
 
-/* Writes a record of which every number is `value`. */
-static void produce(struct ring *ring, double value) {
+static int32_t stamp_of(uint32_t end) { return (int32_t)(end << 5 | RECORD_BYTES); }
+
+/* Writes a record of which every number is `value`. A burst's first one has a copy; the others go in batches that double. */
+static inline void produce(struct ring *ring, double value, int ends_burst) {
   uint32_t offset = ring->position & (CAPACITY - 1);
   uint32_t needed = CAPACITY - offset < STRIDE ? CAPACITY - offset + STRIDE : STRIDE;
   while (CAPACITY - (ring->position - ring->seen) < needed) look(ring, HEAD);
@@ -58,7 +61,36 @@ static void produce(struct ring *ring, double value) {
   for (int index = 0; index < RECORD_NUMBERS; index++) memcpy(record + 4 + index * 8, &value, sizeof value);
   ring->position += STRIDE;
   ring->looks = 0;
+  uint32_t held = ring->position - ring->published;
+  if (held < ring->batch && !ends_burst) return;
+  if (ring->batch == 0) {
+    __atomic_store_n(&ring->words[STAMP], stamp_of(ring->position), __ATOMIC_RELAXED);
+    __atomic_thread_fence(__ATOMIC_RELEASE);
+    memcpy(&ring->words[COPY], record + 4, RECORD_BYTES);
+  } else {
+    __atomic_store_n(&ring->words[STAMP], 0, __ATOMIC_RELAXED);
+  }
   publish(ring, TAIL);
+  ring->batch = ends_burst ? 0 : ring->batch + held < BATCH_BYTES_MAX ? ring->batch + held : BATCH_BYTES_MAX;
+}
+
+static inline double add_up(const char *numbers, int length) {
+  double sum = 0;
+  for (int at = 0; at < length; at += 8) {
+    double number;
+    memcpy(&number, numbers + at, sizeof number);
+    sum += number;
+  }
+  return sum;
+}
+
+/* Reads the copy of the only unread record; 0 when there is none. C has fences, where JavaScript needs exchanges. */
+static int take_copy(struct ring *ring, char *copy) {
+  int32_t stamp = stamp_of(ring->seen);
+  if (ring->seen - ring->position != STRIDE || __atomic_load_n(&ring->words[STAMP], __ATOMIC_RELAXED) != stamp) return 0;
+  memcpy(copy, &ring->words[COPY], RECORD_BYTES);
+  __atomic_thread_fence(__ATOMIC_ACQUIRE);
+  return __atomic_load_n(&ring->words[STAMP], __ATOMIC_RELAXED) == stamp;
 }
 
 /* Waits for the next record and gives the sum of its numbers. */
@@ -68,6 +100,11 @@ static double consume(struct ring *ring) {
       if (ring->published != ring->position) publish(ring, HEAD);
       while (ring->seen == ring->position) look(ring, TAIL);
       ring->looks = 0;
+      char copy[RECORD_BYTES];
+      if (take_copy(ring, copy)) {
+        ring->position = ring->seen;
+        return add_up(copy, RECORD_BYTES);
+      }
     }
     char *record = ring->data + (ring->position & (CAPACITY - 1));
     int32_t length = *(int32_t *)record;
@@ -75,12 +112,7 @@ static double consume(struct ring *ring) {
       ring->position += CAPACITY - (ring->position & (CAPACITY - 1));
       continue;
     }
-    double sum = 0;
-    for (int at = 0; at < length; at += 8) {
-      double number;
-      memcpy(&number, record + 4 + at, sizeof number);
-      sum += number;
-    }
+    double sum = add_up(record + 4, length);
     ring->position += (length + 4 + 7) & ~7;
     if (ring->position - ring->published >= CAPACITY / 4) publish(ring, HEAD);
     return sum;
@@ -99,13 +131,13 @@ static void far_side(struct ring in, struct ring out, int is_round_trip, int req
   int records;
   while (read(requests, &records, sizeof records) == sizeof records) {
     double sum = 0;
-    produce(&out, 0);
+    produce(&out, 0, 1);
     for (int record = 0; record < records; record++) {
       double number = consume(&in);
       sum += number;
-      if (is_round_trip) produce(&out, number / RECORD_NUMBERS);
+      if (is_round_trip) produce(&out, number / RECORD_NUMBERS, 1);
     }
-    if (!is_round_trip) produce(&out, sum);
+    if (!is_round_trip) produce(&out, sum, 1);
   }
 }
 
@@ -115,7 +147,7 @@ static double near_side(struct ring *in, struct ring *out, int is_round_trip, in
   consume(in); /* The far side is here. */
   double started = nanoseconds();
   for (int record = 0; record < records; record++) {
-    produce(out, record);
+    produce(out, record, is_round_trip || record == records - 1);
     if (is_round_trip) sum += consume(in);
   }
   if (!is_round_trip) sum = consume(in) / RECORD_NUMBERS;

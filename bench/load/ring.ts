@@ -5,13 +5,11 @@
  * what `floor/ring.c` does.
  */
 import { assert } from "../../lib/base/mod.ts";
-import { RING_BYTES_MAX, RingConsumer, RingProducer, Segment } from "../../lib/shm/mod.ts";
+import { RECORDS_PER_POLL, RING_BYTES_MAX, RingConsumer, RingProducer, Segment } from "../../lib/shm/mod.ts";
 import { effectiveUserId } from "../../lib/sys/mod.ts";
 
 const RECORD_BYTES = 64;
 const RECORD_NUMBERS = RECORD_BYTES / 8;
-/** As many as a connection polls at once. */
-const RECORDS_PER_POLL = 64;
 /** Some seconds of looking in vain: by then the other process is gone. */
 const LOOKS_MAX = 1 << 28;
 
@@ -33,25 +31,36 @@ function produce(value: number): void {
   for (let at = length; at < length + RECORD_BYTES; at += 8) view.setFloat64(at, value, true);
   writer.length = length + RECORD_BYTES;
   producer.commit();
-  if (producer.takeWake()) throw new Error("nobody sleeps here");
   for (let looks = 0; producer.queuedBytes > 0; looks++) {
     if (!producer.flush()) assert(looks < LOOKS_MAX, "the other process is there");
   }
 }
 
+/** Writes the last record of a burst, and does what a connection does then. */
+function produceLast(value: number): void {
+  produce(value);
+  producer.endBurst();
+  if (producer.takeWake()) throw new Error("nobody sleeps here");
+}
+
 /** Sums up what comes, and sends it back on a round trip from the far side. */
 const sink = {
-  view: undefined as DataView | undefined,
+  bytes: new Uint8Array(0),
+  view: new DataView(new ArrayBuffer(0)),
   records: 0,
   sum: 0,
   echoes: false,
   onRecord(bytes: Uint8Array<ArrayBuffer>, start: number, end: number): void {
-    const view = this.view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    if (bytes !== this.bytes) {
+      this.bytes = bytes;
+      this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    }
+    const { view } = this;
     let sum = 0;
     for (let at = start; at < end; at += 8) sum += view.getFloat64(at, true);
     this.records++;
     this.sum += sum;
-    if (this.echoes) produce(sum / RECORD_NUMBERS);
+    if (this.echoes) produceLast(sum / RECORD_NUMBERS);
   },
 };
 
@@ -66,11 +75,11 @@ function consume(count: number): number {
 }
 
 function far(records: number): number {
-  produce(0);
+  produceLast(0);
   sink.echoes = isRoundTrip;
   const sum = consume(records);
   sink.echoes = false;
-  if (!isRoundTrip) produce(sum);
+  if (!isRoundTrip) produceLast(sum);
   return 0;
 }
 
@@ -79,7 +88,8 @@ function near(records: number): number {
   let sum = 0;
   const started = Bun.nanoseconds();
   for (let record = 0; record < records; record++) {
-    produce(record);
+    if (isRoundTrip || record === records - 1) produceLast(record);
+    else produce(record);
     if (isRoundTrip) sum += consume(1);
   }
   if (!isRoundTrip) sum = consume(1) / RECORD_NUMBERS;

@@ -10,6 +10,7 @@ import type { RingProducer } from "./ring_producer.ts";
 export class Doorbell {
   /** What was committed when it was last looked whether the other side sleeps. */
   #rungBytes = 0;
+  #isSettled = true;
   #isScheduled = false;
   readonly #scheduled = () => {
     this.#isScheduled = false;
@@ -20,19 +21,26 @@ export class Doorbell {
 
   /** Frames were committed. `settle` is called by the end of the code that runs now, by the caller when `settles`. */
   onCommit(settles: boolean): void {
-    if (this.producer.committedBytes - this.#rungBytes >= FLUSH_BYTES) this.ringIfAsleep();
-    else if (!settles && !this.#isScheduled) {
-      this.#isScheduled = true;
-      queueMicrotask(this.#scheduled);
-    }
+    this.#isSettled = false;
+    if (this.producer.committedBytes - this.#rungBytes >= FLUSH_BYTES) this.#ringIfAsleep();
+    if (settles || this.#isScheduled) return;
+    this.#isScheduled = true;
+    queueMicrotask(this.#scheduled);
   }
 
-  /** Rings if something was committed for which it has not been looked whether the other side sleeps. */
+  /** Like `flush`, if something was committed since. */
   settle(): void {
-    if (this.producer.committedBytes !== this.#rungBytes) this.ringIfAsleep();
+    if (!this.#isSettled) this.flush();
   }
 
-  ringIfAsleep(): void {
+  /** Publishes all records, and rings if the other side sleeps. */
+  flush(): void {
+    this.#isSettled = true;
+    this.producer.endBurst();
+    this.#ringIfAsleep();
+  }
+
+  #ringIfAsleep(): void {
     this.#rungBytes = this.producer.committedBytes;
     if (this.producer.takeWake()) ring(this.socket);
   }

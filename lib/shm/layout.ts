@@ -18,12 +18,16 @@ export const RECORD_HEADER_BYTES = 4;
 export const Marker = { wrap: -1, grow: -2 } as const;
 
 /**
- * Where a ring's control words are, as indices of 32-bit words from the ring's first one. Each has a pair of cache lines of
- * its own (processors fetch them in pairs), so that neither side takes a line away that the other one is writing.
+ * Where a ring's control words are, as indices of 32-bit words from the ring's first one. Positions and wishes have a
+ * pair of cache lines each (processors fetch them in pairs), so that neither side takes a line away that the other one is writing.
  */
 export const Word = {
   /** Bytes ever produced, modulo 2^32. Written by the producer. */
   tail: 0,
+  /** Says which record `copy` holds, or 0. Set by the producer, cleared by both. See `ring_copy.ts`. */
+  stamp: 1,
+  /** From here up to `head`: a copy of the last record, if that was small and published alone. Written by the producer. */
+  copy: 2,
   /** Bytes ever consumed, modulo 2^32. Written by the consumer. */
   head: 32,
   /** 1 while the consumer sleeps and wants the doorbell when there is a record. Set by the consumer, cleared by both. */

@@ -160,6 +160,17 @@ describe("a link between two processes of one machine", () => {
     expect(client.leftBytes).toBe(client.committedBytes);
   });
 
+  for (const ending of ["close", "destroy"] as const) {
+    test(`delivers all frames of a burst that a ${ending} follows at once`, async () => {
+      const { client, atServer } = await pair({ when: "asked" });
+      await client.moved;
+      for (const id of upTo(7)) send(client, id);
+      client[ending]();
+      await until(() => atServer.isClosed);
+      expect(atServer.ids).toEqual(upTo(7));
+    });
+  }
+
   test("stays on the socket, and works, when the secrets differ", async () => {
     const { client, atServer } = await pair({ secret: OTHER_SECRET });
     for (const id of upTo(1000)) {

@@ -224,6 +224,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     this.#isClosing = true;
     this.#closeError ??= error;
     this.#inbox?.stop();
+    this.#producer?.endBurst();
     this.control.destroy(error);
   }
 
@@ -367,7 +368,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
       return true;
     }
     this.#afterSending(producer);
-    this.#doorbell!.ringIfAsleep();
+    this.#doorbell!.flush();
     if (this.#isClosing && producer.queuedBytes === 0) this.control.close(this.#closeError);
     return hasMoved;
   }
@@ -424,6 +425,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
   #leaveRing(): void {
     const producer = this.#producer;
     if (producer !== undefined) {
+      producer.endBurst();
       const committedBytes = this.#socketOffsetBytes + producer.committedBytes;
       this.#lostBytes = producer.queuedBytes;
       this.#producer = undefined;

@@ -14,6 +14,8 @@
  * **Layout.** A segment is a control page and two rings, client to server and server to client. Offsets in bytes:
  *
  *     0     ring 0: tail      0   written by its producer: bytes ever produced, modulo 2^32
+ *                   stamp     4   which record the copy is of, or 0
+ *                   copy      8   the last record again, if it was small and came alone
  *                   head    128   written by its consumer: bytes ever consumed, modulo 2^32
  *                   sleeps  256   1 while the consumer wants the doorbell
  *                   waits   384   1 while the producer wants the doorbell
@@ -21,10 +23,15 @@
  *     4096  ring 0: its bytes, at most ringBytesMax
  *     4096 + ringBytesMax: ring 1's
  *
- * Each control word has 128 bytes to itself, because processors fetch cache lines in pairs: neither side takes away a
+ * Each position and wish has 128 bytes to itself, because processors fetch cache lines in pairs: neither side takes away a
  * line that the other one writes. Each side keeps its own position in a field of its object and publishes it in the
  * control word. It reads the other side's word only when the value it knew is used up. So a stream of records touches
  * shared words a few times per lap, and an empty ring costs one load per look.
+ *
+ * **Cache lines** that travel between the cores are most of a call's time, so few do. A small record that comes alone is
+ * copied into the line of `tail` (`ring_copy.ts`): one line travels there and back, where two did one after the other. The
+ * later records of a burst are published in batches (`RingProducer.commit`). Neither needs the peer's consent, because the ring
+ * still holds every record. `docs/decisions/0111-a-copy-beside-the-tail.md` has the alternatives.
  *
  * A record is a 4-byte length and that many bytes, at a multiple of 8, and never crosses the end of a lap, so a decoder
  * always sees one piece. A marker (`wrap`) skips a place at the end that is too short. Positions count bytes and are
@@ -47,7 +54,7 @@
  *    `sleeps`; the consumer stores `sleeps`, then loads `tail`. One of them must see the other's store, or a record
  *    lies there and nobody wakes. x86 does not keep this order either: it needs the full fence of a sequentially
  *    consistent store (`xchg`; on ARM `ldar` is not made before an earlier `stlr`). The same pair stands between `head`
- *    and `waits`. It costs some 6 ns per record, and nothing cheaper avoids lost wake-ups.
+ *    and `waits`. It costs some 6 ns per burst, and nothing cheaper avoids lost wake-ups.
  *
  * `Atomics.exchange` takes a wish (`sleeps`, `waits`), so a doorbell rings once however many look; one ring too many is
  * harmless, one too few is not. `ring_interleavings.test.ts` runs the real classes through every order of their atomic
@@ -58,6 +65,7 @@
  * | the producer dies              | the consumer finds                                                                  |
  * | ------------------------------ | ----------------------------------------------------------------------------------- |
  * | while it writes a record       | nothing: the consumer never looks beyond `tail`                                      |
+ * | in a burst                     | the batches that were published, as a socket's reader finds what was written         |
  * | after storing `tail`           | the record, whole; if no doorbell rang for it, the socket's end wakes the consumer   |
  * | between two pieces of a frame  | an incomplete frame, which is dropped with the connection                           |
  *
@@ -66,9 +74,9 @@
  * | while it reads a record        | that record still counted as unread: room is given back only after reading           |
  * | at any time                    | a ring that gets full; frames wait in the heap until the socket says it is gone      |
  *
- * There is no lock, so none is left behind. Each word has one writer (except the wishes, whose loss costs one
- * doorbell), and every state between two stores is valid in itself. `ring_crash.test.ts` stops both sides at every
- * step.
+ * There is no lock, so none is left behind. Each word has one writer (except the wishes and the stamp, whose
+ * loss costs a doorbell or a read of the ring), and every state between two stores is valid in itself.
+ * `ring_crash.test.ts` stops both sides at every step.
  *
  * **Hostile peers.** Both processes belong to one user, but one may be broken or taken over. Each side trusts its own
  * fields only. It loads the peer's position once per look and requires a possible one; it loads a header once and
@@ -100,5 +108,6 @@ export {
 export { RING_BYTES_MAX } from "./layout.ts";
 export { SHARED_BYTES_MAX } from "./memory_budget.ts";
 export { RingConsumer } from "./ring_consumer.ts";
+export { RECORDS_PER_POLL } from "./ring_inbox.ts";
 export { RingProducer } from "./ring_producer.ts";
 export { Segment } from "./segment.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { KIB, MIB, seededRandom } from "../base/mod.ts";
 import { RING_BYTES_INITIAL, RING_BYTES_MAX, Word } from "./layout.ts";
-import { PIECE_BYTES_MAX } from "./ring_producer.ts";
+import { BATCH_BYTES_MAX, PIECE_BYTES_MAX } from "./ring_producer.ts";
 import { RingPair } from "./testing/ring_pair.ts";
 
 test("records of every size from 1 byte to beyond the ring arrive whole and in order", () => {
@@ -182,4 +182,19 @@ test("a consumer sleeps only when there is nothing, and is woken once", () => {
   expect(consumer.sleep()).toBe(true);
   consumer.wake();
   expect(producer.takeWake()).toBe(false);
+});
+
+test("a burst's first record is published at once, the others in batches that double, the last ones at its end", () => {
+  const pair = new RingPair();
+  const batches: number[] = [];
+  for (let count = 0; count < 150; count++) {
+    pair.commit(BATCH_BYTES_MAX / 32 - 4);
+    const records = pair.receive();
+    if (records > 0) batches.push(records);
+  }
+  expect(batches).toEqual([1, 1, 2, 4, 8, 16, 32, 32, 32]);
+  pair.producer.endBurst();
+  expect(pair.receive()).toBe(22);
+  pair.commit(10);
+  expect(pair.receive()).toBe(1);
 });

@@ -1,10 +1,17 @@
 import { CellError } from "../base/mod.ts";
 import { Marker, RECORD_ALIGNMENT, RECORD_HEADER_BYTES, Word } from "./layout.ts";
-import { impossibleDistance, initialCapacity, ownPosition, type RecordSink, type RingMemory } from "./ring_memory.ts";
+import { COPY_BYTES_MAX, takeCopy } from "./ring_copy.ts";
+import {
+  impossibleDistance,
+  initialCapacity,
+  ownPosition,
+  recordBytes,
+  type RecordSink,
+  type RingMemory,
+} from "./ring_memory.ts";
 
-const ALIGN = RECORD_ALIGNMENT - 1;
 /** Bits of a distance that must not be set. */
-const MISALIGNED = ALIGN;
+const MISALIGNED = RECORD_ALIGNMENT - 1;
 
 /**
  * Takes records out of a ring. The peer may write anything anywhere at any time: the tail is read once per look and a
@@ -15,6 +22,9 @@ export class RingConsumer {
   private readonly bytes: Uint8Array<ArrayBuffer>;
   /** The same memory, for records' headers. */
   private readonly headers: Int32Array<ArrayBuffer>;
+  /** The last record that came as a copy, and the same memory in words. */
+  private readonly copyBytes = new Uint8Array(COPY_BYTES_MAX);
+  private readonly copyWords = new Int32Array(this.copyBytes.buffer);
   private readonly bytesMax: number;
   private capacity: number;
   /** Where the next record begins. */
@@ -43,36 +53,16 @@ export class RingConsumer {
    */
   poll(sink: RecordSink, recordsMax: number): number {
     if (this.delivering) return 0;
-    let { head } = this;
-    if (this.tail === head) this.look();
-    const { tail } = this;
-    if (tail === head) return 0;
-    const { headers, bytes } = this;
-    let count = 0;
+    if (this.tail === this.head) this.look();
+    if (this.tail === this.head) return 0;
     this.paused = false;
     this.delivering = true;
     try {
-      while (count < recordsMax && head !== tail && !this.paused) {
-        const offset = head & (this.capacity - 1);
-        const rest = this.capacity - offset;
-        const available = (tail - head) | 0;
-        const length = headers[offset >> 2]!;
-        count++;
-        if (length <= 0 || length > (available < rest ? available : rest) - RECORD_HEADER_BYTES) {
-          head = this.head = this.passMarker(length, head, available);
-          continue;
-        }
-        head = (head + ((length + RECORD_HEADER_BYTES + ALIGN) & ~ALIGN)) | 0;
-        this.head = head;
-        const start = offset + RECORD_HEADER_BYTES;
-        sink.onRecord(bytes, start, start + length);
-        if (((head - this.published) | 0) >= this.capacity >> 2) this.publish();
-      }
+      return this.deliverCopy(sink) ? 1 : this.deliverRecords(sink, recordsMax);
     } finally {
       this.delivering = false;
       if (this.head !== this.published) this.publish();
     }
-    return count;
   }
 
   /** From within the sink: `poll` returns after the current record. */
@@ -108,6 +98,37 @@ export class RingConsumer {
     if (Atomics.load(words, Word.producerWaits) === 0) return false;
     if ((Atomics.load(words, Word.tail) - this.head) >>> 0 > this.capacity >> 1) return false;
     return Atomics.exchange(words, Word.producerWaits, 0) !== 0;
+  }
+
+  /** False when there is no copy of all that is unread. */
+  private deliverCopy(sink: RecordSink): boolean {
+    const length = takeCopy(this.words, this.head, this.tail, this.copyWords);
+    if (length === 0) return false;
+    this.head = this.tail;
+    sink.onRecord(this.copyBytes, 0, length);
+    return true;
+  }
+
+  private deliverRecords(sink: RecordSink, recordsMax: number): number {
+    const { headers, bytes, tail } = this;
+    let { head } = this;
+    let count = 0;
+    while (count < recordsMax && head !== tail && !this.paused) {
+      const offset = head & (this.capacity - 1);
+      const rest = this.capacity - offset;
+      const available = (tail - head) | 0;
+      const length = headers[offset >> 2]!;
+      count++;
+      if (length <= 0 || length > (available < rest ? available : rest) - RECORD_HEADER_BYTES) {
+        head = this.head = this.passMarker(length, head, available);
+        continue;
+      }
+      head = this.head = (head + recordBytes(length)) | 0;
+      const start = offset + RECORD_HEADER_BYTES;
+      sink.onRecord(bytes, start, start + length);
+      if (((head - this.published) | 0) >= this.capacity >> 2) this.publish();
+    }
+    return count;
   }
 
   /** Reads the producer's position anew. */

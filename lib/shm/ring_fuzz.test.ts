@@ -3,6 +3,7 @@ import { CellError, KIB, seededRandom } from "../base/mod.ts";
 import { chooseSeeds } from "../sim/mod.ts";
 import { Marker, RECORD_ALIGNMENT, RING_BYTES_INITIAL, Word } from "./layout.ts";
 import { RingConsumer } from "./ring_consumer.ts";
+import { COPY_BYTES_MAX } from "./ring_copy.ts";
 import { RingProducer } from "./ring_producer.ts";
 import { hammer } from "./testing/hammer.ts";
 import { Mutator } from "./testing/mutator.ts";
@@ -62,7 +63,9 @@ class Reader {
   }
 
   onRecord(bytes: Uint8Array, start: number, end: number): void {
-    if (start < 4 || end <= start || end > RING_BYTES || bytes.length !== RING_BYTES) throw new Error("outside");
+    const isCopy = bytes.length === COPY_BYTES_MAX;
+    if (!isCopy && (start < 4 || bytes.length !== RING_BYTES)) throw new Error("outside");
+    if (start < 0 || end <= start || end > bytes.length) throw new Error("outside");
     this.records++;
     this.count++;
     this.bytes += end - start;
@@ -88,6 +91,7 @@ class Sender {
       writer.length += count;
       producer.commit();
       this.commits++;
+      if (this.random() < 0.5) producer.endBurst();
       producer.flush();
       producer.takeWake();
       producer.waitForRoom();

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { RING_WORDS, Word } from "./layout.ts";
 import { RingConsumer } from "./ring_consumer.ts";
 import type { RingMemory } from "./ring_memory.ts";
-import { RingProducer } from "./ring_producer.ts";
+import { IN_PLACE_BYTES_MIN, RingProducer } from "./ring_producer.ts";
 import { Interleavings, type Script } from "./testing/interleavings.ts";
 
 /** The smallest ring: full after a few records. */
@@ -12,12 +12,15 @@ const RECORD_BYTES = 4;
 /** How many records lie in the ring when a test for back-pressure begins: one more fits. */
 const FILLED = 7;
 
-function ringMemory(position = 0): RingMemory {
+/** The smallest ring in which records are encoded in place. Only those have copies and go in batches. */
+const IN_PLACE_RING_BYTES = 2 * IN_PLACE_BYTES_MIN;
+
+function ringMemory(position = 0, bytesMax = RING_BYTES): RingMemory {
   const wordBytes = RING_WORDS * Int32Array.BYTES_PER_ELEMENT;
-  const buffer = new ArrayBuffer(wordBytes + RING_BYTES);
+  const buffer = new ArrayBuffer(wordBytes + bytesMax);
   const words = new Int32Array(buffer, 0, RING_WORDS);
   words[Word.head] = words[Word.tail] = position;
-  return { words, buffer, dataOffset: wordBytes, bytesMax: RING_BYTES };
+  return { words, buffer, dataOffset: wordBytes, bytesMax };
 }
 
 /** Writes a record whose every byte is its number. */
@@ -39,14 +42,16 @@ class Numbers {
   }
 }
 
-/** Sends `count` records, as a link does that never has to wait. */
-const sending = (count: number): Script => (memory) => {
+/** Sends `count` records in bursts, as a link does that never has to wait. */
+const sending = (count: number, burstLength = 1): Script => (memory) => {
   const producer = new RingProducer(memory, () => true);
   return (side) => {
     for (let number = 1; number <= count; number++) {
       side.mark(producer, producer.writer, { number });
       write(producer, number);
       producer.commit();
+      if (number % burstLength !== 0) continue;
+      producer.endBurst();
       if (producer.takeWake()) side.ring();
     }
   };
@@ -72,6 +77,15 @@ test("no interleaving of two sides loses a wake-up", () => {
   expect(explored.stuck).toBeUndefined();
   expect(explored.endings).toBeGreaterThan(10);
 });
+
+for (const [count, burstLength] of [[3, 1], [6, 3]] as const) {
+  test(`no interleaving shows a copy that is being overwritten or loses a wake-up, in bursts of ${burstLength}`, () => {
+    const memory = ringMemory(0, IN_PLACE_RING_BYTES);
+    const explored = new Interleavings(memory, [sending(count, burstLength), sleeping(count)]).explore();
+    expect(explored.stuck).toBeUndefined();
+    expect(explored.endings).toBeGreaterThan(10);
+  });
+}
 
 /** Sends `count` records in front of which seven lie in the ring already; sleeps whenever there is no room, and wakes. */
 const waiting = (count: number): Script => (memory) => {

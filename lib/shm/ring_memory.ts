@@ -1,5 +1,5 @@
 import { CellError } from "../base/mod.ts";
-import { RECORD_ALIGNMENT, RING_BYTES_INITIAL } from "./layout.ts";
+import { RECORD_ALIGNMENT, RECORD_HEADER_BYTES, RING_BYTES_INITIAL } from "./layout.ts";
 
 /** The memory of one direction. */
 export interface RingMemory {
@@ -15,8 +15,13 @@ export interface RingMemory {
 
 /** Who is given a ring's records. */
 export interface RecordSink {
-  /** A record's bytes, where they lie in the ring: they may be overwritten as soon as this returns. */
+  /** A record's bytes, in the ring or in a copy: they may be overwritten as soon as this returns. */
   onRecord(bytes: Uint8Array<ArrayBuffer>, start: number, end: number): void;
+}
+
+/** How much of a ring a record of `length` bytes takes, with its header and padding. */
+export function recordBytes(length: number): number {
+  return (length + RECORD_HEADER_BYTES + RECORD_ALIGNMENT - 1) & -RECORD_ALIGNMENT;
 }
 
 /** How many bytes a new ring has. */

@@ -1,6 +1,7 @@
 import { KIB, type Writer } from "../base/mod.ts";
-import { Marker, RECORD_ALIGNMENT, RECORD_HEADER_BYTES, Word } from "./layout.ts";
-import type { RingMemory } from "./ring_memory.ts";
+import { Marker, RECORD_HEADER_BYTES, Word } from "./layout.ts";
+import { COPY_BYTES_MAX } from "./ring_copy.ts";
+import { recordBytes, type RingMemory } from "./ring_memory.ts";
 import { RingPlaces } from "./ring_places.ts";
 import { RingSpace } from "./ring_space.ts";
 import { RingWriter } from "./ring_writer.ts";
@@ -12,8 +13,8 @@ import { RingWriter } from "./ring_writer.ts";
 export const IN_PLACE_BYTES_MIN = 1 * KIB;
 /** What does not fit into a quarter of the ring goes through it in pieces of this size: the consumer copies the first while the next comes. */
 export const PIECE_BYTES_MAX = 64 * KIB;
-
-const ALIGN = RECORD_ALIGNMENT - 1;
+/** Records are published at the latest when so many bytes of them wait: the consumer works on them while more are made. */
+export const BATCH_BYTES_MAX = 4 * KIB;
 
 /** Puts records into a ring. The peer may write anything anywhere: its position is checked whenever it is read. */
 export class RingProducer extends RingSpace {
@@ -22,6 +23,8 @@ export class RingProducer extends RingSpace {
   private readonly ringWriter = new RingWriter();
   private readonly places: RingPlaces;
   private waits = false;
+  /** The next batch is published when it has this many bytes: as many as the batches before it in this burst. */
+  private batchBytes = 0;
 
   /** `allocate` is asked before the ring grows; when it gives false the ring stays as it is. */
   constructor(memory: RingMemory, allocate: (fromBytes: number, toBytes: number) => boolean) {
@@ -42,8 +45,9 @@ export class RingProducer extends RingSpace {
   }
 
   /**
-   * What was written since the last commit becomes one record, or waits in the heap when there is no room. Throws
-   * INVALID_ARGUMENT when the consumer's position makes no sense.
+   * What was written since the last commit becomes one record, or waits in the heap when there is no room. The first record of
+   * a burst is published at once. The others follow in batches that double, because each publication takes a cache line from
+   * the consumer; `endBurst` publishes the last one. Throws INVALID_ARGUMENT when the consumer's position makes no sense.
    */
   commit(): void {
     const writer = this.ringWriter;
@@ -52,10 +56,15 @@ export class RingProducer extends RingSpace {
     if (length <= 0) return;
     this.committedBytes += length;
     if (!writer.inPlace) return this.commitHeap(length);
-    const recordBytes = (length + RECORD_HEADER_BYTES + ALIGN) & ~ALIGN;
     this.headers[(start - RECORD_HEADER_BYTES) >> 2] = length;
-    this.publish((this.tail + recordBytes) | 0);
-    const next = (start + recordBytes) | 0;
+    const tail = this.tail = (this.tail + recordBytes(length)) | 0;
+    const heldBytes = (tail - this.published) | 0;
+    if (heldBytes >= this.batchBytes) {
+      if (this.batchBytes === 0 && length <= COPY_BYTES_MAX) this.publishWithCopy(tail, start, length);
+      else this.publish(tail);
+      this.batchBytes = Math.min(this.batchBytes + heldBytes, BATCH_BYTES_MAX);
+    }
+    const next = (start + recordBytes(length)) | 0;
     if (length <= this.capacity >> 2 && next + IN_PLACE_BYTES_MIN <= writer.bytes.length) {
       writer.start = writer.length = next;
     } else this.settle(length);
@@ -72,7 +81,16 @@ export class RingProducer extends RingSpace {
     return moved;
   }
 
-  /** Whether the consumer sleeps and has to be woken; clears its wish. To be asked after every commit and flush. */
+  /** Nothing more is committed for now: publishes what was held back. */
+  endBurst(): void {
+    this.batchBytes = 0;
+    this.publishHeld();
+  }
+
+  /**
+   * Whether the consumer sleeps and has to be woken; clears its wish. To be asked after `endBurst` and `flush`, and in a long
+   * burst now and then.
+   */
   takeWake(): boolean {
     const { words } = this;
     return Atomics.load(words, Word.consumerSleeps) !== 0 && Atomics.exchange(words, Word.consumerSleeps, 0) !== 0;
@@ -88,6 +106,10 @@ export class RingProducer extends RingSpace {
     if (this.room() < this.roomNeeded()) return true;
     this.stopWaiting();
     return false;
+  }
+
+  private publishHeld(): void {
+    if (this.tail !== this.published) this.publish(this.tail);
   }
 
   private stopWaiting(): void {
@@ -107,6 +129,8 @@ export class RingProducer extends RingSpace {
   /** Decides where the next frame is encoded, after a message of `length` bytes. Nothing is being written. */
   private settle(length: number): void {
     const writer = this.ringWriter;
+    // The consumer makes room only by reading what it knows of.
+    this.publishHeld();
     if (!writer.inPlace && writer.sent < writer.start) return writer.compact();
     const isLarge = length > this.capacity >> 2;
     if (isLarge) this.wantCapacity(length * 4);
@@ -148,7 +172,7 @@ export class RingProducer extends RingSpace {
     const length = queued <= quarter - RECORD_HEADER_BYTES
       ? queued
       : Math.min(PIECE_BYTES_MAX, quarter) - RECORD_HEADER_BYTES;
-    return (length + RECORD_HEADER_BYTES + ALIGN) & ~ALIGN;
+    return recordBytes(length);
   }
 
   /** Less room than this is not worth a record: it would be crumbs. At most an eighth of the ring, so it always comes. */
@@ -175,15 +199,15 @@ export class RingProducer extends RingSpace {
     return this.tail !== tail;
   }
 
-  /** Copies as much of the queue as one record of `recordBytes` holds, header and padding included. */
-  private putPiece(recordBytes: number): void {
+  /** Copies as much of the queue as one record of `pieceBytes` holds, header and padding included. */
+  private putPiece(pieceBytes: number): void {
     const writer = this.ringWriter;
     const { sent } = writer;
-    const length = Math.min(recordBytes - RECORD_HEADER_BYTES, writer.start - sent);
+    const length = Math.min(pieceBytes - RECORD_HEADER_BYTES, writer.start - sent);
     const offset = this.tail & (this.capacity - 1);
     this.bytes.set(writer.bytes.subarray(sent, sent + length), offset + RECORD_HEADER_BYTES);
     this.headers[offset >> 2] = length;
     writer.sent = sent + length;
-    this.publish((this.tail + ((length + RECORD_HEADER_BYTES + ALIGN) & ~ALIGN)) | 0);
+    this.publish((this.tail + recordBytes(length)) | 0);
   }
 }

@@ -1,4 +1,5 @@
 import { Marker, RECORD_ALIGNMENT, Word } from "./layout.ts";
+import { putCopy } from "./ring_copy.ts";
 import { impossibleDistance, initialCapacity, ownPosition, type RingMemory } from "./ring_memory.ts";
 
 /** Bits of a distance that must not be set. */
@@ -11,8 +12,10 @@ export class RingSpace {
   /** The same memory, for records' headers. */
   protected readonly headers: Int32Array<ArrayBuffer>;
   protected capacity: number;
-  /** Where the next record begins. What lies before it is published. */
+  /** Where the next record begins. */
   protected tail: number;
+  /** What the consumer may know of `tail`. */
+  protected published: number;
   /** What is known of the consumer's position; checked. */
   protected head: number;
   private readonly bytesMax: number;
@@ -26,13 +29,25 @@ export class RingSpace {
     this.headers = new Int32Array(buffer, dataOffset, bytesMax / Int32Array.BYTES_PER_ELEMENT);
     this.bytesMax = bytesMax;
     this.capacity = this.capacityWanted = initialCapacity(memory);
-    this.tail = this.head = ownPosition(memory, Word.tail, "tail");
+    this.tail = this.published = this.head = ownPosition(memory, Word.tail, "tail");
     this.look();
   }
 
   /** Everything before `tail` is the consumer's. */
   protected publish(tail: number): void {
-    this.tail = tail;
+    // A stamp that stayed would fit another record when the positions come round.
+    this.words[Word.stamp] = 0;
+    this.storeTail(tail);
+  }
+
+  /** Like `publish`, for a single small record whose bytes begin at the offset `start`. */
+  protected publishWithCopy(tail: number, start: number, length: number): void {
+    putCopy(this.words, tail, this.headers, start >> 2, length);
+    this.storeTail(tail);
+  }
+
+  private storeTail(tail: number): void {
+    this.tail = this.published = tail;
     Atomics.store(this.words, Word.tail, tail);
   }
 

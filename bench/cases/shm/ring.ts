@@ -5,6 +5,8 @@ const ROUNDS = { warmUps: 4, rounds: 15 };
 /** Some tens of milliseconds a round: shorter than the turns that the scheduler gives to other work. */
 const RECORDS = { "one-way": 500_000, "round-trip": 50_000 };
 const ONE_WAY_NANOS_MAX = 100;
+const ONE_WAY_RATIO_MAX = 4;
+const ROUND_TRIP_NANOS_MAX = 677;
 const ROUND_TRIP_RATIO_MAX = 1.5;
 const REFERENCE = "C over the same layout";
 
@@ -28,11 +30,11 @@ export const ring: Case = {
     return [
       await measure(context, floor, "one-way", {
         metric: "record one way (10 M/s is 100 ns)",
-        target: { valueMax: ONE_WAY_NANOS_MAX },
+        target: { valueMax: ONE_WAY_NANOS_MAX, ratioMax: ONE_WAY_RATIO_MAX },
       }),
       await measure(context, floor, "round-trip", {
         metric: "round trip, both sides spinning",
-        target: { ratioMax: ROUND_TRIP_RATIO_MAX },
+        target: { valueMax: ROUND_TRIP_NANOS_MAX, ratioMax: ROUND_TRIP_RATIO_MAX },
       }),
     ];
   },

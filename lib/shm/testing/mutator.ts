@@ -1,5 +1,6 @@
 import { Marker, RECORD_ALIGNMENT, RING_WORDS, Word } from "../layout.ts";
-import type { RingMemory } from "../ring_memory.ts";
+import { COPY_BYTES_MAX, stampOf } from "../ring_copy.ts";
+import { recordBytes, type RingMemory } from "../ring_memory.ts";
 
 /** A peer that writes what it likes where it likes. */
 export class Mutator {
@@ -14,15 +15,25 @@ export class Mutator {
     this.headers = new Int32Array(memory.buffer, memory.dataOffset, memory.bytesMax / Int32Array.BYTES_PER_ELEMENT);
   }
 
-  /** One write: of a control word, a record's header, or any byte. */
+  /** One write: of a control word, a stamp, a record's header, or any byte. */
   mutate(): void {
     const { words, buffer, dataOffset, bytesMax } = this.memory;
     const kind = this.random();
-    if (kind < 0.35) Atomics.store(words, this.word, this.position());
+    if (kind < 0.02) this.offerCopy();
+    else if (kind < 0.35) Atomics.store(words, this.word, this.position());
     else if (kind < 0.4) words[this.below(RING_WORDS)] = this.anything();
     else if (kind < 0.45) new DataView(buffer).setInt32(dataOffset + this.below(bytesMax - 4), this.anything());
     else if (kind < 0.75) this.headers[this.offset() >> 2] = this.length();
     else this.headers[this.below(this.headers.length)] = this.length();
+  }
+
+  /** A stamp, and mostly the tail that goes with it; its length may be more than a copy has. */
+  private offerCopy(): void {
+    const { words } = this.memory;
+    const length = this.below(2 * COPY_BYTES_MAX);
+    const tail = words[Word.head]! + recordBytes(this.random() < 0.8 ? length : this.below(COPY_BYTES_MAX));
+    words[Word.stamp] = stampOf(tail, length);
+    if (this.word === Word.tail) Atomics.store(words, Word.tail, tail);
   }
 
   /** Mostly one that is possible: a little further than it was, or than the other side is. */

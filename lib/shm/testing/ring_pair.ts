@@ -50,8 +50,14 @@ export class RingPair implements RecordSink {
     return new Uint8Array(buffer, dataOffset, bytesMax);
   }
 
-  /** Encodes and commits the next `count` bytes of the stream, in steps of at most `stepBytes`. */
+  /** Commits the next `count` bytes of the stream and ends the burst. */
   send(count: number, stepBytes = count): void {
+    this.commit(count, stepBytes);
+    this.producer.endBurst();
+  }
+
+  /** Encodes and commits the next `count` bytes of the stream, in steps of at most `stepBytes`. */
+  commit(count: number, stepBytes = count): void {
     const { writer } = this.producer;
     for (let left = count; left > 0;) {
       const step = Math.min(left, stepBytes);

@@ -54,6 +54,7 @@ class End {
 
   /** After a commit, a flush or a poll. */
   wakeOther(): void {
+    this.producer.endBurst();
     const isWanted = this.producer.takeWake();
     if (!this.consumer.takeRoomWake() && !isWanted) return;
     this.rings++;
