@@ -1,4 +1,5 @@
 import { relative } from "node:path";
+import { expand, pinsFit, reportLines, verifyPins } from "../lib/macros/mod.ts";
 import { checkFiles, type Problem } from "../lib/project/mod.ts";
 import { stderrStyle, stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
@@ -20,14 +21,18 @@ export function command(): AnyCommand {
       ["cell check shop.ts --json", "problems for a program"],
     ],
     notes: "Problems go to stdout as FILE:LINE:COLUMN, and exit with 1. The declarations of\n" +
-      "the services are written to .cell/types, for editors and --offline.",
+      "the services are written to .cell/types, for editors and --offline.\n" +
+      "Types with @expand that have changed are expanded anew, except with --offline.",
   })
     .argument("<files...>", "TypeScript files")
     .option("--offline", "do not ask running services; use what .cell/types has")
     .option("--json", "print { files, services, problems, warnings }")
     .action(async (files, { offline, json }) => {
       warnOfOthers(files);
-      const report = await checkFiles(files, offline ? { offline } : { dependenciesOf: dependenciesToCheck });
+      const report = await checkFiles(
+        files,
+        offline ? { offline, expand: refuseStale } : { dependenciesOf: dependenciesToCheck, expand: expandStale },
+      );
       if (json) await printJson(report);
       else {
         warn(report.warnings);
@@ -36,6 +41,18 @@ export function command(): AnyCommand {
       }
       if (report.problems.length > 0) process.exitCode = EXIT.failed;
     });
+}
+
+async function expandStale(files: readonly string[]): Promise<string[]> {
+  if (pinsFit(files)) return [];
+  const report = await expand(files);
+  for (const line of reportLines(report)) say(line);
+  return report.warnings;
+}
+
+async function refuseStale(files: readonly string[]): Promise<string[]> {
+  await verifyPins(files);
+  return [];
 }
 
 function problemLines(problem: Problem, style: Style): string[] {

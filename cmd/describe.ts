@@ -1,8 +1,8 @@
-import { isFile, schemaOf } from "../lib/project/mod.ts";
+import { isFile } from "../lib/project/mod.ts";
 import { describeSchema } from "../lib/schema/mod.ts";
 import { stderrStyle, stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
-import { selfCommand } from "./self.ts";
+import { readReference } from "./read_reference.ts";
 import { styleSignatures } from "./signature_style.ts";
 import { say } from "./stderr.ts";
 import { print, printJson } from "./stdout.ts";
@@ -24,7 +24,7 @@ export function command(): AnyCommand {
     .option("--json", "print the schema document")
     .action(async (reference, { json }) => {
       warnOfOthers([reference].filter(isFile));
-      const { kind, schema, warnings = [] } = await schemaOf(reference, selfCommand("__schema"));
+      const { kind, schema, warnings = [] } = await readReference(reference);
       warn(warnings);
       if (json) return await printJson(schema);
       say(stderrStyle().dim(`${schema.name} (${kind}), species ${schema.species}`));

@@ -1,10 +1,10 @@
-import { isFile, schemaOf } from "../lib/project/mod.ts";
+import { isFile } from "../lib/project/mod.ts";
 import { compareSchemas } from "../lib/schema/mod.ts";
 import { changeLine } from "./change_line.ts";
 import { stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { EXIT } from "./exit_code.ts";
-import { selfCommand } from "./self.ts";
+import { readReference } from "./read_reference.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
 import { warn } from "./warn.ts";
@@ -27,11 +27,7 @@ export function command(): AnyCommand {
     .option("--json", "print { compatible, changes: [{ path, compatible, message }] }")
     .action(async (oldReference, newReference, { json }) => {
       warnOfOthers([oldReference, newReference].filter(isFile));
-      const schemaCommand = selfCommand("__schema");
-      const [before, after] = await Promise.all([
-        schemaOf(oldReference, schemaCommand),
-        schemaOf(newReference, schemaCommand),
-      ]);
+      const [before, after] = await Promise.all([readReference(oldReference), readReference(newReference)]);
       warn([before, after].flatMap(({ warnings = [] }) => warnings));
       const changes = compareSchemas(before.schema, after.schema);
       const breaking = changes.filter((change) => !change.compatible);

@@ -2,11 +2,11 @@ import { Option } from "@commander-js/extra-typings";
 import { basename, extname } from "node:path";
 import { CellError, didYouMean, jsonText } from "../lib/base/mod.ts";
 import { generateClient, type GeneratedClient, type Language, languageNamed, LANGUAGES } from "../lib/codegen/mod.ts";
-import { isFile, schemaOf } from "../lib/project/mod.ts";
+import { isFile } from "../lib/project/mod.ts";
 import type { Schema } from "../lib/schema/mod.ts";
 import { ClientFile } from "./client_file.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
-import { selfCommand } from "./self.ts";
+import { readReference } from "./read_reference.ts";
 import { parseServiceName } from "./service_name.ts";
 import { say } from "./stderr.ts";
 import { printData } from "./stdout.ts";
@@ -47,7 +47,7 @@ export function command(): AnyCommand {
       const file = output === undefined ? undefined : new ClientFile(output);
 
       warnOfOthers([reference].filter(isFile));
-      const { schema, path, warnings = [] } = await schemaOf(reference, selfCommand("__schema"));
+      const { schema, path, warnings = [] } = await readReference(reference);
       if (path !== undefined) file?.assertIsNot(path);
       if (!force) file?.assertGenerated();
       const named = { ...schema, name: options.name ?? schema.name };

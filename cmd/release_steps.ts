@@ -3,6 +3,7 @@ import { dirname, join, relative } from "node:path";
 import type { DeployAnswer, DeployRequest, ScaledDeployRequest } from "../lib/agent_api/mod.ts";
 import type { NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError, decodeText, MINUTE } from "../lib/base/mod.ts";
+import { verifyPins } from "../lib/macros/mod.ts";
 import {
   buildPackage,
   type BuiltPackage,
@@ -10,6 +11,7 @@ import {
   packRole,
   parseEnvironment,
   readArchive,
+  sourceEntry,
 } from "../lib/package/mod.ts";
 import { type RoleEntry, roleSchema } from "../lib/role/mod.ts";
 import type { Change } from "../lib/schema/mod.ts";
@@ -161,15 +163,20 @@ async function pack(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> 
 async function build(path: string, name: string | undefined, node: string | undefined): Promise<BuiltPackage> {
   warnOfOthers([path]);
   await dependenciesOfSource(path, name, { install: "yes", node });
+  const { file } = sourceEntry(path, name);
+  await verifyPins([file]);
   const line = new ProgressLine();
   line.update(`building ${path}`);
   try {
-    return await buildPackage(path, {
+    const built = await buildPackage(path, {
       schemaCommand: selfCommand("__schema"),
       macroCommand: selfCommand("__macros"),
       trialCommand: selfCommand("__trial"),
       ...(name === undefined ? {} : { name }),
     });
+    // A type may have been edited meanwhile.
+    await verifyPins([file]);
+    return built;
   } finally {
     line.clear();
   }

@@ -42,6 +42,7 @@ export function command(): AnyCommand {
         name: name ?? serviceNameOf(file),
         serveCommand: selfCommand("__serve"),
         schemaCommand: selfCommand("__schema"),
+        expand: async (path) => (await import("./expand_in_child.ts")).expandInChild(path),
         args,
         log: (line) => say(line),
         report: (error) => {

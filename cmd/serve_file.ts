@@ -48,6 +48,8 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
     sdk: await import("../sdk/mod.ts"),
     threadPreload: (await import("./hidden/thread_modules.ts")).url,
     schemaCommand: selfCommand("__schema"),
+    // A parent has expanded the file already.
+    expand: async (path) => parent === undefined && (await import("./expand_in_child.ts")).expandInChild(path),
     log,
     onReady: (service) => {
       // Before anybody hears that it is ready: whoever does may stop it at once.

@@ -1,3 +1,4 @@
+import { verifyPins } from "../../lib/macros/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import { EXIT } from "../exit_code.ts";
 import { OutcomeError } from "../outcome_error.ts";
@@ -30,6 +31,7 @@ export function publishCommand(): AnyCommand {
       const { sourceEntry } = await import("../../lib/package/mod.ts");
       const mirrors = mirror.map((text) => registry.mirrorText(text));
       const entry = sourceEntry(path, name);
+      await verifyPins([entry.file]);
       const { withProposal } = await import("./amend.ts");
       const { release, isNew, isFirst, pushed, failures } = await withProposal(() =>
         registry.publishService({

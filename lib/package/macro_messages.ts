@@ -67,6 +67,7 @@ const wrap = (name) => async (...args) => {
   let what = "cannot be loaded:";
   try {
     const exports = await import(${JSON.stringify(module)});
+    if (typeof exports[name] !== "function") throw "its module exports no such function";
     what = "threw:";
     return await exports[name](...args);
   } catch (error) {

@@ -12,6 +12,7 @@ import {
   writeTestDeclaration,
 } from "./declarations.ts";
 import { pointToTypes } from "./editor_types.ts";
+import { expansionDeclarations } from "./expansion_declarations.ts";
 import { explainMissing } from "./explain_missing.ts";
 import { projectFolder } from "./folder.ts";
 import { importedFiles } from "./imported_files.ts";
@@ -31,6 +32,8 @@ export interface CheckOptions {
   offline?: boolean;
   /** The schemas of a file's dependencies, which need not run to be checked against. @default none */
   dependenciesOf?: (file: string) => Promise<ReadonlyMap<string, Schema>>;
+  /** Brings the declarations of macros up to date, once those of services are written. Resolves to warnings. @default none */
+  expand?: (files: readonly string[]) => Promise<readonly string[]>;
 }
 
 /** What a check found. */
@@ -51,7 +54,7 @@ export interface CheckReport {
  */
 export async function checkFiles(
   files: readonly string[],
-  { offline = false, dependenciesOf }: CheckOptions = {},
+  { offline = false, dependenciesOf, expand }: CheckOptions = {},
 ): Promise<CheckReport> {
   const paths = [...new Set(files.map(sourceFile))];
   const report: CheckReport = { files: paths, services: [], problems: [], warnings: [] };
@@ -60,7 +63,7 @@ export async function checkFiles(
     for (const file of members) {
       for (const [name, schema] of await dependenciesOf?.(file) ?? []) known.set(name, schema);
     }
-    const { services, problems, warnings } = await checkProject(project, members, offline, known);
+    const { services, problems, warnings } = await checkProject(project, members, offline, known, expand);
     report.services.push(...services);
     report.warnings.push(...warnings);
     report.problems.push(...problems);
@@ -74,6 +77,7 @@ async function checkProject(
   files: readonly string[],
   offline: boolean,
   known: ReadonlyMap<string, Schema>,
+  expand: CheckOptions["expand"],
 ): Promise<Omit<CheckReport, "files">> {
   const schemas = new Map<string, Schema>();
   const missing = new Map<string, CellError>();
@@ -87,6 +91,14 @@ async function checkProject(
     }
   }
   for (const [name, schema] of schemas) declarations.push(writeServiceDeclaration(project, name, schema));
+  const warnings: string[] = [];
+  try {
+    warnings.push(...await expand?.(files) ?? []);
+  } catch (error) {
+    if (!(error instanceof SchemaErrors)) throw error;
+    return { services: servicesOf(schemas), problems: error.problems.map(problemOf), warnings };
+  }
+  declarations.push(...expansionDeclarations(project, files.flatMap((file) => [...ourImports(file).files])));
   for (const [name, type] of importedFiles(files)) declarations.push(writeFileDeclaration(project, name, type));
   const configFile = configFileOf(files[0]!);
   const config = configFile === undefined ? undefined : await readProjectConfig(configFile);
@@ -95,14 +107,18 @@ async function checkProject(
   // The child checks on another core while the reader works here.
   const typeProblems = typeCheck(project, config, files, declarations);
   const problems: Problem[] = [];
-  const warnings = advice === undefined ? [] : [advice];
+  if (advice !== undefined) warnings.push(advice);
   for (const file of files) {
     const read = await readExports(file, schemas, missing);
     problems.push(...read.problems);
     warnings.push(...read.warnings);
   }
   problems.push(...(await typeProblems).map((problem) => explainMissing(problem, missing, offline)));
-  return { services: [...schemas].map(([name, { species }]) => ({ name, species })), problems, warnings };
+  return { services: servicesOf(schemas), problems, warnings };
+}
+
+function servicesOf(schemas: ReadonlyMap<string, Schema>): CheckReport["services"] {
+  return [...schemas].map(([name, { species }]) => ({ name, species }));
 }
 
 function importsCell(file: string): boolean {
@@ -144,19 +160,20 @@ async function readExports(
     if (!(error instanceof SchemaErrors)) throw error;
     const follows = (hint: string): boolean => [...missing.keys()].some((name) => hint.includes(`"cell:${name}"`));
     // What is unknown because a service is unknown is said once, where the service is imported.
-    const problems = error.problems.filter(({ hint }) => !follows(hint)).map((
-      { path, message, hint, excerpt, ...place },
-    ) => ({
-      file: place.file,
-      line: place.line,
-      column: place.column,
-      code: undefined,
-      message: path === "" ? message : `${path}: ${message}`,
-      hint: hint === "" ? undefined : hint,
-      excerpt,
-    }));
-    return { problems, warnings: [] };
+    return { problems: error.problems.filter(({ hint }) => !follows(hint)).map(problemOf), warnings: [] };
   }
+}
+
+function problemOf({ file, line, column, path, message, hint, excerpt }: SchemaErrors["problems"][number]): Problem {
+  return {
+    file,
+    line,
+    column,
+    code: undefined,
+    message: path === "" ? message : `${path}: ${message}`,
+    hint: hint === "" ? undefined : hint,
+    excerpt,
+  };
 }
 
 function nameOf(file: string): string {

@@ -1,6 +1,6 @@
 import { assertUserServiceName, type Claim, claimName, markDescendants, serviceNameOf } from "../home/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import { problemLines, type ReadResult } from "../schema/typescript/mod.ts";
+import { problemLines, type ReadResult, SchemaErrors } from "../schema/typescript/mod.ts";
 import { guardStart } from "./failed_start.ts";
 import { handlersOf } from "./handlers.ts";
 import { setOwnService } from "./identity.ts";
@@ -43,6 +43,11 @@ export interface RunOptions {
    * cached it is run as a child, so that the compiler's memory goes with it. Without it the compiler is loaded here.
    */
   schemaCommand?: readonly string[];
+  /**
+   * Brings the declarations of macros up to date, and tells whether they were not. It is called only for a file that may
+   * have tags or cannot be read, so other files do not pay for it.
+   */
+  expand?: (path: string) => Promise<boolean>;
   /** Called once the service answers. Whoever is told so may stop it at once: signals are to be handled from here on. */
   onReady?: (service: RunningService) => void;
 }
@@ -58,7 +63,7 @@ export async function runFile(file: string, options: RunOptions): Promise<RunOut
   if (options.name !== undefined) assertUserServiceName(options.name);
   const path = sourceFile(file);
   const name = options.name ?? nameForReading(path);
-  const source = await readSource(path, name, options.schemaCommand);
+  const source = await readExpanded(path, name, options);
   for (const line of [...problemLines(source.warnings ?? []), ...keyWarnings(options.routing, source.schema)]) {
     options.log(`warning: ${line}`);
   }
@@ -88,6 +93,17 @@ export async function readSchema(
   const path = sourceFile(file);
   const { schema, warnings = [] } = await readSource(path, name ?? nameForReading(path), schemaCommand);
   return { schema, warnings: problemLines(warnings) };
+}
+
+async function readExpanded(path: string, name: string, { schemaCommand, expand }: RunOptions): Promise<ReadResult> {
+  try {
+    const source = await readSource(path, name, schemaCommand);
+    if (!source.mayHaveTags || !await expand?.(path)) return source;
+  } catch (error) {
+    // The file may use a property or import a file that a macro has not made yet.
+    if (!(error instanceof SchemaErrors) || !await expand?.(path)) throw error;
+  }
+  return await readSource(path, name, schemaCommand);
 }
 
 async function runScript(path: string, source: ReadResult, options: RunOptions): Promise<void> {

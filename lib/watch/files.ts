@@ -47,6 +47,11 @@ export class FileWatcher implements Disposable {
     this.#see(files, this.#seen);
   }
 
+  /** Stops watching the files that match. */
+  drop(matches: (file: string) => boolean): void {
+    this.watch([...this.#seen.keys()].filter((file) => !matches(file)));
+  }
+
   [Symbol.dispose](): void {
     clearTimeout(this.#settling);
     clearTimeout(this.#looking);

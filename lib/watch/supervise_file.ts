@@ -1,5 +1,6 @@
 import { SECOND, toCellError } from "../base/mod.ts";
 import { assertUserServiceName, type Claim, claimName } from "../home/mod.ts";
+import { EXPANSION_SUFFIX, expansionFileOf } from "../schema/typescript/mod.ts";
 import { ourImports, readSource, sourceFile } from "../service/mod.ts";
 import { FileWatcher } from "./files.ts";
 
@@ -21,6 +22,8 @@ export interface SuperviseOptions {
   serveCommand: readonly string[];
   /** Calls `cacheSchema` when FILE NAME are appended. */
   schemaCommand: readonly string[];
+  /** Brings the declarations of macros up to date. */
+  expand: (path: string) => Promise<unknown>;
   /** Arguments of a script. */
   args: readonly string[];
   log: (line: string) => void;
@@ -109,12 +112,23 @@ class Supervisor {
       // file be missing.
       const { files: found, missing } = ourImports(path);
       watcher.add([...found, ...missing]);
+      await this.#expand(path, found, watcher);
       const { files } = await readSource(path, name, schemaCommand);
       watcher.watch([...ourImports(path).files, ...files]);
       return true;
     } catch (error) {
       report(error);
       return false;
+    }
+  }
+
+  /** The declarations that this writes are no change. Those that `cell expand` writes later are one, also after a failure. */
+  async #expand(path: string, sources: Iterable<string>, watcher: FileWatcher): Promise<void> {
+    watcher.drop((file) => file.endsWith(EXPANSION_SUFFIX));
+    try {
+      await this.options.expand(path);
+    } finally {
+      watcher.add([...sources].flatMap((source) => expansionFileOf(source) ?? []));
     }
   }
 

@@ -45,6 +45,8 @@ export interface ReadResult {
   defaultClass: boolean;
   /** Of a file without methods that does something when it is loaded. */
   isProgram?: true;
+  /** Whether one of the user's files may have a tag `@expand`. */
+  mayHaveTags?: true;
   /** Where the runtime finds the function of each method. */
   origins: { [method: string]: MethodOrigin };
   /** The events that it handles and publishes; undefined if there are none. */
@@ -93,6 +95,7 @@ export async function read(file: string, options: ReadOptions, reuse: Reusable =
       ...others,
       ...(warnings.length === 0 ? {} : { warnings }),
       files: ownFiles,
+      ...(files.expansionFiles.size > 0 && { mayHaveTags: true }),
       ...(settings.runtimeOptions === undefined ? {} : { runtimeOptions: settings.runtimeOptions }),
     },
     configFile: settings.configFile,

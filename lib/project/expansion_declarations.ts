@@ -1,0 +1,17 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { EXPANSION_SUFFIX, expansionFileOf, mayHaveTags } from "../schema/typescript/mod.ts";
+import { typesFolder } from "./folder.ts";
+import { readIfThere } from "./write.ts";
+
+/**
+ * The declarations of `cell expand` for a check of these sources: all of the project, as tsc sees them, and those of
+ * sources that lie in another project. The project has its folder of types already.
+ */
+export function expansionDeclarations(project: string, sources: readonly string[]): string[] {
+  const folder = typesFolder(project);
+  const own = readdirSync(folder).filter((name) => name.endsWith(EXPANSION_SUFFIX)).map((name) => join(folder, name));
+  const others = sources.filter((source) => mayHaveTags(readIfThere(source) ?? ""))
+    .flatMap((source) => expansionFileOf(source) ?? []).filter(existsSync);
+  return [...new Set([...own, ...others])];
+}
