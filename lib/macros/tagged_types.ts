@@ -44,7 +44,8 @@ export class TaggedTypes {
     } catch (error) {
       if (!(error instanceof SchemaErrors)) throw error;
       const own = added.filter((property) => property.tag === tag);
-      throw own.length > 0 ? unsendable(tag, own, error.problems[0]!) : withoutProbe(tag.on, error);
+      if (own.length > 0) throw unsendable(tag, own, error.problems[0]!);
+      throw withoutProbe(tag, this.scope.sources.get(tag.on.file)!.text, error);
     }
   }
 
@@ -126,7 +127,16 @@ function unsendable(tag: Tag, own: readonly AddedProperty[], { path, message, hi
   return tagError(tag, `${tag.macro} adds ${texts} to ${tag.on.name}, which cannot be sent: ${why}`);
 }
 
-function withoutProbe({ name }: TaggedType, { problems }: SchemaErrors): Error {
+/** The reader's problems without the names and lines that the user did not write. */
+function withoutProbe(tag: Tag, text: string, { problems: all }: SchemaErrors): Error {
+  const { file, name } = tag.on;
+  const lines = text.split("\n").length;
+  const problems = all.filter((one) => one.file === file ? one.line <= lines : !one.file.endsWith(`/${PROBE}.ts`));
+  if (problems.length === 0) {
+    const { path, message, hint } = all[0]!;
+    const what = path === "" ? "its file ends too early" : "it cannot be sent";
+    return tagError(tag, `${name} is not expanded, because ${what}: ${message}${hint === "" ? "" : `; ${hint}`}`);
+  }
   return new SchemaErrors(
     problems.map((problem) => ({ ...problem, path: problem.path.replace(/^probe( → \w+)?/, name) })),
   );

@@ -310,6 +310,8 @@ test("a name that looks like code is a name", async () => {
 test("a type that cannot be sent is named where it is written", async () => {
   const project = new Project({ "shop.ts": order(BOTH, "done: () => void") });
   expect(await project.refusal()).toMatch(/shop.ts:2:\d+: Order.done: /);
+  project.write("shop.ts", order(BOTH).replace("}", ""));
+  expect(await project.refusal()).toContain("shop.ts:1:5: Order is not expanded, because its file ends too early");
 });
 
 test.skipIf(Bun.which("git") === null)("a project is told if git ignores its pins", async () => {
