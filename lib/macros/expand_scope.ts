@@ -4,6 +4,7 @@ import type ts from "typescript";
 import { CellError } from "../base/mod.ts";
 import { projectFolder } from "../project/mod.ts";
 import { loadCompiler } from "../schema/typescript/mod.ts";
+import { ourImports } from "../service/mod.ts";
 import { type ExpandLock, readLock } from "./expand_lock.ts";
 import { shownPath } from "./expand_report.ts";
 import { findTags, type TaggedType } from "./expand_tags.ts";
@@ -21,8 +22,8 @@ export interface ExpandScope {
   sources: ReadonlyMap<string, { project: string; text: string }>;
   /** By project. */
   locks: ReadonlyMap<string, ExpandLock>;
-  /** Pinned TypeScript files that are not there. */
-  missingOutputs: string[];
+  /** The places of imported files that are not there. A macro may be about to write them. */
+  missingImports: string[];
   types: TaggedType[];
   order: TagOrder;
   warnings: string[];
@@ -101,11 +102,8 @@ export async function readScope(
     );
   }
   const locks = new Map(roots.map((project) => [project, readLock(project, force)]));
-  const missingOutputs = [...locks]
-    .flatMap(([project, { pins }]) =>
-      pins.flatMap(({ files }) => Object.keys(files).map((path) => join(project, path)))
-    )
-    .filter((path) => isOwnSource(path) && !existsSync(path));
+  const tagged = new Set(types.map(({ file }) => file));
+  const missingImports = [...tagged].flatMap((file) => [...ourImports(file).missing]).filter(isOwnSource);
   const warnings = found.flatMap(({ warnings }) => warnings);
-  return { compiler, sources, locks, missingOutputs, types, order: orderTags(compiler, types, parse), warnings };
+  return { compiler, sources, locks, missingImports, types, order: orderTags(compiler, types, parse), warnings };
 }

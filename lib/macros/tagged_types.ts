@@ -35,10 +35,15 @@ export class TaggedTypes {
    * and blames the tag for the properties that the tag itself added.
    */
   async read(tag: Tag, added: readonly AddedProperty[]): Promise<TypeReading> {
+    const { missingImports } = this.scope;
     const latest = this.#latest.get(tag.on);
     if (latest?.count === added.length) return latest.reading;
     try {
-      const reading = await this.#read(tag, added);
+      const reading = await this.#read(tag, added, missingImports).catch((error: unknown) => {
+        // The type itself needs a missing file. Without the empty stand-in, the reader says so.
+        if (!(error instanceof SchemaErrors) || !error.message.includes("exports no type named")) throw error;
+        return this.#read(tag, added, []);
+      });
       this.#latest.set(tag.on, { count: added.length, reading });
       return reading;
     } catch (error) {
@@ -54,12 +59,11 @@ export class TaggedTypes {
     this.#latest.clear();
   }
 
-  async #read(tag: Tag, added: readonly AddedProperty[]): Promise<TypeReading> {
+  async #read(tag: Tag, added: readonly AddedProperty[], emptyFiles: readonly string[]): Promise<TypeReading> {
     const { file, name } = tag.on;
     const entry = join(dirname(file), `${PROBE}.ts`);
     const texts = new Map<string, string>();
-    // A source may import a generated file that was deleted.
-    for (const path of this.scope.missingOutputs) texts.set(path, "export {};");
+    for (const path of emptyFiles) texts.set(path, "export {};");
     for (const source of this.scope.sources.keys()) {
       const declaration = expansionFileOf(source);
       if (declaration !== undefined) texts.set(declaration, "");

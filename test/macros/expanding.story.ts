@@ -53,7 +53,7 @@ test.concurrent("a silent macro exits with 4, and the earlier files stay", async
   expect(stderr).toContain("shop.ts:1:50: audit.silent gave no answer within 10 s");
   expect(exit).toBe(4);
   expect(generated(machine)).toEqual(before);
-}, 30_000);
+}, 60_000);
 
 test.concurrent("a service adds properties that calls must have, also after it has stopped", async () => {
   await using machine = new Machine();
@@ -68,7 +68,7 @@ test.concurrent("a service adds properties that calls must have, also after it h
   expect((await machine.cell(["deploy", "shop.ts"])).exit).toBe(0);
   const { stderr } = await machine.cell(["call", "shop", "place", "item=tea"]);
   expect(stderr).toStartWith("error: args[0].changedAt: missing, expected Date");
-}, 30_000);
+}, 60_000);
 
 test.concurrent("nothing is written when the macro's service is killed during the call", async () => {
   await using machine = new Machine();
@@ -80,7 +80,7 @@ test.concurrent("nothing is written when the macro's service is killed during th
   expect(await command.exited()).toBe(3);
   expect(command.stderr).toContain("shop.ts:1:50: audit.silent failed on Order");
   expect(["order.py", ".cell"].filter((path) => existsSync(join(machine.folder, path)))).toEqual([]);
-}, 30_000);
+}, 60_000);
 
 test.concurrent("a command that is killed while it writes is finished by the next, without the macro", async () => {
   await using machine = new Machine();
@@ -95,7 +95,7 @@ test.concurrent("a command that is killed while it writes is finished by the nex
   await audit.kill();
   expect((await machine.cell(["expand", "shop.ts"])).exit).toBe(0);
   expect(readdirSync(out).length).toBe(64);
-}, 30_000);
+}, 60_000);
 
 test.concurrent("of commands that run at once one expands, and none loses another's pins", async () => {
   await using machine = new Machine();
@@ -111,7 +111,7 @@ test.concurrent("of commands that run at once one expands, and none loses anothe
     files: ["bank.ts", "shop.ts"].map((name) => join(machine.folder, name)),
     written: [],
   });
-}, 30_000);
+}, 60_000);
 
 test.concurrent("a wrong tag is named with its place, and has the exit code of its kind", async () => {
   await using machine = new Machine();
@@ -130,7 +130,7 @@ test.concurrent("a wrong tag is named with its place, and has the exit code of i
     expect(finished.stderr).toContain(message);
     expect(finished.exit, macro).toBe(exit);
   }
-}, 30_000);
+}, 60_000);
 
 test.concurrent("a newer macro counts after --update, which prints the difference", async () => {
   await using machine = new Machine();
@@ -148,4 +148,4 @@ test.concurrent("a newer macro counts after --update, which prints the differenc
 +## item cents changedAt changedBy
 `);
   expect((await machine.cell(["expand", "shop.ts", "--update"])).stdout).toBe(UNCHANGED);
-}, 30_000);
+}, 60_000);

@@ -212,6 +212,14 @@ test("a deleted output comes back, but not from a newer macro", async () => {
   expect(project.read("meta.ts")).toContain("2");
 });
 
+test("a file may import a file before its macro has written it", async () => {
+  tell({ files: { "meta.ts": "export const version = 1;" } });
+  const project = await expanded({ "shop.ts": `import { version } from "./meta";\n${order("@expand audit.told")}` });
+  await verifyPins([project.shop]);
+  project.write("shop.ts", `import type { Item } from "./typo.ts";\n${order("@expand audit.told", "of: Item")}`);
+  expect(await project.refusal()).toContain("cannot find the module");
+});
+
 test("a file that somebody wrote or changed is replaced only by force, and keeps its mode", async () => {
   const project = new Project({ "shop.ts": order(BOTH), "Order.json": "mine" });
   chmodSync(project.path("Order.json"), 0o750);
