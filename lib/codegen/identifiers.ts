@@ -81,6 +81,16 @@ export function upperSnakeCase(name: string): string {
   return cased(name, "_", (word) => word.toUpperCase());
 }
 
+/**
+ * `Order_Item` of `Item` or `OrderItem`, for a language in which the files of several types share one scope. The underscore
+ * keeps it apart from the file of a type `OrderItem`.
+ */
+export function nameWithin(root: string, identifier: string): string {
+  if (identifier === root) return root;
+  const rest = identifier.startsWith(root) ? identifier.slice(root.length) : "";
+  return `${root}_${/^\p{Lu}/u.test(rest) ? rest : identifier}`;
+}
+
 /** Identifiers that must differ from each other: the types of a file, the fields of a struct, the methods of a client. */
 export class Scope {
   readonly #reserved: ReadonlySet<string>;

@@ -15,9 +15,13 @@
  * **Schemas come from outside.** No name, literal or description can end the construct that it stands in: names pass
  * through `identifiers.ts`, and each language quotes its literals and escapes its comments.
  *
+ * **The macros `codegen.*` write the types alone** (`built_in_macros.ts`), from the same model by the same printers. Only
+ * Pydantic's model keeps constraints, because checking them is the purpose of that library.
+ *
  * **Adding a language** is a folder that exports a `Language`, a line in `languages.ts`, and a program for the suite in
  * `test/clients`, which all languages pass. The suite also runs its example in `docs/clients.md`.
  */
+export { type BuiltInMacro, builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
 export { generateClient, type GeneratedClient } from "./generate_client.ts";
 export { isGenerated, packageOf } from "./client_header.ts";
 export type { Language } from "./language.ts";

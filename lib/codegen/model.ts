@@ -1,4 +1,4 @@
-import type { Schema } from "../schema/mod.ts";
+import type { ResolvedType, Schema } from "../schema/mod.ts";
 
 /**
  * A schema as generators need it: references followed, constraints left out, a name for each type that needs one, and
@@ -21,6 +21,15 @@ export interface Model {
   readonly negotiationTail: Uint8Array;
   readonly schema: Schema;
 }
+
+/** One named type and the types that it reaches, as the built-in macros need them. It has no methods. */
+export interface TypeModel extends Pick<Model, "name" | "methods" | "declarations" | "buildOrder"> {
+  readonly root: ObjectShape;
+  readonly schema: Pick<Schema, "types">;
+}
+
+/** The part of either model that gives types their names. */
+export type Declarations = Model | TypeModel;
 
 /** A description. No line has control characters; a language still escapes the end of its comments. */
 export interface Doc {
@@ -87,6 +96,8 @@ interface Identified {
   readonly id: number;
   /** How messages call it, after "expected". */
   readonly text: string;
+  /** The type with its constraints. Only a model that keeps constraints has it. */
+  readonly source?: ResolvedType;
 }
 
 interface Named extends Identified {
@@ -229,4 +240,9 @@ export function takesNil({ kind }: Shape): boolean {
 /** Whether a shape has a name. */
 export function isDeclaration(shape: Shape): shape is Declaration {
   return "name" in shape;
+}
+
+/** The map that holds the further properties of an object. */
+export function recordOf(value: Shape): MapShape {
+  return { kind: "map", id: -1, text: "a map", key: { kind: "string", id: -1, text: "string" }, value, isRecord: true };
 }

@@ -1,8 +1,8 @@
-import type { Method, Schema, Type } from "../schema/mod.ts";
+import type { MacroInput, Method, Schema, Type } from "../schema/mod.ts";
 import { docOf } from "./doc_lines.ts";
-import type { Model, Operation, Parameter } from "./model.ts";
+import type { Model, Operation, Parameter, TypeModel } from "./model.ts";
 import { negotiationHead, negotiationTail } from "./negotiation_payload.ts";
-import { ShapeTable } from "./shape_table.ts";
+import { type Constraints, ShapeTable } from "./shape_table.ts";
 import { cyclicSlots, partsFirst } from "./value_cycles.ts";
 
 /** The model of a schema. */
@@ -10,19 +10,36 @@ export function modelOf(schema: Schema): Model {
   const table = new ShapeTable(schema.types);
   const methods = Object.keys(schema.methods).sort()
     .map((name, index) => operationOf(name, index, schema.methods[name]!, table));
-  const declarations = table.finish();
-  for (const slot of cyclicSlots(declarations)) Object.assign(slot, { isIndirect: true });
+  const declared = declarationsOf(table);
   return {
     name: schema.name,
     species: schema.species,
     doc: docOf(schema),
     methods,
     shapes: table.shapes,
-    declarations,
-    buildOrder: partsFirst(declarations),
+    ...declared,
     negotiationTail: negotiationTail(schema.types),
     schema,
   };
+}
+
+/** The model of the type that a macro is given. */
+export function typeModelOf(input: MacroInput, constraints: Constraints = "dropped"): TypeModel {
+  const types = typesWithRoot(input);
+  const table = new ShapeTable(types, constraints);
+  const root = table.objectOf(input.type, input.name);
+  return { name: input.name, root, methods: [], ...declarationsOf(table), schema: { types } };
+}
+
+/** The named types of a macro's input. References to the tagged type lead to `type` itself. */
+export function typesWithRoot({ name, type, types }: MacroInput): Schema["types"] {
+  return { ...types, [name]: { ...types[name], type } };
+}
+
+function declarationsOf(table: ShapeTable): Pick<Model, "declarations" | "buildOrder"> {
+  const declarations = table.finish();
+  for (const slot of cyclicSlots(declarations)) Object.assign(slot, { isIndirect: true });
+  return { declarations, buildOrder: partsFirst(declarations) };
 }
 
 /** The compiler may list the members of an inferred union in another order. */

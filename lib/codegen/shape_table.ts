@@ -10,7 +10,7 @@ import {
   unionPlan,
 } from "../schema/mod.ts";
 import { docOf } from "./doc_lines.ts";
-import type { Declaration, ListShape, MapShape, ScalarKind, Shape, Slot } from "./model.ts";
+import type { Declaration, ListShape, MapShape, ObjectShape, ScalarKind, Shape, Slot } from "./model.ts";
 import { alternativesText, literalText, unionTable } from "./union_table.ts";
 import { literalName, literalOf, variantNames } from "./variant_names.ts";
 
@@ -25,10 +25,14 @@ const SCALAR_TEXTS: { readonly [Kind in ScalarKind]?: string } = {
   date: "Date",
 };
 
+/** Whether types that differ only in constraints are one shape ("dropped"), or each a shape with a `source` ("kept"). */
+export type Constraints = "dropped" | "kept";
+
 /** Makes the shapes of a schema's types, each once. */
 export class ShapeTable {
   readonly shapes: Shape[] = [];
   readonly #definitions: Definitions;
+  readonly #keepsConstraints: boolean;
   readonly #sourceNames = new Map<Type, string>();
   /** Shapes without a name by their parts, and declarations by their type. */
   readonly #known = new Map<string | Type, Shape>();
@@ -37,7 +41,8 @@ export class ShapeTable {
   readonly #named: Declaration[] = [];
   readonly #unnamed: Declaration[] = [];
 
-  constructor(definitions: Definitions) {
+  constructor(definitions: Definitions, constraints: Constraints = "dropped") {
+    this.#keepsConstraints = constraints === "kept";
     this.#definitions = definitions;
     for (const [name, { type }] of Object.entries(definitions)) this.#sourceNames.set(type, name);
   }
@@ -67,10 +72,10 @@ export class ShapeTable {
       case "undefined":
         return this.#scalar("nil");
       case "number":
-        return this.#scalar(type.format ?? "f64");
+        return this.#scalar(type.format ?? "f64", type);
       case "integer":
       case "bigint":
-        return this.#scalar(type.format ?? "bigint");
+        return this.#scalar(type.format ?? "bigint", type);
       case "literal":
       case "bigintLiteral": {
         const value = literalOf(type)!;
@@ -81,24 +86,26 @@ export class ShapeTable {
       case "map":
         return this.#collectionOrRecursive(type, name);
       case "object":
-        return isRecord(type) ? this.#collectionOrRecursive(type, name) : this.#object(type, name);
+        return isRecord(type) ? this.#collectionOrRecursive(type, name) : this.objectOf(type, name);
       case "tuple":
         return this.#tuple(type, name);
       case "union":
         return this.#nullable(type, name);
       default:
-        return this.#scalar(type.kind);
+        return this.#scalar(type.kind, type);
     }
   }
 
-  #scalar(kind: ScalarKind): Shape {
-    return this.#intern(kind, { kind, text: SCALAR_TEXTS[kind] ?? kind });
+  #scalar(kind: ScalarKind, source?: ResolvedType): Shape {
+    return this.#intern(kind, { kind, text: SCALAR_TEXTS[kind] ?? kind }, source);
   }
 
-  #intern(key: string | Type, parts: Without<Shape, "id">): Shape {
+  #intern(likeness: string | Type, parts: Without<Shape, "id">, source?: ResolvedType): Shape {
+    const kept = this.#keepsConstraints && source !== undefined ? { source } : undefined;
+    const key = kept !== undefined && typeof likeness === "string" ? likeness + JSON.stringify(source) : likeness;
     let shape = this.#known.get(key);
     if (shape === undefined) {
-      this.#known.set(key, shape = { ...parts, id: this.shapes.length });
+      this.#known.set(key, shape = { ...parts, ...kept, id: this.shapes.length });
       this.shapes.push(shape);
     }
     return shape;
@@ -106,7 +113,7 @@ export class ShapeTable {
 
   #declare<Kind extends Declaration["kind"]>(
     kind: Kind,
-    type: Type,
+    type: ResolvedType,
     name: string,
     parts: () => Omit<Extract<Declaration, { kind: Kind }>, "id" | "text" | "name" | "doc" | "kind">,
   ): Shape {
@@ -115,7 +122,7 @@ export class ShapeTable {
     const isNamed = this.#sourceNames.has(type);
     const doc = isNamed ? docOf(this.#definitions[name]!, type) : docOf({});
     const text = (isNamed && kind !== "enum" ? name : typeText(type)).toWellFormed();
-    const declaration = this.#intern(type, { kind, name, doc, text } as Declaration) as Declaration;
+    const declaration = this.#intern(type, { kind, name, doc, text } as Declaration, type) as Declaration;
     (isNamed ? this.#named : this.#unnamed).push(declaration);
     this.#unfinished.push(() => Object.assign(declaration, parts()));
     return declaration;
@@ -130,13 +137,17 @@ export class ShapeTable {
     if (type.kind === "array" || type.kind === "set") {
       const items = this.shapeOf(type.items, `${name} item`);
       const text = alternativesText([items.text.includes(" | ") ? `(${items.text})[]` : `${items.text}[]`]);
-      return this.#intern(`list ${items.id}`, { kind: "list", items, text }) as ListShape;
+      return this.#intern(`list ${items.id}`, { kind: "list", items, text }, type) as ListShape;
     }
     const isRecord = type.kind === "object";
     const key = isRecord ? this.#scalar("string") : this.shapeOf(type.key, `${name} key`);
     const value = this.shapeOf(contentOf(type)!, `${name} value`);
     const text = alternativesText([`${isRecord ? "Record" : "Map"}<${key.text}, ${value.text}>`]);
-    return this.#intern(`${type.kind} ${key.id} ${value.id}`, { kind: "map", key, value, isRecord, text }) as MapShape;
+    return this.#intern(
+      `${type.kind} ${key.id} ${value.id}`,
+      { kind: "map", key, value, isRecord, text },
+      type,
+    ) as MapShape;
   }
 
   /** Whether the contents of a collection lead back to it through nothing but collections and null. */
@@ -152,7 +163,8 @@ export class ShapeTable {
     return false;
   }
 
-  #object(type: Of<"object">, name: string): Shape {
+  /** The declaration of an object, also of one that has only an index signature. */
+  objectOf(type: Of<"object">, name: string): ObjectShape {
     return this.#declare("object", type, name, () => {
       const kindOf = (part: Type): Type["kind"] => resolve(part, this.#definitions).kind;
       const properties = Object.entries(type.properties)
@@ -166,7 +178,7 @@ export class ShapeTable {
       );
       const fields = [...tags, ...others].map(([key, property]) => this.slot(key, property, `${name} ${key}`));
       return type.index === undefined ? { fields } : { fields, index: this.shapeOf(type.index, `${name} value`) };
-    });
+    }) as ObjectShape;
   }
 
   #tuple(type: Of<"tuple">, name: string): Shape {
@@ -189,7 +201,7 @@ export class ShapeTable {
     const known = this.#known.get(type);
     if (known !== undefined) return known;
     const plan = unionPlan(type, this.#definitions);
-    const { members, ...tables } = unionTable(plan);
+    const { members, ...tables } = unionTable(plan, this.#keepsConstraints);
     if (members.length === 0) return this.#scalar("nil");
     if (members.length === 1) return this.shapeOf(members[0]!.type, name);
     const values = members.flatMap((member) => literalOf(member.type) ?? []);

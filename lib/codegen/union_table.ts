@@ -15,16 +15,16 @@ export interface UnionTable extends Pick<UnionShape, "byRow" | "mapTests" | "lis
 }
 
 /** Turns the plan that the server's own reader follows into plain tables. */
-export function unionTable(plan: UnionPlan): UnionTable {
+export function unionTable(plan: UnionPlan, keepsLiterals: boolean): UnionTable {
   const members: Member[] = [];
   const add = (...types: (ResolvedType | undefined)[]): number[] =>
     types.flatMap((type) => type === undefined ? [] : [members.push({ type }) - 1]);
   const literal = (value: string | number | boolean): ResolvedType => ({ kind: "literal", value });
-  // A literal needs no variant beside a member that holds it. Constraints are the server's business.
-  const strings = plan.string ? add(plan.string) : add(...plan.strings.map(literal));
-  const holdsAllNumbers = plan.number?.kind === "number" && plan.number.format === undefined;
+  // A literal needs no variant beside a member that holds it. Constraints of that member may exclude it, though.
+  const strings = add(...(plan.string && !keepsLiterals ? [] : plan.strings.map(literal)), plan.string);
+  const holdsAllNumbers = !keepsLiterals && plan.number?.kind === "number" && plan.number.format === undefined;
   const numbers = add(...(holdsAllNumbers ? [] : plan.numbers.map(literal)), plan.number);
-  const holdsAllBigints = plan.bigint !== undefined && plan.bigint.format === undefined;
+  const holdsAllBigints = !keepsLiterals && plan.bigint !== undefined && plan.bigint.format === undefined;
   const bigintLiterals = plan.bigints.map((value): ResolvedType => ({ kind: "bigintLiteral", value }));
   const bigints = add(...(holdsAllBigints ? [] : bigintLiterals), plan.bigint);
   const booleans = plan.booleans.length === 2 ? add({ kind: "boolean" }) : add(...plan.booleans.map(literal));

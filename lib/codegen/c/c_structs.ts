@@ -1,8 +1,16 @@
-import type { Declaration, ListShape, MapShape, Model, Shape, UnionShape } from "../model.ts";
+import {
+  type Declaration,
+  type Declarations,
+  type ListShape,
+  type MapShape,
+  recordOf,
+  type Shape,
+  type UnionShape,
+} from "../model.ts";
 import { type Lines, lines } from "../source_lines.ts";
 import { literalText } from "../union_table.ts";
 import { block, documented } from "./c_syntax.ts";
-import { type CTypes, isUnit, listOf, type Member, nullableSlot, recordOf } from "./c_types.ts";
+import { type CTypes, isUnit, listOf, type Member, nullableSlot } from "./c_types.ts";
 
 /** The members of a struct for an object, a tuple or a nullable value. */
 export interface StructLayout {
@@ -39,7 +47,7 @@ export function kindType(shape: UnionShape, types: CTypes): string {
  * The declarations of all types, each after those that it holds by value. Lists and maps hold pointers only. Call this
  * last: it declares the containers that `types` was asked for.
  */
-export function typeDeclarations(model: Model, types: CTypes): Lines {
+export function typeDeclarations(model: Declarations, types: CTypes): Lines {
   const enums = model.declarations.flatMap((shape) => enumCode(shape, types) ?? []);
   const named = model.buildOrder.flatMap((shape) =>
     shape.kind === "enum" ? [] : [{ name: types.type(shape), shape, body: structBody(shape, types), doc: shape.doc }]

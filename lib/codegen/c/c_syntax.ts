@@ -77,3 +77,8 @@ export function documented({ lines: text, deprecated }: Doc): Lines {
   if (all.length <= 1) return all.map((line) => `/** ${line} */`);
   return ["/**", all.map((line) => ` * ${line}`.trimEnd()), " */"];
 }
+
+/** The body, once in a translation unit. */
+export function guarded(macro: string, body: Lines): Lines {
+  return [`#ifndef ${macro}`, `#define ${macro}`, "", body, "", "#endif"];
+}

@@ -1,5 +1,5 @@
-import { pascalCase, Scope, snakeCase, upperSnakeCase } from "../identifiers.ts";
-import type { ListShape, MapShape, Model, Shape, Slot } from "../model.ts";
+import { nameWithin, pascalCase, Scope, snakeCase, upperSnakeCase } from "../identifiers.ts";
+import type { Declarations, ListShape, MapShape, Shape, Slot } from "../model.ts";
 import { sharedDeclarations } from "./c_runtime.ts";
 import { asciiName, KEYWORDS, MEMBER_MACROS } from "./c_syntax.ts";
 
@@ -35,8 +35,6 @@ const SCALAR_TYPES: Readonly<Record<string, string>> = {
   f64: "double",
 };
 
-const STRING: Shape = { kind: "string", id: -1, text: "string" };
-
 /** The members of a struct that hold a slot. */
 export interface Member {
   readonly slot: Slot;
@@ -56,14 +54,17 @@ export class CTypes {
   readonly clientName: string;
   /** The structs without a name in the model, as far as they were asked for: lists, maps and nullable values. */
   readonly containers = new Map<string, { readonly name: string; readonly shape: Shape }>();
+  /** In the file of one type, that type's name. All other names begin with it, in place of the prefix. */
+  readonly #root: string | undefined;
   readonly #warn: (message: string) => void;
   readonly #scope: Scope;
   readonly #globals = new Set<string>();
   readonly #names = new Map<unknown, string>();
 
-  constructor(model: Model, prefix: string, warn: (message: string) => void) {
+  constructor(model: Declarations, prefix: string, warn: (message: string) => void) {
     this.#warn = warn;
     this.prefix = prefix;
+    this.#root = "root" in model ? pascalCase(model.name) : undefined;
     this.clientName = `${pascalCase(prefix)}Client`;
     const own = [
       ...[this.clientName, ...OWN_FUNCTIONS.map((name) => `${prefix}_client_${name}`)],
@@ -92,12 +93,13 @@ export class CTypes {
   }
 
   typeName(key: unknown, words: string): string {
-    return this.#global(key, pascalCase(this.prefix) + pascalCase(words), words);
+    const name = pascalCase(words);
+    return this.#global(key, this.#root ? nameWithin(this.#root, name) : pascalCase(this.prefix) + name, words);
   }
 
   /** The constant of an enum's member, or of a union's variant. */
   constantName(owner: { name: string }, member: { name: string }): string {
-    const parts = [this.prefix.toUpperCase(), upperSnakeCase(owner.name), upperSnakeCase(member.name)];
+    const parts = [this.#root ?? this.prefix.toUpperCase(), upperSnakeCase(owner.name), upperSnakeCase(member.name)];
     return this.#global(member, parts.join("_"), `${owner.name} ${member.name}`);
   }
 
@@ -164,11 +166,6 @@ function wordsOf(shape: Shape): string {
 /** The list that holds the rest of a tuple or of the arguments. */
 export function listOf(items: Shape): ListShape {
   return { kind: "list", id: -1, text: "an array", items };
-}
-
-/** The map that holds the further properties of an object. */
-export function recordOf(value: Shape): MapShape {
-  return { kind: "map", id: -1, text: "a map", key: STRING, value, isRecord: true };
 }
 
 /** The one slot of the struct for a nullable value. */

@@ -16,11 +16,12 @@ import { type Lines, lines } from "../source_lines.ts";
 import { type CFunction, clientFunctions, methodFunctions, serviceTables } from "./c_functions.ts";
 import { cRuntime, sharedDeclarations } from "./c_runtime.ts";
 import { typeDeclarations } from "./c_structs.ts";
-import { block, documented, quoted } from "./c_syntax.ts";
+import { block, documented, guarded, quoted } from "./c_syntax.ts";
 import { CTables } from "./c_tables.ts";
 import { CTypes } from "./c_types.ts";
 
 export { passingOf, streamNames } from "./c_functions.ts";
+export { cModels } from "./c_models.ts";
 export { type CTypes, isCopied, isUnit } from "./c_types.ts";
 
 const PREFIX = /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/;
@@ -99,10 +100,6 @@ function usage({ name }: Model, macro: string): string[] {
     "A member `x` that may be absent or null counts only if `has_x` is set, or if it is a pointer other than NULL. Where",
     "it may be both, `x_is_null` tells them apart. The call of a stream begins when you ask for its first item.",
   ];
-}
-
-function guarded(macro: string, body: Lines): Lines {
-  return [`#ifndef ${macro}`, `#define ${macro}`, "", body, "", "#endif"];
 }
 
 function inCpp(line: string): Lines {

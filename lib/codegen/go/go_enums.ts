@@ -22,10 +22,14 @@ export function enumType(shape: EnumShape, names: GoNames): Lines[] {
   return [
     [comment(shape.doc), `type ${name} ${underlying ?? "int"}`],
     [comment(`The values of [${name}].`), "const (", indented("\t", aligned(constants)), ")"],
-    underlying === undefined && [
-      comment("String returns the literal that the constant stands for."),
-      block(`func (v ${name}) String() string`, `return ${names.internal("enum", shape)}.nameOf(v)`),
-    ],
+  ];
+}
+
+/** The method that prints an enum whose constants are numbered. */
+export function enumString(shape: EnumShape, names: GoNames): Lines {
+  return underlyingType(shape) === undefined && [
+    comment("String returns the literal that the constant stands for."),
+    block(`func (v ${names.of(shape)}) String() string`, `return ${names.internal("enum", shape)}.nameOf(v)`),
   ];
 }
 

@@ -6,9 +6,11 @@ const PLATFORMS = `
 `.trim().split(/\s+/);
 
 /** Why `go build` would leave out a file of this name; undefined if it takes it. */
-export function fileNameProblem(fileName: string): string | undefined {
+export function fileNameProblem(fileName: string, content = "client"): string | undefined {
   if (!/^[^_.].*\.go$/.test(fileName)) return "Go builds only files whose name ends with .go and begins without _ or .";
-  if (fileName.endsWith("_test.go")) return "Go takes a file of this name for a test. Try client.go";
+  if (fileName.endsWith("_test.go")) return `Go takes a file of this name for a test. Try ${content}.go`;
   const platform = /_([^_]+)$/.exec(fileName.split(".")[0]!)?.[1] ?? "";
-  return PLATFORMS.includes(platform) ? `Go builds a file of this name only for ${platform}. Try client.go` : undefined;
+  return PLATFORMS.includes(platform)
+    ? `Go builds a file of this name only for ${platform}. Try ${content}.go`
+    : undefined;
 }

@@ -1,10 +1,10 @@
-import { camelCase, pascalCase, Scope } from "../identifiers.ts";
+import { camelCase, nameWithin, pascalCase, Scope } from "../identifiers.ts";
 import {
   type ConstantShape,
   type Declaration,
+  type Declarations,
   type EnumShape,
   isDeclaration,
-  type Model,
   type ObjectShape,
   type Operation,
   type Shape,
@@ -22,26 +22,39 @@ const RESERVED_METHODS = ("Close Connect GobDecode GobEncode MarshalJSON Marshal
 /** What the body of a client's method says, beside the names of the package. */
 const RESERVED_PARAMETERS = "c ctx args elements nil true false int8 int16 int32 uint8 uint16 uint32".split(" ");
 
+/** The generic types of the runtime that declarations use, and their constructors. */
+export const GENERICS: readonly string[] = ["Maybe", "MapEntry", "Some", "Null"];
+
 /** A required property or element of which there is only one value needs no field. */
 export function hasField({ isOptional, shape }: Slot): boolean {
   return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
 }
 
-/** The identifiers of a Go client. */
+/** The identifiers of a Go client, or of one type's file. Several such files share a package, so their names begin with the type's. */
 export class GoNames {
   readonly client: string;
+  /** Stands before the names of `GENERICS`. */
+  readonly prefix: string;
+  readonly #isClient: boolean;
   readonly #warn: (message: string) => void;
   readonly #package: Scope;
   readonly #internalNames = new Set(RUNTIME_NAMES.filter((name) => /[A-Z]/.test(name)));
   readonly #names = new Map<object, string>();
   readonly #internals = new Map<string, string>();
 
-  constructor(model: Model, warn: (message: string) => void) {
+  constructor(model: Declarations, warn: (message: string) => void) {
     this.client = `${pascalCase(model.name)}Client`;
     this.#warn = warn;
+    this.#isClient = !("root" in model);
     const own = [this.client, `New${this.client}`, "Species", "schemaTypes"];
-    this.#package = new Scope(new Set([...RUNTIME_NAMES, ...own]), warn);
-    for (const declaration of model.declarations) this.#claim(this.#package, declaration, declaration.name);
+    const root = "root" in model ? exportedName(model.name) : undefined;
+    const within = (name: string): string => root === undefined ? name : nameWithin(root, name);
+    this.prefix = root === undefined ? "" : `${root}_`;
+    const reserved = root === undefined ? [...RUNTIME_NAMES, ...own] : GENERICS.map((name) => this.prefix + name);
+    this.#package = new Scope(new Set(reserved), warn);
+    for (const declaration of model.declarations) {
+      this.#names.set(declaration, this.#package.claim(within(exportedName(declaration.name)), declaration.name));
+    }
     for (const declaration of model.declarations) this.#claimParts(declaration);
     const methods = new Scope(new Set(RESERVED_METHODS), warn);
     for (const method of model.methods) this.#claim(methods, method, method.name);
@@ -61,8 +74,13 @@ export class GoNames {
     if (declaration.kind === "union") declaration.variants.filter(({ shape }) => !isDeclaration(shape)).forEach(claim);
     if (declaration.kind === "object" || declaration.kind === "tuple") {
       const fields = new Scope(new Set(othersOf(declaration)?.field.split(" ")), this.#warn);
-      for (const slot of declaration.fields.filter(hasField)) this.#claim(fields, slot, slot.name);
+      for (const slot of this.fieldsOf(declaration)) this.#claim(fields, slot, slot.name);
     }
+  }
+
+  /** The slots that have a field. A client's codec writes a literal by itself; `encoding/json` needs a field for it. */
+  fieldsOf({ fields }: ObjectShape | TupleShape): Slot[] {
+    return fields.filter((slot) => hasField(slot) || (!this.#isClient && slot.shape.kind === "constant"));
   }
 
   /** Of a type, a field, a method, a constant, or a variant that needs a type of its own. */

@@ -83,7 +83,7 @@ function spellMap(shape: MapShape, names: GoNames): Spelling {
   const value = spell(shape.value, names);
   return isComparable(shape.key)
     ? wrapped(`map[${key.type}]${value.type}`, "Map", key, value)
-    : wrapped(`[]MapEntry[${key.type}, ${value.type}]`, "Entries", key, value);
+    : wrapped(`[]${names.prefix}MapEntry[${key.type}, ${value.type}]`, "Entries", key, value);
 }
 
 /** Go compares a `*big.Int` by its address. */
@@ -108,7 +108,10 @@ export function spellSlot(slot: Slot, names: GoNames, owner?: Shape): SlotSpelli
   const { shape, isOptional, isIndirect } = slot;
   if (isOptional && takesNil(shape)) {
     const value = spell(shape.kind === "nullable" ? shape.of : shape, names);
-    return { ...wrapped(`Maybe[${value.type}]`, "Maybe", value), isThere: (value) => `!${value}.IsAbsent()` };
+    return {
+      ...wrapped(`${names.prefix}Maybe[${value.type}]`, "Maybe", value),
+      isThere: (value) => `!${value}.IsAbsent()`,
+    };
   }
   const value = spell(shape, names);
   if (isOptional) return { ...orNil(value), isThere: (value) => `${value} != nil` };

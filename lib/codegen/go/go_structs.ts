@@ -6,16 +6,23 @@ import { aligned, block, comment, quoted, type Row } from "./go_syntax.ts";
 
 type Struct = ObjectShape | TupleShape;
 
-/** The declaration of an object or a tuple. */
-export function structType(struct: Struct, names: GoNames): Lines {
-  const rows = struct.fields.filter(hasField).map((slot): Row => {
+/** The declaration of an object or a tuple. `tagOf` gives the tag of a field of some Go type. */
+export function structType(
+  struct: Struct,
+  names: GoNames,
+  tagOf: (slot: Slot, type: string) => string | undefined = omitAbsent,
+): Lines {
+  const rows = names.fieldsOf(struct).map((slot): Row => {
     const spelling = spellSlot(slot, names, struct);
     const isSilentlyNilable = (slot.isOptional || slot.shape.kind === "nullable") &&
-      !/^\*|^Maybe\[/.test(spelling.type);
+      !spelling.type.startsWith("*") && !spelling.type.startsWith(`${names.prefix}Maybe[`);
     const note = isSilentlyNilable && `Nil means ${slot.isOptional ? "absent" : "null"}.`;
-    // Without the tag, JSON would turn absent into null.
-    const tag = spelling.type.startsWith("Maybe[") ? '`json:",omitzero"`' : undefined;
-    return { comment: comment(slot.doc, note), name: names.of(slot), rest: spelling.type, tag };
+    return {
+      comment: comment(slot.doc, note),
+      name: names.of(slot),
+      rest: spelling.type,
+      tag: tagOf(slot, spelling.type),
+    };
   });
   const others = othersOf(struct);
   if (others !== undefined) {
@@ -27,6 +34,11 @@ export function structType(struct: Struct, names: GoNames): Lines {
   }
   const head = `type ${names.of(struct)} struct`;
   return [comment(struct.doc), rows.length === 0 ? `${head}{}` : block(head, aligned(rows))];
+}
+
+/** Without the tag, JSON would turn absent into null. */
+function omitAbsent(_: Slot, type: string): string | undefined {
+  return type.startsWith("Maybe[") ? '`json:",omitzero"`' : undefined;
 }
 
 /** The layout of an object or a tuple, and the functions that write and read it. */

@@ -7,6 +7,11 @@ export const KEYWORDS: readonly string[] =
   ("break case chan const continue default defer else fallthrough for func go goto if import interface map package " +
     "range return select struct switch type var").split(" ");
 
+/** Whether a package can have this name. */
+export function isPackageName(name: string): boolean {
+  return /^(?!_$)[A-Za-z_]\w*$/.test(name) && !KEYWORDS.includes(name);
+}
+
 /** Words that Go writes in one case: `userID`, `URL`. */
 const INITIALISMS = /(?:Api|Cpu|Dns|Html|Https?|Id|Ip|Json|Sql|Tcp|Tls|Ttl|Udp|Uri|Url|Uuid|Xml)(?!\p{Ll})/gu;
 

@@ -36,8 +36,8 @@ function wrappedVariants({ variants }: UnionShape): Variant[] {
   return variants.filter(({ shape }) => !isDeclaration(shape));
 }
 
-/** The sealed interface of a union, and the types of its variants. */
-export function unionType(union: UnionShape, names: GoNames): Lines[] {
+/** The sealed interface of a union, and the types of its variants. The interface includes those that `embedded` names. */
+export function unionType(union: UnionShape, names: GoNames, embedded: readonly string[]): Lines[] {
   const name = names.of(union);
   const list = union.variants.map((variant) => `//   - [${typeOf(variant, names)}]`);
   return [
@@ -45,7 +45,7 @@ export function unionType(union: UnionShape, names: GoNames): Lines[] {
       comment({ lines: [...union.doc.lines, "", `A value of ${name} is one of:`] }),
       list,
       union.doc.deprecated !== undefined && ["//", comment({ ...union.doc, lines: [] })],
-      block(`type ${name} interface`, ["encodable", `is${name}()`]),
+      block(`type ${name} interface`, [embedded, `is${name}()`]),
     ],
     ...wrappedVariants(union).map((variant) => [
       comment(`${names.of(variant)} is a variant of [${name}].`),
@@ -66,7 +66,7 @@ export function unionCodec(union: UnionShape, names: GoNames): Lines[] {
     ),
   ]);
   return [
-    ...[...new Set(union.variants.map((variant) => typeOf(variant, names)))].map((type) => marker(type, name)),
+    ...variantMarkers(union, names),
     ...wrappedVariants(union).map((variant) =>
       block(
         `func (v ${names.of(variant)}) encode(w *writer)`,
@@ -79,6 +79,12 @@ export function unionCodec(union: UnionShape, names: GoNames): Lines[] {
       "return v",
     ]),
   ];
+}
+
+/** The methods that make types the variants of a union. */
+export function variantMarkers(union: UnionShape, names: GoNames): Lines[] {
+  const types = new Set(union.variants.map((variant) => typeOf(variant, names)));
+  return [...types].map((type) => marker(type, names.of(union)));
 }
 
 /** gofmt keeps a function on one line only while it is short. */

@@ -11,14 +11,16 @@ import type { Language, LanguageOptions } from "../language.ts";
 import type { Declaration, Model, RecursiveShape } from "../model.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
 import { clientType, methodTables } from "./go_client.ts";
-import { constantCodec, enumCodec, enumType } from "./go_enums.ts";
+import { constantCodec, enumCodec, enumString, enumType } from "./go_enums.ts";
 import { fileNameProblem } from "./go_file_name.ts";
 import { GoNames } from "./go_names.ts";
 import { RUNTIME_IMPORTS, RUNTIME_TEXT } from "./go_runtime.ts";
 import { spell } from "./go_spelling.ts";
 import { structCodec, structType } from "./go_structs.ts";
-import { block, comment, KEYWORDS } from "./go_syntax.ts";
+import { block, comment, isPackageName, KEYWORDS } from "./go_syntax.ts";
 import { unionCodec, unionType } from "./go_unions.ts";
+
+export { goModels } from "./go_models.ts";
 
 /** Go 1.23 or later. */
 export const go: Language = {
@@ -32,7 +34,7 @@ export const go: Language = {
 };
 
 function generate(model: Model, { packageName = defaultPackage(model.name), warn }: LanguageOptions): string {
-  if (!/^(?!_$)[A-Za-z_]\w*$/.test(packageName) || KEYWORDS.includes(packageName)) {
+  if (!isPackageName(packageName)) {
     const message = `--package: expected the name of a Go package, such as orders, found ${jsonText(packageName)}`;
     throw new CellError("INVALID_ARGUMENT", message);
   }
@@ -65,9 +67,9 @@ function declarationOf(shape: Declaration, names: GoNames): { types: Lines[]; co
     case "tuple":
       return { types: [structType(shape, names)], codecs: structCodec(shape, names) };
     case "enum":
-      return { types: enumType(shape, names), codecs: enumCodec(shape, names) };
+      return { types: [...enumType(shape, names), enumString(shape, names)], codecs: enumCodec(shape, names) };
     case "union":
-      return { types: unionType(shape, names), codecs: unionCodec(shape, names) };
+      return { types: unionType(shape, names, ["encodable"]), codecs: unionCodec(shape, names) };
     case "recursive":
       return recursiveType(shape, names);
   }

@@ -1,6 +1,7 @@
 import { camelCase, pascalCase, Scope, upperSnakeCase } from "../identifiers.ts";
 import {
   type Declaration,
+  type Declarations,
   type EnumShape,
   isDeclaration,
   type Model,
@@ -31,8 +32,9 @@ export class JavaNames {
   readonly #asyncNames = new Map<Operation, string>();
   readonly #unions = new Map<Declaration, Set<UnionShape>>();
 
-  constructor(model: Model, warn: (message: string) => void) {
-    this.client = clientName(model);
+  /** `outer` is the class of the file. */
+  constructor(model: Declarations, outer: string, warn: (message: string) => void) {
+    this.client = outer;
     this.#warn = warn;
     const types = new Scope(new Set([...RUNTIME_NAMES, ...GENERATED_TYPES, this.client]), warn);
     for (const declaration of model.declarations) {

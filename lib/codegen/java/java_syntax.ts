@@ -93,3 +93,8 @@ function html(text: string): string {
   const escaped = text.replace(/[&<>@\\]|(?<=\*)\/|^\//gm, (sign) => `&#${sign.charCodeAt(0)};`);
   return escaped.replace(/(?<!`)`([^`\n]+)`(?!`)/g, "<code>$1</code>");
 }
+
+/** Whether a package can have this name. */
+export function isPackageName(name: string): boolean {
+  return name.split(".").every((part) => /^[A-Za-z_]\w*$/.test(part) && !KEYWORDS.includes(part));
+}

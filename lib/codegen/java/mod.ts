@@ -10,16 +10,16 @@
  */
 import { CellError, jsonText } from "../../base/mod.ts";
 import type { Language, LanguageOptions } from "../language.ts";
-import type { Declaration, Model } from "../model.ts";
+import type { Model } from "../model.ts";
 import { type Lines, lines } from "../source_lines.ts";
 import { clientMembers, methodTable } from "./java_client.ts";
-import { enumType } from "./java_enums.ts";
+import { typesOf } from "./java_declarations.ts";
 import { clientName, JavaNames } from "./java_names.ts";
-import { recordType, wrapperType } from "./java_records.ts";
 import { RUNTIME_IMPORTS, RUNTIME_TYPES } from "./java_runtime.ts";
-import { codecField, type JavaType, spell } from "./java_spelling.ts";
-import { block, inAscii, javadoc, KEYWORDS, spaced } from "./java_syntax.ts";
-import { unionTypes } from "./java_unions.ts";
+import { codecField, type JavaType } from "./java_spelling.ts";
+import { block, inAscii, isPackageName, javadoc, spaced } from "./java_syntax.ts";
+
+export { javaModels } from "./java_models.ts";
 
 /** Java 17 or later. */
 export const java: Language = {
@@ -33,11 +33,11 @@ export const java: Language = {
 };
 
 function generate(model: Model, { packageName, warn }: LanguageOptions): string {
-  if (packageName?.split(".").some((part) => !/^[A-Za-z_]\w*$/.test(part) || KEYWORDS.includes(part))) {
+  if (packageName !== undefined && !isPackageName(packageName)) {
     const expected = "the name of a Java package, such as com.example.orders";
     throw new CellError("INVALID_ARGUMENT", `--package: expected ${expected}, found ${jsonText(packageName)}`);
   }
-  const names = new JavaNames(model, warn);
+  const names = new JavaNames(model, clientName(model), warn);
   const types = model.declarations.flatMap((declaration) => typesOf(declaration, names, warn));
   const summary = `Calls the service ${model.name}. Many threads may use one client at once.\n` +
     "A failed call throws `CellError`. Interrupting a thread cancels the call that it waits for.";
@@ -55,20 +55,6 @@ function generate(model: Model, { packageName, warn }: LanguageOptions): string 
     block(`public final class ${names.client} implements AutoCloseable`, members),
   ]);
   return `${inAscii(lines(file))}\n`;
-}
-
-function typesOf(shape: Declaration, names: JavaNames, warn: LanguageOptions["warn"]): JavaType[] {
-  switch (shape.kind) {
-    case "object":
-    case "tuple":
-      return [recordType(shape, names, warn)];
-    case "enum":
-      return [enumType(shape, names, warn)];
-    case "union":
-      return unionTypes(shape, names);
-    case "recursive":
-      return [wrapperType(names.of(shape), shape.doc, spell(shape.of, names), names.unionsOf(shape))];
-  }
 }
 
 function codecTable(types: readonly JavaType[]): Lines {

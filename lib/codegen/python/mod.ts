@@ -19,6 +19,9 @@ import { RUNTIME, RUNTIME_NAMES, runtimeImports } from "./python_runtime.ts";
 import { docstring, hexString, INDENT, KEYWORDS, listed, literal } from "./python_text.ts";
 import { PythonTypes } from "./python_types.ts";
 
+export { dataclassModels } from "./dataclass_models.ts";
+export { pydanticModels } from "./pydantic_models.ts";
+
 /** What the generated part takes from `typing`, beyond the runtime's imports. */
 const TYPING = ["Literal", "NotRequired", "TypeAlias", "TypedDict", "Union"];
 const EXPORTED = ["CellError", "Stream", "AsyncStream", "Missing", "MISSING"];

@@ -3,5 +3,5 @@ import { fileNameProblem } from "./python_file_name.ts";
 
 test("a file that Python cannot import has a problem", () => {
   const bad = ["site.py", "stat.py", "io.py", "zoneinfo.py", "msgpack.py", "a-b.py", "class.py", "hello"];
-  expect([...bad, "hello.py", "site_client.py", "__init__.py"].filter(fileNameProblem)).toEqual(bad);
+  expect([...bad, "hello.py", "site_client.py", "__init__.py"].filter((name) => fileNameProblem(name))).toEqual(bad);
 });

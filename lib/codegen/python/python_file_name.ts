@@ -19,12 +19,14 @@ const STANDARD_MODULES = `
   webbrowser winreg winsound wsgiref xdrlib xml xmlrpc zipapp zipfile zipimport zlib zoneinfo
 `.trim().split(/\s+/);
 
-/** Why Python could not import a client from a file of this name; undefined if it can. */
-export function fileNameProblem(fileName: string): string | undefined {
+/** The packages that generated files import. */
+const IMPORTED = ["annotated_types", "msgpack", "pydantic", "pydantic_core", "typing_extensions"];
+
+/** Why Python could not import a file of this name; undefined if it can. */
+export function fileNameProblem(fileName: string, content = "client"): string | undefined {
   const module = fileName.replace(/\.py$/, "");
-  // The runtime imports msgpack.
-  if (STANDARD_MODULES.includes(module) || module === "msgpack") {
-    return `Python has a module of this name, and one would hide the other. Try ${module}_client.py`;
+  if (STANDARD_MODULES.includes(module) || IMPORTED.includes(module)) {
+    return `Python has a module of this name, and one would hide the other. Try ${module}_${content}.py`;
   }
   if (module === "__init__" || (module !== fileName && isIdentifier(module))) return undefined;
   return "Python imports only files whose name is an identifier and .py, such as my_service.py";

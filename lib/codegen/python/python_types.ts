@@ -1,9 +1,9 @@
 import { pascalCase, Scope } from "../identifiers.ts";
 import {
   type Declaration,
+  type Declarations,
   isDeclaration,
   type Literal,
-  type Model,
   type ObjectShape,
   type ScalarKind,
   type Shape,
@@ -18,11 +18,11 @@ const SCALARS: { readonly [Kind in ScalarKind]?: string } = { boolean: "bool", s
 /** The annotations of a model's shapes, and the declarations of those with a name. */
 export class PythonTypes {
   readonly names = new Map<Declaration, string>();
-  readonly #model: Model;
+  readonly #model: Declarations;
   /** The declarations that the file has not reached yet. An annotation with one of them needs quotes. */
   readonly #ahead: Set<Shape>;
 
-  constructor(model: Model, scope: Scope) {
+  constructor(model: Declarations, scope: Scope) {
     this.#model = model;
     this.#ahead = new Set(model.declarations);
     for (const shape of model.declarations) this.names.set(shape, scope.claim(pascalCase(shape.name), shape.name));
@@ -58,13 +58,13 @@ export class PythonTypes {
   /** The source of all declarations. */
   declarations(): string[] {
     return this.#model.buildOrder.map((shape) => {
-      const source = this.#declaration(shape, this.names.get(shape)!);
+      const source = this.declaration(shape, this.names.get(shape)!);
       this.#ahead.delete(shape);
       return source;
     });
   }
 
-  #declaration(shape: Declaration, name: string): string {
+  protected declaration(shape: Declaration, name: string): string {
     const alias = (before: string, items: string[], after: string): string =>
       lines(listed(`${name}: TypeAlias = ${before}`, items, after), docstring(shape.doc));
     const union = (members: string[]): string =>
@@ -76,10 +76,10 @@ export class PythonTypes {
         if (shape.index === undefined) return this.#typedDict(shape, name);
         // Before Python 3.15 a TypedDict cannot have further keys.
         const isUniform = shape.fields.every((field) => field.shape === shape.index);
-        return alias("dict[", ["str", isUniform ? this.#quoted(shape.index) : "Any"], "]");
+        return alias("dict[", ["str", isUniform ? this.quoted(shape.index) : "Any"], "]");
       }
       case "tuple":
-        return union(this.#tuples(shape));
+        return union(this.tuples(shape));
       case "enum": {
         const values = shape.members.map(({ value }) => value);
         const exact = [...new Set(values.filter((value) => !isFraction(value)).map(literal))];
@@ -87,17 +87,17 @@ export class PythonTypes {
         return union([...(exact.length === 0 ? [] : [`Literal[${exact.join(", ")}]`]), "float"]);
       }
       case "union":
-        return union([...new Set(shape.variants.map((variant) => this.#quoted(variant.shape)))]);
+        return union([...new Set(shape.variants.map((variant) => this.quoted(variant.shape)))]);
       case "recursive":
         return shape.of.kind === "list"
-          ? alias("list[", [this.#quoted(shape.of.items)], "]")
-          : alias("dict[", [this.#quoted(shape.of.key), this.#quoted(shape.of.value)], "]");
+          ? alias("list[", [this.quoted(shape.of.items)], "]")
+          : alias("dict[", [this.quoted(shape.of.key), this.quoted(shape.of.value)], "]");
     }
   }
 
   #typedDict({ fields, doc }: ObjectShape, name: string): string {
     const types = fields.map(({ shape, isOptional }) =>
-      isOptional ? `NotRequired[${this.#quoted(shape)}]` : this.#quoted(shape)
+      isOptional ? `NotRequired[${this.quoted(shape)}]` : this.quoted(shape)
     );
     if (!fields.every((field) => isIdentifier(field.name))) {
       const entries = fields.map((field, index) => `${literal(field.name)}: ${types[index]}`);
@@ -112,31 +112,32 @@ export class PythonTypes {
   }
 
   /** A tuple for each length. An absent element before another one is None. */
-  #tuples({ fields, rest }: TupleShape): string[] {
+  protected tuples({ fields, rest }: TupleShape): string[] {
     const required = fields.filter(({ isOptional }) => !isOptional).length;
     return Array.from({ length: fields.length - required + 1 }, (_, more) => {
       const hasRest = rest !== undefined && required + more === fields.length;
       const items = fields.slice(0, required + more).map(({ shape, isOptional }, index, { length }) =>
-        this.#quoted(shape, isOptional && !takesNil(shape) && (hasRest || index < length - 1) ? " | None" : "")
+        this.quoted(shape, isOptional && !takesNil(shape) && (hasRest || index < length - 1) ? " | None" : "")
       );
-      if (hasRest) items.push(`*tuple[${this.#quoted(rest)}, ...]`);
+      if (hasRest) items.push(`*tuple[${this.quoted(rest)}, ...]`);
       return `tuple[${items.length === 0 ? "()" : items.join(", ")}]`;
     });
   }
 
-  #quoted(shape: Shape, suffix = ""): string {
-    const text = this.annotation(shape) + suffix;
-    return this.#looksAhead(shape) ? literal(text) : text;
+  /** An annotation that Python can evaluate at this point of the file. */
+  protected quoted(shape: Shape, suffix = "", hidden?: ReadonlySet<string>): string {
+    const text = this.annotation(shape, hidden) + suffix;
+    return this.looksAhead(shape) ? literal(text) : text;
   }
 
-  #looksAhead(shape: Shape): boolean {
-    if (shape.kind === "list") return this.#looksAhead(shape.items);
-    if (shape.kind === "map") return this.#looksAhead(shape.key) || this.#looksAhead(shape.value);
-    return shape.kind === "nullable" ? this.#looksAhead(shape.of) : this.#ahead.has(shape);
+  protected looksAhead(shape: Shape): boolean {
+    if (shape.kind === "list") return this.looksAhead(shape.items);
+    if (shape.kind === "map") return this.looksAhead(shape.key) || this.looksAhead(shape.value);
+    return shape.kind === "nullable" ? this.looksAhead(shape.of) : this.#ahead.has(shape);
   }
 }
 
 /** `Literal` takes no float. */
-function isFraction(value: Literal): boolean {
+export function isFraction(value: Literal): boolean {
   return typeof value === "number" && !/^-?\d+$/.test(String(value));
 }

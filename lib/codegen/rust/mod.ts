@@ -11,27 +11,14 @@ import type { Language } from "../language.ts";
 import type { Model } from "../model.ts";
 import { type Lines, lines } from "../source_lines.ts";
 import { clientCode, serviceTables } from "./rust_client.ts";
-import {
-  constantDeclaration,
-  enumDeclaration,
-  objectDeclaration,
-  recursiveDeclaration,
-  type RustDeclaration,
-  tupleDeclaration,
-} from "./rust_declaration.ts";
+import { declarationOf, type RustDeclaration } from "./rust_declaration.ts";
 import { rustRuntime } from "./rust_runtime.ts";
-import { block } from "./rust_syntax.ts";
+import { ALLOWED, ALLOWED_OF_SCHEMA, block } from "./rust_syntax.ts";
 import { type NamedShape, RustTypes } from "./rust_types.ts";
-import { unionDeclaration } from "./rust_union.ts";
 
 export { rustMethodNames } from "./rust_client.ts";
+export { rustModels } from "./rust_models.ts";
 export { isCopied, type RustTypes } from "./rust_types.ts";
-
-/** A program uses a part of its client only, and `cargo fmt` must leave the file as `--check` expects it. */
-const ALLOWED = "dead_code, unused_imports, unreachable_pub, clippy::all, clippy::pedantic, clippy::nursery";
-/** Names, descriptions and deprecations are the schema's. */
-const ALLOWED_OF_SCHEMA =
-  "deprecated, missing_docs, non_camel_case_types, non_snake_case, unused_variables, rustdoc::all";
 
 /** Rust. */
 export const rust: Language = {
@@ -79,23 +66,6 @@ export function rustService(model: Model, warn: (message: string) => void): { co
     serviceTables(model),
   ];
   return { code, types };
-}
-
-function declarationOf(shape: NamedShape, types: RustTypes): RustDeclaration {
-  switch (shape.kind) {
-    case "object":
-      return objectDeclaration(shape, types);
-    case "tuple":
-      return tupleDeclaration(shape, types);
-    case "enum":
-      return enumDeclaration(shape, types);
-    case "union":
-      return unionDeclaration(shape, types);
-    case "recursive":
-      return recursiveDeclaration(shape, types);
-    case "constant":
-      return constantDeclaration(shape, types);
-  }
 }
 
 function codecCode(shape: NamedShape, { write, read, support }: RustDeclaration, types: RustTypes): Lines {

@@ -2,7 +2,8 @@ import type { ConstantShape, EnumShape, ObjectShape, RecursiveShape, TupleShape 
 import { type Lines, lines } from "../source_lines.ts";
 import { RustObject } from "./rust_object.ts";
 import { block, documented, literalCode, quoted } from "./rust_syntax.ts";
-import type { RustTypes } from "./rust_types.ts";
+import type { NamedShape, RustTypes } from "./rust_types.ts";
+import { unionDeclaration } from "./rust_union.ts";
 
 /** The code for a named shape. */
 export interface RustDeclaration {
@@ -15,6 +16,24 @@ export interface RustDeclaration {
   readonly support?: Lines;
 }
 
+/** The code for any named shape. */
+export function declarationOf(shape: NamedShape, types: RustTypes): RustDeclaration {
+  switch (shape.kind) {
+    case "object":
+      return objectDeclaration(shape, types);
+    case "tuple":
+      return tupleDeclaration(shape, types);
+    case "enum":
+      return enumDeclaration(shape, types);
+    case "union":
+      return unionDeclaration(shape, types);
+    case "recursive":
+      return recursiveDeclaration(shape, types);
+    case "constant":
+      return constantDeclaration(shape, types);
+  }
+}
+
 /** What a type without floats and allocations derives. */
 const PLAIN = "Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash";
 
@@ -23,7 +42,7 @@ function derived(hasDefault: boolean): string {
 }
 
 /** A struct. */
-export function objectDeclaration(shape: ObjectShape, types: RustTypes): RustDeclaration {
+function objectDeclaration(shape: ObjectShape, types: RustTypes): RustDeclaration {
   const [name, object] = [types.name(shape), new RustObject(shape, types)];
   return {
     type: lines(
@@ -37,7 +56,7 @@ export function objectDeclaration(shape: ObjectShape, types: RustTypes): RustDec
 }
 
 /** A tuple, or a tuple struct. The rest is its last element. */
-export function tupleDeclaration(shape: TupleShape, types: RustTypes): RustDeclaration {
+function tupleDeclaration(shape: TupleShape, types: RustTypes): RustDeclaration {
   const { fields, rest } = shape;
   const [name, isAlias] = [types.name(shape), types.isAlias(shape)];
   const elements = fields.map((slot, index) => {
@@ -80,7 +99,7 @@ export function tupleDeclaration(shape: TupleShape, types: RustTypes): RustDecla
 }
 
 /** An enum without fields. It prints as its literal. */
-export function enumDeclaration(shape: EnumShape, types: RustTypes): RustDeclaration {
+function enumDeclaration(shape: EnumShape, types: RustTypes): RustDeclaration {
   const [name, variants] = [types.name(shape), types.variantNames(shape.members)];
   const literal = (of: string): string => `Self::_MEMBERS[*${of} as usize].1`;
   const members = shape.members.map(({ value }, index) => `(${name}::${variants[index]}, ${literalCode(value)}),`);
@@ -108,7 +127,7 @@ export function enumDeclaration(shape: EnumShape, types: RustTypes): RustDeclara
 }
 
 /** A struct without fields. */
-export function constantDeclaration(shape: ConstantShape, types: RustTypes): RustDeclaration {
+function constantDeclaration(shape: ConstantShape, types: RustTypes): RustDeclaration {
   const literal = literalCode(shape.value);
   const spelled = typeof shape.value === "string" ? quoted(shape.value) : String(shape.value);
   return {
@@ -123,7 +142,7 @@ export function constantDeclaration(shape: ConstantShape, types: RustTypes): Rus
 }
 
 /** A struct around the list or map. */
-export function recursiveDeclaration(shape: RecursiveShape, types: RustTypes): RustDeclaration {
+function recursiveDeclaration(shape: RecursiveShape, types: RustTypes): RustDeclaration {
   return {
     type: lines(documented(shape.doc), derived(true), `pub struct ${types.name(shape)}(pub ${types.type(shape.of)});`),
     write: `<${types.codec(shape.of)}>::write(w, &value.0)`,

@@ -65,3 +65,9 @@ export function documented({ lines: text, deprecated }: Doc): Lines {
     deprecated !== undefined && (deprecated === "" ? "#[deprecated]" : `#[deprecated(note = ${quoted(deprecated)})]`),
   ];
 }
+
+/** A program uses a part of its client only, and `cargo fmt` must leave the file as `--check` expects it. */
+export const ALLOWED = "dead_code, unused_imports, unreachable_pub, clippy::all, clippy::pedantic, clippy::nursery";
+/** Names, descriptions and deprecations are the schema's. */
+export const ALLOWED_OF_SCHEMA =
+  "deprecated, missing_docs, non_camel_case_types, non_snake_case, unused_variables, rustdoc::all";

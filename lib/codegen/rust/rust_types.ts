@@ -1,5 +1,5 @@
 import { pascalCase, Scope, snakeCase } from "../identifiers.ts";
-import type { ConstantShape, Declaration, Model, Shape, Slot, TupleShape } from "../model.ts";
+import type { ConstantShape, Declaration, Declarations, Shape, Slot, TupleShape } from "../model.ts";
 import { takesNil } from "../model.ts";
 import { literalName } from "../variant_names.ts";
 import { KEYWORDS } from "./rust_syntax.ts";
@@ -32,14 +32,14 @@ export class RustTypes {
   readonly used = new Set<NamedShape>();
   /** A parameter may not have the name of a tuple struct. In a script without case the two can be equal. */
   readonly constructors: string[] = [];
-  readonly #model: Model;
+  readonly #model: Declarations;
   readonly #warn: (message: string) => void;
   readonly #scope: Scope;
   readonly #names = new Map<NamedShape, string>();
   readonly #aliases = new Map<TupleShape, boolean>();
   readonly #withDefault = new Set<Declaration>();
 
-  constructor(model: Model, warn: (message: string) => void) {
+  constructor(model: Declarations, warn: (message: string) => void) {
     this.#model = model;
     this.#warn = warn;
     this.clientName = `${pascalCase(model.name)}Client`;

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { finishSchema, type Type } from "../../schema/mod.ts";
-import { JsonSchemas } from "./json_schema.ts";
+import { JsonSchemas } from "../../codegen/json_schema/mod.ts";
 import { openApiDocument } from "./openapi_document.ts";
 
 const TEXT: Type = { kind: "string" };
@@ -44,7 +44,7 @@ test.each<[Type, object]>([
     maxItems: 1,
   }],
 ])("constraints are written as JSON Schema: %j", (type, expected) => {
-  expect(written(new JsonSchemas("shop", {}).of(type))).toEqual(expected);
+  expect(written(new JsonSchemas({}, "#/components/schemas/", "shop.").of(type))).toEqual(expected);
 });
 
 test("comments, named types and errors are in the document; only idempotent methods have GET", () => {

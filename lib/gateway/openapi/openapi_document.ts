@@ -1,7 +1,7 @@
 import { CODES } from "../../base/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { HTTP_STATUS } from "../error_response.ts";
-import { JsonSchemas } from "./json_schema.ts";
+import { JsonSchemas } from "../../codegen/json_schema/mod.ts";
 import { pathItem } from "./operations.ts";
 
 const ERROR_SCHEMA = {
@@ -31,7 +31,10 @@ export interface DocumentOptions {
 
 /** The OpenAPI 3.1 document of these services. Its version changes when one of their species does. */
 export function openApiDocument(services: readonly Schema[], { needsToken, silent }: DocumentOptions): object {
-  const written = services.map((schema) => ({ ...schema, schemas: new JsonSchemas(schema.name, schema.types) }));
+  const written = services.map((schema) => ({
+    ...schema,
+    schemas: new JsonSchemas(schema.types, "#/components/schemas/", `${schema.name}.`),
+  }));
   const errors = Object.fromEntries(FAILURES.map(([status]) => [status, { $ref: `#/components/responses/${status}` }]));
   const content = { "application/json": { schema: { $ref: "#/components/schemas/Error" } } };
   const paths = written.flatMap(({ name: service, methods, schemas }) =>

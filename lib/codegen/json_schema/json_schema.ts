@@ -9,18 +9,19 @@ type Kind<Name extends Type["kind"]> = Extract<Type, { kind: Name }>;
 export class JsonSchemas {
   readonly #keys = new Map<string, string>();
 
-  constructor(service: string, readonly types: Definitions) {
+  /** A named type is found at `refBase`, under a key that begins with `keyPrefix`. */
+  constructor(readonly types: Definitions, private readonly refBase: string, keyPrefix = "") {
     // OpenAPI allows fewer characters in a component's name than TypeScript does in a type's.
     const taken = new Set<string>();
     for (const name of Object.keys(types)) {
-      let key = `${service}.${name.replace(/[^\w.-]/g, "_")}`;
+      let key = keyPrefix + name.replace(/[^\w.-]/g, "_");
       while (taken.has(key)) key += "_";
       taken.add(key);
       this.#keys.set(name, key);
     }
   }
 
-  /** The named types, by their keys in `components.schemas`. */
+  /** The named types, by their keys. */
   components(): [key: string, schema: JsonSchema][] {
     return Object.entries(this.types).map(([name, definition]) => [this.#keys.get(name)!, this.described(definition)]);
   }
@@ -87,7 +88,7 @@ export class JsonSchemas {
       case "union":
         return this.#union(type);
       case "ref":
-        return { $ref: `#/components/schemas/${this.#keys.get(type.name)}` };
+        return { $ref: this.refBase + this.#keys.get(type.name) };
     }
   }
 

@@ -1,0 +1,24 @@
+import { snakeCase } from "../identifiers.ts";
+import { type ModelLanguage, unreported } from "../model_language.ts";
+import { typeModelOf } from "../model_of.ts";
+import { lines } from "../source_lines.ts";
+import { sharedDeclarations } from "./c_runtime.ts";
+import { typeDeclarations } from "./c_structs.ts";
+import { guarded } from "./c_syntax.ts";
+import { CTypes } from "./c_types.ts";
+
+/** A header with the structs of a C client, and the `cell_` types that all such headers share. */
+export const cModels: ModelLanguage = {
+  lineComment: "//",
+  defaultFileName: (typeName) => `${snakeCase(typeName)}.h`,
+  generate(input) {
+    const model = typeModelOf(input);
+    const types = new CTypes(model, snakeCase(model.name), unreported);
+    return lines(
+      guarded("CELL_SHARED_TYPES", sharedDeclarations()),
+      "",
+      guarded(`CELL_MODEL_${types.type(model.root)}`, lines(typeDeclarations(model, types)).trimStart()),
+      "",
+    );
+  },
+};

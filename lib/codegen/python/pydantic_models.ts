@@ -1,0 +1,29 @@
+import { Scope } from "../identifiers.ts";
+import { type ModelLanguage, unreported } from "../model_language.ts";
+import { typeModelOf } from "../model_of.ts";
+import support from "./pydantic_support.py" with { type: "text" };
+import { PydanticTypes } from "./pydantic_types.ts";
+import { MODULE_NAMES, PYTHON_FILES, pythonModule, wordsIn } from "./python_module.ts";
+
+/** The builtins with a capital that the support code uses. */
+const BUILTINS = ["OverflowError", "ValueError"];
+
+/** Models for Pydantic 2.12 and later. They read the JSON that `cell call` prints, and write JSON that it takes. */
+export const pydanticModels: ModelLanguage = {
+  ...PYTHON_FILES,
+  generate(input) {
+    const scope = new Scope(new Set([...MODULE_NAMES, ...BUILTINS]), unreported);
+    const declarations = new PydanticTypes(typeModelOf(input, "kept"), scope).declarations();
+    return pythonModule([...supportFor(declarations), ...declarations]);
+  },
+};
+
+/** The statements of the support code that the declarations need, directly or through each other. */
+function supportFor(declarations: readonly string[]): string[] {
+  const statements = new Map(
+    support.trimEnd().split("\n\n\n").slice(1).map((statement) => [/\b_\w+/.exec(statement)![0], statement]),
+  );
+  const used = wordsIn(declarations.join("\n"));
+  for (const word of used) for (const further of wordsIn(statements.get(word) ?? "")) used.add(further);
+  return [...statements].filter(([name]) => used.has(name)).map(([, statement]) => statement);
+}

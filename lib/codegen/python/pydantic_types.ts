@@ -1,0 +1,205 @@
+import {
+  type Declaration,
+  type Literal,
+  type ObjectShape,
+  recordOf,
+  type Shape,
+  type Slot,
+  takesNil,
+  type TupleShape,
+  type UnionShape,
+} from "../model.ts";
+import { indented, type Lines, lines } from "../source_lines.ts";
+import { annotated, constraintsOf } from "./pydantic_constraints.ts";
+import { attributeNames, MODULE_NAMES } from "./python_module.ts";
+import { docstring, INDENT, listed, literal } from "./python_text.ts";
+import { isFraction, PythonTypes } from "./python_types.ts";
+
+/** The public attributes of `BaseModel` and of its metaclass, and `Config`, which Pydantic takes for settings. */
+const BASE_MODEL_NAMES = `
+  Config construct copy dict from_orm json model_computed_fields model_config model_construct model_copy model_dump
+  model_dump_json model_extra model_fields model_fields_set model_json_schema model_parametrized_name model_post_init
+  model_rebuild model_validate model_validate_json model_validate_strings mro parse_file parse_obj parse_raw register
+  schema schema_json update_forward_refs validate
+`.trim().split(/\s+/);
+
+/** JSON writes these as text or a number. A union tries them after all others, in the order in which `cell call` does. */
+const CONVERTED = ["i64", "u64", "bigint", "date", "bytes"];
+
+/** The annotations of a Python client, with constraints, and with conversions from and to the JSON of `cell call`. */
+export class PydanticTypes extends PythonTypes {
+  #reserved: ReadonlySet<string> | undefined;
+
+  override annotation(shape: Shape, hidden: ReadonlySet<string> = new Set()): string {
+    const constraints = "name" in shape ? [] : constraintsOf(shape.source);
+    switch (shape.kind) {
+      case "boolean":
+        return "pydantic.StrictBool";
+      case "string":
+        return annotated("pydantic.StrictStr", ...constraints);
+      case "bytes":
+        return annotated("pydantic.StrictBytes", ...constraints, "_BASE64");
+      case "date":
+        return "_Date";
+      case "f32":
+      case "f64":
+        return constraints.length === 0 ? "_Number" : annotated("pydantic.StrictFloat", ...constraints, "_NUMBER");
+      case "i64":
+      case "u64":
+      case "bigint":
+        return annotated("pydantic.StrictInt", ...constraints, "_FROM_DIGITS", "_TO_DIGITS");
+      case "constant":
+        return literalTypes([shape.value])[0]!;
+      case "map": {
+        const names = shape.source?.kind === "object" ? shape.source.checks?.propertyNames : undefined;
+        const key: Shape = names === undefined
+          ? shape.key
+          : { ...shape.key, source: { kind: "string", checks: names } };
+        return annotated(
+          super.annotation({ ...shape, key }, hidden),
+          ...isText(key) ? [] : ["_Pairs()"],
+          ...constraints,
+        );
+      }
+      default:
+        return annotated(
+          shape.source?.kind === "integer" ? "pydantic.StrictInt" : super.annotation(shape, hidden),
+          ...constraints,
+        );
+    }
+  }
+
+  protected override declaration(shape: Declaration, name: string): string {
+    if (shape.kind === "object") return this.#model(shape, name);
+    const value = this.#aliased(shape);
+    // Pydantic follows a recursive alias only if it has a name at run time.
+    const statement = partsOf(shape).some((part) => this.looksAhead(part))
+      ? `${name} = TypeAliasType(${literal(name)}, ${value})`
+      : `${name}: TypeAlias = ${value}`;
+    return lines(statement, docstring(shape.doc));
+  }
+
+  #aliased(shape: Exclude<Declaration, ObjectShape>): string {
+    switch (shape.kind) {
+      case "enum":
+        return unionOf(literalTypes(shape.members.map(({ value }) => value)));
+      case "tuple":
+        return this.#tuple(shape);
+      case "union":
+        return this.#union(shape);
+      case "recursive":
+        return this.quoted(shape.of);
+    }
+  }
+
+  #tuple(shape: TupleShape): string {
+    const lengths = this.tuples(shape);
+    return unionOf(shape.rest === undefined ? lengths : lengths.with(-1, annotated(lengths.at(-1)!, "_Rest()")));
+  }
+
+  /** Among objects Pydantic takes the one that declares most of the properties, as the service does. */
+  #union({ variants, mapTests }: UnionShape): string {
+    const shapes = variants.map(({ shape }) => shape);
+    const spelled = (members: Shape[]): string[] => members.map((shape) => this.quoted(shape));
+    const tag = mapTests.find(({ at }) => shapes.every((shape) => this.#hasTag(shape, at)));
+    if (tag !== undefined && tag.literals.every(({ possible }) => possible.length === 1)) {
+      return annotated(unionOf(spelled(shapes)), `pydantic.Field(discriminator=${literal(tag.at)})`);
+    }
+    const converted = CONVERTED.flatMap((kind) => shapes.filter((shape) => shape.kind === kind));
+    const plain = unionOf(spelled(shapes.filter((shape) => !converted.includes(shape))));
+    if (converted.length === 0) return plain;
+    const others = shapes.length - converted.length;
+    const first = others === 0 ? [] : [others === 1 ? plain : annotated(plain, 'pydantic.Field(union_mode="smart")')];
+    return annotated(unionOf([...first, ...spelled(converted)]), 'pydantic.Field(union_mode="left_to_right")');
+  }
+
+  #hasTag(shape: Shape, property: string): boolean {
+    if (shape.kind !== "object") return false;
+    const slot = shape.fields.find(({ name }) => name === property);
+    return slot?.shape.kind === "constant" && typeof slot.shape.value === "string" && !slot.isOptional &&
+      this.#attributes(shape).get(slot) === property;
+  }
+
+  #attributes(shape: ObjectShape): Map<Slot, string> {
+    this.#reserved ??= new Set([...MODULE_NAMES, ...BASE_MODEL_NAMES, ...this.names.values()]);
+    return attributeNames(shape, this.#reserved);
+  }
+
+  #model(shape: ObjectShape, name: string): string {
+    const attributes = this.#attributes(shape);
+    const hidden = new Set(attributes.values());
+    const eitherWay = shape.fields.filter((slot) => slot.isOptional && takesNil(slot.shape));
+    const body = indented(
+      INDENT,
+      docstring(shape.doc),
+      shape.index && [
+        'model_config = pydantic.ConfigDict(extra="allow")',
+        `__pydantic_extra__: ${this.quoted(recordOf(shape.index), "", hidden)} = pydantic.Field(init=False)`,
+      ],
+      shape.fields.map((slot) => this.#field(slot, attributes.get(slot)!, hidden)),
+      eitherWay.length > 0 && [
+        "",
+        '@pydantic.model_serializer(mode="wrap")',
+        "def _write(self, write: pydantic.SerializerFunctionWrapHandler) -> Any:",
+        indented(
+          INDENT,
+          listed(
+            "return _without_unset(",
+            [
+              "self",
+              "write(self)",
+              ...eitherWay.map((slot) => literal(attributes.get(slot)!)),
+            ],
+            ")",
+            2,
+          ),
+        ),
+      ],
+    );
+    return lines(`class ${name}(_Model):`, body.length === 0 ? `${INDENT}pass` : body);
+  }
+
+  /** None stands for an absent property. With `alias`, type checkers would demand that name of the constructor's caller. */
+  #field({ name, shape, isOptional, doc }: Slot, attribute: string, hidden: ReadonlySet<string>): Lines {
+    const isNoneAbsent = isOptional && !takesNil(shape);
+    const settings = [
+      ...isOptional ? ["default=None"] : [],
+      ...isNoneAbsent ? ["exclude_if=_is_none"] : [],
+      ...attribute === name ? [] : [`validation_alias=${literal(name)}`, `serialization_alias=${literal(name)}`],
+    ];
+    const head = `${attribute}: ${this.quoted(shape, isNoneAbsent ? " | None" : "", hidden)}`;
+    return [settings.length === 0 ? head : listed(`${head} = pydantic.Field(`, settings, ")", 1), docstring(doc)];
+  }
+}
+
+function unionOf(members: readonly string[]): string {
+  const distinct = [...new Set(members)];
+  return distinct.length === 1 ? distinct[0]! : listed("Union[", distinct, "]");
+}
+
+/** The members of a union of these literals. `Literal` takes no fraction, and JSON has a bigint as text. */
+function literalTypes(values: readonly Literal[]): string[] {
+  const { plain, bigints, fractions = [] } = Object.groupBy(
+    values,
+    (value) => typeof value === "bigint" ? "bigints" : isFraction(value) ? "fractions" : "plain",
+  );
+  const exactly = (some: Literal[]): string => `Literal[${some.map(literal).join(", ")}]`;
+  return [
+    ...plain ? [exactly(plain)] : [],
+    ...fractions.map((value) => annotated("pydantic.StrictFloat", `_exactly(${value})`)),
+    ...bigints ? [annotated(exactly(bigints), "_FROM_DIGITS", "_TO_DIGITS")] : [],
+  ];
+}
+
+/** Whether every value of a map's key is a string. */
+function isText(key: Shape): boolean {
+  if (key.kind === "union") return key.variants.every(({ shape }) => isText(shape));
+  if (key.kind === "enum") return key.members.every(({ value }) => typeof value === "string");
+  return key.kind === "string" || (key.kind === "constant" && typeof key.value === "string");
+}
+
+function partsOf(shape: Exclude<Declaration, ObjectShape>): Shape[] {
+  if (shape.kind === "tuple") return [...shape.fields.map((slot) => slot.shape), ...shape.rest ? [shape.rest] : []];
+  if (shape.kind === "union") return shape.variants.map((variant) => variant.shape);
+  return shape.kind === "recursive" ? [shape.of] : [];
+}

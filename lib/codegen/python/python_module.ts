@@ -1,0 +1,58 @@
+import { Scope, snakeCase } from "../identifiers.ts";
+import type { ObjectShape, Slot } from "../model.ts";
+import { type ModelLanguage, unreported } from "../model_language.ts";
+import { lines } from "../source_lines.ts";
+import { fileNameProblem } from "./python_file_name.ts";
+import { isIdentifier, KEYWORDS } from "./python_text.ts";
+
+/** The modules that a model may use, by the name that it knows them under, and the statement that imports each. */
+const IMPORTS: readonly (readonly [name: string, statement: string])[] = [
+  ...["base64", "builtins", "dataclasses", "datetime", "math", "re", "typing"]
+    .map((module) => [`_${module}`, `import ${module} as _${module}`] as const),
+  ["_DateTime", "from datetime import datetime as _DateTime"],
+  ...["Annotated", "Any", "Literal", "TypeAlias", "Union"].map((name) => [name, `from typing import ${name}`] as const),
+  ["pydantic", "import pydantic"],
+  ["_core", "import pydantic_core as _core"],
+  ["TypeAliasType", "from typing_extensions import TypeAliasType"],
+];
+
+/** The names that neither a type nor an attribute of a model may have. */
+export const MODULE_NAMES: readonly string[] = [...KEYWORDS, ...IMPORTS.map(([name]) => name)];
+
+/** The rules for the files of both kinds of Python models. */
+export const PYTHON_FILES: Omit<ModelLanguage, "generate"> = {
+  lineComment: "#",
+  defaultFileName(typeName) {
+    const module = snakeCase(typeName);
+    return fileNameProblem(`${module}.py`) === undefined ? `${module}.py` : `${module}_model.py`;
+  },
+  fileNameProblem: (fileName) => fileNameProblem(fileName, "model"),
+};
+
+/** The words of some source, but for those behind a dot. A word in a docstring costs at most an unused import. */
+export function wordsIn(source: string): Set<string> {
+  return new Set(source.match(/(?<![\w.])\w+/g));
+}
+
+/** A module of these statements, with the imports that they need. */
+export function pythonModule(statements: readonly string[]): string {
+  const used = wordsIn(statements.join("\n"));
+  const imports = IMPORTS.filter(([name]) => used.has(name)).map(([, statement]) => statement);
+  return `${[lines("# ruff: noqa", "# fmt: off", imports), ...statements].join("\n\n\n")}\n`;
+}
+
+/**
+ * The attribute for each property of an object. A property keeps its name if it can. Otherwise `_id` becomes `id_`,
+ * `content-type` becomes `content_type`, and a reserved name gets `_` behind it.
+ */
+export function attributeNames({ fields }: ObjectShape, reserved: ReadonlySet<string>): Map<Slot, string> {
+  const scope = new Scope(reserved, unreported);
+  const isKept = ({ name }: Slot): boolean => isIdentifier(name) && !name.startsWith("_") && !reserved.has(name);
+  const wanted = (name: string): string => {
+    const bare = name.replace(/^_+/, "");
+    if (!isIdentifier(bare)) return snakeCase(name);
+    return bare === name ? name : `${bare}_`;
+  };
+  const ordered = [...fields.filter(isKept), ...fields.filter((slot) => !isKept(slot))];
+  return new Map(ordered.map((slot) => [slot, scope.claim(wanted(slot.name))]));
+}
