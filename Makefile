@@ -79,6 +79,7 @@ test-events: build
 
 # Macros with real services, type checkers and Python; `.ci/run` runs it. TESTS names some files.
 test-macros: build
+	@$(BUN) test/macros/models/install.ts
 	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/macros/*.story.ts))
 
 # The generated clients of all languages, or of LANGUAGES="go c", against one suite. Takes minutes; `.ci/run` runs it.

@@ -7,10 +7,17 @@ import { typeDeclarations } from "./c_structs.ts";
 import { guarded } from "./c_syntax.ts";
 import { CTypes } from "./c_types.ts";
 
+/** Headers of the C library that are named like a type could be. With `-I`, a file of such a name hides the header. */
+const SYSTEM_HEADERS = ("alloca assert complex endian error features float limits link locale math memory paths poll " +
+  "regex search signal string strings threads time values wait").split(" ");
+
 /** A header with the structs of a C client, and the `cell_` types that all such headers share. */
 export const cModels: ModelLanguage = {
   lineComment: "//",
-  defaultFileName: (typeName) => `${snakeCase(typeName)}.h`,
+  defaultFileName(typeName) {
+    const name = snakeCase(typeName);
+    return `${name}${SYSTEM_HEADERS.includes(name) ? "_model" : ""}.h`;
+  },
   generate(input) {
     const model = typeModelOf(input);
     const types = new CTypes(model, snakeCase(model.name), unreported);

@@ -39,10 +39,10 @@ function numberConstraints(type: Of<"number" | "integer" | "bigint">): string[] 
   const [least, most] = type.kind === "number" ? [] : rangeOf(type.format);
   return [
     ...field({
-      ge: tightest("least", [least, type.minimum, checks?.minimum], type.kind),
-      le: tightest("most", [most, type.maximum, checks?.maximum], type.kind),
-      gt: tightest("most", [checks?.exclusiveMinimum], type.kind),
-      lt: tightest("least", [checks?.exclusiveMaximum], type.kind),
+      ge: tightest("least", [least, type.minimum, checks?.minimum]),
+      le: tightest("most", [most, type.maximum, checks?.maximum]),
+      gt: checks?.exclusiveMinimum,
+      lt: checks?.exclusiveMaximum,
     }),
     ...checks?.multipleOf === undefined ? [] : [`_multiple_of(${checks.multipleOf})`],
   ];
@@ -70,11 +70,10 @@ function lengths(least: Bound[], most: Bound[]): string[] {
   return field({ min_length: tightest("least", least), max_length: tightest("most", most) });
 }
 
-/** The tightest of some lower or upper bounds. Pydantic takes no fraction as a bound of an int, so it is rounded inwards. */
-function tightest(side: "least" | "most", bounds: Bound[], kind = "integer"): number | bigint | undefined {
-  const whole = side === "least" ? Math.ceil : Math.floor;
+/** The tightest of some lower or upper bounds. */
+function tightest(side: "least" | "most", bounds: Bound[]): number | bigint | undefined {
   const given = bounds.filter((bound) => bound !== undefined)
-    .map((bound) => typeof bound !== "number" ? BigInt(bound) : kind === "number" ? bound : BigInt(whole(bound)))
+    .map((bound) => typeof bound === "string" ? BigInt(bound) : bound)
     .sort((one, other) => one < other ? -1 : 1);
   return given.at(side === "least" ? -1 : 0);
 }

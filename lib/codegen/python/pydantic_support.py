@@ -35,6 +35,11 @@ def _without_unset(model: pydantic.BaseModel, written: dict[str, Any], *names: s
     return written
 
 
+def _count_properties(model: pydantic.BaseModel, least: int, most: float) -> None:
+    if not least <= len(model.model_dump()) <= most:
+        raise ValueError(f"expected {least} to {most} properties")
+
+
 def _read_number(value: object) -> object:
     """JSON has three numbers only as words."""
     return float(value) if isinstance(value, str) and value in ("NaN", "Infinity", "-Infinity") else value

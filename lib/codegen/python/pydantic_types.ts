@@ -137,6 +137,7 @@ export class PydanticTypes extends PythonTypes {
         `__pydantic_extra__: ${this.quoted(recordOf(shape.index), "", hidden)} = pydantic.Field(init=False)`,
       ],
       shape.fields.map((slot) => this.#field(slot, attributes.get(slot)!, hidden)),
+      countCheck(shape),
       eitherWay.length > 0 && [
         "",
         '@pydantic.model_serializer(mode="wrap")',
@@ -170,6 +171,18 @@ export class PydanticTypes extends PythonTypes {
     const head = `${attribute}: ${this.quoted(shape, isNoneAbsent ? " | None" : "", hidden)}`;
     return [settings.length === 0 ? head : listed(`${head} = pydantic.Field(`, settings, ")", 1), docstring(doc)];
   }
+}
+
+/** The validator for `@minProperties` and `@maxProperties`. */
+function countCheck({ source }: ObjectShape): Lines {
+  const { minProperties = 0, maxProperties } = source?.kind === "object" && source.checks || {};
+  return (minProperties > 0 || maxProperties !== undefined) && [
+    "",
+    '@pydantic.model_validator(mode="after")',
+    "def _count(self) -> _typing.Self:",
+    `${INDENT}_count_properties(self, ${minProperties}, ${maxProperties ?? "_math.inf"})`,
+    `${INDENT}return self`,
+  ];
 }
 
 function unionOf(members: readonly string[]): string {

@@ -1,0 +1,67 @@
+/** Types that examples/types.ts lacks. Each function's parameter is one sample. */
+import type { i64, u64, u8 } from "cell";
+
+export const absent = (value: { a?: string; b: string | null; c?: string | null; d?: unknown; e?: null; f: unknown }) =>
+  value;
+
+export const names = (
+  value: {
+    class: string;
+    class_: u8;
+    from?: Date | null;
+    _id: string;
+    id?: string;
+    model_config: string;
+    model_name: string;
+    json: boolean;
+    copy?: string;
+    register: string;
+    "content-type": string;
+    list?: string[];
+    dict: Record<string, string[]>;
+    bytes?: Uint8Array;
+    pydantic?: number;
+    Field?: Field;
+  },
+) => value;
+
+interface Field {
+  Config?: string;
+}
+
+/** @pattern ^\d{3}$ */
+type Digits = string;
+
+export const literalBesidePattern = (value: Digits | "none") => value;
+
+export const converted = (value: (i64 | Date | boolean)[]) => value;
+
+export const dateOrNumber = (value: Date | number | { a?: u8 } | { a?: u8; b: Date }) => value;
+
+export const keys = (value: { a: Map<u64, Field>; b: Map<"x" | "y", bigint>; c: Map<string | boolean, u8> }) => value;
+
+type Nest = Nest[];
+type Chain = [head: u8, tail?: Chain];
+type Term = { op: "not"; of: Term } | { op: "is"; value?: Date | null };
+
+interface Open {
+  next?: Open;
+  [name: string]: Open | undefined;
+}
+
+export const recursive = (value: { nest: Nest; chain: Chain; term: Term; open: Open }) => value;
+
+export const bounds = (value: {
+  /** @minimum 1 @exclusiveMaximum 10 */
+  int: u8;
+  /** @minimum 10 @multipleOf 5 */
+  big: u64;
+  /** @uniqueItems @maxItems 3 */
+  unique: (u8 | boolean)[];
+  /** @minLength 2 @maxLength 2 */
+  pair: string;
+  /** @minProperties 1 */
+  some: Record<Digits, boolean>;
+  /** @minProperties 1 @maxProperties 2 */
+  few: { a?: u8; b?: u8; c?: u8 };
+}) => value;
