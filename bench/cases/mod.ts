@@ -22,6 +22,7 @@ import { firstCall } from "./first_call.ts";
 import { FLEET_CASES } from "./fleet/mod.ts";
 import { gateway } from "./gateway.ts";
 import { idle } from "./idle.ts";
+import { macros } from "./macros.ts";
 import { kill, scale, swap } from "./no_failed_call.ts";
 import { node } from "./node.ts";
 import { PEER_CASES } from "./peers/mod.ts";
@@ -56,6 +57,7 @@ export const CASES: readonly Case[] = [
   idle,
   wake,
   deploy,
+  macros,
   sandbox,
   crowd,
   swap,
