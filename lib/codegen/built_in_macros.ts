@@ -18,13 +18,13 @@ export interface BuiltInMacro {
 
 /** A gene is the hash of the macro's output for the sample types. `test/macros/built_in.test.ts` names the new one. */
 const MACROS: ReadonlyMap<string, { language: ModelLanguage; gene: string }> = new Map([
-  ["c", { language: cModels, gene: "0000000000000000" }],
-  ["dataclass", { language: dataclassModels, gene: "0000000000000000" }],
-  ["go", { language: goModels, gene: "0000000000000000" }],
-  ["java", { language: javaModels, gene: "0000000000000000" }],
-  ["jsonschema", { language: jsonSchemaModels, gene: "0000000000000000" }],
-  ["pydantic", { language: pydanticModels, gene: "0000000000000000" }],
-  ["rust", { language: rustModels, gene: "0000000000000000" }],
+  ["c", { language: cModels, gene: "2c92a88ebe8cd15a" }],
+  ["dataclass", { language: dataclassModels, gene: "4cb259cd18b704bf" }],
+  ["go", { language: goModels, gene: "a602fe41ed307cff" }],
+  ["java", { language: javaModels, gene: "de5467b307486eca" }],
+  ["jsonschema", { language: jsonSchemaModels, gene: "da1afc43e0f97b0f" }],
+  ["pydantic", { language: pydanticModels, gene: "8dca0e3fa3a07de3" }],
+  ["rust", { language: rustModels, gene: "3d62fa0270ee0cb6" }],
 ]);
 
 /** The names of the built-in macros, without `codegen.`. */

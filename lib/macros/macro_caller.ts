@@ -77,8 +77,11 @@ export class MacroCaller implements AsyncDisposable {
   }
 }
 
-function builtIn(tag: Tag): Promise<FoundMacro> {
-  return Promise.reject(noSuchMacro(tag, []));
+async function builtIn(tag: Tag): Promise<FoundMacro> {
+  const { builtInMacros, loadBuiltInMacro } = await import("../codegen/mod.ts");
+  const macro = loadBuiltInMacro(tag.method);
+  if (macro === undefined) throw noSuchMacro(tag, builtInMacros());
+  return { gene: macro.gene, call: macro.expand };
 }
 
 function noSuchMacro(tag: Tag, names: readonly string[]): CellError {

@@ -40,5 +40,8 @@ test.skipIf(lacks("javac"))("Java: classes of one package", async () => {
 test.skipIf(lacks("cc"))("C: headers of one file, each included twice", async () => {
   const includes = c.paths.map((path) => `#include "${path}"\n`).join("");
   writeFileSync(join(c.folder, "main.c"), `${includes}${includes}Order order = {.item = {Order_ORDER_ITEM_KIND_B}};\n`);
-  await run(["cc", "-std=c11", "-Wall", "-Wextra", "-Wpedantic", "-Werror", "-fsyntax-only", "-I.", "main.c"], c.folder);
+  await run(
+    ["cc", "-std=c11", "-Wall", "-Wextra", "-Wpedantic", "-Werror", "-fsyntax-only", "-I.", "main.c"],
+    c.folder,
+  );
 }, SLOW_MS);

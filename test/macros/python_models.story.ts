@@ -40,7 +40,9 @@ function printedValues({ type, types }: MacroInput): string[] {
 /** JSON that the types refuse. */
 const REFUSED = {
   Catalogue: [
-    ...[{ text: 5 }, { amount: "5" }, { flag: 1 }, { huge: "18446744073709551616" }, { bytes: "*" }, { moment: "soon" }],
+    ...[{ text: 5 }, { amount: "5" }, { flag: 1 }, { huge: "18446744073709551616" }, { bytes: "*" }, {
+      moment: "soon",
+    }],
     ...[{ moment: 1e300 }, { direction: "up" }, { setting: 2 }, { answer: "43" }, { room: "room-x" }, { tuple: [1] }],
     ...[{ tuple: [1, 2, "a", 3] }, { dictionary: { a: -1 } }, { attributes: { id: "a", b: 1 } }, { keyed: { y: "a" } }],
     ...[{ shape: { kind: "circle" } }, { element: { street: "a" } }, { map: [[1, 0], [1, 0]] }, { countdown: 256 }],
@@ -50,8 +52,20 @@ const REFUSED = {
   Corners: [
     { literalBesidePattern: "some" },
     { absent: { f: 1 } },
-    ...[{ int: 0 }, { int: 10 }, { big: "11" }, { unique: [1, 1] }, { pair: "🦑🦑" }, { some: {} }, { some: { a: true } }, { few: {} }, { few: { a: 1, b: 1, c: 1 } }]
-      .map((wrong) => ({ bounds: { int: 1, big: "10", unique: [1, true], pair: "🦑", some: { "123": true }, few: { a: 1 }, ...wrong } })),
+    ...[
+      { int: 0 },
+      { int: 10 },
+      { big: "11" },
+      { unique: [1, 1] },
+      { pair: "🦑🦑" },
+      { some: {} },
+      { digits: { a: true } },
+      { few: {} },
+      { few: { a: 1, b: 1, c: 1 } },
+    ]
+      .map((wrong) => ({
+        bounds: { int: 1, big: "10", unique: [1, true], pair: "🦑", some: { "123": true }, few: { a: 1 }, ...wrong },
+      })),
   ],
 };
 
@@ -60,8 +74,12 @@ describe.skipIf(lacks(PYTHON))("Python", () => {
     "the Pydantic model of %s reads what cell call prints, and writes what it takes",
     (name, sample) => {
       const printed = printedValues(sample);
-      const read = (text: string) => fromJson(parseJson(text), sample.type, sample.types, "value");
-      const again = (text: string) => JSON.parse(JSON.stringify(toJson(read(text), sample.type, sample.types)), (_, value) => value === 0 ? 0 : value);
+      const read = (text: string) => fromJson(parseJson(text, "the model"), sample.type, sample.types, "value");
+      const again = (text: string) =>
+        JSON.parse(
+          JSON.stringify(toJson(read(text), sample.type, sample.types)),
+          (_, value) => value === 0 ? 0 : value,
+        );
       roundTrips(printed.map((text) => [name, text])).forEach(({ written, refused }, index) => {
         expect(refused, printed[index]).toBeUndefined();
         expect(again(written!)).toEqual(again(printed[index]!));
@@ -71,18 +89,49 @@ describe.skipIf(lacks(PYTHON))("Python", () => {
   );
 
   test("a Pydantic model refuses what the service refuses, for one reason", () => {
-    const cases = Object.entries(REFUSED).flatMap(([name, values]) => values.map((value) => [name, JSON.stringify(value)] as const));
+    const cases = Object.entries(REFUSED).flatMap(([name, values]) =>
+      values.map((value) => [name, JSON.stringify(value)] as const)
+    );
     roundTrips(cases).forEach(({ refused }, index) => {
       const [, text] = cases[index]!;
-      expect(refused ?? "taken", text).toMatch(/"(?:order|bounds)"/.test(text) ? /^1 validation error/ : /validation error/);
+      expect(refused ?? "taken", text).toMatch(
+        /"(?:order|bounds)"/.test(text) ? /^1 validation error/ : /validation error/,
+      );
     });
   });
 
   test("a pattern matches the same texts as in JavaScript", () => {
-    const texts = ["", "1", "1\n", "١", "x", "xx", "xy", "y", "éx", "é", "a-b", "a1", "\r", "\n", "\b", "\ufeff", "\x85", "🦑", "a b", "a.b", ",&~|[", "\"#'", `${"x".repeat(40)}!`];
-    const cases = PATTERNS.flatMap((pattern, index) => texts.map((text) => ({ pattern, text, json: JSON.stringify({ [`p${index}`]: text }) })));
+    const texts = [
+      "",
+      "1",
+      "1\n",
+      "١",
+      "x",
+      "xx",
+      "xy",
+      "y",
+      "éx",
+      "é",
+      "a-b",
+      "a1",
+      "\r",
+      "\n",
+      "\b",
+      "\ufeff",
+      "\x85",
+      "🦑",
+      "a b",
+      "a.b",
+      ",&~|[",
+      "\"#'",
+      `${"x".repeat(40)}!`,
+    ];
+    const cases = PATTERNS.flatMap((pattern, index) =>
+      texts.map((text) => ({ pattern, text, json: JSON.stringify({ [`p${index}`]: text }) }))
+    );
     const results = roundTrips(cases.map(({ json }) => ["Patterns", json]));
-    const matches = ({ pattern, text }: typeof cases[number]) => new RegExp(pattern.replace("(x+)+", "x+"), "u").test(text);
+    const matches = ({ pattern, text }: typeof cases[number]) =>
+      new RegExp(pattern.replace("(x+)+", "x+"), "u").test(text);
     expect(cases.filter((one, index) => matches(one) !== (results[index]!.refused === undefined))).toEqual([]);
   });
 

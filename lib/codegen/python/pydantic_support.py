@@ -170,5 +170,7 @@ class _Rest:
 
     def __get_pydantic_core_schema__(self, source: Any, handler: pydantic.GetCoreSchemaHandler) -> _core.CoreSchema:
         *items, rest = _typing.get_args(source)
+        if _typing.get_origin(rest) is _typing.Unpack:
+            (rest,) = _typing.get_args(rest)
         schemas = [handler.generate_schema(item) for item in (*items, _typing.get_args(rest)[0])]
         return _core.core_schema.tuple_schema(schemas, variadic_item_index=len(items))

@@ -93,7 +93,10 @@ export class PydanticTypes extends PythonTypes {
   }
 
   #tuple(shape: TupleShape): string {
-    const lengths = this.tuples(shape);
+    // In a TypeAliasType, mypy follows a name that lies ahead only if the whole member is quoted.
+    const isAhead = partsOf(shape).some((part) => this.looksAhead(part));
+    const lengths = this.tuples(shape, (item, suffix) => this.annotation(item) + suffix)
+      .map((text) => isAhead ? literal(text) : text);
     return unionOf(shape.rest === undefined ? lengths : lengths.with(-1, annotated(lengths.at(-1)!, "_Rest()")));
   }
 

@@ -79,7 +79,7 @@ export class PythonTypes {
         return alias("dict[", ["str", isUniform ? this.quoted(shape.index) : "Any"], "]");
       }
       case "tuple":
-        return union(this.tuples(shape));
+        return union(this.tuples(shape, (item, suffix) => this.quoted(item, suffix)));
       case "enum": {
         const values = shape.members.map(({ value }) => value);
         const exact = [...new Set(values.filter((value) => !isFraction(value)).map(literal))];
@@ -112,14 +112,14 @@ export class PythonTypes {
   }
 
   /** A tuple for each length. An absent element before another one is None. */
-  protected tuples({ fields, rest }: TupleShape): string[] {
+  protected tuples({ fields, rest }: TupleShape, spell: (shape: Shape, suffix: string) => string): string[] {
     const required = fields.filter(({ isOptional }) => !isOptional).length;
     return Array.from({ length: fields.length - required + 1 }, (_, more) => {
       const hasRest = rest !== undefined && required + more === fields.length;
       const items = fields.slice(0, required + more).map(({ shape, isOptional }, index, { length }) =>
-        this.quoted(shape, isOptional && !takesNil(shape) && (hasRest || index < length - 1) ? " | None" : "")
+        spell(shape, isOptional && !takesNil(shape) && (hasRest || index < length - 1) ? " | None" : "")
       );
-      if (hasRest) items.push(`*tuple[${this.quoted(rest)}, ...]`);
+      if (hasRest) items.push(`*tuple[${spell(rest, "")}, ...]`);
       return `tuple[${items.length === 0 ? "()" : items.join(", ")}]`;
     });
   }

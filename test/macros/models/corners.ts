@@ -32,7 +32,7 @@ interface Field {
 /** @pattern ^\d{3}$ */
 type Digits = string;
 
-export const literalBesidePattern = (value: Digits | "none") => value;
+export const literalBesidePattern = (value: `x-${string}` | "none") => value;
 
 export const converted = (value: (i64 | Date | boolean)[]) => value;
 
@@ -42,6 +42,7 @@ export const keys = (value: { a: Map<u64, Field>; b: Map<"x" | "y", bigint>; c: 
 
 type Nest = Nest[];
 type Chain = [head: u8, tail?: Chain];
+type Call = [name: string, ...args: Call[]];
 type Term = { op: "not"; of: Term } | { op: "is"; value?: Date | null };
 
 interface Open {
@@ -49,7 +50,7 @@ interface Open {
   [name: string]: Open | undefined;
 }
 
-export const recursive = (value: { nest: Nest; chain: Chain; term: Term; open: Open }) => value;
+export const recursive = (value: { nest: Nest; chain: Chain; call: Call; term: Term; open: Open }) => value;
 
 export const bounds = (value: {
   /** @minimum 1 @exclusiveMaximum 10 */
@@ -61,7 +62,8 @@ export const bounds = (value: {
   /** @minLength 2 @maxLength 2 */
   pair: string;
   /** @minProperties 1 */
-  some: Record<Digits, boolean>;
+  some: Record<string, boolean>;
+  digits?: Record<Digits, boolean>;
   /** @minProperties 1 @maxProperties 2 */
   few: { a?: u8; b?: u8; c?: u8 };
 }) => value;

@@ -16,7 +16,10 @@ export function inputOf(name: string, properties: Parameters<typeof t.object>[0]
 /** A type with one optional property for each method: its first parameter. */
 function sampleOf(name: string, { methods, types }: Schema, without: readonly string[] = []): MacroInput {
   const kept = Object.entries(methods).filter(([method]) => !without.includes(method));
-  return { ...inputOf(name, Object.fromEntries(kept.map(([method, { params }]) => [`${method}?`, params[0]!.type]))), types };
+  return {
+    ...inputOf(name, Object.fromEntries(kept.map(([method, { params }]) => [`${method}?`, params[0]!.type]))),
+    types,
+  };
 }
 
 async function read(name: string, file: string): Promise<MacroInput> {
@@ -46,7 +49,15 @@ export function samplesFor(macro: string): MacroInput[] {
   const unnameable = macro === "go" ? ["properties", "optionalProperties", "tags"] : [];
   const order = inputOf("Order", { item: t.object({ kind: t.union(t.literal("a"), t.literal("b")) }) });
   const orderItem = inputOf("OrderItem", { kind: t.union(t.literal("a"), t.literal("b")) });
-  return [CATALOGUE, CORNERS, sampleOf("Names", NAMES_SCHEMA, unnameable), patterns, { ...CATALOGUE, name: "Twin" }, order, orderItem];
+  return [
+    CATALOGUE,
+    CORNERS,
+    sampleOf("Names", NAMES_SCHEMA, unnameable),
+    patterns,
+    { ...CATALOGUE, name: "Twin" },
+    order,
+    orderItem,
+  ];
 }
 
 /** The files that a macro writes for its samples, by path. */
