@@ -19,7 +19,7 @@ test.skipIf(lacks(PYTHON))(
     const cell = (...args: string[]) => machine.cell(args, { cwd });
     const python = (program: string) => run([PYTHON, "-B", "-c", program], cwd);
 
-    await machine.ok(["up"]);
+    await cell("up");
     expect(await cell("deploy", "audit.ts")).toMatchObject({ exit: 0 });
     expect((await cell("describe", "audit")).stdout).toContain("and when. */\n@expand audit.stamped\n");
     expect((await cell("expand", "shop.ts")).stdout)
