@@ -12,7 +12,6 @@ import {
   StallWatch,
   type StreamLink,
 } from "../net/mod.ts";
-import { yieldProcessor } from "../sys/mod.ts";
 import { type Frame, Kind } from "../wire/mod.ts";
 import { Doorbell, ring } from "./doorbell.ts";
 import { Move, type MoveOptions, type Moving } from "./move.ts";
@@ -170,7 +169,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
       return;
     }
     if (++this.#pollsInVain % POLLS_PER_YIELD !== 0) return;
-    yieldProcessor();
+    this.options.poller.core.makeWay();
     if (this.#pollsInVain % POLLS_PER_PEER_CHECK !== 0 || !this.control.isPeerGone) return;
     this.control.destroy(lost("the peer closed the connection"));
   }

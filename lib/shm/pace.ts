@@ -7,13 +7,12 @@ export const SPIN_MS = 0.02 * MS;
  * both sides share a core and 60 us when each has its own: who gives up before that never finds out that waiting pays.
  */
 export const WAIT_MS = 0.1 * MS;
-/**
- * After a long streak of arrivals in time a pause is a hiccup, such as a garbage collection, and over before who sleeps would be
- * awake again.
- */
-const WAIT_HOT_MS = 0.2 * MS;
-/** How many arrivals in time make such a streak, which outweighs the wait in vain that ends it. On busy cores there is none. */
-const STREAK_LONG = 64;
+/** An arrival in time saves a doorbell, which costs each side more processor time than this. It is credit for longer waits. */
+const SAVED_MS = 0.005 * MS;
+/** Enough for some hiccups in a row: a garbage collection, a compilation, the other side's waking up after them. */
+const CREDIT_MS_MAX = 8 * MS;
+/** One wait may use this share of the credit. */
+const CREDIT_SHARE = 1 / 4;
 /** So many bytes are a large message: copying it and collecting what it leaves behind takes a while now and then. */
 const LARGE_BYTES = 64 * KIB;
 /** The longer for what was sent or received before: large messages take the other side as long to copy. */
@@ -22,7 +21,7 @@ const WAIT_MS_PER_BYTE = (0.5 * MS) / MIB;
 const WAIT_MS_MAX = 1 * MS;
 /** Weight of one pause in the moving average. */
 const GAP_WEIGHT = 1 / 8;
-/** After a wait in vain it is tried again when the doorbell has rung so often, after a short streak twice as often... */
+/** After a wait in vain it is tried again when the doorbell has rung so often; without credit, twice as often each time... */
 const DOORBELLS_MIN = 1;
 /** ...up to this: few enough of the calls wait in vain for the slowest percent of them not to be those. */
 const DOORBELLS_MAX = 1024;
@@ -36,8 +35,8 @@ const DOORBELLS_MAX = 1024;
 export class Pace {
   /** How long the pauses are that ended in time; a new connection has the benefit of the doubt. */
   #gapMs = 0;
-  /** Arrivals in time since it was waited for in vain. */
-  #streak = 0;
+  /** The time that arrivals in time have saved, less the time of long waits. */
+  #creditMs = 0;
   /** Doorbells that have to ring before it is waited for awake. */
   #doorbellsLeft = 0;
   /** How many that will be after the next wait in vain. */
@@ -59,8 +58,12 @@ export class Pace {
   /** Until when it is worth looking in every turn of the event loop. */
   get waitUntilMs(): number {
     if (!this.isTrusted) return 0;
-    const waitMs = this.#streak >= STREAK_LONG ? WAIT_HOT_MS : WAIT_MS;
-    return this.#quietSinceMs + Math.min(waitMs + this.#busyBytes * WAIT_MS_PER_BYTE, WAIT_MS_MAX);
+    return this.#quietSinceMs + Math.min(this.#usualWaitMs + this.#creditMs * CREDIT_SHARE, WAIT_MS_MAX);
+  }
+
+  /** How long it is waited without credit. */
+  get #usualWaitMs(): number {
+    return WAIT_MS + this.#busyBytes * WAIT_MS_PER_BYTE;
   }
 
   /** Nothing more is there. Since it was quiet before, `movedBytes` were sent and received. */
@@ -71,23 +74,37 @@ export class Pace {
 
   /** Something came while it was waited for awake. */
   onArrival(nowMs: number): void {
-    // Whoever made way for another process had the processor back too late: asleep it would have been woken for it.
-    if (nowMs > this.waitUntilMs && this.#busyBytes < LARGE_BYTES) return this.onVain();
-    this.#gapMs += (nowMs - this.#quietSinceMs - this.#gapMs) * GAP_WEIGHT;
-    if (++this.#streak === STREAK_LONG) this.#doorbellsNext = DOORBELLS_MIN;
+    const pauseMs = nowMs - this.#quietSinceMs;
+    if (pauseMs <= this.#usualWaitMs) {
+      this.#gapMs += (pauseMs - this.#gapMs) * GAP_WEIGHT;
+      this.#creditMs = Math.min(this.#creditMs + SAVED_MS, CREDIT_MS_MAX);
+      return;
+    }
+    // A process that made way for another had the processor back too late: asleep it would have been woken in time.
+    if (!this.#pay(pauseMs)) this.#distrust();
   }
 
   /** Nothing came while it was waited for awake. */
-  onVain(): void {
-    this.#streak = 0;
-    this.#doorbellsLeft = this.#doorbellsNext;
-    // Beside the copying of a large message a wait in vain costs little.
-    const isLarge = this.#busyBytes >= LARGE_BYTES;
-    this.#doorbellsNext = isLarge ? DOORBELLS_MIN : Math.min(2 * this.#doorbellsNext, DOORBELLS_MAX);
+  onVain(nowMs: number): void {
+    if (!this.#pay(nowMs - this.#quietSinceMs)) this.#distrust();
   }
 
   /** Something came while nobody waited for it awake. */
   onDoorbell(): void {
     this.#doorbellsLeft--;
+  }
+
+  /** Takes a long wait out of the credit; false when that does not cover it. */
+  #pay(waitedMs: number): boolean {
+    // Beside the copying of a large message a wait in vain costs little.
+    const isCovered = waitedMs <= this.#creditMs || this.#busyBytes >= LARGE_BYTES;
+    this.#creditMs = Math.max(this.#creditMs - waitedMs, 0);
+    if (isCovered) this.#doorbellsNext = DOORBELLS_MIN;
+    return isCovered;
+  }
+
+  #distrust(): void {
+    this.#doorbellsLeft = this.#doorbellsNext;
+    this.#doorbellsNext = Math.min(2 * this.#doorbellsNext, DOORBELLS_MAX);
   }
 }

@@ -30,6 +30,12 @@ class Machine implements PollerHost {
     this.yields++;
     this.onYield();
   }
+  leaveCore(): boolean {
+    return false;
+  }
+  random(): number {
+    return 0;
+  }
   drain(): void {
     this.drains++;
   }
@@ -254,6 +260,35 @@ test("where one answer in two comes in time, the doorbell is left to ring", () =
   let awake = 0;
   for (let count = 0; count < 1000; count++) if (ask(setting, count % 2 === 0 ? SPIN_MS / 4 : 10) >= 5) awake++;
   expect(awake).toBeLessThan(150);
+});
+
+test("after many answers in time a hiccup is waited out, and one that is too long for that costs one doorbell", () => {
+  const setting = setup();
+  const { connection } = setting;
+  askOften(setting, 2000, SPIN_MS / 4);
+  ask(setting, 8 * WAIT_MS);
+  expect(connection.sleeps).toBe(0);
+  for (let hiccups = 1; hiccups <= 4; hiccups++) {
+    ask(setting, 10);
+    ask(setting, 2 * WAIT_MS);
+    expect(connection.sleeps).toBe(hiccups);
+  }
+});
+
+test("long pauses use up what the answers in time have earned", () => {
+  const setting = setup();
+  askOften(setting, 5000, SPIN_MS / 40);
+  const looks = askOften(setting, 1000, 4 * WAIT_MS);
+  expect(looks.filter((count) => count >= 5).length).toBeLessThan(50);
+});
+
+test("short bursts with pauses between them are waited for awake", () => {
+  const setting = setup();
+  for (let bursts = 0; bursts < 50; bursts++) {
+    askOften(setting, 50, SPIN_MS / 4);
+    ask(setting, 10);
+  }
+  expect(setting.connection.sleeps).toBe(50);
 });
 
 test("answers that are waited for and take longer than a spin are looked for once per turn of the event loop", () => {

@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { MS } from "../base/mod.ts";
-import { drainMicrotasks, yieldProcessor } from "../sys/mod.ts";
+import { drainMicrotasks, leaveProcessor, yieldProcessor } from "../sys/mod.ts";
+import { type CoreHost, CoreSharing } from "./core_sharing.ts";
 import { Pace } from "./pace.ts";
 
 /** After this long the event loop gets a turn, however much arrives: timers and other connections wait no longer. */
@@ -9,8 +10,8 @@ export const TURN_MS_MAX = 0.2 * MS;
 const RECORDS_PER_LOOK = 16;
 /** The same for rounds in which nothing arrived. */
 const QUIET_ROUNDS_PER_LOOK = 32;
-/** After so many of them, about 3 us, it is no longer unlikely that the other side waits for this processor. */
-const QUIET_ROUNDS_UNTIL_YIELD = 64;
+/** After this long without an arrival it is no longer unlikely that the other side waits for this processor. */
+const YIELD_AFTER_MS = 0.002 * MS;
 
 /** One connection, as its poller sees it. */
 export abstract class Polled {
@@ -38,20 +39,13 @@ export abstract class Polled {
 }
 
 /** What a poller runs on; tests give their own. */
-export interface PollerHost {
-  /** Milliseconds of a monotonic clock. */
-  now(): number;
+export interface PollerHost extends CoreHost {
   /** Runs something in the next turn of the event loop. */
   nextTurn(run: () => void): void;
   /** Runs something when the code that runs now has come to its end. */
   soon(run: () => void): void;
   /** Runs what promises wait for. */
   drain(): void;
-  /**
-   * Lets others have this processor. The kernel likes to wake the other side on the processor of who woke it; there it would
-   * wait for as long as this one spins, up to a time slice.
-   */
-  yield(): void;
   /** Whether the other side can run while this one spins. */
   readonly hasOtherCore: boolean;
 }
@@ -61,6 +55,8 @@ const HOST: PollerHost = {
   nextTurn: (run) => void setImmediate(run),
   soon: queueMicrotask,
   yield: yieldProcessor,
+  leaveCore: leaveProcessor,
+  random: Math.random,
   drain: drainMicrotasks,
   hasOtherCore: availableParallelism() > 1,
 };
@@ -88,7 +84,12 @@ export class Poller {
   };
   readonly #look = () => this.#retire(this.#rounds());
 
-  constructor(private readonly host: PollerHost = HOST) {}
+  /** For all code of this process that waits awake. */
+  readonly core: CoreSharing;
+
+  constructor(private readonly host: PollerHost = HOST) {
+    this.core = new CoreSharing(host);
+  }
 
   /** Whether code runs that a round has set off: `afterRound` follows. */
   get isInTurn(): boolean {
@@ -159,6 +160,7 @@ export class Poller {
     let nowMs = host.now();
     const endMs = nowMs + TURN_MS_MAX;
     let spinUntilMs = 0;
+    let yieldFromMs = 0;
     let records = 0;
     let quietRounds = 0;
     let hasHandled = false;
@@ -177,13 +179,13 @@ export class Poller {
         if (quietRounds === 0) {
           nowMs = host.now();
           spinUntilMs = this.#quiet(nowMs);
+          yieldFromMs = nowMs + YIELD_AFTER_MS;
         } else if (quietRounds % QUIET_ROUNDS_PER_LOOK === 0) {
-          if (quietRounds >= QUIET_ROUNDS_UNTIL_YIELD) host.yield();
-          nowMs = host.now();
+          nowMs = nowMs >= yieldFromMs ? this.core.makeWay() : host.now();
         }
         quietRounds++;
         if (nowMs >= spinUntilMs) {
-          if (!hasHandled) host.yield();
+          if (!hasHandled) this.core.makeWay();
           return nowMs;
         }
       }
@@ -242,7 +244,7 @@ export class Poller {
     if (!isQuiet) return true;
     if (!isAwaited || !this.host.hasOtherCore || !pace.isTrusted) return false;
     if (nowMs < pace.waitUntilMs) return true;
-    pace.onVain();
+    pace.onVain(nowMs);
     return false;
   }
 }

@@ -6,6 +6,7 @@
  * - Where a process comes from, and how a child ended that the runtime did not start.
  * - Putting another program in the place of this one.
  * - Killing this process at a certain time, whatever it does then.
+ * - Letting others have this processor, and moving to another one.
  * - Confining this process: Landlock, seccomp, capabilities.
  * - Giving two processes the same memory, and one process an open file of another.
  * - Not hearing of datagrams that did not arrive, nor of some that did.
@@ -62,7 +63,7 @@ export {
 } from "./descriptor_passing.ts";
 export { canOpenMemfdOf, receiveMemfd } from "./memfd.ts";
 export { drainMicrotasks } from "./microtasks.ts";
-export { yieldProcessor } from "./processor.ts";
+export { leaveProcessor, yieldProcessor } from "./processor.ts";
 export type { SharedMemoryKind } from "./platform.ts";
 export { createSharedMemory, openSharedMemory, type SharedMemory, type SharedMemoryHandle } from "./shared_memory.ts";
 export { execute, type ExecuteOptions, inheritable, releaseSignals } from "./execute.ts";

@@ -1,0 +1,62 @@
+import { MS, SECOND } from "../base/mod.ts";
+
+/** A yield that takes longer than this has let another process run... */
+const HANDOVER_MS_MIN = 0.0015 * MS;
+/** ...and one that gives the core back within this waits awake, too: most likely it is the other side. */
+const HANDOVER_MS_MAX = 0.1 * MS;
+/** So many handovers, and up to four times as many, within `WINDOW_MS` show that both sides share a core. */
+export const HANDOVERS_MIN = 8;
+const WINDOW_MS = 1 * MS;
+/** After a move the process stays for so many times as long as the move took. A move to a busy core takes a time slice. */
+export const STAY_FACTOR = 10;
+/** It stays no longer than this, and this long after a move that was not possible. */
+const STAY_MS_MAX = 1 * SECOND;
+
+/** What a process can do about its core; tests give their own. */
+export interface CoreHost {
+  /** Milliseconds of a monotonic clock. */
+  now(): number;
+  /** Lets others have this core. */
+  yield(): void;
+  /** Moves to another core; false where that is not possible. */
+  leaveCore(): boolean;
+  /** A number from 0 to below 1. */
+  random(): number;
+}
+
+/**
+ * Makes way for the other side while a process waits awake. The kernel likes to wake a process on the core of its waker, where
+ * it would wait for as long as that one spins. Two processes that take turns on one core need several times as long for a call,
+ * and the kernel may leave them there for good. So a process that finds itself taking turns moves to another core.
+ */
+export class CoreSharing {
+  #windowEndMs = 0;
+  #handoversLeft = 0;
+  #stayUntilMs = 0;
+
+  constructor(private readonly host: CoreHost) {}
+
+  /** Lets others have this core, or leaves it to them. Gives the time afterwards. */
+  makeWay(): number {
+    const { host } = this;
+    const beforeMs = host.now();
+    host.yield();
+    const nowMs = host.now();
+    const tookMs = nowMs - beforeMs;
+    if (tookMs < HANDOVER_MS_MIN || tookMs > HANDOVER_MS_MAX || nowMs < this.#stayUntilMs) return nowMs;
+    if (nowMs > this.#windowEndMs) {
+      this.#windowEndMs = nowMs + WINDOW_MS;
+      // Both sides count the same handovers, and only one of them is to move.
+      this.#handoversLeft = HANDOVERS_MIN * (1 + 3 * host.random());
+    }
+    return --this.#handoversLeft > 0 ? nowMs : this.#leave(nowMs);
+  }
+
+  #leave(beforeMs: number): number {
+    const hasLeft = this.host.leaveCore();
+    const nowMs = this.host.now();
+    this.#windowEndMs = 0;
+    this.#stayUntilMs = nowMs + (hasLeft ? Math.min((nowMs - beforeMs) * STAY_FACTOR, STAY_MS_MAX) : STAY_MS_MAX);
+    return nowMs;
+  }
+}
