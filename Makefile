@@ -18,7 +18,7 @@ ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./
 STORE_TESTS := $(wildcard ./test/consensus/*.story.ts)
 CROWD_TESTS := $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
 
-.PHONY: demo test test-projects test-arm64 test-fleet test-agent test-store test-crowds test-gateway test-sandbox test-registry test-events test-macros clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture
+.PHONY: demo test test-projects test-arm64 test-fleet test-agent test-store test-crowds test-gateway test-sandbox test-registry test-events test-macros clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture bytecode-order
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -88,7 +88,7 @@ clients: build
 
 build: $(OUT)
 
-$(OUT): node_modules/.installed $(SOURCES) package.json scripts/build.ts
+$(OUT): node_modules/.installed $(SOURCES) package.json scripts/build.ts scripts/bytecode.order
 	@$(BUN) scripts/build.ts $(OUT)
 
 # Type check (tsconfig.json), and of the cores by Deno.
@@ -132,6 +132,10 @@ vivaldi-figures: node_modules/.installed
 # Rewrites the picture of the dashboard in the README; needs chromium.
 dashboard-picture: build
 	@$(BUN) scripts/dashboard_picture.ts
+
+# Rewrites scripts/bytecode.order from runs of the binary; worth doing before a release and after a new Bun.
+bytecode-order: build
+	@$(BUN) scripts/bytecode_order.ts $(OUT)
 
 release: node_modules/.installed
 	@$(BUN) scripts/release.ts

@@ -17,6 +17,8 @@ export const BUILD_FLAGS = [
   "--format=esm",
   // What a command imports on demand is a chunk of its own; in one piece every start would read the compiler, too.
   "--splitting",
+  // Each chunk costs a start some time, and without this most are a few hundred bytes.
+  "--min-chunk-size=16384",
   // A service runs in its user's folder: what lies there configures the user's tools, not this binary.
   "--no-compile-autoload-dotenv",
   "--no-compile-autoload-bunfig",
@@ -27,6 +29,12 @@ export const BUILD_FLAGS = [
   `--compile-exec-argv=--tsconfig-override=${RUNTIME_TSCONFIG}`,
 ];
 
+/**
+ * The functions that the usual commands run, as `make bytecode-order` has recorded them. The compiler lays their bytecode
+ * side by side, so a start touches fewer pages. The file changes nothing but the layout.
+ */
+export const BYTECODE_ORDER = join(import.meta.dir, "bytecode.order");
+
 /** Compiles the binary to `out` for `target`; throws with the compiler's output when it fails. */
 export function build(out: string, target?: string): void {
   mkdirSync(dirname(out), { recursive: true });
@@ -35,7 +43,8 @@ export function build(out: string, target?: string): void {
   const folder = mkdtempSync(join(dirname(out), ".build-"));
   const built = join(folder, basename(out));
   try {
-    const flags = target === undefined ? BUILD_FLAGS : [...BUILD_FLAGS, `--target=${target}`];
+    const flags = [...BUILD_FLAGS, `--bytecode-order=${BYTECODE_ORDER}`];
+    if (target !== undefined) flags.push(`--target=${target}`);
     const compiled = Bun.spawnSync([process.execPath, "build", ...flags, join(root, "main.ts"), "--outfile", built], {
       cwd: root,
       stdout: "pipe",

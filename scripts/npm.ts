@@ -6,7 +6,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { clientFiles } from "../lib/project/embed_client.ts";
 import { CLIENT_FOLDER } from "../lib/project/client_package.ts";
-import { BUILD_FLAGS } from "./build.ts";
+import { BUILD_FLAGS, BYTECODE_ORDER } from "./build.ts";
 
 const root = join(import.meta.dir, "..");
 const program = join(root, "dist/npm/program");
@@ -26,4 +26,5 @@ const command = [
 ];
 const bundled = Bun.spawnSync(command, { cwd: root, stdout: "pipe", stderr: "pipe" });
 if (!bundled.success) throw new Error(`bundling the program failed:\n${bundled.stdout}${bundled.stderr}`);
-await Bun.write(join(program, "flags.json"), JSON.stringify(BUILD_FLAGS));
+await Bun.write(join(program, "bytecode.order"), Bun.file(BYTECODE_ORDER));
+await Bun.write(join(program, "flags.json"), JSON.stringify([...BUILD_FLAGS, "--bytecode-order=bytecode.order"]));

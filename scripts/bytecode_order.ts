@@ -1,0 +1,63 @@
+/**
+ * Rewrites scripts/bytecode.order: `bun scripts/bytecode_order.ts BINARY`. Each process that ends with BUN_BYTECODE_ORDER_OUT
+ * set writes down what it has used. The profiles are joined, the shortest-lived commands first.
+ */
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { endHome, until } from "../test/harness/mod.ts";
+import { BYTECODE_ORDER } from "./build.ts";
+
+/** The format's version, and the functions, modules and strings that were used. The other lines list a megabyte of unused code. */
+const KEPT_LINE = /^(?:v\d+$|[FMS] )/;
+const CALL = ["call", "hello", "greet", "name=World"];
+
+const binary = resolve(process.argv[2] ?? "dist/cell");
+const folder = mkdtempSync(join(tmpdir(), "cell-order-"));
+const home = join(folder, "home");
+const profileFolders: string[] = [];
+
+/** Starts a command. With `records`, it and the processes that it starts leave a profile each. */
+function start(args: string[], { records }: { records: boolean }): Bun.Subprocess<"ignore", "ignore", "pipe"> {
+  const env: Record<string, string | undefined> = { ...process.env, CELL_HOME: home };
+  if (records) {
+    const profiles = join(folder, String(profileFolders.length));
+    mkdirSync(profiles);
+    profileFolders.push(profiles);
+    env["BUN_BYTECODE_ORDER_OUT"] = join(profiles, "%p");
+  }
+  return Bun.spawn([binary, ...args], { cwd: folder, env, stdin: "ignore", stdout: "ignore", stderr: "pipe" });
+}
+
+async function run(args: string[], options: { records: boolean }): Promise<void> {
+  const child = start(args, options);
+  if (await child.exited !== 0) throw new Error(`cell ${args.join(" ")} failed:\n${await child.stderr.text()}`);
+}
+
+async function callServiceOfRun(options: { records: boolean }): Promise<void> {
+  const service = start(["run", "hello.ts"], options);
+  await until(async () => await start(CALL, { records: false }).exited === 0, "an answer of hello");
+  service.kill();
+  await service.exited;
+}
+
+try {
+  copyFileSync(join(import.meta.dir, "../examples/hello.ts"), join(folder, "hello.ts"));
+  // The first runs load the TypeScript compiler, which would be most of the profile.
+  await callServiceOfRun({ records: false });
+  await run(["up"], { records: false });
+  await run(["deploy", "hello.ts"], { records: false });
+  for (const args of [["--version"], CALL, [...CALL, "--timeout", "10s"], ["ps"]]) await run(args, { records: true });
+  await run(["down"], { records: false });
+  await callServiceOfRun({ records: true });
+  await run(["up"], { records: true });
+  await run(CALL, { records: false });
+  await run(["down"], { records: false });
+  const profiles = profileFolders.flatMap((path) => readdirSync(path).map((file) => join(path, file)));
+  const lines = new Set(profiles.flatMap((path) => readFileSync(path, "utf8").split("\n")));
+  writeFileSync(BYTECODE_ORDER, [...lines].filter((line) => KEPT_LINE.test(line)).join("\n") + "\n");
+  console.error(`wrote ${BYTECODE_ORDER} from ${profiles.length} processes`);
+} finally {
+  await endHome(home);
+  rmSync(folder, { recursive: true, force: true });
+}
