@@ -1,22 +1,9 @@
-import { CellError, jsonText } from "../lib/base/mod.ts";
-import { toJson } from "../lib/json/mod.ts";
-import { describeMethod } from "../lib/schema/mod.ts";
-import { connectService } from "../lib/service/mod.ts";
-import type { RemoteCallOptions, RemoteService } from "../lib/routing/mod.ts";
 import { attemptTeller } from "./attempt_lines.ts";
-import { stderrStyle } from "./color.ts";
+import { callAndPrint } from "./call_and_print.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
-import { Deadline } from "./deadline.ts";
 import { parseDuration } from "./duration_text.ts";
-import { exampleCall } from "./example_call.ts";
-import { exitCodeOf, isAnswered } from "./exit_code.ts";
-import { findMethod } from "./find_method.ts";
-import { Invocation } from "./invocation.ts";
-import { reportError } from "./report_error.ts";
 import { priorityOption, routingOf, strategyOption } from "./routing_flags.ts";
 import { parseCalledName } from "./service_name.ts";
-import { say } from "./stderr.ts";
-import { printData, StreamOutput } from "./stdout.ts";
 import { whichMethod, whichService } from "./which.ts";
 
 const NOTES = `How arguments are written:
@@ -73,53 +60,11 @@ export function command(): AnyCommand {
     .action(async (serviceName, methodName, words, { timeout, raw, verbose, ...flags }) => {
       if (serviceName === undefined) throw await whichService();
       if (methodName === undefined) throw await whichMethod(serviceName);
-      const deadline = new Deadline(timeout);
-      const service = await deadline.within(
-        connectService(serviceName, { ...deadline.options, ...routingOf(flags) }),
-        `connecting to ${serviceName}`,
-      );
-      try {
-        const prepared = Invocation.prepare(service, methodName, words);
-        const invocation = await deadline.within(prepared, `asking ${serviceName} for its types`);
-        await call(invocation, raw === true, {
-          ...deadline.options,
-          ...(verbose && { onAttempt: attemptTeller(service) }),
-        });
-      } catch (error) {
-        // What the method itself refuses, or a service that it calls, is not about its signature.
-        if (!(error instanceof CellError) || error.code !== "INVALID_ARGUMENT" || isAnswered(error)) throw error;
-        reportError(error);
-        await explain(service, methodName);
-        process.exitCode = exitCodeOf(error);
-      } finally {
-        await service.close();
-      }
+      await callAndPrint(serviceName, methodName, words, {
+        timeoutMs: timeout,
+        raw,
+        tellerOf: verbose && attemptTeller,
+        ...routingOf(flags),
+      });
     });
-}
-
-async function call(invocation: Invocation, raw: boolean, options: RemoteCallOptions): Promise<void> {
-  const { method, schema } = invocation;
-  const isVoid = method.result.kind === "undefined" && !method.resultStream;
-  const encode = (value: unknown): string | Uint8Array => {
-    if (raw && typeof value === "string") return `${value}\n`;
-    if (raw && value instanceof Uint8Array) return value;
-    return jsonText(toJson(value, method.result, schema.types)) + "\n";
-  };
-  const goesOn = method.resultStream === true || invocation.stdin === "calls";
-  const output = goesOn ? new StreamOutput() : undefined;
-  const take = (value: unknown): Promise<void> | void => {
-    if (isVoid) return;
-    return output === undefined ? printData(encode(value)) : output.writeData(encode(value));
-  };
-  if (invocation.stdin === "calls") await invocation.forEachInput(take, options);
-  else await invocation.once(take, options);
-  await output?.end();
-}
-
-/** Says what the method takes, after an argument was refused. */
-async function explain(service: RemoteService, methodName: string): Promise<void> {
-  const schema = await service.schema();
-  const style = stderrStyle();
-  say(style.dim(`expected: ${describeMethod(methodName, findMethod(schema, methodName), schema.types)}`));
-  say(style.dim(`example:  ${exampleCall(service.service, methodName, schema)}`));
 }

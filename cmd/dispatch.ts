@@ -63,10 +63,19 @@ async function run(
   }
   const entry = await find(commands, name, args);
   if (entry.group !== "Development" && !args.includes("--help")) await noteHome();
+  if (isPlainCall(name, args)) {
+    await (await import("./call_and_print.ts")).runPlain(args);
+    return false;
+  }
   const { command } = await entry.load();
   const { parse } = await import("./parse_command.ts");
   await parse(command(program), args);
   return entry.lingers === true;
+}
+
+/** A call without options needs no parser. Loading the parser would take a tenth of the command's time. */
+function isPlainCall(name: string, args: readonly string[]): boolean {
+  return name === "call" && args.length >= 2 && !args.some((word) => word.startsWith("-"));
 }
 
 /** With CELL_HOME it is clear which home is meant, and nothing is loaded. */

@@ -17,7 +17,8 @@ export function systemHomes(sockets = "/proc/net/unix"): string[] {
   } catch {
     return [];
   }
-  const found = text.split("\n").flatMap((line) => {
+  // Every command asks, and a desktop has a thousand sockets.
+  const found = text.split("\n").filter((line) => line.includes(NUCLEUS)).flatMap((line) => {
     const [, flags, path = ""] = /^\S+ \S+ \S+ (\S+) \S+ \S+ +\d+ (.*)$/.exec(line) ?? [];
     // A socket is bound beside its name, and moved there when it listens.
     const [, folder] = BOUND.exec(path) ?? [];
