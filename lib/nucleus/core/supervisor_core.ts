@@ -111,9 +111,16 @@ export class SupervisorCore {
 
   /** A process says how it is. "unknown": it shall register again. */
   onHeartbeat(id: InstanceId, pid: number, load: LoadReport, now: number): Effect[] | "unknown" {
-    const slot = this.#slot(id);
-    if (slot?.pid !== pid) return "unknown";
-    return this.#at(id, pid, now, (service, slot, turn) => service.onHeartbeat(slot, load, turn));
+    const service = this.#services.get(id.service);
+    const slot = service?.slots.get(id.number);
+    if (service === undefined || slot?.pid !== pid) return "unknown";
+    const turn = this.#begin(now);
+    const isTried = service.trial.rollout !== undefined;
+    service.onHeartbeat(slot, load, turn);
+    if (isTried || turn.effects.length > 0) return this.#finish(turn);
+    // Only the deadline of this slot has moved. A tick that comes too early costs less than a look at every slot now.
+    this.#nextTickAt = Math.min(this.#nextTickAt, slot.deadlineAt(this.#options));
+    return turn.effects;
   }
 
   /** A `ping` was answered, with what the process has answered since it started. */
@@ -225,12 +232,21 @@ export class SupervisorCore {
     return this.#services.get(name)?.isUp === true;
   }
 
-  /** Every input goes through here: time first, then what has happened, then whoever may start because of it. */
+  /** The course of an input: time first, then what has happened, then whoever may start because of it. */
   #turn(now: number, body: (turn: Turn) => void): Effect[] {
+    const turn = this.#begin(now);
+    body(turn);
+    return this.#finish(turn);
+  }
+
+  #begin(now: number): Turn {
     const turn = new Turn(Math.max(now, this.#now), this.#options, this.random);
     this.#postponeLost(turn.now);
     this.#now = turn.now;
-    body(turn);
+    return turn;
+  }
+
+  #finish(turn: Turn): Effect[] {
     this.#openGate(turn);
     this.#nextTickAt = Infinity;
     for (const [name, service] of this.#services) {
@@ -284,10 +300,6 @@ export class SupervisorCore {
     if (this.#isClosed) service.wanted.close();
     this.#services.set(name, service);
     return service;
-  }
-
-  #slot(id: InstanceId): Slot | undefined {
-    return this.#services.get(id.service)?.slots.get(id.number);
   }
 }
 
