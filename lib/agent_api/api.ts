@@ -228,4 +228,6 @@ export interface AgentApi {
   awaitTurn(registration: Registration): Promise<void>;
   /** For workers. Throws NOT_FOUND when the agent does not know the instance: it shall register again. */
   heartbeat(heartbeat: Heartbeat): Promise<void>;
+  /** For idle workers: the agent shall read heartbeats in the shared memory that the caller has as its descriptor `fd`. */
+  offerHeartbeatPage(instance: string, fd: number): Promise<void>;
 }

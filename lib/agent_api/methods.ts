@@ -81,6 +81,7 @@ export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
   members: { idempotent: true, remote: true, process: true },
   move: { remote: true },
   offerEvents: { process: true, sandboxed: false },
+  offerHeartbeatPage: { idempotent: true, process: true },
   origins: { idempotent: true, remote: true },
   portNews: { idempotent: true, remote: true },
   promote: { idempotent: true, remote: true },

@@ -79,6 +79,7 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
   }
 
   instances(): Promise<InstanceStatus[]> {
+    this.#supervisor.pages.read();
     return Promise.resolve(this.local.instances());
   }
 
@@ -239,10 +240,20 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
     const { service, number } = parseInstanceId(instance) ?? {};
     assertOwnSandbox("a heartbeat for another service", service);
     if (service !== undefined && number !== undefined) {
-      const isKnown = this.#supervisor.onHeartbeat({ service, number }, pid, load) === "known";
-      if (isKnown && this.#supervisor.scaled.onHeartbeat(service, pid, load) === "known") return Promise.resolve();
+      if (this.#supervisor.onHeartbeat({ service, number }, pid, load) === "known") return Promise.resolve();
     }
     throw new CellError("NOT_FOUND", `a heartbeat of ${instance}, pid ${pid}: this agent does not know it; register`);
+  }
+
+  offerHeartbeatPage(instance: string, fd: number): Promise<void> {
+    const { service, number } = parseInstanceId(instance) ?? {};
+    const id = service === undefined || number === undefined ? undefined : { service, number };
+    const pid = currentCall()?.caller.pid;
+    if (id === undefined || pid === undefined || this.#supervisor.processes.pidOf(id) !== pid) {
+      throw new CellError("PERMISSION_DENIED", `reading the heartbeats of ${instance}: the caller is not its worker`);
+    }
+    this.#supervisor.pages.open(id, pid, fd);
+    return Promise.resolve();
   }
 
   get #supervisor() {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { InstanceLoad } from "../agent_api/mod.ts";
+import type { IdleLoad, InstanceLoad } from "../agent_api/mod.ts";
 import { CellError, type Code, SECOND, toCellError } from "../base/mod.ts";
 import type { StoredSandbox } from "../capsid/mod.ts";
 import type { Variables } from "../cargo/mod.ts";
@@ -12,6 +12,7 @@ import { type Effect, type ExitStatus, type InstanceId, type ServiceSpec, Superv
 import { exclusionOf } from "./exclusion.ts";
 import { failureError } from "./failure.ts";
 import { Followers } from "./followers.ts";
+import { HeartbeatPages } from "./heartbeat_pages.ts";
 import { LostPorts } from "./lost_ports.ts";
 import { MemoryWatch } from "./memory_watch.ts";
 import { ping, type Pong, Processes, type Sandboxes } from "./process/mod.ts";
@@ -65,6 +66,7 @@ export class Supervisor {
   readonly followers = new Followers();
   readonly workers = new WorkerFacts();
   readonly turns = new WorkerTurns();
+  readonly pages: HeartbeatPages;
   readonly swapModes: SwapModes;
   readonly sandboxes: Sandboxes | undefined;
   readonly lostPorts: LostPorts;
@@ -87,6 +89,7 @@ export class Supervisor {
     this.#restarts = new RestartCounts(store, log);
     this.core = new SupervisorCore({ heartbeatMs }, Math.random, () => this.#memory.roomForStarts());
     for (const { name } of this.catalog.all()) this.core.setRestarts(name, this.#restarts.read(name));
+    this.pages = new HeartbeatPages(heartbeatMs, (id, pid, load, ageMs) => this.#onIdleHeartbeat(id, pid, load, ageMs));
     this.lostPorts = new LostPorts(this.core, this.swapModes, (effects) => this.apply(effects));
     this.scaled = new ScaledServices(this, options.rules, heartbeatMs, log);
     this.processes = new Processes({
@@ -161,15 +164,16 @@ export class Supervisor {
     this.apply(this.core.onRegistered(id, pid, species, this.now()));
   }
 
-  onHeartbeat(id: InstanceId, pid: number, load: InstanceLoad): "known" | "unknown" {
-    const effects = this.core.onHeartbeat(id, pid, load, this.now());
+  /** A worker has said `ageMs` ago how it is. "unknown": it shall register again. */
+  onHeartbeat(id: InstanceId, pid: number, load: InstanceLoad, ageMs = 0): "known" | "unknown" {
+    const effects = this.core.onHeartbeat(id, pid, load, this.now(), ageMs);
     if (effects === "unknown") return "unknown";
     this.workers.reported(id, pid, load);
     this.processes.watchLog(id);
     this.sandboxes?.followResolver(this.processes.planOf(id));
     this.#memory.look();
     this.apply(effects);
-    return "known";
+    return this.scaled.onHeartbeat(id.service, pid, load) === "known" ? "known" : "unknown";
   }
 
   /** False for a service that fails to start and has never done otherwise, as far as this program knows. */
@@ -203,6 +207,7 @@ export class Supervisor {
 
   /** Time has passed. */
   tick(): void {
+    this.pages.read();
     this.apply(this.core.tick(this.now()));
   }
 
@@ -225,6 +230,16 @@ export class Supervisor {
     clearTimeout(killing);
     clearTimeout(leaving);
     this.#timer.clear();
+  }
+
+  /** The other figures are those of the worker's last call. */
+  #onIdleHeartbeat(id: InstanceId, pid: number, idle: IdleLoad, ageMs: number): "known" | "unknown" {
+    const told = this.workers.loadOf({ id, pid });
+    let answer: "known" | "unknown" = "unknown";
+    if (told !== null) {
+      this.#attempt("a heartbeat", () => answer = this.onHeartbeat(id, pid, { ...told, ...idle }, ageMs));
+    }
+    return answer;
   }
 
   #perform(effect: Effect): void {
@@ -322,6 +337,7 @@ export class Supervisor {
   #onExit(id: InstanceId, pid: number, status: ExitStatus): void {
     const upMs = this.#upMsOf(id);
     this.workers.ended(id, pid);
+    this.pages.close(id);
     this.scaled.onExit(id.service, pid);
     this.#attempt("the end of a worker", () => {
       const exclusion = exclusionOf(id, status, upMs, this.core.instances());

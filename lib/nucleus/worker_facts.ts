@@ -24,7 +24,7 @@ export class WorkerFacts {
     this.#bornAtMs.delete(keyOf(id, pid));
   }
 
-  loadOf({ id, pid }: InstanceView): InstanceLoad | null {
+  loadOf({ id, pid }: Pick<InstanceView, "id" | "pid">): InstanceLoad | null {
     return pid === undefined ? null : this.#loads.get(keyOf(id, pid)) ?? null;
   }
 

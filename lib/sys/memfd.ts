@@ -16,8 +16,8 @@ const OWNER_READS_AND_WRITES = 0o600;
 const OTHER_NAMESPACE = "one in another (a sandbox or container): update the client, or use the Unix socket";
 
 /** Memory without a name (memfd_create(2)): the kernel frees it with the last process that has it. Not allocated yet. */
-export function createMemfd(byteCount: number): SharedMemory {
-  const fd = newMemfd(SHARED_LABEL);
+export function createMemfd(byteCount: number, label = SHARED_LABEL): SharedMemory {
+  const fd = newMemfd(label);
   return orClose(fd, () => {
     const what = `creating ${byteCount} bytes of shared memory`;
     attempt(what, () => fchmodSync(fd, OWNER_READS_AND_WRITES));

@@ -61,7 +61,7 @@ export {
   sendNow,
   socketPair,
 } from "./descriptor_passing.ts";
-export { canOpenMemfdOf, receiveMemfd } from "./memfd.ts";
+export { canOpenMemfdOf, createMemfd, receiveMemfd } from "./memfd.ts";
 export { drainMicrotasks } from "./microtasks.ts";
 export { leaveProcessor, yieldProcessor } from "./processor.ts";
 export type { SharedMemoryKind } from "./platform.ts";

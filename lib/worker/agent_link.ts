@@ -12,6 +12,7 @@ import { assert, CellError, type Code, MS, SECOND, toCellError } from "../base/m
 import { NUCLEUS, runDirectory } from "../home/mod.ts";
 import { dialUnix } from "../net/mod.ts";
 import { createClient, type RpcClient } from "../rpc/mod.ts";
+import { IdleHeartbeats } from "./idle_heartbeats.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
 /** An agent that takes longer to answer is as good as none until the next report. */
@@ -35,6 +36,7 @@ export class AgentLink {
   #isSending = false;
   readonly #socket = join(runDirectory(), `${NUCLEUS}.sock`);
   readonly #startedAt = new Date();
+  readonly #idle = new IdleHeartbeats();
   #client: RpcClient | undefined;
   #isRegistered = false;
   #isReporting = false;
@@ -52,6 +54,7 @@ export class AgentLink {
    */
   async report(load: InstanceLoad): Promise<void> {
     assert(!this.#isReporting, "a report waits for its answer already");
+    if (this.#isRegistered && this.#client?.draining === false && this.#idle.write(load)) return;
     this.#isReporting = true;
     try {
       const client = await this.#connect();
@@ -103,6 +106,12 @@ export class AgentLink {
     this.#isRegistered = false;
   }
 
+  /** Closes, and reports no more. */
+  end(): void {
+    this.close();
+    this.#idle.release();
+  }
+
   /** Throws what the agent has against the call, and UNAVAILABLE when none has answered within `patienceMs`. */
   async #insist(method: "awaitTurn" | "takeName" | "register", patienceMs: number): Promise<unknown> {
     for (const startedAt = performance.now();; await Bun.sleep(LOOK_MS)) {
@@ -139,6 +148,7 @@ export class AgentLink {
     const heartbeat = { instance: this.worker.instance, pid: process.pid, load };
     try {
       await client.call("heartbeat", [heartbeat]);
+      await this.#idle.onAnswered(load, (fd) => client.call("offerHeartbeatPage", [heartbeat.instance, fd]));
     } catch (error) {
       if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
       await this.#register(client);
@@ -146,6 +156,7 @@ export class AgentLink {
   }
 
   async #register(client: RpcClient): Promise<void> {
+    this.#idle.reset();
     const { heartbeatMs, sampling } = await client.call("register", [this.#registration()]) as RegistrationAnswer;
     this.sampling = sampling;
     this.#isRegistered = true;

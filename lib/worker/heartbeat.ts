@@ -60,7 +60,7 @@ class Beat implements Heartbeat {
     this.#isStopped = true;
     clearTimeout(this.#timer);
     this.#sampler?.stop();
-    this.#agent.close();
+    this.#agent.end();
   }
 
   async #report(lateMs: number): Promise<void> {

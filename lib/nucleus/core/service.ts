@@ -150,10 +150,10 @@ export class Service {
     this.reconcile(turn);
   }
 
-  onHeartbeat(slot: Slot, load: LoadReport, turn: Turn): void {
+  onHeartbeat(slot: Slot, load: LoadReport, ageMs: number, turn: Turn): void {
     const before = slot.reason;
     if (slot.phase === "starting") this.onServing(slot, undefined, turn);
-    slot.onHeartbeat(load, turn);
+    slot.onHeartbeat(load, ageMs, turn);
     if (slot.reason !== undefined && before === undefined) turn.tell("warn", slot.id, slot.reason);
     if (this.trial.rollout !== undefined) this.reconcile(turn);
     else this.#stopIdle(turn);

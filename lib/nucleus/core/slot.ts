@@ -222,9 +222,9 @@ export class Slot {
     this.#wait(0, now);
   }
 
-  onHeartbeat(load: LoadReport, { now, options }: Turn): void {
+  onHeartbeat(load: LoadReport, ageMs: number, { now, options }: Turn): void {
     this.#onLoad(load, now);
-    this.#pulse.onHeartbeat(now);
+    this.#pulse.onHeartbeat(now - ageMs);
     if (this.phase !== "up") return;
     const isLate = load.eventLoopLagMs > options.eventLoopLagMsMax;
     this.reason = isLate ? `its event loop was blocked for ${Math.round(load.eventLoopLagMs)} ms` : undefined;

@@ -159,6 +159,26 @@ test("a process that SIGKILL does not end is killed again and again, not replace
   expect(stage.wait(10 * SECOND)).toEqual(["kill 1", "kill 1"]);
 });
 
+test("a heartbeat that was read late gives its instance no more time", () => {
+  const stage = new Stage();
+  stage.spec({ minReplicas: 1 });
+  stage.up(1);
+  stage.wait(7 * SECOND);
+  const load = { inFlight: 0, calls: 0, errors: 0, eventLoopLagMs: 0 };
+  stage.core.onHeartbeat(stage.id(1), 101, load, stage.now, 2 * SECOND);
+  expect(stage.wait(10_499)).toEqual([]);
+  expect(stage.wait(1)).toEqual(["ping 1"]);
+});
+
+test("the heartbeats after a suspension give a silent instance its time once", () => {
+  const stage = new Stage();
+  stage.spec({ replicas: 2, minReplicas: 2 });
+  stage.up(1, 2);
+  stage.now += MINUTE;
+  for (let beat = 0; beat < 100; beat++) stage.beat(1);
+  expect(stage.wait(14 * SECOND)).toContain("ping 2");
+});
+
 test("a suspended agent kills nobody for having been silent meanwhile", () => {
   const stage = new Stage();
   stage.spec({ minReplicas: 1 });

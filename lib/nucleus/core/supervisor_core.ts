@@ -109,15 +109,15 @@ export class SupervisorCore {
     });
   }
 
-  /** A process says how it is. "unknown": it shall register again. */
-  onHeartbeat(id: InstanceId, pid: number, load: LoadReport, now: number): Effect[] | "unknown" {
+  /** A process has said `ageMs` ago how it is. "unknown": it shall register again. */
+  onHeartbeat(id: InstanceId, pid: number, load: LoadReport, now: number, ageMs = 0): Effect[] | "unknown" {
     const service = this.#services.get(id.service);
     const slot = service?.slots.get(id.number);
     if (service === undefined || slot?.pid !== pid) return "unknown";
     const turn = this.#begin(now);
     const isTried = service.trial.rollout !== undefined;
-    service.onHeartbeat(slot, load, turn);
-    if (isTried || turn.effects.length > 0) return this.#finish(turn);
+    service.onHeartbeat(slot, load, ageMs, turn);
+    if (isTried || turn.effects.length > 0 || turn.now >= this.#nextTickAt) return this.#finish(turn);
     // Only the deadline of this slot has moved. A tick that comes too early costs less than a look at every slot now.
     this.#nextTickAt = Math.min(this.#nextTickAt, slot.deadlineAt(this.#options));
     return turn.effects;

@@ -17,6 +17,7 @@ import { NodeScope, type Scope } from "./scaling_scope.ts";
 export interface ScalingHost {
   readonly core: SupervisorCore;
   readonly catalog: DeployedCatalog;
+  readonly pages: { recall(service?: string): void };
   apply(effects: readonly Effect[]): void;
   now(): number;
 }
@@ -55,6 +56,7 @@ export class ScaledServices {
   review(service?: string): void {
     const all = () => new Set([...this.#autoscalers.keys(), ...this.#node.names(), ...this.#cluster?.names() ?? []]);
     for (const name of service === undefined ? all() : [service]) this.#review(name);
+    this.host.pages.recall(service);
     if (this.#autoscalers.size > 0) {
       this.#room ??= new NodeRoom();
       this.#timer ??= setInterval(() => this.#lookAtAll(), LOOK_MS).unref();

@@ -31,7 +31,7 @@ export function slotOf({ number, phase = "up", isStale = false, idleMs, inFlight
   slot.serve("species", 0);
   slot.settle(new Turn(DEFAULTS.settleMs, DEFAULTS, () => 0));
   const load: LoadReport = { inFlight, calls: 0, errors: 0, eventLoopLagMs: 0 };
-  if (idleMs !== undefined) slot.onHeartbeat(load, new Turn(idleMs, DEFAULTS, () => 0));
+  if (idleMs !== undefined) slot.onHeartbeat(load, 0, new Turn(idleMs, DEFAULTS, () => 0));
   return slot;
 }
 
