@@ -15,7 +15,7 @@ const WRITE_BYTES_MAX = 64 * KIB;
  */
 export async function dialNodeSocket(path: string, pid: number): Promise<StreamLink<LocalPeer>> {
   // A static import would load it into every process of the binary, which never comes here: 1.5 MB each.
-  const { connect } = await import("node:net");
+  const { connect } = require("node:net") as typeof import("node:net");
   return await attempt("connecting to", path, async () => {
     const { uid } = statSync(path);
     const own = process.geteuid?.() ?? uid;
