@@ -8,7 +8,7 @@ import { MODULE_NAMES, PYTHON_FILES, pythonModule, wordsIn } from "./python_modu
 /** The builtins with a capital that the support code uses. */
 const BUILTINS = ["OverflowError", "ValueError"];
 
-/** Models for Pydantic 2.12 and later. They read the JSON that `cell call` prints, and write JSON that it takes. */
+/** Models for Pydantic 2.13 and later. They read the JSON that `cell call` prints, and write JSON that it takes. */
 export const pydanticModels: ModelLanguage = {
   ...PYTHON_FILES,
   generate(input) {
