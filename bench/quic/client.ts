@@ -1,14 +1,17 @@
 /**
- * The clients of the QUIC cases: `bun client.ts FOLDER KIND PORT`; a request per line of stdin. KIND is what is measured:
- * "calls", "items" (of a stream) over QUIC, "uds-items" over a Unix socket, "handshakes" to a link, "bare-handshakes" of the
- * runtime, "bare" (an echo over a stream of the runtime) or "udp" (an echo of datagrams).
+ * The clients of the QUIC cases: `bun client.ts FOLDER KIND TRANSPORT HOST PORT`; a request per line of stdin. KIND is what is
+ * measured. Over TRANSPORT, "quic" or "tls": "calls", "callers" (calls on many connections side by side), "large" (echoes of a
+ * MiB), "items" (of a stream) and "handshakes" to a link. The floors: "uds-items" over a Unix socket, "bare-handshakes" of the
+ * runtime, "bare" (an echo over a stream of the runtime) and "udp" (an echo of datagrams).
  */
 import { join } from "node:path";
+import { MIB } from "../../lib/base/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { dialQuic } from "../../lib/net/quic/mod.ts";
 import { DEFAULT_QUIC_OPTIONS } from "../../lib/net/quic/quic_options.ts";
 import { loadQuic, type QuicEndpoint, type QuicSession } from "../../lib/net/quic/runtime.ts";
 import { connectOptions, SOCKET_OPTIONS } from "../../lib/net/quic/session_options.ts";
+import { dialTls } from "../../lib/net/tls/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { answerWithCalls } from "../load/closed_loop.ts";
 import { answerRequests, type Load } from "../load/requests.ts";
@@ -17,23 +20,19 @@ import { readSide } from "./sides.ts";
 
 /** What the call of the cases takes on the wire, roughly. */
 const ECHO_BYTES = 40;
+/** A long path gives one connection too few calls for a 99th percentile. */
+const CALLERS = 32;
 const ITEMS = 100_000;
 /** Longer than the other sides' turns: this is no script that has to end. */
 const HOUR_MS = 600_000;
 
-const [folder = "", kind = "", port = ""] = process.argv.slice(2);
+const [folder = "", kind = "", transport = "", host = "", port = ""] = process.argv.slice(2);
 const { credentials, trust } = readSide(folder, "client");
 
 let bareEndpoint: QuicEndpoint | undefined;
 
-const dial = () =>
-  dialQuic({
-    host: "127.0.0.1",
-    port: Number(port),
-    credentials: () => credentials,
-    trust,
-    options: { unrefLingerMs: HOUR_MS },
-  });
+const target = { host, port: Number(port), credentials: () => credentials, trust };
+const dial = () => transport === "tls" ? dialTls(target) : dialQuic({ ...target, options: { unrefLingerMs: HOUR_MS } });
 
 switch (kind) {
   case "calls": {
@@ -47,6 +46,12 @@ switch (kind) {
     });
     break;
   }
+  case "callers":
+    await answerRequests(await callers());
+    break;
+  case "large":
+    await answerRequests(large(createClient(await dial(), { schema: SCHEMA })));
+    break;
   case "items":
     await answerRequests(items(createClient(await dial(), { schema: SCHEMA })));
     break;
@@ -73,7 +78,7 @@ switch (kind) {
 process.exit(0);
 
 /** One thing after the other. */
-function latencies(once: () => Promise<void>): Load {
+function latencies(once: () => Promise<unknown>): Load {
   return {
     async latenciesMicros(count) {
       const micros = new Float64Array(count);
@@ -85,6 +90,26 @@ function latencies(once: () => Promise<void>): Load {
       return micros;
     },
   };
+}
+
+/** Each of many connections makes its share of the calls, one after the other. */
+async function callers(): Promise<Load> {
+  const clients = await Promise.all(
+    Array.from({ length: CALLERS }, async () => createClient(await dial(), { schema: SCHEMA })),
+  );
+  const loads = clients.map((client) => latencies(() => client.call("greet", [{ name: "World" }])));
+  return {
+    async latenciesMicros(count) {
+      const each = await Promise.all(loads.map((load) => load.latenciesMicros(Math.ceil(count / CALLERS))));
+      return Float64Array.from(each.flatMap((micros) => [...micros]));
+    },
+  };
+}
+
+/** A MiB there and back, one after the other. */
+function large(client: RpcClient): Load {
+  const args = [new Uint8Array(MIB)];
+  return latencies(() => client.call("echo", args));
 }
 
 /** Items of a stream per second. */
@@ -104,9 +129,9 @@ function items(client: RpcClient): Load {
 
 async function connectBare(): Promise<QuicSession> {
   const quic = await loadQuic();
-  bareEndpoint ??= new quic.QuicEndpoint({ address: "127.0.0.1:0", ...SOCKET_OPTIONS });
+  bareEndpoint ??= new quic.QuicEndpoint({ address: `${host}:0`, ...SOCKET_OPTIONS });
   const options = connectOptions(bareEndpoint, credentials, DEFAULT_QUIC_OPTIONS);
-  const session = await quic.connect(`127.0.0.1:${port}`, options);
+  const session = await quic.connect(`${host}:${port}`, options);
   session.onerror = () => {};
   await session.opened;
   return session;
@@ -125,8 +150,8 @@ async function bareEcho(): Promise<() => Promise<void>> {
 async function udpEcho(): Promise<() => Promise<void>> {
   let onAnswer: () => void = () => {};
   const socket = await Bun.udpSocket({
-    hostname: "127.0.0.1",
-    connect: { hostname: "127.0.0.1", port: Number(port) },
+    hostname: host,
+    connect: { hostname: host, port: Number(port) },
     socket: { data: () => onAnswer() },
   });
   const bytes = new Uint8Array(ECHO_BYTES);

@@ -1,24 +1,26 @@
 /**
- * What the QUIC cases connect to, in one process: a service with a call and a stream, over QUIC and over a Unix socket; and the
- * floors, an echo of datagrams and one of a bare stream of the runtime. `bun service.ts FOLDER`; says its ports on stdout.
+ * What the QUIC cases connect to, in one process: a service with calls and a stream, over QUIC, TLS and a Unix socket; and the
+ * floors, an echo of datagrams and one of a bare stream of the runtime. `bun service.ts FOLDER HOST`; says its ports on stdout.
  */
 import { join } from "node:path";
-import { listenUnix } from "../../lib/net/mod.ts";
+import { type Link, listenUnix } from "../../lib/net/mod.ts";
 import { listenQuic } from "../../lib/net/quic/mod.ts";
 import { DEFAULT_QUIC_OPTIONS } from "../../lib/net/quic/quic_options.ts";
 import { loadQuic, type QuicStream } from "../../lib/net/quic/runtime.ts";
 import { listenOptions, SOCKET_OPTIONS } from "../../lib/net/quic/session_options.ts";
+import { listenTls } from "../../lib/net/tls/mod.ts";
 import { createServer } from "../../lib/rpc/mod.ts";
 import { SCHEMA } from "./schema.ts";
 import { readSide } from "./sides.ts";
 
-const [folder = ""] = process.argv.slice(2);
+const [folder = "", host = ""] = process.argv.slice(2);
 const { credentials, trust } = readSide(folder, "server");
 const server = createServer({
   schema: SCHEMA,
   instance: "hello",
   handlers: {
     greet: { fn: async (...args: unknown[]) => ({ greeting: `Hello, ${(args[0] as { name: string }).name}!` }) },
+    echo: { fn: async (...args: unknown[]) => args[0] },
     count: { fn: (...args: unknown[]) => count(args[0] as number) },
   },
 });
@@ -32,20 +34,15 @@ async function echo(stream: QuicStream): Promise<void> {
   for await (const batch of stream) for (const chunk of batch) stream.writer.writeSync(chunk);
 }
 
-const listener = await listenQuic({
-  host: "127.0.0.1",
-  port: 0,
-  credentials: () => credentials,
-  trust,
-  onLink: (link) => server.accept(link),
-});
+const listening = { host, port: 0, credentials: () => credentials, trust, onLink: (link: Link) => server.accept(link) };
+const [quic, tls] = [await listenQuic(listening), await listenTls(listening)];
 await listenUnix(join(folder, "hello.sock"), { onLink: (link) => server.accept(link) });
 const bare = await (await loadQuic()).listen((session) => {
   session.onerror = () => {};
   session.onstream = (stream) => void echo(stream).catch(() => {});
-}, listenOptions({ address: "127.0.0.1:0", ...SOCKET_OPTIONS }, credentials, DEFAULT_QUIC_OPTIONS));
+}, listenOptions({ address: `${host}:0`, ...SOCKET_OPTIONS }, credentials, DEFAULT_QUIC_OPTIONS));
 const udp = await Bun.udpSocket({
-  hostname: "127.0.0.1",
+  hostname: host,
   socket: { data: (socket, bytes, port, address) => void socket.send(bytes, port, address) },
 });
-console.log(JSON.stringify({ quic: listener.port, bare: bare.address!.port, udp: udp.port }));
+console.log(JSON.stringify({ quic: quic.port, tls: tls.port, bare: bare.address!.port, udp: udp.port }));

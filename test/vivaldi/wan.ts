@@ -13,6 +13,14 @@ export function whyNoWan(): string | undefined {
   return whyNoLan();
 }
 
+/** The limits of every line between two sites, in each direction. */
+export interface LineQuality {
+  /** The share of packets that is dropped at random. @default 0 */
+  readonly loss?: number;
+  /** @default no limit */
+  readonly bitsPerSecond?: number;
+}
+
 /** Hosts in network namespaces of their own, whose packets are delayed by `delay_relay.ts`. Needs root. */
 export class Wan implements AsyncDisposable {
   readonly hosts: LanHost[] = [];
@@ -23,15 +31,20 @@ export class Wan implements AsyncDisposable {
   private constructor() {}
 
   /** A host for each row of the matrix of round trips. */
-  static async start(rttsMs: readonly (readonly number[])[]): Promise<Wan> {
+  static async start(rttsMs: readonly (readonly number[])[], quality: LineQuality = {}): Promise<Wan> {
     const wan = new Wan();
     try {
-      await wan.#build(rttsMs);
+      await wan.#build(rttsMs, quality);
       return wan;
     } catch (error) {
       await wan[Symbol.asyncDispose]();
       throw error;
     }
+  }
+
+  /** `command`, to be run on a host. */
+  on(site: number, command: readonly string[]): string[] {
+    return ["ip", "netns", "exec", `${this.#id}-${site}`, ...command];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -40,20 +53,27 @@ export class Wan implements AsyncDisposable {
     for (const namespace of this.#namespaces.splice(0)) ip(["netns", "del", namespace]);
   }
 
-  async #build(rttsMs: readonly (readonly number[])[]): Promise<void> {
+  async #build(rttsMs: readonly (readonly number[])[], quality: LineQuality): Promise<void> {
     const hub = this.#add("hub");
     // A relay that waits for the processor would add to the delays.
     const program = ["nice", "-n", "-15", process.execPath, join(import.meta.dir, "delay_relay.ts")];
-    const relay = this.#relay = Bun.spawn(["ip", "netns", "exec", hub, ...program, JSON.stringify(rttsMs)], {
+    const settings = [rttsMs, quality].map((value) => JSON.stringify(value));
+    const relay = this.#relay = Bun.spawn(["ip", "netns", "exec", hub, ...program, ...settings], {
       stdio: ["pipe", "pipe", "inherit"],
     });
     if ((await relay.stdout.getReader().read()).done) throw new Error("the delay relay has not started");
     for (const site of rttsMs.keys()) {
       const [namespace, device, address] = [this.#add(`${site}`), `site${site}`, `10.43.0.${site + 1}`];
       ip(["-n", hub, "link", "set", device, "netns", namespace]);
-      const steps = [`addr add ${address}/24 dev ${device}`, "link set lo up", `link set ${device} up`];
+      const steps = [
+        `addr add ${address}/24 dev ${device} noprefixroute`,
+        "link set lo up",
+        `link set ${device} txqueuelen 10000 up`,
+        // Cubic is the default of most kernels, whatever this one has.
+        `route add 10.43.0.0/24 dev ${device} congctl cubic`,
+      ];
       ip(["-n", namespace, "-batch", "-"], `${steps.join("\n")}\n`);
-      this.hosts.push({ address, command: ["ip", "netns", "exec", namespace, BINARY] });
+      this.hosts.push({ address, command: this.on(site, [BINARY]) });
     }
   }
 

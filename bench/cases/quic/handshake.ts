@@ -11,7 +11,7 @@ export const handshake: Case = {
   needsBinary: false,
   async measure(context) {
     const sides = await QuicSides.start(context, anywhere);
-    const [ours, bare] = [await sides.client("handshakes"), await sides.client("bare-handshakes")];
+    const [ours, bare] = [await sides.client("handshakes"), await sides.floor("bare-handshakes")];
     const samples = await takeTurns(ROUNDS, {
       ours: () => ours.latency(HANDSHAKES_PER_ROUND),
       bare: () => bare.latency(HANDSHAKES_PER_ROUND),
