@@ -21,7 +21,7 @@ import { readSide } from "./sides.ts";
 /** What the call of the cases takes on the wire, roughly. */
 const ECHO_BYTES = 40;
 /** A long path gives one connection too few calls for a 99th percentile. */
-const CALLERS = 32;
+const CALLERS = 16;
 const ITEMS = 100_000;
 /** Longer than the other sides' turns: this is no script that has to end. */
 const HOUR_MS = 600_000;

@@ -27,7 +27,7 @@ export const call: Case = {
     const about = { metric: "p50 of a call", unit: "us" };
     return [
       compare(beside("udp"), { ...about, reference: "raw UDP echo in Bun", target: { ratioMax: 1.4 } }),
-      compare(beside("bare"), { ...about, reference: "echo over a bare QUIC stream" }),
+      compare(beside("bare"), { ...about, reference: "echo over a bare QUIC stream", target: { ratioMax: 1.1 } }),
       compare(beside("moleculer"), {
         ...about,
         reference: "Moleculer over TCP, no encryption",
