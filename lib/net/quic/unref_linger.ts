@@ -3,54 +3,63 @@ interface Closable {
   close(): void;
 }
 
-/** A link that may be closed for the process to end. */
-interface Released {
+/** A link that has been released at least once. */
+interface Lingering {
   readonly lingerMs: number;
+  /** Undefined while the link is held. */
+  releasedAtMs: number | undefined;
   timer: ReturnType<typeof setTimeout> | undefined;
 }
 
 /**
- * Lets a process end although it has connections: the runtime's QUIC sockets have no `unref`, so whoever is released is
- * closed a little later, unless it is held again or the process lives on anyway. A listener makes it live on; from when the
- * last one is gone the time counts.
+ * Lets a process end although it has connections. The runtime's QUIC sockets have no `unref`, so a released link is closed a
+ * little later, unless it is held again. A listener keeps the process alive anyway: the time counts from the end of the last one.
+ *
+ * A lone caller holds and releases its link for every call. So a timer runs on meanwhile, and looks at the link when it fires.
  */
 class UnrefLinger {
-  private readonly released = new Map<Closable, Released>();
+  private readonly links = new Map<Closable, Lingering>();
   private listenerCount = 0;
 
   hold(link: Closable): void {
-    this.forget(link);
+    const entry = this.links.get(link);
+    if (entry !== undefined) entry.releasedAtMs = undefined;
   }
 
   release(link: Closable, lingerMs: number): void {
-    if (this.released.has(link)) return;
-    const entry: Released = { lingerMs, timer: undefined };
-    this.released.set(link, entry);
-    if (this.listenerCount === 0) this.startTimer(link, entry);
+    let entry = this.links.get(link);
+    if (entry === undefined) this.links.set(link, entry = { lingerMs, releasedAtMs: undefined, timer: undefined });
+    entry.releasedAtMs ??= performance.now();
+    if (entry.timer === undefined && this.listenerCount === 0) this.lookAfter(lingerMs, link, entry);
   }
 
-  /** It is closed. */
+  /** The link is closed. */
   forget(link: Closable): void {
-    clearTimeout(this.released.get(link)?.timer);
-    this.released.delete(link);
+    clearTimeout(this.links.get(link)?.timer);
+    this.links.delete(link);
   }
 
   onListen(): void {
-    if (this.listenerCount++ > 0) return;
-    for (const { timer } of this.released.values()) clearTimeout(timer);
+    this.listenerCount++;
   }
 
   onListenEnd(): void {
     if (--this.listenerCount > 0) return;
-    for (const [link, entry] of this.released) this.startTimer(link, entry);
+    for (const [link, entry] of this.links) this.lookAfter(entry.lingerMs, link, entry);
   }
 
-  private startTimer(link: Closable, entry: Released): void {
-    entry.timer = setTimeout(() => {
-      this.released.delete(link);
-      link.close();
-    }, entry.lingerMs);
-    entry.timer.unref();
+  private lookAfter(waitMs: number, link: Closable, entry: Lingering): void {
+    clearTimeout(entry.timer);
+    entry.timer = setTimeout(() => this.look(link, entry), waitMs).unref();
+  }
+
+  private look(link: Closable, entry: Lingering): void {
+    entry.timer = undefined;
+    if (entry.releasedAtMs === undefined || this.listenerCount > 0) return;
+    const leftMs = entry.releasedAtMs + entry.lingerMs - performance.now();
+    if (leftMs > 0) return this.lookAfter(leftMs, link, entry);
+    this.links.delete(link);
+    link.close();
   }
 }
 
