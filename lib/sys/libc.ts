@@ -8,6 +8,7 @@ export interface Libc extends Errno {
   setsockopt(fd: number, level: number, option: number, value: Uint8Array, byteCount: number): number;
   getsockname(fd: number, address: Uint8Array, length: Uint8Array): number;
   sendto(fd: number, bytes: Uint8Array, count: number, flags: number, address: Uint8Array, length: number): number;
+  shutdown(fd: number, how: number): number;
   dup(fd: number): number;
   dup2(fd: number, target: number): number;
   execve(path: Uint8Array, argv: BigUint64Array, envp: BigUint64Array): number;
@@ -40,6 +41,7 @@ function open(platform: Platform): Libc {
     getsockname: { args: ["int", "ptr", "ptr"], returns: "int" },
     // It returns a `ssize_t`; nothing that is sent here is too long for an int.
     sendto: { args: ["int", "ptr", "u64", "int", "ptr", "u32"], returns: "int" },
+    shutdown: { args: ["int", "int"], returns: "int" },
     dup: { args: ["int"], returns: "int" },
     dup2: { args: ["int", "int"], returns: "int" },
     execve: { args: ["ptr", "ptr", "ptr"], returns: "int" },

@@ -11,6 +11,7 @@
  * - Giving two processes the same memory, and one process an open file of another.
  * - Not hearing of datagrams that did not arrive, nor of some that did.
  * - Losing a datagram that the kernel refuses to send.
+ * - Abandoning a TCP connect that nobody answers, and resending lost segments sooner.
  * - Sending many datagrams as one, and receiving them through io_uring.
  *
  * **Locks** are `flock`s. Such a lock belongs to the open file: it ends when the last descriptor is closed, and the
@@ -50,6 +51,7 @@ export { type Dispensable, dropDatagrams } from "./datagram_filter.ts";
 export { loseNextDatagram } from "./datagram_loss.ts";
 export { DatagramRing, type RingReceiver } from "./datagram_ring.ts";
 export { datagramDescriptors, enlargeReceiveBuffer, setSegmentBytes } from "./datagram_tuning.ts";
+export { abandonConnect, canAbandonConnect, nextDescriptor, resendSooner } from "./tcp_tuning.ts";
 export { RawDatagramSocket } from "./raw_datagram_socket.ts";
 export {
   bindForLetters,

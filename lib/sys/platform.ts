@@ -52,6 +52,16 @@ export interface DatagramPlatform {
   segment: { level: number; option: number };
 }
 
+/** The socket options of TCP that the runtime does not offer. */
+export interface TcpPlatform {
+  /** `SO_PEERNAME`: unlike getpeername(2), it answers while the socket still connects. */
+  peerName: { level: number; option: number };
+  /** `TCP_INFO` of tcp(7), and its first byte while the socket waits for the answer to its SYN. */
+  info: { level: number; option: number; connecting: number };
+  /** `TCP_RTO_MIN_US`, since Linux 6.15. */
+  resendMicrosMin: { level: number; option: number };
+}
+
 /** What differs between the platforms that a binary is built for. */
 export interface Platform {
   /** Tried in order until one opens. */
@@ -64,6 +74,8 @@ export interface Platform {
   memory: MemoryPlatform;
   /** Undefined where the kernel does not report errors by sockets that are not connected, and has no filters. */
   datagrams: DatagramPlatform | undefined;
+  /** Undefined where the kernel has none of these options. */
+  tcp: TcpPlatform | undefined;
   /** A resource of setrlimit(2) whose limit is inherited and has no effect; undefined where each of them has one. */
   unusedLimit: number | undefined;
   /** The clock of clock_gettime(2) that goes on while the machine sleeps. */
@@ -119,6 +131,11 @@ const PLATFORMS: { [platform: string]: Platform } = {
       receiveBuffer: { level: 1, option: 8 },
       segment: { level: 17, option: 103 },
     },
+    tcp: {
+      peerName: { level: 1, option: 28 },
+      info: { level: 6, option: 11, connecting: 2 /* TCP_SYN_SENT */ },
+      resendMicrosMin: { level: 6, option: 45 },
+    },
     unusedLimit: 10, // RLIMIT_LOCKS
     bootClock: 7, // CLOCK_BOOTTIME
     timerLibraries: LINUX_MEMORY.namedLibraries,
@@ -130,6 +147,7 @@ const PLATFORMS: { [platform: string]: Platform } = {
     signalMask: { block: 1, unblock: 2 },
     memory: DARWIN_MEMORY,
     datagrams: undefined,
+    tcp: undefined,
     unusedLimit: undefined,
     bootClock: 6, // CLOCK_MONOTONIC
     timerLibraries: undefined,

@@ -1,3 +1,4 @@
+import { abandonConnect, nextDescriptor } from "../../sys/mod.ts";
 import type { Outgoing } from "./outgoing.ts";
 import { shownTo } from "./peer_certificate.ts";
 import type { SecureOptions } from "./secure_options.ts";
@@ -25,9 +26,15 @@ const EVENTS: Bun.SocketHandler<Outgoing> = {
 
 /** Connects `outgoing` to a port, with TLS as `tls` says. Rejects when there is no connection. */
 export async function connectTcp(host: string, port: number, tls: SecureOptions, outgoing: Outgoing): Promise<void> {
+  // The runtime cannot take back a connect. One that nobody answers would keep the process alive for two minutes.
+  let fd = nextDescriptor();
+  outgoing.done.catch(() => abandonConnect(fd, port));
   try {
     await Bun.connect<Outgoing>({ hostname: host, port, tls, data: outgoing, socket: EVENTS });
   } catch (error) {
     throw networkError(`connecting to ${formatAddress(host, port)}`, error);
+  } finally {
+    // The number may be another socket's from now on.
+    fd = -1;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * TLS 1.3 over TCP, or over any pipe of bytes. Calls go this way between machines where UDP is blocked, a machine joins
- * this way, and an instance is reached this way through a relay. Certificates, frames and link are those of every other
+ * TLS 1.3 over TCP, or over any pipe of bytes. Calls go this way between near machines and where UDP is blocked, a
+ * machine joins this way, and an instance is reached this way through a relay. Certificates, frames and link are those of every other
  * transport (`lib/net/identity`, `lib/wire`, `Link`).
  *
  * **Letting in.** Both sides let the stack accept any certificate. They rely on it for secrecy, and for the proof that
@@ -49,8 +49,9 @@
  * - `handshake` reports "UNABLE_TO_GET_ISSUER_CERT" for a client without any certificate.
  * - ALPN that does not match is an alert, none at all is not, so both sides check it.
  * - Node's TLSSocket over a stream reports drained while that stream is full, so the pipe is asked as well.
- * - A connect that nobody answers cannot be taken back. It lives in the kernel until that gives up, and is closed if it
- *   succeeds after all.
+ * - A connect that nobody answers cannot be taken back, and keeps the process alive. On Linux its socket is shut down
+ *   (`abandonConnect`). Elsewhere, and after the lookup of a name, it lives until the kernel gives up, and is closed if
+ *   it succeeds after all.
  * - A write costs a record, some 10 us of TCP, and a wake-up of the reader. So links here gather what a turn of the
  *   event loop writes after its first write (`StreamLinkOptions.gathers`).
  *

@@ -1,10 +1,17 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, MS, SECOND } from "../../base/mod.ts";
+import { resendSooner } from "../../sys/mod.ts";
+import type { ByteStream } from "../stream_link.ts";
 
 /**
  * After this long without a byte the kernel asks whether the other machine is still there, once a second, and gives the
- * connection up after ten questions: a machine that lost its power says nothing to a connection without calls.
+ * connection up after ten questions: a machine that lost its power says nothing. Together that is QUIC's `idleMs`.
  */
-export const KEEP_ALIVE_MS = 30 * SECOND;
+export const KEEP_ALIVE_MS = 5 * SECOND;
+/**
+ * A lone call whose packet is lost waits so long, and a round trip. A peer may delay its acknowledgement by 40 ms, so a shorter
+ * wait would resend packets that have arrived.
+ */
+const RESEND_MS = 50 * MS;
 /** The highest number of a port. */
 const PORT_MAX = 65_535;
 
@@ -14,10 +21,11 @@ export interface PortRange {
   readonly to: number;
 }
 
-/** What is sent leaves at once, and the death of the other machine is noticed. */
-export function prepare(socket: Pick<Bun.Socket, "setNoDelay" | "setKeepAlive">): void {
+/** What is sent leaves at once, a loss is repaired soon, and the death of the other machine is noticed. */
+export function prepare(socket: Pick<Bun.Socket, "setNoDelay" | "setKeepAlive"> & Pick<ByteStream, "fd">): void {
   socket.setNoDelay(true);
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
+  if (socket.fd !== undefined) resendSooner(socket.fd, RESEND_MS);
 }
 
 /** An address as people write it: that of an IPv4 client of a socket for both comes in the clothes of IPv6. */
