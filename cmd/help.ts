@@ -61,7 +61,7 @@ export const ENVIRONMENT_TEXT = `Environment variables
                             the network, even to this machine
                       auto  as without it: here shared memory where it works,
                             once a connection has made some calls; to others
-                            QUIC, else TLS, else TLS through their agent
+                            the faster of QUIC and TLS, else via their agent
   CELL_UDP            what receives datagrams: runtime (default), or uring
   CELL_GIT_TOKEN      the token for git mirrors of the registry, over HTTPS
   DHT_PORT, ...       the options of cell dht, in capitals

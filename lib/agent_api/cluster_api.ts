@@ -94,6 +94,8 @@ export interface CatalogInstance {
    * Absent while there is none at all, and below 5 ms within this node's region.
    */
   rttMs?: number;
+  /** In `watch` and `lookup`: whether TLS is tried before QUIC, because the path to its node is short and loses nothing. Absent is no. */
+  isTlsFaster?: boolean;
 }
 
 /** A live node's place in the space of round trips. */

@@ -1,7 +1,7 @@
 import type { NodeRecord, StreamTarget } from "../gossip/mod.ts";
 import { NUCLEUS } from "../home/mod.ts";
 import { shortId, type Trust } from "../net/identity/mod.ts";
-import { type DialCandidate, dialFirst, type Link } from "../net/mod.ts";
+import { type Dial, type DialCandidate, dialFirst, type Link, tlsFirst } from "../net/mod.ts";
 import { dialQuic } from "../net/quic/mod.ts";
 import { bytePipe, type CredentialsSource, dialTls, type LinkRegistry } from "../net/tls/mod.ts";
 import type { PeerApi } from "./peer_schema.ts";
@@ -15,11 +15,13 @@ export interface AgentDialer {
   /** The other members that carry connections to a node. */
   carriersOf(node: string): readonly NodeRecord[];
   agentOf(node: string): Pick<PeerApi, "pass">;
+  isTlsFaster(node: string): boolean;
 }
 
 /**
- * Connects to the agent of a node: at each of its hosts over QUIC, and over TLS where that leads nowhere. A node
- * behind a router is tried through its carriers first. Throws UNAVAILABLE or UNAUTHENTICATED with what happened at each, CANCELLED by `signal`.
+ * Connects to the agent of a node: at each of its hosts over the faster transport, and over the other one where that leads nowhere.
+ * A node behind a router is tried through its carriers first. Throws UNAVAILABLE or UNAUTHENTICATED with what happened at each,
+ * CANCELLED by `signal`.
  */
 export function dialAgent(
   { node, hosts, nodePort, tlsPort }: StreamTarget,
@@ -33,14 +35,15 @@ export function dialAgent(
   const carried = (node === undefined ? [] : dialer.carriersOf(node)).map((carrier): DialCandidate => (
     { transport: "relay", host: carrier.addresses[0]!, port: carrier.nodePort, through: carrier.nodeId }
   ));
-  const dial = ({ transport, host, port, through }: DialCandidate, signal: AbortSignal): Promise<Link> => {
+  const dial: Dial<DialCandidate, Link> = ({ transport, host, port, through }, signal, onConnected) => {
     const options = { host, port, credentials, trust, expect, signal };
     if (transport === "quic") return dialQuic(options);
-    if (through === undefined) return dialTls({ ...options, registry });
+    if (through === undefined) return dialTls({ ...options, registry, onConnected });
     const carrier = dialer.agentOf(through);
     const pipe = bytePipe((bytes) => carrier.pass(node!, NUCLEUS, bytes));
     return dialTls({ ...options, registry, pipe });
   };
   const target = node === undefined ? `an agent at ${hosts[0]}` : `the agent of node ${shortId(node)}`;
-  return dialFirst([...carried, ...quic, ...tls], dial, { target, signal });
+  const direct = node !== undefined && dialer.isTlsFaster(node) ? tlsFirst([...quic, ...tls]) : [...quic, ...tls];
+  return dialFirst([...carried, ...direct], dial, { target, signal });
 }

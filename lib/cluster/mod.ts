@@ -8,6 +8,7 @@
  *
  * **While it is on** (`network.ts`), there are four things:
  * - the agent's port, one number for QUIC and for TLS (`doorstep.ts`);
+ * - the choice between the two for each other node, from gossip's pings (`faster_transport.ts`);
  * - the gossip (`start_gossip.ts`);
  * - connections to other agents, made when one is needed and shared by everything that the two say (`peers.ts`);
  * - what this node publishes of its instances (`presences.ts`, `published.ts`).

@@ -15,6 +15,7 @@ import {
 } from "../net/identity/mod.ts";
 import { closeQuicLinksOf } from "../net/quic/mod.ts";
 import { LinkRegistry } from "../net/tls/mod.ts";
+import { canAbandonConnect } from "../sys/mod.ts";
 import { isBehindRouter } from "./carriers.ts";
 import type { Changes } from "./changes.ts";
 import type { ClusterFile } from "./cluster_file.ts";
@@ -22,6 +23,7 @@ import { CoordinateKeeper, measureRtt } from "./coordinates/mod.ts";
 import { dialAgent } from "./dial_agent.ts";
 import { Doorstep } from "./doorstep.ts";
 import { EventLink } from "./event_link.ts";
+import { FasterTransports } from "./faster_transport.ts";
 import { FleetLink } from "./fleet_link.ts";
 import { Gatekeeper } from "./gatekeeper.ts";
 import { Holders } from "./holders/mod.ts";
@@ -93,6 +95,7 @@ export class Network implements CredentialsIssuer {
   readonly #startedAt = performance.now();
   readonly #ended = new AbortController();
   readonly #links = new LinkRegistry();
+  readonly #transports = new FasterTransports((node) => this.#onTransport(node));
   readonly #peers: Peers;
   readonly #known: KnownMembers;
   readonly #revocations: RevocationSet;
@@ -132,6 +135,7 @@ export class Network implements CredentialsIssuer {
             carriersOf: (node) =>
               this.neighbours.carriersOf(node).filter(({ nodeId }) => nodeId !== this.identity.nodeId),
             agentOf: (node) => this.neighbours.agentOf(node),
+            isTlsFaster: (node) => this.isTlsFaster(node),
           },
           signal,
         ),
@@ -218,6 +222,11 @@ export class Network implements CredentialsIssuer {
   /** See `ClusterApi.measureRtt`. `node` is the id of another node. */
   measureRtt(node: string): Promise<number> {
     return measureRtt(this.neighbours.agentOf(node));
+  }
+
+  /** See `CatalogInstance.isTlsFaster`. Never on a platform where a firewall that drops TCP would keep a caller from ending. */
+  isTlsFaster(node: string): boolean {
+    return canAbandonConnect() && this.#transports.isTlsFaster(node);
   }
 
   revoked(): string[] {
@@ -338,7 +347,11 @@ export class Network implements CredentialsIssuer {
       onRevoked: (node) => this.#onRevoked(node),
       onRecord: (record) => this.options.node.fleet?.onRecord(record),
       coordinates: {
-        onRoundTrip: (node, rttMs, sample) => this.#coordinates?.onRoundTrip(node, rttMs, sample),
+        onRoundTrip: (node, rttMs, sample) => {
+          this.#transports.onPing(node, rttMs);
+          this.#coordinates?.onRoundTrip(node, rttMs, sample);
+        },
+        onUnanswered: (node) => this.#transports.onPing(node, undefined),
         onCoordinate: (statement) => this.#coordinates?.onCoordinate(statement),
       },
       contacts: file.memory.contacts.length > 0 ? file.memory.contacts : this.#known.contacts(),
@@ -494,8 +507,15 @@ export class Network implements CredentialsIssuer {
     if (isSelf) return;
     this.#coordinates?.onMember(member);
     this.#known.see(memberOf(member, 0), record.knowsRoots);
-    if (state === "failed" || state === "left") this.#peers.drop(id, gone(record.name, state));
-    else this.#peers.dropMoved(id);
+    if (state !== "failed" && state !== "left") return this.#peers.dropMoved(id);
+    this.#peers.drop(id, gone(record.name, state));
+    this.#transports.forget(id);
+  }
+
+  /** Another transport has become the faster one to a node. */
+  #onTransport(node: string): void {
+    this.#peers.renew(node);
+    this.options.changes.ringEach(this.#gossip?.catalog.servicesOf(node) ?? []);
   }
 
   #whereabouts(node: string): string | undefined {
@@ -520,6 +540,7 @@ export class Network implements CredentialsIssuer {
     this.#doorstep?.closeConnectionsOf(node, error);
     this.#peers.drop(node, error);
     this.#known.forget(node);
+    this.#transports.forget(node);
     this.#coordinates?.forget(node);
     this.renewed.ring();
     changes.ring();

@@ -73,9 +73,11 @@ export class Overview {
     return this.#instances(this.#look.now(), service);
   }
 
-  /** The instances with `rttMs`, for callers. */
+  /** The instances with `rttMs` and `isTlsFaster`, for callers. */
   withEstimates(instances: CatalogInstance[]): CatalogInstance[] {
-    return this.options.network()?.coordinates?.withEstimates(instances, this.options.settings.region) ?? instances;
+    const network = this.options.network();
+    const marked = instances.map((one) => network?.isTlsFaster(one.nodeId) ? { ...one, isTlsFaster: true } : one);
+    return network?.coordinates?.withEstimates(marked, this.options.settings.region) ?? marked;
   }
 
   /** Names of all services that run, here and elsewhere, sorted. */

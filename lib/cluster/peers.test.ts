@@ -201,3 +201,20 @@ test("an instant answer is a round trip, and after any other the transport's est
   expect(trips).toEqual([["a", 30], ["a", 12]]);
   await peers.close();
 });
+
+test("a connection is renewed once, and only when nothing is under way on it", async () => {
+  const woken = Promise.withResolvers<boolean>();
+  const { peers, dialed } = world({ probe: () => Promise.resolve(true), wake: () => woken.promise });
+  const agent = peers.of(at("a"));
+  const waking = agent.wake("hello");
+  await agent.probe();
+  peers.renew("a");
+  await agent.probe();
+  expect(dialed).toEqual(["a"]);
+  woken.resolve(true);
+  expect(await waking).toBe(true);
+  await agent.probe();
+  await agent.probe();
+  expect(dialed).toEqual(["a", "a"]);
+  await peers.close();
+});

@@ -35,6 +35,8 @@ interface Connection {
   whereabouts: string | undefined;
   /** When it was last asked for. */
   usedAtMs: number;
+  /** Whether a new connection would take another transport. */
+  isOutdated?: boolean;
 }
 
 /** This agent's connections to the others': made when one is needed, used for everything that the two say. */
@@ -93,6 +95,12 @@ export class Peers {
     else connection.whereabouts = now;
   }
 
+  /** Has the connection to a node made anew by the next call that finds nothing under way on it. */
+  renew(node: string): void {
+    const connection = this.#connections.get(node);
+    if (connection !== undefined) connection.isOutdated = true;
+  }
+
   #dropAt(key: string): void {
     const connection = this.#connections.get(key);
     this.#connections.delete(key);
@@ -135,8 +143,8 @@ export class Peers {
 
   #dropStale(key: string): void {
     const connection = this.#connections.get(key);
-    const isStale = connection?.open?.inFlight === 0 && performance.now() - connection.usedAtMs > UNUSED_MS_MAX;
-    if (isStale) this.#dropAt(key);
+    if (connection?.open?.inFlight !== 0) return;
+    if (connection.isOutdated || performance.now() - connection.usedAtMs > UNUSED_MS_MAX) this.#dropAt(key);
   }
 
   #connect(key: string, target: StreamTarget): Connection {

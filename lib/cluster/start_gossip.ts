@@ -30,7 +30,7 @@ export interface AgentGossipOptions {
   onMember(member: ClusterMember): void;
   onRevoked(node: string): void;
   onRecord(record: Uint8Array): void;
-  readonly coordinates: Required<Pick<GossipEvents, "onRoundTrip" | "onCoordinate">>;
+  readonly coordinates: Required<Pick<GossipEvents, "onRoundTrip" | "onUnanswered" | "onCoordinate">>;
   /** Where other nodes may be found. */
   readonly contacts: readonly string[];
   /** HOST:PORT where machines join. */
@@ -75,6 +75,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       onCatalog: (service) => options.changes.ring(service),
       onRevoked: (node) => options.onRevoked(node),
       onRoundTrip: (node, rttMs, sample) => options.coordinates.onRoundTrip(node, rttMs, sample),
+      onUnanswered: (node) => options.coordinates.onUnanswered(node),
       onCoordinate: (statement) => options.coordinates.onCoordinate(statement),
       onRecord: (record) => options.onRecord(record),
       onKeys: (keys) => file.note({ gossipKeys: Buffer.from(keys).toString("base64") }),

@@ -40,6 +40,8 @@ export interface GossipEvents {
   onRevoked?(node: NodeId): void;
   /** A member has answered a ping itself. `sample` is what it gave to `answerPingsWith`; older versions send none. */
   onRoundTrip?(node: NodeId, rttMs: number, sample: Uint8Array | undefined): void;
+  /** A member has not answered a probe in time, so it is tried in other ways. */
+  onUnanswered?(node: NodeId): void;
   /** A broadcast of `tellCoordinate` has arrived, unchecked. The owner decides whether to pass it on. */
   onCoordinate?(statement: Uint8Array): void;
   /** A broadcast of `tellRecord` has arrived, unchecked. The owner decides whether to pass it on. */

@@ -315,6 +315,7 @@ export class GossipState implements ExchangeState {
       case "push_pull":
         return this.#withTarget(effect.with, (target) => this.hands.exchange(target));
       case "probe_stream":
+        this.options.events.onUnanswered?.(effect.id);
         return this.#withTarget(effect.id, (target) => this.hands.probe(effect.id, target, effect.timeoutMs));
       case "change":
         return this.#changed(effect.change, effect.member);

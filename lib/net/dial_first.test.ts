@@ -8,7 +8,9 @@ import {
   dialFirst,
   type DialFirstOptions,
   STAGGER_MS,
+  tlsFirst,
 } from "./mod.ts";
+import { TLS_HEAD_START_MS } from "./dial_first.ts";
 
 afterEach(() => mock.restore());
 
@@ -58,7 +60,8 @@ function setUp(candidates: DialCandidate[], { signal, isFinal }: Pick<DialFirstO
 const unreachable = (why = "nobody listens there") => new CellError("UNAVAILABLE", why);
 
 test("behind a candidate whose way is open the next one waits longer, and begins when that one fails", async () => {
-  const { begun, timers, attempt, elapse } = setUp(candidatesOf("a", "b", "c", "d"));
+  const overTls = candidatesOf("a", "b", "c", "d").map((one): DialCandidate => ({ ...one, transport: "tls" }));
+  const { begun, timers, attempt, elapse } = setUp(overTls);
   elapse();
   attempt("b").onAnswer();
   expect(timers.map(({ delayMs }) => delayMs)).toEqual([ANSWERED_STAGGER_MS]);
@@ -193,4 +196,38 @@ test("without candidates nothing can be reached, and of too many the rest is not
   }
   expect((await rejection(winner)).code).toBe("UNAVAILABLE");
   expect(begun().length).toBe(CANDIDATES_MAX);
+});
+
+test("with TLS first, each host gets TLS shortly before QUIC, and other candidates keep their places", () => {
+  const at = (way: string) => ({ transport: way.split(":")[0], host: way.split(":")[1], port: 1 }) as DialCandidate;
+  const order = (ways: string) =>
+    tlsFirst(ways.split(" ").map(at))
+      .map(({ transport, host, headStartMs }) => `${transport}:${host}${headStartMs === undefined ? "" : "!"}`).join(
+        " ",
+      );
+  expect(order("quic:a quic:b tls:a tls:b relay:a")).toBe("tls:a! quic:a tls:b! quic:b relay:a");
+  expect(order("relay:c quic:a tls:a")).toBe("relay:c tls:a! quic:a");
+  expect(order("quic:a quic:b")).toBe("quic:a quic:b");
+  expect(order("tls:a relay:a")).toBe("tls:a relay:a");
+});
+
+const TLS_FIRST: DialCandidate[] = [
+  { transport: "tls", host: "tls", port: 1, headStartMs: TLS_HEAD_START_MS },
+  { transport: "quic", host: "quic", port: 1 },
+  { transport: "relay", host: "relay", port: 1 },
+];
+
+test("QUIC follows after the head start where TCP is dropped", () => {
+  const { timers, elapse, begun } = setUp(TLS_FIRST);
+  expect(timers).toMatchObject([{ delayMs: TLS_HEAD_START_MS }]);
+  elapse();
+  expect([begun(), timers]).toMatchObject([["tls", "quic"], [{ delayMs: STAGGER_MS }]]);
+});
+
+test("an open port holds back QUIC for a stagger, and the relay for longer", () => {
+  const { timers, elapse, attempt } = setUp(TLS_FIRST);
+  attempt("tls").onAnswer();
+  expect(timers).toMatchObject([{ delayMs: STAGGER_MS }]);
+  elapse();
+  expect(timers).toMatchObject([{ delayMs: ANSWERED_STAGGER_MS }]);
 });

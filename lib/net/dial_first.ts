@@ -1,4 +1,4 @@
-import { CellError, type Code, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, type Code, MS, SECOND, toCellError } from "../base/mod.ts";
 import type { Link } from "./link.ts";
 
 /** One way to an instance. */
@@ -9,6 +9,8 @@ export interface DialCandidate {
   readonly port: number;
   /** Of a relay: the id of the node at this address, where that is not the node of the instance. */
   readonly through?: string;
+  /** A shorter wait than the stagger, for a candidate that either shows an open way at once or is blocked. */
+  readonly headStartMs?: number;
 }
 
 /** How candidates are tried. */
@@ -47,10 +49,33 @@ export const STAGGER_MS = 250;
  * relays, which it is better to do without.
  */
 export const ANSWERED_STAGGER_MS = 2 * SECOND;
+/** A near machine answers a TCP connect within this time. A firewall that drops TCP costs a connection so much. */
+export const TLS_HEAD_START_MS = 10 * MS;
 /** Of more candidates than this the rest is not tried: two transports for a dozen addresses, and relays. */
 export const CANDIDATES_MAX = 32;
 /** Codes of what is not there: nobody answers, or whoever answers does not have it any more. */
 const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "NOT_FOUND"]);
+
+/**
+ * `candidates` for a machine to which TLS is faster: each one over QUIC gets the one over TLS to its host in front of it, with a short
+ * head start. So QUIC follows at once where TCP is dropped, and a host that does not answer at all costs one stagger.
+ */
+export function tlsFirst<Candidate extends DialCandidate>(candidates: readonly Candidate[]): Candidate[] {
+  const rest = new Set(candidates);
+  const ordered: Candidate[] = [];
+  for (const candidate of rest) {
+    rest.delete(candidate);
+    const twin = candidate.transport === "quic"
+      ? rest.values().find(({ transport, host }) => transport === "tls" && host === candidate.host)
+      : undefined;
+    if (twin !== undefined) {
+      rest.delete(twin);
+      ordered.push({ ...twin, headStartMs: TLS_HEAD_START_MS });
+    }
+    ordered.push(candidate);
+  }
+  return ordered;
+}
 
 /**
  * Connects to the first of `candidates`, best first, that can be reached (Happy Eyeballs, RFC 8305, section 5): each gets
@@ -74,6 +99,8 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
   private readonly attempts = new Set<AbortController>();
   private readonly failures: (CellError | undefined)[] = [];
   private isOver = false;
+  /** An attempt has shown an open way, and the wait for that is still to come. */
+  private isAnswered = false;
   private begun = 0;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private readonly onAbort = () =>
@@ -108,8 +135,20 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
       return;
     }
     this.begun++;
-    this.nextAfter(this.options.staggerMs ?? STAGGER_MS);
+    this.nextAfter(candidate.headStartMs ?? this.takeStaggerMs());
     void this.attempt(candidate, index);
+  }
+
+  /**
+   * The wait for the next candidate. An open way holds back the next one that is not QUIC: a path that passes a connect may still drop the large
+   * segments of a handshake.
+   */
+  private takeStaggerMs(): number {
+    if (!this.isAnswered || this.candidates[this.begun]?.transport === "quic") {
+      return this.options.staggerMs ?? STAGGER_MS;
+    }
+    this.isAnswered = false;
+    return ANSWERED_STAGGER_MS;
   }
 
   private nextAfter(staggerMs: number): void {
@@ -121,14 +160,19 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
   private async attempt(candidate: Candidate, index: number): Promise<void> {
     const controller = new AbortController();
     this.attempts.add(controller);
+    const onAnswer = (): void => {
+      this.isAnswered = true;
+      this.nextAfter(this.takeStaggerMs());
+    };
     try {
-      const link = await this.dial(candidate, controller.signal, () => this.nextAfter(ANSWERED_STAGGER_MS));
+      const link = await this.dial(candidate, controller.signal, onAnswer);
       this.attempts.delete(controller);
       if (this.isOver) return link.destroy();
       this.end();
       this.outcome.resolve(link);
     } catch (error) {
       this.attempts.delete(controller);
+      this.isAnswered = false;
       const failure = this.failures[index] = toCellError(error, "UNAVAILABLE");
       if (this.isOver) return;
       if (this.options.isFinal?.(candidate, failure)) this.fail(this.failure());

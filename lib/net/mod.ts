@@ -39,6 +39,7 @@ export {
   dialFirst,
   type DialFirstOptions,
   STAGGER_MS,
+  tlsFirst,
 } from "./dial_first.ts";
 export { FloodGate } from "./flood_gate.ts";
 export {

@@ -22,6 +22,8 @@ export interface Endpoint {
   readonly distance: Distance;
   /** The estimated round trip, where there is one. It ranks instances of the same distance until they are measured. */
   readonly rttMs?: number | undefined;
+  /** The transport that `dial` tries first, for an instance of another node. */
+  readonly fasterTransport?: "quic" | "tls";
   /** What its node says of it, if anything. `load` is from 0 (idle) to 1. */
   readonly health?: Health;
   readonly load?: number;

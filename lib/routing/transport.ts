@@ -3,7 +3,7 @@ import type { LocalTransport } from "../shm/mod.ts";
 
 /**
  * How a client reaches instances. "auto" takes what is fastest: for those of this machine a Unix socket that moves into shared
- * memory once it is used and where that works, for those of other nodes QUIC, TLS over TCP where UDP is blocked, and TLS
+ * memory once it is used and where that works, for those of other nodes the faster of QUIC and TLS over TCP, and TLS
  * through the agent of their node where they cannot be reached directly. The others insist: "uds" and "shm" reach this
  * machine only, "quic" and "tls" (the last two of "auto") go over the network even to this machine.
  */

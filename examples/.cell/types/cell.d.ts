@@ -289,8 +289,8 @@ declare module "cell" {
      *
      * - "auto": to an instance on this machine a connection begins on a Unix socket and moves into shared memory after its
      *   first calls. It stays on the socket where that does not work: between two users, say, or where there is no memory
-     *   left for it. To an instance on another node it is QUIC, TLS over TCP where UDP is blocked, and TLS through the agent
-     *   of that node where the instance cannot be reached directly. Instances that are near are preferred.
+     *   left for it. To an instance on another node it is QUIC or TLS over TCP, whichever is faster there, and TLS through
+     *   the agent of that node where the instance cannot be reached directly. Instances that are near are preferred.
      * - "uds": it stays on the socket; instances on other nodes are not called.
      * - "shm": it is in shared memory from the first call on; instances on other nodes are not called. Where that does not
      *   work, connecting fails with FAILED_PRECONDITION, and the error says why.

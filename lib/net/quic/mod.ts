@@ -66,9 +66,7 @@
  * - A connection takes 130 KiB on either side. At rest its signs of life take 40 us of processor per second; in each of
  *   the first seconds 0.15 ms, while the size of packets is tried out. All of this holds in a compiled executable too.
  *
- * **Speed** (two processes on one machine, `bun bench/run.ts quic`). A call takes 5 us more than an echo over a bare
- * stream of the runtime. That echo takes 1.4 times as long as an echo of datagrams, or 20 us more. 500,000 to 770,000
- * calls/s with 512 in flight, 2 M stream items/s, 3 ms to connect.
+ * **Speed.** `docs/benchmarks/network.md` says what a call costs, and how TLS over TCP compares.
  *
  * **Invariants.** A link is handed out only after both sides have accepted each other. An identity comes only from a
  * verified proof, from an endorsement, or from the certificate whose key the handshake proved. `data.started` is false

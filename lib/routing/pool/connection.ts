@@ -44,11 +44,15 @@ export class PooledConnection extends KnownInstance implements Versioned, CallOb
   isListed = true;
   /** See `Endpoint.isSilent`, when the instances were last listed. */
   isSilent = false;
+  /** See `Endpoint.fasterTransport`, when the instances were last listed. */
+  fasterTransport: Endpoint["fasterTransport"];
   /** Whether no other instance was there when they were last listed. */
   isAlone = false;
   /** What takes over the calls that fail on it; made by the first call. */
   fallback: Fallback | undefined = undefined;
   readonly #madeAtMs: number;
+  /** The faster transport when it was made. It has another one if that was blocked, or if the caller insists. */
+  readonly #madeFor: Endpoint["fasterTransport"];
   /** The instance's own schema, once it was asked for. */
   #served: Schema | undefined;
   #picksBefore = -1;
@@ -67,6 +71,7 @@ export class PooledConnection extends KnownInstance implements Versioned, CallOb
     this.species = endpoint.species;
     this.release = endpoint.release;
     this.place = endpoint.place;
+    this.#madeFor = this.fasterTransport = endpoint.fasterTransport;
     this.#madeAtMs = traffic.clock.now();
     this.#reports = client.reports;
     this.globalId = endpoint.globalId ?? endpoint.id;
@@ -78,7 +83,9 @@ export class PooledConnection extends KnownInstance implements Versioned, CallOb
 
   /** Whether there may be a better way to the instance by now. */
   isDetour(nowMs: number): boolean {
-    return this.client.transport === "relay" && nowMs - this.#madeAtMs >= DETOUR_MS_MAX;
+    const { fasterTransport, client: { transport } } = this;
+    if (transport === "relay") return nowMs - this.#madeAtMs >= DETOUR_MS_MAX;
+    return fasterTransport !== this.#madeFor && fasterTransport !== transport;
   }
 
   /** Whether the instance says that a method does no harm twice, as far as that is known. */

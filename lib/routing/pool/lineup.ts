@@ -195,6 +195,7 @@ export class Lineup {
     // A process that listens elsewhere now is another one of the same name.
     connection.isListed = endpoint !== undefined && endpoint.place === connection.place;
     connection.isSilent = endpoint?.isSilent ?? false;
+    connection.fasterTransport = endpoint?.fasterTransport ?? connection.fasterTransport;
     connection.globalId = endpoint?.globalId ?? connection.globalId;
     connection.list(endpoint?.health, endpoint?.load);
     connection.estimateTrip(endpoint?.rttMs);

@@ -502,6 +502,21 @@ test("a connection through a relay gives way to a new one after a while, and its
   expect([...far.connections]).toEqual([direct!]);
 });
 
+test("a connection gives way once when another transport has become faster, and its calls finish", async () => {
+  const world = new World();
+  const far = world.service.start(1, { distance: 1 });
+  await world.use();
+  const [old] = far.connections;
+  old!.beginCall();
+  far.fasterTransport = "tls";
+  await world.pass(REFRESH_MS);
+  expect([far.connections.size, old!.isClosed]).toEqual([2, false]);
+  old!.endCall();
+  // The new connection is not over TLS either, as behind a firewall.
+  await world.pass(5 * REFRESH_MS);
+  expect([old!.isClosed, world.service.dials]).toEqual([true, 2]);
+});
+
 test("an instance of this machine is not doubted: its end shows", async () => {
   const world = new World();
   const near = world.service.start(1);

@@ -18,8 +18,9 @@
  * it end at once.
  *
  * **Three ways lead to an instance** (`dialFirst` of `lib/net`): QUIC; a quarter of a second later TLS over TCP; then
- * TLS inside a call to the agent of its node, which sees only encrypted bytes. The way that worked for a node is tried
- * first for ten minutes. The certificate must be that of the instance that was meant.
+ * TLS inside a call to the agent of its node, which sees only encrypted bytes. Where the agent says that TLS is faster
+ * (`isTlsFaster`), TLS gets a short head start before QUIC. The way that worked for a node is tried first for ten
+ * minutes. The certificate must be that of the instance that was meant.
  *
  * **Invariants.** No key is written or sent. A connection is used only after both sides have proved who they are. Only
  * connections with calls in flight, and callers that wait for one, keep a process alive. An instance of this node is

@@ -1,6 +1,6 @@
 import type { CatalogInstance } from "../../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import { COMMAND_SERVICE, dialFirst, type Link } from "../../net/mod.ts";
+import { COMMAND_SERVICE, dialFirst, type Link, tlsFirst } from "../../net/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { ownInstance, ownService } from "../identity.ts";
 import type { TransportChoice } from "../../routing/mod.ts";
@@ -30,9 +30,11 @@ export class NetworkDialer {
     const credentials = await this.credentials();
     await credentials.ready();
     const routes = routesOf(known.endpoints, choice === "quic" || choice === "tls" ? choice : "auto");
+    // A way that won under the other order says nothing of this one.
+    const path = `${known.nodeId} ${known.isTlsFaster === true}`;
     let isDecidedAtOnce = false;
     const { link, route } = await dialFirst(
-      remembered.inOrder(known.nodeId, routes),
+      remembered.inOrder(path, known.isTlsFaster ? tlsFirst(routes) : routes),
       async (route, signal, onAnswer) => {
         const onOpen = (): void => {
           isDecidedAtOnce = true;
@@ -50,7 +52,7 @@ export class NetworkDialer {
     );
     // A relay is worth remembering where direct ways are blocked in silence. Where one answers or refuses, the process was busy, or had
     // other ports than was known, as one has whose node has just come back.
-    if (route.transport !== "relay" || !isDecidedAtOnce) remembered.note(known.nodeId, route);
+    if (route.transport !== "relay" || !isDecidedAtOnce) remembered.note(path, route);
     return link;
   }
 

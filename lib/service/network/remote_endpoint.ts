@@ -21,6 +21,7 @@ export function remoteEndpoint(known: CatalogInstance, self: OwnNode, dialer: In
     release: known.release ?? undefined,
     distance: distanceOf(known, self),
     rttMs: known.rttMs,
+    fasterTransport: known.isTlsFaster ? "tls" : "quic",
     health: known.health,
     load: known.load,
     place: placeOf(known),

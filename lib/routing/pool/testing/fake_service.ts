@@ -16,6 +16,7 @@ export interface FakeInstance {
   reach: "reachable" | "refuses" | "silent";
   /** See `Endpoint.isSilent`. */
   isSilent: boolean;
+  fasterTransport: "quic" | "tls";
   /** Says nothing when it is asked who it is. */
   isHung: boolean;
   readonly connections: Set<FakeClient>;
@@ -44,6 +45,7 @@ export class FakeService implements Directory {
       place,
       reach: "reachable",
       isSilent: false,
+      fasterTransport: "quic",
       isHung: false,
       connections,
     };
@@ -78,13 +80,14 @@ export class FakeService implements Directory {
 
   list(): Promise<Endpoint[]> {
     this.lists++;
-    const endpoint = ({ id, species, release, distance, place, isSilent }: FakeInstance) => ({
+    const endpoint = ({ id, species, release, distance, place, isSilent, fasterTransport }: FakeInstance) => ({
       id,
       species,
       release,
       distance,
       place,
       isSilent,
+      fasterTransport,
       dial: () => Promise.reject(new Error("a pool connects by its own function")),
     });
     return Promise.resolve([...this.instances.values()].map(endpoint));
