@@ -9,7 +9,8 @@
  * memory without a name that could be guessed or left behind; `segment_mailbox.ts` gets it into a sandbox.
  *
  * **Waiting** decides the latency. `Poller` looks after all connections of a process, and `Pace` decides for each
- * whether it is worth staying awake for. `docs/decisions/0018-waiting-is-a-guess.md` has the options and their figures.
+ * whether it is worth staying awake for. `CoreSharing` makes way for a peer on the same core, and leaves that core.
+ * `docs/decisions/0018-waiting-is-a-guess.md` has the options and their figures.
  *
  * **Layout.** A segment is a control page and two rings, client to server and server to client. Offsets in bytes:
  *
