@@ -18,6 +18,7 @@ const LENGTH_MASK = 0xff;
 const POSITION_SHIFT = 5;
 
 assert(COPY_BYTES_MAX <= LENGTH_MASK && RECORD_ALIGNMENT << POSITION_SHIFT > LENGTH_MASK, "a stamp's parts lie apart");
+assert(COPY_BYTES_MAX % 8 === 0, "a copy is whole pairs of words");
 assert(RING_BYTES_MAX < 2 ** (32 - POSITION_SHIFT), "no two unread records have the same stamp");
 
 /** The stamp of a record of `length` bytes that ends at the position `tail`. */
@@ -28,7 +29,7 @@ export function stampOf(tail: number, length: number): number {
 /** Copies the record that ends at the position `tail`, before that is published. Its bytes begin at `ring[first]`. */
 export function putCopy(words: Int32Array, tail: number, ring: Int32Array, first: number, length: number): void {
   Atomics.exchange(words, Word.stamp, stampOf(tail, length));
-  for (let index = 0; index << 2 < length; index++) words[Word.copy + index] = ring[first + index]!;
+  copyWords(ring, first, words, Word.copy, length);
 }
 
 /**
@@ -41,6 +42,14 @@ export function takeCopy(words: Int32Array, head: number, tail: number, target: 
   const stamp = Atomics.load(words, Word.stamp);
   const length = stamp ^ stampOf(tail, 0);
   if (length <= 0 || length > COPY_BYTES_MAX || recordBytes(length) !== unreadBytes) return 0;
-  for (let index = 0; index << 2 < length; index++) target[index] = words[Word.copy + index]!;
+  copyWords(words, Word.copy, target, 0, length);
   return Atomics.exchange(words, Word.stamp, 0) === stamp ? length : 0;
+}
+
+/** Copies `length` bytes, rounded up to pairs of words. A call of `set` would take longer than this loop. */
+function copyWords(source: Int32Array, from: number, target: Int32Array, to: number, length: number): void {
+  for (const end = from + ((length + 3) >> 2); from < end; from += 2, to += 2) {
+    target[to] = source[from]!;
+    target[to + 1] = source[from + 1]!;
+  }
 }
