@@ -1,5 +1,5 @@
 import { CellError } from "../../lib/base/mod.ts";
-import type { LatencyAnswer, LoadAnswer, LoadRequest, RateAnswer } from "../load/requests.ts";
+import type { LatencyAnswer, LoadAnswer, LoadRequest, RateAnswer, TimesAnswer } from "../load/requests.ts";
 import type { Program } from "./program.ts";
 
 /** A program of `load/`, `floor/` or `peers/` that makes calls and measures them. */
@@ -12,6 +12,11 @@ export class LoadClient {
   /** Makes `calls` calls, one after the other; with `pauseMs`, nothing happens for so long before each. */
   async latency(calls: number, pauseMs?: number): Promise<LatencyAnswer> {
     return await this.ask({ calls, ...(pauseMs === undefined ? {} : { pauseMs }) }) as LatencyAnswer;
+  }
+
+  /** Microseconds of each of so many calls, with a pause before each. Only programs that use `load/requests.ts` can. */
+  async timeEach(timedCalls: number, pauseMs: number): Promise<number[]> {
+    return (await this.ask({ timedCalls, pauseMs }) as TimesAnswer).micros;
   }
 
   /** Makes calls for a time, `inFlight` under way at any moment. */

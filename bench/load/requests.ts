@@ -4,16 +4,23 @@ import { createInterface } from "node:readline";
 export type LoadRequest =
   /** Calls, one after the other; with `pauseMs`, nothing happens for so long before each. */
   | { calls: number; pauseMs?: number }
+  /** The same, answered with the time of each call. */
+  | { timedCalls: number; pauseMs: number }
   /** As many calls as go in the time, `inFlight` under way at any moment. */
   | { inFlight: number; durationMs: number };
 
 /** What a program answers. `transport`: what its calls took, where there is a choice. */
-export type LoadAnswer = (LatencyAnswer | RateAnswer) & { transport?: string };
+export type LoadAnswer = (LatencyAnswer | TimesAnswer | RateAnswer) & { transport?: string };
 
 /** The answer to a request for single calls. */
 export interface LatencyAnswer {
   p50Micros: number;
   p99Micros: number;
+}
+
+/** The answer to a request for the time of each call. */
+export interface TimesAnswer {
+  micros: number[];
 }
 
 /** The answer to a request for many calls at once. */
@@ -40,7 +47,8 @@ export async function answerRequests(load: Load): Promise<void> {
   }
 }
 
-async function figures(load: Load, request: LoadRequest): Promise<LatencyAnswer | RateAnswer> {
+async function figures(load: Load, request: LoadRequest): Promise<LoadAnswer> {
+  if ("timedCalls" in request) return { micros: [...await load.latenciesMicros(request.timedCalls, request.pauseMs)] };
   if ("calls" in request) return quantiles(await load.latenciesMicros(request.calls, request.pauseMs));
   if (load.callsPerSecond === undefined) throw new Error("this program makes one call after the other only");
   return { callsPerSecond: await load.callsPerSecond(request.inFlight, request.durationMs) };

@@ -1,15 +1,32 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { type Case, type CaseContext, compare, type Measurement, takeTurns } from "../../harness/mod.ts";
-import type { LatencyAnswer } from "../../load/requests.ts";
+import { seededRandom } from "../../../lib/base/mod.ts";
+import {
+  type Case,
+  type CaseContext,
+  compare,
+  type Measurement,
+  median,
+  percentile,
+  takeTurns,
+} from "../../harness/mod.ts";
 import { assertTransports, figure, type Sides, startGreeting } from "./sides.ts";
 
-const ROUNDS = { warmUps: 1, rounds: 7 };
-/** About a second. Whether one call in a hundred is interrupted by the scheduler is settled over many of its turns. */
-const CALLS = 50_000;
+const ROUNDS = { warmUps: 1, rounds: 9 };
+/** Some tenths of a second. Whether one call in a hundred is interrupted by the scheduler is settled over many of its turns. */
+const CALLS = 20_000;
 /** Long enough for a waiting process to have gone to sleep in between. */
 const PAUSE_MS = 2;
-const PAUSED_CALLS = 500;
+/** Short rounds, so that both sides meet the same machine. The warm-up compiles the paths of a process that sleeps. */
+const PAUSED_ROUNDS = { warmUps: 10, rounds: 100 };
+const PAUSED_CALLS = 50;
+const POOLS = 101;
+/** A call that takes longer has waited for another process's time slice. */
+const LATE_MICROS = 500;
+const ABOUT = { unit: "us", reference: "the same over a Unix socket" };
+
+/** Microseconds of each call, by round or by pool. */
+type Calls = Record<"ours" | "reference", number[][]>;
 
 const HOG = join(import.meta.dir, "..", "..", "floor", "hog.ts");
 
@@ -21,32 +38,49 @@ export const busy: Case = {
   async measure(context) {
     const sides = await startGreeting(context);
     await startHogs(context);
-    return [
-      await p99(sides, "one after the other", {
-        shm: () => sides.shm.latency(CALLS),
-        uds: () => sides.uds.latency(CALLS),
-      }),
-      await p99(sides, `one every ${PAUSE_MS} ms`, {
-        shm: () => sides.shm.latency(PAUSED_CALLS, PAUSE_MS),
-        uds: () => sides.uds.latency(PAUSED_CALLS, PAUSE_MS),
-      }),
-    ];
+    const measurements = [await backToBack(sides), ...await afterPauses(sides)];
+    assertTransports(sides);
+    return measurements;
   },
 };
 
-async function p99(
-  sides: Sides,
-  how: string,
-  measure: Record<keyof Sides, () => Promise<LatencyAnswer>>,
-): Promise<Measurement> {
-  const samples = await takeTurns(ROUNDS, { ours: measure.shm, reference: measure.uds });
-  assertTransports(sides);
+async function backToBack({ shm, uds }: Sides): Promise<Measurement> {
+  const samples = await takeTurns(ROUNDS, { ours: () => shm.latency(CALLS), reference: () => uds.latency(CALLS) });
   return compare(figure(samples, ({ p99Micros }) => p99Micros), {
-    metric: `p99 of a call, ${how}, every core busy`,
-    unit: "us",
-    reference: "the same over a Unix socket",
+    ...ABOUT,
+    metric: "p99 of a call, one after the other, every core busy",
     target: { ratioMax: 1 },
   });
+}
+
+async function afterPauses({ shm, uds }: Sides): Promise<Measurement[]> {
+  const rounds = await takeTurns(PAUSED_ROUNDS, {
+    ours: () => shm.timeEach(PAUSED_CALLS, PAUSE_MS),
+    reference: () => uds.timeEach(PAUSED_CALLS, PAUSE_MS),
+  });
+  const pools = resample(rounds);
+  const how = `one every ${PAUSE_MS} ms, every core busy`;
+  const percentLate = (micros: number[]) => 100 * micros.filter((each) => each > LATE_MICROS).length / micros.length;
+  return [
+    compare(figure(pools, (micros) => percentile(micros, 0.99)), {
+      ...ABOUT,
+      metric: `p99 of a call, ${how}`,
+      target: { ratioMax: 1 },
+    }),
+    compare(figure(pools, median), { ...ABOUT, metric: `p50 of a call, ${how}` }),
+    compare(figure(pools, percentLate), { ...ABOUT, unit: "%", metric: `calls over ${LATE_MICROS} us, ${how}` }),
+  ];
+}
+
+/**
+ * A round is too short for a p99, so the calls of all rounds are pooled. Each pool draws as many rounds as there were, with
+ * repetition and the same for both sides (Efron's bootstrap). The quartiles over the pools say how much of a ratio is chance.
+ */
+function resample({ ours, reference }: Calls): Calls {
+  const random = seededRandom(1);
+  const draws = Array.from({ length: POOLS }, () => ours.map(() => Math.floor(random() * ours.length)));
+  const pool = (rounds: number[][]) => draws.map((draw) => draw.flatMap((round) => rounds[round]!));
+  return { ours: pool(ours), reference: pool(reference) };
 }
 
 /** Other work on every core that this process may use. */

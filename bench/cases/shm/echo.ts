@@ -14,7 +14,7 @@ import { assertTransports, type Sides, startSides } from "./sides.ts";
 const ROUNDS = { warmUps: 3, rounds: 11 };
 const ROUND_MS = 300;
 const MESSAGE_BYTES = 1 * MIB;
-const RATIO_MIN = 3;
+const RATIO_MIN = 4;
 
 /** Large messages: there and back. */
 export const echo: Case = {
