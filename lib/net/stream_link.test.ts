@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from "bun:test";
-import { type CellError, KIB, MIB } from "../base/mod.ts";
+import { type CellError, KIB, MIB, Writer } from "../base/mod.ts";
 import { beginFrame, endFrame, type Frame, HEADER_BYTES, Kind } from "../wire/mod.ts";
 import { CLOSE_LINGER_MS, type Link, memoryLinks, STALL_MS, StreamLink, type StreamLinkOptions } from "./mod.ts";
 import type { ByteStream } from "./stream_link.ts";
@@ -160,6 +160,16 @@ async function writesOf(frameCount: number, options: StreamLinkOptions) {
 
 test("what each microtask of a turn commits is written at once", async () => {
   expect((await writesOf(5, {})).inTurn).toEqual([100, 100, 100, 100, 100]);
+});
+
+test("the answers to a chunk are one write when it has been read", () => {
+  const { stream, writes } = recordingStream();
+  const link = new StreamLink(stream, { kind: "process", uid: 0, pid: 1 }, "uds");
+  link.start(receiver(() => send(link, 80), () => {}), 1024);
+  const asked = new Writer();
+  for (const id of [1, 2, 3]) endFrame(asked, beginFrame(asked, Kind.ping, 0, 0, id, 0, 0));
+  link.onData(asked.written());
+  expect(writes).toEqual([300]);
 });
 
 test("where a write costs much, the first of a turn is made at once, and the rest is one at its end", async () => {

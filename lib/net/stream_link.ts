@@ -230,7 +230,14 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
       return;
     }
     this.receivedBytes += chunk.length;
-    this.reader.push(chunk);
+    // Answers that are committed meanwhile leave together at the end of the chunk, which saves their microtask.
+    const flushesAfter = !this.flushScheduled && this.options.gathers !== true;
+    if (flushesAfter) this.flushScheduled = true;
+    try {
+      this.reader.push(chunk);
+    } finally {
+      if (flushesAfter) this.scheduledFlush();
+    }
     if (this.reader.midFrame) this.stallWatch.start();
   }
 
