@@ -149,8 +149,7 @@ const STAGES: { [stage: string]: () => Promise<() => void> } = {
 };
 
 /** The least time that a call took in one of the rounds. */
-async function measure(stage: string): Promise<number> {
-  const run = await STAGES[stage]!();
+function measure(run: () => void): number {
   let least = Infinity;
   for (let round = 0; round < ROUNDS; round++) {
     const startedAt = Bun.nanoseconds();
@@ -160,14 +159,19 @@ async function measure(stage: string): Promise<number> {
   return least;
 }
 
-const [, , chosen] = process.argv;
+const [, , chosen, manner] = process.argv;
 if (chosen === undefined) {
   // Each in a process of its own: what the compiler has seen of other clients makes the code of one slower.
   for (const stage of Object.keys(STAGES)) {
     Bun.spawnSync([process.execPath, import.meta.path, stage], { stdout: "inherit" });
   }
 } else {
-  console.log(`${chosen.padEnd(40)} ${(await measure(chosen)).toFixed(0).padStart(6)} ns`);
+  // `rpc_steps.ts` makes calls slow, and a server times every slow call. It also ends this process.
+  const isStepped = manner === "stepped";
+  if (isStepped) performance.now = () => 1;
+  const run = await STAGES[chosen]!();
+  console.log(`${chosen.padEnd(40)} ${measure(run).toFixed(0).padStart(6)} ns`);
+  while (isStepped) run();
 }
 // Servers and clients wait for calls for ever.
 process.exit(0);
