@@ -11,6 +11,8 @@
  * - The clock is read only for what needs it (`latency_sampler.ts`). Calls in flight are found without hashing
  *   (`call_table.ts`). One object per connection (`Fallback`), not one promise per call, says what to do about a
  *   failure.
+ * - Frames leave first, and the books are kept while they travel: a plain request before its promise is made, an answer
+ *   before its call is counted.
  * - An AbortController, a trace id and the caller's identity are made when the handler asks for them. Streams, nesting
  *   and waiting have code of their own, which a plain call never enters.
  *
