@@ -20,11 +20,14 @@ const WINDOW_MS = 5 * SECOND;
 /** One tick of the kernel's clock may fall on anyone. */
 const CPU_MS_MAX = 10;
 const PRIVATE_MIB_MAX = 12;
+const PRIVATE_MB_MAX = 7;
+const MEGABYTE = 1e6;
+const LISTENER = "Bun program that only listens";
 const MOLECULER = "idle Moleculer node";
 
 /** What is at rest at the same time. */
 type Side = "cold" | "warm" | "moleculer" | "listener";
-type Figure = "privateMib" | "cpuMs" | "switchesPerSecond";
+type Figure = "privateMib" | "privateMb" | "cpuMs" | "switchesPerSecond";
 type Round = Record<Side, Record<Figure, number>>;
 
 /** A service that has answered a call and now has nothing to do, started without and with a cached schema. */
@@ -56,6 +59,12 @@ function measurements(rounds: readonly Round[], side: Side, start: string): Meas
       reference: MOLECULER,
       target: { valueMax: PRIVATE_MIB_MAX },
     }),
+    compare(samples("privateMb", "listener"), {
+      metric: `private memory beside the floor, ${start}`,
+      unit: "MB",
+      reference: LISTENER,
+      target: { valueMax: PRIVATE_MB_MAX },
+    }),
     compare(samples("cpuMs", "moleculer"), {
       metric: `CPU time in ${WINDOW_MS / SECOND} s, ${start}`,
       unit: "ms",
@@ -65,7 +74,7 @@ function measurements(rounds: readonly Round[], side: Side, start: string): Meas
     compare(samples("switchesPerSecond", "listener"), {
       metric: `context switches, ${start}`,
       unit: "1/s",
-      reference: "Bun program that only listens",
+      reference: LISTENER,
     }),
   ];
 }
@@ -101,6 +110,7 @@ function startWindow(program: Program): () => Record<Figure, number> {
     const now = readCosts(program.pid);
     return {
       privateMib: now.privateBytes / MIB,
+      privateMb: now.privateBytes / MEGABYTE,
       cpuMs: now.cpuMs - before.cpuMs,
       switchesPerSecond: contextSwitchesSince(before, now) / (WINDOW_MS / SECOND),
     };

@@ -1,3 +1,4 @@
+import { dlopen } from "bun:ffi";
 import { readdirSync, readFileSync } from "node:fs";
 
 /** Clock ticks of /proc/PID/stat per second: what Linux reports to user space on every architecture. */
@@ -48,6 +49,21 @@ export function readOwnCosts(pid: number): ProcessCosts {
     privateBytes: numberOf(status, "RssAnon") * 1024,
     cpuMs: ((Number(fields[11]) + Number(fields[12])) * 1000) / TICKS_PER_SECOND,
     contextSwitches,
+  };
+}
+
+/** Makes a function that reads the CPU time of a process to the microsecond; `cpuMs` counts in steps of 10 ms. Needs glibc. */
+export function cpuClockOf(pid: number): () => number {
+  const { clock_getcpuclockid, clock_gettime } = dlopen("libc.so.6", {
+    clock_getcpuclockid: { args: ["int", "ptr"], returns: "int" },
+    clock_gettime: { args: ["int", "ptr"], returns: "int" },
+  }).symbols;
+  const [clock, time] = [new Int32Array(1), new BigInt64Array(2)];
+  return () => {
+    if (clock_getcpuclockid(pid, clock) !== 0 || clock_gettime(clock[0]!, time) !== 0) {
+      throw new Error(`reading the CPU time of process ${pid}: it has ended`);
+    }
+    return Number(time[0]) * 1000 + Number(time[1]) / 1e6;
   };
 }
 
