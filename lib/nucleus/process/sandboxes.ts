@@ -1,6 +1,6 @@
 import { dirname, isAbsolute } from "node:path";
 import { INSTALLED_VARIABLE } from "../../agent_api/mod.ts";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import {
   bubblewrapConfiner,
   chooseSandbox,
@@ -34,6 +34,9 @@ import { completePackage, packageManifest, packagePath, roleOf } from "../../pac
 import type { InstanceId } from "../core/mod.ts";
 import type { WorkerCode } from "./processes.ts";
 
+/** All sandboxes share the copies of the resolver's files, so heartbeats renew them at most this often. */
+const RESOLVER_RENEWAL_MS = 1 * SECOND;
+
 /** The part of a release that decides its sandbox. */
 export type ReleaseCode = Pick<WorkerCode, "package" | "env">;
 
@@ -42,6 +45,7 @@ export class Sandboxes {
   readonly limiter: Limiter;
   readonly #bubblewrap: { readonly [view in SandboxView]: Confiner };
   readonly #landlock: Confiner;
+  #resolverRenewedAtMs = -Infinity;
   /** By service: its warnings as they were logged last. */
   readonly #told = new Map<string, string>();
   /** The sandboxes whose trouble with the resolver's files is in the log. */
@@ -115,10 +119,23 @@ export class Sandboxes {
   /** Passes changes of the resolver's files on to a running sandbox, or logs once that it cannot have them. */
   followResolver(plan: SandboxPlan | undefined): void {
     if (plan === undefined) return;
-    const problem = resolverProblem(plan);
+    const problem = this.#resolverProblem(plan);
     if (problem === undefined || this.#toldOfResolver.has(plan)) return;
     this.#toldOfResolver.add(plan);
     this.log(`warn: ${plan.instance} may fail to resolve names: ${problem}`);
+  }
+
+  #resolverProblem({ copies, resolverInodes = {} }: SandboxPlan): string | undefined {
+    try {
+      if (copies !== undefined && performance.now() - this.#resolverRenewedAtMs >= RESOLVER_RENEWAL_MS) {
+        this.#resolverRenewedAtMs = performance.now();
+        renewResolverCopies();
+      }
+      const [replaced] = replacedFiles(resolverInodes);
+      return replaced && `${replaced} was replaced, and Landlock opens the new file only after \`cell restart\``;
+    } catch (error) {
+      return toCellError(error).message;
+    }
   }
 
   /** A full disk must not keep a service from starting: it then gets the files themselves. */
@@ -138,16 +155,6 @@ export class Sandboxes {
 
   #confiner(level: "bubblewrap" | "landlock", view: SandboxView): Confiner {
     return level === "bubblewrap" ? this.#bubblewrap[view] : this.#landlock;
-  }
-}
-
-function resolverProblem({ copies, resolverInodes = {} }: SandboxPlan): string | undefined {
-  try {
-    if (copies !== undefined) renewResolverCopies();
-    const [replaced] = replacedFiles(resolverInodes);
-    return replaced && `${replaced} was replaced, and Landlock opens the new file only after \`cell restart\``;
-  } catch (error) {
-    return toCellError(error).message;
   }
 }
 
