@@ -13,6 +13,8 @@
  * I/O, and answers what to do: start, drain, kill, ping, promote. `Supervisor` has one timer and one queue, and
  * `process/` deals with the operating system.
  *
+ * **Idle workers wake nobody.** They leave their heartbeats in shared memory, which one timer reads (`heartbeat_pages.ts`).
+ *
  * **Durable first.** A request is checked, then stored, and only then told to the core. So an acknowledged request
  * survives power loss, and a full disk refuses the request and changes nothing that runs.
  *
