@@ -402,7 +402,7 @@ declare module "cell" {
     call<T = unknown>(method: string, args?: readonly unknown[], options?: CallOptions): Promise<T>;
     /**
      * Calls a method that takes and returns single values, and returns when the answer is there: for hot loops, in which
-     * a promise for every call takes longer than the call. It needs a connection in shared memory, so connect with
+     * it saves a promise for every call. It needs a connection in shared memory, so connect with
      * `transport: "shm"`; without one it throws FAILED_PRECONDITION, which says why, and calls nothing.
      *
      * What it costs: until the answer is there this process does nothing else. No timer fires, no other call goes on,
