@@ -7,9 +7,11 @@ const HANDOVER_MS_MAX = 0.1 * MS;
 /** So many handovers, and up to four times as many, within `WINDOW_MS` show that both sides share a core. */
 export const HANDOVERS_MIN = 8;
 const WINDOW_MS = 1 * MS;
-/** After a move the process stays for so many times as long as the move took. A move to a busy core takes a time slice. */
+/** With no idle core, taking turns is the best there is. The question takes some 20 us, and is asked again after this. */
+const BUSY_STAY_MS = 2 * MS;
+/** Moves are so many times as far apart as the last one took. A move to a core that is busy after all takes a time slice. */
 export const STAY_FACTOR = 10;
-/** It stays no longer than this, and this long after a move that was not possible. */
+/** They are no further apart than this, which is also the pause after a move that was not possible. */
 const STAY_MS_MAX = 1 * SECOND;
 
 /** What a process can do about its core; tests give their own. */
@@ -18,6 +20,8 @@ export interface CoreHost {
   now(): number;
   /** Lets others have this core. */
   yield(): void;
+  /** Whether a core is idle, given that two threads share this one. */
+  hasIdleCore(): boolean;
   /** Moves to another core; false where that is not possible. */
   leaveCore(): boolean;
   /** A number from 0 to below 1. */
@@ -27,14 +31,20 @@ export interface CoreHost {
 /**
  * Makes way for the other side while a process waits awake. The kernel likes to wake a process on the core of its waker, where
  * it would wait for as long as that one spins. Two processes that take turns on one core need several times as long for a call,
- * and the kernel may leave them there for good. So a process that finds itself taking turns moves to another core.
+ * and the kernel may leave them there for good. So a process that finds itself taking turns moves to an idle core.
  */
 export class CoreSharing {
+  #isShared = false;
   #windowEndMs = 0;
   #handoversLeft = 0;
   #stayUntilMs = 0;
 
   constructor(private readonly host: CoreHost) {}
+
+  /** Whether the last yield was a handover: the other side cannot answer before the next one. */
+  get isShared(): boolean {
+    return this.#isShared;
+  }
 
   /** Lets others have this core, or leaves it to them. Gives the time afterwards. */
   makeWay(): number {
@@ -43,20 +53,25 @@ export class CoreSharing {
     host.yield();
     const nowMs = host.now();
     const tookMs = nowMs - beforeMs;
-    if (tookMs < HANDOVER_MS_MIN || tookMs > HANDOVER_MS_MAX || nowMs < this.#stayUntilMs) return nowMs;
+    this.#isShared = tookMs >= HANDOVER_MS_MIN && tookMs <= HANDOVER_MS_MAX;
+    if (!this.#isShared || nowMs < this.#stayUntilMs) return nowMs;
     if (nowMs > this.#windowEndMs) {
       this.#windowEndMs = nowMs + WINDOW_MS;
       // Both sides count the same handovers, and only one of them is to move.
       this.#handoversLeft = HANDOVERS_MIN * (1 + 3 * host.random());
     }
-    return --this.#handoversLeft > 0 ? nowMs : this.#leave(nowMs);
+    if (--this.#handoversLeft > 0) return nowMs;
+    this.#windowEndMs = 0;
+    this.#stayUntilMs = nowMs + this.#leave(nowMs);
+    return host.now();
   }
 
-  #leave(beforeMs: number): number {
-    const hasLeft = this.host.leaveCore();
-    const nowMs = this.host.now();
-    this.#windowEndMs = 0;
-    this.#stayUntilMs = nowMs + (hasLeft ? Math.min((nowMs - beforeMs) * STAY_FACTOR, STAY_MS_MAX) : STAY_MS_MAX);
-    return nowMs;
+  /** Moves if that is of use; gives the time until the next try. */
+  #leave(nowMs: number): number {
+    const { host } = this;
+    if (!host.hasIdleCore()) return BUSY_STAY_MS;
+    if (!host.leaveCore()) return STAY_MS_MAX;
+    this.#isShared = false;
+    return Math.min((host.now() - nowMs) * STAY_FACTOR, STAY_MS_MAX);
   }
 }

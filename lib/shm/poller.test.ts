@@ -30,6 +30,9 @@ class Machine implements PollerHost {
     this.yields++;
     this.onYield();
   }
+  hasIdleCore(): boolean {
+    return false;
+  }
   leaveCore(): boolean {
     return false;
   }

@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { MS } from "../base/mod.ts";
-import { drainMicrotasks, leaveProcessor, yieldProcessor } from "../sys/mod.ts";
+import { drainMicrotasks, leaveProcessor, runnableThreads, yieldProcessor } from "../sys/mod.ts";
 import { type CoreHost, CoreSharing } from "./core_sharing.ts";
 import { Pace } from "./pace.ts";
 
@@ -50,15 +50,18 @@ export interface PollerHost extends CoreHost {
   readonly hasOtherCore: boolean;
 }
 
+const CORES = availableParallelism();
+
 const HOST: PollerHost = {
   now: () => performance.now(),
   nextTurn: (run) => void setImmediate(run),
   soon: queueMicrotask,
   yield: yieldProcessor,
+  hasIdleCore: () => (runnableThreads() ?? Infinity) <= CORES,
   leaveCore: leaveProcessor,
   random: Math.random,
   drain: drainMicrotasks,
-  hasOtherCore: availableParallelism() > 1,
+  hasOtherCore: CORES > 1,
 };
 
 /**
@@ -179,7 +182,7 @@ export class Poller {
         if (quietRounds === 0) {
           nowMs = host.now();
           spinUntilMs = this.#quiet(nowMs);
-          yieldFromMs = nowMs + YIELD_AFTER_MS;
+          yieldFromMs = this.core.isShared ? nowMs : nowMs + YIELD_AFTER_MS;
         } else if (quietRounds % QUIET_ROUNDS_PER_LOOK === 0) {
           nowMs = nowMs >= yieldFromMs ? this.core.makeWay() : host.now();
         }

@@ -65,7 +65,7 @@ export {
 } from "./descriptor_passing.ts";
 export { canOpenMemfdOf, createMemfd, receiveMemfd } from "./memfd.ts";
 export { drainMicrotasks } from "./microtasks.ts";
-export { leaveProcessor, yieldProcessor } from "./processor.ts";
+export { leaveProcessor, runnableThreads, yieldProcessor } from "./processor.ts";
 export type { SharedMemoryKind } from "./platform.ts";
 export { createSharedMemory, openSharedMemory, type SharedMemory, type SharedMemoryHandle } from "./shared_memory.ts";
 export { execute, type ExecuteOptions, inheritable, releaseSignals } from "./execute.ts";

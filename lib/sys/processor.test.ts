@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { currentProcessor, leaveProcessor } from "./processor.ts";
+import { currentProcessor, leaveProcessor, runnableThreads } from "./processor.ts";
 
 const isLinux = process.platform === "linux";
 
@@ -21,4 +21,8 @@ test.skipIf(!isLinux || Bun.which("taskset") === null)("a thread that is bound t
     console.log(JSON.stringify([sys.leaveProcessor(), sys.currentProcessor()]));`;
   const { stdout } = Bun.spawnSync(["taskset", "--cpu-list", String(processor), process.execPath, "-e", code]);
   expect(JSON.parse(stdout.toString())).toEqual([false, processor]);
+});
+
+test.skipIf(!isLinux)("the thread that asks is among the runnable ones", () => {
+  expect(runnableThreads()).toBeGreaterThanOrEqual(1);
 });

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { CellError } from "../base/mod.ts";
 import { libc } from "./libc.ts";
 import { systemCall } from "./system_call.ts";
@@ -28,6 +29,20 @@ export function leaveProcessor(): boolean {
   setAffinity(new Uint8Array(MASK_BYTES).fill(0xff));
   if (affinity().some((bits, index) => bits !== allowed[index])) setAffinity(allowed);
   return true;
+}
+
+/** How many threads of the whole machine run or wait for a processor now; undefined where the system does not say. */
+export function runnableThreads(): number | undefined {
+  if (process.platform !== "linux") return undefined;
+  let text: string;
+  try {
+    text = readFileSync("/proc/loadavg", "latin1");
+  } catch {
+    // A sandbox may hide the file.
+    return undefined;
+  }
+  const count = /(\d+)\//.exec(text)?.[1];
+  return count === undefined ? undefined : Number(count);
 }
 
 /** The number of the processor that this thread runs on. Linux only. */
