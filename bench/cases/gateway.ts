@@ -1,13 +1,22 @@
 import { join } from "node:path";
-import { type Case, compare, compileFloor, freePort, HelloService, interleave, LoadClient } from "../harness/mod.ts";
+import {
+  type Case,
+  compare,
+  compileFloor,
+  freePort,
+  HelloService,
+  interleave,
+  LoadClient,
+  takeTurns,
+} from "../harness/mod.ts";
 
 const ROUNDS = { warmUps: 3, rounds: 11 };
 const CALLS_PER_ROUND = 2_000;
-const ROUND_MS = 500;
+const ROUND_MS = 300;
 const IN_FLIGHT = 64;
 const START_MS_MAX = 20_000;
 
-/** A call through the gateway to a service in a further process, beside a server that only echoes the body. */
+/** A call through the gateway to a service in a further process, beside a server that echoes the body, and one that relays. */
 export const gateway: Case = {
   name: "gateway",
   summary: "a call over HTTP through the gateway, beside a bare hono echo",
@@ -35,15 +44,30 @@ export const gateway: Case = {
     }
     const echoPort = freePort();
     await resources.start([compileFloor("hono_echo.ts", resources), String(echoPort)]).answer();
-    const [ours, echo] = [await clientOf(port), await clientOf(echoPort)];
+    const socket = join(resources.temporaryDirectory(), "echo.sock");
+    await resources.start([compileFloor("echo_server.ts", resources), socket, "1", "1"]).answer();
+    const relayPort = freePort();
+    await resources.start([compileFloor("hono_relay.ts", resources), String(relayPort), socket]).answer();
+    const [ours, echo, relay] = [await clientOf(port), await clientOf(echoPort), await clientOf(relayPort)];
 
     const rate = (client: LoadClient) => () => client.callsPerSecond(IN_FLIGHT, ROUND_MS);
     const p50 = (client: LoadClient) => async () => (await client.latency(CALLS_PER_ROUND)).p50Micros;
     const rates = await interleave(ROUNDS, rate(ours), rate(echo));
-    const latencies = await interleave(ROUNDS, p50(ours), p50(echo));
+    // The rounds above have warmed the other two.
+    await rate(relay)();
+    const latencies = await takeTurns(ROUNDS, { ours: p50(ours), echo: p50(echo), relay: p50(relay) });
     const reference = "bare hono echo";
+    const latency = { metric: "p50 of a request", unit: "us" };
     return [
-      compare(latencies, { metric: "p50 of a request", unit: "us", reference, target: { ratioMax: 1.5 } }),
+      compare({ ours: latencies.ours, reference: latencies.echo }, {
+        ...latency,
+        reference,
+        target: { ratioMax: 1.5 },
+      }),
+      compare({ ours: latencies.ours, reference: latencies.relay }, {
+        ...latency,
+        reference: "hono with a raw round trip to a further process",
+      }),
       compare(rates, {
         metric: `requests with ${IN_FLIGHT} connections`,
         unit: "calls/s",

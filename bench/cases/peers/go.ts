@@ -1,10 +1,13 @@
 import {
+  anywhere,
   type Case,
   compare,
   HelloService,
   type LoadClient,
   type Measurement,
+  onOneCore,
   onTwoCores,
+  type Placement,
   skipsWithout,
   takeTurns,
 } from "../../harness/mod.ts";
@@ -17,6 +20,8 @@ const ROUNDS = { warmUps: 2, rounds: 9 };
 const CALLS = { shm: 50_000, socket: 1_000 };
 const IN_FLIGHT = 64;
 const RATE_ROUND_MS = 200;
+/** Single calls are too few to have their code compiled. */
+const WARM_UP_MS = 500;
 
 /** Cell's two transports of one machine. A process that may use one core only never polls, so shared memory is not placed. */
 export const oneMachine: Case = {
@@ -26,24 +31,25 @@ export const oneMachine: Case = {
   async measure(context) {
     if (skipsWithout(context, "go")) return [];
     const go = await GoSides.build(context);
-    const [unplaced, placed] = [new HelloService(context), new HelloService(context, onTwoCores)];
-    await Promise.all([unplaced.start(), placed.start()]);
-    const shm = await unplaced.startClient("cell_client.ts", "auto");
-    const uds = await placed.startClient("cell_client.ts", "uds");
+    const cell = async (placement: Placement, transport: "auto" | "uds"): Promise<LoadClient> => {
+      const service = new HelloService(context, placement);
+      await service.start();
+      return await service.startClient("cell_client.ts", transport);
+    };
+    const shm = await cell(anywhere, "auto");
     const samples = await takeTurns(ROUNDS, {
-      shm: roundOf(shm, CALLS.shm),
-      uds: roundOf(uds),
-      grpc: roundOf(await go.grpc(onTwoCores, "unix")),
-      nats: roundOf(await go.nats(onTwoCores, "tcp")),
+      shm: roundOf(shm, shm, CALLS.shm),
+      uds: await bestPlaced((placement) => cell(placement, "uds")),
+      grpc: await bestPlaced((placement) => go.grpc(placement, "unix")),
+      nats: await bestPlaced((placement) => go.nats(placement, "tcp")),
     });
     shm.assertTransport("shm");
-    uds.assertTransport("uds");
     const peers = { "grpc-go over a Unix socket": samples.grpc, "NATS with Go clients, TCP": samples.nats };
     return [...rows("shared memory", samples.shm, peers), ...rows("Unix socket", samples.uds, peers)];
   },
 };
 
-/** Every side is encrypted, and goes over the loopback interface. */
+/** Every side is encrypted, and goes over the loopback interface. Two machines share no core. */
 export const betweenNodes: Case = {
   name: "peers-between-nodes",
   summary: "calls between nodes, beside gRPC and NATS in Go over TLS (needs Go)",
@@ -69,10 +75,17 @@ const FIGURES = [
 
 type Sample = Record<typeof FIGURES[number]["key"], number>;
 
-function roundOf(client: LoadClient, calls = CALLS.socket): () => Promise<Sample> {
+/** Over sockets a single call is fastest when all processes share a core, and the rate is highest on two cores. */
+async function bestPlaced(start: (placement: Placement) => Promise<LoadClient>): Promise<() => Promise<Sample>> {
+  const [forLatency, forRate] = [await start(onOneCore), await start(onTwoCores)];
+  await forLatency.callsPerSecond(IN_FLIGHT, WARM_UP_MS);
+  return roundOf(forLatency, forRate);
+}
+
+function roundOf(forLatency: LoadClient, forRate = forLatency, calls = CALLS.socket): () => Promise<Sample> {
   return async () => ({
-    ...await client.latency(calls),
-    callsPerSecond: await client.callsPerSecond(IN_FLIGHT, RATE_ROUND_MS),
+    ...await forLatency.latency(calls),
+    callsPerSecond: await forRate.callsPerSecond(IN_FLIGHT, RATE_ROUND_MS),
   });
 }
 
