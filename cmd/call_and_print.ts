@@ -5,6 +5,7 @@ import { connectService } from "../lib/service/mod.ts";
 import { Deadline } from "./deadline.ts";
 import { exitCodeOf, isAnswered } from "./exit_code.ts";
 import { Invocation } from "./invocation.ts";
+import { compileAsUsual } from "./jit_policy.ts";
 import { parseCalledName } from "./service_name.ts";
 import { printData, StreamOutput } from "./stdout.ts";
 
@@ -57,6 +58,7 @@ async function call(invocation: Invocation, raw: boolean, options: RemoteCallOpt
     return jsonText(toJson(value, method.result, schema.types)) + "\n";
   };
   const goesOn = method.resultStream === true || invocation.stdin === "calls";
+  if (goesOn || invocation.stdin === "stream") compileAsUsual();
   const output = goesOn ? new StreamOutput() : undefined;
   const take = (value: unknown): Promise<void> | void => {
     if (isVoid) return;

@@ -1,6 +1,7 @@
 import { stderrStyle, stdoutStyle } from "./color.ts";
 import { type CommandEntry, commandsOf, type Program } from "./commands.ts";
 import { EXIT, exitCodeOf } from "./exit_code.ts";
+import { postponeCompiling } from "./jit_policy.ts";
 import { say } from "./stderr.ts";
 import { printLines } from "./stdout.ts";
 
@@ -63,6 +64,7 @@ async function run(
   }
   const entry = await find(commands, name, args);
   if (entry.group !== "Development" && !args.includes("--help")) await noteHome();
+  if (name === "call") postponeCompiling();
   if (isPlainCall(name, args)) {
     await (await import("./call_and_print.ts")).runPlain(args);
     return false;
