@@ -59,11 +59,13 @@ export const betweenNodes: Case = {
     const go = await GoSides.build(context);
     const sides = await QuicSides.start(context, onTwoCores);
     const samples = await takeTurns(ROUNDS, {
-      quic: roundOf(await sides.client("calls")),
+      tls: roundOf(await sides.client("calls", "tls")),
+      quic: roundOf(await sides.client("calls", "quic")),
       grpc: roundOf(await go.grpc(onTwoCores, "tls")),
       nats: roundOf(await go.nats(onTwoCores, "tls")),
     });
-    return rows("QUIC", samples.quic, { "grpc-go over TLS": samples.grpc, "NATS with Go clients, TLS": samples.nats });
+    const peers = { "grpc-go over TLS": samples.grpc, "NATS with Go clients, TLS": samples.nats };
+    return [...rows("TLS", samples.tls, peers), ...rows("QUIC", samples.quic, peers)];
   },
 };
 
