@@ -68,7 +68,7 @@ export function command(): AnyCommand {
         const table = json ? undefined : new BenchTable(`${serviceName}.${methodName}`, duration);
         const measured: (LoadResult & { transport: TransportInUse | undefined })[] = [];
         for (const callers of concurrency) {
-          const load = { concurrency: callers, durationMs: duration, call };
+          const load = { concurrency: callers, durationMs: duration, call, isCold: measured.length === 0 };
           // Connections move into shared memory while it warms up.
           const onWarm = () => table?.announce(service.transport());
           const result = await measureLoad({ ...load, onWarm }).catch((error: unknown) => {

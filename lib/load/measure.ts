@@ -17,6 +17,11 @@ export interface LoadOptions {
   durationMs: number;
   /** Makes one call and waits for its answer. All of its work is measured. */
   call: () => Promise<unknown>;
+  /**
+   * This process has made no calls yet, so the warm-up lasts as long as what counts, up to its limit. Compiling takes
+   * most of a second on two cores, and halves the rate meanwhile. @default false
+   */
+  isCold?: boolean;
   /** Called once, between the warm-up and what counts. */
   onWarm?: () => Promise<void> | void;
 }
@@ -45,7 +50,7 @@ export async function measureLoad(options: LoadOptions): Promise<LoadResult> {
   if (!(Number.isInteger(options.concurrency) && options.concurrency > 0)) {
     throw new CellError("INVALID_ARGUMENT", `expected a whole number of callers, found ${options.concurrency}`);
   }
-  const warmUpMs = Math.max(options.durationMs * WARM_UP_SHARE, WARM_UP_MS_MIN);
+  const warmUpMs = Math.max(options.durationMs * (options.isCold ? 1 : WARM_UP_SHARE), WARM_UP_MS_MIN);
   await run(options, Math.min(warmUpMs, WARM_UP_MS_MAX));
   await options.onWarm?.();
   return await run(options, options.durationMs);
