@@ -5,6 +5,9 @@ import { symbolOf, type Written } from "./written.ts";
 
 const ANYTHING = "write the type, or unknown for any value";
 
+/** The number types of the module `cell`. */
+const SIZED_NUMBER = /^([iu](8|16|32|64)|f32)$/;
+
 /**
  * Whether `any` stands for `unknown`: in the types of packages, which their users cannot change, and as what any property
  * of an object may be, which has no other short name in TypeScript.
@@ -46,7 +49,9 @@ export function reportAny(context: ReadContext, place: Place, written: Written):
     return;
   }
   if (culprit !== undefined) {
-    const hint = `declare or import it.${didYouMean(culprit.name, typesInScope(context, culprit.node))}`;
+    const hint = SIZED_NUMBER.test(culprit.name)
+      ? `write import type { ${culprit.name} } from "cell"`
+      : `declare or import it.${didYouMean(culprit.name, typesInScope(context, culprit.node))}`;
     problems.add({ ...place, node: culprit.node }, `there is no type named ${culprit.name}`, hint.replace(/\.$/, ""));
     return;
   }

@@ -259,6 +259,11 @@ test("a name that means nothing is refused with the name that may be meant", asy
   });
 });
 
+test("a sized number that is not imported is refused with its import", async () => {
+  const [problem] = await problemsOf("export function f(a: u8) {}");
+  expect(problem).toMatchObject({ message: "there is no type named u8", hint: 'write import type { u8 } from "cell"' });
+});
+
 test("syntax errors are shown at their place, all of them", async () => {
   const problems = await problemsOf({
     "service.ts": `import "./other.ts";\nexport function f( {}\n`,
