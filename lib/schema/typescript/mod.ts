@@ -16,7 +16,8 @@
  * **Constraints survive the checker.** To it `type Slug = string` is a string, so `Page<Slug>` has lost the comment of
  * Slug, and `Post["title"]` that of the property. A file with such types is therefore read a second time, with a mark for
  * each comment (`marked_types.ts`), and the first reading takes over what the second knows more
- * (`recovered_constraints.ts`).
+ * (`recovered_constraints.ts`). That includes the literal of `Slug | "-"`, which the checker drops
+ * (`absorbed_members.ts`).
  *
  * **The library is cut to size.** The cold compiler takes about 1 ms per KB of declarations, and the usual lib.es2022
  * has 500 KB: more than 200 ms for a file of three lines. But a global or a method that no source file names cannot

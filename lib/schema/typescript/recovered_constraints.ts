@@ -1,5 +1,6 @@
 import { partsOf, resolve, type ResolvedType } from "../resolve.ts";
 import type { Definitions, Type } from "../schema.ts";
+import { isLiteralsOf, literalsOf, refusedBy, refusesKey } from "./absorbed_members.ts";
 import {
   canBeConstrained,
   closest,
@@ -38,7 +39,7 @@ export interface Recovered {
 /**
  * Adds to a reading the constraints that only a second one, with marked aliases, has found. They go into `checks`, so
  * the fingerprints stay as they are whatever the second reading says; where it takes a type for something else, nothing
- * is added. A result whose type is inferred is left alone: nobody has promised anything there. `hasResultType` says of a
+ * is added. Only a literal that was absorbed, and that the constraints refuse, changes a fingerprint. A result whose type is inferred is left alone: nobody has promised anything there. `hasResultType` says of a
  * method whether its result has a type that is written.
  */
 export function withRecovered(plain: Draft, marked: Draft, hasResultType: (method: string) => boolean): Recovered {
@@ -79,7 +80,10 @@ class Recovery {
 
   private merge(type: Type, other: Type): Type {
     if (type.kind === "ref") return this.pairOf(type.name, other).reference;
-    if (type.kind === "union") return { ...type, members: type.members.map((member) => this.merge(member, other)) };
+    if (type.kind === "union") {
+      const merged = type.members.map((member) => this.merge(member, other));
+      return { ...type, members: merged.flatMap((member) => member.kind === "union" ? member.members : [member]) };
+    }
     if (!canBeConstrained(type)) return type;
     const members = this.membersOf(other);
     const partners = closest(members.filter((member) => isLike(type, member)));
@@ -94,9 +98,13 @@ class Recovery {
     const shared = sharedConstraints(constraints);
     const isKnown = (constraint: Constraint): boolean => isEnforced(type, constraint);
     if (constraints.every((own) => own.length > shared.length && !own.every(isKnown))) this.lose();
-    const narrowed = shared.reduce((before, constraint) => this.narrow(before, constraint), inner);
+    const fitting = shared.filter((constraint) => !refusesKey(type, partners, constraint));
+    if (fitting.length < shared.length) this.lose();
+    const narrowed = fitting.reduce((before, constraint) => this.narrow(before, constraint), inner);
     const name = partners.length === 1 && narrowed !== type ? this.nameOf(partner, other) : undefined;
-    return name === undefined || partsOf(type).length > 0 ? narrowed : this.aliasOf(name, narrowed);
+    const named = name === undefined || partsOf(type).length > 0 ? narrowed : this.aliasOf(name, narrowed);
+    const absorbed = narrowed === type ? [] : refusedBy(narrowed, literalsOf(type, members));
+    return absorbed.length === 0 ? named : { kind: "union", members: [named, ...absorbed] };
   }
 
   /** The name by which a type refers to one of its members. */
@@ -178,7 +186,10 @@ class Recovery {
 
   private mergePart(type: Type, others: readonly (Type | undefined)[]): Type {
     if (others.includes(undefined)) return type;
-    const other = this.joined.of(others as readonly Type[]);
+    // In `Page<Digits> | Page<"none">` the literal belongs to the second member alone.
+    const alike = (others as readonly Type[]).filter((other) => !isLiteralsOf(type, this.membersOf(other)));
+    if (alike.length === 0) return type;
+    const other = this.joined.of(alike);
     if (other === undefined) this.lose();
     return other === undefined ? type : this.merge(type, other);
   }

@@ -1,5 +1,6 @@
 import type ts from "typescript";
 import type { Type } from "../schema.ts";
+import { separateParts } from "./absorbed_members.ts";
 import { isForeign } from "./any_type.ts";
 import { inside, type Place, type ReadContext } from "./context.ts";
 import { convertType } from "./convert.ts";
@@ -28,7 +29,7 @@ export function convertUnion(context: ReadContext, types: readonly ts.Type[], pl
     for (const type of strings) left.delete(type);
     members.push(convertTemplates(context, strings, at));
   }
-  for (const node of unionParts(context, written)) {
+  for (const node of separateParts(context, written)) {
     const type = context.checker.getTypeFromTypeNode(node);
     const parts = partsOf(type);
     if (parts.length > 0 && parts.every((part) => left.has(part))) take(type, parts, node);
@@ -85,8 +86,8 @@ export function convertOptional(
   }
   if (present.length === 0) return { type: { kind: "undefined" }, optional: true };
   // `name?: Alias`, or `Alias | undefined`: what was written beside undefined may be the whole rest.
-  const nodes = unionParts(context, written);
-  for (const node of nodes.length > 0 ? nodes : written === undefined ? [] : [written]) {
+  const isUnion = unionParts(context, written).length > 0;
+  for (const node of isUnion ? separateParts(context, written) : written === undefined ? [] : [written]) {
     const whole = context.checker.getTypeFromTypeNode(node);
     const parts = partsOf(whole);
     if (parts.length === present.length && parts.every((part) => present.includes(part))) {
