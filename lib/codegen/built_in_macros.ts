@@ -23,7 +23,7 @@ const MACROS: ReadonlyMap<string, { language: ModelLanguage; gene: string }> = n
   ["go", { language: goModels, gene: "a602fe41ed307cff" }],
   ["java", { language: javaModels, gene: "de5467b307486eca" }],
   ["jsonschema", { language: jsonSchemaModels, gene: "da1afc43e0f97b0f" }],
-  ["pydantic", { language: pydanticModels, gene: "8dca0e3fa3a07de3" }],
+  ["pydantic", { language: pydanticModels, gene: "b20d1275345668af" }],
   ["rust", { language: rustModels, gene: "3d62fa0270ee0cb6" }],
 ]);
 

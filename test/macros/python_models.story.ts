@@ -160,6 +160,21 @@ _ = Catalogue.model_json_schema(), Corners.model_json_schema(), Catalogue.model_
     ]);
   });
 
+  test("a model takes the instances of another file's class of the same name", async () => {
+    const cases = printedValues(samplesFor("pydantic")[0]!);
+    writeFileSync(join(pydantic.folder, "cases.json"), JSON.stringify(cases));
+    const program = `
+import catalogue, json, pydantic, twin
+for text in json.load(open("cases.json")):
+    own = catalogue.Catalogue.model_validate_json(text)
+    fields = {name: getattr(own, name) for name in own.model_fields_set}
+    # A type without a name is called after the tagged one.
+    assert "Catalogue" in repr(fields) or twin.Twin(**fields).model_dump_json() == own.model_dump_json(), text
+try: twin.Address.model_validate(pydantic.create_model("Other", street=str, country=None)(street="a", country=None))
+except pydantic.ValidationError: print("refused")`;
+    expect(await run([PYTHON, "-W", "error", "-c", program], pydantic.folder)).toBe("refused\n");
+  }, SLOW_MS);
+
   test("mypy --strict takes the Pydantic models and the dataclasses", async () => {
     for (const { folder } of [pydantic, dataclass]) {
       await run([PYTHON, "-m", "mypy", "--strict", "--cache-dir", MYPY_CACHE, "."], folder);

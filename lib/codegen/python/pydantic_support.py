@@ -22,6 +22,13 @@ class _Model(pydantic.BaseModel):
         validate_by_name=True,
     )
 
+    @pydantic.model_validator(mode="before")
+    @classmethod
+    def _adopt(cls, value: object) -> object:
+        """Another generated file has its own class for the same type."""
+        is_twin = type(value) is not cls and type(value).__name__ == cls.__name__
+        return value.model_dump() if is_twin and isinstance(value, pydantic.BaseModel) else value
+
 
 def _is_none(value: object) -> bool:
     return value is None
