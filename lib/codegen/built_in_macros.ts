@@ -18,13 +18,13 @@ export interface BuiltInMacro {
 
 /** A gene is the hash of the macro's output for the sample types. `test/macros/built_in.test.ts` names the new one. */
 const MACROS: ReadonlyMap<string, { language: ModelLanguage; gene: string }> = new Map([
-  ["c", { language: cModels, gene: "2c92a88ebe8cd15a" }],
-  ["dataclass", { language: dataclassModels, gene: "4cb259cd18b704bf" }],
-  ["go", { language: goModels, gene: "a602fe41ed307cff" }],
-  ["java", { language: javaModels, gene: "de5467b307486eca" }],
-  ["jsonschema", { language: jsonSchemaModels, gene: "da1afc43e0f97b0f" }],
-  ["pydantic", { language: pydanticModels, gene: "b20d1275345668af" }],
-  ["rust", { language: rustModels, gene: "3d62fa0270ee0cb6" }],
+  ["c", { language: cModels, gene: "1df86c32ed73f191" }],
+  ["dataclass", { language: dataclassModels, gene: "7f368b9ea0eabf1c" }],
+  ["go", { language: goModels, gene: "9e1c2f7f5ad03f9d" }],
+  ["java", { language: javaModels, gene: "d1b5bea1d67b5df2" }],
+  ["jsonschema", { language: jsonSchemaModels, gene: "21ae3ac80529b1e6" }],
+  ["pydantic", { language: pydanticModels, gene: "6b4ee1030d92684a" }],
+  ["rust", { language: rustModels, gene: "d86e03a86effe675" }],
 ]);
 
 /** The names of the built-in macros, without `codegen.`. */

@@ -10,7 +10,7 @@ const [go, rust, java, c] = [sampleFolder("go"), sampleFolder("rust"), sampleFol
 
 test.skipIf(lacks("go"))("Go: one package, as gofmt writes it, whose structs carry the JSON of cell call", async () => {
   const json = '{"absent":{"b":null,"c":null,"f":1},"bounds":{"int":1,"big":"18446744073709551615","unique":[],' +
-    '"pair":"ab","some":{"123":true},"few":{"a":0}}}';
+    '"pair":"ab","some":{"123":true},"few":{"a":0}},"literals":{"mixed":["auto",0,1,true,"2"]}}';
   writeFileSync(join(go.folder, "go.mod"), "module models\n\ngo 1.24\n");
   writeFileSync(
     join(go.folder, "main.go"),

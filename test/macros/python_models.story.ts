@@ -52,6 +52,7 @@ const REFUSED = {
   Corners: [
     { literalBesidePattern: "some" },
     { absent: { f: 1 } },
+    ...[{ one: true }, { yes: 1 }, { level: false }, { mixed: [false] }].map((literals) => ({ literals })),
     ...[
       { int: 0 },
       { int: 10 },
@@ -193,7 +194,12 @@ import json, sys
 from jsonschema import Draft202012Validator as Validator
 for path in sys.argv[1:]: Validator.check_schema(json.load(open(path)))
 validator = Validator(json.load(open("catalogue.schema.json")))
-print([validator.is_valid({"tree": {"label": "a", "children": children}}) for children in ([], [{}])])`;
-    expect(await run([PYTHON, "-c", program, ...jsonSchema.paths], jsonSchema.folder)).toBe("[True, False]\n");
+print([validator.is_valid({"tree": {"label": "a", "children": children}}) for children in ([], [{}])])
+validator = Validator(json.load(open("corners.schema.json")))
+twice = {"dates": "1970-01-01T00:00:00.000Z", "objects": {"a": 1}, "texts": "a"}
+print([validator.is_valid({"sets": {name: [item, item]}}) for name, item in twice.items()])`;
+    expect(await run([PYTHON, "-c", program, ...jsonSchema.paths], jsonSchema.folder)).toBe(
+      "[True, False]\n[True, True, False]\n",
+    );
   }, SLOW_MS);
 });

@@ -33,6 +33,40 @@ export function enumString(shape: EnumShape, names: GoNames): Lines {
   ];
 }
 
+/** The methods for `encoding/json` of an enum whose constants are numbered. Without them JSON would have those numbers. */
+export function enumJson(shape: EnumShape, names: GoNames): Lines[] {
+  if (underlyingType(shape) !== undefined) return [];
+  const name = names.of(shape);
+  const members = shape.members.map((member) => ({
+    constant: names.of(member),
+    literal: wireLiteral(typeof member.value === "bigint" ? String(member.value) : member.value),
+  }));
+  const failure = `errors.New(${quoted(`expected ${shape.text}`)})`;
+  return [
+    [
+      comment("MarshalJSON writes the literal that the constant stands for."),
+      block(`func (v ${name}) MarshalJSON() ([]byte, error)`, [
+        "switch v {",
+        members.map(({ constant, literal }) => [`case ${constant}:`, `\treturn json.Marshal(${literal})`]),
+        "}",
+        `return nil, ${failure}`,
+      ]),
+    ],
+    [
+      comment("UnmarshalJSON reads one of the literals."),
+      block(`func (v *${name}) UnmarshalJSON(text []byte) error`, [
+        "var value any",
+        block("if err := json.Unmarshal(text, &value); err != nil", "return err"),
+        "switch {",
+        members.map(({ constant, literal }) => [`case value == ${literal}:`, `\t*v = ${constant}`]),
+        ["default:", `\treturn ${failure}`],
+        "}",
+        "return nil",
+      ]),
+    ],
+  ];
+}
+
 /** The table of an enum, and the method that writes it. */
 export function enumCodec(shape: EnumShape, names: GoNames): Lines[] {
   const table = names.internal("enum", shape);

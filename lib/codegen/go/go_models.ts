@@ -4,7 +4,7 @@ import type { Declaration, Slot } from "../model.ts";
 import { type ModelLanguage, refuse, unreported } from "../model_language.ts";
 import { typeModelOf } from "../model_of.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
-import { enumType } from "./go_enums.ts";
+import { enumJson, enumType } from "./go_enums.ts";
 import { fileNameProblem } from "./go_file_name.ts";
 import { GENERICS, GoNames } from "./go_names.ts";
 import { RUNTIME_TEXT } from "./go_runtime.ts";
@@ -13,7 +13,7 @@ import { structType } from "./go_structs.ts";
 import { comment, isPackageName } from "./go_syntax.ts";
 import { unionType, variantMarkers } from "./go_unions.ts";
 
-const IMPORTS = { "encoding/json": "json.Marshal", "math/big": "big.Int", "time": "time.Time" };
+const IMPORTS = { "encoding/json": "json.Marshal", "errors": "errors.New", "math/big": "big.Int", "time": "time.Time" };
 
 /** The names that `encoding/json` takes in a tag. */
 const TAG_NAME = /^[\p{L}\p{Nd}!#$%&()*+\-./:;<=>?@[\]^_{|}~ ]+$/u;
@@ -56,7 +56,7 @@ function declarationOf(shape: Declaration, names: GoNames): Lines[] {
     case "tuple":
       return [structType(shape, names, () => undefined)];
     case "enum":
-      return enumType(shape, names);
+      return [...enumType(shape, names), ...enumJson(shape, names)];
     case "union":
       return [...unionType(shape, names, []), ...variantMarkers(shape, names)];
     case "recursive":

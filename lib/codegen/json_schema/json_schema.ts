@@ -78,7 +78,12 @@ export class JsonSchemas {
           uniqueItems: type.checks?.uniqueItems,
         };
       case "set":
-        return { type: "array", items: this.of(type.items), ...itemBounds(type), uniqueItems: true };
+        return {
+          type: "array",
+          items: this.of(type.items),
+          ...itemBounds(type),
+          uniqueItems: this.#isPrimitive(type.items) || undefined,
+        };
       case "map":
         return this.#map(type);
       case "tuple":
@@ -102,6 +107,11 @@ export class JsonSchemas {
     return this.#members(type).every((member) =>
       member.kind === "string" || (member.kind === "literal" && typeof member.value === "string")
     );
+  }
+
+  /** Whether equal values of this type are one item of a Set. Equal objects and dates are not. */
+  #isPrimitive(type: Type): boolean {
+    return this.#members(type).every(({ kind }) => !/^(unknown|date|bytes|array|set|map|tuple|object)$/.test(kind));
   }
 
   #members(type: Type): readonly Type[] {

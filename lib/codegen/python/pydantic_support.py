@@ -109,6 +109,18 @@ def _exactly(number: float) -> pydantic.AfterValidator:
     return _check(lambda value: value == number, str(number))
 
 
+def _same_type(*literals: int) -> pydantic.BeforeValidator:
+    """Refuses True for the literal 1, and 1 for the literal True."""
+
+    def check(value: object) -> object:
+        equal = [literal for literal in literals if literal == value]
+        if equal and all(isinstance(literal, bool) != isinstance(value, bool) for literal in equal):
+            raise ValueError(f"expected {equal[0]}")
+        return value
+
+    return pydantic.BeforeValidator(check)
+
+
 def _multiple_of(step: float) -> pydantic.AfterValidator:
     """A fraction is a multiple if its first 15 digits are those of one."""
 

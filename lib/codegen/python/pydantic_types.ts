@@ -200,10 +200,15 @@ function literalTypes(values: readonly Literal[]): string[] {
     (value) => typeof value === "bigint" ? "bigints" : isFraction(value) ? "fractions" : "plain",
   );
   const exactly = (some: Literal[]): string => `Literal[${some.map(literal).join(", ")}]`;
+  // To `Literal`, 1 is True and 0 is False.
+  const uncoerced = (some: Literal[]): string[] => {
+    const bits = some.filter((value) => typeof value !== "string" && [0, 1].includes(Number(value)));
+    return bits.length === 0 ? [] : [`_same_type(${bits.map(literal).join(", ")})`];
+  };
   return [
-    ...plain ? [exactly(plain)] : [],
+    ...plain ? [annotated(exactly(plain), ...uncoerced(plain))] : [],
     ...fractions.map((value) => annotated("pydantic.StrictFloat", `_exactly(${value})`)),
-    ...bigints ? [annotated(exactly(bigints), "_FROM_DIGITS", "_TO_DIGITS")] : [],
+    ...bigints ? [annotated(exactly(bigints), ...uncoerced(bigints), "_FROM_DIGITS", "_TO_DIGITS")] : [],
   ];
 }
 

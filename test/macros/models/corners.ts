@@ -34,6 +34,11 @@ type Digits = string;
 
 export const literalBesidePattern = (value: `x-${string}` | "none") => value;
 
+export const literals = (value: { mixed?: ("auto" | 0 | 1 | true | 2n)[]; one?: 1; yes?: true; level?: 0 | 1 | 2 }) =>
+  value;
+
+export const sets = (value: { dates?: Set<Date>; objects?: Set<{ a: u8 }>; texts?: Set<string> }) => value;
+
 export const converted = (value: (i64 | Date | boolean)[]) => value;
 
 export const dateOrNumber = (value: Date | number | { a?: u8 } | { a?: u8; b: Date }) => value;
