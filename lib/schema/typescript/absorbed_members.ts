@@ -42,7 +42,9 @@ function hidesConstraints(context: ReadContext, type: ts.Type): boolean {
 
 /** The literals among `members` that a plain string, number or bigint absorbs. A sized one such as `u64` absorbs none. */
 export function literalsOf(type: Type, members: readonly ResolvedType[]): ResolvedType[] {
-  return "format" in type ? [] : members.filter((member) => typeof valueOf(member) === type.kind);
+  const kindOf = (member: ResolvedType): string => typeof valueOf(member);
+  const isPlain = /^(string|number|bigint)$/.test(type.kind) && !("format" in type);
+  return isPlain ? members.filter((member) => kindOf(member) === type.kind) : [];
 }
 
 /** Whether `members` have literals of a plain type, but not that type itself. */
