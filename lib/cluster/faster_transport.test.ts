@@ -32,6 +32,7 @@ test.each<[string, Ping[], string]>([
   ["a node that has moved away takes QUIC", [1, ...times(TRIPS_KEPT, FAR_MS)], "quic tls quic"],
   ["a round trip around the limit does not flap", times(9, ...times(20, 4), ...times(20, 9)), "quic tls"],
   ["an outage is one loss, which changes nothing", [1, ...times(30, LOST), 1], "quic tls"],
+  ["answers that come after their time are no losses", times(9, 1, LOST, 700), "quic tls"],
   ["rare losses change nothing", times(9, ...times(LOSS_MEMORY_ANSWERS, 1), LOST), "quic tls"],
   ["a second loss ends TLS", [1, LOST, 1, LOST, 1], "quic tls quic"],
   ["a path that goes on losing keeps QUIC", [1, LOST, 1, ...times(9, LOST, ...times(200, 1))], "quic tls quic"],

@@ -9,6 +9,8 @@ export const TRIPS_KEPT = 8;
 export const LOSS_MEMORY_ANSWERS = 256;
 /** So many remembered losses end the use of TLS. A single one may be a restart of the other agent. */
 export const LOSSES_MIN = 2;
+/** So slow an answer after a silence comes from a busy node: the ping was late, not lost. No preset gives up on a ping sooner. */
+const LATE_MS = 100 * MS;
 
 /** The recent pings of one node, and the transport that follows from them. */
 export interface PathRecord {
@@ -31,7 +33,8 @@ export const UNKNOWN_PATH: PathRecord = { transport: "quic", tripsMs: [], lossAg
 export function afterPing(path: PathRecord, rttMs: number | undefined): PathRecord {
   if (rttMs === undefined) return { ...path, isSilent: true };
   const tripsMs = [...path.tripsMs, rttMs].slice(-TRIPS_KEPT);
-  const lossAges = [...path.lossAges, ...path.isSilent ? [0] : []]
+  const wasLost = path.isSilent && rttMs < LATE_MS;
+  const lossAges = [...path.lossAges, ...wasLost ? [0] : []]
     .map((age) => age + 1).filter((age) => age <= LOSS_MEMORY_ANSWERS).slice(-LOSSES_MIN);
   const tripMs = Math.min(...tripsMs);
   // It takes more to get to TLS than to stay there, so a path at a limit does not flap.

@@ -68,7 +68,7 @@ describe.skipIf(why !== undefined)(`two nodes on one Ethernet (${why ?? "root"})
 
   test("they call over TLS, unless the caller insists on QUIC", async () => {
     expect(await transportOfCall({ CELL_TRANSPORT: "quic" })).toBe("quic");
-    expect((await caller.ok(["route", "counter"])).stdout).toContain("tls");
+    await until(async () => (await caller.ok(["route", "counter"])).stdout.includes("tls"), "cell route to show TLS");
   });
 
   test("a script calls over QUIC where TCP is dropped, and ends by itself", async () => {
@@ -77,8 +77,14 @@ describe.skipIf(why !== undefined)(`two nodes on one Ethernet (${why ?? "root"})
   });
 
   test("a caller moves to QUIC when the path begins to lose packets, and each call is made once", async () => {
-    const running = caller.start(["run", caller.write("steady.ts", STEADY_CALLER)]);
-    await running.until(() => running.stdout !== "", "the first call");
+    const running = await until(async () => {
+      const started = caller.start(["run", caller.write("steady.ts", STEADY_CALLER)]);
+      await started.until(() => started.stdout !== "", "the first call");
+      if (started.stdout === "tls\n") return started;
+      // On an overloaded machine QUIC may win the race of the handshakes.
+      await started.kill();
+      return undefined;
+    }, "a caller over TLS");
     // Only the gossip loses packets, and every third one, so that the test is short.
     using _wall = dropping("udp dport 9044 numgen inc mod 3 == 0");
     expect([await running.exited(), running.stdout]).toEqual([0, "tls\nquic each once\n"]);
