@@ -11,8 +11,8 @@ export const WAIT_MS = 0.1 * MS;
 const SAVED_MS = 0.005 * MS;
 /** Enough for some hiccups in a row: a garbage collection, a compilation, the other side's waking up after them. */
 const CREDIT_MS_MAX = 8 * MS;
-/** One wait may use this share of the credit. */
-const CREDIT_SHARE = 1 / 4;
+/** One wait is longer by this share of the credit. Waiting out a whole garbage collection was no faster than sleeping. */
+const CREDIT_SHARE = 1 / 32;
 /** So many bytes are a large message: copying it and collecting what it leaves behind takes a while now and then. */
 const LARGE_BYTES = 64 * KIB;
 /** The longer for what was sent or received before: large messages take the other side as long to copy. */

@@ -269,7 +269,7 @@ test("after many answers in time a hiccup is waited out, and one that is too lon
   const setting = setup();
   const { connection } = setting;
   askOften(setting, 2000, SPIN_MS / 4);
-  ask(setting, 8 * WAIT_MS);
+  ask(setting, 3 * WAIT_MS);
   expect(connection.sleeps).toBe(0);
   for (let hiccups = 1; hiccups <= 4; hiccups++) {
     ask(setting, 10);
@@ -281,7 +281,7 @@ test("after many answers in time a hiccup is waited out, and one that is too lon
 test("long pauses use up what the answers in time have earned", () => {
   const setting = setup();
   askOften(setting, 5000, SPIN_MS / 40);
-  const looks = askOften(setting, 1000, 4 * WAIT_MS);
+  const looks = askOften(setting, 1000, 3 * WAIT_MS);
   expect(looks.filter((count) => count >= 5).length).toBeLessThan(50);
 });
 

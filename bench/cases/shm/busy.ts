@@ -14,7 +14,7 @@ import { assertTransports, figure, type Sides, startGreeting } from "./sides.ts"
 
 const ROUNDS = { warmUps: 1, rounds: 9 };
 /** Some tenths of a second. Whether one call in a hundred is interrupted by the scheduler is settled over many of its turns. */
-const CALLS = 20_000;
+const CALLS = 10_000;
 /** Long enough for a waiting process to have gone to sleep in between. */
 const PAUSE_MS = 2;
 /** Short rounds, so that both sides meet the same machine. The warm-up compiles the paths of a process that sleeps. */

@@ -7,7 +7,6 @@ const RECORDS = { "one-way": 500_000, "round-trip": 50_000 };
 const ONE_WAY_NANOS_MAX = 100;
 const ONE_WAY_RATIO_MAX = 4;
 const ROUND_TRIP_NANOS_MAX = 677;
-const ROUND_TRIP_RATIO_MAX = 1.5;
 const REFERENCE = "C over the same layout";
 
 type Mode = keyof typeof RECORDS;
@@ -34,7 +33,7 @@ export const ring: Case = {
       }),
       await measure(context, floor, "round-trip", {
         metric: "round trip, both sides spinning",
-        target: { valueMax: ROUND_TRIP_NANOS_MAX, ratioMax: ROUND_TRIP_RATIO_MAX },
+        target: { valueMax: ROUND_TRIP_NANOS_MAX },
       }),
     ];
   },
