@@ -1,6 +1,5 @@
 import { CellError } from "../../base/mod.ts";
 import { isVoter, type MemberId } from "../membership/mod.ts";
-import type { Authority } from "./leader_authority.ts";
 import type { MemberState } from "./member_state.ts";
 import type { Peers } from "./raft_peers.ts";
 
@@ -11,11 +10,7 @@ export class Handover {
   /** When the member is asked, again and again in case that the question is lost. */
   #askAtMs = 0;
 
-  constructor(
-    private readonly state: MemberState,
-    private readonly peers: Peers,
-    private readonly authority: Authority,
-  ) {}
+  constructor(private readonly state: MemberState, private readonly peers: Peers) {}
 
   /** Whether a member was chosen: nothing new is taken into the log until it has all of it. */
   get isUnderWay(): boolean {
@@ -59,6 +54,5 @@ export class Handover {
   #ask(to: MemberId): void {
     const { id: from, term, outbox } = this.state;
     outbox.send({ kind: "take_over", from, to, term });
-    this.authority.endLease();
   }
 }

@@ -34,9 +34,9 @@ export class Leader {
     this.nextAtMs = nowMs;
     this.peers = new Peers(state);
     this.peers.follow(nowMs);
-    this.#authority = new Authority(state, this.peers, nowMs);
+    this.#authority = new Authority(state, this.peers);
     this.changes = new MemberChanges(state, this.peers);
-    this.handover = new Handover(state, this.peers, this.#authority);
+    this.handover = new Handover(state, this.peers);
     this.#uncommitted = new Window(Infinity, state.options.uncommittedBytesMax);
     this.#uncommitted.add(state.log.lastIndex, state.log.bytesAfter(state.commitIndex));
     state.propose("noop", new Uint8Array(0));
@@ -53,7 +53,7 @@ export class Leader {
     if (nowMs < this.nextAtMs) return true;
     if (this.#authority.isLost(nowMs) || this.state.isDiskStalled(nowMs)) return false;
     this.peers.dropRemoved(nowMs);
-    this.#beginRound(nowMs);
+    this.#beginRound();
     this.nextAtMs = nowMs + this.state.options.heartbeatMs;
     return true;
   }
@@ -109,7 +109,7 @@ export class Leader {
     this.#advanceCommit();
     this.changes.continue(nowMs);
     this.peers.follow(nowMs);
-    this.#answerReads(nowMs);
+    this.#answerReads();
     for (const [id, progress] of this.peers.all()) {
       replicate(this.state, id, progress, nowMs);
       if (this.#hasCommitNews(progress)) this.#authority.sendHeartbeat(id, progress);
@@ -163,15 +163,14 @@ export class Leader {
     return mode === "replicate" && commitIndexSent < Math.min(matchIndex, this.state.commitIndex);
   }
 
-  #beginRound(nowMs: number): void {
-    this.#authority.beginRound(nowMs);
+  #beginRound(): void {
+    this.#authority.beginRound();
     if (this.state.hasCommittedInTerm) this.reads.onRound(this.#authority.round, this.state.commitIndex);
   }
 
-  #answerReads(nowMs: number): void {
+  #answerReads(): void {
     if (!this.state.hasCommittedInTerm) return;
-    if (this.#authority.holdsLease(nowMs)) this.#answer(this.reads.takeWaiting(), this.state.commitIndex);
-    if (this.reads.needsRound) this.#beginRound(nowMs);
+    if (this.reads.needsRound) this.#beginRound();
     const confirmed = this.reads.takeConfirmed(this.#authority.confirmedRound);
     if (confirmed !== undefined) this.#answer(confirmed.reads, confirmed.index);
   }

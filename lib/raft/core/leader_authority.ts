@@ -1,6 +1,5 @@
 import type { MemberId } from "../membership/mod.ts";
 import { quorumReached } from "../quorum/mod.ts";
-import { LEASE_SHARE } from "./raft_limits.ts";
 import type { MemberState } from "./member_state.ts";
 import type { Peers } from "./raft_peers.ts";
 import type { Progress } from "./progress.ts";
@@ -13,17 +12,9 @@ export class Authority {
   /** The last round that a quorum has answered. */
   confirmedRound = 0;
   round = 0;
-  /** When that round began; at first, when this leader was elected. */
-  #confirmedAtMs: number;
-  /** Rounds that are not confirmed: those that began while an answer was on its way. */
-  readonly #open: { readonly round: number; readonly atMs: number }[] = [];
   #wasAlone = false;
-  #hasLease: boolean;
 
-  constructor(private readonly state: MemberState, private readonly peers: Peers, nowMs: number) {
-    this.#confirmedAtMs = nowMs;
-    this.#hasLease = state.options.readsByLease;
-  }
+  constructor(private readonly state: MemberState, private readonly peers: Peers) {}
 
   /**
    * Whether no quorum has said anything for an election time-out. Any message counts: a heartbeat waits behind the
@@ -38,24 +29,9 @@ export class Authority {
     return wasAlone && this.#wasAlone;
   }
 
-  /**
-   * Whether no other leader can be elected yet: a quorum has heard this one lately, and votes for nobody until it has
-   * missed it for an election time-out. It holds once an entry of this term is committed, since only then has a quorum
-   * heard of it.
-   */
-  holdsLease(nowMs: number): boolean {
-    const leaseMs = this.state.options.electionTimeoutMs * LEASE_SHARE;
-    return this.#hasLease && this.state.hasCommittedInTerm && nowMs - this.#confirmedAtMs < leaseMs;
-  }
-
-  /** From now on another member may be elected at any moment: for this term no lease holds any more. */
-  endLease(): void {
-    this.#hasLease = false;
-  }
-
   /** Begins a round: tells all members that this leader is there. */
-  beginRound(nowMs: number): void {
-    this.#open.push({ round: ++this.round, atMs: nowMs });
+  beginRound(): void {
+    this.round++;
     for (const [id, progress] of this.peers.all()) this.sendHeartbeat(id, progress);
     this.confirm();
   }
@@ -72,10 +48,6 @@ export class Authority {
   confirm(): void {
     const roundOf = (id: MemberId) => id === this.state.id ? this.round : this.peers.get(id)?.confirmedRound ?? 0;
     const reached = quorumReached(this.state.configurations.current, roundOf);
-    while (this.#open.length > 0 && this.#open[0]!.round <= reached) {
-      const { round, atMs } = this.#open.shift()!;
-      this.confirmedRound = round;
-      this.#confirmedAtMs = atMs;
-    }
+    this.confirmedRound = Math.max(this.confirmedRound, Math.min(reached, this.round));
   }
 }

@@ -56,9 +56,8 @@
  * is committed. New members learn first, and get their vote when they keep pace.
  *
  * **Reads** (read_rounds.ts, forwarded_reads.ts) see every write that was acknowledged before they began, on any
- * member. The leader proves by a round of heartbeats that it still leads (section 6.4). With `readsByLease` it relies
- * on the last round for a part of the election time-out, which is safe while clocks run at about the same speed; once
- * it has asked somebody to take over, it does not.
+ * member. The leader proves by a round of heartbeats that it still leads (section 6.4). Turned down: answering on the
+ * strength of the last round, which saves a round trip and is safe only while clocks run at about the same speed.
  *
  * **Snapshots** (snapshot_sender.ts, accept_snapshot.ts). The log that is held in memory is bounded. A member that
  * needs older entries gets the state machine in pieces, and after an interruption the rest. The log keeps what follows

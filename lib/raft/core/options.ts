@@ -15,12 +15,6 @@ export interface RaftOptions {
    */
   readonly electionTimeoutMs: number;
   /**
-   * Whether a leader answers reads on the word that its followers gave it a moment ago, without asking them again.
-   * Saves a round trip. Reads may then be stale if two clocks differ in speed by more than a quarter.
-   * @default false
-   */
-  readonly readsByLease: boolean;
-  /**
    * The entries of one message, in bytes; an entry that is larger goes alone. Larger carries more with fewer messages,
    * smaller lets heartbeats through sooner.
    * @default 1048576
@@ -62,7 +56,6 @@ export interface RaftOptions {
 export const DEFAULTS: RaftOptions = {
   heartbeatMs: 100 * MS,
   electionTimeoutMs: 500 * MS,
-  readsByLease: false,
   appendBytesMax: 1 * MIB,
   inflightMessagesMax: 128,
   inflightBytesMax: 4 * MIB,

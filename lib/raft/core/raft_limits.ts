@@ -24,8 +24,3 @@ export const KEPT_FOR_SNAPSHOT_FACTOR = 8;
  * votes until it is done. The sole voter goes on, since nobody could do better.
  */
 export const STALLED_DISK_ELECTIONS = 4;
-/**
- * The share of the election time-out for which a leader may rely on those that have answered. They wait for the whole
- * of it, by their own clocks: two clocks may differ in speed by a quarter.
- */
-export const LEASE_SHARE = 0.8;

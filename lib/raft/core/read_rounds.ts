@@ -47,13 +47,6 @@ export class ReadRounds {
     return asked;
   }
 
-  /** Gives the reads that wait for a round: something else has confirmed them. */
-  takeWaiting(): readonly PendingRead[] {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    return waiting;
-  }
-
   /** Gives this member's own reads that are not confirmed: it leads no longer. */
   abandon(): number[] {
     const reads = [...this.#asked?.reads ?? [], ...this.#waiting];

@@ -40,19 +40,6 @@ test("a leader that was replaced without knowing it does not answer", () => {
   expect(stale.value).toBe("refused");
 });
 
-test("a lease answers at once, and not after another member was asked to take over", () => {
-  const { group, leader, followers: [heir] } = groupWithLeader(THREE, { raft: { readsByLease: true } });
-  const before = read(leader);
-  expect(before).toHaveProperty("value");
-  group.network.cut(leader.id, heir!.id);
-  leader.raft.transferLeadership(heir!.id, group.network.machine(leader.id)!.clock.nowMs);
-  leader.work();
-  const after = read(leader);
-  expect(after).not.toHaveProperty("value");
-  group.run(100);
-  expect(after).toHaveProperty("value");
-});
-
 test("many reads share one round of heartbeats", () => {
   const { group, leader } = groupWithLeader(THREE);
   const before = group.network.traffic(leader.id).packetsSent;

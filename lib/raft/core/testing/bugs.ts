@@ -1,12 +1,12 @@
 import { replaceMethod } from "../../../base/testing/mod.ts";
 import { Applying } from "../applying.ts";
-import { Authority } from "../leader_authority.ts";
 import { Configurations } from "../configurations.ts";
 import { Leader } from "../leader.ts";
 import { Log } from "../log.ts";
 import { MemberChanges } from "../member_changes.ts";
 import { MemberState } from "../member_state.ts";
 import { Outbox } from "../raft_outbox.ts";
+import { ReadRounds } from "../read_rounds.ts";
 import { Writes } from "../writes.ts";
 import { FaultyDisk } from "./faulty_disk.ts";
 import { SimulatedMember } from "./simulated_member.ts";
@@ -65,17 +65,16 @@ export const BUGS: readonly Bug[] = [
   {
     name: "a read is answered without asking if the leader still leads",
     seeds: 2_000,
-    inject: () => replaceMethod(Authority.prototype, "holdsLease", () => () => true),
+    inject: () =>
+      replaceMethod(ReadRounds.prototype, "takeConfirmed", (original) =>
+        function (this: ReadRounds) {
+          return original.call(this, Infinity);
+        }),
   },
   {
     name: "a new leader answers reads before it knows what is committed",
     seeds: 50,
     inject: () => replaceGetter(MemberState.prototype, "hasCommittedInTerm", () => () => true),
-  },
-  {
-    name: "a lease outlives the request to take over",
-    seeds: 5_000,
-    inject: () => replaceMethod(Authority.prototype, "endLease", () => () => {}),
   },
   {
     name: "an old message cuts off entries that were acknowledged",

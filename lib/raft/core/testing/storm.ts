@@ -29,8 +29,8 @@ const BETRAYED_MS_MAX = 8;
  * way.
  */
 const SETTLE_MS_MAX = 15 * SECOND;
-/** Above this two clocks may break a lease: their speeds may differ by a quarter. */
-const LEASE_DRIFT_MAX = 0.1;
+/** A clock runs faster or slower by at most this share: no answer may depend on its speed. */
+const DRIFT_MAX = 0.5;
 
 /** The work that was done in one run, to know that storms let something through. */
 export interface StormReport {
@@ -104,12 +104,9 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
 
   #found(seed: number): SimulatedGroup<Machine> {
     const chance = this.#chance;
-    const readsByLease = chance.isOne(0.3);
-    const driftMax = readsByLease ? LEASE_DRIFT_MAX : 0.5;
     const raft: Partial<RaftOptions> = {
       electionTimeoutMs: this.#electionMs,
       heartbeatMs: this.#electionMs / 5,
-      readsByLease,
       logBytesKept: chance.pick([0, 500, 5_000]),
       appendBytesMax: chance.pick([1, 100, 10_000]),
       inflightMessagesMax: chance.pick([1, 3, 100]),
@@ -126,7 +123,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
         duplication: chance.pick([0, 0.05]),
         reordering: chance.pick([0, 0.1]),
       },
-      skewOf: (index) => ({ offsetMs: index * 1_000_000, drift: chance.pick([-1, 0, 1]) * chance.next() * driftMax }),
+      skewOf: (index) => ({ offsetMs: index * 1_000_000, drift: chance.pick([-1, 0, 1]) * chance.next() * DRIFT_MAX }),
     });
     group.disturbances = {
       crashes: chance.pick([0, 0.001, 0.003, 0.02]),
