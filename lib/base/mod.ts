@@ -31,6 +31,7 @@ export { didYouMean, editDistance, nearest } from "./near.ts";
 export { type Bounds, optionError, validOptions } from "./valid_options.ts";
 export { seededRandom } from "./seeded_random.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";
+export { setBounded } from "./set_bounded.ts";
 export { shareOf } from "./share.ts";
 export { sizeBytes } from "./size_bytes.ts";
 export { SpareBuffer } from "./spare_buffer.ts";

@@ -1,4 +1,4 @@
-import { CellError, SECOND } from "../base/mod.ts";
+import { CellError, SECOND, setBounded } from "../base/mod.ts";
 import { EVERY_NODE } from "../home/mod.ts";
 import { type Authority, isNodeId } from "../net/identity/mod.ts";
 import { admit, type Door } from "./admit_node.ts";
@@ -70,9 +70,6 @@ export class Gatekeeper {
   }
 
   #reserve(name: string, id: string): void {
-    this.#arriving.delete(name);
-    const [oldest] = this.#arriving.keys();
-    if (this.#arriving.size >= ARRIVING_MAX && oldest !== undefined) this.#arriving.delete(oldest);
-    this.#arriving.set(name, { id, untilMs: performance.now() + ARRIVAL_MS_MAX });
+    setBounded(this.#arriving, name, { id, untilMs: performance.now() + ARRIVAL_MS_MAX }, ARRIVING_MAX);
   }
 }

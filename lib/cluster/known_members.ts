@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Member } from "../agent_api/mod.ts";
-import { errorCode, SECOND, toCellError } from "../base/mod.ts";
+import { errorCode, SECOND, setBounded, toCellError } from "../base/mod.ts";
 import { GOSSIP_PORT, parseHostPort } from "../home/mod.ts";
 import { NODE_LIFETIME_MS } from "../net/identity/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
@@ -117,10 +117,7 @@ export class KnownMembers {
 
   #depart(node: Departed): void {
     this.#members.delete(node.id);
-    this.#departed.delete(node.id);
-    const [first] = this.#departed.keys();
-    if (this.#departed.size >= MEMBERS_MAX && first !== undefined) this.#departed.delete(first);
-    this.#departed.set(node.id, node);
+    setBounded(this.#departed, node.id, node, MEMBERS_MAX);
     this.#writeSoon();
   }
 

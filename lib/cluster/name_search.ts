@@ -1,4 +1,4 @@
-import { CellError, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, SECOND, setBounded, toCellError } from "../base/mod.ts";
 
 /** Of a large cluster so many nodes are asked; what is deployed on all others but sleeps is found by deploying it on more. */
 export const ASKED_NODES_MAX = 32;
@@ -57,9 +57,7 @@ export class NameSearch {
 
   async #search(service: string): Promise<boolean> {
     if (await this.#wakeSomewhere(service)) return await this.nodes.arrived(service);
-    if (this.#unknown.size >= UNKNOWN_NAMES_MAX) this.#unknown.delete(this.#unknown.keys().next().value!);
-    this.#unknown.delete(service);
-    this.#unknown.set(service, this.nodes.now() + UNKNOWN_MS);
+    setBounded(this.#unknown, service, this.nodes.now() + UNKNOWN_MS, UNKNOWN_NAMES_MAX);
     return false;
   }
 

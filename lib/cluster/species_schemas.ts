@@ -1,4 +1,4 @@
-import { MINUTE } from "../base/mod.ts";
+import { MINUTE, setBounded } from "../base/mod.ts";
 import { parseSchema } from "../schema/mod.ts";
 import { connectService } from "../service/mod.ts";
 
@@ -74,10 +74,7 @@ export class SpeciesSchemas {
 
   #keep(species: string, text: string): string {
     if (text.length > KEPT_LENGTH_MAX || this.#recall(species) !== undefined) return text;
-    this.#kept.delete(species);
-    const [oldest] = this.#kept.keys();
-    if (this.#kept.size >= SCHEMAS_KEPT_MAX && oldest !== undefined) this.#kept.delete(oldest);
-    this.#kept.set(species, { text, atMs: performance.now() });
+    setBounded(this.#kept, species, { text, atMs: performance.now() }, SCHEMAS_KEPT_MAX);
     return text;
   }
 

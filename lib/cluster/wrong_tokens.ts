@@ -1,4 +1,4 @@
-import { MINUTE } from "../base/mod.ts";
+import { MINUTE, setBounded } from "../base/mod.ts";
 import { networkOf } from "../net/tls/mod.ts";
 
 /** Networks that are remembered; one more makes the one that was heard of first forgotten. */
@@ -45,9 +45,7 @@ export class WrongTokens {
   #tallyOf(network: string): Tally {
     let tally = this.#tallies.get(network);
     if (tally === undefined) {
-      const [oldest] = this.#tallies.keys();
-      if (this.#tallies.size >= NETWORKS_MAX && oldest !== undefined) this.#tallies.delete(oldest);
-      this.#tallies.set(network, tally = { count: 0, nextLineAt: 1 });
+      setBounded(this.#tallies, network, tally = { count: 0, nextLineAt: 1 }, NETWORKS_MAX);
     }
     return tally;
   }

@@ -1,4 +1,4 @@
-import { TokenBucket } from "../base/mod.ts";
+import { setBounded, TokenBucket } from "../base/mod.ts";
 import type { NodeId } from "../net/identity/mod.ts";
 
 /** Exchanges that are answered, per second and at once: each may cost the check of many signatures. */
@@ -35,10 +35,7 @@ export class AnswerRates {
   #of(caller: NodeId, nowMs: number): TokenBucket {
     const rate = this.#callers.get(caller) ??
       new TokenBucket(CALLER_ANSWERS_PER_SECOND_MAX, CALLER_ANSWERS_BURST_MAX, nowMs);
-    this.#callers.delete(caller);
-    const [oldest] = this.#callers.keys();
-    if (this.#callers.size >= ANSWERED_CALLERS_MAX && oldest !== undefined) this.#callers.delete(oldest);
-    this.#callers.set(caller, rate);
+    setBounded(this.#callers, caller, rate, ANSWERED_CALLERS_MAX);
     return rate;
   }
 }

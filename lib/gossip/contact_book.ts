@@ -1,4 +1,4 @@
-import { MINUTE, SECOND } from "../base/mod.ts";
+import { MINUTE, SECOND, setBounded } from "../base/mod.ts";
 import { type Contact, formatContact, parseContact } from "./contact.ts";
 
 /** Nodes that are remembered for the next start. */
@@ -60,9 +60,6 @@ export class ContactBook {
 
   #meet(contact: Contact): void {
     const text = formatContact(contact);
-    this.#met.delete(text);
-    this.#met.set(text, contact);
-    const [oldest] = this.#met.keys();
-    if (this.#met.size > REMEMBERED_MAX && oldest !== undefined) this.#met.delete(oldest);
+    setBounded(this.#met, text, contact, REMEMBERED_MAX);
   }
 }

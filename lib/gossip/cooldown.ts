@@ -1,3 +1,5 @@
+import { setBounded } from "../base/mod.ts";
+
 /** Something that may be done for each key once in a while. What is remembered is bounded. */
 export class Cooldown {
   /** The one done longest ago comes first. */
@@ -9,10 +11,7 @@ export class Cooldown {
   pass(key: string, nowMs: number): boolean {
     const doneAtMs = this.#doneAtMs.get(key);
     if (doneAtMs !== undefined && Math.abs(nowMs - doneAtMs) < this.intervalMs) return false;
-    this.#doneAtMs.delete(key);
-    const [oldest] = this.#doneAtMs.keys();
-    if (this.#doneAtMs.size >= this.keysMax && oldest !== undefined) this.#doneAtMs.delete(oldest);
-    this.#doneAtMs.set(key, nowMs);
+    setBounded(this.#doneAtMs, key, nowMs, this.keysMax);
     return true;
   }
 

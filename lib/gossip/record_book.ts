@@ -1,4 +1,4 @@
-import { ByteReader, MalformedError } from "../base/mod.ts";
+import { ByteReader, MalformedError, setBounded } from "../base/mod.ts";
 import {
   type Certificate,
   CLOCK_TOLERANCE_MS,
@@ -95,10 +95,7 @@ export class RecordBook {
 
   #keep(node: KnownNode): void {
     const { nodeId } = node.record;
-    this.#nodes.delete(nodeId);
-    const [oldest] = this.#nodes.keys();
-    if (this.#nodes.size >= this.recordsMax && oldest !== undefined) this.#nodes.delete(oldest);
-    this.#nodes.set(nodeId, node);
+    setBounded(this.#nodes, nodeId, node, this.recordsMax);
   }
 }
 

@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
-import { MINUTE, SECOND } from "../base/mod.ts";
+import { MINUTE, SECOND, setBounded } from "../base/mod.ts";
 
 /** How long an answer of the DNS is used. */
 const FRESH_MS = MINUTE;
@@ -49,13 +49,11 @@ export class Resolver {
   #keep(host: string, addresses: readonly string[]): readonly string[] {
     this.#underWay.delete(host);
     const before = this.#answers.get(host);
-    this.#answers.delete(host);
-    const [oldest] = this.#answers.keys();
-    if (this.#answers.size >= NAMES_MAX && oldest !== undefined) this.#answers.delete(oldest);
     const hasFailed = addresses.length === 0;
     // A DNS that is down for a while does not make a machine unreachable.
     const kept = hasFailed ? before?.addresses ?? [] : addresses;
-    this.#answers.set(host, { addresses: kept, untilMs: this.nowMs() + (hasFailed ? FAILED_MS : FRESH_MS) });
+    const untilMs = this.nowMs() + (hasFailed ? FAILED_MS : FRESH_MS);
+    setBounded(this.#answers, host, { addresses: kept, untilMs }, NAMES_MAX);
     return addresses;
   }
 }

@@ -1,3 +1,4 @@
+import { setBounded } from "../../base/mod.ts";
 import { type Outcome, Proposals } from "./proposals.ts";
 import { tagOf } from "./tagged_command.ts";
 
@@ -70,10 +71,8 @@ export class ForwardedCommands {
   #of(id: number): Origin {
     const known = this.#origins.get(id);
     if (known !== undefined) return known;
-    const [oldest] = this.#origins.keys();
-    if (this.#origins.size >= ORIGINS_MAX) this.#origins.delete(oldest!);
     const origin = { proposals: new Proposals(), firstOpen: 0 };
-    this.#origins.set(id, origin);
+    setBounded(this.#origins, id, origin, ORIGINS_MAX);
     return origin;
   }
 }

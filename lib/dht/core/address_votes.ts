@@ -1,3 +1,4 @@
+import { setBounded } from "../../base/mod.ts";
 import type { Binary } from "./binary.ts";
 import { type Address, ipOf } from "./compact_address.ts";
 
@@ -24,9 +25,7 @@ export class AddressVotes {
   }
 
   vote(voter: Binary, seen: Address): void {
-    this.#votes.delete(voter);
-    this.#votes.set(voter, seen);
-    if (this.#votes.size > VOTERS_MAX) this.#votes.delete(this.#votes.keys().next().value!);
+    setBounded(this.#votes, voter, seen, VOTERS_MAX);
     if (seen === this.#leading && this.#isCertain) return;
     // A NAT may show each voter another port.
     const ip = ipOf(seen);

@@ -1,3 +1,4 @@
+import { setBounded } from "../../base/mod.ts";
 import type { Awareness } from "./awareness.ts";
 import type { Beliefs } from "./beliefs.ts";
 import type { Mailer } from "./mailer.ts";
@@ -198,8 +199,7 @@ export class Prober {
 
   #timedSequence({ id }: Member, sentAtMs: number): number {
     const sequence = this.#nextSequence();
-    if (this.#timed.size === TIMED_MAX) this.#timed.delete(this.#timed.keys().next().value!);
-    this.#timed.set(sequence, { id, sentAtMs });
+    setBounded(this.#timed, sequence, { id, sentAtMs }, TIMED_MAX);
     return sequence;
   }
 

@@ -1,4 +1,4 @@
-import { TokenBucket } from "../../base/mod.ts";
+import { setBounded, TokenBucket } from "../../base/mod.ts";
 import { CLOCK_TOLERANCE_MS } from "../../net/identity/mod.ts";
 import type { DatagramHeader } from "./datagram.ts";
 import { ReplayWindow } from "./replay_window.ts";
@@ -49,9 +49,7 @@ export class SenderTable {
     if (!sender.window.accept(sequence)) return "replayed";
     sender.bootMsMax = Math.max(sender.bootMsMax, bootMs);
     sender.clockMsMax = Math.max(sender.clockMsMax, clockMs);
-    this.#senders.delete(id);
-    this.#makeRoom();
-    this.#senders.set(id, sender);
+    setBounded(this.#senders, id, sender, SENDERS_MAX);
     return sender.rate.take(nowMs) ? undefined : "flood";
   }
 
@@ -60,12 +58,6 @@ export class SenderTable {
     const known = this.#senders.get(id);
     if (known === undefined) return undefined;
     return Math.max(known.bootMsMax, known.clockMsMax) > nowMs + CLOCK_TOLERANCE_MS ? undefined : known;
-  }
-
-  #makeRoom(): void {
-    if (this.#senders.size < SENDERS_MAX) return;
-    const [oldest] = this.#senders.keys();
-    if (oldest !== undefined) this.#senders.delete(oldest);
   }
 }
 
