@@ -1,7 +1,14 @@
-import { readdirSync, realpathSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { COMMAND_SERVICE } from "../net/mod.ts";
-import { inheritedMark, markAsSandboxed, markWithDescendants, processEntry, sandboxMarkOf } from "../sys/mod.ts";
+import {
+  inheritedMark,
+  markAsSandboxed,
+  markWithDescendants,
+  namesIfReadable,
+  processEntry,
+  sandboxMarkOf,
+} from "../sys/mod.ts";
 import { firstInstanceOf, idsOf, instanceOfProcess, servedNames } from "./holders.ts";
 import { home } from "./home.ts";
 import { isAlive } from "./name_lock.ts";
@@ -111,12 +118,8 @@ function listedNames(): string[] {
 }
 
 function filesIn(folder: "data" | "run"): string[] {
-  try {
-    return readdirSync(join(home(), folder));
-  } catch {
-    // Nothing was deployed yet, or this process is in a sandbox.
-    return [];
-  }
+  // Neither is there before the first deployment, nor in a sandbox.
+  return namesIfReadable(join(home(), folder));
 }
 
 function markOfService(service: string): bigint {

@@ -3,7 +3,7 @@ import { chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { examineMachine, listProcesses } from "./mod.ts";
-import { cpuTimeMs, cpuTimeOf, privateMemoryBytes } from "./process_usage.ts";
+import { usageOf } from "./service_processes.ts";
 
 let folder: string;
 let home: string | undefined;
@@ -61,18 +61,16 @@ test("sockets that crashed processes left behind are removed and reported", asyn
 });
 
 test.skipIf(process.platform !== "linux")("private memory is known of a process that lives", () => {
-  expect(privateMemoryBytes(process.pid)).toBeGreaterThan(1024 * 1024);
-  expect(privateMemoryBytes(2 ** 30)).toBeUndefined();
+  expect(usageOf(process.pid).memoryBytes).toBeGreaterThan(1024 * 1024);
+  expect(usageOf(2 ** 30).memoryBytes).toBeUndefined();
 });
 
-test.skipIf(process.platform !== "linux")("CPU time is known of a process that lives, whatever its name is", () => {
-  const before = cpuTimeMs(process.pid)!;
+test.skipIf(process.platform !== "linux")("CPU time is known of a process that lives", () => {
+  const before = usageOf(process.pid).cpuMs!;
   // By the time that this process had a core, not by a clock that goes on without it.
   const started = process.cpuUsage();
   const isOver = ({ user, system }: NodeJS.CpuUsage) => user + system >= 50_000;
   while (!isOver(process.cpuUsage(started)));
-  expect(cpuTimeMs(process.pid)! - before).toBeGreaterThan(0);
-  expect(cpuTimeMs(2 ** 30)).toBeUndefined();
-  const stat = "42 (a) b (c) S 1 42 42 0 -1 4194560 500 0 0 0 7 5 0 0 20 0 1 0 100 1000 10";
-  expect(cpuTimeOf(stat)).toBe(120);
+  expect(usageOf(process.pid).cpuMs! - before).toBeGreaterThan(0);
+  expect(usageOf(2 ** 30).cpuMs).toBeUndefined();
 });

@@ -2,7 +2,7 @@ import { SECOND } from "../base/mod.ts";
 import type { InstanceState, InstanceStatus } from "../agent_api/mod.ts";
 import type { MethodStats, ServerStats } from "../rpc/mod.ts";
 import type { Instance } from "../service/mod.ts";
-import { cpuTimeMs, privateMemoryBytes } from "./process_usage.ts";
+import { privateMemoryBytesOf, processEntry } from "../sys/mod.ts";
 
 /** Where a process is in its life; "silent" when nobody looks after it and it does not answer. */
 export type ProcessState = InstanceState | "silent";
@@ -54,7 +54,7 @@ export interface Usage {
 
 /** What /proc says of a process. */
 export function usageOf(pid: number): Usage {
-  return { memoryBytes: privateMemoryBytes(pid), cpuMs: cpuTimeMs(pid) };
+  return { memoryBytes: privateMemoryBytesOf(pid), cpuMs: processEntry(pid)?.cpuMs };
 }
 
 /**

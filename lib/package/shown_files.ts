@@ -1,17 +1,8 @@
-import {
-  lstatSync,
-  mkdirSync,
-  readFileSync,
-  readlinkSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { lstatSync, mkdirSync, readlinkSync, renameSync, rmdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { SECOND } from "../base/mod.ts";
 import { dataDirectory, HERE_SUFFIX, holdersOf } from "../home/mod.ts";
+import { textIfReadable } from "../sys/mod.ts";
 import type { Package } from "./open_package.ts";
 
 /** After a rollback the working directory shows the files of the failed release for so long at most. */
@@ -34,7 +25,9 @@ export function showFiles({ sha256, path, manifest }: Package, release: number, 
   const record = join(folder, RECORD_FILE);
   /** Returns the names that something else has. */
   const show = (): string[] => {
-    for (const name of recorded(record).slice(1)) if (!Object.hasOwn(shown, name)) remove(folder, name);
+    for (const name of (textIfReadable(record)?.split(SEPARATOR) ?? []).slice(1)) {
+      if (!Object.hasOwn(shown, name)) remove(folder, name);
+    }
     const hidden = names.filter((name) => !point(folder, name, join(path, shown[name]!)));
     if (names.length === 0) rmSync(record, { force: true });
     else replace(record, (draft) => writeFileSync(draft, [sha256, ...names].join(SEPARATOR)));
@@ -45,7 +38,7 @@ export function showFiles({ sha256, path, manifest }: Package, release: number, 
   }
   if (names.length === 0) return;
   setInterval(() => {
-    if (recorded(record)[0] === sha256) return;
+    if ((textIfReadable(record)?.split(SEPARATOR) ?? [])[0] === sha256) return;
     if (!holdersOf(manifest.service).some((holder) => (holder.release ?? 0) > release)) show();
   }, LOOK_EVERY_MS).unref();
 }
@@ -53,14 +46,6 @@ export function showFiles({ sha256, path, manifest }: Package, release: number, 
 /** Whether a path in a working directory is a link that `showFiles` made. */
 export function isLinkIntoPackage(path: string | Buffer): boolean {
   return INTO_PACKAGE.test(targetOf(path) ?? "");
-}
-
-function recorded(record: string): string[] {
-  try {
-    return readFileSync(record, "utf8").split(SEPARATOR);
-  } catch {
-    return [];
-  }
 }
 
 /** False when something else has the name, or that of a folder on the way. */

@@ -4,6 +4,7 @@ import { cacheDirectory, serviceNameOf } from "../home/mod.ts";
 import { declareModule, type Schema } from "../schema/mod.ts";
 import { configFileOf, loadService, problemLines, SchemaErrors } from "../schema/typescript/mod.ts";
 import { connectService, ourImports, sourceFile } from "../service/mod.ts";
+import { textIfReadable } from "../sys/mod.ts";
 import {
   readServiceSchema,
   writeFileDeclaration,
@@ -19,7 +20,6 @@ import { importedFiles } from "./imported_files.ts";
 import { excerptOf, type Problem, sortedProblems } from "./problem.ts";
 import { readProjectConfig } from "./project_config.ts";
 import { typeCheck } from "./type_check.ts";
-import { readIfThere } from "./write.ts";
 
 /** A service that runs answers within this time. */
 const CONNECT_TIMEOUT_MS = 5 * SECOND;
@@ -122,7 +122,7 @@ function servicesOf(schemas: ReadonlyMap<string, Schema>): CheckReport["services
 }
 
 function importsCell(file: string): boolean {
-  return /["']cell(?:[:/][^"'\n]*)?["']/.test(readIfThere(file) ?? "");
+  return /["']cell(?:[:/][^"'\n]*)?["']/.test(textIfReadable(file) ?? "");
 }
 
 async function liveSchema(name: string): Promise<Schema> {

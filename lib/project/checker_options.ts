@@ -1,8 +1,8 @@
 import { join } from "node:path";
+import { textIfReadable } from "../sys/mod.ts";
 import { installedPackages } from "./declarations.ts";
 import type { Problem } from "./problem.ts";
 import type { ProjectConfig } from "./project_config.ts";
-import { readIfThere } from "./write.ts";
 
 /** Options about output, which a check has none of, and options that TypeScript 7 has removed. */
 const UNSET = [
@@ -71,7 +71,7 @@ export function isOutdatedOption({ message }: Problem, { options }: ProjectConfi
 /** Whether the project has a TypeScript in which `strict` is off, and all installed types count, unless it says otherwise. */
 export function usesTypeScript5(source: string): boolean {
   const manifests = installedPackages(source).flatMap((path) =>
-    readIfThere(join(path, "typescript/package.json")) ?? []
+    textIfReadable(join(path, "typescript/package.json")) ?? []
   );
   return /"version":\s*"[1-5]\./.test(manifests[0] ?? "");
 }

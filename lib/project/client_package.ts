@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import npmPackage from "../../package.json" with { type: "json" };
+import { textIfReadable } from "../sys/mod.ts";
 import { installedPackages } from "./declarations.ts";
-import { readIfThere, writeIfChanged } from "./write.ts";
+import { writeIfChanged } from "./write.ts";
 
 /** Where the npm package has the files of its module. */
 export const CLIENT_FOLDER = "dist/npm/client";
@@ -22,6 +23,6 @@ export async function writeClientPackage(folder: string): Promise<string> {
 /** Makes "cell" importable for Node in a project, unless somebody has installed a package of this name for `source`. */
 export async function provideClient(project: string, source: string): Promise<void> {
   const installed = installedPackages(source).map((packages) => join(packages, "cell")).find(existsSync);
-  if (installed !== undefined && !readIfThere(join(installed, "package.json"))?.includes(DESCRIPTION)) return;
+  if (installed !== undefined && !textIfReadable(join(installed, "package.json"))?.includes(DESCRIPTION)) return;
   await writeClientPackage(installed ?? join(project, "node_modules/cell"));
 }

@@ -3,10 +3,11 @@ import { join } from "node:path";
 import { declareModule, parseSchema, type Schema } from "../schema/mod.ts";
 import { loadRuntimeTypes, sdkDeclaration } from "../schema/typescript/mod.ts";
 import { ownNameOf } from "../service/mod.ts";
+import { textIfReadable } from "../sys/mod.ts";
 import { foldersAbove, HiddenPackages } from "../trust/mod.ts";
 import { testDeclarations } from "./embed_client.ts" with { type: "macro" };
 import { projectFolder, typesFolder } from "./folder.ts";
-import { readIfThere, writeIfChanged } from "./write.ts";
+import { writeIfChanged } from "./write.ts";
 
 /** Written when everything else of the runtime's types is there; its text changes with the runtime. */
 const COMPLETE_MARK = ".complete";
@@ -56,14 +57,14 @@ export function writeFileDeclaration(project: string, name: string, type: "strin
 
 /** The schema of a service as somebody last saw it from this project; undefined when nobody has. */
 export function readServiceSchema(project: string, name: string): Schema | undefined {
-  const text = readIfThere(join(typesFolder(project), `${name}.schema.json`));
+  const text = textIfReadable(join(typesFolder(project), `${name}.schema.json`));
   return text === undefined ? undefined : parseSchema(JSON.parse(text));
 }
 
 /** Writes the types of the runtime (console, Bun, node:*) below `folder`, unless they are there. */
 export async function writeRuntimeTypes(folder: string): Promise<void> {
   const mark = `bun ${Bun.version}\n`;
-  if (readIfThere(join(folder, COMPLETE_MARK)) === mark) return;
+  if (textIfReadable(join(folder, COMPLETE_MARK)) === mark) return;
   for (const [path, text] of await loadRuntimeTypes()) writeIfChanged(join(folder, path), text);
   // The name under which everybody installs them, so that doing so later changes no configuration.
   writeIfChanged(join(folder, "@types/bun/index.d.ts"), '/// <reference types="bun-types" />\n');

@@ -1,8 +1,9 @@
 import { readdirSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { textIfReadable } from "../sys/mod.ts";
 import { typesFolder } from "./folder.ts";
 import { type ProjectConfig, readProjectConfig } from "./project_config.ts";
-import { readIfThere, writeIfChanged } from "./write.ts";
+import { writeIfChanged } from "./write.ts";
 
 /** The file that leads tsc and editors to `.cell/types`, which no pattern of a tsconfig.json finds by itself. */
 export const POINTER_FILE = "cell-env.d.ts";
@@ -26,7 +27,7 @@ export async function pointToTypes(project: string, config: ProjectConfig, sourc
   const known = config.fileNames.find((path) => basename(path) === POINTER_FILE);
   const neighbour = config.fileNames.includes(source) ? source : config.fileNames[0] ?? source;
   const path = known ?? join(dirname(neighbour), POINTER_FILE);
-  const before = readIfThere(path);
+  const before = textIfReadable(path);
   if (before !== undefined && !before.startsWith(POINTER_HEAD)) return {};
   const references = readdirSync(types).filter((name) => name.endsWith(".d.ts")).sort()
     .map((name) => `/// <reference path=${JSON.stringify(relative(dirname(path), join(types, name)))} />\n`);

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { EXPANSION_SUFFIX, expansionFileOf, mayHaveTags } from "../schema/typescript/mod.ts";
+import { textIfReadable } from "../sys/mod.ts";
 import { typesFolder } from "./folder.ts";
-import { readIfThere } from "./write.ts";
 
 /**
  * The declarations of `cell expand` for a check of these sources: all of the project, as tsc sees them, and those of
@@ -11,7 +11,7 @@ import { readIfThere } from "./write.ts";
 export function expansionDeclarations(project: string, sources: readonly string[]): string[] {
   const folder = typesFolder(project);
   const own = readdirSync(folder).filter((name) => name.endsWith(EXPANSION_SUFFIX)).map((name) => join(folder, name));
-  const others = sources.filter((source) => mayHaveTags(readIfThere(source) ?? ""))
+  const others = sources.filter((source) => mayHaveTags(textIfReadable(source) ?? ""))
     .flatMap((source) => expansionFileOf(source) ?? []).filter(existsSync);
   return [...new Set([...own, ...others])];
 }

@@ -2,12 +2,12 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { cacheDirectory } from "../home/mod.ts";
+import { textIfReadable } from "../sys/mod.ts";
 import { checkerOptions, isOutdatedOption, usesTypeScript5 } from "./checker_options.ts";
 import { hasInstalledRuntimeTypes, installedPackages, writeRuntimeTypes } from "./declarations.ts";
 import { POINTER_FILE } from "./editor_types.ts";
 import type { Problem } from "./problem.ts";
 import type { ProjectConfig } from "./project_config.ts";
-import { readIfThere } from "./write.ts";
 
 /** What a file is checked with that lies in no project: what `cell new` writes. */
 export const DEFAULT_COMPILER_OPTIONS = {
@@ -106,7 +106,7 @@ async function configurationFor(
 
 /** A problem with the options, at the line of the user's tsconfig.json that names the first of them. */
 function inConfig(problem: Problem, { path }: ProjectConfig): Problem {
-  const lines = (readIfThere(path) ?? "").split("\n");
+  const lines = (textIfReadable(path) ?? "").split("\n");
   const names = [...problem.message.matchAll(/'(?:--)?([\w@/.-]+)'/g)].map(([, name]) => `"${name}"`);
   const name = names.find((name) => lines.some((line) => line.includes(name))) ?? "";
   const index = lines.findIndex((line) => line.includes(name));

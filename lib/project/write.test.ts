@@ -2,13 +2,14 @@ import { expect, test } from "bun:test";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readIfThere, writeIfChanged } from "./write.ts";
+import { textIfReadable } from "../sys/mod.ts";
+import { writeIfChanged } from "./write.ts";
 
 test("a file is only touched when its content changes, and nothing else is left beside it", () => {
   const folder = mkdtempSync(join(tmpdir(), "cell-"));
   try {
     const path = join(folder, "deep/file.txt");
-    expect(readIfThere(path)).toBeUndefined();
+    expect(textIfReadable(path)).toBeUndefined();
     writeIfChanged(path, "one");
     utimesSync(path, 1, 1);
     writeIfChanged(path, "one");

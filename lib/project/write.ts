@@ -1,13 +1,14 @@
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError } from "../base/mod.ts";
+import { textIfReadable } from "../sys/mod.ts";
 
 /**
  * Writes a file of ours unless it has this content already. Readers see the old or the new content, never a part: two
  * checks may run at once.
  */
 export function writeIfChanged(path: string, text: string): void {
-  if (readIfThere(path) === text) return;
+  if (textIfReadable(path) === text) return;
   const partial = `${path}.${process.pid}.tmp`;
   try {
     mkdirSync(dirname(path), { recursive: true });
@@ -15,14 +16,5 @@ export function writeIfChanged(path: string, text: string): void {
     renameSync(partial, path);
   } catch (error) {
     throw new CellError("FAILED_PRECONDITION", `writing ${path}: ${(error as Error).message}`, { cause: error });
-  }
-}
-
-/** The text of a file; undefined when there is none. */
-export function readIfThere(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return undefined;
   }
 }

@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { textIfReadable } from "./if_readable.ts";
 
 /** What limits a group of processes. */
 export type Controller = "memory" | "pids";
@@ -18,7 +18,7 @@ export interface ControlGroup {
  * are then those of the root. `root` is the folder in which /proc and /sys lie.
  */
 export function controlGroups(controller: Controller, root = "/"): ControlGroup[] {
-  const lines = (textOf(join(root, "proc/self/cgroup")) ?? "").split("\n").map((line) =>
+  const lines = (textIfReadable(join(root, "proc/self/cgroup")) ?? "").split("\n").map((line) =>
     /^\d+:([^:]*):(.*)$/.exec(line)
   );
   return lines.flatMap((match) => {
@@ -35,19 +35,11 @@ function unified(root: string, folder: string): ControlGroup[] {
 }
 
 function group(version: 1 | 2, folder: string): ControlGroup {
-  return { version, read: (file) => textOf(join(folder, file))?.trim() };
+  return { version, read: (file) => textIfReadable(join(folder, file))?.trim() };
 }
 
 /** `/a/b`, `/a`, `/` */
 function foldersAbove(path: string): string[] {
   const parts = path.split("/").filter((part) => part !== "" && part !== "..");
   return [...parts.keys(), parts.length].reverse().map((count) => `/${parts.slice(0, count).join("/")}`);
-}
-
-function textOf(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { textIfReadable } from "./if_readable.ts";
 import { libc } from "./libc.ts";
 import { currentPlatform } from "./platform.ts";
 
@@ -21,10 +21,6 @@ export function markWithDescendants(mark: bigint): boolean {
 
 /** The mark that a process carries; undefined for one without, and where none can be read. */
 export function inheritedMark(pid: number | "self"): bigint | undefined {
-  try {
-    const mark = LIMIT_LINE.exec(readFileSync(`/proc/${pid}/limits`, "utf8"))?.[1];
-    return mark === undefined ? undefined : BigInt(mark);
-  } catch {
-    return undefined;
-  }
+  const mark = LIMIT_LINE.exec(textIfReadable(`/proc/${pid}/limits`) ?? "")?.[1];
+  return mark === undefined ? undefined : BigInt(mark);
 }

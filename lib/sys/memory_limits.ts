@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { join } from "node:path";
 import { KIB } from "../base/mod.ts";
 import { controlGroups } from "./control_group.ts";
+import { textIfReadable } from "./if_readable.ts";
 
 /** Of a control group: the files with its limits and usage, and lines of `memory.stat`. */
 const MEMORY_FILES = {
@@ -94,7 +94,7 @@ export function outOfMemoryKills(root?: string): number {
     const kills = figureIn(read(KILLS_FILES[version]), "oom_kill");
     if (kills !== undefined) return kills;
   }
-  return figureIn(textOf("/proc/vmstat"), "oom_kill") ?? 0;
+  return figureIn(textIfReadable("/proc/vmstat"), "oom_kill") ?? 0;
 }
 
 function freeSwap(root = "/"): number {
@@ -102,19 +102,12 @@ function freeSwap(root = "/"): number {
 }
 
 function meminfo(root: string, name: string): number | undefined {
-  const [, kibibytes] = new RegExp(`^${name}:\\s+(\\d+) kB$`, "m").exec(textOf(join(root, "proc/meminfo")) ?? "") ?? [];
+  const [, kibibytes] =
+    new RegExp(`^${name}:\\s+(\\d+) kB$`, "m").exec(textIfReadable(join(root, "proc/meminfo")) ?? "") ?? [];
   return kibibytes === undefined ? undefined : Number(kibibytes) * KIB;
 }
 
 function figureIn(text: string | undefined, name: string): number | undefined {
   const [, figure] = new RegExp(`^${name} (\\d+)$`, "m").exec(text ?? "") ?? [];
   return figure === undefined ? undefined : Number(figure);
-}
-
-function textOf(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return undefined;
-  }
 }

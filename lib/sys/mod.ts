@@ -70,6 +70,7 @@ export type { SharedMemoryKind } from "./platform.ts";
 export { createSharedMemory, openSharedMemory, type SharedMemory, type SharedMemoryHandle } from "./shared_memory.ts";
 export { execute, type ExecuteOptions, inheritable, releaseSignals } from "./execute.ts";
 export { isHungUp, isReadableWithin } from "./hang_up.ts";
+export { namesIfReadable, textIfReadable } from "./if_readable.ts";
 export { inheritedMark, markWithDescendants } from "./inherited_mark.ts";
 export { type ChildStatus, reapChild, reapChildren } from "./reap.ts";
 export { leadSession } from "./lead_session.ts";

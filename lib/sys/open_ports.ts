@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { readlinkSync } from "node:fs";
+import { namesIfReadable, textIfReadable } from "./if_readable.ts";
 
 /** A socket that takes connections, in /proc/net/tcp. */
 const LISTENING = "0A";
@@ -17,10 +18,12 @@ export interface OpenPort {
  */
 export function openPorts(): Map<string, OpenPort> {
   const found = new Map<string, OpenPort>();
-  const [chosenFrom = Infinity, chosenTo = -Infinity] = read(EPHEMERAL_PORTS).split(/\s+/).map(Number);
+  const [chosenFrom = Infinity, chosenTo = -Infinity] = (textIfReadable(EPHEMERAL_PORTS) ?? "").split(/\s+/).map(
+    Number,
+  );
   for (const table of SOCKET_TABLES) {
     const isUdp = table.startsWith("udp");
-    for (const line of read(`/proc/net/${table}`).split("\n").slice(1)) {
+    for (const line of textIfReadable(`/proc/net/${table}`)?.split("\n").slice(1) ?? []) {
       const [, local = "", , state, , , , , , inode = ""] = line.trim().split(/\s+/);
       const port = parseInt(local.slice(local.lastIndexOf(":") + 1), 16);
       const isChosen = port >= chosenFrom && port <= chosenTo;
@@ -37,27 +40,11 @@ export function mentionsPort(text: string, port: number): boolean {
 
 /** The inodes of the sockets that a process has open; none of one that cannot be looked into. */
 export function socketsOf(pid: number): string[] {
-  return list(`/proc/${pid}/fd`).flatMap((fd) => {
+  return namesIfReadable(`/proc/${pid}/fd`).flatMap((fd) => {
     try {
       return /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? [];
     } catch {
       return [];
     }
   });
-}
-
-function list(path: string): string[] {
-  try {
-    return readdirSync(path);
-  } catch {
-    return [];
-  }
-}
-
-function read(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
 }

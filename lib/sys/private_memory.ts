@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import { KIB } from "../base/mod.ts";
+import { textIfReadable } from "./if_readable.ts";
 
 /** The anonymous memory of this process; what is resident where there is no /proc. */
 export function privateMemoryBytes(): number {
@@ -8,10 +8,6 @@ export function privateMemoryBytes(): number {
 
 /** The anonymous memory of a process; undefined where /proc does not tell. */
 export function privateMemoryBytesOf(pid: number | "self"): number | undefined {
-  try {
-    const [, kibibytes] = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "latin1")) ?? [];
-    return kibibytes === undefined ? undefined : Number(kibibytes) * KIB;
-  } catch {
-    return undefined;
-  }
+  const [, kibibytes] = /^RssAnon:\s+(\d+) kB$/m.exec(textIfReadable(`/proc/${pid}/status`) ?? "") ?? [];
+  return kibibytes === undefined ? undefined : Number(kibibytes) * KIB;
 }

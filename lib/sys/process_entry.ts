@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
 import { uptime } from "node:os";
 import { MS, SECOND } from "../base/mod.ts";
+import { textIfReadable } from "./if_readable.ts";
 
 /** The unit of times in /proc: USER_HZ is 100 on every platform that a binary is built for. */
 const TICK_MS = 10 * MS;
@@ -19,16 +19,14 @@ export interface ProcessEntry {
   readonly ageMs: number;
   /** When it started, in ticks since the machine did: with the pid it names a process for ever. */
   readonly startTicks: number;
+  /** The processor time that it has used, its own and the kernel's for it. */
+  readonly cpuMs: number;
 }
 
 /** A process's entry; undefined when there is none, or no table that can be read (outside of Linux). */
 export function processEntry(pid: number): ProcessEntry | undefined {
-  let text: string;
-  try {
-    text = readFileSync(`/proc/${pid}/stat`, "utf8");
-  } catch {
-    return undefined;
-  }
+  const text = textIfReadable(`/proc/${pid}/stat`);
+  if (text === undefined) return undefined;
   // The second field is a name in parentheses that may hold anything; what follows it starts with the third.
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
   const field = (number: number) => fields[number - 3] ?? "";
@@ -41,5 +39,6 @@ export function processEntry(pid: number): ProcessEntry | undefined {
     session: Number(field(6)),
     ageMs: Math.max(0, uptime() * SECOND - startTicks * TICK_MS),
     startTicks,
+    cpuMs: (Number(field(14)) + Number(field(15))) * TICK_MS,
   };
 }

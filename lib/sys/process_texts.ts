@@ -1,12 +1,8 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { namesIfReadable, textIfReadable } from "./if_readable.ts";
 
 /** The pids of all processes of this machine; none where the kernel does not list them (outside of Linux). */
 export function allPids(): number[] {
-  try {
-    return readdirSync("/proc").filter((name) => /^\d+$/.test(name)).map(Number);
-  } catch {
-    return [];
-  }
+  return namesIfReadable("/proc").filter((name) => /^\d+$/.test(name)).map(Number);
 }
 
 /** The arguments of a process, its own name first; none of one that has ended. */
@@ -21,9 +17,5 @@ export function environmentOf(pid: number): string[] {
 
 /** What the kernel shows as strings that end in a zero; none for a file that cannot be read. */
 function strings(path: string): string[] {
-  try {
-    return readFileSync(path, "utf8").split("\0").slice(0, -1);
-  } catch {
-    return [];
-  }
+  return textIfReadable(path)?.split("\0").slice(0, -1) ?? [];
 }

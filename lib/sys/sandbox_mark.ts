@@ -1,5 +1,6 @@
-import { readFileSync, readlinkSync } from "node:fs";
+import { readlinkSync } from "node:fs";
 import { lastError } from "./errno.ts";
+import { textIfReadable } from "./if_readable.ts";
 import { type Errno, openLibrary } from "./open_library.ts";
 import { currentPlatform } from "./platform.ts";
 
@@ -31,7 +32,7 @@ export function markAsSandboxed(mark: bigint): void {
   const lower = (pid: number, resource: number, value: bigint): boolean =>
     prlimit(pid, resource, BigUint64Array.of(value, value), null) === 0;
   // The first process of a pid namespace is in the sandbox, too, and a worker can write into its memory.
-  const pids = process.ppid === 1 && textOf(1, "comm") === "bwrap\n" ? [0, 1] : [0];
+  const pids = process.ppid === 1 && textIfReadable("/proc/1/comm") === "bwrap\n" ? [0, 1] : [0];
   for (const pid of pids) {
     // A limit that is lower already stays. The process then counts as sandboxed, and its parents tell its service.
     lower(pid, MARK_LIMIT.resource, mark);
@@ -65,7 +66,7 @@ export function sandboxMarkOf(pid: number): SandboxMark | undefined {
   const limits = limitsOf(pid);
   if (limits === undefined) return { mark: undefined };
   const { mark, counter } = limits;
-  if (counter === undefined || /^NoNewPrivs:\s0$/m.test(textOf(pid, "status") ?? "")) return undefined;
+  if (counter === undefined || /^NoNewPrivs:\s0$/m.test(textIfReadable(`/proc/${pid}/status`) ?? "")) return undefined;
   const own = hasMarked ? undefined : limitsOf("self");
   if (own?.counter === counter && own.mark === mark) return undefined;
   return { mark: mark !== undefined && mark + counter === SUM ? mark : undefined };
@@ -73,7 +74,7 @@ export function sandboxMarkOf(pid: number): SandboxMark | undefined {
 
 /** The hard limits; undefined stands for "unlimited". */
 function limitsOf(pid: number | "self"): { mark: bigint | undefined; counter: bigint | undefined } | undefined {
-  const text = textOf(pid, "limits");
+  const text = textIfReadable(`/proc/${pid}/limits`);
   // The file of a process that is being removed is empty.
   if (!text) return undefined;
   const [mark, counter] = [MARK_LIMIT, COUNTER_LIMIT].map(({ line }) => {
@@ -81,14 +82,6 @@ function limitsOf(pid: number | "self"): { mark: bigint | undefined; counter: bi
     return digits === undefined ? undefined : BigInt(digits);
   });
   return { mark, counter };
-}
-
-function textOf(pid: number | "self", file: string): string | undefined {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, "utf8");
-  } catch {
-    return undefined;
-  }
 }
 
 /** False without /proc, and where it shows the pids of another namespace: it then says nothing of a peer. */

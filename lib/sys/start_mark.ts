@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import { CellError } from "../base/mod.ts";
+import { textIfReadable } from "./if_readable.ts";
 import type { ProcessEntry } from "./process_entry.ts";
 import { systemCall } from "./system_call.ts";
 
@@ -26,11 +26,7 @@ export function markStart(start: Start): boolean {
 
 /** Whether the process `pid` carries the mark of `start`; false if it has ended. */
 export function hasMarkOf(start: Start, pid: number): boolean {
-  try {
-    return LIMIT_LINE.exec(readFileSync(`/proc/${pid}/limits`, "latin1"))?.[1] === String(markOf(start));
-  } catch {
-    return false;
-  }
+  return LIMIT_LINE.exec(textIfReadable(`/proc/${pid}/limits`) ?? "")?.[1] === String(markOf(start));
 }
 
 function markOf({ pid, startTicks }: Start): bigint {

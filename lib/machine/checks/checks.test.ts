@@ -109,8 +109,8 @@ test("libc and the embedded type checker are found here", async () => {
 
 test("a process that starts in a session of its own can be an agent", async () => {
   expect(await SESSIONS.run()).toMatchObject({ status: "ok" });
-  expect(examineSession(42, "42 (bun) S 1 42 42 0 -1").status).toBe("ok");
-  const kept = examineSession(42, "42 (a) b) S 1 42 7 0 -1");
+  expect(examineSession(42, { group: 42, session: 42 }).status).toBe("ok");
+  const kept = examineSession(42, { group: 42, session: 7 });
   expect(kept).toMatchObject({ status: "fail", found: "a child is in session 7 and group 42, not in its own" });
 });
 

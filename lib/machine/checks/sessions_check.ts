@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { bareRuntime } from "../bare_runtime.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
-import { controlGroups } from "../../sys/mod.ts";
+import { controlGroups, type ProcessEntry, processEntry } from "../../sys/mod.ts";
 
 /** A node with a few dozens of instances, each a process with some threads. */
 const PROCESSES_MIN = 1024;
@@ -18,7 +18,7 @@ export const SESSIONS: Check = {
       stderr: "ignore",
     });
     try {
-      return examineSession(child.pid, readStat(child.pid));
+      return examineSession(child.pid, processEntry(child.pid));
     } finally {
       child.stdin.end();
       await child.exited;
@@ -38,11 +38,10 @@ export const PROCESSES: Check = {
   },
 };
 
-/** The finding for a child with this /proc/PID/stat; undefined where the kernel shows none. */
-export function examineSession(pid: number, stat: string | undefined): Finding {
-  if (stat === undefined) return ok("processes start in a session of their own");
-  const [, , group, session] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  if (Number(group) === pid && Number(session) === pid) return ok("processes start in a session of their own");
+/** The finding for a child with this entry; undefined where the kernel shows none. */
+export function examineSession(pid: number, entry: Pick<ProcessEntry, "group" | "session"> | undefined): Finding {
+  const { group, session } = entry ?? { group: pid, session: pid };
+  if (group === pid && session === pid) return ok("processes start in a session of their own");
   return fail(
     `a child is in session ${session} and group ${group}, not in its own`,
     "something keeps setsid from working, such as a seccomp profile of the container: allow it",
@@ -69,12 +68,4 @@ function readPidsMax(): string | undefined {
   const limits = controlGroups("pids").flatMap(({ read }) => read("pids.max") ?? []);
   const numbers = limits.filter((limit) => limit !== "max").map(Number);
   return numbers.length === 0 ? limits[0] : String(Math.min(...numbers));
-}
-
-function readStat(pid: number): string | undefined {
-  try {
-    return readFileSync(`/proc/${pid}/stat`, "utf8");
-  } catch {
-    return undefined;
-  }
 }
