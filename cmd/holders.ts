@@ -3,9 +3,9 @@ import { type KeyHolder, type Member, type Promotion, shortNodeId } from "../lib
 import { connectNucleus } from "../lib/agent_client/mod.ts";
 import { type Code, MS, toCellError } from "../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
-import { styleMemberState } from "./members.ts";
 import { ProgressLine } from "./progress_line.ts";
 import { createRecoveryFile, newRecoveryKey, readRecoveryFile } from "./recovery_file.ts";
+import { styleState } from "./state_color.ts";
 import { say } from "./stderr.ts";
 import { print, printJson, printLines } from "./stdout.ts";
 import { type Column, titledTable } from "./table.ts";
@@ -130,6 +130,6 @@ function adviseOn(holders: readonly KeyHolder[]): void {
 
 function row({ name, key, nodeId, promotedBy, votes }: KeyHolder, members: readonly Member[], style: Style): string[] {
   const member = members.find(({ id }) => id === nodeId);
-  const state = member === undefined ? "-" : styleMemberState(member.state, style);
+  const state = member === undefined ? "-" : styleState(member.state, style);
   return [name, shortNodeId(key), state, promotedBy ?? "-", votes.join(", ") || "-"];
 }

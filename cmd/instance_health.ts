@@ -1,17 +1,10 @@
 import type { CatalogInstance } from "../lib/agent_api/mod.ts";
 import type { Style } from "./color.ts";
+import { styleState } from "./state_color.ts";
 
 /** How an instance does, in the colour of how much it wants attention. */
 export function styleHealth({ health, isSilent }: Pick<CatalogInstance, "health" | "isSilent">, style: Style): string {
-  if (isSilent) return style.yellow("no answer");
-  switch (health) {
-    case "up":
-      return style.green(health);
-    case "degraded":
-      return style.yellow(health);
-    case "down":
-      return style.red(health);
-  }
+  return styleState(isSilent ? "silent" : health, style);
 }
 
 /** How busy an instance is: `0%`, `37%`, `100%`. */

@@ -1,5 +1,5 @@
 import { Argument } from "@commander-js/extra-typings";
-import { type Member, type MemberState, shortNodeId } from "../lib/agent_api/mod.ts";
+import { type Member, shortNodeId } from "../lib/agent_api/mod.ts";
 import { connectNucleus } from "../lib/agent_client/mod.ts";
 import { SECOND } from "../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
@@ -8,6 +8,7 @@ import { formatDuration, parseDuration } from "./duration_text.ts";
 import { MEMBERS_ACTIONS } from "./members_actions.ts";
 import { networkNotes } from "./network_notes.ts";
 import { pollValues } from "./poll_values.ts";
+import { styleState } from "./state_color.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
 import { type Column, titledTable } from "./table.ts";
@@ -145,20 +146,6 @@ export function memberLines(members: readonly Member[], width: number | undefine
   return titledTable(COLUMNS, rows, style, width);
 }
 
-/** A member's state in the colour of how much it wants attention. */
-export function styleMemberState(state: MemberState, style: Style): string {
-  switch (state) {
-    case "alive":
-      return style.green(state);
-    case "suspect":
-      return style.yellow(state);
-    case "failed":
-      return style.red(state);
-    case "left":
-      return style.dim(state);
-  }
-}
-
 /** A place as it is shown: the zone only where somebody has given it a name. */
 export function placeText({ region, zone }: { region: string; zone: string }): string {
   return zone === "default" ? region : `${region}/${zone}`;
@@ -170,7 +157,7 @@ function row(member: Member, style: Style): string[] {
   return [
     isAuthority ? `${shown} +` : shown,
     shortNodeId(id),
-    styleMemberState(state, style),
+    styleState(state, style),
     address === "" ? "-" : address,
     placeText(member),
     version,

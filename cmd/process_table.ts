@@ -1,8 +1,9 @@
 import { MIB } from "../lib/base/mod.ts";
-import type { ProcessState, RecentProcess, ServiceProcess } from "../lib/machine/mod.ts";
+import type { RecentProcess, ServiceProcess } from "../lib/machine/mod.ts";
 import type { Style } from "./color.ts";
 import { formatDuration, formatMicros } from "./duration_text.ts";
 import { SANDBOX_COLUMNS, sandboxCells, type WithSandbox } from "./sandbox_columns.ts";
+import { styleState } from "./state_color.ts";
 import { type Column, titledTable } from "./table.ts";
 
 /** Where a terminal is too narrow, what another column or `--json` says as well goes first. */
@@ -73,24 +74,6 @@ export function formatRate(perSecond: number): string {
 export function formatShare(share: number): string {
   const percent = share * 100;
   return percent >= 0.05 && percent < 9.95 ? `${percent.toFixed(1)}%` : `${Math.round(percent)}%`;
-}
-
-/** A state in the colour of how much it wants attention. */
-export function styleState(state: ProcessState, style: Style): string {
-  switch (state) {
-    case "up":
-      return style.green(state);
-    case "starting":
-    case "draining":
-      return style.cyan(state);
-    case "degraded":
-      return style.yellow(state);
-    case "silent":
-      return style.yellow("no answer");
-    case "down":
-    case "crash-looping":
-      return style.red(state);
-  }
 }
 
 /** Processes that were asked for their sandboxes get those columns, too, and then nothing is left out. */

@@ -1,5 +1,4 @@
-import { writeSync } from "node:fs";
-import { say } from "./stderr.ts";
+import { say, writeStderr } from "./stderr.ts";
 import { hasCursor, isTerminal, STDERR } from "./terminal.ts";
 import { cutToWidth, withStyles } from "./without_controls.ts";
 
@@ -28,20 +27,12 @@ export class ProgressLine {
       return;
     }
     // A line that wraps could not be written over.
-    write(CLEAR_LINE + withStyles(cutToWidth(text, (process.stderr.columns || 80) - 1)));
+    writeStderr(CLEAR_LINE + withStyles(cutToWidth(text, (process.stderr.columns || 80) - 1)));
   }
 
   /** Leaves the terminal as if there had been no progress, for what is said next. */
   clear(): void {
-    if (this.#rewrites && this.#shown !== "") write(CLEAR_LINE);
+    if (this.#rewrites && this.#shown !== "") writeStderr(CLEAR_LINE);
     this.#shown = "";
-  }
-}
-
-function write(text: string): void {
-  try {
-    writeSync(STDERR, text);
-  } catch {
-    // There is nobody left to tell.
   }
 }

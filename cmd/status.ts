@@ -7,6 +7,7 @@ import { askFleet, keptNames } from "./fleet/ask_fleet.ts";
 import { fleetLines } from "./fleet/fleet_lines.ts";
 import { nameList } from "./name_list.ts";
 import { networkNotes } from "./network_notes.ts";
+import { styleState } from "./state_color.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
 import { type Column, titledTable } from "./table.ts";
@@ -83,7 +84,7 @@ function row(service: ServiceStatus, style: Style): string[] {
   const active = releases.filter(({ role }) => role === "active");
   return [
     name,
-    styleServiceState(state, style),
+    styleState(state, style),
     String(up),
     String(replicas),
     String(minReplicas),
@@ -92,20 +93,4 @@ function row(service: ServiceStatus, style: Style): string[] {
     releases.map(({ number, role }) => (role === "candidate" ? `(${number})` : String(number))).join(" "),
     (active.length === 0 ? releases : active).map(({ species }) => species).join(" "),
   ];
-}
-
-function styleServiceState(state: ServiceStatus["state"], style: Style): string {
-  switch (state) {
-    case "up":
-      return style.green(state);
-    case "starting":
-      return style.cyan(state);
-    case "degraded":
-      return style.yellow(state);
-    case "idle":
-    case "stopped":
-      return style.dim(state);
-    case "down":
-      return style.red(state);
-  }
 }

@@ -8,15 +8,16 @@ const STDERR_FD = 2;
  * `process.stderr` takes milliseconds to make. A reader that has gone, or does not keep up, misses the line.
  */
 export function say(line: string): void {
-  write(`${withStyles(withoutControls(line))}\n`);
+  writeStderr(`${withStyles(withoutControls(line))}\n`);
 }
 
 /** Writes a question without a line end: the answer is typed behind it. */
 export function prompt(question: string): void {
-  write(withoutControls(question));
+  writeStderr(withoutControls(question));
 }
 
-function write(text: string): void {
+/** Writes text as it is: the caller has removed control characters that are not its own. */
+export function writeStderr(text: string): void {
   try {
     writeSync(STDERR_FD, text);
   } catch {

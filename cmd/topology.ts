@@ -4,7 +4,7 @@ import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { countInstances } from "./follow_service.ts";
 import { formatLoad, styleHealth } from "./instance_health.ts";
-import { styleMemberState } from "./members.ts";
+import { styleState } from "./state_color.ts";
 import { printJson, printLines } from "./stdout.ts";
 import { UsageError } from "./usage_error.ts";
 
@@ -106,7 +106,7 @@ export function topologyLines({ cluster, regions }: Topology, style: Style): str
 }
 
 function nodeBranch({ name, state, address, isSelf, instances }: TopologyNode, style: Style): Branch {
-  const shown = `${style.bold(name)}${isSelf ? " *" : ""}  ${styleMemberState(state, style)}`;
+  const shown = `${style.bold(name)}${isSelf ? " *" : ""}  ${styleState(state, style)}`;
   const width = Math.max(0, ...instances.map(({ instance }) => instance.length));
   return {
     text: address === "" ? shown : `${shown}  ${style.dim(address)}`,

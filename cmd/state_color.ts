@@ -1,0 +1,23 @@
+import type { Style } from "./color.ts";
+
+/** The states of services, processes and nodes, by how much they want attention. */
+const COLORS = {
+  up: "green",
+  alive: "green",
+  starting: "cyan",
+  draining: "cyan",
+  degraded: "yellow",
+  suspect: "yellow",
+  silent: "yellow",
+  down: "red",
+  "crash-looping": "red",
+  failed: "red",
+  idle: "dim",
+  stopped: "dim",
+  left: "dim",
+} as const satisfies Record<string, keyof Style>;
+
+/** A state as tables show it, in its colour. */
+export function styleState(state: keyof typeof COLORS, style: Style): string {
+  return style[COLORS[state]](state === "silent" ? "no answer" : state);
+}
