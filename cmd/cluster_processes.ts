@@ -1,7 +1,7 @@
 import type { CatalogInstance, InstanceSandbox, InstanceStatus, ServiceStatus } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError } from "../lib/base/mod.ts";
-import { NUCLEUS } from "../lib/home/mod.ts";
+import { compareInstances, NUCLEUS } from "../lib/home/mod.ts";
 import { mergeProcesses, type ServiceProcess, takeSnapshot } from "../lib/machine/mod.ts";
 import { answeringMembers, askNodes, type NodeAnswer } from "./ask_nodes.ts";
 import { withSandboxes } from "./sandbox_columns.ts";
@@ -102,7 +102,7 @@ export function remoteProcesses(
   const deployed = mergeProcesses([], statuses, () => ({ memoryBytes: undefined, cpuMs: undefined }));
   // What was deployed the agent knows, and the catalog later than it; what was not only the catalog knows.
   const others = catalog.filter(({ release, service }) => release === null && service !== NUCLEUS);
-  return [...deployed, ...others.map(processOf)].sort(inOrder);
+  return [...deployed, ...others.map(processOf)].sort(compareInstances);
 }
 
 /** What the catalog says of an instance; nobody is asked for more. */
@@ -133,9 +133,4 @@ function processOf({ service, instance, species, release, health, isSilent }: Ca
     socket: null,
     stats: null,
   };
-}
-
-function inOrder(a: ServiceProcess, b: ServiceProcess): number {
-  if (a.service !== b.service) return a.service < b.service ? -1 : 1;
-  return (a.number ?? 0) - (b.number ?? 0);
 }

@@ -1,3 +1,5 @@
+import { compareText } from "../lib/base/mod.ts";
+
 /** What replicas are spread over. */
 export type SpreadBy = "region" | "zone" | "node";
 
@@ -45,8 +47,8 @@ function rotationBy(places: readonly Place[], by: SpreadBy): Rotation<Place> {
 /** The largest group first, then by name; its items by name. */
 function groups(places: readonly Place[], keyOf: (place: Place) => string): Place[][] {
   return [...Map.groupBy(places, keyOf)]
-    .sort(([a, first], [b, second]) => second.length - first.length || compare(a, b))
-    .map(([, group]) => group.toSorted((a, b) => compare(a.name, b.name)));
+    .sort(([a, first], [b, second]) => second.length - first.length || compareText(a, b))
+    .map(([, group]) => group.toSorted((a, b) => compareText(a.name, b.name)));
 }
 
 /** The first of every list, then the second of every list that has one, and so on. */
@@ -63,8 +65,4 @@ function around<T>(items: readonly T[]): Rotation<T> {
 function rotation<T>(rotations: readonly Rotation<T>[]): Rotation<T> {
   const next = around(rotations);
   return () => next()();
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

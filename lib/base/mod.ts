@@ -28,6 +28,7 @@ export { ipText, packIp } from "./ip_text.ts";
 export { jsonText } from "./json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";
 export { didYouMean, editDistance, nearest } from "./near.ts";
+export { compareBytes, compareText } from "./order.ts";
 export { type Bounds, optionError, validOptions } from "./valid_options.ts";
 export { seededRandom } from "./seeded_random.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";

@@ -1,3 +1,4 @@
+import { compareText } from "../base/mod.ts";
 import type { CatalogEntry } from "../gossip/catalog/mod.ts";
 import { LOAD_MAX } from "../gossip/catalog/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
@@ -45,10 +46,6 @@ const byNumber = new Intl.Collator("en", { numeric: true });
 
 /** Sorts by service, node and instance. */
 export function compareInstances(a: CatalogInstance, b: CatalogInstance): number {
-  return compare(a.service, b.service) || compare(a.node, b.node) || compare(a.nodeId, b.nodeId) ||
+  return compareText(a.service, b.service) || compareText(a.node, b.node) || compareText(a.nodeId, b.nodeId) ||
     byNumber.compare(a.instance, b.instance);
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : Number(a > b);
 }

@@ -1,5 +1,5 @@
 import type { CatalogInstance, ClusterStatus, Member, NetworkCondition } from "../agent_api/mod.ts";
-import { CellError } from "../base/mod.ts";
+import { CellError, compareText } from "../base/mod.ts";
 import type { NodeSettings } from "../home/mod.ts";
 import type { StoredIdentity } from "../net/identity/mod.ts";
 import { compareInstances } from "./catalog_instance.ts";
@@ -65,7 +65,7 @@ export class Overview {
     const all = network === undefined
       ? [own]
       : [own, ...network.neighbours.members()].map((one) => network.holders.marked(one));
-    return all.sort((a, b) => compare(a.name, b.name) || compare(a.id, b.id));
+    return all.sort((a, b) => compareText(a.name, b.name) || compareText(a.id, b.id));
   }
 
   /** All that can be called, here and elsewhere; of one service when it is named. */
@@ -126,8 +126,4 @@ export class Overview {
       isSelf: true,
     };
   }
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : Number(a > b);
 }

@@ -1,7 +1,7 @@
 import { closeSync, existsSync, readdirSync } from "node:fs";
 import { CellError, errorCode } from "../base/mod.ts";
 import { existingRunDirectory } from "./home.ts";
-import { formatInstanceId, type InstanceId, parseInstanceId } from "./instance_id.ts";
+import { compareInstances, formatInstanceId, type InstanceId, parseInstanceId } from "./instance_id.ts";
 import { type LockRecord, namePaths, openLocked, readRecord, recordOf, removeRemains } from "./name_lock.ts";
 import { markOf } from "./process_mark.ts";
 
@@ -98,7 +98,7 @@ export function idsOf(files: readonly string[]): InstanceId[] {
 }
 
 function heldIn(run: string, ids: InstanceId[], lookAt = look): Holder[] {
-  return ids.sort(inOrder).flatMap((id) => lookAt(run, id) ?? []);
+  return ids.sort(compareInstances).flatMap((id) => lookAt(run, id) ?? []);
 }
 
 function lookUnlessForeign(run: string, id: InstanceId): Holder | undefined {
@@ -108,12 +108,6 @@ function lookUnlessForeign(run: string, id: InstanceId): Holder | undefined {
     if (error instanceof CellError && FOREIGN.has(errorCode(error.cause))) return undefined;
     throw error;
   }
-}
-
-/** Sorts by service and number. */
-export function inOrder(a: InstanceId, b: InstanceId): number {
-  if (a.service !== b.service) return a.service < b.service ? -1 : 1;
-  return (a.number ?? 0) - (b.number ?? 0);
 }
 
 /** Who holds a name; undefined when nobody does, and then what a crashed holder left behind is removed. */

@@ -1,4 +1,4 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, compareText } from "../base/mod.ts";
 import { assertServiceName, isServiceName } from "./valid_names.ts";
 
 /** No node runs more instances of one service than this: the numbers of instances go up to it. */
@@ -37,4 +37,12 @@ export function parseInstanceId(text: string): InstanceId | undefined {
   if (at === -1) return { service, number: undefined };
   const number = text.slice(at + 1);
   return NUMBER_PATTERN.test(number) ? { service, number: Number(number) } : undefined;
+}
+
+/** Orders instances by service, then by number. */
+export function compareInstances<T extends { service: string; number: number | null | undefined }>(
+  one: T,
+  other: T,
+): number {
+  return compareText(one.service, other.service) || (one.number ?? 0) - (other.number ?? 0);
 }

@@ -61,6 +61,7 @@ export { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings, type ListenAddres
 export { isHost, meaningsOf, parseHostPort, PORT_MAX } from "./host_port.ts";
 export { initHome, type InitOptions, type InitResult, isHomeReadOnly, nodeIdOfHost } from "./init_home.ts";
 export {
+  compareInstances,
   formatInstanceId,
   INSTANCE_NUMBER_MAX,
   type InstanceId,

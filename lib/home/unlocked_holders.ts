@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
-import { type Holder, holderFrom, idsOf, inOrder } from "./holders.ts";
+import { type Holder, holderFrom, idsOf } from "./holders.ts";
 import { existingRunDirectory } from "./home.ts";
-import { formatInstanceId, type InstanceId } from "./instance_id.ts";
+import { compareInstances, formatInstanceId, type InstanceId } from "./instance_id.ts";
 import { isAlive, namePaths, recordOf } from "./name_lock.ts";
 
 /**
@@ -18,7 +18,7 @@ export class UnlockedHolders {
   /** Everybody who seems to hold a name, sorted by service and number. */
   all(): Holder[] {
     const run = existingRunDirectory(this.home());
-    return run === undefined ? [] : idsOf(readdirSync(run)).sort(inOrder).flatMap((id) => this.one(id) ?? []);
+    return run === undefined ? [] : idsOf(readdirSync(run)).sort(compareInstances).flatMap((id) => this.one(id) ?? []);
   }
 
   /** Undefined when nobody seems to hold this name. */

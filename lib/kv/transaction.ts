@@ -1,4 +1,4 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, compareBytes } from "../base/mod.ts";
 import { type Answer, type Result, resultBytes } from "./answer.ts";
 import type { Changes } from "./key_changes.ts";
 import type { Comparison, Condition, Operation, Transaction } from "./command.ts";
@@ -114,12 +114,4 @@ function isTrue(comparison: Comparison, difference: number): boolean {
     case "greater":
       return difference > 0;
   }
-}
-
-function compareBytes(a: Uint8Array, b: Uint8Array): number {
-  const length = Math.min(a.length, b.length);
-  for (let index = 0; index < length; index++) {
-    if (a[index] !== b[index]) return a[index]! - b[index]!;
-  }
-  return a.length - b.length;
 }

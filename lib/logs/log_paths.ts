@@ -1,6 +1,6 @@
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { assertServiceName, formatInstanceId, logsDirectory, parseInstanceId } from "../home/mod.ts";
+import { assertServiceName, compareInstances, formatInstanceId, logsDirectory, parseInstanceId } from "../home/mod.ts";
 
 const SUFFIX = ".log";
 
@@ -36,7 +36,7 @@ export function loggedInstances(service?: string, number?: number): string[] {
     .filter((id) => number === undefined || id!.number === number);
   return ids
     .map((id) => id!)
-    .sort((a, b) => a.service < b.service ? -1 : a.service > b.service ? 1 : (a.number ?? 0) - (b.number ?? 0))
+    .sort(compareInstances)
     .map(formatInstanceId);
 }
 

@@ -1,5 +1,6 @@
 import { SECOND } from "../base/mod.ts";
 import type { InstanceState, InstanceStatus } from "../agent_api/mod.ts";
+import { compareInstances } from "../home/mod.ts";
 import type { MethodStats, ServerStats } from "../rpc/mod.ts";
 import type { Instance } from "../service/mod.ts";
 import { privateMemoryBytesOf, processEntry } from "../sys/mod.ts";
@@ -69,7 +70,7 @@ export function mergeProcesses(
   const live = new Map(found.map((instance) => [instance.instance, instance]));
   const known = new Map(statuses.map((status) => [status.instance, status]));
   const names = new Set([...live.keys(), ...known.keys()]);
-  return [...names].map((name) => describe(live.get(name), known.get(name), usage)).sort(inOrder);
+  return [...names].map((name) => describe(live.get(name), known.get(name), usage)).sort(compareInstances);
 }
 
 function describe(
@@ -128,9 +129,4 @@ function latencies(stats: ServerStats | undefined): Pick<ServiceProcess, "p50Mic
   if (called.length === 0) return { p50Micros: null, p99Micros: null };
   const busiest = called.reduce((most, method) => (method.calls > most.calls ? method : most));
   return { p50Micros: busiest.p50Micros, p99Micros: Math.max(...called.map((method) => method.p99Micros)) };
-}
-
-function inOrder(a: ServiceProcess, b: ServiceProcess): number {
-  if (a.service !== b.service) return a.service < b.service ? -1 : 1;
-  return (a.number ?? 0) - (b.number ?? 0);
 }

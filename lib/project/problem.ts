@@ -1,3 +1,5 @@
+import { compareText } from "../base/mod.ts";
+
 /** Something wrong in a file, where an editor would underline it. */
 export interface Problem {
   /** Absolute; undefined for what concerns no file, such as a broken configuration. */
@@ -26,12 +28,9 @@ export function sortedProblems(problems: readonly Problem[]): Problem[] {
       return !seen.has(place) && seen.add(place);
     })
     .sort((a, b) =>
-      compare(a.file ?? "", b.file ?? "") || a.line - b.line || a.column - b.column || compare(a.message, b.message)
+      compareText(a.file ?? "", b.file ?? "") || a.line - b.line || a.column - b.column ||
+      compareText(a.message, b.message)
     );
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** A longer line is cut around the mark. */

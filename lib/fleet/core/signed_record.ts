@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, MalformedError } from "../../base/mod.ts";
+import { ByteReader, ByteWriter, compareBytes, MalformedError } from "../../base/mod.ts";
 import type { RecordBody, Signed } from "./fleet_records.ts";
 import { readBody, writeBody } from "./record_bodies.ts";
 
@@ -92,12 +92,6 @@ export function compareRecords(one: Signed, other: Signed): number {
 /** Names a record in an exchange: the first 48 bits of its signature. */
 export function fingerprintOf({ bytes }: Signed): number {
   return new ByteReader(bytes.subarray(-SIGNATURE_BYTES)).uint48("the signature");
-}
-
-function compareBytes(one: Uint8Array, other: Uint8Array): number {
-  const length = Math.min(one.length, other.length);
-  for (let index = 0; index < length; index++) if (one[index] !== other[index]) return one[index]! - other[index]!;
-  return one.length - other.length;
 }
 
 function labelled(content: Uint8Array): Uint8Array {

@@ -1,3 +1,5 @@
+import { mixed } from "../../base/mod.ts";
+
 /** 64 bits as two halves: numbers hold 53. */
 export interface Hash64 {
   readonly high: number;
@@ -23,11 +25,4 @@ export function hash64(bytes: Uint8Array, start = 0, end = bytes.length): Hash64
     low ^= low >>> 13;
   }
   return { high: mixed(high ^ (low >>> 7)), low: mixed(low ^ (high >>> 9)) };
-}
-
-function mixed(lane: number): number {
-  let value = lane;
-  value = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
-  value = Math.imul(value ^ (value >>> 13), 0xc2b2ae35);
-  return (value ^ (value >>> 16)) >>> 0;
 }

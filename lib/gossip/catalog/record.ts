@@ -1,4 +1,4 @@
-import { assert, ByteReader, ByteWriter, ifWellFormed, MalformedError } from "../../base/mod.ts";
+import { assert, ByteReader, ByteWriter, compareBytes, ifWellFormed, MalformedError } from "../../base/mod.ts";
 import { hash64 } from "./content_hash.ts";
 import {
   areNames,
@@ -170,12 +170,4 @@ function signedBytes(body: Uint8Array): Uint8Array {
 export function isAbove(record: CatalogRecord, other: CatalogRecord): boolean {
   if (record.version !== other.version) return record.version > other.version;
   return compareBytes(record.bytes, other.bytes) > 0;
-}
-
-function compareBytes(one: Uint8Array, other: Uint8Array): number {
-  const length = Math.min(one.length, other.length);
-  for (let index = 0; index < length; index++) {
-    if (one[index] !== other[index]) return one[index]! - other[index]!;
-  }
-  return one.length - other.length;
 }
