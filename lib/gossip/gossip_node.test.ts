@@ -157,22 +157,13 @@ test("seeds may be names, which are looked up", async () => {
   await untilAllKnow([first, other]);
 });
 
-test("a contact that is typed while the node runs is looked for; what is none is an error", async () => {
-  const first = await cluster.start("n0");
-  const other = await cluster.start("n1", { keys: first.gossip.keys() });
-  expect(() => other.gossip.contact(["nothing"])).toThrow('expected HOST:PORT, found "nothing"');
-  other.gossip.contact([`127.0.0.1:${first.gossip.port}`]);
-  await untilAllKnow([first, other]);
-});
-
 test("a node that was stopped answers nothing, and leaves its port free", async () => {
   const node = await cluster.start("n0");
-  const request = node.gossip.beginExchange();
   const { port } = node.gossip;
   node.gossip.stop();
   node.gossip.stop();
   await node.gossip.leave();
-  expect(() => node.gossip.answerExchange(request, "a".repeat(32))).toThrow("this node has left the cluster");
+  expect(() => node.gossip.answerExchange(new Uint8Array(), "a".repeat(32))).toThrow("this node has left the cluster");
   expect((await cluster.start("n1", { port })).gossip.port).toBe(port);
 });
 

@@ -245,18 +245,6 @@ export class GossipNode {
     this.#schedule();
   }
 
-  /** Gets in touch with nodes at HOST:PORT or HOST:PORT/NODEPORT. Throws INVALID_ARGUMENT for what is neither. */
-  contact(contacts: readonly string[]): void {
-    const [wrong] = this.#knocker.knockAt(contacts);
-    if (wrong === undefined) return;
-    throw new CellError("INVALID_ARGUMENT", `looking for a node: expected HOST:PORT, found ${JSON.stringify(wrong)}`);
-  }
-
-  /** The first request of an exchange, for `answerExchange` on another node. */
-  beginExchange(): Uint8Array {
-    return this.#exchanger.begin();
-  }
-
   /**
    * Answers a request of the node `caller`, which came over an authenticated stream. Throws INVALID_ARGUMENT,
    * RESOURCE_EXHAUSTED, and UNAVAILABLE after `stop`.
@@ -266,13 +254,6 @@ export class GossipNode {
     const answer = this.#exchanger.answer(request, caller, this.#options.clocks.steadyMs());
     this.#schedule();
     return answer;
-  }
-
-  /** Takes an answer. The next request, or undefined when all is said. Throws INVALID_ARGUMENT. */
-  finishExchange(answer: Uint8Array): Uint8Array | undefined {
-    const next = this.#exchanger.finish(answer);
-    this.#schedule();
-    return next;
   }
 
   /** Says goodbye to the others, then stops. Resolves when enough of them heard it, after 3 seconds at the latest. */

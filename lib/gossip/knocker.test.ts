@@ -84,10 +84,6 @@ test("nothing is said after it was stopped, not even to a name that was being lo
   expect(hellos).toEqual([]);
 });
 
-test("what is no contact is given back", () => {
-  expect(knocker([]).knockAt(["192.0.2.1:1", "nothing", "x:0"])).toEqual(["nothing", "x:0"]);
-});
-
 test("however often a node becomes alone, because a member comes and goes, it knocks no faster than in its first round", () => {
   const one = knocker(["192.0.2.3:1"]);
   let knocks = 0;

@@ -1,4 +1,4 @@
-import { type Contact, parseContact } from "./contact.ts";
+import type { Contact } from "./contact.ts";
 import { ContactBook, knockDelayMs } from "./contact_book.ts";
 import { GOSSIP_PORT, NODE_PORT } from "../home/mod.ts";
 import type { Resolver } from "./resolver.ts";
@@ -52,7 +52,7 @@ export class Knocker {
     this.#rounds++;
     this.#knockedAtMs = this.hands.steadyMs();
     this.nextAtMs = this.#knockedAtMs + knockDelayMs(this.#rounds, isAlone, this.hands.random());
-    for (const contact of this.book.contacts(isAlone)) void this.knock(contact);
+    for (const contact of this.book.contacts(isAlone)) void this.#knock(contact);
   }
 
   /** Nobody else is there any more: begins anew. */
@@ -66,7 +66,7 @@ export class Knocker {
   }
 
   /** Says hello to a node of which an address is known, at what its name means now. */
-  async knock({ gossip, nodePort }: Contact): Promise<void> {
+  async #knock({ gossip, nodePort }: Contact): Promise<void> {
     const hosts = (await this.resolver.fresh(gossip.host)).slice(0, KNOCKS_PER_NAME_MAX);
     for (const host of hosts) {
       const address = { host, port: gossip.port };
@@ -77,14 +77,5 @@ export class Knocker {
       if (!isImpatient || port === undefined) continue;
       this.hands.exchange({ node: undefined, hosts: [host], nodePort: port, tlsPort: port });
     }
-  }
-
-  /** Knocks at what people typed; what is no contact is given back. */
-  knockAt(texts: readonly string[]): string[] {
-    return texts.filter((text) => {
-      const contact = parseContact(text);
-      if (contact !== undefined) void this.knock(contact);
-      return contact === undefined;
-    });
   }
 }

@@ -11,7 +11,7 @@
  * **Two ways between nodes.** Datagrams carry probes, rumours and hellos: small, sealed, allowed to get lost.
  * Everything that must arrive, is large or is secret (keys) goes over a stream, which the owner of `GossipNode` makes
  * (`GossipStreams`) and whose ends are authenticated by their certificates. An exchange is bytes in and bytes out
- * (`beginExchange`, `answerExchange`, `finishExchange`); its carrier knows nothing of the content, and the answering
+ * (`exchanger.ts`); its carrier knows nothing of the content, and the answering
  * node keeps nothing between two messages. It begins with digests, so that known facts are not sent again: two nodes
  * that know the same exchange some 300 bytes, and 25 for each node that has instances.
  *

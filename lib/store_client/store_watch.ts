@@ -13,8 +13,6 @@ export interface WatchOptions {
   fromRevision?: number | undefined;
   /** Ends the watch. */
   signal?: AbortSignal | undefined;
-  /** Called when the member that was watched is gone, before another one is asked. */
-  onBreak?(error: unknown): void;
 }
 
 /**
@@ -24,7 +22,7 @@ export interface WatchOptions {
 export async function* watchKeys(
   client: StoreClient,
   keys: Keys,
-  { fromRevision, signal, onBreak }: WatchOptions = {},
+  { fromRevision, signal }: WatchOptions = {},
 ): AsyncGenerator<Change, void, void> {
   let revision = fromRevision ?? (await client.range({ ...keys, limit: 0 })).revision + 1;
   /** So many changes of `revision` were given. */
@@ -49,7 +47,6 @@ export async function* watchKeys(
     } catch (error) {
       if (isOver()) return;
       if (!isSilence(error)) throw error;
-      onBreak?.(error);
     }
     await Bun.sleep(pauseMs);
     pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);

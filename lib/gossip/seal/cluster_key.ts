@@ -11,8 +11,6 @@ export interface ClusterKey {
   readonly secret: Uint8Array;
 }
 
-/** Bytes of an encoded key: id (4), created (6), secret (32). */
-export const CLUSTER_KEY_BYTES = 4 + 6 + SECRET_BYTES;
 const TIME_MS_MAX = 2 ** 48 - 1;
 
 /** Makes a key by chance. */
