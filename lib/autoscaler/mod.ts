@@ -32,7 +32,7 @@
  * `docs/decisions/0072-every-node-computes-the-shares.md` has the alternatives.
  */
 export { Autoscaler, type Outcome, type Situation } from "./autoscaler.ts";
-export { decodeDemand, type Demand, DEMAND_BYTES, encodeDemand } from "./demand.ts";
+export { decodeDemand, type Demand, encodeDemand } from "./demand.ts";
 export type { MeteredInstance, Sample } from "./demand_meter.ts";
 export type { Decision, Explanation, NodeShare } from "./explanation.ts";
 export { burstOf } from "./governor.ts";

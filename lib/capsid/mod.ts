@@ -31,7 +31,7 @@ export {
   type SandboxChoice,
 } from "./capsid_settings.ts";
 export type { Confiner, Launch, SandboxLevel, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
-export { landlockConfiner, landlockGaps, withSignalsScoped } from "./landlock_confiner.ts";
+export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
 export { launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
 export { bubblewrapConfiner, tryBubblewrap } from "./bubblewrap.ts";

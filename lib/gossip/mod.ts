@@ -70,7 +70,6 @@
  */
 export type { ClockSkew } from "./clock_skew.ts";
 export type { Contact } from "./contact.ts";
-export { formatContact, parseContact } from "./contact.ts";
 export { DEFAULT_MULTICAST, type MulticastOptions, seekCluster, seekKeyOf, type SeekOptions } from "./discovery/mod.ts";
 export { EXCHANGE_BYTES_MAX } from "./exchange_message.ts";
 export { EXCHANGE_TIMEOUT_MS } from "./exchange_runner.ts";
@@ -82,5 +81,5 @@ export {
   type GossipOptions,
   type GossipStreams,
 } from "./gossip_options.ts";
-export { NODE_ADDRESSES_MAX, type NodeFacts, type NodeRecord } from "./node_record.ts";
+export type { NodeFacts, NodeRecord } from "./node_record.ts";
 export { type StreamTarget, targetOf } from "./stream_target.ts";

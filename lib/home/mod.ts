@@ -80,7 +80,6 @@ export {
   NODE_PORT,
 } from "./network_settings.ts";
 export { openLocked } from "./name_lock.ts";
-export { parseToml } from "./parse_toml.ts";
 export { type NodeSettings, readNodeFile } from "./node_file.ts";
 export { type Permit, PermitFile } from "./permit_file.ts";
 export { markProcess } from "./process_mark.ts";

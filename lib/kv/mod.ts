@@ -63,13 +63,7 @@ export type { KeyValue } from "./key_entry.ts";
 export type { Change, ChangeBatch } from "./history.ts";
 export { HOLDER_SHARE, LeaseClock } from "./lease_clock.ts";
 export { type Lease, noLease } from "./leases.ts";
-export {
-  KEY_BYTES_MAX,
-  OPERATIONS_MAX,
-  PIECE_BYTES_MAX,
-  SESSION_REQUESTS_MAX,
-  VALUE_BYTES_MAX,
-} from "./store_limits.ts";
+export { KEY_BYTES_MAX, OPERATIONS_MAX, PIECE_BYTES_MAX, VALUE_BYTES_MAX } from "./store_limits.ts";
 export { enterQueue, lockKey, type LockPlace, placeInQueue } from "./lock_queue.ts";
 export { type Access, EVERYBODY, type Rule } from "./permissions.ts";
 export type { Selection } from "./selection.ts";

@@ -27,7 +27,6 @@ export { type Increase, Increases } from "./reading_increase.ts";
 export {
   type Figures,
   figuresOf,
-  RECENT_MS,
   RECENT_MS_MAX,
   type RecentProcess,
   RecentWork,

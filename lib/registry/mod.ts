@@ -71,14 +71,12 @@ export {
   existingSigner,
   forgetOwnMirrors,
   noteOwnAuthor,
-  ownAuthor,
   type OwnSigner,
   ownSigner,
   requireHistory,
   signRecord,
 } from "./own_signer.ts";
-export { registrySettings } from "./registry_settings.ts";
-export { storedAuthorities, storedHistory, storedHistoryBytes, storeHistory } from "./stored_histories.ts";
+export { storedHistory } from "./stored_histories.ts";
 export {
   authorityOf,
   authorNameOf,
@@ -89,9 +87,9 @@ export {
   trustedAuthors,
 } from "./trusted_authors.ts";
 export { serveBuild } from "./build/build_apart.ts";
-export { layOut, type PackageSource, sourceBytes, sourceOfBytes } from "./build/package_source.ts";
+export { layOut, type PackageSource } from "./build/package_source.ts";
 export { GitMirror, mirrorText } from "./git/git_mirror.ts";
-export { type HistoryChange, type PushedHistory, pushHistory } from "./git/push_history.ts";
+export type { HistoryChange, PushedHistory } from "./git/push_history.ts";
 export { publishService } from "./publish_service.ts";
 export { type SourceHolder, verifyRelease } from "./verify_release.ts";
 export { installByName } from "./install/install_by_name.ts";
@@ -102,4 +100,4 @@ export { type DependencyOptions, provideDependencies } from "./install/project_d
 export { announceHoldings } from "./peers/announce_holdings.ts";
 export { lendItem } from "./peers/lend_item.ts";
 export { serveLending } from "./peers/lending_server.ts";
-export { clusterAuthors, clusterSources, peerSources, sourceHolders } from "./peers/peer_sources.ts";
+export { peerSources } from "./peers/peer_sources.ts";

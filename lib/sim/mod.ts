@@ -31,5 +31,5 @@ export { chooseSeeds, forEachSeed, type SeedEnvironment, type SeedOptions } from
 export { type Latency, longTailedLatency, uniformLatency } from "./latency.ts";
 export { SimulatedClock, type Skew } from "./simulated_clock.ts";
 export { INBOX_MAX, type Program, SimulatedMachine, type StallKind } from "./simulated_machine.ts";
-export { type LinkOptions, PERFECT_LINK, SimulatedNetwork, type Traffic } from "./simulated_network.ts";
+export { type LinkOptions, SimulatedNetwork, type Traffic } from "./simulated_network.ts";
 export { Timeline } from "./timeline.ts";

@@ -4,7 +4,6 @@
  */
 export {
   CPU_TARGET_MAX,
-  hasTarget,
   isScaling,
   type RuleFlaw,
   ruleFlaw,

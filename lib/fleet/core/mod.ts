@@ -13,7 +13,7 @@ export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
 export type { Ending, FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
 export * from "./fleet_records.ts";
 export { type Candidate, place, scoreOf } from "./placement.ts";
-export { MANAGERS_BYTES_MAX, NOTE_BYTES_MAX, POLICY_BYTES_MAX, REPLICAS_MAX } from "./record_bodies.ts";
+export { MANAGERS_BYTES_MAX, NOTE_BYTES_MAX, REPLICAS_MAX } from "./record_bodies.ts";
 export type { StoredEntry } from "./record_keeper.ts";
 export { LISTEN_MS_MAX } from "./record_spreader.ts";
 export { type FleetMember, obeys, type RosterNode } from "./fleet_roster.ts";

@@ -57,7 +57,7 @@
  * 80 to 115 µs with its Ed25519 signature; a service's 1,000 instances found in 2 to 5 µs; a node without anything gets
  * all in 11 rounds, 1.5 MB and 0.8 to 2 s. A catalogue of 100,000 entries (`measure.ts 100 1000`) has 96 MB of heap.
  */
-export { Catalog, type CatalogSetup, type Item, MERGE_NEWS_MAX } from "./catalog.ts";
+export { Catalog, type CatalogSetup, type Item } from "./catalog.ts";
 export {
   type CatalogEntry,
   type Health,
@@ -66,10 +66,8 @@ export {
   LOAD_MAX,
   type NodeId,
   type OwnEntry,
-  SERVICE_LENGTH_MAX,
 } from "./entry.ts";
 export { type CatalogOptions, DEFAULTS } from "./catalog_options.ts";
-export { CORRECTIONS_MAX, CORRECTIONS_WINDOW_MS } from "./publisher.ts";
 export { ITEM_BYTES_MAX, RECORD_BYTES_MAX, SIGNATURE_BYTES, type Signer, type Verifier } from "./record.ts";
-export { DIGEST_OWNERS_MAX, hasMore, SYNC_BYTES_MAX } from "./sync_message.ts";
+export { hasMore, SYNC_BYTES_MAX } from "./sync_message.ts";
 export { type CatalogReport, type CatalogStats, type Refusal, REPORTS_MAX } from "./tally.ts";
