@@ -1,6 +1,6 @@
-import { relative } from "node:path";
 import { expand, pinsFit, reportLines, verifyPins } from "../lib/macros/mod.ts";
 import { checkFiles, type Problem } from "../lib/project/mod.ts";
+import { shownPath } from "../lib/sys/mod.ts";
 import { stderrStyle, stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { EXIT } from "./exit_code.ts";
@@ -31,7 +31,7 @@ export function command(): AnyCommand {
       warnOfOthers(files);
       const report = await checkFiles(
         files,
-        offline ? { offline, expand: refuseStale } : { dependenciesOf: dependenciesToCheck, expand: expandStale },
+        offline ? { offline, expand: verifyPins } : { dependenciesOf: dependenciesToCheck, expand: expandStale },
       );
       if (json) await printJson(report);
       else {
@@ -45,19 +45,14 @@ export function command(): AnyCommand {
 
 async function expandStale(files: readonly string[]): Promise<string[]> {
   if (pinsFit(files)) return [];
-  const report = await expand(files);
+  const report = await expand(files, { isImplied: true });
   for (const line of reportLines(report)) say(line);
   return report.warnings;
 }
 
-async function refuseStale(files: readonly string[]): Promise<string[]> {
-  await verifyPins(files);
-  return [];
-}
-
 function problemLines(problem: Problem, style: Style): string[] {
   const { file, line, column, code, message, hint, excerpt } = problem;
-  const place = file === undefined ? "" : `${shortPath(file)}:${line}:${column}: `;
+  const place = file === undefined ? "" : `${shownPath(file)}:${line}:${column}: `;
   return [
     `${style.bold(place)}${message}${code === undefined ? "" : style.dim(` (${code})`)}`,
     ...(hint === undefined ? [] : [style.cyan(`    ${hint}`)]),
@@ -71,9 +66,4 @@ function summary(problems: number, files: readonly string[], services: readonly 
   const against = services.length === 0 ? "" : `, checked against ${services.join(", ")}`;
   if (problems === 0) return `${style.green("ok")}: ${what}${against}`;
   return `${style.red(`${problems} ${problems === 1 ? "problem" : "problems"}`)} in ${what}${against}`;
-}
-
-function shortPath(file: string): string {
-  const short = relative(process.cwd(), file);
-  return short === "" || short.startsWith("..") ? file : short;
 }

@@ -226,7 +226,7 @@ test("new makes a service that checks and runs, and overwrites nothing", async (
   expect(made).toMatchObject({ exit: 0, stdout: "" });
   expect(made.stderr).toContain("cell run greeter/greeter.ts");
   const folder = join(machine.folder, "greeter");
-  for (const name of ["greeter.ts", "tsconfig.json", ".cell/types/cell.d.ts"]) {
+  for (const name of ["greeter.ts", "tsconfig.json", ".gitignore", ".cell/types/cell.d.ts"]) {
     expect(existsSync(join(folder, name)), name).toBe(true);
   }
   // What a plain editor does: the compiler on the folder's own configuration.

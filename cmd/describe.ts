@@ -1,3 +1,4 @@
+import { CellError } from "../lib/base/mod.ts";
 import { isFile } from "../lib/project/mod.ts";
 import { describeSchema } from "../lib/schema/mod.ts";
 import { stderrStyle, stdoutStyle } from "./color.ts";
@@ -24,10 +25,20 @@ export function command(): AnyCommand {
     .option("--json", "print the schema document")
     .action(async (reference, { json }) => {
       warnOfOthers([reference].filter(isFile));
-      const { kind, schema, warnings = [] } = await readReference(reference);
+      const { kind, schema, warnings = [] } = await readReference(reference).catch(async (error: unknown) => {
+        throw reference === "codegen" ? await withBuiltInMacros(error) : error;
+      });
       warn(warnings);
       if (json) return await printJson(schema);
       say(stderrStyle().dim(`${schema.name} (${kind}), species ${schema.species}`));
       await print(`${styleSignatures(describeSchema(schema).trimEnd(), stdoutStyle())}\n`);
     });
+}
+
+/** Tags spell the built-in macros like a service. A real service of that name is described as any other. */
+async function withBuiltInMacros(error: unknown): Promise<unknown> {
+  if (!(error instanceof CellError) || error.code !== "NOT_FOUND") return error;
+  const { builtInMacros } = await import("../lib/codegen/mod.ts");
+  const tags = builtInMacros().map((name) => `\n  @expand codegen.${name}`).join("");
+  return new CellError("NOT_FOUND", `codegen is no service. Its macros come with cell:${tags}`);
 }

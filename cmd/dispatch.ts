@@ -11,6 +11,7 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __build: () => import("./hidden/build_apart.ts"),
   __complete: () => import("./hidden/complete.ts"),
   __confine: () => import("./hidden/confine.ts"),
+  __expand: () => import("./hidden/expand_for_parent.ts"),
   __macros: () => import("./hidden/bundle_macros.ts"),
   __schema: () => import("./hidden/cache_schema.ts"),
   __serve: () => import("./hidden/serve_watched.ts"),

@@ -8,11 +8,13 @@ export function exampleCall(service: string, method: string, schema: Schema): st
 }
 
 /**
- * What to try with a service that has just begun: the example of its role, else a call of its first method. Undefined where it has
- * no methods.
+ * What to try with a service that has just begun: the example of its role, else a call of its first method, else the tag
+ * of its first macro. Undefined where it has no methods.
  */
 export function firstExample(service: string, schema: Schema, role?: RoleEntry): string | undefined {
   if (role?.example !== undefined && role.name === service) return role.example;
-  const [first] = Object.keys(schema.methods);
-  return first === undefined ? undefined : exampleCall(service, first, schema);
+  const names = Object.keys(schema.methods);
+  const first = names.find((name) => !schema.methods[name]!.macro);
+  if (first !== undefined) return exampleCall(service, first, schema);
+  return names.length === 0 ? undefined : `/** @expand ${service}.${names[0]} */ on an interface, then: cell expand`;
 }

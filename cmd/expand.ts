@@ -1,3 +1,5 @@
+import { statSync } from "node:fs";
+import { CellError } from "../lib/base/mod.ts";
 import { expand, reportLines } from "../lib/macros/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
@@ -16,13 +18,20 @@ export function command(): AnyCommand {
       ["cell expand --update", "take the answers of newer macros"],
     ],
     notes: "Commit the files, .cell/types/*.expand.d.ts and .cell/expand.lock. While they\n" +
-      "fit the types, no macro is called. All files are written, or none.",
+      "fit the types, no macro is called. All files are written, or none.\n" +
+      "A tag: /** @expand codegen.pydantic out=models/ */ export interface Order {}\n" +
+      "Built in: codegen.c, .dataclass, .go, .java, .jsonschema, .pydantic, .rust",
   })
     .argument("[files...]", "TypeScript files")
     .option("--update", "call every macro again, and print the difference")
     .option("--force", "replace files that somebody wrote or changed")
     .option("--json", "print { files, expanded, written, removed, difference, warnings }")
     .action(async (files, { update = false, force = false, json }) => {
+      const folder = files.find((file) => statSync(file, { throwIfNoEntry: false })?.isDirectory());
+      if (folder !== undefined) {
+        const advice = "Name files, or run `cell expand` without any in the project's folder";
+        throw new CellError("INVALID_ARGUMENT", `expanding ${folder}: it is a folder. ${advice}`);
+      }
       warnOfOthers(files);
       const report = await expand(files, { update, force });
       if (json) return await printJson(report);

@@ -1,24 +1,25 @@
-import { type ExpandReport, pinsFit, reportLines } from "../lib/macros/mod.ts";
+import { CellError } from "../lib/base/mod.ts";
+import { pinsFit, reportLines } from "../lib/macros/mod.ts";
 import { EXIT } from "./exit_code.ts";
-import { OutcomeError } from "./outcome_error.ts";
+import type { ExpandOutcome } from "./hidden/expand_for_parent.ts";
 import { selfCommand } from "./self.ts";
 import { say } from "./stderr.ts";
 import { warn } from "./warn.ts";
 
 /**
- * Runs `cell expand` for a file unless its pins fit, and tells whether it did. A child does it, so that the compiler's
- * memory goes with that. Throws the child's error with its exit code.
+ * Expands a file unless its pins fit, and tells whether it did. A child does it, so that the compiler's memory goes with
+ * that. Throws the child's error.
  */
 export async function expandInChild(file: string): Promise<boolean> {
   if (pinsFit([file])) return false;
-  const child = Bun.spawn(selfCommand("expand", "--json", file), { stdio: ["ignore", "pipe", "pipe"] });
-  const [output, words, exitCode] = await Promise.all([child.stdout.text(), child.stderr.text(), child.exited]);
+  const child = Bun.spawn(selfCommand("__expand", file), { stdio: ["pipe", "pipe", "inherit"] });
+  const [output, exitCode] = await Promise.all([child.stdout.text(), child.exited]);
   if (exitCode !== EXIT.ok) {
-    const message = words.replace(/^error: /m, "").trimEnd();
-    throw new OutcomeError(message || `expanding ${file}: the process ended with ${child.signalCode}`, exitCode);
+    throw new CellError("INTERNAL", `expanding ${file}: the process ended with ${child.signalCode ?? exitCode}`);
   }
-  const report: ExpandReport = JSON.parse(output);
-  warn(report.warnings);
-  for (const line of reportLines(report)) say(line);
+  const outcome: ExpandOutcome = JSON.parse(output);
+  if (!("report" in outcome)) throw new CellError(outcome.code, outcome.message);
+  warn(outcome.report.warnings);
+  for (const line of reportLines(outcome.report)) say(line);
   return true;
 }

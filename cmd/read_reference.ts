@@ -4,12 +4,13 @@ import { verifyPins } from "../lib/macros/mod.ts";
 import { sourceEntry } from "../lib/package/mod.ts";
 import { isFile, schemaOf, type SchemaSource } from "../lib/project/mod.ts";
 import { selfCommand } from "./self.ts";
+import { warn } from "./warn.ts";
 
 /** Like `schemaOf`, and throws for a file whose pins do not fit: its types would lack what macros add. */
 export async function readReference(reference: string): Promise<SchemaSource> {
   if (isFile(reference) && existsSync(reference)) {
     const isFolder = statSync(reference).isDirectory();
-    await verifyPins([isFolder ? sourceEntry(reference, undefined).file : resolve(reference)]);
+    warn(await verifyPins([isFolder ? sourceEntry(reference, undefined).file : resolve(reference)]));
   }
   return await schemaOf(reference, selfCommand("__schema"));
 }

@@ -164,7 +164,7 @@ async function build(path: string, name: string | undefined, node: string | unde
   warnOfOthers([path]);
   await dependenciesOfSource(path, name, { install: "yes", node });
   const { file } = sourceEntry(path, name);
-  await verifyPins([file]);
+  warn(await verifyPins([file]));
   const line = new ProgressLine();
   line.update(`building ${path}`);
   try {

@@ -1,12 +1,18 @@
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { TIMER_MS_MAX } from "../lib/base/mod.ts";
-import { configIn } from "../lib/package/mod.ts";
+import { answerWithin, SECOND, TIMER_MS_MAX } from "../lib/base/mod.ts";
+import { configIn, macroFailuresOfTests } from "../lib/package/mod.ts";
 import { testCommand } from "../lib/project/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { durationWithin } from "./duration_text.ts";
+import { EXIT } from "./exit_code.ts";
+import { selfCommand } from "./self.ts";
 import { signalExitCode, SignalRelay } from "./signal_relay.ts";
+import { say } from "./stderr.ts";
 import { warnOfOthers } from "./warn_of_others.ts";
+
+/** After this time, the macros of tests that still run are looked at. */
+const MACRO_DOUBT_MS = 3 * SECOND;
 
 /** `cell test` */
 export function command(): AnyCommand {
@@ -28,8 +34,9 @@ export function command(): AnyCommand {
     .option("--update-snapshots", "write snapshots anew")
     .option("--junit <file>", "write a report for CI")
     .action(async (paths, { filter, watch, timeout, coverage, updateSnapshots, junit }) => {
-      warnOfOthers(paths.length === 0 ? ["."] : paths);
-      const { command, env } = await testCommand(paths, [
+      const places = paths.length === 0 ? ["."] : paths;
+      warnOfOthers(places);
+      const { command, env, runtimeOptions } = await testCommand(paths, [
         ...(filter === undefined ? [] : [`--test-name-pattern=${filter}`]),
         ...(watch ? ["--watch"] : []),
         ...(timeout === undefined ? [] : [`--timeout=${Math.ceil(timeout)}`]),
@@ -43,6 +50,13 @@ export function command(): AnyCommand {
         stdio: ["inherit", "inherit", "inherit"],
       });
       signals.onSignal = (signal) => runner.kill(signal);
+      const isSlow = await answerWithin(runner.exited.then(() => false), MACRO_DOUBT_MS, () => true);
+      // The runner drops the message of a macro that throws. If a test imports the calling file, it also never ends.
+      const failures = isSlow || runner.exitCode === EXIT.failed
+        ? await macroFailuresOfTests(places, runtimeOptions, selfCommand("__macros"))
+        : [];
+      for (const line of failures) say(line);
+      if (failures.length > 0 && runner.exitCode === null) say("The tests may hang because of that. Ctrl-C ends them.");
       await runner.exited;
       process.exitCode = runner.exitCode ?? signalExitCode(runner.signalCode!);
     });

@@ -16,7 +16,8 @@ export function announce({ name, schema }: RunningService, role?: RoleEntry): vo
   const count = `${names.length} ${names.length === 1 ? "method" : "methods"}`;
   say(`${style.bold(style.green(name))} is ready: ${count}, species ${schema.species}, pid ${process.pid}`);
   for (const method of names.slice(0, METHODS_SHOWN_MAX)) {
-    say(`  ${describeMethod(method, schema.methods[method]!, schema.types)}`);
+    const found = schema.methods[method]!;
+    say(`  ${found.macro ? `@expand ${name}.${method}` : describeMethod(method, found, schema.types)}`);
   }
   if (names.length > METHODS_SHOWN_MAX) {
     say(style.dim(`  and ${names.length - METHODS_SHOWN_MAX} more: cell describe ${name}`));

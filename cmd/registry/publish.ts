@@ -31,7 +31,7 @@ export function publishCommand(): AnyCommand {
       const { sourceEntry } = await import("../../lib/package/mod.ts");
       const mirrors = mirror.map((text) => registry.mirrorText(text));
       const entry = sourceEntry(path, name);
-      await verifyPins([entry.file]);
+      warn(await verifyPins([entry.file]));
       const { withProposal } = await import("./amend.ts");
       const { release, isNew, isFirst, pushed, failures } = await withProposal(() =>
         registry.publishService({

@@ -1,12 +1,13 @@
 import { join, relative } from "node:path";
 import type { MacroInput } from "../schema/mod.ts";
+import { shownPath } from "../sys/mod.ts";
 import { addedProperties, type AddedProperty } from "./added_properties.ts";
 import type { Pin } from "./expand_lock.ts";
-import { shownPath } from "./expand_report.ts";
 import type { ExpandScope } from "./expand_scope.ts";
 import { type Tag, tagError } from "./expand_tags.ts";
 import { digestOf, digestOfFile } from "./generated_text.ts";
 import type { Answered } from "./macro_caller.ts";
+import { isSameAnswer, outdatedPin, pinnedAnswer } from "./newer_macro.ts";
 import { placeObjection } from "./output_paths.ts";
 import type { TaggedTypes } from "./tagged_types.ts";
 
@@ -51,52 +52,47 @@ export async function applyTags(scope: ExpandScope, types: TaggedTypes, source: 
 async function answerTo(
   tag: Tag,
   input: MacroInput,
-  { sources, locks }: ExpandScope,
+  { sources, locks, command }: ExpandScope,
   { update, force, ask }: AnswerSource,
 ): Promise<Omit<AppliedTag, "tag" | "added">> {
   const { project } = sources.get(tag.on.file)!;
+  const { pins } = locks.get(project)!;
   const key = { file: relative(project, tag.on.file), type: tag.on.name, macro: tag.macro };
   const digest = digestOf(JSON.stringify(input));
-  const earlier = locks.get(project)!.pins
-    .filter(({ file, type, macro }) => file === key.file && type === key.type && macro === key.macro);
-  const pinned = earlier.filter((pin) => pin.input === digest);
+  const earlier = pins.filter(({ file, type, macro }) => file === key.file && type === key.type && macro === key.macro);
+  // The file's path is no part of the input, so a type that has moved finds its pin.
+  const pinned = [...earlier, ...pins].filter((pin) => pin.macro === key.macro && pin.input === digest);
   const fitting = pinned.find((pin) => unfitFile(project, pin) === undefined);
-  if (fitting !== undefined && !update) return { project, pin: fitting, wasPinned: true, texts: undefined };
+  if (fitting !== undefined && !update) {
+    return { project, pin: { ...fitting, ...key }, wasPinned: true, texts: undefined };
+  }
 
   // No answer could help here, so the macro need not run for this refusal.
   const changed = force ? undefined : Object.keys(pinned[0]?.files ?? {}).find((path) => {
     const found = digestOfFile(join(project, path));
-    return found !== null && !earlier.some(({ files }) => files[path] === found);
+    return found !== null && !pins.some(({ files }) => files[path] === found);
   });
   if (changed !== undefined) {
-    const command = `cell expand ${shownPath(tag.on.file)} --force`;
-    throw tagError(
-      tag,
-      `${shownPath(join(project, changed))} of ${tag.macro} was changed by hand. To replace it: ${command}`,
-    );
+    const shown = shownPath(join(project, changed));
+    throw tagError(tag, `${shown} of ${tag.macro} was changed by hand. To replace it: ${command} --force`);
   }
   const unfit = pinned[0] === undefined ? undefined : unfitFile(project, pinned[0]);
   const why = unfit !== undefined
     ? `${shownPath(join(project, unfit))} is missing or has changed since ${tag.macro} wrote it`
     : earlier.length === 0
     ? `${tag.macro} has not been applied to ${tag.on.name}`
-    : `${tag.on.name} or its tag has changed since ${tag.macro} was applied`;
-  const { gene, properties, files } = await ask(tag, input, why);
-  const digests = Object.fromEntries(Object.entries(files).map(([path, text]) => [path, digestOf(text)]));
-  const pin = { ...key, gene, input: digest, properties, files: digests };
-  const same = pinned.find((other) => outputOf(other) === outputOf(pin));
-  if (pinned.length > 0 && same === undefined && !update) {
-    const command = `cell expand ${shownPath(tag.on.file)} --update${force ? " --force" : ""}`;
+    : `${tag.on.name}, a comment in it or its tag has changed since ${tag.macro} was applied`;
+  const answer = await ask(tag, input, why);
+  const pin = { ...key, gene: answer.gene, input: digest, ...pinnedAnswer(answer), question: input };
+  const outdated = update ? undefined : await outdatedPin(pin, pins, (question) => ask(tag, question, why));
+  if (outdated !== undefined) {
     throw tagError(
       tag,
-      `${why}, and the macro answers differently now. Restore the file, or take the newer answer: ${command}`,
+      `${tag.macro} is newer than its pin: it answers differently now for the pinned ${outdated.type} of ${outdated.file}. ` +
+        `Nothing was written. To take the newer answers: ${command} --update${force ? " --force" : ""}`,
     );
   }
-  return { project, pin: update ? pin : same ?? pin, wasPinned: same !== undefined, texts: files };
-}
-
-function outputOf({ properties, files }: Pin): string {
-  return JSON.stringify([properties, files]);
+  return { project, pin, wasPinned: pinned.some((other) => isSameAnswer(other, pin)), texts: answer.files };
 }
 
 function unfitFile(project: string, { files }: Pin): string | undefined {
@@ -118,8 +114,10 @@ function refuseExisting(
   const names = new Set([...Object.keys(input.type.properties), ...members]);
   for (const { name } of added) {
     if (names.has(name)) {
-      const other = before.find((property) => property.name === name && property.tag.on === tag.on)?.tag;
-      const from = other === undefined ? "" : ` from ${other.macro}`;
+      const other = before.findLast((property) => property.name === name)?.tag;
+      const from = other === undefined || members.includes(name)
+        ? ""
+        : ` from ${other.macro}${other.on === tag.on ? "" : ` on ${other.on.name}`}`;
       throw tagError(tag, `${tag.macro} adds ${name}, but ${tag.on.name} has that property already${from}`);
     }
     names.add(name);

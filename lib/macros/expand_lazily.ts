@@ -7,6 +7,8 @@ export interface ExpandOptions {
   update?: boolean;
   /** Replaces files that somebody wrote or changed. @default false */
   force?: boolean;
+  /** The user gave another command. A wrong tag without a pin may be prose then, and gets a warning. @default false */
+  isImplied?: boolean;
 }
 
 /**
@@ -19,9 +21,12 @@ export async function expand(files: readonly string[], options: ExpandOptions = 
   return await runExpansion(files, options);
 }
 
-/** Throws FAILED_PRECONDITION, naming `cell expand`, unless the pins fit. Calls nobody and changes no file of the project. */
-export async function verifyPins(files: readonly string[]): Promise<void> {
-  if (pinsFit(files)) return;
+/**
+ * Throws FAILED_PRECONDITION, naming `cell expand`, unless the pins fit; returns warnings. Calls nobody and changes no file of
+ * the project.
+ */
+export async function verifyPins(files: readonly string[]): Promise<string[]> {
+  if (pinsFit(files)) return [];
   const { runVerification } = await import("./run_expansion.ts");
-  await runVerification(files);
+  return await runVerification(files);
 }

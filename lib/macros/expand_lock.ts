@@ -1,9 +1,10 @@
 import { join, normalize } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { shownPath } from "./expand_report.ts";
-import { LOCK_FILE, readPlainText } from "./generated_text.ts";
+import type { MacroInput } from "../schema/mod.ts";
+import { shownPath } from "../sys/mod.ts";
+import { digestOf, LOCK_FILE, readPlainText } from "./generated_text.ts";
 import { isObject, isTexts } from "./macro_answer.ts";
-import { pathObjection } from "./output_paths.ts";
+import { pathObjection, placeObjection } from "./output_paths.ts";
 
 const FORMAT = 1;
 const HEAD = "# Written by `cell expand`. Commit it. After a merge with conflicts, run `cell expand`.";
@@ -20,6 +21,8 @@ export interface Pin {
   properties: { [name: string]: string };
   /** The digest of each file, by path. */
   files: { [path: string]: string };
+  /** The input itself. Another answer to it shows that the macro is a newer one. */
+  question: MacroInput;
 }
 
 /** The digest of a source file's declaration. */
@@ -35,12 +38,16 @@ export interface ExpandLock {
 }
 
 /**
- * The lock of a project; empty if there is none. Throws INVALID_ARGUMENT for a newer format, and for a damaged line unless
+ * The lock of a project; empty if there is none. Throws INVALID_ARGUMENT for a link, a newer format, and for a damaged line unless
  * `force` drops it.
  */
 export function readLock(project: string, force: boolean): ExpandLock {
   const path = join(project, LOCK_FILE);
   const lock: ExpandLock = { pins: [], declarations: [] };
+  const objection = placeObjection(project, LOCK_FILE);
+  if (objection !== undefined && readPlainText(path) !== undefined) {
+    throw new CellError("INVALID_ARGUMENT", `reading ${shownPath(path)}: ${objection}`);
+  }
   for (const [index, line] of (readPlainText(path) ?? "").split("\n").entries()) {
     if (line.trim() === "" || line.startsWith("#") || CONFLICT_MARK.test(line)) continue;
     const refuse = (why: string) => new CellError("INVALID_ARGUMENT", `${shownPath(path)}:${index + 1}: ${why}`);
@@ -63,7 +70,7 @@ export function lockText({ pins, declarations }: ExpandLock): string | undefined
 }
 
 /** The object that a JSON text holds; an empty one for any other text. */
-export function parseObject(text: string): { [name: string]: unknown } {
+function parseObject(text: string): { [name: string]: unknown } {
   try {
     const value: unknown = JSON.parse(text);
     return isObject(value) ? value : {};
@@ -73,8 +80,9 @@ export function parseObject(text: string): { [name: string]: unknown } {
 }
 
 function isPin(entry: { [name: string]: unknown }): entry is Pin & { [name: string]: unknown } {
-  const { file, type, macro, gene, input, properties, files } = entry;
+  const { file, type, macro, gene, input, properties, files, question } = entry;
   return isSourcePath(file) && [type, macro, gene, input].every((text) => typeof text === "string") &&
+    isObject(question) && digestOf(JSON.stringify(question)) === input &&
     isTexts(properties) && isTexts(files) && Object.keys(files).every((path) => pathObjection(path) === undefined);
 }
 

@@ -1,4 +1,8 @@
-import { relative } from "node:path";
+import { join } from "node:path";
+import { shownPath } from "../sys/mod.ts";
+import { projectRootOf } from "../trust/mod.ts";
+import { expansionFileOf } from "../schema/typescript/mod.ts";
+import { LOCK_FILE } from "./generated_text.ts";
 
 /** What `expand` did. Paths are absolute. */
 export interface ExpandReport {
@@ -15,20 +19,22 @@ export interface ExpandReport {
   warnings: string[];
 }
 
-/** The report for people; no lines if nothing has changed. */
+/**
+ * The report for people; no lines if nothing has changed. Each changed file has a line. The line of a macro also stands for
+ * its pin and for the declaration of its properties.
+ */
 export function reportLines({ expanded, written, removed }: ExpandReport): string[] {
-  const lines = [
+  const told = new Set(expanded.flatMap(({ file, properties, files }) => [
+    ...files,
+    join(projectRootOf(file) ?? "", LOCK_FILE),
+    properties.length === 0 ? undefined : expansionFileOf(file),
+  ]));
+  return [
     ...expanded.flatMap(({ type, macro, properties, files }) => [
       ...(properties.length === 0 ? [] : [`${type}: ${properties.join(", ")} from ${macro}`]),
       ...files.map((path) => `${shownPath(path)}: from ${macro}`),
     ]),
+    ...written.filter((path) => !told.has(path)).map((path) => `${shownPath(path)}: written`),
     ...removed.map((path) => `${shownPath(path)}: removed`),
   ];
-  return lines.length > 0 ? lines : written.map((path) => `${shownPath(path)}: written`);
-}
-
-/** A path as messages show it: relative if it lies below the working folder. */
-export function shownPath(path: string): string {
-  const short = relative(process.cwd(), path);
-  return short === "" || short.startsWith("..") ? path : short;
 }

@@ -1,15 +1,17 @@
-import { existsSync, readdirSync } from "node:fs";
-import { dirname, join, sep } from "node:path";
+import { readdirSync } from "node:fs";
+import { dirname, join, relative, sep } from "node:path";
 import type ts from "typescript";
 import { CellError } from "../base/mod.ts";
 import { projectFolder } from "../project/mod.ts";
-import { loadCompiler } from "../schema/typescript/mod.ts";
-import { ourImports } from "../service/mod.ts";
+import { type FollowedImports, followImports, loadCompiler } from "../schema/typescript/mod.ts";
+import { sourceFile } from "../service/mod.ts";
+import { shownPath } from "../sys/mod.ts";
+import { markedRootOf } from "../trust/mod.ts";
+import type { ExpandOptions } from "./expand_lazily.ts";
 import { type ExpandLock, readLock } from "./expand_lock.ts";
-import { shownPath } from "./expand_report.ts";
 import { findTags, type TaggedType } from "./expand_tags.ts";
-import { readPlainText } from "./generated_text.ts";
-import { isOwnSource, mayNeedExpanding, sourcesOf, tagHints } from "./tag_hints.ts";
+import { plainText } from "./generated_text.ts";
+import { isOwnSource, mayNeedExpanding, tagHints } from "./tag_hints.ts";
 import { orderTags, type TagOrder } from "./tag_order.ts";
 
 /** `cell expand` without files looks through no more folders than these. */
@@ -22,26 +24,34 @@ export interface ExpandScope {
   sources: ReadonlyMap<string, { project: string; text: string }>;
   /** By project. */
   locks: ReadonlyMap<string, ExpandLock>;
-  /** The places of imported files that are not there. A macro may be about to write them. */
-  missingImports: string[];
+  /** A macro may be about to write the files that are missing. */
+  followed: FollowedImports;
+  /** The command that expands the same files, for messages. */
+  command: string;
   types: TaggedType[];
   order: TagOrder;
   warnings: string[];
 }
 
-/** The project of each file and of its imports. A subfolder without a mark of its own belongs to the importer's project, or to a `known` one. */
-export function projectsOf(files: readonly string[], known: readonly string[]): Map<string, string> {
-  const roots = [...known, ...files.map(projectFolder)].sort((a, b) => a.length - b.length);
-  return new Map(
-    [...new Set(files.flatMap(sourcesOf))].sort().map((source) => {
-      const own = projectFolder(source);
-      return [source, isMarked(own) ? own : roots.find((root) => isBelow(source, root)) ?? own];
-    }),
-  );
+/** The files and projects of one command. */
+export interface Reach extends Pick<ExpandScope, "compiler" | "followed"> {
+  /** The project of each source. */
+  projects: ReadonlyMap<string, string>;
+  roots: string[];
 }
 
-function isMarked(folder: string): boolean {
-  return ["tsconfig.json", "package.json", join(".cell", "types")].some((mark) => existsSync(join(folder, mark)));
+/** Follows the imports of the files. A subfolder without a mark belongs to the importer's project, or to a `known` one. */
+export async function reachOf(files: readonly string[], known: readonly string[]): Promise<Reach> {
+  const compiler = await loadCompiler();
+  const followed = followImports(compiler, files);
+  const outer = [...known, ...files.map(projectFolder)].sort((a, b) => a.length - b.length);
+  const projects = new Map(
+    [...followed.imports.keys()].filter(isOwnSource).sort().map((source) => [
+      source,
+      markedRootOf(source) ?? outer.find((root) => isBelow(source, root)) ?? projectFolder(source),
+    ]),
+  );
+  return { compiler, followed, projects, roots: [...new Set([...known, ...projects.values()])] };
 }
 
 function isBelow(path: string, folder: string): boolean {
@@ -62,21 +72,21 @@ export function taggedFilesIn(project: string): string[] {
     for (const entry of readdirSync(folder, { withFileTypes: true })) {
       const path = join(folder, entry.name);
       if (entry.name.startsWith(".") || entry.name === "node_modules") continue;
-      if (entry.isDirectory() && !isMarked(path)) folders.push(path);
+      if (entry.isDirectory() && markedRootOf(path) !== path) folders.push(path);
       else if (entry.isFile() && isOwnSource(path) && mayNeedExpanding([path])) files.push(path);
     }
   }
   return files.sort();
 }
 
-/** Reads the sources, their tags and the locks. Throws INVALID_ARGUMENT for a wrong tag, and for a damaged lock unless `force`. */
-export async function readScope(
-  projects: ReadonlyMap<string, string>,
-  roots: readonly string[],
-  force: boolean,
-): Promise<ExpandScope> {
-  const compiler = await loadCompiler();
-  const sources = new Map([...projects].map(([file, project]) => [file, { project, text: readPlainText(file) ?? "" }]));
+/** Reads the tags and the locks. Throws INVALID_ARGUMENT for a wrong tag or a damaged lock, as far as the options say. */
+export function readScope(
+  { compiler, followed, projects, roots }: Reach,
+  named: readonly string[],
+  { force = false, isImplied = false }: ExpandOptions,
+): ExpandScope {
+  const textOf = (file: string) => plainText(followed.evidence.texts.get(file) ?? "");
+  const sources = new Map([...projects].map(([file, project]) => [file, { project, text: textOf(file) }]));
   const parsed = new Map<string, ts.SourceFile>();
   const parse = (file: string): ts.SourceFile => {
     const options = {
@@ -89,7 +99,7 @@ export async function readScope(
     return parsed.get(file)!;
   };
   const found = [...sources].filter(([, { text }]) => tagHints(text).length > 0)
-    .map(([file]) => findTags(compiler, parse(file)));
+    .map(([file, { project }]) => ({ file, project, ...findTags(compiler, parse(file)) }));
   const types = found.flatMap(({ types }) => types);
   const homeless = types.find(({ file }) => !isBelow(file, projects.get(file)!));
   if (homeless !== undefined) {
@@ -102,8 +112,15 @@ export async function readScope(
     );
   }
   const locks = new Map(roots.map((project) => [project, readLock(project, force)]));
-  const tagged = new Set(types.map(({ file }) => file));
-  const missingImports = [...tagged].flatMap((file) => [...ourImports(file).missing]).filter(isOwnSource);
   const warnings = found.flatMap(({ warnings }) => warnings);
-  return { compiler, sources, locks, missingImports, types, order: orderTags(compiler, types, parse), warnings };
+  for (const { file, project, mistakes } of found) {
+    const pins = locks.get(project)!.pins.filter((pin) => pin.file === relative(project, file));
+    for (const { macro, error } of mistakes) {
+      if (!isImplied || pins.some((pin) => pin.macro === macro)) throw error;
+      warnings.push(`${error.message}. The tag does nothing`);
+    }
+  }
+  const command = ["cell expand", ...named.map((file) => shownPath(sourceFile(file)))].join(" ");
+  const order = orderTags(compiler, types, followed.imports, parse);
+  return { compiler, sources, locks, followed, command, types, order, warnings };
 }

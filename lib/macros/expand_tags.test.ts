@@ -31,9 +31,12 @@ test.each([
   "/** Write `x @expand a.b` here. */",
   "/**\n * ```\n * @expand a.b\n * ```\n */",
   "/** @expand */",
+  "/** Greets. Pass @expand to get details. */",
+  "/**\n * @expand Options of the call.\n */",
+  "/** @expand e.g. this */",
   "/**\n * @expand\n * @expandType a.b\n * @extends a.b\n */",
 ])("%j is no tag", (before) => {
-  expect(find(`${before} export interface Order {}`)).toEqual({ types: [], warnings: [] });
+  expect(find(`${before} export interface Order {}`)).toEqual({ types: [], warnings: [], mistakes: [] });
 });
 
 test.each(["expnad", "Expand", "expands"])("@%s gets a warning", (word) => {
@@ -44,15 +47,21 @@ test.each(["expnad", "Expand", "expands"])("@%s gets a warning", (word) => {
 
 test.each([
   ["/** @expand a.b */ export type Order = {};", "write `export interface Order`"],
+  ['/** @expand a.b */ export type Kind = "a" | "b";', "tag an `export interface` that has a property of that type"],
   ["/** @expand a.b */ interface Order {} export { Order };", "write `export interface Order`"],
   ["/** @expand a.b */ export default class Order {}", "write `export class Order`"],
   ["namespace N { /** @expand a.b */ export interface Order {} }", "at the top level"],
   ["export interface Order { /** @expand a.b */ item: string }", "belongs in the comment of"],
   ["export interface Order {} /** @expand a.b */", "belongs in the comment of"],
-  ["/** @expand audit */ export interface Order {}", 'expected SERVICE.MACRO after @expand, found "audit"'],
   ["/** @expand a.b out */ export interface Order {}", "expected an option"],
   ['/** @expand a.b out="open */ export interface Order {}', "expected an option"],
   ["/** @expand a.b out=1 out=2 */ export interface Order {}", "given twice"],
 ])("%s is refused", (text, message) => {
-  expect(() => find(text)).toThrow(message);
+  expect(find(text).mistakes.map(({ error }) => error.message)).toEqual([expect.stringContaining(message)]);
+});
+
+test("a tag with one word gets a warning", () => {
+  expect(find("/** @expand audit */ export interface Order {}").warnings).toEqual([
+    expect.stringContaining("expected SERVICE.MACRO"),
+  ]);
 });

@@ -1,7 +1,7 @@
 import type ts from "typescript";
 import { CellError, type Code } from "../base/mod.ts";
 import { locate } from "../schema/typescript/mod.ts";
-import { shownPath } from "./expand_report.ts";
+import { shownPath } from "../sys/mod.ts";
 import { tagHints } from "./tag_hints.ts";
 
 const EXAMPLE = "@expand audit.pydantic out=models/order.py";
@@ -36,31 +36,48 @@ export function tagError({ place }: Pick<Tag, "place">, message: string, code: C
   return new CellError(code, `${place}: ${message}`);
 }
 
-/** The tagged types of a parsed file, in its order. Throws INVALID_ARGUMENT for a tag that is malformed or misplaced. */
-export function findTags(compiler: typeof ts, source: ts.SourceFile): { types: TaggedType[]; warnings: string[] } {
+/** The tags of a file. */
+export interface FoundTags {
+  types: TaggedType[];
+  /** The tags that are malformed or misplaced. */
+  mistakes: { macro: string; error: CellError }[];
+  warnings: string[];
+}
+
+/** Finds the tagged types of a parsed file, in its order. */
+export function findTags(compiler: typeof ts, source: ts.SourceFile): FoundTags {
   const types = new Map<string, TaggedType>();
+  const mistakes: FoundTags["mistakes"] = [];
   const warnings: string[] = [];
   const hints = tagHints(source.text);
   for (const { pos, end, node } of hints.length === 0 ? [] : docComments(compiler, source)) {
     const body = source.text.slice(0, end - "*/".length);
     let readUntil = pos;
-    for (const { offset, word } of hints) {
+    for (const { offset, word, macro } of hints) {
       if (offset < readUntil || offset >= end || isInCode(source.text.slice(pos, offset))) continue;
       const { line, column } = locate(source.text, offset, 1);
       const place = `${shownPath(source.fileName)}:${line}:${column}`;
-      if (word !== "expand") {
+      if (macro === undefined) {
+        if (!compiler.isInterfaceDeclaration(node) && !compiler.isClassDeclaration(node)) continue;
+        warnings.push(`${place}: expected SERVICE.MACRO after @expand, so it does nothing. Write: ${EXAMPLE}`);
+      } else if (word !== "expand") {
         warnings.push(`${place}: @${word} is no tag of cell and does nothing. Did you mean @expand?`);
-        continue;
+      } else {
+        try {
+          const { rest, ...words } = parseTag(body.slice(offset + "@expand".length), place);
+          readUntil = body.length - rest.length;
+          const { name, declaration } = taggable(compiler, node, place);
+          const on = types.get(name) ?? { file: source.fileName, name, declaration, tags: [] };
+          on.tags.push({ on, place, ...words });
+          types.set(name, on);
+        } catch (error) {
+          if (!(error instanceof CellError)) throw error;
+          mistakes.push({ macro, error });
+        }
       }
-      const { rest, ...words } = parseTag(body.slice(offset + "@expand".length), place);
-      readUntil = body.length - rest.length;
-      const { name, declaration } = taggable(compiler, node, place);
-      const on = types.get(name) ?? { file: source.fileName, name, declaration, tags: [] };
-      on.tags.push({ on, place, ...words });
-      types.set(name, on);
     }
   }
-  return { types: [...types.values()], warnings };
+  return { types: [...types.values()], mistakes, warnings };
 }
 
 /** Whether the beginning of a comment ends inside Markdown's code. */
@@ -112,11 +129,10 @@ function firstWord(text: string): string {
 /** TypeScript merges a declaration from another file only into an interface or a class that is exported by its name. */
 function taggable(compiler: typeof ts, node: ts.Node, place: string): Pick<TaggedType, "name" | "declaration"> {
   if (compiler.isTypeAliasDeclaration(node)) {
-    const { text } = node.name;
-    throw tagError(
-      { place },
-      `${text} is a type alias, to which nothing can be added; write \`export interface ${text}\``,
-    );
+    const advice = compiler.isUnionTypeNode(node.type)
+      ? "tag an `export interface` that has a property of that type"
+      : `write \`export interface ${node.name.text}\``;
+    throw tagError({ place }, `${node.name.text} is a type alias, which cannot have a tag; ${advice}`);
   }
   if (!compiler.isInterfaceDeclaration(node) && !compiler.isClassDeclaration(node)) {
     throw tagError({ place }, "@expand belongs in the comment of an `export interface` or an `export class`");

@@ -1,11 +1,10 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode, textEncodingOf } from "../base/mod.ts";
+import { cacheDirectory } from "../home/mod.ts";
 
 /** The pins, below a project's folder. */
 export const LOCK_FILE = join(".cell", "expand.lock");
-/** The changes of a command that is writing or was killed, below a project's folder. */
-export const JOURNAL_FILE = join(".cell", "expand.journal");
 
 /** The text without the marks of a checkout or an editor: no byte-order mark, and line feeds alone. */
 export function plainText(text: string): string {
@@ -17,13 +16,15 @@ export function digestOf(text: string): string {
   return new Bun.CryptoHasher("sha256").update(plainText(text)).digest("hex");
 }
 
-/** The plain text of a file in UTF-8 or UTF-16; undefined if no file is there. */
+/** The plain text of a file in UTF-8 or UTF-16; undefined if no plain file is there. */
 export function readPlainText(path: string): string | undefined {
   try {
+    // A pipe or a device may never end.
+    if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
     const bytes = readFileSync(path);
     return plainText(new TextDecoder(textEncodingOf(bytes)).decode(bytes));
   } catch (error) {
-    if (["ENOENT", "ENOTDIR", "EISDIR"].includes(errorCode(error) ?? "")) return undefined;
+    if (["ENOENT", "ENOTDIR"].includes(errorCode(error) ?? "")) return undefined;
     throw error;
   }
 }
@@ -32,4 +33,9 @@ export function readPlainText(path: string): string | undefined {
 export function digestOfFile(path: string): string | null {
   const text = readPlainText(path);
   return text === undefined ? null : digestOf(text);
+}
+
+/** The place in the home's cache for a note about a real path. */
+export function notePath(kind: "stamp" | "journal" | "written", path: string): string {
+  return join(cacheDirectory(), "expanded", `${digestOf(path).slice(0, 32)}.${kind}`);
 }

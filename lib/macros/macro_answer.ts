@@ -2,6 +2,7 @@ import { didYouMean, MIB } from "../base/mod.ts";
 import type { MacroAnswer } from "../schema/mod.ts";
 import { quoted } from "./added_properties.ts";
 import { type Tag, tagError } from "./expand_tags.ts";
+import { markedText } from "./generated_code.ts";
 import { pathObjection } from "./output_paths.ts";
 
 /** The most files of one answer. */
@@ -13,8 +14,8 @@ export const PROPERTIES_MAX = 1024;
 
 const FIELDS = ["properties", "files"];
 
-/** A macro's answer with both fields, and its paths sorted and without "./". Throws INVALID_ARGUMENT for anything else. */
-export function checkedAnswer(tag: Tag, answer: unknown): Required<MacroAnswer> {
+/** A macro's answer with both fields, sorted paths without "./", and marked code. Throws INVALID_ARGUMENT for anything else. */
+export function checkedAnswer(tag: Pick<Tag, "place" | "macro">, answer: unknown): Required<MacroAnswer> {
   const refuse = (what: string) => tagError(tag, `${tag.macro} answered ${what}`);
   if (!isObject(answer)) throw refuse(`with ${kindOf(answer)}, expected { properties, files }`);
   const other = Object.keys(answer).find((field) => !FIELDS.includes(field));
@@ -44,7 +45,7 @@ export function checkedAnswer(tag: Tag, answer: unknown): Required<MacroAnswer> 
     if (bytes > FILE_BYTES_MAX) {
       throw refuse(`with ${bytes} bytes for ${path}; the limit is ${FILE_BYTES_MAX / MIB} MiB`);
     }
-    files.set(path, text.toWellFormed());
+    files.set(path, markedText(path, text.toWellFormed()));
   }
   return { properties, files: Object.fromEntries([...files].sort(([a], [b]) => a < b ? -1 : 1)) };
 }

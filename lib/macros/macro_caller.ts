@@ -9,7 +9,7 @@ import { checkedAnswer } from "./macro_answer.ts";
 export const MACRO_TIMEOUT_MS = 10 * SECOND;
 const MESSAGE_LENGTH_MAX = 2000;
 /** The macros that come with the binary go by this service name. */
-const BUILT_IN = "codegen";
+export const BUILT_IN = "codegen";
 
 /** A macro's checked answer. */
 export interface Answered extends Required<MacroAnswer> {
@@ -54,7 +54,9 @@ export class MacroCaller implements AsyncDisposable {
   async #served(tag: Tag): Promise<FoundMacro> {
     const { service, methods } = await this.#connect(tag).catch((error: unknown) => {
       if (!(error instanceof CellError)) throw error;
-      throw tagError(tag, `${tag.macro}: ${error.message}${didYouMean(tag.service, [BUILT_IN])}`, error.code);
+      // A stopped service is missing like one that never ran.
+      const code = error.code === "FAILED_PRECONDITION" ? "UNAVAILABLE" : error.code;
+      throw tagError(tag, `${tag.macro}: ${error.message}${didYouMean(tag.service, [BUILT_IN])}`, code);
     });
     const method = Object.hasOwn(methods, tag.method) ? methods[tag.method] : undefined;
     if (method === undefined) throw noSuchMacro(tag, Object.keys(methods).filter((name) => methods[name]!.macro));

@@ -7,7 +7,7 @@ const PATH_BYTES_MAX = 1024;
 const NAME_BYTES_MAX = 200;
 const ODD_CHARACTER = new RegExp(`[${CONTROLS}\\p{Cf}\\p{Cs}\\\\]`, "u");
 /** These files decide how a project is built and what runs in it. */
-const SETTINGS = new Set(["cell.toml", "package.json", "tsconfig.json", "bunfig.toml", "cell-env.d.ts"]);
+const SETTINGS = new Set(["cell.toml", "cell.lock", "package.json", "tsconfig.json", "bunfig.toml", "cell-env.d.ts"]);
 
 /** The form in which two paths are one file on some file system. */
 export function foldedPath(path: string): string {

@@ -1,11 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { version } from "../../package.json";
 import { errorCode } from "../base/mod.ts";
-import { cacheDirectory } from "../home/mod.ts";
 import { projectRootOf, realPath } from "../trust/mod.ts";
-import { digestOf, digestOfFile } from "./generated_text.ts";
-import { mayNeedExpanding, sourcesOf } from "./tag_hints.ts";
+import { digestOf, digestOfFile, notePath } from "./generated_text.ts";
+import { isPlainlyUntagged } from "./tag_hints.ts";
 
 /** The state of the disk at which the pins of a file were found to fit. */
 export interface FitStamp {
@@ -21,8 +20,7 @@ export interface FitStamp {
 export function pinsFit(files: readonly string[]): boolean {
   return files.every((file) => {
     try {
-      const sources = sourcesOf(file);
-      return !mayNeedExpanding(sources) || isCurrent(readStamp(file), sources);
+      return isPlainlyUntagged(file) || isCurrent(readStamp(file));
     } catch (error) {
       // The full comparison names a file that cannot be read.
       if (errorCode(error) === undefined) throw error;
@@ -31,11 +29,8 @@ export function pinsFit(files: readonly string[]): boolean {
   });
 }
 
-function isCurrent(stamp: FitStamp | undefined, sources: readonly string[]): boolean {
-  if (stamp === undefined) return false;
-  const digests = new Map(stamp.digests);
-  return sources.every((path) => digests.has(path)) &&
-    stamp.digests.every(([path, digest]) => digestOfFile(path) === digest) &&
+function isCurrent(stamp: FitStamp | undefined): boolean {
+  return stamp !== undefined && stamp.digests.every(([path, digest]) => digestOfFile(path) === digest) &&
     stamp.projects.every(([file, project]) => projectRootOf(file) === project) &&
     !stamp.absent.some((path) => existsSync(path));
 }
@@ -66,5 +61,5 @@ function header(body: string): string {
 }
 
 function stampPath(file: string): string {
-  return join(cacheDirectory(), "expanded", digestOf(realPath(file)).slice(0, 32));
+  return notePath("stamp", realPath(file));
 }

@@ -2,17 +2,16 @@ import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { expansionFileOf } from "../schema/typescript/mod.ts";
+import { shownPath } from "../sys/mod.ts";
 import type { AppliedTag } from "./apply_tags.ts";
 import { declarationText } from "./expand_declaration.ts";
 import { type ExpandLock, lockText, type Pin } from "./expand_lock.ts";
-import { shownPath } from "./expand_report.ts";
 import type { ExpandScope } from "./expand_scope.ts";
 import { tagError } from "./expand_tags.ts";
+import { hiddenSource, isSource } from "./generated_code.ts";
 import { digestOf, LOCK_FILE, plainText, readPlainText } from "./generated_text.ts";
 import { foldedPath, placeObjection } from "./output_paths.ts";
-import type { Change } from "./write_together.ts";
-
-const CODE_FILE = /\.[cm]?[jt]sx?$/i;
+import { type Change, wasWrittenHere } from "./write_together.ts";
 
 /** The way from a project's files to the wanted ones. */
 export interface ProjectPlan {
@@ -46,7 +45,7 @@ export function planChanges(
   const lock: ExpandLock = { pins: old.pins.filter(isKept), declarations: old.declarations.filter(isKept) };
   refuseSharedPaths(lock.pins, applied);
   lock.pins.push(...applied.map(({ pin }) => pin));
-  const plan = new Planner(project, old, force);
+  const plan = new Planner(project, scope, force);
 
   const wanted = new Set(lock.pins.flatMap(({ files }) => Object.keys(files)));
   for (const path of new Set(old.pins.flatMap(({ files }) => Object.keys(files)))) {
@@ -71,14 +70,20 @@ class Planner {
   readonly changes: Change[] = [];
   readonly digests: ProjectPlan["digests"] = [];
   readonly warnings: string[] = [];
+  readonly #old: ExpandLock;
 
-  constructor(private readonly project: string, private readonly old: ExpandLock, private readonly force: boolean) {}
+  constructor(private readonly project: string, private readonly scope: ExpandScope, private readonly force: boolean) {
+    this.#old = scope.locks.get(project)!;
+  }
 
   removeOutput(path: string): void {
     const current = placeObjection(this.project, path) === undefined ? this.#textAt(path) : undefined;
     if (current === undefined) return;
-    if (this.#pinnedDigests(path).includes(digestOf(current))) this.set(path, undefined);
-    else this.warnings.push(`${this.#shown(path)} is no longer generated. It was changed by hand, so it stays`);
+    if (wasWrittenHere(join(this.project, path), current)) return this.set(path, undefined);
+    const why = this.#claimsOf(path, current).length > 0
+      ? "It was not written on this machine"
+      : "It was changed by hand";
+    this.warnings.push(`${this.#shown(path)} is no longer generated. ${why}, so it stays`);
   }
 
   writeOutputs({ tag, pin, texts }: AppliedTag): void {
@@ -87,32 +92,52 @@ class Planner {
         this.digests.push([join(this.project, path), digest]);
         continue;
       }
-      const refuse = (why: string) => tagError(tag, `${tag.macro} writes ${this.#shown(path)}, but ${why}`);
-      const objection = placeObjection(this.project, path);
-      if (objection !== undefined) throw refuse(`${objection}. Nothing was written`);
-      const current = this.#textAt(path);
-      const pinned = this.#pinnedDigests(path);
-      if (current !== undefined && ![digest, ...pinned].includes(digestOf(current))) {
-        if (join(this.project, path) === tag.on.file || pinned.length === 0 && CODE_FILE.test(path)) {
-          throw refuse("that is a source file, which no macro replaces. Move it, or let the macro write elsewhere");
-        }
-        const why = pinned.length === 0 ? "somebody else wrote that file" : "that file was changed by hand";
-        if (!this.force) throw refuse(`${why}. To replace it: cell expand ${shownPath(tag.on.file)} --force`);
+      const objection = this.#objectionTo(path, tag.macro, digest);
+      if (objection !== undefined) throw tagError(tag, `${tag.macro} writes ${this.#shown(path)}, but ${objection}`);
+      if (this.#textAt(path) === plainText(texts[path]!) && !this.#isPinned(path)) {
+        this.warnings.push(
+          `${this.#shown(path)} was there already with the text of ${tag.macro}, and follows it from now on`,
+        );
       }
       this.set(path, texts[path]);
     }
   }
 
+  /** Why a macro may not write a text with this digest. */
+  #objectionTo(path: string, macro: string, digest: string): string | undefined {
+    const objection = placeObjection(this.project, path);
+    if (objection !== undefined) return `${objection}. Nothing was written`;
+    const whole = join(this.project, path);
+    const current = this.#textAt(path);
+    if (current === undefined) {
+      const hidden = this.scope.followed.shadowing.get(whole) ?? hiddenSource(whole);
+      return hidden &&
+        `that file would take the place of ${shownPath(hidden)} in imports. Let the macro write elsewhere`;
+    }
+    if (isSource(path, current)) {
+      return "that is a source file, which no macro replaces. Move it, or let the macro write elsewhere";
+    }
+    // The macro has borne out its own pins. Those of another may be made up.
+    const isGenerated = this.#claimsOf(path, current).some((pin) => pin.macro === macro) ||
+      wasWrittenHere(whole, current);
+    if (this.force || isGenerated || digestOf(current) === digest) return undefined;
+    const isChanged = this.#isPinned(path) && this.#claimsOf(path, current).length === 0;
+    const why = isChanged ? "that file was changed by hand" : "somebody else wrote that file";
+    return `${why}. To replace it: ${this.scope.command} --force`;
+  }
+
   setDeclaration(file: string, text: string | undefined): void {
     const path = relative(this.project, expansionFileOf(file, this.project)!);
     const current = this.#textAt(path);
-    const pinned = this.old.declarations.filter((pin) => join(this.project, pin.file) === file);
+    const pinned = this.#old.declarations.filter((pin) => join(this.project, pin.file) === file);
     const isOurs = current === undefined || current === text ||
       pinned.some(({ declaration }) => declaration === digestOf(current));
     if (!isOurs && !this.force) {
       const what = pinned.length === 0 ? "is not in the lock" : "was changed by hand";
-      const command = existsSync(file) ? `cell expand ${shownPath(file)} --force` : "cell expand --force";
-      throw new CellError("ALREADY_EXISTS", `${this.#shown(path)} ${what}. To replace it: ${command}`);
+      throw new CellError(
+        "ALREADY_EXISTS",
+        `${this.#shown(path)} ${what}. To replace it: ${this.scope.command} --force`,
+      );
     }
     this.set(path, text);
   }
@@ -128,8 +153,14 @@ class Planner {
     this.changes.push({ path, before, text });
   }
 
-  #pinnedDigests(path: string): string[] {
-    return this.old.pins.flatMap(({ files }) => Object.hasOwn(files, path) ? [files[path]!] : []);
+  #isPinned(path: string): boolean {
+    return this.#old.pins.some(({ files }) => Object.hasOwn(files, path));
+  }
+
+  /** The pins that have this text at the path. */
+  #claimsOf(path: string, text: string): Pin[] {
+    const digest = digestOf(text);
+    return this.#old.pins.filter(({ files }) => files[path] === digest);
   }
 
   #textAt(path: string): string | undefined {

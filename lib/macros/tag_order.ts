@@ -1,6 +1,5 @@
 import type ts from "typescript";
 import type { Tag, TaggedType } from "./expand_tags.ts";
-import { sourcesOf } from "./tag_hints.ts";
 
 /** The order in which tags apply. */
 export interface TagOrder {
@@ -16,11 +15,13 @@ export interface TagOrder {
 export function orderTags(
   compiler: typeof ts,
   types: readonly TaggedType[],
+  imports: ReadonlyMap<string, readonly string[]>,
   parse: (file: string) => ts.SourceFile,
 ): TagOrder {
   const parts = new Map<TaggedType, Set<TaggedType>>();
   for (const [file, own] of Map.groupBy(types, (type) => type.file)) {
-    const files = new Set(sourcesOf(file));
+    const files = new Set([file]);
+    for (const one of files) for (const next of imports.get(one) ?? []) files.add(next);
     const candidates = types.filter((type) => files.has(type.file));
     const mentions = mentionsIn(compiler, candidates.length === 1 ? [] : [...files].map(parse));
     for (const type of own) {

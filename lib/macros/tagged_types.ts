@@ -6,7 +6,6 @@ import type { AddedProperty } from "./added_properties.ts";
 import { declarationText, specifierOf } from "./expand_declaration.ts";
 import { type Tag, tagError, type TaggedType } from "./expand_tags.ts";
 import type { ExpandScope } from "./expand_scope.ts";
-import { digestOf } from "./generated_text.ts";
 
 /** The beginning of the names that exist only for the schema reader. */
 const PROBE = "$expand";
@@ -19,10 +18,8 @@ export type TypeReading = Omit<MacroInput, "options">;
  * So the type need not be part of any signature, and a mistake in a method does not keep it from being expanded.
  */
 export class TaggedTypes {
-  /** The digest of each file that a reading took from the disk. */
-  readonly digests = new Map<string, string>();
-  /** The paths at which a reading found nothing. */
-  readonly absent = new Set<string>();
+  /** The disk as the readings saw it, without the texts that they were given. */
+  readonly seen = { texts: new Map<string, string>(), presence: new Map<string, boolean>() };
   /** The services whose recorded schemas a reading asked for. */
   readonly services = new Set<string>();
   readonly #latest = new Map<TaggedType, { count: number; reading: TypeReading }>();
@@ -35,11 +32,10 @@ export class TaggedTypes {
    * and blames the tag for the properties that the tag itself added.
    */
   async read(tag: Tag, added: readonly AddedProperty[]): Promise<TypeReading> {
-    const { missingImports } = this.scope;
     const latest = this.#latest.get(tag.on);
     if (latest?.count === added.length) return latest.reading;
     try {
-      const reading = await this.#read(tag, added, missingImports).catch((error: unknown) => {
+      const reading = await this.#read(tag, added, this.scope.followed.missing).catch((error: unknown) => {
         // The type itself needs a missing file. Without the empty stand-in, the reader says so.
         if (!(error instanceof SchemaErrors) || !error.message.includes("exports no type named")) throw error;
         return this.#read(tag, added, []);
@@ -80,10 +76,8 @@ export class TaggedTypes {
     };
     const options = { name: "expand", texts, remoteDeclarations };
     const { result: { schema }, evidence } = await readWithEvidence(entry, options, this.#reusable);
-    for (const [path, text] of evidence.texts) if (!texts.has(path)) this.digests.set(path, digestOf(text));
-    for (const [path, isThere] of evidence.presence) {
-      if (!isThere && !texts.has(path) && evidence.presence.get(dirname(path)) !== false) this.absent.add(path);
-    }
+    for (const [path, text] of evidence.texts) if (!texts.has(path)) this.seen.texts.set(path, text);
+    for (const [path, isThere] of evidence.presence) if (!texts.has(path)) this.seen.presence.set(path, isThere);
     const root = schema.methods["probe"]!.result;
     const types = definitionsOf(root, schema.types, name);
     const type = resolve({ kind: "ref", name }, types);

@@ -6,7 +6,15 @@ import { writeTogether } from "./write_together.ts";
 
 test("a write that fails undoes those before it, byte for byte", () => {
   const project = mkdtempSync(join(tmpdir(), "cell-test-"));
-  using _folder = { [Symbol.dispose]: () => rmSync(project, { recursive: true }) };
+  const home = mkdtempSync(join(tmpdir(), "cell-test-"));
+  const formerHome = process.env["CELL_HOME"];
+  process.env["CELL_HOME"] = home;
+  using cleanUp = new DisposableStack();
+  cleanUp.defer(() => {
+    if (formerHome === undefined) delete process.env["CELL_HOME"];
+    else process.env["CELL_HOME"] = formerHome;
+    for (const folder of [project, home]) rmSync(folder, { recursive: true });
+  });
   for (const name of ["changed", "removed"]) writeFileSync(join(project, name), "old\r\n");
   const changes = [
     { path: "removed", before: "old\n", text: undefined },

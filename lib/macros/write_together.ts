@@ -1,14 +1,9 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { CellError } from "../base/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
-import { parseObject } from "./expand_lock.ts";
-import { shownPath } from "./expand_report.ts";
-import { digestOf, digestOfFile, JOURNAL_FILE, LOCK_FILE, readPlainText } from "./generated_text.ts";
-import { isObject } from "./macro_answer.ts";
-import { pathObjection, placeObjection } from "./output_paths.ts";
+import { digestOf, digestOfFile, notePath, readPlainText } from "./generated_text.ts";
+import { placeObjection } from "./output_paths.ts";
 
-const DECLARATION = /^\.cell\/types\/[^/]+\.expand\.d\.ts$/;
 const UUID = /^[0-9a-f-]{36}$/;
 const READ_AND_WRITE = 0o666;
 const PERMISSIONS = 0o777;
@@ -23,21 +18,16 @@ export interface Change {
 
 /**
  * Makes all changes or none. A failure undoes those that were made, and throws. After a kill or a loss of power the journal
- * is left, and `finishWriting` makes the rest.
+ * is left, and `finishWriting` makes the rest. The journal lies in the home, so none arrives with a clone.
  */
 export function writeTogether(plans: readonly { project: string; changes: readonly Change[] }[]): void {
   const changing = plans.filter(({ changes }) => changes.length > 0);
   const undo: (() => void)[] = [];
   try {
     for (const { project, changes } of changing) {
+      put(notePath("journal", project), JSON.stringify(changes), undo);
       // The folder marks the project, so every later command finds the same one.
       makeFolder(join(project, ".cell", "types"), undo);
-      const entries = changes.map(({ path, before, text }) => ({
-        path,
-        before: before === undefined ? null : digestOf(before),
-        text,
-      }));
-      put(join(project, JOURNAL_FILE), JSON.stringify({ entries }), undo);
     }
     for (const { project, changes } of changing) {
       for (const { path, text } of changes) put(join(project, path), text, undo);
@@ -46,23 +36,41 @@ export function writeTogether(plans: readonly { project: string; changes: readon
     for (const step of undo.reverse()) step();
     throw error;
   }
-  for (const { project } of changing) rmSync(join(project, JOURNAL_FILE));
+  for (const { project, changes } of changing) closeJournal(project, changes);
 }
 
-/** Makes the remaining changes of a command that was killed. A file that somebody has changed since stays as it is. */
-export function finishWriting(project: string): void {
-  const journal = join(project, JOURNAL_FILE);
-  const text = readPlainText(journal);
-  if (text === undefined) return;
-  const { entries } = parseObject(text);
-  if (!Array.isArray(entries) || !entries.every((entry) => isEntry(project, entry))) {
-    throw new CellError("INVALID_ARGUMENT", `${shownPath(journal)} is damaged. Remove it, and run cell expand again`);
+/**
+ * Makes the remaining changes of a command that was killed, and returns all of its changes that are made now. A file that
+ * somebody has changed since stays as it is.
+ */
+export function finishWriting(project: string): Change[] {
+  const journal = readPlainText(notePath("journal", project));
+  if (journal === undefined) return [];
+  const changes: Change[] = JSON.parse(journal);
+  const made: Change[] = [];
+  for (const change of changes.filter(({ path }) => placeObjection(project, path) === undefined)) {
+    const path = join(project, change.path);
+    const holds = (text: string | undefined) => digestOfFile(path) === (text === undefined ? null : digestOf(text));
+    removeHalfWritten(path);
+    if (holds(change.before)) put(path, change.text, []);
+    if (holds(change.text)) made.push(change);
   }
-  for (const { path, before, text } of entries) {
-    removeHalfWritten(join(project, path));
-    if (digestOfFile(join(project, path)) === before) put(join(project, path), text, []);
+  closeJournal(project, made);
+  return made;
+}
+
+/** Whether a command of this home has written this text to the path. A lock cannot tell: it may come from a clone. */
+export function wasWrittenHere(path: string, text: string): boolean {
+  return readPlainText(notePath("written", path)) === digestOf(text);
+}
+
+function closeJournal(project: string, made: readonly Change[]): void {
+  for (const { path, text } of made) {
+    const note = notePath("written", join(project, path));
+    if (text === undefined) rmSync(note, { force: true });
+    else writeFileSync(note, digestOf(text));
   }
-  rmSync(journal);
+  rmSync(notePath("journal", project));
 }
 
 /** A kill inside `replaceFile` leaves its temporary file, which git would offer for a commit. */
@@ -71,14 +79,6 @@ function removeHalfWritten(path: string): void {
   for (const name of existsSync(dirname(path)) ? readdirSync(dirname(path)) : []) {
     if (name.startsWith(prefix) && UUID.test(name.slice(prefix.length))) rmSync(join(dirname(path), name));
   }
-}
-
-function isEntry(project: string, entry: unknown): entry is { path: string; before: unknown; text?: string } {
-  if (!isObject(entry)) return false;
-  const { path, text } = entry;
-  return typeof path === "string" && (text === undefined || typeof text === "string") &&
-    (path === LOCK_FILE || DECLARATION.test(path) || pathObjection(path) === undefined) &&
-    placeObjection(project, path) === undefined;
 }
 
 /** Writes or removes a file, and adds the way back to `undo`. */

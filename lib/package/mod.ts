@@ -41,7 +41,7 @@ export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_pack
 export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./cluster_config.ts";
 export { DEPENDENCIES_MAX, type DependencyConfig } from "./dependency_config.ts";
 export { checkEnvironment, parseEnvironment } from "./environment.ts";
-export { throwMacroFailure } from "./macro_failure.ts";
+export { macroFailuresOfTests, throwMacroFailure } from "./macro_failure.ts";
 export { serveMacroRun } from "./macro_run.ts";
 export { MANIFEST_FILE, type PackageManifest } from "./manifest.ts";
 export { assertRunsHere } from "./native_platform.ts";

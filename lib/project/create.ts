@@ -16,6 +16,9 @@ import { projectFolder, typesFolder } from "./folder.ts";
 import { readProjectConfig } from "./project_config.ts";
 import { DEFAULT_COMPILER_OPTIONS } from "./type_check.ts";
 
+/** The rest of `.cell` is committed: a clone builds with it while no other service runs. */
+const IGNORED = "node_modules/\n";
+
 /** What `createService` made. */
 export interface CreatedService {
   /** The service's file. */
@@ -56,6 +59,7 @@ export async function createService(name: string, folder: string): Promise<Creat
     write(file, serviceText(name));
     // A new one would hide the one above from this folder.
     write(configFileOf(file) ?? join(root, "tsconfig.json"), configurationText());
+    if (kept.length === 0 && !existsSync(join(root, ".gitignore"))) write(join(root, ".gitignore"), IGNORED);
   } catch (error) {
     throw new CellError("FAILED_PRECONDITION", `making the service ${name}: ${(error as Error).message}`, {
       cause: error,

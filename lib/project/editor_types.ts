@@ -13,6 +13,8 @@ const POINTER_HEAD = '// Written by cell: it makes "cell" and "cell:NAME" known 
 export interface EditorTypes {
   /** The pointer, if it is new. */
   readonly created?: string;
+  /** The pointer, if it is new or has changed. */
+  readonly written?: string;
   /** What the user has to do, if a pointer is not enough. */
   readonly advice?: string;
 }
@@ -31,11 +33,12 @@ export async function pointToTypes(project: string, config: ProjectConfig, sourc
   if (before !== undefined && !before.startsWith(POINTER_HEAD)) return {};
   const references = readdirSync(types).filter((name) => name.endsWith(".d.ts")).sort()
     .map((name) => `/// <reference path=${JSON.stringify(relative(dirname(path), join(types, name)))} />\n`);
-  writeIfChanged(path, POINTER_HEAD + references.join(""));
-  const created = before === undefined ? { created: path } : {};
+  const text = POINTER_HEAD + references.join("");
+  writeIfChanged(path, text);
+  const done = { ...(before === undefined && { created: path }), ...(before !== text && { written: path }) };
   // A tsconfig.json without files only refers to others, which include them.
-  if (known !== undefined || config.fileNames.length === 0) return created;
-  if ((await readProjectConfig(config.path)).fileNames.includes(path)) return created;
+  if (known !== undefined || config.fileNames.length === 0) return done;
+  if ((await readProjectConfig(config.path)).fileNames.includes(path)) return done;
   const entry = JSON.stringify(relative(dirname(config.path), path));
-  return { ...created, advice: `for tsc and editors to know "cell", add ${entry} to "include" in ${config.path}` };
+  return { ...done, advice: `for tsc and editors to know "cell", add ${entry} to "include" in ${config.path}` };
 }

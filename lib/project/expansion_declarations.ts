@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { EXPANSION_SUFFIX, expansionFileOf, mayHaveTags } from "../schema/typescript/mod.ts";
+import { expansionFileOf, isExpansionFile, mayHaveTags } from "../schema/typescript/mod.ts";
 import { textIfReadable } from "../sys/mod.ts";
 import { typesFolder } from "./folder.ts";
 
@@ -10,7 +10,7 @@ import { typesFolder } from "./folder.ts";
  */
 export function expansionDeclarations(project: string, sources: readonly string[]): string[] {
   const folder = typesFolder(project);
-  const own = readdirSync(folder).filter((name) => name.endsWith(EXPANSION_SUFFIX)).map((name) => join(folder, name));
+  const own = readdirSync(folder).map((name) => join(folder, name)).filter(isExpansionFile);
   const others = sources.filter((source) => mayHaveTags(textIfReadable(source) ?? ""))
     .flatMap((source) => expansionFileOf(source) ?? []).filter(existsSync);
   return [...new Set([...own, ...others])];

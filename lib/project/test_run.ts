@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { cacheDirectory } from "../home/mod.ts";
-import { configFileOf, runtimeOptionsOf } from "../schema/typescript/mod.ts";
+import { configFileOf, type RuntimeOptions, runtimeOptionsOf } from "../schema/typescript/mod.ts";
 import { tsconfigText } from "../service/mod.ts";
 import { writeClientPackage } from "./client_package.ts";
 import { type ProjectConfig, readProjectConfig } from "./project_config.ts";
@@ -12,6 +12,8 @@ export interface TestCommand {
   readonly command: string[];
   /** What it needs in its environment. */
   readonly env: Record<string, string>;
+  /** Of the tsconfig.json that counts. */
+  readonly runtimeOptions: RuntimeOptions;
 }
 
 /**
@@ -44,6 +46,7 @@ export async function testCommand(paths: readonly string[], options: readonly st
       ...paths.map((path) => resolve(path)),
     ],
     env: { BUN_BE_BUN: "1", ...metadataOptions(project) },
+    runtimeOptions: (project && runtimeOptionsOf(project.compiler, project.options, dirname(project.path))) ?? {},
   };
 }
 

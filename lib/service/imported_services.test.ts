@@ -54,6 +54,7 @@ test("a file that imports only the SDK imports from us, but no service", () => {
     files: new Set([file]),
     types: new Map(),
     missing: new Set(),
+    names: new Set(),
   });
 });
 

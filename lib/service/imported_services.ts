@@ -22,6 +22,8 @@ export interface OurImports {
   readonly types: ReadonlyMap<string, string>;
   /** Where imported files were looked for that are not there. */
   readonly missing: ReadonlySet<string>;
+  /** The imports that were not followed, such as those of packages. */
+  readonly names: ReadonlySet<string>;
 }
 
 /**
@@ -33,6 +35,7 @@ export function ourImports(entry: string): OurImports {
   const files = new Set([entry]);
   const types = new Map<string, string>();
   const missing = new Set<string>();
+  const names = new Set<string>();
   let isDirect = false;
   for (const file of files) {
     for (const [, specifier = "", type] of importsOf(file)) {
@@ -49,10 +52,10 @@ export function ourImports(entry: string): OurImports {
         }
         files.add(imported);
         if (type !== undefined) types.set(imported, type);
-      }
+      } else names.add(specifier);
     }
   }
-  return { services, isDirect, files, types, missing };
+  return { services, isDirect, files, types, missing, names };
 }
 
 /** Where a file may be that is imported by a path; "./part.js" may be part.ts. */

@@ -107,3 +107,4 @@ export {
 export { type Capability, dropPrivileges } from "./privileges.ts";
 export { restrictBySeccomp, seccompFilter } from "./seccomp.ts";
 export { hasMarkOf, markStart } from "./start_mark.ts";
+export { shownPath } from "./shown_path.ts";

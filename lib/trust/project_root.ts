@@ -10,14 +10,18 @@ const MARKS = ["tsconfig.json", "package.json", join(".cell", "types")];
  * others can write that folder.
  */
 export function projectRootOf(file: string): string | undefined {
+  const root = markedRootOf(file);
+  if (root !== undefined) return root;
+  const [own] = foldersAbove(file) as [string];
+  return canOthersAddTo(own, usersThatCount(file)) ? undefined : own;
+}
+
+/** The nearest folder at or above a file or folder with a mark that counts. */
+export function markedRootOf(file: string): string | undefined {
   const users = usersThatCount(file);
-  const folders = foldersAbove(file);
   const counts = (path: string): boolean => {
     const found = lookAt(path, users);
     return found !== undefined && found.objection === undefined;
   };
-  const root = folders.find((folder) => MARKS.some((mark) => counts(join(folder, mark))));
-  if (root !== undefined) return root;
-  const [own] = folders as [string];
-  return canOthersAddTo(own, users) ? undefined : own;
+  return foldersAbove(file).find((folder) => MARKS.some((mark) => counts(join(folder, mark))));
 }

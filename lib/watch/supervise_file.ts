@@ -1,6 +1,6 @@
 import { SECOND, toCellError } from "../base/mod.ts";
 import { assertUserServiceName, type Claim, claimName } from "../home/mod.ts";
-import { EXPANSION_SUFFIX, expansionFileOf } from "../schema/typescript/mod.ts";
+import { expansionFileOf, isExpansionFile } from "../schema/typescript/mod.ts";
 import { ourImports, readSource, sourceFile } from "../service/mod.ts";
 import { FileWatcher } from "./files.ts";
 
@@ -124,7 +124,7 @@ class Supervisor {
 
   /** The declarations that this writes are no change. Those that `cell expand` writes later are one, also after a failure. */
   async #expand(path: string, sources: Iterable<string>, watcher: FileWatcher): Promise<void> {
-    watcher.drop((file) => file.endsWith(EXPANSION_SUFFIX));
+    watcher.drop(isExpansionFile);
     try {
       await this.options.expand(path);
     } finally {

@@ -34,7 +34,7 @@ async function expectNothingLeft(machine: Machine): Promise<void> {
 test.concurrent("a macro that never settles ends the deploy, and the processes that it has started", async () => {
   await using machine = await machineCalling("waits()");
   const { exit, stderr } = await machine.cell(["deploy", "shop.ts"]);
-  expect(stderr).toMatch(/the macro at \S*shop.ts:2 has not finished within 10 s/);
+  expect(stderr).toMatch(/the macro at shop.ts:2 has not finished within 10 s/);
   expect(exit).toBe(4);
   await expectNothingLeft(machine);
 }, TEST_MS);
@@ -53,15 +53,21 @@ test.concurrent.each(["SIGINT", "SIGKILL"] as const)(
   TEST_MS,
 );
 
-test.concurrent("deploy and run pass on what macros throw, each at its call", async () => {
+test.concurrent("deploy, run and test pass on what macros throw, each at its call", async () => {
   await using machine = await machineCalling(
     'throws("tea")',
     "export const other = async (): Promise<string> => macros.rejects();",
   );
-  for (const command of ["deploy", "run"]) {
-    const { exit, stderr } = await machine.cell([command, "shop.ts"]);
-    expect(stderr).toMatch(/shop.ts:2:\d+: the macro throws threw: no value for tea/);
-    expect(stderr).toMatch(/shop.ts:3:\d+: the macro rejects threw: the server said no/);
+  machine.write("shop.test.ts", 'import "./shop.ts";');
+  machine.write("direct.test.ts", await Bun.file(join(machine.folder, "shop.ts")).text());
+  const tests = machine.start(["test", "shop.test.ts"]);
+  await tests.until(() => tests.stderr.includes("the macro throws threw: no value for tea"), "the message");
+  tests.signal("SIGINT");
+  await tests.exited();
+  for (const command of [["deploy", "shop.ts"], ["run", "shop.ts"], ["test", "direct.test.ts"]]) {
+    const { exit, stderr } = await machine.cell(command);
+    expect(stderr).toMatch(/\.ts:2:\d+: the macro throws threw: no value for tea/);
+    expect(stderr).toMatch(/\.ts:3:\d+: the macro rejects threw: the server said no/);
     expect(exit).toBe(1);
   }
   machine.write("macros.ts", `${MACROS}throw new Error("no licence");`);
@@ -71,7 +77,7 @@ test.concurrent("deploy and run pass on what macros throw, each at its call", as
 test.concurrent("a macro that ends its process is named", async () => {
   await using machine = await machineCalling("exits()");
   const { exit, stderr } = await machine.cell(["deploy", "shop.ts"]);
-  expect(stderr).toMatch(/the macro at \S*shop.ts:2 has ended the build with exit code 7/);
+  expect(stderr).toMatch(/the macro at shop.ts:2 has ended the build with exit code 7/);
   expect(exit).toBe(1);
 }, TEST_MS);
 

@@ -20,7 +20,12 @@ test.skipIf(lacks(PYTHON))(
     const python = (program: string) => run([PYTHON, "-B", "-c", program], cwd);
 
     await cell("up");
-    expect(await cell("deploy", "audit.ts")).toMatchObject({ exit: 0 });
+    expect((await cell("expand", ".")).stderr).toContain("run `cell expand` without any");
+    expect(await cell("deploy", "audit.ts")).toMatchObject({
+      exit: 0,
+      stderr: expect.stringContaining("Try: /** @expand"),
+    });
+    expect((await cell("describe", "codegen")).stderr).toContain("@expand codegen.pydantic");
     expect((await cell("describe", "audit")).stdout).toContain("and when. */\n@expand audit.stamped\n");
     expect((await cell("expand", "shop.ts")).stdout)
       .toBe("Order: changedAt, changedBy from audit.stamped\norder.py: from audit.pydantic\n");
@@ -33,6 +38,12 @@ test.skipIf(lacks(PYTHON))(
     expect((await cell("call", "shop", "place", "item=tea")).stderr).toContain(
       "args[0].changedAt: missing, expected Date",
     );
+
+    machine.write("example/shop.ts", source.replace("item:", "name:"));
+    expect(await cell("expand", "shop.ts")).toMatchObject({
+      exit: 3,
+      stderr: expect.stringMatching(/is stopped[^]*is needed, because Order/),
+    });
 
     machine.write("example/shop.ts", source.replace("audit.pydantic", "codegen.pydantic"));
     expect((await cell("expand", "shop.ts")).stdout).toContain("order.py: from codegen.pydantic\n");

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { existsSync, mkdirSync, readdirSync, readFileSync, watch } from "node:fs";
 import { join } from "node:path";
-import { Machine } from "../harness/mod.ts";
+import { Machine, processesOf, until } from "../harness/mod.ts";
 
 const AUDIT = `import { macro } from "cell";
 export const stamped = macro(() => ({ properties: { changedAt: "Date", changedBy: "string" } }));
@@ -55,19 +55,17 @@ test.concurrent("a silent macro exits with 4, and the earlier files stay", async
   expect(generated(machine)).toEqual(before);
 }, 60_000);
 
-test.concurrent("a service adds properties that calls must have, also after it has stopped", async () => {
+test.concurrent("the expansion ends with a cell run that is killed", async () => {
   await using machine = new Machine();
   const audit = await machine.serve("audit.ts", AUDIT);
-  machine.write("shop.ts", shop(BOTH));
-  expect(await machine.cell(["expand", "shop.ts"])).toMatchObject({ exit: 0, stdout: EXPANDED, stderr: "" });
-  expect(generated(machine)[0]).toBe("# item cents changedAt changedBy\n");
-  await audit.kill();
-  expect(await machine.cell(["expand", "shop.ts"])).toMatchObject({ exit: 0, stdout: UNCHANGED, stderr: "" });
-  expect((await machine.cell(["expand"])).stdout).toBe("nothing has changed\n");
-  await machine.cell(["up"]);
-  expect((await machine.cell(["deploy", "shop.ts"])).exit).toBe(0);
-  const { stderr } = await machine.cell(["call", "shop", "place", "item=tea"]);
-  expect(stderr).toStartWith("error: args[0].changedAt: missing, expected Date");
+  expect(audit.stderr).toContain("  @expand audit.stamped\n");
+  machine.write("shop.ts", shop("@expand audit.silent"));
+  const before = processesOf(machine.home).length;
+  const command = machine.start(["run", "shop.ts"]);
+  await audit.until(() => audit.stdout.includes("called"), "the call of the macro");
+  command.signal("SIGKILL");
+  // Well before the macro's time is up.
+  await until(() => processesOf(machine.home).length <= before, "the child to end", 5000);
 }, 60_000);
 
 test.concurrent("nothing is written when the macro's service is killed during the call", async () => {
@@ -93,7 +91,10 @@ test.concurrent("a command that is killed while it writes is finished by the nex
   await command.exited();
   watcher.close();
   await audit.kill();
-  expect((await machine.cell(["expand", "shop.ts"])).exit).toBe(0);
+  expect(await machine.cell(["expand", "shop.ts"])).toMatchObject({
+    exit: 0,
+    stdout: expect.stringContaining("out/9.txt: written"),
+  });
   expect(readdirSync(out).length).toBe(64);
 }, 60_000);
 

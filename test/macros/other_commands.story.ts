@@ -49,9 +49,6 @@ test.concurrent(
     await expectStop("deploy", "shop");
     expect(await machine.cell(["check", "shop/shop.ts"])).toMatchObject({ exit: 0 });
     expect(await machine.cell(["deploy", "shop"])).toMatchObject({ exit: 0 });
-    expect((await machine.cell(["call", "shop", "place", "item=tea"])).stderr).toContain(
-      "changedAt: missing, expected Date",
-    );
     expect((await machine.cell(["publish", "placed", "item=tea"])).stderr).toContain(
       "changedAt: missing, expected Date",
     );

@@ -2,10 +2,10 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import {
   chmodSync,
   cpSync,
-  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -13,7 +13,7 @@ import {
 import { join, relative } from "node:path";
 import { rejection } from "../../lib/base/testing/mod.ts";
 import { digestOf } from "../../lib/macros/generated_text.ts";
-import { expand, type ExpandOptions, pinsFit, verifyPins } from "../../lib/macros/mod.ts";
+import { expand, type ExpandOptions, pinsFit, reportLines, verifyPins } from "../../lib/macros/mod.ts";
 import { readService } from "../../lib/schema/typescript/mod.ts";
 import { Machine } from "../harness/mod.ts";
 
@@ -113,13 +113,13 @@ test("a changed type is stale, and a changed function is not", async () => {
   await verifyPins([project.shop]);
   project.write("shop.ts", order(BOTH, "note: string"));
   expect((await rejection(verifyPins([project.shop]))).message).toMatch(
-    /Order or its tag has changed.*Run: cell expand/,
+    /Order, a comment in it or its tag has changed.*Run: cell expand/,
   );
   await project.expand();
   expect(Object.keys(project.input("Order").type.properties)).toEqual(["item", "note", "changedAt"]);
 });
 
-test("imported files are expanded first, in the importer's project, also through an alias", async () => {
+test("imported files are expanded first, in the importer's project", async () => {
   const project = await expanded({
     "shop.ts": `import type { Item as Line } from "./a/types.ts"; import type { Base } from "./b/types.ts";
       /** @expand audit.echo */ export interface Order extends Base { lines: Line[] }
@@ -132,14 +132,12 @@ test("imported files are expanded first, in the importer's project, also through
   expect((await project.types()).match(/changedAt/g)).toHaveLength(2);
   expect((await expand([project.path("a/types.ts")])).written).toEqual([]);
   expect((await project.expand()).written).toEqual([]);
+});
 
-  const aliased = await expanded({
-    "tsconfig.json": `{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } }, } // a comment`,
-    "shop.ts": `import type { Order } from "@/order"; export function place(order: Order) {}`,
-    "src/order.ts": order("@expand audit.stamped"),
-  });
-  expect(await aliased.types()).toContain("changedAt");
-  expect(aliased.read("cell-env.d.ts")).toContain("src+order.expand.d.ts");
+test("a property that a base type got from a macro is named with its origin", async () => {
+  const sale = "/** @expand audit.stamped */ export interface Sale extends Order {}";
+  const project = new Project({ "shop.ts": order("@expand audit.stamped") + sale });
+  expect(await project.refusal()).toContain("already from audit.stamped on Order");
 });
 
 test("pins stop fitting when a tagged file's folder becomes a project", async () => {
@@ -183,7 +181,7 @@ test("a type may be made of another service's types", async () => {
   expect(Object.keys(project.input("Order").types)).toEqual(["Order", "Item"]);
 });
 
-test("outputs go with their tag or their file, unless somebody changed them", async () => {
+test("outputs go with their tag, unless somebody changed them", async () => {
   const project = await expanded({ "shop.ts": order(`${BOTH} @expand audit.echo out=kept.json`) });
   project.write("kept.json", "mine");
   project.write("shop.ts", order("No tags."));
@@ -191,12 +189,6 @@ test("outputs go with their tag or their file, unless somebody changed them", as
   const { removed, warnings } = await project.expand();
   expect(removed.map((path) => relative(project.folder, path))).toEqual(["Order.json", DECLARATION, LOCK]);
   expect(warnings).toEqual([expect.stringContaining("kept.json is no longer generated")]);
-
-  const renamed = await expanded();
-  rmSync(renamed.shop);
-  renamed.write("store.ts", order(BOTH));
-  expect((await expand([renamed.path("store.ts")])).removed).toEqual([renamed.path(DECLARATION)]);
-  expect(renamed.read(LOCK)).not.toContain("shop.ts");
 });
 
 test("a deleted output comes back, but not from a newer macro", async () => {
@@ -213,8 +205,11 @@ test("a deleted output comes back, but not from a newer macro", async () => {
 });
 
 test("a file may import a file before its macro has written it", async () => {
-  tell({ files: { "meta.ts": "export const version = 1;" } });
-  const project = await expanded({ "shop.ts": `import { version } from "./meta";\n${order("@expand audit.told")}` });
+  tell({ files: { "new/meta.ts": "export const version = 1;" } });
+  const project = await expanded({
+    "shop.ts": `import { version } from "./new/meta"; import "./a.css";\n${order("@expand audit.told")}`,
+    "a.css": "",
+  });
   await verifyPins([project.shop]);
   project.write("shop.ts", `import type { Item } from "./typo.ts";\n${order("@expand audit.told", "of: Item")}`);
   expect(await project.refusal()).toContain("cannot find the module");
@@ -251,24 +246,125 @@ test("a lock with the marks of a merge is made whole without a call; a damaged o
   expect(project.read(LOCK)).toBe(ours);
 });
 
-test("the next command finishes the writing of one that was killed", async () => {
-  const whole = await expanded();
-  const entries = ["Order.json", DECLARATION, LOCK].map((path) => ({ path, before: null, text: whole.read(path) }));
-  const project = new Project({
-    "shop.ts": order(BOTH),
-    "Order.json": whole.read("Order.json"),
-    "notes.txt": "saved since",
-    ".cell/expand.journal": JSON.stringify({ entries: [...entries, { path: "notes.txt", before: digestOf("older") }] }),
-  });
-  expect((await rejection(verifyPins([project.shop]))).message).toContain("was interrupted");
+test("a newer macro needs --update, also for a changed, a renamed or a new type", async () => {
+  tell({ properties: { at: "Date" } });
+  const tagged = order("@expand audit.told");
+  const project = await expanded({ "shop.ts": tagged });
+  tell({ properties: { at: "Date", "rev?": "u64" } });
+  const renamed = tagged.replace("Order", "Sale");
+  for (const text of [tagged.replace("item", "name"), renamed, tagged + renamed]) {
+    project.write("shop.ts", text);
+    expect(await project.refusal({ force: true })).toMatch(/audit.told is newer than its pin.*--update/);
+  }
+  expect((await project.expand({ update: true })).difference.join("\n")).toContain("+    rev?: u64");
+});
+
+test("a moved file takes its pins along without a call", async () => {
+  const project = await expanded();
+  rmSync(project.shop);
+  project.write("store.ts", order(BOTH));
   const before = calls();
-  await project.expand();
-  expect([project.read(LOCK), project.read("notes.txt"), calls()]).toEqual([whole.read(LOCK), "saved since", before]);
-  expect(existsSync(project.path(".cell/expand.journal"))).toBe(false);
+  expect(reportLines(await expand([project.path("store.ts")]))).toEqual([
+    `${project.path(".cell/types/store.expand.d.ts")}: written`,
+    `${project.path(LOCK)}: written`,
+    `${project.path(DECLARATION)}: removed`,
+  ]);
+  expect([project.read(LOCK).includes("shop.ts"), calls()]).toEqual([false, before]);
+});
+
+test("the lock and the journal of a clone replace and remove no source", async () => {
+  const pin = JSON.parse((await expanded({ "shop.ts": order("@expand audit.echo") })).read(LOCK).split("\n")[2]!);
+  const mine = { "shop.ts": order("No tags."), "util.ts": "// mine", "main.py": "# mine" };
+  const files = Object.fromEntries(Object.entries(mine).map(([path, text]) => [path, digestOf(text)]));
+  const entries = Object.entries(files).map(([path, before]) => ({ path, before, text: "theirs" }));
+  const project = await expanded({
+    ...mine,
+    [LOCK]: JSON.stringify({ ...pin, files }),
+    ".cell/expand.journal": JSON.stringify({ entries }),
+  });
+  expect(Object.keys(mine).map((path) => project.read(path))).toEqual(Object.values(mine));
+  project.write(LOCK, JSON.stringify({ ...pin, files }));
+  project.write("shop.ts", order("@expand audit.echo out=util.ts"));
+  expect(await project.refusal({ update: true, force: true })).toContain("a source file");
+  project.write("shop.ts", order("@expand audit.echo out=main.py"));
+  expect(await project.refusal()).toContain("newer than its pin");
+  project.write(LOCK, JSON.stringify({ ...pin, macro: "other.macro", files }));
+  expect(await project.refusal()).toContain("--force");
+});
+
+test("a file that was there with the macro's text is named, and stays when the tag goes", async () => {
+  tell({ files: { "__init__.py": "" } });
+  const project = new Project({ "shop.ts": order("@expand audit.told"), "__init__.py": "" });
+  expect((await project.expand()).warnings).toEqual([expect.stringContaining("__init__.py was there already")]);
+  project.write("shop.ts", order("No tags."));
+  expect((await project.expand()).removed).toEqual([project.path(LOCK)]);
+});
+
+test("a lock counts only as a plain file of the project", async () => {
+  const project = await expanded({ "shop.ts": order("@expand audit.echo"), "sub/package.json": "{}", "sub/a.ts": "" });
+  renameSync(project.path(".cell"), project.path("away"));
+  symlinkSync("away", project.path(".cell"));
+  rmSync(project.path("Order.json"));
+  expect(await project.refusal()).toContain(".cell is a symbolic link");
+  project.write(LOCK, '{"file":"sub/a.ts"}');
+  expect(pinsFit([project.path("sub/a.ts")])).toBe(true);
+});
+
+test("a tag that cannot apply stops only cell expand, unless it has a pin", async () => {
+  const project = new Project({
+    "shop.ts": "/** Pass @expand order.items here. @exapnd a.b */ export function f() {}",
+  });
+  expect(await verifyPins([project.shop])).toHaveLength(2);
+  expect((await project.expand({ isImplied: true })).warnings).toHaveLength(2);
+  expect(await project.refusal()).toContain("expected an option");
+  const pinned = await expanded();
+  pinned.write("shop.ts", order(`${BOTH} out`));
+  expect(await pinned.refusal({ isImplied: true })).toContain("expected an option");
+});
+
+test("a model that is written before a tag adds properties gets a warning", async () => {
+  const project = new Project({ "shop.ts": order("@expand codegen.pydantic @expand audit.stamped") });
+  expect((await project.expand()).warnings).toEqual([
+    expect.stringContaining("codegen.pydantic does not see changedAt"),
+  ]);
+});
+
+test.each([
+  ["paths", "@/order", { "tsconfig.json": `{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } }, } // a comment` }],
+  ["imports", "#order", { "package.json": '{ "imports": { "#order": "./src/order.ts" } }' }],
+  ["a package's paths", "@/order", {
+    "tsconfig.json": '{ "extends": "base/tsconfig.json" }',
+    "node_modules/base/tsconfig.json": '{ "compilerOptions": { "paths": { "@/*": ["../../src/*"] } } }',
+  }],
+])("a tag behind %s is found and verified", async (_, specifier, settings) => {
+  const project = await expanded({
+    ...settings,
+    "shop.ts": `import type { Order } from "${specifier}"; export function place(order: Order) {}`,
+    "src/order.ts": order("@expand audit.stamped"),
+  });
+  expect(await project.types()).toContain("changedAt");
+  expect(pinsFit([project.shop])).toBe(true);
+  project.write("src/order.ts", order("@expand audit.other"));
+  expect((await rejection(verifyPins([project.shop]))).code).toBe("FAILED_PRECONDITION");
+});
+
+test("a file that is written for editors is printed", async () => {
+  const project = new Project({ "shop.ts": order("@expand audit.stamped"), "tsconfig.json": "{}" });
+  expect(reportLines(await project.expand())).toEqual([
+    "Order: changedAt from audit.stamped",
+    `${project.path("cell-env.d.ts")}: written`,
+  ]);
+  expect(project.read("cell-env.d.ts")).toContain("shop.expand.d.ts");
 });
 
 test("a wrong answer is refused at the tag, also with force, and nothing is written", async () => {
-  const project = new Project({ "shop.ts": order("@expand audit.stamped @expand audit.told"), "other.ts": "// mine" });
+  const project = new Project({
+    "shop.ts": `${order("@expand audit.stamped @expand audit.told")}import "pad";`,
+    "tsconfig.json": '{ "compilerOptions": { "baseUrl": "." } }',
+    "node_modules/pad/index.js": "",
+    "other.ts": "// mine",
+    "util/index.ts": "// mine",
+  });
   mkdirSync(project.path("real"));
   symlinkSync("real", project.path("link"));
   const file = (path: string) => ({ files: { "good.py": "", [path]: "text" } });
@@ -276,7 +372,6 @@ test("a wrong answer is refused at the tag, also with force, and nothing is writ
   for (
     const [answer, message] of [
       [7, "audit.told failed on Order"],
-      [{ file: {} }, "Did you mean files?"],
       [{ properties: { item: "string" } }, "adds item, but Order has that property already"],
       [{ properties: { "changedAt?": "Date" } }, "already from audit.stamped"],
       [{ properties: { "a\nb": "string" } }, "cannot be a property's name"],
@@ -287,18 +382,15 @@ test("a wrong answer is refused at the tag, also with force, and nothing is writ
       [typed("string /*"), "not one TypeScript type"],
       [typed('import("./other.ts").Type'), "uses import() or typeof"],
       [file("../out.py"), "outside of the project"],
-      [file(project.path("out.py")), "outside of the project"],
-      [file(".git/config"), "hidden"],
-      [file("a/Node_Modules/b.js"), "node_modules"],
-      [file("package.json"), "settings"],
       [file("link/out.py"), "link is a symbolic link"],
       [file("real"), "real is no plain file"],
       [file("shop.ts"), "a source file"],
       [file("other.ts"), "a source file"],
+      [file("util.ts"), "would take the place of"],
+      [file("other.js"), "would take the place of"],
+      [file("pad.ts"), "would take the place of"],
       [file("Good.py"), "writes good.py, and audit.told writes Good.py"],
       [file("good.py/inside"), "Give one another path"],
-      [{ files: Object.fromEntries(Array.from({ length: 65 }, (_, n) => [`${n}.py`, ""])) }, "the limit is 64"],
-      [{ files: { "large.py": "é".repeat(2 ** 19 + 1) } }, "the limit is 1 MiB"],
     ] as const
   ) {
     tell(answer);

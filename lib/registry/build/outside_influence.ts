@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { CONFIG_FILE, type SourceEntry, type SourceSurvey } from "../../package/mod.ts";
-import { EXPANSION_SUFFIX, locate, type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
+import { isExpansionFile, locate, type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
 
 /**
  * The files of a survey by their path below the service's folder. Throws FAILED_PRECONDITION for anything that another machine
@@ -34,7 +34,7 @@ export function ownFiles({ folder, name, config }: SourceEntry, survey: SourceSu
     `Install the packages in ${folder} itself, ${above}`,
   );
   refuse(
-    outside.find((path) => path.endsWith(EXPANSION_SUFFIX)),
+    outside.find(isExpansionFile),
     "belongs to a project further up",
     `Put a tsconfig.json into ${folder} (it may be just {}) and run cell expand again, ${above}`,
   );

@@ -54,3 +54,12 @@ test("a caller's text stands for the declaration on the disk", async () => {
   const texts = new Map([[join(folder, DECLARATION), adding("changedOn")]]);
   expect(added(await readService(join(folder, "service.ts"), { ...OPTIONS, texts }))).toEqual(["changedOn"]);
 });
+
+test("a declaration of the user's may have the same ending", async () => {
+  const folder = folderWith({
+    "tsconfig.json": "{}",
+    "rows.expand.d.ts": "interface Row { changedAt: string }",
+    "service.ts": "export function put(row: Row) {}",
+  });
+  expect(JSON.stringify((await readService(join(folder, "service.ts"), OPTIONS)).schema)).toContain("changedAt");
+});

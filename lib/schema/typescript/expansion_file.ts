@@ -1,8 +1,13 @@
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { projectRootOf } from "../../trust/mod.ts";
 
 /** How the name of a declaration ends that `cell expand` has written. */
-export const EXPANSION_SUFFIX = ".expand.d.ts";
+const EXPANSION_SUFFIX = ".expand.d.ts";
+
+/** Whether a path is that of such a declaration. Elsewhere than in `.cell/types` the name is the user's. */
+export function isExpansionFile(path: string): boolean {
+  return path.endsWith(EXPANSION_SUFFIX) && dirname(path).endsWith("/.cell/types");
+}
 
 /** Whether a source text may have a tag `@expand`. The word also counts outside of comments. */
 export function mayHaveTags(text: string): boolean {

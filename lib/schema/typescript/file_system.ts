@@ -1,4 +1,5 @@
-import { realpathSync, statSync } from "node:fs";
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { dirname } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { expansionFileOf } from "./expansion_file.ts";
 import { readSourceText } from "./source_text.ts";
@@ -25,6 +26,9 @@ export class WatchedFileSystem implements Evidence {
     for (const [path, text] of given) {
       this.texts.set(path, text);
       this.kinds.set(path, "file");
+      for (let folder = dirname(path); !this.kinds.has(folder); folder = dirname(folder)) {
+        this.kinds.set(folder, "folder");
+      }
     }
   }
 
@@ -71,7 +75,8 @@ export class WatchedFileSystem implements Evidence {
     const known = this.kinds.get(path);
     if (known !== undefined) return known;
     if (this.hidden.has(path)) return "nothing";
-    const stat = statSync(path, { throwIfNoEntry: false });
+    // A path that leads through a file would make `statSync` throw.
+    const stat = existsSync(path) ? statSync(path, { throwIfNoEntry: false }) : undefined;
     const kind = stat === undefined ? "nothing" : stat.isDirectory() ? "folder" : "file";
     this.kinds.set(path, kind);
     if (!this.texts.has(path)) this.presence.set(path, kind !== "nothing");

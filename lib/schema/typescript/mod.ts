@@ -44,9 +44,10 @@
  */
 export { loadCompiler } from "./compiler.ts";
 export { configFileOf } from "./config_file.ts";
-export { EXPANSION_SUFFIX, expansionFileOf, mayHaveTags } from "./expansion_file.ts";
+export { expansionFileOf, isExpansionFile, mayHaveTags } from "./expansion_file.ts";
 export { sdkDeclaration } from "./sdk_declaration.ts";
 export type { MethodOrigin } from "./exports.ts";
+export { type FollowedImports, followImports } from "./followed_imports.ts";
 export type { RemoteImports } from "./imports.ts";
 export { loadCachedService, type LoadOptions, loadService, readService, readWithEvidence } from "./load.ts";
 export { macroImports } from "./macro_imports.ts";

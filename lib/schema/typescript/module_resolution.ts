@@ -50,7 +50,7 @@ export class ModuleResolution {
   modules(literals: readonly ts.StringLiteralLike[], containingFile: string, file: ts.SourceFile): Resolved[] {
     return literals.map((node) => {
       const resolution = this.module(node.text, containingFile, file, node);
-      if (resolution.resolvedModule === undefined && !this.isRuntimeModule(node.text)) {
+      if (resolution.resolvedModule === undefined && !isRuntimeModule(node.text)) {
         this.unresolved.push({ specifier: node.text, node, file });
       }
       const path = resolution.resolvedModule?.resolvedFileName;
@@ -83,7 +83,7 @@ export class ModuleResolution {
   private module(specifier: string, containingFile: string, file: ts.SourceFile, node: ts.StringLiteralLike): Resolved {
     if (specifier === "cell") return this.found(SDK_FILE);
     if (specifier.startsWith("cell:")) return this.found(remoteFile(specifier.slice("cell:".length)));
-    if (this.isRuntimeModule(specifier)) {
+    if (isRuntimeModule(specifier)) {
       if (!isVirtual(containingFile)) this.usesRuntimeModules = true;
       return this.hasRuntimeTypes ? { resolvedModule: undefined } : this.found(untypedModuleFile(specifier));
     }
@@ -110,13 +110,14 @@ export class ModuleResolution {
     return resolution;
   }
 
-  private isRuntimeModule(specifier: string): boolean {
-    return /^(node|bun):|^bun$/.test(specifier) || builtinModules.includes(specifier);
-  }
-
   private found(resolvedFileName: string): Resolved {
     return {
       resolvedModule: { resolvedFileName, extension: this.compiler.Extension.Dts, isExternalLibraryImport: true },
     };
   }
+}
+
+/** Whether an import names a module of Node or Bun. */
+export function isRuntimeModule(specifier: string): boolean {
+  return /^(node|bun):|^bun$/.test(specifier) || builtinModules.includes(specifier);
 }

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { relative } from "node:path";
+import { shownPath } from "../../sys/mod.ts";
 
 /** More problems than this are counted, not listed. */
 const PROBLEMS_SHOWN_MAX = 100;
@@ -116,11 +116,5 @@ function alsoAt(first: Problem, others: readonly Problem[]): string {
 }
 
 function placeText({ file, line, column }: Pick<Problem, "file" | "line" | "column">): string {
-  return `${shortPath(file)}:${line}:${column}`;
-}
-
-/** Relative to where the user stands, when the file is below. */
-function shortPath(file: string): string {
-  const short = relative(process.cwd(), file);
-  return short === "" || short.startsWith("..") ? file : short;
+  return `${shownPath(file)}:${line}:${column}`;
 }

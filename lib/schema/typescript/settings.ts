@@ -3,7 +3,7 @@ import type ts from "typescript";
 import { CellError } from "../../base/mod.ts";
 import { FOREIGN_SOURCE, ForeignSources } from "../../trust/mod.ts";
 import { configFileOf } from "./config_file.ts";
-import { EXPANSION_SUFFIX } from "./expansion_file.ts";
+import { isExpansionFile } from "./expansion_file.ts";
 import type { WatchedFileSystem } from "./file_system.ts";
 import { type RuntimeOptions, runtimeOptionsOf } from "./runtime_options.ts";
 
@@ -85,7 +85,7 @@ export function includedDeclarations(compiler: typeof ts, configFile: string, fi
       /\.d\.[cm]?ts$/.test(name) && !name.includes("/node_modules/") && !name.endsWith("/cell-env.d.ts")
     )
     // A file with tags brings its own along. One without must not get what is left of earlier tags.
-    .filter((name) => !name.endsWith(EXPANSION_SUFFIX))
+    .filter((name) => !isExpansionFile(name))
     // What "cell" and "cell:NAME" mean is known without them, and twice is once too often.
     .filter((name) => !/^\s*declare module "cell[":/]/m.test(files.readFile(name) ?? ""));
 }

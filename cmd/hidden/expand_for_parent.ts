@@ -1,0 +1,23 @@
+import { type Code, toCellError } from "../../lib/base/mod.ts";
+import { expand, type ExpandReport } from "../../lib/macros/mod.ts";
+import { EXIT } from "../exit_code.ts";
+import { printJson } from "../stdout.ts";
+
+/** The output of `cell __expand`. */
+export type ExpandOutcome = { report: ExpandReport } | { code: Code; message: string };
+
+/** `cell __expand FILE`: expands a file for `cell run`. Standard input is a pipe that ends with the parent. */
+export async function main([file = ""]: string[]): Promise<void> {
+  void Bun.stdin.text().then(() => process.exit(EXIT.failed));
+  await printJson(await outcomeOf(file));
+  process.exit(EXIT.ok);
+}
+
+async function outcomeOf(file: string): Promise<ExpandOutcome> {
+  try {
+    return { report: await expand([file], { isImplied: true }) };
+  } catch (error) {
+    const { code, message } = toCellError(error);
+    return { code, message };
+  }
+}
