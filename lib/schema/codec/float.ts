@@ -10,7 +10,10 @@ const single = new Float32Array(singleBits.buffer);
 /** Exponents of all bits or none: not a number, infinite, zero, or too small for the usual form. */
 const EXPONENT_MAX = 0x7ff;
 /** By its exponent, what the 53 bits of a number's significand are worth, as if they were an integer. */
-const SCALES = Float64Array.from({ length: EXPONENT_MAX }, (_, exponent) => 2 ** (exponent - 1075));
+const SCALES = new Float64Array(EXPONENT_MAX);
+// Doubling is exact. `Float64Array.from` with `**` would cost every process a millisecond at its start.
+SCALES[1] = Number.MIN_VALUE;
+for (let exponent = 2; exponent < EXPONENT_MAX; exponent++) SCALES[exponent] = 2 * SCALES[exponent - 1]!;
 /** The bit of the significand that is not written. */
 const HIDDEN_BIT = 2 ** 20;
 
