@@ -41,9 +41,16 @@ async function callServiceOfRun(options: { records: boolean }): Promise<void> {
   await service.exited;
 }
 
+/** The compiler comes last, so that it lies apart from the commands that do not load it. */
+async function recordReading(): Promise<void> {
+  const tagged = "/** @expand codegen.pydantic */\nexport interface Order { item: string; cents?: number }\n";
+  writeFileSync(join(folder, "order.ts"), tagged);
+  await run(["expand", "order.ts"], { records: true });
+}
+
 try {
   copyFileSync(join(import.meta.dir, "../examples/hello.ts"), join(folder, "hello.ts"));
-  // The first runs load the TypeScript compiler, which would be most of the profile.
+  // The first runs load the TypeScript compiler, which must not lie among the short commands.
   await callServiceOfRun({ records: false });
   await run(["up"], { records: false });
   await run(["deploy", "hello.ts"], { records: false });
@@ -53,6 +60,7 @@ try {
   await run(["up"], { records: true });
   await run(CALL, { records: false });
   await run(["down"], { records: false });
+  await recordReading();
   const profiles = profileFolders.flatMap((path) => readdirSync(path).map((file) => join(path, file)));
   const lines = new Set(profiles.flatMap((path) => readFileSync(path, "utf8").split("\n")));
   writeFileSync(BYTECODE_ORDER, [...lines].filter((line) => KEPT_LINE.test(line)).join("\n") + "\n");

@@ -17,6 +17,7 @@ import { createProgram, type ProgramParts, type SourceProgram } from "./program.
 import { type EventPlaces, finishEvents } from "./read_events.ts";
 import type { RuntimeOptions } from "./runtime_options.ts";
 import { withRecovered } from "./recovered_constraints.ts";
+import { runOnce } from "./run_once.ts";
 import { loadRuntimeTypes } from "./runtime_types.ts";
 import { includedDeclarations, readSettings, type Settings } from "./settings.ts";
 import { isVirtual, RUNTIME_TYPES_FOLDER } from "./virtual_files.ts";
@@ -79,11 +80,9 @@ export async function read(file: string, options: ReadOptions, reuse: Reusable =
   if (files.readFile(entry) === undefined) {
     throw new CellError("NOT_FOUND", `cannot read ${file}: there is no such file`);
   }
-  const { draft, about: { doc, ...others }, warnings, ownFiles, settings, remotes } = await readTypes(
-    entry,
-    files,
-    options,
-    reuse,
+  const compiler = await loadCompiler();
+  const { draft, about: { doc, ...others }, warnings, ownFiles, settings, remotes } = await runOnce(() =>
+    readTypes(compiler, entry, files, options, reuse)
   );
   // The syntax trees of a large package would stay while as much again is needed to fingerprint its types.
   if (isLarge(files)) Bun.gc(true);
@@ -126,12 +125,13 @@ interface Types extends Pick<SourceProgram, "remotes"> {
  * types may solve, the second attempt loads them. Throws SchemaErrors with every problem of the last attempt.
  */
 async function readTypes(
+  compiler: ProgramParts["compiler"],
   entry: string,
   files: WatchedFileSystem,
   { remoteDeclarations }: ReadOptions,
   reuse: Reusable,
 ): Promise<Types> {
-  const [compiler, library] = await Promise.all([loadCompiler(), reuse.library ?? loadLibrary()]);
+  const library = reuse.library ?? await loadLibrary();
   const settings = readSettings(compiler, entry, files);
   const parts: ProgramParts = {
     compiler,
