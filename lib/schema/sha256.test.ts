@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { sha256 } from "./sha256.ts";
+import { portableSha256, sha256 } from "./sha256.ts";
 
 test("FIPS 180-4 example: one block", () => {
   expect(sha256(new TextEncoder().encode("abc"))).toBe(
@@ -10,6 +10,6 @@ test("FIPS 180-4 example: one block", () => {
 test("agrees with the runtime's SHA-256 for every length around the block boundaries", () => {
   for (let length = 0; length < 260; length++) {
     const message = Uint8Array.from({ length }, (_, index) => index * 31 + length);
-    expect(sha256(message)).toBe(new Bun.CryptoHasher("sha256").update(message).digest("hex"));
+    expect(portableSha256(message)).toBe(sha256(message));
   }
 });

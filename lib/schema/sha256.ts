@@ -20,11 +20,16 @@ const BLOCK_BYTES = 64;
 /** Message length, at the end of the last block; FIPS 180-4 section 5.1.1. */
 const LENGTH_BYTES = 8;
 
-/**
- * The SHA-256 of bytes, as 64 hex digits (FIPS 180-4). Fingerprints are needed in places that have no synchronous
- * hash of their own, and loading node:crypto takes longer than hashing a service's whole schema here.
- */
+/** The SHA-256 of bytes, as 64 hex digits. Bun's own is preferred: the loops below would start the runtime's compiler. */
 export function sha256(message: Uint8Array): string {
+  return typeof Bun === "undefined" ? portableSha256(message) : Bun.CryptoHasher.hash("sha256", message, "hex");
+}
+
+/**
+ * `sha256` for other runtimes (FIPS 180-4). Fingerprints are needed in places that have no synchronous hash of their own,
+ * and loading node:crypto takes longer than hashing a service's whole schema here.
+ */
+export function portableSha256(message: Uint8Array): string {
   const blocks = Math.ceil((message.length + 1 + LENGTH_BYTES) / BLOCK_BYTES);
   const padded = new Uint8Array(blocks * BLOCK_BYTES);
   padded.set(message);
