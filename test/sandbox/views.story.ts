@@ -11,9 +11,11 @@ import {
   renameSync,
   statSync,
   symlinkSync,
+  writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { storedSandboxes } from "../../lib/capsid/mod.ts";
+import { until } from "../harness/mod.ts";
 import { Load, NodeMachine } from "../nucleus/harness/mod.ts";
 import { lacks, tenant } from "./tenant.ts";
 
@@ -63,6 +65,16 @@ describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
 
   test("it has the agent's copy of /etc/hosts", async () => {
     expect(await sh("own", "stat -c %i /etc/hosts")).toBe(String(statSync(at("home/cache/resolver/hosts")).ino));
+  });
+
+  test("the agent renews that copy again and again while the service rests", async () => {
+    const copy = at("home/cache/resolver/hosts");
+    const original = readFileSync("/etc/hosts", "utf8");
+    for (const outdated of ["# outdated\n", "# outdated again\n"]) {
+      writeFileSync(copy, outdated);
+      await until(() => readFileSync(copy, "utf8") === original, "a renewed copy of /etc/hosts");
+    }
+    expect(await sh("own", "cat /etc/hosts")).toBe(original.trim());
   });
 
   test.skipIf(!resolvedZone().startsWith("/usr/"))("its time zone has the machine's name", async () => {
