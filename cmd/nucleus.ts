@@ -2,7 +2,7 @@ import { Option } from "@commander-js/extra-typings";
 import { totalmem } from "node:os";
 import { takeTitle } from "../lib/agent_client/mod.ts";
 import { NUCLEUS } from "../lib/home/mod.ts";
-import type { LogFile } from "../lib/logs/mod.ts";
+import { LogFile } from "../lib/logs/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import type { Program } from "./commands.ts";
 import { selfCommand } from "./self.ts";
@@ -75,6 +75,5 @@ async function runAgent(command: string[], { version, roles }: Program, detached
 
 /** `logs/nucleus.log`, where `cell logs nucleus` looks; in the background standard output and error are the same file. */
 async function logFile(takesOutput: boolean): Promise<LogFile> {
-  const { LogFile } = await import("../lib/logs/mod.ts");
   return new LogFile(NUCLEUS, { takesOutput });
 }

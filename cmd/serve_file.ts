@@ -68,7 +68,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
 /** What the cell.toml beside the file says; reading one is not loaded for the many files that have none. */
 async function configBeside(file: string): Promise<ServiceConfig> {
   if (!existsSync(join(dirname(file), "cell.toml"))) return {};
-  const { configOf } = await import("../lib/package/mod.ts");
+  const { configOf } = await import("./file_config.ts");
   return configOf(file);
 }
 

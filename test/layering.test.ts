@@ -154,3 +154,8 @@ test("the libraries that are expensive to load are loaded on demand only", () =>
   });
   expect(eager).toEqual([]);
 });
+
+test("no import() names a door of which a worker needs only a part, as the bundler would then keep all of it", () => {
+  const door = /\bimport\("[./]+(?:lib\/)?(?:logs|package)\/mod\.ts"\)/;
+  expect(sources.filter((path) => door.test(readFileSync(join(root, path), "utf8")))).toEqual([]);
+});

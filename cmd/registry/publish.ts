@@ -1,4 +1,5 @@
 import { verifyPins } from "../../lib/macros/mod.ts";
+import { sourceEntry } from "../../lib/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import { EXIT } from "../exit_code.ts";
 import { OutcomeError } from "../outcome_error.ts";
@@ -28,7 +29,6 @@ export function publishCommand(): AnyCommand {
     .option("--json", "print { service, release, package, species, authority, isNew, mirrors }")
     .action(async (path, { mirror = [], name, json }) => {
       const registry = await import("../../lib/registry/mod.ts");
-      const { sourceEntry } = await import("../../lib/package/mod.ts");
       const mirrors = mirror.map((text) => registry.mirrorText(text));
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
