@@ -1,9 +1,6 @@
-import { stderrStyle, stdoutStyle } from "./color.ts";
-import { type CommandEntry, commandsOf, type Program } from "./commands.ts";
-import { EXIT, exitCodeOf } from "./exit_code.ts";
+import type { Program } from "./commands.ts";
 import { postponeCompiling } from "./jit_policy.ts";
-import { say } from "./stderr.ts";
-import { printLines } from "./stdout.ts";
+import { noteHome } from "./note_home.ts";
 
 /** What the binary starts itself with; not for people, and in no help. */
 const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {
@@ -23,91 +20,38 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
 const LINGERING: ReadonlySet<string> = new Set(["__serve", "__worker"]);
 
 /**
- * Runs the command that the first argument names, and ends the process with its exit code. Help and reports of errors are
- * loaded when they are shown: an instance of a service begins here, too, and keeps what it has loaded.
+ * Runs the command that the first argument names, and ends the process with its exit code. The list of commands, the parser
+ * and the reports of errors are loaded when they are needed: a service begins here, too, and keeps what it has loaded.
  */
 export async function dispatch(program: Program, name: string | undefined, args: string[]): Promise<void> {
-  const commands = commandsOf(program);
   try {
-    const lingers = await run(program, commands, name, args);
+    const lingers = await run(program, name, args);
     if (lingers) return;
   } catch (thrown) {
-    const [{ asTransportUsage }, { reportError }] = await Promise.all([
-      import("./transport_option.ts"),
-      import("./report_error.ts"),
-    ]);
-    const error = asTransportUsage(thrown);
-    reportError(error, commands.some((entry) => entry.name === name) ? name : undefined);
-    process.exit(exitCodeOf(error));
+    (await import("./exit_with_error.ts")).exitWithError(thrown, program, name);
   }
   process.exit();
 }
 
 /** True when the process goes on after the command's own part is done. */
-async function run(
-  program: Program,
-  commands: readonly CommandEntry[],
-  name: string | undefined,
-  args: string[],
-): Promise<boolean> {
-  if (name === undefined) {
-    const { helpText } = await import("./help.ts");
-    say(helpText(program.version, stderrStyle()));
-    await noteHome();
-    process.exitCode = EXIT.usage;
-    return false;
-  }
-  if (name === "help") return await help(program, commands, args);
-  const hidden = Object.hasOwn(HIDDEN, name) ? HIDDEN[name] : undefined;
-  if (hidden !== undefined) {
-    await (await hidden()).main(args, program);
+async function run(program: Program, name: string | undefined, args: string[]): Promise<boolean> {
+  if (name !== undefined && Object.hasOwn(HIDDEN, name)) {
+    await (await HIDDEN[name]!()).main(args, program);
     return LINGERING.has(name);
   }
-  const entry = await find(commands, name, args);
-  if (entry.group !== "Development" && !args.includes("--help")) await noteHome();
   if (name === "call") postponeCompiling();
-  if (isPlainCall(name, args)) {
+  // A command without options needs no parser. Loading it takes a tenth of a call's time, and a tenth of a service's memory.
+  const isPlain = !args.some((word) => word.startsWith("-"));
+  if (isPlain && name === "call" && args.length >= 2) {
+    await noteHome();
     await (await import("./call_and_print.ts")).runPlain(args);
     return false;
   }
-  const { command } = await entry.load();
-  const { parse } = await import("./parse_command.ts");
-  await parse(command(program), args);
-  return entry.lingers === true;
-}
-
-/** A call without options needs no parser. Loading the parser would take a tenth of the command's time. */
-function isPlainCall(name: string, args: readonly string[]): boolean {
-  return name === "call" && args.length >= 2 && !args.some((word) => word.startsWith("-"));
-}
-
-/** With CELL_HOME it is clear which home is meant, and nothing is loaded. */
-async function noteHome(): Promise<void> {
-  if (!process.env["CELL_HOME"]) (await import("./home_note.ts")).noteDefaultHome();
-}
-
-async function help(program: Program, commands: readonly CommandEntry[], args: string[]): Promise<boolean> {
-  const [topic, ...actions] = args;
-  const { commandsText, ENVIRONMENT_TEXT, EXIT_CODES_TEXT, helpText, TOPICS } = await import("./help.ts");
-  if (topic === undefined) await printLines([helpText(program.version, stdoutStyle())]);
-  else if (topic === "commands") await printLines([commandsText(commands, stdoutStyle())]);
-  else if (topic === "environment") await printLines([ENVIRONMENT_TEXT]);
-  else if (topic === "exit-codes") await printLines([EXIT_CODES_TEXT]);
-  else {
-    const { name } = await find(commands, topic, actions, TOPICS);
-    return await run(program, commands, name, [...actions, "--help"]);
+  const [file, ...scriptArgs] = args;
+  if (isPlain && name === "run" && file !== undefined) {
+    await noteHome();
+    await (await import("./serve_file.ts")).serveFile(file, { args: scriptArgs });
+    return true;
   }
-  return false;
-}
-
-async function find(
-  commands: readonly CommandEntry[],
-  name: string,
-  args: readonly string[],
-  topics: readonly string[] = [],
-): Promise<CommandEntry> {
-  const entry = commands.find((candidate) => candidate.name === name);
-  if (entry !== undefined) return entry;
-  const { unknownCommand } = await import("./unknown_command.ts");
-  throw unknownCommand(name, args, commands, topics);
+  return await (await import("./run_listed.ts")).runListed(program, name, args);
 }
