@@ -2,6 +2,16 @@ import { FLUSH_BYTES, type StreamLink } from "../net/mod.ts";
 import { beginFrame, endFrame, HEADER_BYTES, Kind } from "../wire/mod.ts";
 import type { RingProducer } from "./ring_producer.ts";
 
+/** The producers of this process's connections. */
+const producers = new Set<RingProducer>();
+let isExiting = false;
+
+/** No microtask runs after an exit, so the held records are published here. The socket's end wakes the other side. */
+function onExit(): void {
+  isExiting = true;
+  for (const producer of producers) producer.endBurst();
+}
+
 /**
  * Wakes the other side of a moved connection: an empty upgrade frame over the socket that the connection began on. It rings
  * once for all that a turn commits, since who is woken for the first of eight answers asks again one by one; but not later
@@ -17,10 +27,14 @@ export class Doorbell {
     this.settle();
   };
 
-  constructor(private readonly socket: StreamLink, private readonly producer: RingProducer) {}
+  constructor(private readonly socket: StreamLink, private readonly producer: RingProducer) {
+    if (producers.size === 0) process.prependListener("exit", onExit);
+    producers.add(producer);
+  }
 
   /** Frames were committed. `settle` is called by the end of the code that runs now, by the caller when `settles`. */
   onCommit(settles: boolean): void {
+    if (isExiting) return this.producer.endBurst();
     this.#isSettled = false;
     if (this.producer.committedBytes - this.#rungBytes >= FLUSH_BYTES) this.#ringIfAsleep();
     if (settles || this.#isScheduled) return;
@@ -38,6 +52,13 @@ export class Doorbell {
     this.#isSettled = true;
     this.producer.endBurst();
     this.#ringIfAsleep();
+  }
+
+  /** Publishes all records; the connection sends no more in this ring. */
+  close(): void {
+    this.producer.endBurst();
+    producers.delete(this.producer);
+    if (producers.size === 0) process.off("exit", onExit);
   }
 
   #ringIfAsleep(): void {

@@ -424,7 +424,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
   #leaveRing(): void {
     const producer = this.#producer;
     if (producer !== undefined) {
-      producer.endBurst();
+      this.#doorbell!.close();
       const committedBytes = this.#socketOffsetBytes + producer.committedBytes;
       this.#lostBytes = producer.queuedBytes;
       this.#producer = undefined;
