@@ -32,17 +32,20 @@ test.skipIf(!isLinux)("the thread that asks is among the runnable ones", () => {
   expect(runnableThreads()).toBeGreaterThanOrEqual(1);
 });
 
-test.skipIf(!canMove).each([1, 2])("a thread keeps its processors when the kernel refuses mask %d of a move", (refused) => {
-  const before = allowedProcessors();
-  const { systemCall } = systemCalls;
-  let masks = 0;
-  using _ = spyOn(systemCalls, "systemCall").mockImplementation((attempted, name, ...args) => {
-    if (name === "sched_setaffinity" && ++masks === refused) throw systemError(attempted, "EINVAL");
-    return systemCall(attempted, name, ...args);
-  });
-  expect(leaveProcessor()).toBe(refused > 1);
-  expect(allowedProcessors()).toBe(before);
-});
+test.skipIf(!canMove).each([1, 2])(
+  "a thread keeps its processors when the kernel refuses mask %d of a move",
+  (refused) => {
+    const before = allowedProcessors();
+    const { systemCall } = systemCalls;
+    let masks = 0;
+    using _ = spyOn(systemCalls, "systemCall").mockImplementation((attempted, name, ...args) => {
+      if (name === "sched_setaffinity" && ++masks === refused) throw systemError(attempted, "EINVAL");
+      return systemCall(attempted, name, ...args);
+    });
+    expect(leaveProcessor()).toBe(refused > 1);
+    expect(allowedProcessors()).toBe(before);
+  },
+);
 
 /** The output of `leaveProcessor` in a process that has run `preparation`. */
 function leaveAfter(preparation: string): string {
@@ -54,7 +57,7 @@ function leaveAfter(preparation: string): string {
     ${preparation};
     console.log(sys.leaveProcessor());`;
   const { stdout, signalCode } = Bun.spawnSync([process.execPath, "-e", code], { cwd: import.meta.dir });
-  return signalCode ?? stdout.toString().trim();
+  return String(signalCode ?? stdout).trim();
 }
 
 const IN_SANDBOX = "sys.restrictBySeccomp(); sys.markAsSandboxed(1n)";
