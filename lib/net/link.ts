@@ -88,6 +88,8 @@ export interface Link {
   commit(): void;
   /** Sends what is committed now instead of at the end of the turn. */
   flush(): void;
+  /** Says that the last frame is an item of a stream. Its source may compute for long before the turn ends. */
+  afterItem?(): void;
   /** Bytes that were ever committed. */
   readonly committedBytes: number;
   /** Bytes that the transport has not taken over yet; `committedBytes - queuedBytes` have left this process. */

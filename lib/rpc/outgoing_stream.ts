@@ -53,6 +53,7 @@ export class OutgoingStream {
       if (this.stopped) break;
       try {
         this.creditBytes -= this.owner.sendItem(value);
+        this.owner.link.afterItem?.();
       } catch (error) {
         this.stop();
         throw error;

@@ -1,6 +1,10 @@
+import { MS } from "../base/mod.ts";
 import { FLUSH_BYTES, type StreamLink } from "../net/mod.ts";
 import { beginFrame, endFrame, HEADER_BYTES, Kind } from "../wire/mod.ts";
 import type { RingProducer } from "./ring_producer.ts";
+
+/** Items of streams that follow each other within this time share a doorbell. */
+const ITEM_FLUSH_MS = 0.2 * MS;
 
 /** The producers of this process's connections. */
 const producers = new Set<RingProducer>();
@@ -21,6 +25,7 @@ export class Doorbell {
   /** What was committed when it was last looked whether the other side sleeps. */
   #rungBytes = 0;
   #isSettled = true;
+  #nextItemFlushMs = 0;
   #isScheduled = false;
   readonly #scheduled = () => {
     this.#isScheduled = false;
@@ -40,6 +45,14 @@ export class Doorbell {
     if (settles || this.#isScheduled) return;
     this.#isScheduled = true;
     queueMicrotask(this.#scheduled);
+  }
+
+  /** An item of a stream was committed. A source that only computes lets no turn end, so its items cannot wait for that. */
+  afterItem(): void {
+    const nowMs = performance.now();
+    if (nowMs < this.#nextItemFlushMs) return;
+    this.#nextItemFlushMs = nowMs + ITEM_FLUSH_MS;
+    this.flush();
   }
 
   /** Like `flush`, if something was committed since. */

@@ -162,6 +162,10 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     else this.#flushRing(this.#producer);
   }
 
+  afterItem(): void {
+    this.#doorbell?.afterItem();
+  }
+
   receiveNow(): void {
     if (this.transport !== "shm") return this.control.receiveNow();
     if (this.poll() > 0) {

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { join } from "node:path";
 import type { RemoteService } from "../../lib/routing/mod.ts";
 import { type Running, until } from "../harness/mod.ts";
 import { privateBytesOf } from "../nucleus/harness/mod.ts";
@@ -36,6 +37,12 @@ describe.each(MOVING_TRANSPORTS)("over %s", (transport) => {
   test("chunks streamed there and back come in order", async () => {
     expect(await call<number>("mirror", 300, 5_000)).toBe(300);
     expect(await call<number>("mirror", 20, 2 ** 20)).toBe(20);
+  });
+
+  // A socket sends an item when its source has made the next one.
+  test.skipIf(transport === "uds")("an item arrives while its source computes the next one", async () => {
+    const paths = [1, 2, 3, 4].map((step) => join(machine.home, `step-${step}`));
+    expect(await call<number>("acknowledgeSteps", paths)).toBe(paths.length);
   });
 
   test("messages of up to 16 MiB pass, longer ones are refused, and the connection lives on", async () => {

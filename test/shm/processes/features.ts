@@ -37,6 +37,16 @@ export async function mirror(chunks: number, bytes: number): Promise<number> {
   return right;
 }
 
+/** Makes each file that the stream names; gives their number. */
+export async function acknowledgeSteps(paths: string[]): Promise<number> {
+  let steps = 0;
+  for await (const path of client.stream<string>("blockingSteps", [paths])) {
+    await Bun.write(path, "");
+    steps++;
+  }
+  return steps;
+}
+
 let slow: AsyncGenerator<Uint8Array, void, void> | undefined;
 
 /** Begins an endless stream, and reads no more than its first chunk. */

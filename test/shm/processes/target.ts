@@ -1,4 +1,5 @@
 import { context, method } from "cell";
+import { existsSync } from "node:fs";
 import { type Lateness, Probe } from "./probe.ts";
 
 /** The service that the tests of shared memory call, kill and scribble over: every kind of call, as little work as can be. */
@@ -26,6 +27,18 @@ export interface Item {
 /** Gives the numbers from 0 to below `to`. */
 export async function* count(to: number, padding: string): AsyncGenerator<Item> {
   for (let value = 0; value < to; value++) yield { value, padding };
+}
+
+const ACKNOWLEDGE_MS_MAX = 3_000;
+
+/** Yields each path, and then blocks its process until the reader has made that file. Ends early if the reader does not. */
+export async function* blockingSteps(paths: string[]): AsyncGenerator<string> {
+  for (const path of paths) {
+    yield path;
+    const deadline = performance.now() + ACKNOWLEDGE_MS_MAX;
+    do Bun.sleepSync(1); while (!existsSync(path) && performance.now() < deadline);
+    if (!existsSync(path)) return;
+  }
 }
 
 /** The sum of what is streamed. */
