@@ -57,18 +57,22 @@ func latency(call func(), calls int) map[string]float64 {
 	return map[string]float64{"p50Micros": micros(0.5), "p99Micros": micros(0.99)}
 }
 
+// No call reads the clock or writes to a word that the callers share.
 func rate(call func(), inFlight int, duration time.Duration) map[string]float64 {
 	var answered atomic.Int64
+	var isOver atomic.Bool
 	var callers sync.WaitGroup
 	started := time.Now()
+	time.AfterFunc(duration, func() { isOver.Store(true) })
 	for range inFlight {
 		callers.Add(1)
 		go func() {
 			defer callers.Done()
-			for time.Since(started) < duration {
+			var own int64
+			for ; !isOver.Load(); own++ {
 				call()
-				answered.Add(1)
 			}
+			answered.Add(own)
 		}()
 	}
 	callers.Wait()
