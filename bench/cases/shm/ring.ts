@@ -1,10 +1,12 @@
 import { join } from "node:path";
-import { type Case, type CaseContext, compare, type Measurement, type Program, takeTurns } from "../../harness/mod.ts";
+import { type Case, type CaseContext, compare, type Comparison, type Program, takeTurns } from "../../harness/mod.ts";
+import { figure } from "./sides.ts";
 
 const ROUNDS = { warmUps: 4, rounds: 15 };
 /** Some tens of milliseconds a round: shorter than the turns that the scheduler gives to other work. */
 const RECORDS = { "one-way": 500_000, "round-trip": 50_000 };
-const ONE_WAY_NANOS_MAX = 100;
+const NANOS_PER_SECOND = 1e9;
+const RECORDS_PER_SECOND_MIN = 10_000_000;
 const ONE_WAY_RATIO_MAX = 4;
 const ROUND_TRIP_NANOS_MAX = 677;
 const REFERENCE = "C over the same layout";
@@ -26,12 +28,20 @@ export const ring: Case = {
       return [];
     }
     const floor = compileC(context, compiler);
+    const oneWay = await measure(context, floor, "one-way");
+    const roundTrip = await measure(context, floor, "round-trip");
+    const perSecond = (nanos: number): number => NANOS_PER_SECOND / nanos;
+    const about = { unit: "ns", reference: REFERENCE };
     return [
-      await measure(context, floor, "one-way", {
-        metric: "record one way (10 M/s is 100 ns)",
-        target: { valueMax: ONE_WAY_NANOS_MAX, ratioMax: ONE_WAY_RATIO_MAX },
+      compare(oneWay, { ...about, metric: "record one way", target: { ratioMax: ONE_WAY_RATIO_MAX } }),
+      compare(figure(oneWay, perSecond), {
+        ...about,
+        metric: "records one way, batched",
+        unit: "records/s",
+        target: { valueMin: RECORDS_PER_SECOND_MIN },
       }),
-      await measure(context, floor, "round-trip", {
+      compare(roundTrip, {
+        ...about,
         metric: "round trip, both sides spinning",
         target: { valueMax: ROUND_TRIP_NANOS_MAX },
       }),
@@ -39,19 +49,11 @@ export const ring: Case = {
   },
 };
 
-async function measure(
-  context: CaseContext,
-  floor: string,
-  mode: Mode,
-  about: Pick<Measurement, "metric"> & Required<Pick<Measurement, "target">>,
-): Promise<Measurement> {
+/** Nanoseconds for a record, by round. */
+async function measure(context: CaseContext, floor: string, mode: Mode): Promise<Comparison> {
   const ours = await startOurs(context, mode);
   const reference = await startFloor(context, floor, mode);
-  const comparison = await takeTurns(ROUNDS, {
-    ours: () => ours(RECORDS[mode]),
-    reference: () => reference(RECORDS[mode]),
-  });
-  return compare(comparison, { ...about, unit: "ns", reference: REFERENCE });
+  return takeTurns(ROUNDS, { ours: () => ours(RECORDS[mode]), reference: () => reference(RECORDS[mode]) });
 }
 
 async function startOurs({ resources }: CaseContext, mode: Mode): Promise<Measure> {
