@@ -202,7 +202,17 @@ test("an instant answer is a round trip, and after any other the transport's est
   await peers.close();
 });
 
-test("a connection is renewed once, and only when nothing is under way on it", async () => {
+test("a call on the old connection ends with its node", async () => {
+  const { peers } = world({ probe: () => Promise.resolve(true), wake: () => new Promise(() => {}) });
+  const waking = peers.of(at("a")).wake("hello");
+  await peers.of(at("a")).probe();
+  peers.renew("a");
+  peers.drop("a", new CellError("UNAVAILABLE", "it has failed"));
+  await expect(waking).rejects.toThrow("it has failed");
+  await peers.close();
+});
+
+test("a renewed connection takes the next call at once, and the old one finishes its own", async () => {
   const woken = Promise.withResolvers<boolean>();
   const { peers, dialed } = world({ probe: () => Promise.resolve(true), wake: () => woken.promise });
   const agent = peers.of(at("a"));
@@ -210,7 +220,7 @@ test("a connection is renewed once, and only when nothing is under way on it", a
   await agent.probe();
   peers.renew("a");
   await agent.probe();
-  expect(dialed).toEqual(["a"]);
+  expect(dialed).toEqual(["a", "a"]);
   woken.resolve(true);
   expect(await waking).toBe(true);
   await agent.probe();

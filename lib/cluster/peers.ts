@@ -35,8 +35,6 @@ interface Connection {
   whereabouts: string | undefined;
   /** When it was last asked for. */
   usedAtMs: number;
-  /** Whether a new connection would take another transport. */
-  isOutdated?: boolean;
 }
 
 /** This agent's connections to the others': made when one is needed, used for everything that the two say. */
@@ -45,6 +43,8 @@ export class Peers {
   readonly #connections = new Map<string, Connection>();
   /** By node id: connections that the other agent has made, because it cannot be reached. */
   readonly #tethers = new Map<string, { readonly link: Link; readonly client: RpcClient }>();
+  /** Connections that get no further calls, each with its node. */
+  readonly #retired = new Map<Connection, string>();
   readonly #ending = new AbortController();
 
   /**
@@ -84,21 +84,41 @@ export class Peers {
     this.#connections.delete(node);
     void connection?.link.then((open) => open.destroy(why), () => {});
     this.#tethers.get(node)?.link.destroy(why);
+    for (const [retired, to] of this.#retired) if (to === node) this.#dropRetired(retired, why);
   }
 
   /** Ends the connection to a node that is not where it led to any more. */
   dropMoved(node: string): void {
+    const now = this.whereabouts(node);
+    for (const [retired, to] of this.#retired) {
+      if (to === node && retired.whereabouts !== now) this.#dropRetired(retired, moved(node));
+    }
     const connection = this.#connections.get(node);
     if (connection === undefined) return;
-    const now = this.whereabouts(node);
     if (connection.whereabouts !== undefined && connection.whereabouts !== now) this.drop(node, moved(node));
     else connection.whereabouts = now;
   }
 
-  /** Has the connection to a node made anew by the next call that finds nothing under way on it. */
+  /** The next call to a node makes a new connection. Calls in flight finish on the old one. */
   renew(node: string): void {
     const connection = this.#connections.get(node);
-    if (connection !== undefined) connection.isOutdated = true;
+    if (connection === undefined) return;
+    this.#connections.delete(node);
+    this.#retired.set(connection, node);
+    connection.client.catch(() => this.#retired.delete(connection));
+  }
+
+  #dropRetired(connection: Connection, why: CellError): void {
+    this.#retired.delete(connection);
+    void connection.link.then((open) => open.destroy(why), () => {});
+  }
+
+  #closeFinished(): void {
+    for (const connection of this.#retired.keys()) {
+      if (connection.open?.inFlight !== 0) continue;
+      this.#retired.delete(connection);
+      void connection.open.close();
+    }
   }
 
   #dropAt(key: string): void {
@@ -110,7 +130,8 @@ export class Peers {
   /** Ends all connections, and gives up those that are being made. */
   async close(): Promise<void> {
     this.#ending.abort();
-    const connections = [...this.#connections.values()];
+    const connections = [...this.#connections.values(), ...this.#retired.keys()];
+    this.#retired.clear();
     this.#connections.clear();
     for (const { link } of this.#tethers.values()) link.destroy();
     await Promise.allSettled(connections.map(async ({ client }) => (await client).close()));
@@ -123,6 +144,7 @@ export class Peers {
     const key = keyOf(target);
     const tether = this.#tethers.get(key);
     if (tether !== undefined) return Promise.resolve(tether.client);
+    this.#closeFinished();
     this.#dropStale(key);
     const connection = this.#connections.get(key) ?? this.#connect(key, target);
     connection.usedAtMs = performance.now();
@@ -144,7 +166,7 @@ export class Peers {
   #dropStale(key: string): void {
     const connection = this.#connections.get(key);
     if (connection?.open?.inFlight !== 0) return;
-    if (connection.isOutdated || performance.now() - connection.usedAtMs > UNUSED_MS_MAX) this.#dropAt(key);
+    if (performance.now() - connection.usedAtMs > UNUSED_MS_MAX) this.#dropAt(key);
   }
 
   #connect(key: string, target: StreamTarget): Connection {
