@@ -51,6 +51,18 @@ export function describePeer(peer: Peer): string {
 /** What moves a link's bytes now; "relay": TLS through the agent of the other end's node. */
 export type LinkTransport = "memory" | "uds" | "shm" | "quic" | "tls" | "relay";
 
+/** How the bytes of a link over TCP are getting on. */
+export interface LineState {
+  /** Bytes ever received, whole frames or not. */
+  readonly receivedBytes: number;
+  /** At least so many of `committedBytes` have reached the peer's machine. */
+  readonly deliveredBytes: number;
+  /** Whether bytes wait because the peer has not read the earlier ones. */
+  readonly isPeerFull: boolean;
+  /** The link's own address, if bytes wait and this machine no longer has it. */
+  readonly lostAddress: string | undefined;
+}
+
 /** What a link tells its owner. One object serves a link for its whole life, so a frame costs no closure. */
 export interface LinkReceiver {
   /** A whole frame. The frame and its bytes are only valid until this returns. */
@@ -80,6 +92,8 @@ export interface Link {
   readonly stopping?: Promise<CellError>;
   /** The transport's own smoothed round trip, where it keeps one. */
   readonly rttMs?: number | undefined;
+  /** Only of a link whose transport does not notice a dead peer. Gives undefined where the kernel does not tell. */
+  readonly lookAtLine?: (() => LineState | undefined) | undefined;
   /** Starts delivery. Called exactly once; nothing is read from the peer before. */
   start(receiver: LinkReceiver, payloadBytesMax: number): void;
   /** Where frames are encoded in place: `beginFrame`, payload, `endFrame`, then `commit`. */

@@ -46,6 +46,7 @@ export {
   type AnonymousPeer,
   COMMAND_SERVICE,
   describePeer,
+  type LineState,
   type Link,
   type LinkReceiver,
   type LinkTransport,

@@ -1,7 +1,7 @@
 import { assert, CellError, KIB, MIB, SECOND, Writer } from "../base/mod.ts";
 import { isHungUp } from "../sys/mod.ts";
 import { type Frame, FrameReader, type FrameSink } from "../wire/mod.ts";
-import type { Link, LinkReceiver, LinkTransport, Peer } from "./link.ts";
+import type { LineState, Link, LinkReceiver, LinkTransport, Peer } from "./link.ts";
 import { lost, StallWatch } from "./stall_watch.ts";
 
 /**
@@ -27,6 +27,7 @@ const COMPACT_BYTES_MIN = 256 * KIB;
 export interface ByteStream {
   /** Of a stream that the kernel knows. */
   readonly fd?: number;
+  readonly localAddress?: string;
   /** Takes as much of the range as it can at once and returns how much that was; negative when the stream is gone. */
   write(bytes: Uint8Array<ArrayBuffer>, offset: number, byteCount: number): number;
   pause(): void;
@@ -54,6 +55,8 @@ export interface StreamLinkOptions {
    * peers of which there are many who may not be worth it. @default QUEUE_HIGH_BYTES
    */
   queueHighBytes?: number;
+  /** See `Link.lookAtLine`. */
+  lookAtLine?: ((stream: ByteStream, link: StreamLink) => LineState | undefined) | undefined;
 }
 
 /**
@@ -66,6 +69,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
   readonly writer = new Writer(WRITER_BYTES);
   committedBytes = 0;
   writable = true;
+  readonly lookAtLine: Link["lookAtLine"];
 
   private sent = 0;
   private committed = 0;
@@ -105,6 +109,8 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     private readonly options: StreamLinkOptions = {},
   ) {
     this.stallWatch = new StallWatch(this);
+    const { lookAtLine } = options;
+    this.lookAtLine = lookAtLine && (() => this.closed ? undefined : lookAtLine(stream, this));
   }
 
   get queuedBytes(): number {

@@ -31,6 +31,15 @@ test("calls and streams in both directions pass a bridge, far beyond their first
   await connection.closed;
 });
 
+test("over TLS the bridge answers a ping for a client that is busy", async () => {
+  const [, toClient] = memoryLinks();
+  const [toInstance, instanceEnd] = memoryLinks();
+  new BridgedConnection(toClient, Object.assign(toInstance, { lookAtLine: () => undefined }));
+  const instance = new RawPeer(instanceEnd);
+  instance.send(Kind.ping, { callId: 7 });
+  await instance.frame(Kind.pong, 7);
+});
+
 test("a lost instance ends the client's connection with a goaway that names the newest request passed on", async () => {
   const { client, instance } = bridged();
   client.request(6, 0, GENE, []);

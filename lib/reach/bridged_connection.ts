@@ -1,10 +1,13 @@
 import { CellError } from "../base/mod.ts";
 import type { Link } from "../net/mod.ts";
-import { DEFAULT_LIMITS, isNewerCall, writeError } from "../rpc/mod.ts";
+import { DEFAULT_LIMITS, isNewerCall, LineWatch, writeError } from "../rpc/mod.ts";
 import { beginFrame, endFrame, type Frame, type GoawayReason, Kind, writeGoaway } from "../wire/mod.ts";
 
 /** In bytes 12 to 19 of the bridge's own pings, whose pongs the client does not get: "cellping". */
 const OWN_PING = { low: 0x6c6c6563, high: 0x676e6970 };
+
+/** How long the bridge answers pings for a client that does not: as long as an instance waits for a caller over QUIC. */
+const STAND_IN_MS = DEFAULT_LIMITS.keepAliveIntervalMs + DEFAULT_LIMITS.keepAliveTimeoutMs;
 
 /** The frames with which an instance ends a call. */
 const LAST_KINDS: ReadonlySet<number> = new Set([Kind.response, Kind.error, Kind.end]);
@@ -25,8 +28,12 @@ export class BridgedConnection {
   readonly #calls = new Set<number>();
   #isDraining = false;
   #doubt: ReturnType<typeof setTimeout> | undefined;
+  readonly #lineWatch: LineWatch | undefined;
+  /** When the first ping came since the client's last frame. */
+  #pingedAtMs: number | undefined;
 
   constructor(private readonly client: Link, private readonly instance: Link) {
+    this.#lineWatch = instance.lookAtLine && new LineWatch(this, instance);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.closed = promise;
     const { messageBytesMax } = DEFAULT_LIMITS;
@@ -62,12 +69,33 @@ export class BridgedConnection {
     if (this.#doubt !== undefined) return;
     const giveUp = (): void => {
       this.#doubt = undefined;
-      // While the client does not read, the bridge does not either, and cannot hear the pong.
-      if (!this.client.writable) return this.doubt(timeoutMs);
-      this.instance.destroy(new CellError("UNAVAILABLE", `no sign of life for ${timeoutMs} ms`));
+      if (this.client.writable) this.onSilence(timeoutMs);
+      else this.doubt(timeoutMs);
     };
     this.#doubt = setTimeout(giveUp, timeoutMs).unref();
+    this.sendPing();
+  }
+
+  get isBusy(): boolean {
+    return this.#calls.size > 0;
+  }
+
+  sendPing(): void {
     beginFrame(this.instance.writer, Kind.ping, 0, 0, 0, OWN_PING.low, OWN_PING.high);
+    this.instance.commit();
+  }
+
+  onSilence(silentMs: number): void {
+    // While the client does not read, the bridge does not either, and cannot hear the pong.
+    if (!this.client.writable) return;
+    this.instance.destroy(new CellError("UNAVAILABLE", `no sign of life for ${silentMs} ms`));
+  }
+
+  /** Over TLS an instance waits 10 s for a pong. A client that computes or reads slowly must not lose its calls to that. */
+  #standIn({ callId, low, high }: Frame): void {
+    this.#pingedAtMs ??= performance.now();
+    if (performance.now() - this.#pingedAtMs > STAND_IN_MS) return;
+    beginFrame(this.instance.writer, Kind.pong, 0, 0, callId, low, high);
     this.instance.commit();
   }
 
@@ -92,7 +120,9 @@ export class BridgedConnection {
       }
       if (this.#newestCallId === 0 || isNewerCall(frame.callId, this.#newestCallId)) this.#newestCallId = frame.callId;
       this.#calls.add(frame.callId);
+      this.#lineWatch?.onCall();
     }
+    this.#pingedAtMs = undefined;
     copy(frame, this.client, this.instance);
     if (frame.kind === Kind.cancel) this.#onCallEnded(frame.callId);
   }
@@ -103,6 +133,7 @@ export class BridgedConnection {
       this.#doubt = undefined;
     }
     if (frame.kind === Kind.pong && frame.low === OWN_PING.low && frame.high === OWN_PING.high) return;
+    if (frame.kind === Kind.ping && this.#lineWatch !== undefined) this.#standIn(frame);
     if (frame.kind === Kind.goaway) this.#hasSentGoaway = true;
     copy(frame, this.instance, this.client);
     if (LAST_KINDS.has(frame.kind)) this.#onCallEnded(frame.callId);
@@ -129,6 +160,7 @@ export class BridgedConnection {
   /** The goaway tells the client why, and which of its requests never left this machine. */
   #onInstanceGone(error: CellError | undefined): void {
     clearTimeout(this.#doubt);
+    this.#lineWatch?.stop();
     this.#goaway("draining", `the connection to its node was lost${error === undefined ? "" : `: ${error.message}`}`);
     this.client.close();
   }

@@ -8,6 +8,7 @@ import { DeadlineQueue } from "./deadline_queue.ts";
 import { DeadlineSweep, UNFIXED } from "./deadline_sweep.ts";
 import { readError } from "./error_payload.ts";
 import { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
+import { LineWatch } from "./line_watch.ts";
 import { DEFAULT_LIMITS } from "./call_limits.ts";
 import type { StreamSource } from "./outgoing_stream.ts";
 import { notStarted } from "./not_started.ts";
@@ -48,6 +49,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   private readonly calls = new CallTable<PendingCall>();
   private readonly sweep = new DeadlineSweep(this.deadlines, () => this.calls.values());
   private waitingForLink: (() => void)[] = [];
+  private readonly lineWatch: LineWatch | undefined;
   private readonly frames: ClientFrames;
   private readonly keepAlive = new KeepAlive(this, {
     intervalMs: DEFAULT_LIMITS.keepAliveIntervalMs,
@@ -64,6 +66,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     const { promise, resolve } = Promise.withResolvers<CellError | undefined>();
     this.closed = promise;
     this.resolveClosed = resolve;
+    this.lineWatch = link.lookAtLine && new LineWatch(this, link);
     this.frames = new ClientFrames(link, owner);
     // A script ends when its calls are answered, not when its connections are closed.
     link.unref();
@@ -154,6 +157,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     if (call !== this.background && !this.isAwaited) this.link.ref();
     this.calls.add(call);
     this.keepAlive.onCall();
+    this.lineWatch?.onCall();
     if (call.fixedAt === UNFIXED) this.sweep.onCall();
   }
 
@@ -297,6 +301,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   onClose(error: CellError | undefined): void {
     this.waitingForLink = [];
     this.keepAlive.stop();
+    this.lineWatch?.stop();
     const { goaway } = this;
     const code = goaway === undefined ? error?.code ?? "UNAVAILABLE" : GOAWAY_CODES[goaway.reason];
     const why = goaway?.message || error?.message;

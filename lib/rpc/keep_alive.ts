@@ -17,7 +17,7 @@ export interface KeepAliveOwner {
 
 /**
  * Pings while calls are in flight. A connection without calls is left alone: nobody waits for it, the kernel reports the
- * death of a local peer and the transport that of a remote one, and an idle process shall use no CPU. One timer per
+ * death of a local peer and the transport or `LineWatch` that of a remote one, and an idle process shall use no CPU. One timer per
  * connection runs while there are calls, and once more after the last one.
  */
 export class KeepAlive {

@@ -55,6 +55,7 @@ export { DEFAULT_LIMITS, DEFAULT_TIMEOUT_MS, type ServerLimits, STREAM_WINDOW_BY
 export type { CallOptions, FailedCall, Fallback } from "./pending_call.ts";
 export { type CallObserver, OVERTAKEN, type RunningCall } from "./call_observer.ts";
 export { isNewerCall } from "./client_connection.ts";
+export { LineWatch } from "./line_watch.ts";
 export { writeError } from "./error_payload.ts";
 export { LatencyHistogram } from "./latency_histogram.ts";
 export {

@@ -18,6 +18,7 @@ import { type Caller, callerOf, localCallerOf } from "./caller.ts";
 import type { CallerTally } from "./caller_tallies.ts";
 import { SWEPT_FROM_MS } from "./deadline_sweep.ts";
 import { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
+import { LineWatch } from "./line_watch.ts";
 import { notStarted } from "./not_started.ts";
 import { type CallTiming, type Hello, Reflection, REFLECTION_FIRST } from "./reflection.ts";
 import { RequestMetadata } from "./request_metadata.ts";
@@ -43,6 +44,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   private readonly negotiated = new Map<number, Gene>();
   private readonly metadata = new RequestMetadata();
   private readonly keepAlive: KeepAlive;
+  private readonly lineWatch: LineWatch | undefined;
   private readonly frames: ServerFrames;
   /** What waits until the client takes bytes again, first come, first served. */
   private waiting: (() => void)[] = [];
@@ -66,6 +68,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
       intervalMs: limits.keepAliveIntervalMs,
       timeoutMs: limits.keepAliveTimeoutMs,
     });
+    this.lineWatch = link.lookAtLine && new LineWatch(this, link);
     this.handshakeTimer = setTimeout(() => this.onHandshakeTimeout(), limits.handshakeMs);
     this.handshakeTimer.unref();
   }
@@ -165,6 +168,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.waiting = [];
     clearTimeout(this.handshakeTimer);
     this.keepAlive.stop();
+    this.lineWatch?.stop();
     const reason = new CellError("CANCELLED", `the caller is gone${error === undefined ? "" : `: ${error.message}`}`);
     for (const call of this.calls.values()) call.abort(reason);
     this.server.onConnectionClosed(this);
@@ -350,6 +354,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.calls.add(call);
     server.onCallStarted(call);
     this.keepAlive.onCall();
+    this.lineWatch?.onCall();
     call.begin(args, frame.end - argsStart);
   }
 

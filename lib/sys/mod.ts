@@ -51,7 +51,7 @@ export { type Dispensable, dropDatagrams } from "./datagram_filter.ts";
 export { loseNextDatagram } from "./datagram_loss.ts";
 export { DatagramRing, type RingReceiver } from "./datagram_ring.ts";
 export { datagramDescriptors, enlargeReceiveBuffer, setSegmentBytes } from "./datagram_tuning.ts";
-export { abandonConnect, canAbandonConnect, nextDescriptor, resendSooner } from "./tcp_tuning.ts";
+export { abandonConnect, canAbandonConnect, nextDescriptor, resendSooner, tcpBacklog } from "./tcp_tuning.ts";
 export { RawDatagramSocket } from "./raw_datagram_socket.ts";
 export {
   bindForLetters,

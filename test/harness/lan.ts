@@ -45,6 +45,7 @@ export class Lan implements Disposable {
   readonly hosts: LanHost[] = [];
   readonly #bridge: string;
   readonly #namespaces: string[] = [];
+  #walls = 0;
 
   constructor(hostCount: number) {
     const id = `${PREFIX}-${process.pid}-${Math.random().toString(36).slice(2, 6)}`;
@@ -78,6 +79,21 @@ export class Lan implements Disposable {
   /** Gives back the way that `cutOff` took. */
   mend(index: number, from: number): void {
     ip("-n", this.#namespaces[index + 1]!, "route", "del", "unreachable", `${this.hosts[from]!.address}/32`);
+  }
+
+  /** A host drops the incoming packets that an nftables expression matches, until the result is disposed of. */
+  dropping(index: number, packets: string): Disposable {
+    const nft = (input: string) =>
+      void execFileSync("ip", ["netns", "exec", this.#namespaces[index + 1]!, "nft", "-f", "-"], { input });
+    const table = `table ip wall${this.#walls++}`;
+    nft(`${table} {\n chain in {\n type filter hook input priority 0\n ${packets} drop\n }\n}`);
+    return { [Symbol.dispose]: () => nft(`delete ${table}`) };
+  }
+
+  /** Limits what a host sends to a rate of tc(8), such as "1mbit". */
+  throttle(index: number, rate: string): void {
+    const queue = ["root", "tbf", "rate", rate, "burst", "16kb", "latency", "100ms"];
+    execFileSync("tc", ["-n", this.#namespaces[index + 1]!, "qdisc", "add", "dev", "eth0", ...queue]);
   }
 
   /** Makes a router of a host, and returns the machine behind it. Every such machine has the same address. */

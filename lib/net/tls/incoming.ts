@@ -6,6 +6,7 @@ import { type AdmitsCluster, guestIdentity } from "./guest_identity.ts";
 import type { TlsLimits } from "./tls_limits.ts";
 import { shownTo, verifyShown } from "./peer_certificate.ts";
 import { PROTOCOL } from "./secure_options.ts";
+import { lookAtLine } from "./tcp.ts";
 import { reasonOf } from "./tls_errors.ts";
 
 /** The runtime's socket with the connection that lives on it. */
@@ -141,8 +142,10 @@ export class Incoming {
     this.isDecided = true;
     clearTimeout(this.timer);
     const { owner } = this;
+    // A client at this side's own address may be a relay, whose acknowledgements say nothing of the caller behind it.
+    const isDirect = socket.remoteAddress !== socket.localAddress;
     const link = this.link = peer.kind === "instance"
-      ? new StreamLink(socket, peer, "tls", { gathers: true })
+      ? new StreamLink(socket, peer, "tls", { gathers: true, lookAtLine: isDirect ? lookAtLine : undefined })
       : new StreamLink(socket, peer, "tls", { gathers: true, queueHighBytes: ANONYMOUS_QUEUE_BYTES });
     if (peer.kind === "anonymous") {
       const { anonymousMs } = owner.limits;

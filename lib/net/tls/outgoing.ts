@@ -6,6 +6,7 @@ import { AdmissionReader } from "./admission.ts";
 import type { LinkRegistry } from "./link_registry.ts";
 import { type Shown, verifyShown } from "./peer_certificate.ts";
 import { PROTOCOL } from "./secure_options.ts";
+import { lookAtLine } from "./tcp.ts";
 import { reasonOf } from "./tls_errors.ts";
 
 /** Whom a connection must reach; what is not named may be anything. */
@@ -91,7 +92,7 @@ export class Outgoing {
     try {
       const rest = this.admission.push(chunk);
       if (rest === undefined) return;
-      const link = this.link = new StreamLink(this.stream, this.peer, "tls", { gathers: true });
+      const link = this.link = new StreamLink(this.stream, this.peer, "tls", { gathers: true, lookAtLine });
       this.isSettled = true;
       this.options.registry?.add(link);
       if (rest.length > 0) link.onData(rest);

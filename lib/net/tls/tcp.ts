@@ -1,10 +1,12 @@
-import { CellError, MS, SECOND } from "../../base/mod.ts";
-import { resendSooner } from "../../sys/mod.ts";
-import type { ByteStream } from "../stream_link.ts";
+import { CellError, errorCode, MS, SECOND } from "../../base/mod.ts";
+import { RawDatagramSocket, resendSooner, tcpBacklog } from "../../sys/mod.ts";
+import type { LineState } from "../link.ts";
+import type { ByteStream, StreamLink } from "../stream_link.ts";
 
 /**
  * After this long without a byte the kernel asks whether the other machine is still there, once a second, and gives the
  * connection up after ten questions: a machine that lost its power says nothing. Together that is QUIC's `idleMs`.
+ * The kernel asks only while nothing is unacknowledged. A connection with calls has `LineWatch` of `lib/rpc`.
  */
 export const KEEP_ALIVE_MS = 5 * SECOND;
 /**
@@ -26,6 +28,29 @@ export function prepare(socket: Pick<Bun.Socket, "setNoDelay" | "setKeepAlive"> 
   socket.setNoDelay(true);
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
   if (socket.fd !== undefined) resendSooner(socket.fd, RESEND_MS);
+}
+
+/** See `Link.lookAtLine`. The backlog counts the bytes of TLS as well, so `deliveredBytes` errs on the low side. */
+export function lookAtLine({ fd, localAddress }: ByteStream, link: StreamLink): LineState | undefined {
+  const backlog = fd === undefined ? undefined : tcpBacklog(fd);
+  if (backlog === undefined || localAddress === undefined) return undefined;
+  const address = plainAddress(localAddress);
+  return {
+    receivedBytes: link.receivedBytes,
+    deliveredBytes: link.leftBytes - backlog.bytes,
+    isPeerFull: backlog.isPeerFull,
+    lostAddress: backlog.bytes > 0 && isLost(address) ? address : undefined,
+  };
+}
+
+/** Asks by binding a socket. The list of interfaces would also leave out an address whose cable is pulled for a moment. */
+function isLost(address: string): boolean {
+  try {
+    new RawDatagramSocket(address, 0, false).close();
+    return false;
+  } catch (error) {
+    return errorCode(error) === "EADDRNOTAVAIL";
+  }
 }
 
 /** An address as people write it: that of an IPv4 client of a socket for both comes in the clothes of IPv6. */
