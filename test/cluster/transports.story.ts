@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { execFileSync } from "node:child_process";
+import type { CatalogInstance } from "../../lib/agent_api/mod.ts";
 import { type ClusterNode, Lan, TestCluster, until, whyNoRouter } from "../harness/mod.ts";
 
 const COUNTER = `
@@ -8,6 +8,9 @@ export async function next(): Promise<number> {
   const own = ++count;
   await new Promise((resolve) => setTimeout(resolve, 5));
   return own;
+}
+export async function* ticks(): AsyncGenerator<number> {
+  for (;; await new Promise((resolve) => setTimeout(resolve, 100))) yield 1;
 }
 `;
 
@@ -34,6 +37,10 @@ await counter.call("next", []);
 console.log(counter.transport);
 `;
 
+/** Packets to instances. On an overloaded machine either handshake may win, so a test drops the one that must not. */
+const NEW_TLS = "tcp dport != 9043 tcp flags syn / syn,ack";
+const QUIC = "udp dport != { 9042, 9043, 9044 }";
+
 const why = whyNoRouter();
 
 describe.skipIf(why !== undefined)(`two nodes on one Ethernet (${why ?? "root"})`, () => {
@@ -46,7 +53,10 @@ describe.skipIf(why !== undefined)(`two nodes on one Ethernet (${why ?? "root"})
     cluster = await TestCluster.start({ server: { host: lan.hosts[0]! }, caller: { host: lan.hosts[1]! } });
     caller = cluster.node("caller");
     await cluster.node("server").deploy("counter", COUNTER);
-    await until(async () => await transportOfCall() === "tls", "a call over TLS");
+    await until(
+      async () => (await caller.ask<CatalogInstance[]>("lookup", "counter"))[0]?.isTlsFaster,
+      "the pings to choose TLS",
+    );
   });
   afterAll(async () => {
     using _lan = lan;
@@ -58,37 +68,47 @@ describe.skipIf(why !== undefined)(`two nodes on one Ethernet (${why ?? "root"})
     return /answered over (.*)/.exec(stderr)?.[1]?.toLowerCase();
   }
 
-  /** The server's machine drops the incoming packets that an nftables expression matches. */
-  function dropping(packets: string): Disposable {
-    const [ip = "", ...onServer] = lan.hosts[0]!.command.slice(0, -1);
-    const nft = (input: string) => void execFileSync(ip, [...onServer, "nft", "-f", "-"], { input });
-    nft(`table ip wall {\n chain in {\n type filter hook input priority 0\n ${packets} drop\n }\n}`);
-    return { [Symbol.dispose]: () => nft("delete table ip wall") };
+  async function startOverTls() {
+    using _noQuic = lan.dropping(0, QUIC);
+    const running = caller.start(["run", caller.write("steady.ts", STEADY_CALLER)]);
+    await running.until(() => running.stdout !== "", "the first call");
+    return running;
   }
 
   test("they call over TLS, unless the caller insists on QUIC", async () => {
+    await until(async () => await transportOfCall() === "tls", "a call over TLS");
     expect(await transportOfCall({ CELL_TRANSPORT: "quic" })).toBe("quic");
     await until(async () => (await caller.ok(["route", "counter"])).stdout.includes("tls"), "cell route to show TLS");
   });
 
   test("a script calls over QUIC where TCP is dropped, and ends by itself", async () => {
-    using _wall = dropping("tcp dport != 9043 tcp flags syn / syn,ack");
+    using _wall = lan.dropping(0, NEW_TLS);
     expect((await caller.ok(["run", caller.write("script.ts", SCRIPT)])).stdout).toBe("quic\n");
   });
 
   test("a caller moves to QUIC when the path begins to lose packets, and each call is made once", async () => {
-    const running = await until(async () => {
-      const started = caller.start(["run", caller.write("steady.ts", STEADY_CALLER)]);
-      await started.until(() => started.stdout !== "", "the first call");
-      if (started.stdout === "tls\n") return started;
-      // On an overloaded machine QUIC may win the race of the handshakes.
-      await started.kill();
-      return undefined;
-    }, "a caller over TLS");
+    const running = await startOverTls();
+    using _noNewTls = lan.dropping(0, NEW_TLS);
     // Only the gossip loses packets, and every third one, so that the test is short.
-    using _wall = dropping("udp dport 9044 numgen inc mod 3 == 0");
+    using _wall = lan.dropping(0, "udp dport 9044 numgen inc mod 3 == 0");
     expect([await running.exited(), running.stdout]).toEqual([0, "tls\nquic each once\n"]);
-    expect(await transportOfCall()).toBe("quic");
+  });
+
+  test("new callers take QUIC from then on, unless they insist on TLS", async () => {
+    await until(async () => await transportOfCall() === "quic", "a call over QUIC");
     expect(await transportOfCall({ CELL_TRANSPORT: "tls" })).toBe("tls");
+  });
+
+  test("the open streams of a node that is removed end, over both transports", async () => {
+    const streams = ["quic", "tls"].map((transport) =>
+      caller.start(["call", "counter", "ticks"], { env: { CELL_TRANSPORT: transport } })
+    );
+    for (const stream of streams) await stream.until(() => stream.stdout !== "", "the first item");
+    // The node does not hear of its removal, so the instance has to end the streams.
+    using _noGossip = lan.dropping(1, "udp dport { 9043, 9044 }");
+    using _noCalls = lan.dropping(1, "tcp dport 9043");
+    using _noAnswers = lan.dropping(0, "meta l4proto { tcp, udp } th dport 9043");
+    await cluster.node("server").ok(["members", "remove", "caller"]);
+    for (const stream of streams) expect(await stream.exited(), stream.stderr).not.toBe(0);
   });
 });
