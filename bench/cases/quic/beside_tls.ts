@@ -1,8 +1,18 @@
 import { type LineQuality, Wan, whyNoWan } from "../../../test/vivaldi/wan.ts";
-import { type Case, compare, type LoadClient, type Measurement, onTwoCores, takeTurns } from "../../harness/mod.ts";
+import {
+  type Case,
+  compare,
+  type LoadClient,
+  type Measurement,
+  onTwoCores,
+  takeTurns,
+  type Target,
+} from "../../harness/mod.ts";
 import { type Kind, QuicSides } from "./sides.ts";
 
 const IN_FLIGHT = 512;
+/** The chosen transport may be a tenth slower than the other one. */
+const AS_FAST: Target = { ratioMax: 1.1 };
 
 /** How much is measured: a path with delay has time for less. */
 interface Plan {
@@ -58,18 +68,19 @@ async function measureBoth(sides: QuicSides, plan: Plan, chosen: "quic" | "tls")
       reference: () => sample(reference),
     });
     await Promise.all([ours.program.stop(), reference.program.stop()]);
-    return (metric: string, unit: string, figure: (sample: Sample) => number): Measurement =>
+    return (metric: string, unit: string, figure: (sample: Sample) => number, target?: Target): Measurement =>
       compare({ ours: samples.ours.map(figure), reference: samples.reference.map(figure) }, {
         metric: `${metric}, ${chosen.toUpperCase()}`,
         unit,
         reference: `the same over ${other.toUpperCase()}`,
+        ...target && { target },
       });
   };
   const small = await turns(plan.small, (client) => client.latency(plan.calls));
   const rate = await turns("calls", (client) => client.callsPerSecond(IN_FLIGHT, plan.rateMs));
   const large = await turns("large", (client) => client.latency(plan.echoes));
   return [
-    small("p50 of a call", "us", ({ p50Micros }) => p50Micros),
+    small("p50 of a call", "us", ({ p50Micros }) => p50Micros, AS_FAST),
     small("p99 of a call", "us", ({ p99Micros }) => p99Micros),
     rate(`calls answered with ${IN_FLIGHT} in flight`, "calls/s", (perSecond) => perSecond),
     large("p50 of a MiB there and back", "ms", ({ p50Micros }) => p50Micros / 1000),
