@@ -1,5 +1,6 @@
 /** How well calls are spread: in the simulator, by the cost of one pick, and with real instances that misbehave. */
 import type { Case } from "../../harness/mod.ts";
+import { routingLoop } from "./one_loop.ts";
 import { routingPick } from "./pick.ts";
 import { routingFaults, routingKill, routingStall, routingUniform } from "./real_instances.ts";
 import { routingSimulation } from "./simulation.ts";
@@ -11,4 +12,5 @@ export const ROUTING_CASES: readonly Case[] = [
   routingKill,
   routingStall,
   routingUniform,
+  routingLoop,
 ];

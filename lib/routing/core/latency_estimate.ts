@@ -22,13 +22,14 @@ export class LatencyEstimate {
   samples = 0;
   /** The sum of the samples' logarithms. Their mean is not ruled by a few slow calls. */
   logSum = 0;
-  #lastMs = 0;
+  /** The latest sample. */
+  lastMs = 0;
   #sampledAtMs = 0;
 
   /** Takes the latency of a call that ended at `nowMs`. */
   add(sampleMs: number, nowMs: number): void {
     const pauseMs = this.samples++ === 0 ? 0 : Math.max(0, nowMs - this.#sampledAtMs);
-    const believedMs = Math.min(sampleMs, Math.max(2 * this.#lastMs, 3 * this.meanMs + NOISE_MS));
+    const believedMs = Math.min(sampleMs, Math.max(2 * this.lastMs, 3 * this.meanMs + NOISE_MS));
     const weight = Math.max(SAMPLE_WEIGHT, 1 / (this.samples + 1), pauseMs / (pauseMs + STALE_MS));
     this.meanMs += (believedMs - this.meanMs) * weight;
     this.peakMs = sampleMs + Math.max(0, this.peakMs - sampleMs) * Math.exp(-pauseMs / PEAK_DECAY_MS);
@@ -36,7 +37,7 @@ export class LatencyEstimate {
       ? this.meanMs
       : Math.min(this.meanMs, this.restMs * (1 + pauseMs / REST_DOUBLING_MS));
     this.logSum += Math.log(sampleMs + NOISE_MS);
-    this.#lastMs = sampleMs;
+    this.lastMs = sampleMs;
     this.#sampledAtMs = nowMs;
   }
 }

@@ -1,5 +1,6 @@
 import type { KnownInstance } from "../known_instance.ts";
 import { NOISE_MS } from "../latency_estimate.ts";
+import { Staying } from "./staying.ts";
 import type { Strategy, StrategyKind } from "./strategy.ts";
 
 /** An instance is hot above this quantile of the known loads. */
@@ -17,13 +18,13 @@ export const PATIENCE_ROUNDS = 16;
 /**
  * The default: the rule of Prequal (Wydrowski et al., "Load is not what you should balance", NSDI 2024), fed by answers
  * instead of probes. Of the cold instances it takes the one with the lowest latency at its present load, and the least
- * loaded one if all are hot. Equally fast instances take turns, by their weights.
+ * loaded one if all are hot. Equally fast instances take turns, by their weights, except in a loop of quick calls (`staying.ts`).
  */
 export const adaptive: StrategyKind = {
   scope: "nearest",
   learnsByTrial: true,
   seeksFaster: true,
-  create: (random) => new HotAndCold(random),
+  create: (random) => new Staying(new HotAndCold(random), random),
 };
 
 class HotAndCold<T extends KnownInstance> implements Strategy<T> {
