@@ -26,7 +26,7 @@ export function attemptLines(
   const outcome = error === undefined ? "answered" : `failed with ${error.code}`;
   const inside = timing === undefined ? { call: tookMs * 1000 } : {
     transport: Math.max(0, tookMs * 1000 - timing.queueMicros - timing.handlerMicros),
-    queue: timing.queueMicros,
+    ...(timing.queueMicros > 0 && { queue: timing.queueMicros }),
     handler: timing.handlerMicros,
   };
   const parts = Object.entries({ finding: findingMs * 1000, connecting: connectingMs * 1000, ...inside });

@@ -33,8 +33,8 @@ export function command(): AnyCommand {
       ["cell bench hello greet name=World", "1, 8, 64 and 512 callers"],
       ["cell bench math add 1 2 --transport uds -c 1,256", "by socket, 1 and 256"],
     ],
-    notes: "Each caller waits for its answer before it asks again. Calls are really made,\n" +
-      "perhaps a million times. stderr says which transport was measured.",
+    notes: "Each caller waits for its answer. Calls are really made, perhaps millions.\n" +
+      "A warm-up of up to 1 s precedes each row. stderr names the transport.",
   })
     .usage("<service> <method> [args...] [options]")
     .argument("[service]", "the service's name", parseCalledName)

@@ -165,6 +165,9 @@ if (chosen === undefined) {
   for (const stage of Object.keys(STAGES)) {
     Bun.spawnSync([process.execPath, import.meta.path, stage], { stdout: "inherit" });
   }
+} else if (!Object.hasOwn(STAGES, chosen)) {
+  console.error(`There is no stage "${chosen}". The stages are:\n  ${Object.keys(STAGES).join("\n  ")}`);
+  process.exit(2);
 } else {
   // `rpc_steps.ts` makes calls slow, and a server times every slow call. It also ends this process.
   const isStepped = manner === "stepped";

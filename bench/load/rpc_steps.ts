@@ -85,12 +85,13 @@ const [stage = "both sides, one call after the other"] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), "cell-steps-"));
 const child = Bun.spawn([process.execPath, join(import.meta.dir, "rpc_cost.ts"), stage, "stepped"], {
   env: { ...process.env, BUN_JSC_useConcurrentJIT: "0", BUN_JSC_useJITDump: "1", BUN_JSC_jitDumpDirectory: folder },
+  stderr: "inherit",
 });
 try {
   const { done } = await child.stdout.getReader().read();
-  assert(!done, `rpc_cost.ts has a stage "${stage}"`);
-  const addresses = step(child.pid);
-  printCounts(oneCall(addresses), readCompiled(readFileSync(join(folder, readdirSync(folder)[0]!))));
+  // A child that ends at once has said why on stderr.
+  if (done) process.exitCode = await child.exited;
+  else printCounts(oneCall(step(child.pid)), readCompiled(readFileSync(join(folder, readdirSync(folder)[0]!))));
 } finally {
   child.kill("SIGKILL");
   rmSync(folder, { recursive: true });

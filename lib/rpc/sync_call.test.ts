@@ -167,7 +167,7 @@ test("what cannot be called synchronously is refused before anything is sent, wi
   const overMemory = createClient(here, { schema: serviceOf(methods).schema });
   expect(thrownBy(() => overMemory.callSync("add", [1, 2]))).toMatchObject({
     code: "FAILED_PRECONDITION",
-    message: expect.stringContaining('over memory: connect with transport "shm"'),
+    message: expect.stringContaining("over memory; await call() instead"),
     data: { started: false },
   });
   here.destroy();

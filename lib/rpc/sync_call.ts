@@ -12,9 +12,12 @@ export function syncObstacle(
   isBusyWithFrame: boolean,
   method: ClientMethod | undefined,
 ): string | undefined {
+  if (link.transport === "uds") {
+    return `callSync needs shared memory, and this connection is on a Unix socket; connect with { transport: "shm" }`;
+  }
   if (link.transport !== "shm") {
-    return `expected a connection in shared memory, found one over ${link.transport}: connect with transport "shm", or ` +
-      `await some calls first: a connection moves while it is used`;
+    return `callSync reaches this node only, through shared memory, and this connection goes over ${link.transport}; ` +
+      "await call() instead";
   }
   if (link.peer.kind === "process" && link.peer.pid === process.pid) {
     return "this process itself would have to answer: await call() instead";

@@ -6,7 +6,7 @@ import { type Directory, type Endpoint, ServiceClient, TRANSPORT_VARIABLE } from
 import { thrownBy } from "../base/testing/mod.ts";
 
 /** A service whose instances work whenever somebody waits for them, with a connection to each over what `transports` says. */
-function serviceWith(...transports: ("shm" | "uds")[]) {
+function serviceWith(...transports: ("shm" | "uds" | "tls")[]) {
   const clientLinks: PumpedLink[] = [];
   const { schema, handlers } = serviceOf({ who: unary([], STRING, () => "me") });
   const endpoints = transports.map((transport, index): Endpoint => ({
@@ -59,8 +59,18 @@ test("a connection on a socket is refused with what to do", async () => {
   const client = new ServiceClient("demo", directory, {});
   await whileWorking(clientLinks, client.call("who", []));
   expect(thrownBy(() => client.callSync("who", [])).message).toBe(
-    'calling demo.who synchronously: expected a connection in shared memory, found one over uds: connect with transport "shm", ' +
-      "or await some calls first: a connection moves while it is used",
+    "calling demo.who synchronously: callSync needs shared memory, and this connection is on a Unix socket; " +
+      'connect with { transport: "shm" }',
+  );
+  await client.close();
+});
+
+test("a connection to another node is refused with what to do", async () => {
+  const { directory, clientLinks } = serviceWith("tls");
+  const client = new ServiceClient("demo", directory, {});
+  await whileWorking(clientLinks, client.call("who", []));
+  expect(thrownBy(() => client.callSync("who", [])).message).toMatch(
+    /this node only.* over tls; await call\(\) instead$/,
   );
   await client.close();
 });

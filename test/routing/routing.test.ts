@@ -57,7 +57,7 @@ test("cell route with a method shows the breaker of an instance that fails it", 
 test("cell call -v says on stderr who answered and where the time went", async () => {
   const { stdout, stderr } = await machine.ok(["call", "-v", "mixed", "safe"]);
   expect(stderr).toMatch(new RegExp(`^attempt 1: mixed@${stdout.trim()} answered over a unix socket\n`));
-  expect(stderr).toMatch(/\n {2}finding .+s, connecting .+s, transport .+s, queue .+s, handler [\d.]+ [mu]?s\n$/);
+  expect(stderr).toMatch(/\n {2}finding .+s, connecting .+s, transport .+s, (queue .+s, )?handler [\d.]+ [mu]?s\n$/);
 });
 
 test("a strategy that does not exist is wrong usage, with the near name", async () => {
