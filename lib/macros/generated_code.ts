@@ -3,15 +3,17 @@ import { readPlainText } from "./generated_text.ts";
 
 const CODE_ENDING = /\.[cm]?[jt]sx?$/i;
 const ENDINGS = [".ts", ".tsx", ".mts", ".cts", ".js", ".jsx", ".mjs", ".cjs"];
-const HASHBANG = /^#!.*\n/;
+const HASHBANG = /^#![^\n]*\n?/;
 /** A lock can claim any file. So the file itself says that it is generated. */
 const MARK = "// Written by `cell expand`. Do not edit it.\n";
 
 /** The text that is written for a macro's file: TypeScript and JavaScript get a mark. */
 export function markedText(path: string, text: string): string {
   if (!CODE_ENDING.test(path)) return text;
-  const [hashbang] = HASHBANG.exec(text) ?? [""];
-  return hashbang + MARK + text.slice(hashbang.length);
+  // A hashbang counts only as the very first bytes.
+  const code = text.replace(/^\uFEFF/, "");
+  const [hashbang] = HASHBANG.exec(code) ?? [""];
+  return hashbang.replace(/[^\n]$/, "$&\n") + MARK + code.slice(hashbang.length);
 }
 
 /** Whether a file with this plain text is TypeScript or JavaScript that no macro wrote. */
