@@ -18,13 +18,13 @@ export interface BuiltInMacro {
 
 /** A gene is the hash of the macro's output for the sample types. `test/macros/built_in.test.ts` names the new one. */
 const MACROS: ReadonlyMap<string, { language: ModelLanguage; gene: string }> = new Map([
-  ["c", { language: cModels, gene: "1df86c32ed73f191" }],
-  ["dataclass", { language: dataclassModels, gene: "7f368b9ea0eabf1c" }],
-  ["go", { language: goModels, gene: "9e1c2f7f5ad03f9d" }],
-  ["java", { language: javaModels, gene: "d1b5bea1d67b5df2" }],
-  ["jsonschema", { language: jsonSchemaModels, gene: "21ae3ac80529b1e6" }],
-  ["pydantic", { language: pydanticModels, gene: "6b4ee1030d92684a" }],
-  ["rust", { language: rustModels, gene: "d86e03a86effe675" }],
+  ["c", { language: cModels, gene: "2e2006f76d3d0784" }],
+  ["dataclass", { language: dataclassModels, gene: "180bdd3beff2adbe" }],
+  ["go", { language: goModels, gene: "40ccdc19875d0b02" }],
+  ["java", { language: javaModels, gene: "cb4efa5c83caacb7" }],
+  ["jsonschema", { language: jsonSchemaModels, gene: "e0673babc2d9b640" }],
+  ["pydantic", { language: pydanticModels, gene: "2032a5b2d5800fb4" }],
+  ["rust", { language: rustModels, gene: "dd424d2c0402f90f" }],
 ]);
 
 /** The names of the built-in macros, without `codegen.`. */

@@ -20,10 +20,16 @@ func main() {
 	var corners Corners
 	if err := json.Unmarshal([]byte(os.Args[1]), &corners); err != nil { panic(err) }
 	json.NewEncoder(os.Stdout).Encode(corners)
+	var empty Corners
+	if err := json.Unmarshal([]byte(os.Args[2]), &empty); err != nil { panic(err) }
+	empty.Empty.List = []string(nil)
+	json.NewEncoder(os.Stdout).Encode(empty)
 }`,
   );
   expect(await run(["gofmt", "-d", ...go.paths], go.folder)).toBe("");
-  expect(await run(["go", "run", ".", json], go.folder)).toBe(`${json}\n`);
+  const nils = '{"empty":{"record":{"a":null},"rows":[null,[null,"AQ=="]]}}';
+  const empty = '{"empty":{"list":[],"record":{"a":[]},"bytes":"","rows":[[],["","AQ=="]],"nest":[],"nullable":null}}';
+  expect(await run(["go", "run", ".", json, nils], go.folder)).toBe(`${json}\n${empty}\n`);
 }, SLOW_MS);
 
 test.skipIf(lacks("rustc"))("Rust: modules of one crate", async () => {

@@ -52,6 +52,8 @@ const REFUSED = {
   Corners: [
     { literalBesidePattern: "some" },
     { absent: { f: 1 } },
+    { absent: { a: null, b: null, f: 1 } },
+    ...[{ longer: { id: "a", extra: "x" } }, { either: { a: "x", b: 1 } }].map((overlapping) => ({ overlapping })),
     ...[{ one: true }, { yes: 1 }, { level: false }, { mixed: [false] }].map((literals) => ({ literals })),
     ...[
       { int: 0 },
@@ -99,6 +101,17 @@ describe.skipIf(lacks(PYTHON))("Python", () => {
         /"(?:order|bounds)"/.test(text) ? /^1 validation error/ : /validation error/,
       );
     });
+  });
+
+  test("a Pydantic model skips a Python name in JSON, and a property of a member that a literal rules out", async () => {
+    const names = { class: "a", class_: 1, _id: "b", model_config: "c", model_name: "d", json: true, register: "e" };
+    const written = { names: { ...names, "content-type": "f", dict: {} }, overlapping: { result: { ok: true } } };
+    const given = {
+      names: { ...written.names, from_: 5, copy_: "x" },
+      overlapping: { result: { ok: true, error: "" } },
+    };
+    const program = "import corners, sys; print(corners.Corners.model_validate_json(sys.argv[1]).model_dump_json())";
+    expect(JSON.parse(await run([PYTHON, "-c", program, JSON.stringify(given)], pydantic.folder))).toEqual(written);
   });
 
   test("a pattern matches the same texts as in JavaScript", () => {

@@ -4,13 +4,14 @@ import type { Declaration, Slot } from "../model.ts";
 import { type ModelLanguage, refuse, unreported } from "../model_language.ts";
 import { typeModelOf } from "../model_of.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
+import { CONTAINERS } from "./go_containers.ts";
 import { enumJson, enumType } from "./go_enums.ts";
 import { fileNameProblem } from "./go_file_name.ts";
-import { GENERICS, GoNames } from "./go_names.ts";
+import { GoNames, SUPPORT } from "./go_names.ts";
 import { RUNTIME_TEXT } from "./go_runtime.ts";
-import { spell } from "./go_spelling.ts";
+import { isRecursiveContainer, spell } from "./go_spelling.ts";
 import { structType } from "./go_structs.ts";
-import { comment, isPackageName } from "./go_syntax.ts";
+import { block, comment, isPackageName } from "./go_syntax.ts";
 import { unionType, variantMarkers } from "./go_unions.ts";
 
 const IMPORTS = { "encoding/json": "json.Marshal", "errors": "errors.New", "math/big": "big.Int", "time": "time.Time" };
@@ -36,7 +37,7 @@ export const goModels: ModelLanguage = {
     const model = typeModelOf(input);
     const names = new GoNames(model, unreported);
     const declared = model.declarations.flatMap((shape) => declarationOf(shape, names)).map((part) => lines(part));
-    const parts = [...declared, ...generics(codeOf(declared), names)];
+    const parts = [...declared, ...supportFor(codeOf(declared), names)];
     const code = codeOf(parts);
     const imports = Object.entries(IMPORTS).filter(([, use]) => code.includes(use)).map(([name]) => `"${name}"`);
     const head = imports.length === 0 ? [] : [lines("import (", indented("\t", imports), ")")];
@@ -59,8 +60,15 @@ function declarationOf(shape: Declaration, names: GoNames): Lines[] {
       return [...enumType(shape, names), ...enumJson(shape, names)];
     case "union":
       return [...unionType(shape, names, []), ...variantMarkers(shape, names)];
-    case "recursive":
-      return [[comment(shape.doc), `type ${names.of(shape)} ${spell(shape.of, names).type}`]];
+    case "recursive": {
+      const { type, bare = type } = spell(shape.of, names);
+      const declaration = [comment(shape.doc), `type ${names.of(shape)} ${bare}`];
+      if (!isRecursiveContainer(shape, names)) return [declaration];
+      return [declaration, [
+        comment("MarshalJSON writes nil as an empty value."),
+        block(`func (v ${names.of(shape)}) MarshalJSON() ([]byte, error)`, `return json.Marshal(${type}(v))`),
+      ]];
+    }
   }
 }
 
@@ -74,8 +82,8 @@ function jsonTag({ name, isOptional }: Slot, type: string, owner: string): strin
   return `\`json:"${[name, ...options].join(",")}${name === "-" && options.length === 0 ? "," : ""}"\``;
 }
 
-/** The runtime's generic types that the code uses, under this file's names. */
-function generics(code: string, { prefix }: GoNames): string[] {
+/** The types of `SUPPORT` that the code uses, under this file's names. */
+function supportFor(code: string, { prefix }: GoNames): string[] {
   const between = (first: string, next: string): string => {
     const start = RUNTIME_TEXT.indexOf(first);
     return RUNTIME_TEXT.slice(start, RUNTIME_TEXT.indexOf(next, start)).trimEnd();
@@ -83,5 +91,6 @@ function generics(code: string, { prefix }: GoNames): string[] {
   return [
     ...code.includes(`${prefix}Maybe[`) ? [between("// Maybe is", "func writeMaybe")] : [],
     ...code.includes(`${prefix}MapEntry[`) ? [between("// MapEntry is", "func writeList")] : [],
-  ].map((text) => text.replace(new RegExp(`\\b(?:${GENERICS.join("|")})\\b`, "g"), (name) => prefix + name));
+    ...Object.entries(CONTAINERS).filter(([name]) => code.includes(prefix + name)).map(([, text]) => text),
+  ].map((text) => text.replace(new RegExp(`\\b(?:${SUPPORT.join("|")})\\b`, "g"), (name) => prefix + name));
 }

@@ -12,6 +12,7 @@ import {
   type TupleShape,
   type Variant,
 } from "../model.ts";
+import { CONTAINERS } from "./go_containers.ts";
 import { RUNTIME_NAMES } from "./go_runtime.ts";
 import { exportedName, KEYWORDS, withInitialisms } from "./go_syntax.ts";
 
@@ -22,8 +23,8 @@ const RESERVED_METHODS = ("Close Connect GobDecode GobEncode MarshalJSON Marshal
 /** What the body of a client's method says, beside the names of the package. */
 const RESERVED_PARAMETERS = "c ctx args elements nil true false int8 int16 int32 uint8 uint16 uint32".split(" ");
 
-/** The generic types of the runtime that declarations use, and their constructors. */
-export const GENERICS: readonly string[] = ["Maybe", "MapEntry", "Some", "Null"];
+/** The types that a model's declarations use, and their constructors. */
+export const SUPPORT: readonly string[] = ["Maybe", "MapEntry", "Some", "Null", ...Object.keys(CONTAINERS)];
 
 /** A required property or element of which there is only one value needs no field. */
 export function hasField({ isOptional, shape }: Slot): boolean {
@@ -33,9 +34,9 @@ export function hasField({ isOptional, shape }: Slot): boolean {
 /** The identifiers of a Go client, or of one type's file. Several such files share a package, so their names begin with the type's. */
 export class GoNames {
   readonly client: string;
-  /** Stands before the names of `GENERICS`. */
+  /** Stands before the names of `SUPPORT`. */
   readonly prefix: string;
-  readonly #isClient: boolean;
+  readonly isClient: boolean;
   readonly #warn: (message: string) => void;
   readonly #package: Scope;
   readonly #internalNames = new Set(RUNTIME_NAMES.filter((name) => /[A-Z]/.test(name)));
@@ -45,12 +46,12 @@ export class GoNames {
   constructor(model: Declarations, warn: (message: string) => void) {
     this.client = `${pascalCase(model.name)}Client`;
     this.#warn = warn;
-    this.#isClient = !("root" in model);
+    this.isClient = !("root" in model);
     const own = [this.client, `New${this.client}`, "Species", "schemaTypes"];
     const root = "root" in model ? exportedName(model.name) : undefined;
     const within = (name: string): string => root === undefined ? name : nameWithin(root, name);
     this.prefix = root === undefined ? "" : `${root}_`;
-    const reserved = root === undefined ? [...RUNTIME_NAMES, ...own] : GENERICS.map((name) => this.prefix + name);
+    const reserved = root === undefined ? [...RUNTIME_NAMES, ...own] : SUPPORT.map((name) => this.prefix + name);
     this.#package = new Scope(new Set(reserved), warn);
     for (const declaration of model.declarations) {
       this.#names.set(declaration, this.#package.claim(within(exportedName(declaration.name)), declaration.name));
@@ -80,7 +81,7 @@ export class GoNames {
 
   /** The slots that have a field. A client's codec writes a literal by itself; `encoding/json` needs a field for it. */
   fieldsOf({ fields }: ObjectShape | TupleShape): Slot[] {
-    return fields.filter((slot) => hasField(slot) || (!this.#isClient && slot.shape.kind === "constant"));
+    return fields.filter((slot) => hasField(slot) || (!this.isClient && slot.shape.kind === "constant"));
   }
 
   /** Of a type, a field, a method, a constant, or a variant that needs a type of its own. */

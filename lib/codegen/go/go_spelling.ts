@@ -9,6 +9,8 @@ export interface Spelling {
   readonly read: string;
   /** Whether nil is a value of the type, so that absence needs no pointer. */
   readonly isNilable?: boolean;
+  /** The plain slice or map of one of a model's `CONTAINERS`. JSON has its nil as null. */
+  readonly bare?: string;
 }
 
 const plain = (type: string, name: string): Spelling => ({ type, write: `write${name}`, read: `read${name}` });
@@ -41,7 +43,21 @@ function wrapped(type: string, name: string, ...parts: Spelling[]): Spelling {
 }
 
 function orNil(value: Spelling): Spelling {
-  return value.isNilable ? wrapped(value.type, "Nilable", value) : wrapped(`*${value.type}`, "Pointer", value);
+  return value.isNilable
+    ? wrapped(value.bare ?? value.type, "Nilable", value)
+    : wrapped(`*${value.type}`, "Pointer", value);
+}
+
+/** A slice or a map as a client has it, or as one of a model's `CONTAINERS`. */
+function contained(plain: Spelling, container: string, { isClient, prefix }: GoNames): Spelling {
+  // JSON has a plain []uint8 as base64.
+  const isNilable = plain.type !== "[]uint8";
+  return isClient ? plain : { ...plain, type: prefix + container, bare: plain.type, isNilable };
+}
+
+/** Whether a recursive type of a model writes its nil as an empty list or map. */
+export function isRecursiveContainer(shape: Shape, names: GoNames): boolean {
+  return !names.isClient && shape.kind === "recursive" && ["list", "map"].includes(shape.of.kind);
 }
 
 /** How a shape is spelled. */
@@ -53,9 +69,11 @@ export function spell(shape: Shape, names: GoNames): Spelling {
     }
     case "list": {
       const items = spell(shape.items, names);
-      const list = wrapped(`[]${items.type}`, "List", items);
+      const list = contained(wrapped(`[]${items.type}`, "List", items), `ListOf[${items.type}]`, names);
       return isFlat(shape.items) ? { ...list, read: `readFlatList(${items.read})` } : list;
     }
+    case "bytes":
+      return contained(SCALARS.bytes, "ByteSlice", names);
     case "map":
       return spellMap(shape, names);
     case "nullable":
@@ -70,7 +88,7 @@ export function spell(shape: Shape, names: GoNames): Spelling {
         type,
         write: `${shape.kind === "union" ? "writeVariant" : "writeEncodable"}[${type}]`,
         read: shape.kind === "enum" ? `${names.internal("enum", shape)}.read` : names.internal("decode", shape),
-        isNilable: shape.kind === "union" || shape.kind === "recursive",
+        isNilable: shape.kind === "union" || (shape.kind === "recursive" && !isRecursiveContainer(shape, names)),
       };
     }
     default:
@@ -81,9 +99,11 @@ export function spell(shape: Shape, names: GoNames): Spelling {
 function spellMap(shape: MapShape, names: GoNames): Spelling {
   const key = shape.isRecord ? plain("string", "PropertyName") : spell(shape.key, names);
   const value = spell(shape.value, names);
+  const both = `${key.type}, ${value.type}`;
+  const entry = `${names.prefix}MapEntry[${both}]`;
   return isComparable(shape.key)
-    ? wrapped(`map[${key.type}]${value.type}`, "Map", key, value)
-    : wrapped(`[]${names.prefix}MapEntry[${key.type}, ${value.type}]`, "Entries", key, value);
+    ? contained(wrapped(`map[${key.type}]${value.type}`, "Map", key, value), `MapOf[${both}]`, names)
+    : contained(wrapped(`[]${entry}`, "Entries", key, value), `ListOf[${entry}]`, names);
 }
 
 /** Go compares a `*big.Int` by its address. */

@@ -29,6 +29,34 @@ class _Model(pydantic.BaseModel):
         is_twin = type(value) is not cls and type(value).__name__ == cls.__name__
         return value.model_dump() if is_twin and isinstance(value, pydantic.BaseModel) else value
 
+    @pydantic.model_validator(mode="before")
+    @classmethod
+    def _read_json(cls, value: object, info: pydantic.ValidationInfo) -> object:
+        """Only Python has other names for properties, and None for an absent one."""
+        if info.mode != "json" or not isinstance(value, dict):
+            return value
+        fields = cls.__pydantic_fields__
+        names = {field.serialization_alias or name: field for name, field in fields.items()}
+        for name, field in names.items():
+            if field.exclude_if is not None and name in value and value[name] is None:
+                raise ValueError(f"{name} may be absent, but not null")
+        if cls.model_config.get("extra") == "allow":
+            return value
+        return {name: item for name, item in value.items() if name in names or name not in fields}
+
+
+def _whole(foreign: dict[str, list[str]]) -> pydantic.WrapValidator:
+    """Refuses an object whose class in a union would lose a property that another member declares."""
+
+    def check(value: object, read: pydantic.ValidatorFunctionWrapHandler) -> object:
+        member = read(value)
+        for name in foreign.get(type(member).__name__, []):
+            if isinstance(value, dict) and name in value:
+                raise ValueError(f"{name} would be lost: the other properties fit a member that lacks it")
+        return member
+
+    return pydantic.WrapValidator(check)
+
 
 def _is_none(value: object) -> bool:
     return value is None

@@ -11,6 +11,7 @@ import {
 } from "../model.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
 import { annotated, constraintsOf } from "./pydantic_constraints.ts";
+import { foreignProperties } from "./pydantic_rivals.ts";
 import { attributeNames, MODULE_NAMES } from "./python_module.ts";
 import { docstring, INDENT, listed, literal } from "./python_text.ts";
 import { isFraction, PythonTypes } from "./python_types.ts";
@@ -86,7 +87,7 @@ export class PydanticTypes extends PythonTypes {
       case "tuple":
         return this.#tuple(shape);
       case "union":
-        return this.#union(shape);
+        return annotated(this.#union(shape), ...this.#wholeCheck(shape));
       case "recursive":
         return this.quoted(shape.of);
     }
@@ -114,6 +115,12 @@ export class PydanticTypes extends PythonTypes {
     const others = shapes.length - converted.length;
     const first = others === 0 ? [] : [others === 1 ? plain : annotated(plain, 'pydantic.Field(union_mode="smart")')];
     return annotated(unionOf([...first, ...spelled(converted)]), 'pydantic.Field(union_mode="left_to_right")');
+  }
+
+  #wholeCheck(union: UnionShape): string[] {
+    const entries = [...foreignProperties(union)]
+      .map(([member, names]) => `${literal(this.names.get(member)!)}: [${names.map(literal).join(", ")}]`);
+    return entries.length === 0 ? [] : [`_whole({${entries.join(", ")}})`];
   }
 
   #hasTag(shape: Shape, property: string): boolean {

@@ -39,6 +39,22 @@ export const literals = (value: { mixed?: ("auto" | 0 | 1 | true | 2n)[]; one?: 
 
 export const sets = (value: { dates?: Set<Date>; objects?: Set<{ a: u8 }>; texts?: Set<string> }) => value;
 
+export const overlapping = (value: {
+  longer?: { id: string } | { id: string; extra: number };
+  either?: { a?: string } | { b: number };
+  result?: { ok: true; value?: string } | { ok: false; error?: string };
+}) => value;
+
+export const empty = (value: {
+  list: string[];
+  record: Record<string, u8[]>;
+  bytes: Uint8Array;
+  rows: Uint8Array[][];
+  nest: Nest;
+  nullable: string[] | null;
+  optional?: string[];
+}) => value;
+
 export const converted = (value: (i64 | Date | boolean)[]) => value;
 
 export const dateOrNumber = (value: Date | number | { a?: u8 } | { a?: u8; b: Date }) => value;
