@@ -5,6 +5,9 @@ import type { RingProducer } from "./ring_producer.ts";
 
 /** Items of streams that follow each other within this time share a doorbell. */
 const ITEM_FLUSH_MS = 0.2 * MS;
+/** The clock costs a quarter as much as a small item. After so many quick items it is read for one in `ITEMS_PER_LOOK`. */
+const QUICK_ITEMS_MIN = 32;
+const ITEMS_PER_LOOK = 8;
 
 /** The producers of this process's connections. */
 const producers = new Set<RingProducer>();
@@ -26,6 +29,8 @@ export class Doorbell {
   #rungBytes = 0;
   #isSettled = true;
   #nextItemFlushMs = 0;
+  /** Items since the last one that was flushed. */
+  #quickItems = 0;
   #isScheduled = false;
   readonly #scheduled = () => {
     this.#isScheduled = false;
@@ -49,9 +54,11 @@ export class Doorbell {
 
   /** An item of a stream was committed. A source that only computes lets no turn end, so its items cannot wait for that. */
   afterItem(): void {
+    if (++this.#quickItems > QUICK_ITEMS_MIN && this.#quickItems % ITEMS_PER_LOOK !== 0) return;
     const nowMs = performance.now();
     if (nowMs < this.#nextItemFlushMs) return;
     this.#nextItemFlushMs = nowMs + ITEM_FLUSH_MS;
+    this.#quickItems = 0;
     this.flush();
   }
 
