@@ -40,7 +40,7 @@ export async function callAndPrint(
     const invocation = await deadline.within(prepared, `asking ${serviceName} for its types`);
     await call(invocation, raw === true, { ...deadline.options, ...(tellerOf && { onAttempt: tellerOf(service) }) });
   } catch (error) {
-    // What the method itself refuses, or a service that it calls, is not about its signature.
+    // A refusal by the method itself, or by a service that it calls, is not about its signature.
     if (!(error instanceof CellError) || error.code !== "INVALID_ARGUMENT" || isAnswered(error)) throw error;
     await (await import("./explain_refusal.ts")).explainRefusal(error, service, methodName);
     process.exitCode = exitCodeOf(error);

@@ -8,7 +8,7 @@ export function exampleCall(service: string, method: string, schema: Schema): st
 }
 
 /**
- * What to try with a service that has just begun: the example of its role, else a call of its first method, else the tag
+ * A hint for a service that has just started: the example of its role, else a call of its first method, else the tag
  * of its first macro. Undefined where it has no methods.
  */
 export function firstExample(service: string, schema: Schema, role?: RoleEntry): string | undefined {

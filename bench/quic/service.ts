@@ -1,5 +1,5 @@
 /**
- * What the QUIC cases connect to, in one process: a service with calls and a stream, over QUIC, TLS and a Unix socket; and the
+ * The servers of the QUIC cases, in one process: a service with calls and a stream, over QUIC, TLS and a Unix socket; and the
  * floors, an echo of datagrams and one of a bare stream of the runtime. `bun service.ts FOLDER HOST`; says its ports on stdout.
  */
 import { join } from "node:path";

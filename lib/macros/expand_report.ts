@@ -4,7 +4,7 @@ import { projectRootOf } from "../trust/mod.ts";
 import { expansionFileOf } from "../schema/typescript/mod.ts";
 import { LOCK_FILE } from "./generated_text.ts";
 
-/** What `expand` did. Paths are absolute. */
+/** The outcome of `expand`. Paths are absolute. */
 export interface ExpandReport {
   /** The files that were asked for; without any, those of the project that have tags. */
   files: string[];

@@ -20,8 +20,7 @@
  * one project take turns (`project_turn.ts`).
  *
  * **The usual case is cheap.** `pins_fit.ts` loads no compiler. A file without tags or aliases costs a look at its text.
- * After a full
- * comparison, a stamp in the cache holds the hash of every file that was involved (decision 0107).
+ * After a full comparison, a stamp in the cache holds the hash of every file that was involved (decision 0107).
  *
  * **Invariants.** A file that somebody wrote or changed is replaced only with `force`, a source never. A command writes
  * all of its files or none. While input and outputs fit the lock, nobody is called.

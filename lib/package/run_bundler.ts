@@ -52,7 +52,7 @@ export async function runBundler(
 ): Promise<BundlerResult> {
   const rewritten = new Set<string>();
   const refusesMacros = macroPlugin === undefined;
-  // Without a tsconfig.json of ours the bundler takes the nearest one of each file, whoever wrote it.
+  // Without a tsconfig.json of ours the bundler takes the nearest one of each file, even another user's.
   const tsconfig = anonymousFile(tsconfigText(options));
   try {
     const { success, logs, outputs, metafile } = await Bun.build({

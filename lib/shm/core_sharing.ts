@@ -14,7 +14,7 @@ export const STAY_FACTOR = 10;
 /** They are no further apart than this, which is also the pause after a move that was not possible. */
 const STAY_MS_MAX = 1 * SECOND;
 
-/** What a process can do about its core; tests give their own. */
+/** The system calls by which a process changes its core; tests give their own. */
 export interface CoreHost {
   /** Milliseconds of a monotonic clock. */
   now(): number;

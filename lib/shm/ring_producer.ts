@@ -45,7 +45,7 @@ export class RingProducer extends RingSpace {
   }
 
   /**
-   * What was written since the last commit becomes one record, or waits in the heap when there is no room. The first record of
+   * The bytes written since the last commit become one record, or wait in the heap when there is no room. The first record of
    * a burst is published at once. The others follow in batches that double, because each publication takes a cache line from
    * the consumer; `endBurst` publishes the last one. Throws INVALID_ARGUMENT when the consumer's position makes no sense.
    */

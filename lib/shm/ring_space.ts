@@ -14,7 +14,7 @@ export class RingSpace {
   protected capacity: number;
   /** Where the next record begins. */
   protected tail: number;
-  /** What the consumer may know of `tail`. */
+  /** The last `tail` that the consumer can have seen. */
   protected published: number;
   /** What is known of the consumer's position; checked. */
   protected head: number;

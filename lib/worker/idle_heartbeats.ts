@@ -2,7 +2,7 @@ import { HEARTBEAT_PAGE_BYTES, HeartbeatPage, type InstanceLoad } from "../agent
 import { CellError, MS } from "../base/mod.ts";
 import { createMemfd, type SharedMemory } from "../sys/mod.ts";
 
-/** What `/proc` shows for the page. */
+/** The page's name in `/proc`. */
 const LABEL = "cell-heartbeats";
 /** A heartbeat that is later than this is news. */
 const IDLE_LAG_MS_MAX = 100 * MS;

@@ -7,7 +7,7 @@ const PROGRAMS = join(import.meta.dir, "..", "..", "quic");
 /** The floors, and which of the service's ports each takes. */
 const FLOORS = { "uds-items": "quic", "bare-handshakes": "bare", bare: "bare", udp: "udp" } as const;
 
-/** What a client of ours measures; see `bench/quic/client.ts`. */
+/** The measurements of our client; see `bench/quic/client.ts`. */
 export type Kind = "calls" | "callers" | "large" | "items" | "handshakes";
 
 /** One service with its floors, and clients of it; two processes each, as on two machines. */

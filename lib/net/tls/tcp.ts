@@ -23,7 +23,7 @@ export interface PortRange {
   readonly to: number;
 }
 
-/** What is sent leaves at once, a loss is repaired soon, and the death of the other machine is noticed. */
+/** Bytes leave at once, a loss is repaired soon, and the death of the other machine is noticed. */
 export function prepare(socket: Pick<Bun.Socket, "setNoDelay" | "setKeepAlive"> & Pick<ByteStream, "fd">): void {
   socket.setNoDelay(true);
   socket.setKeepAlive(true, KEEP_ALIVE_MS);

@@ -232,7 +232,7 @@ export class SupervisorCore {
     return this.#services.get(name)?.isUp === true;
   }
 
-  /** The course of an input: time first, then what has happened, then whoever may start because of it. */
+  /** The course of an input: time first, then the event, then the instances that may start because of it. */
   #turn(now: number, body: (turn: Turn) => void): Effect[] {
     const turn = this.#begin(now);
     body(turn);

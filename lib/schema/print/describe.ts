@@ -8,7 +8,7 @@ export function describeMethod(name: string, method: Method, types: Definitions 
   return name + new TypePrinter(types).signature(method, "", true);
 }
 
-/** What a service offers, for people: its methods, its types and then its macros, with their descriptions. */
+/** A service, described for people: its methods, its types and then its macros, with their descriptions. */
 export function describeSchema(schema: Schema): string {
   const printer = new TypePrinter(schema.types);
   const methods = Object.entries(schema.methods);
