@@ -20,7 +20,11 @@ test("a tarball holds nothing of this platform, and gives the command and the mo
   await using machine = new Machine();
   const [packed] = JSON.parse(await npm(ROOT, "pack", "--json", "--silent", "--pack-destination", machine.folder));
   const paths = (packed.files as { path: string }[]).map(({ path }) => path);
-  expect(paths.filter((path) => !/\.(?:[cm]?js|json|d\.c?ts|md)$/.test(path)).sort()).toEqual(["LICENSE", "bin/cell"]);
+  expect(paths.filter((path) => !/\.(?:[cm]?js|json|d\.c?ts|md)$/.test(path)).sort()).toEqual([
+    "LICENSE",
+    "bin/cell",
+    "dist/npm/program/bytecode.order",
+  ]);
 
   machine.write("package.json", '{ "type": "module" }');
   // Without scripts the first command has to compile the binary, with a runtime that is not in its place.
