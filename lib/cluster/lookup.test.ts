@@ -31,7 +31,7 @@ function world(overrides: { startsHere?: boolean; isGone?: boolean; isStopped?: 
       instances: (service) =>
         running.filter((one) => one === service).map((one) => ({ service: one }) as CatalogInstance),
       hasInstance: (service) => running.includes(service),
-      living: () => ["b"],
+      present: () => ["b"],
       nameOf: () => "board",
       agentOf: () => {
         if (overrides.isGone) throw new Error("it is no member of the cluster");

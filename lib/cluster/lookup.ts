@@ -11,7 +11,7 @@ const ARRIVAL_MS_MAX = 5 * SECOND;
 
 /** What a lookup goes by. */
 export interface LookupOptions {
-  readonly neighbours: Pick<Neighbours, "instances" | "hasInstance" | "living" | "nameOf" | "agentOf">;
+  readonly neighbours: Pick<Neighbours, "instances" | "hasInstance" | "present" | "nameOf" | "agentOf">;
   readonly node: Pick<LocalNode, "startsHere">;
   readonly changes: Changes;
   /** Aborted when the network is turned off. */
@@ -25,7 +25,7 @@ export class Lookup {
   constructor(private readonly options: LookupOptions) {
     const { neighbours } = options;
     this.#search = new NameSearch({
-      living: () => neighbours.living(),
+      present: () => neighbours.present(),
       has: (node, service) => this.#has(node, service),
       wake: async (node, service) => await neighbours.agentOf(node).wake(service),
       arrived: (service) => this.#arrived(service),

@@ -15,7 +15,7 @@ function world(overrides: Partial<SearchedNodes> = {}, holders: string[] = []) {
   const woken: string[] = [];
   const state = { now: 0 };
   const nodes: SearchedNodes = {
-    living: () => ["a", "b", "c"],
+    present: () => ["a", "b", "c"],
     has: (node) => Promise.resolve(asked.push(node) > 0 && holders.includes(node)),
     wake: (node) => Promise.resolve(woken.push(node) > 0),
     arrived: () => Promise.resolve(true),
@@ -70,7 +70,7 @@ test("what keeps it from starting there is what the caller is told", async () =>
 
 test("of many nodes so many are asked", async () => {
   const { search, asked } = world({
-    living: () => Array.from({ length: 100 }, (_, index) => String(index)),
+    present: () => Array.from({ length: 100 }, (_, index) => String(index)),
     random: Math.random,
   });
   await search.find("hello");
@@ -78,7 +78,7 @@ test("of many nodes so many are asked", async () => {
 });
 
 test("no more unknown names are remembered than the bound: the oldest is asked for again", async () => {
-  const { search, asked } = world({ living: () => ["a"] });
+  const { search, asked } = world({ present: () => ["a"] });
   for (let count = 0; count <= UNKNOWN_NAMES_MAX; count++) await search.find(`name-${count}`);
   await search.find(`name-${UNKNOWN_NAMES_MAX}`);
   expect(asked).toHaveLength(UNKNOWN_NAMES_MAX + 1);

@@ -14,8 +14,8 @@ export const WAKES_MAX = 3;
 
 /** What a search asks others. */
 export interface SearchedNodes {
-  /** Ids of nodes that live, in no order. */
-  living(): string[];
+  /** Ids of nodes that may answer, in no order. */
+  present(): string[];
   /** Whether a service is deployed on a node; bounded in time. Rejects with FAILED_PRECONDITION where it is stopped. */
   has(node: string, service: string): Promise<boolean>;
   /** Starts an instance of it there. */
@@ -92,12 +92,12 @@ export class NameSearch {
   }
 
   #someNodes(): string[] {
-    const living = this.nodes.living();
-    for (let index = 0; index < Math.min(ASKED_NODES_MAX, living.length - 1); index++) {
-      const other = index + Math.floor(this.nodes.random() * (living.length - index));
-      [living[index], living[other]] = [living[other]!, living[index]!];
+    const present = this.nodes.present();
+    for (let index = 0; index < Math.min(ASKED_NODES_MAX, present.length - 1); index++) {
+      const other = index + Math.floor(this.nodes.random() * (present.length - index));
+      [present[index], present[other]] = [present[other]!, present[index]!];
     }
-    return living.slice(0, ASKED_NODES_MAX);
+    return present.slice(0, ASKED_NODES_MAX);
   }
 }
 

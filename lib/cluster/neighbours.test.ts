@@ -20,3 +20,10 @@ test("a member that was off since the agent began is not said to be none", () =>
   expect(() => neighbours.agentOf(bob.id)).toThrow("reaching node bob: it was not heard of since this agent began");
   expect(() => neighbours.agentOf("c".repeat(32))).toThrow("it is no member of the cluster");
 });
+
+test("a suspected node is still asked for a service, and a failed one is not", () => {
+  const members = ["alive", "suspect", "failed", "left"].map((state) => ({ id: state, state, isSelf: false }));
+  const neighbours = new Neighbours(() => ({ members: () => members }) as never, { of: () => expect.unreachable() });
+  expect(neighbours.present()).toEqual(["alive", "suspect"]);
+  expect(neighbours.living()).toEqual(["alive"]);
+});

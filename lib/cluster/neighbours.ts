@@ -63,7 +63,12 @@ export class Neighbours {
 
   /** Ids of those that live. */
   living(): string[] {
-    return this.#living().map(({ id }) => id);
+    return this.#idsIn("alive");
+  }
+
+  /** Ids of those that may answer. A node is suspected for a moment whenever its agent restarts. */
+  present(): string[] {
+    return this.#idsIn("alive", "suspect");
   }
 
   /** The name that a member's certificate gives it; undefined of one that is not known. */
@@ -88,7 +93,7 @@ export class Neighbours {
     throw new CellError("UNAVAILABLE", `reaching node ${why}`, { data: { started: false } });
   }
 
-  #living(): ClusterMember[] {
-    return this.gossip().members().filter(({ isSelf, state }) => !isSelf && state === "alive");
+  #idsIn(...states: ClusterMember["state"][]): string[] {
+    return this.gossip().members().filter(({ isSelf, state }) => !isSelf && states.includes(state)).map(({ id }) => id);
   }
 }
