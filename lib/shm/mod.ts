@@ -1,6 +1,6 @@
 /**
- * Connections in shared memory between processes of one user on one machine: a call there and back in less than a
- * microsecond, where a Unix socket takes 14.
+ * Connections in shared memory between processes of one user on one machine: a call there and back in about a
+ * microsecond, a tenth of the time of a Unix socket.
  *
  * **A connection moves while it is used.** It begins on the service's Unix socket. After a few frames client and server
  * agree to move it: `upgrade/` is that conversation, `move.ts` carries it out. The protocol above (`lib/rpc`) sees one
