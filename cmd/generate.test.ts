@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LANGUAGES } from "../lib/codegen/mod.ts";
-import * as t from "../lib/schema/type_builders.ts";
+import * as t from "../lib/schema/testing/type_builders.ts";
 import { Machine } from "../test/harness/mod.ts";
 
 const HELLO = readFileSync(join(import.meta.dir, "../examples/hello.ts"), "utf8");

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { type EventType, handlingOf } from "../../lib/schema/mod.ts";
-import { bigint, date, definitions, number, object, ref, string } from "../../lib/schema/type_builders.ts";
+import { bigint, date, definitions, number, object, ref, string } from "../../lib/schema/testing/type_builders.ts";
 import { knownEvent } from "../../lib/service/mod.ts";
 import { eventOfJson, eventOfWords } from "./event_words.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { canonicalMethod, parseMethod, type Type, unknownCodec } from "../schema/mod.ts";
-import * as t from "../schema/type_builders.ts";
+import * as t from "../schema/testing/type_builders.ts";
 import { generateClient, LANGUAGES } from "./mod.ts";
 import { type ObjectShape, ROWS, type Shape, type UnionShape } from "./model.ts";
 import { modelOf } from "./model_of.ts";

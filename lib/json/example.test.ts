@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { Writer } from "../base/mod.ts";
 import { compileCodec, type Method, type Type } from "../schema/mod.ts";
-import { array, literal, map, number, object, record, string } from "../schema/type_builders.ts";
+import { array, literal, map, number, object, record, string } from "../schema/testing/type_builders.ts";
 import { exampleWords, readArguments } from "./mod.ts";
 
 const atLeast = (minProperties: number, type: Type, names?: object): Type =>

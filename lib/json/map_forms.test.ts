@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Definitions, Type } from "../schema/mod.ts";
-import { array, bigint, date, map, number, ref, set, string, union } from "../schema/type_builders.ts";
+import { array, bigint, date, map, number, ref, set, string, union } from "../schema/testing/type_builders.ts";
 import { typeLine } from "../schema/type_text.ts";
 import { fromJson, parseJson, toJson } from "./mod.ts";
 

@@ -2,8 +2,8 @@ import { describe, expect, test } from "bun:test";
 import { CellError, Writer } from "../base/mod.ts";
 import { propertySeeds } from "../base/testing/mod.ts";
 import { compileCodec, type Definitions, type Method, randomValue, type Type, unionPlan } from "../schema/mod.ts";
-import { randomMixture } from "../schema/random_mixture.ts";
-import { seeded, TypeGenerator } from "../schema/random_type.ts";
+import { randomMixture } from "../schema/testing/random_mixture.ts";
+import { seeded, TypeGenerator } from "../schema/testing/random_type.ts";
 import {
   array,
   date,
@@ -16,7 +16,7 @@ import {
   string,
   stringOf,
   union,
-} from "../schema/type_builders.ts";
+} from "../schema/testing/type_builders.ts";
 import { typeLine } from "../schema/type_text.ts";
 import { exampleWords, FROM_PROGRAM, fromJson, parseJson, readArguments, toJson } from "./mod.ts";
 

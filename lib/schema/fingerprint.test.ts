@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { canonicalMethod, finishSchema } from "./fingerprint.ts";
-import { seeded, TypeGenerator } from "./random_type.ts";
+import { seeded, TypeGenerator } from "./testing/random_type.ts";
 import type { Definitions, Method, Schema, Type } from "./schema.ts";
 import {
   array,
@@ -21,7 +21,7 @@ import {
   tuple,
   undefinedType,
   union,
-} from "./type_builders.ts";
+} from "./testing/type_builders.ts";
 
 type Types = { [name: string]: Type };
 

@@ -5,11 +5,11 @@ import { isDeepStrictEqual } from "node:util";
 import { Writer } from "../base/mod.ts";
 import { compileCodec, compileMethod } from "./codec/mod.ts";
 import { canonicalMethod } from "./fingerprint.ts";
-import { goldenVectors } from "./golden_vectors.ts";
+import { goldenVectors } from "./testing/golden_vectors.ts";
 import { parseSchema } from "./parse.ts";
 import type { Definitions, Param, Type } from "./schema.ts";
 import { fromTaggedJson, toTaggedJson } from "./tagged_json.ts";
-import { schema, undefinedType } from "./type_builders.ts";
+import { schema, undefinedType } from "./testing/type_builders.ts";
 
 const folder = join(import.meta.dir, "../../docs/vectors");
 

@@ -12,7 +12,7 @@ import {
   UNION_WORK_MAX,
 } from "./limits.ts";
 import { parseMethod, parseSchema } from "./parse.ts";
-import { seeded, TypeGenerator } from "./random_type.ts";
+import { seeded, TypeGenerator } from "./testing/random_type.ts";
 import type { Type } from "./schema.ts";
 import {
   array,
@@ -28,7 +28,7 @@ import {
   string,
   tuple,
   union,
-} from "./type_builders.ts";
+} from "./testing/type_builders.ts";
 
 /** A document as it comes from outside: JSON. */
 // deno-lint-ignore no-explicit-any -- tests break documents in every place, whatever its type

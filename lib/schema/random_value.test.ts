@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { Writer } from "../base/mod.ts";
 import { compileCodec } from "./codec/mod.ts";
 import { FORMATS } from "./formats.ts";
-import { seeded } from "./random_type.ts";
+import { seeded } from "./testing/random_type.ts";
 import { randomValue } from "./random_value.ts";
 import type { Type } from "./schema.ts";
 import {
@@ -19,7 +19,7 @@ import {
   stringOf,
   tuple,
   union,
-} from "./type_builders.ts";
+} from "./testing/type_builders.ts";
 
 function values(type: Type, types: { [name: string]: Type } = {}, count = 300): unknown[] {
   const random = seeded(3);

@@ -24,7 +24,7 @@ import {
   undefinedType,
   union,
   unknown,
-} from "./type_builders.ts";
+} from "./testing/type_builders.ts";
 import { unionMembers } from "./resolve.ts";
 import { nilMeaning, unionPlan } from "./union.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { builtInMacros, loadBuiltInMacro } from "../../lib/codegen/mod.ts";
 import type { MacroInput } from "../../lib/schema/mod.ts";
-import * as t from "../../lib/schema/type_builders.ts";
+import * as t from "../../lib/schema/testing/type_builders.ts";
 import { inputOf, sampleFiles } from "./models/samples.ts";
 
 const files = (macro: string, input: MacroInput) => loadBuiltInMacro(macro)!.expand(input).files!;

@@ -3,7 +3,7 @@ import { CellError, seededRandom, Writer } from "../../lib/base/mod.ts";
 import { CANARY } from "./arena.ts";
 import { readError, writeError } from "../../lib/rpc/error_payload.ts";
 import { compileCodec, type Definitions, randomValue, type Type, unknownCodec } from "../../lib/schema/mod.ts";
-import { TypeGenerator } from "../../lib/schema/random_type.ts";
+import { TypeGenerator } from "../../lib/schema/testing/random_type.ts";
 import {
   array,
   bigint,
@@ -22,7 +22,7 @@ import {
   string,
   union,
   unknown,
-} from "../../lib/schema/type_builders.ts";
+} from "../../lib/schema/testing/type_builders.ts";
 import {
   beginFrame,
   Cursor,

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { finishSchema } from "../../schema/mod.ts";
-import * as t from "../../schema/type_builders.ts";
+import * as t from "../../schema/testing/type_builders.ts";
 import { generateClient } from "../generate_client.ts";
 import { go } from "./mod.ts";
 

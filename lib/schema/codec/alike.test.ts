@@ -2,10 +2,10 @@ import { expect, test } from "bun:test";
 import { isDeepStrictEqual } from "node:util";
 import { CellError, Writer } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
-import { randomMixture } from "../random_mixture.ts";
-import { seeded, TypeGenerator } from "../random_type.ts";
+import { randomMixture } from "../testing/random_mixture.ts";
+import { seeded, TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random_value.ts";
-import { array, nothing, object, optional, string, tuple, union } from "../type_builders.ts";
+import { array, nothing, object, optional, string, tuple, union } from "../testing/type_builders.ts";
 import { unionPlan } from "../union.ts";
 import { type Codec, compileCodec } from "./mod.ts";
 

@@ -27,7 +27,7 @@ import {
   undefinedType,
   union,
   unknown,
-} from "../type_builders.ts";
+} from "../testing/type_builders.ts";
 import { type Codec, compileCodec, compileMethod, unknownCodec } from "./mod.ts";
 
 const TYPES = definitions({

@@ -2,7 +2,7 @@ import { heapStats } from "bun:jsc";
 import { expect, test } from "bun:test";
 import { CellError, Writer } from "../../base/mod.ts";
 import type { Type } from "../schema.ts";
-import { array, definitions, number, object, ref, string, stringOf, union } from "../type_builders.ts";
+import { array, definitions, number, object, ref, string, stringOf, union } from "../testing/type_builders.ts";
 import { compileCodec } from "./mod.ts";
 
 const SHORT_OR_LONG = union(stringOf({ maxLength: 3 }), stringOf({ minLength: 6 }));

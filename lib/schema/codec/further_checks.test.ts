@@ -14,7 +14,7 @@ import {
   stringOf,
   union,
   unknown,
-} from "../type_builders.ts";
+} from "../testing/type_builders.ts";
 import { compileCodec, compileMethod } from "./mod.ts";
 
 /** What encoding a value says, and what decoding the bytes of the same value does. */

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { CellError, Writer } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
-import { seeded, TypeGenerator } from "../random_type.ts";
+import { seeded, TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random_value.ts";
 import type { Type } from "../schema.ts";
-import { array, definitions, map, object, record, ref, set, string, unknown } from "../type_builders.ts";
+import { array, definitions, map, object, record, ref, set, string, unknown } from "../testing/type_builders.ts";
 import { type Codec, compileCodec, unknownCodec } from "./mod.ts";
 
 /** A failure names its seed; with CELL_SEED set, only that one runs. */

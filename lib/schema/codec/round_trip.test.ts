@@ -4,7 +4,7 @@ import { decode as decodePlain, encode as encodePlain } from "@msgpack/msgpack";
 import { CellError, Writer } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { finishSchema } from "../fingerprint.ts";
-import { seeded, TypeGenerator, type TypeWithDefinitions } from "../random_type.ts";
+import { seeded, TypeGenerator, type TypeWithDefinitions } from "../testing/random_type.ts";
 import { randomValue } from "../random_value.ts";
 import { typeText } from "../type_text.ts";
 import { type Codec, compileCodec } from "./mod.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { Writer } from "../../base/mod.ts";
 import type { Type } from "../schema.ts";
-import { array, literal, map, nothing, number, object, record, string, union } from "../type_builders.ts";
+import { array, literal, map, nothing, number, object, record, string, union } from "../testing/type_builders.ts";
 import { compileCodec } from "./mod.ts";
 
 /** What arrives of a value; the message if it is refused. */

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Type } from "../schema.ts";
-import { array, method, object, schema, string } from "../type_builders.ts";
+import { array, method, object, schema, string } from "../testing/type_builders.ts";
 import { compareSchemas } from "./mod.ts";
 
 const mail: Type = { kind: "string", checks: { format: "email" } };

@@ -25,7 +25,7 @@ import {
   undefinedType,
   union,
   unknown,
-} from "../type_builders.ts";
+} from "../testing/type_builders.ts";
 import { compareMethods, compareSchemas } from "./mod.ts";
 
 type Types = { [name: string]: Type };

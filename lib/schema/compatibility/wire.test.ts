@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { CellError, Writer } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { type Codec, compileMethod } from "../codec/mod.ts";
-import { seeded, TypeGenerator } from "../random_type.ts";
+import { seeded, TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random_value.ts";
 import type { Definitions, Method, Param, Property, Schema, Type } from "../schema.ts";
 import { finishSchema } from "../fingerprint.ts";

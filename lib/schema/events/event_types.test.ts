@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Type } from "../schema.ts";
-import { bigint, literal, number, object, string, union } from "../type_builders.ts";
+import { bigint, literal, number, object, string, union } from "../testing/type_builders.ts";
 import { eventKey, isForHandler } from "./event_key.ts";
 import { misfits } from "./event_types.ts";
 import { handlingOf, type WrittenOptions } from "./option_rules.ts";

@@ -27,7 +27,7 @@ import {
   undefinedType,
   union,
   unknown,
-} from "../type_builders.ts";
+} from "../testing/type_builders.ts";
 import { typeLine } from "../type_text.ts";
 import { declareModule, describeMethod, describeSchema } from "./mod.ts";
 

@@ -28,7 +28,7 @@ import {
   undefinedType,
   union,
   unknown,
-} from "../type_builders.ts";
+} from "../testing/type_builders.ts";
 import { readService } from "../typescript/mod.ts";
 import { declareModule } from "./mod.ts";
 

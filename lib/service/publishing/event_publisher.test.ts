@@ -3,7 +3,7 @@ import type { OutgoingEvent } from "../../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { handlingOf, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
-import { number, object, string } from "../../schema/type_builders.ts";
+import { number, object, string } from "../../schema/testing/type_builders.ts";
 import { EventPublisher } from "./event_publisher.ts";
 
 const FOUND = { type: object({ protocol: string, amount: number }), types: {} };

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { generateClient } from "../../../lib/codegen/generate_client.ts";
 import { python as pythonLanguage } from "../../../lib/codegen/python/mod.ts";
 import { finishSchema } from "../../../lib/schema/mod.ts";
-import * as t from "../../../lib/schema/type_builders.ts";
+import * as t from "../../../lib/schema/testing/type_builders.ts";
 import { CLIENTS, type Driver, type Workshop } from "../suite/driver.ts";
 
 const REQUIREMENTS = join(import.meta.dir, "requirements.txt");

@@ -1,6 +1,6 @@
 /** The schema of the client `names`: names, literals and descriptions that break a careless generator. */
 import { finishSchema, type Schema, type Type } from "../../../lib/schema/mod.ts";
-import * as t from "../../../lib/schema/type_builders.ts";
+import * as t from "../../../lib/schema/testing/type_builders.ts";
 
 /** Keywords of the six languages, and names that a client, its runtime or a standard header may use. */
 const TAKEN = ("class def None type func range self Self fn match crate async await int long new null this default " +

@@ -2,8 +2,8 @@
 import refusedFile from "../../../docs/vectors/refused.json" with { type: "json" };
 import valuesFile from "../../../docs/vectors/values.json" with { type: "json" };
 import { type Definitions, finishSchema, type Param, type Schema, type Type } from "../../../lib/schema/mod.ts";
-import { seeded, TypeGenerator } from "../../../lib/schema/random_type.ts";
-import * as t from "../../../lib/schema/type_builders.ts";
+import { seeded, TypeGenerator } from "../../../lib/schema/testing/random_type.ts";
+import * as t from "../../../lib/schema/testing/type_builders.ts";
 
 /** An entry of values.json or refused.json. */
 export interface Vector {

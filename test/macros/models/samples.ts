@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { loadBuiltInMacro } from "../../../lib/codegen/mod.ts";
 import type { MacroInput, Schema } from "../../../lib/schema/mod.ts";
-import * as t from "../../../lib/schema/type_builders.ts";
+import * as t from "../../../lib/schema/testing/type_builders.ts";
 import { readService } from "../../../lib/schema/typescript/mod.ts";
 import { NAMES_SCHEMA } from "../../clients/services/names.ts";
 
