@@ -15,7 +15,7 @@ import {
 } from "../lib/package/mod.ts";
 import { type RoleEntry, roleSchema } from "../lib/role/mod.ts";
 import type { Change } from "../lib/schema/mod.ts";
-import { findAbove } from "../lib/trust/mod.ts";
+import { findAbove } from "../lib/file_trust/mod.ts";
 import { changeLine } from "./change_line.ts";
 import { stderrStyle } from "./color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";

@@ -1,7 +1,7 @@
 import { CellError, errorCode, jsonText } from "../lib/base/mod.ts";
 import { toJson } from "../lib/json/mod.ts";
 import { effectiveUserId } from "../lib/sys/mod.ts";
-import { describeUser } from "../lib/trust/mod.ts";
+import { describeUser } from "../lib/file_trust/mod.ts";
 import { stderrStyle } from "./color.ts";
 import { isAnswered } from "./exit_code.ts";
 import { OutcomeError } from "./outcome_error.ts";

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { CellError } from "../lib/base/mod.ts";
 import { CONFIG_FILE, readServiceConfig } from "../lib/package/mod.ts";
-import { findAbove } from "../lib/trust/mod.ts";
+import { findAbove } from "../lib/file_trust/mod.ts";
 
 /**
  * A warning for a `cell.toml` above the `folder` of a source that has none, if it would confine or close the service.

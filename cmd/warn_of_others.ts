@@ -1,4 +1,4 @@
-import { passedOver } from "../lib/trust/mod.ts";
+import { passedOver } from "../lib/file_trust/mod.ts";
 import { warn } from "./warn.ts";
 
 /** Says which files around the sources, files or folders, do not count because others can write them. */

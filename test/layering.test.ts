@@ -9,7 +9,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 const LAYERS = [
   ["lib/base"],
   ["lib/sys", "lib/sim", "lib/roots", "lib/vivaldi", "lib/node_bundle", "lib/autoscaler"],
-  ["lib/trust"],
+  ["lib/file_trust"],
   ["lib/wire", "lib/schema"],
   ["lib/net", "lib/codegen", "lib/git"],
   ["lib/home"],

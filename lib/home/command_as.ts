@@ -1,4 +1,4 @@
-import { sudoUser } from "../trust/mod.ts";
+import { sudoUser } from "../file_trust/mod.ts";
 
 /** How a user runs `cell ...` as the one that a home belongs to. sudo drops CELL_HOME, so the command sets it. */
 export function commandAs(uid: number, home: string, args = "..."): string {

@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { CellError, errorCode } from "../base/mod.ts";
 import { closeToOthers, effectiveUserId } from "../sys/mod.ts";
-import { describeUser } from "../trust/mod.ts";
+import { describeUser } from "../file_trust/mod.ts";
 import { commandAs } from "./command_as.ts";
 
 /** Ours alone: what is created has this mode. */

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { shownPath } from "../sys/mod.ts";
-import { projectRootOf } from "../trust/mod.ts";
+import { projectRootOf } from "../file_trust/mod.ts";
 import { expansionFileOf } from "../schema/typescript/mod.ts";
 import { LOCK_FILE } from "./generated_text.ts";
 

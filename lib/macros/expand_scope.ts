@@ -6,7 +6,7 @@ import { projectFolder } from "../project/mod.ts";
 import { type FollowedImports, followImports, loadCompiler } from "../schema/typescript/mod.ts";
 import { sourceFile } from "../service/mod.ts";
 import { shownPath } from "../sys/mod.ts";
-import { markedRootOf } from "../trust/mod.ts";
+import { markedRootOf } from "../file_trust/mod.ts";
 import type { ExpandOptions } from "./expand_lazily.ts";
 import { type ExpandLock, readLock } from "./expand_lock.ts";
 import { findTags, type TaggedType } from "./expand_tags.ts";

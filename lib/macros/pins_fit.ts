@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { dirname } from "node:path";
 import { version } from "../../package.json";
 import { errorCode } from "../base/mod.ts";
-import { projectRootOf, realPath } from "../trust/mod.ts";
+import { projectRootOf, realPath } from "../file_trust/mod.ts";
 import { digestOf, digestOfFile, notePath } from "./generated_text.ts";
 import { isPlainlyUntagged } from "./tag_hints.ts";
 

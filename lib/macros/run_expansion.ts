@@ -5,7 +5,7 @@ import { projectFolder, recordServices, showToEditors } from "../project/mod.ts"
 import { SchemaErrors } from "../schema/typescript/mod.ts";
 import { connectService, findPinnedSchema, sourceFile } from "../service/mod.ts";
 import { shownPath } from "../sys/mod.ts";
-import { realPath } from "../trust/mod.ts";
+import { realPath } from "../file_trust/mod.ts";
 import { type AnswerSource, type AppliedTag, applyTags } from "./apply_tags.ts";
 import type { ExpandOptions } from "./expand_lazily.ts";
 import type { ExpandReport } from "./expand_report.ts";

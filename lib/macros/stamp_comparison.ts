@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { configFileOf } from "../schema/typescript/mod.ts";
-import { foldersAbove } from "../trust/mod.ts";
+import { foldersAbove } from "../file_trust/mod.ts";
 import type { ExpandScope } from "./expand_scope.ts";
 import { digestOf, digestOfFile } from "./generated_text.ts";
 import { keepStamp } from "./pins_fit.ts";

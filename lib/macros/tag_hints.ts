@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { editDistance } from "../base/mod.ts";
 import { configFileOf } from "../schema/typescript/mod.ts";
 import { ourImports } from "../service/mod.ts";
-import { foldersAbove, projectRootOf, realPath } from "../trust/mod.ts";
+import { foldersAbove, projectRootOf, realPath } from "../file_trust/mod.ts";
 import { LOCK_FILE, readPlainText } from "./generated_text.ts";
 
 /** A tag of a comment with a dotted name or a last word behind it. Others are prose, or TypeDoc's `@expand`. */

@@ -3,7 +3,7 @@ import type { BunPlugin } from "bun";
 import type { RuntimeOptions } from "../schema/typescript/mod.ts";
 import { looseMetadataPlugin, tsconfigText } from "../service/mod.ts";
 import { anonymousFile } from "../sys/mod.ts";
-import { foreignCodePlugins } from "../trust/mod.ts";
+import { foreignCodePlugins } from "../file_trust/mod.ts";
 
 /** How the name of another service is imported. */
 export const SERVICE_PREFIX = "cell:";

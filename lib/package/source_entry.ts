@@ -3,7 +3,7 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve } from 
 import { CellError } from "../base/mod.ts";
 import { serviceNameOf } from "../home/mod.ts";
 import { sourceFile } from "../service/mod.ts";
-import { lookAt, usersThatCount } from "../trust/mod.ts";
+import { lookAt, usersThatCount } from "../file_trust/mod.ts";
 import { CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./service_config.ts";
 
 /** Which file is built, as what. */

@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
 import { declareModule, type Schema } from "../schema/mod.ts";
 import { readWithEvidence } from "../schema/typescript/mod.ts";
-import { foldersAbove } from "../trust/mod.ts";
+import { foldersAbove } from "../file_trust/mod.ts";
 import { bundle } from "./bundle.ts";
 import { type Edge, isPackageName } from "./import_graph.ts";
 import { needsTree } from "./pack_code.ts";

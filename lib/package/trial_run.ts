@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { setRuntimeOptions } from "../service/mod.ts";
-import { refuseForeignCode } from "../trust/mod.ts";
+import { refuseForeignCode } from "../file_trust/mod.ts";
 
 /** An import of an npm package by one of the user's files. */
 export interface TrialImport {

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { assertServiceName } from "../home/mod.ts";
 import { configFileOf } from "../schema/typescript/mod.ts";
-import { canOthersAddTo, describeUser, usersThatCount } from "../trust/mod.ts";
+import { canOthersAddTo, describeUser, usersThatCount } from "../file_trust/mod.ts";
 import { provideClient } from "./client_package.ts";
 import {
   hasInstalledRuntimeTypes,

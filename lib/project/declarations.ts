@@ -4,7 +4,7 @@ import { declareModule, parseSchema, type Schema } from "../schema/mod.ts";
 import { loadRuntimeTypes, sdkDeclaration } from "../schema/typescript/mod.ts";
 import { ownNameOf } from "../service/mod.ts";
 import { textIfReadable } from "../sys/mod.ts";
-import { foldersAbove, HiddenPackages } from "../trust/mod.ts";
+import { foldersAbove, HiddenPackages } from "../file_trust/mod.ts";
 import { testDeclarations } from "./embed_client.ts" with { type: "macro" };
 import { projectFolder, typesFolder } from "./folder.ts";
 import { writeIfChanged } from "./write.ts";

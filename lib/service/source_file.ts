@@ -2,7 +2,7 @@ import { accessSync, constants, readdirSync, statSync } from "node:fs";
 import { basename, dirname, extname, resolve } from "node:path";
 import { CellError, didYouMean, errorCode } from "../base/mod.ts";
 import { effectiveUserId } from "../sys/mod.ts";
-import { describeUser } from "../trust/mod.ts";
+import { describeUser } from "../file_trust/mod.ts";
 
 /** What the runtime can load as a module and the schema reader can read. */
 const EXTENSIONS: readonly string[] = [".ts", ".tsx", ".mts", ".cts", ".js", ".jsx", ".mjs", ".cjs"];

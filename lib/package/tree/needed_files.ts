@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, extname, join, relative, resolve } from "node:path";
 import { CellError, didYouMean } from "../../base/mod.ts";
 import { loadCompiler } from "../../schema/typescript/mod.ts";
-import { findAbove, ForeignSources, HiddenPackages } from "../../trust/mod.ts";
+import { findAbove, ForeignSources, HiddenPackages } from "../../file_trust/mod.ts";
 import { type Edge, type ImportGraph, importGraph, isInstalled } from "../import_graph.ts";
 import type { CodeRequest } from "../pack_code.ts";
 import { CODE_NAME, placeDependence } from "../place_dependence.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { foldersAbove, type HiddenPackages } from "../../trust/mod.ts";
+import { foldersAbove, type HiddenPackages } from "../../file_trust/mod.ts";
 import { CODE_NAME } from "../place_dependence.ts";
 import { exclusionsOf, hasDotName, kindOf, matcherOf } from "./file_patterns.ts";
 

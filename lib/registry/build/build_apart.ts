@@ -5,7 +5,7 @@ import { CellError, type Code, MINUTE, toCellError } from "../../base/mod.ts";
 import type { GitFiles } from "../../git/mod.ts";
 import { packageFiles } from "../../package/mod.ts";
 import { type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
-import { foldersAbove } from "../../trust/mod.ts";
+import { foldersAbove } from "../../file_trust/mod.ts";
 import type { WorkingSource } from "./collect_source.ts";
 import { type PackageSource, sourceBytes, sourceOfBytes } from "./package_source.ts";
 
