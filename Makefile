@@ -110,7 +110,7 @@ bench: build
 
 # Long random runs; never part of `make test`.
 soak: build
-	@CELL_SOAK=1 $(BUN) test --timeout 3600000 test/hostile test/shm test/nucleus/power_loss test/nucleus/turmoil test/volatile fuzz rpc/hostile net/quic/hostile gossip/catalog/convergence gossip/catalog/hostile gossip/core gossip/attacks raft/core/storm raft/core/bugs consensus/storage/storm lib/kv lease/partitions roots/convergence cluster/floods cluster/turmoil dht/core/simulation lib/fleet/core schema/codec schema/compatibility/wire json/members_of_json autoscaler/simulation events/core/delivery_simulation lib/registry/core lib/git
+	@CELL_SOAK=1 $(BUN) test --timeout 3600000 test/hostile test/shm test/nucleus/power_loss test/nucleus/turmoil test/volatile fuzz rpc/hostile net/quic/hostile gossip/catalog/convergence gossip/catalog/hostile gossip/core gossip/attacks raft/core/storm raft/core/bugs consensus/storage/storm lib/kv exactly_one/partitions roots/convergence cluster/floods cluster/turmoil dht/core/simulation lib/fleet/core schema/codec schema/compatibility/wire json/members_of_json autoscaler/simulation events/core/delivery_simulation lib/registry/core lib/git
 	@CELL_SOAK=1 $(BUN) test --timeout 120000 ./test/fleet/exactly_one.story.ts ./test/fleet/secrets.story.ts ./test/fleet/trust.story.ts
 	@CELL_SOAK=1 $(BUN) test --timeout 3600000 $(STORE_TESTS) $(CROWD_TESTS) $(ARM64_TESTS)
 	@CELL_SOAK=1 $(BUN) test ./test/events/crashes.story.ts

@@ -20,7 +20,7 @@ const LAYERS = [
   ["lib/agent_client", "lib/role", "lib/package", "lib/logs", "lib/state", "lib/reach"],
   ["lib/backup", "lib/cluster", "lib/worker", "lib/project", "lib/json", "lib/load", "lib/machine", "lib/watch"],
   ["lib/consensus", "lib/store_client", "lib/dht", "lib/nearness", "lib/cargo", "lib/gateway", "lib/scaling_role"],
-  ["lib/lease", "lib/events", "lib/macros"],
+  ["lib/exactly_one", "lib/events", "lib/macros"],
   ["lib/fleet", "lib/registry"],
   ["lib/nucleus"],
   ["sdk"],

@@ -4,7 +4,7 @@ import type { Variables } from "../cargo/mod.ts";
 import { type Cluster, ClusterService } from "../cluster/mod.ts";
 import { Fleet, FleetEditor, FleetService } from "../fleet/mod.ts";
 import { type NodeSettings, recordsFile, takeoversFile } from "../home/mod.ts";
-import { Tenures } from "../lease/mod.ts";
+import { Tenures } from "../exactly_one/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { FleetCargo } from "./fleet_cargo.ts";
 import { KeptDeploys } from "./kept_deploys.ts";

@@ -26,10 +26,13 @@ function calmContest(seed: number): { contest: Contest; ann: Contender; bob: Con
 
 test(`never two workers in ${PARTITIONS} partitions`, () => {
   let [partitions, takeovers] = [0, 0];
-  forEachSeed({ file: "lib/lease/partitions", test: "never two", count: PARTITIONS / PARTITIONS_PER_SEED }, (seed) => {
-    takeovers += play(seed).takeovers;
-    partitions += PARTITIONS_PER_SEED;
-  });
+  forEachSeed(
+    { file: "lib/exactly_one/partitions", test: "never two", count: PARTITIONS / PARTITIONS_PER_SEED },
+    (seed) => {
+      takeovers += play(seed).takeovers;
+      partitions += PARTITIONS_PER_SEED;
+    },
+  );
   if (PARTITIONS > 200) console.log(`${partitions} partitions, ${takeovers} takeovers, never two workers`);
   expect(takeovers).toBeGreaterThan(partitions / 10);
 }, 30 * MINUTE);
