@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { MS, SECOND, TIMER_MS_MAX, toCellError } from "../lib/base/mod.ts";
-import { type LoadResult, measureLoad } from "../lib/load/mod.ts";
+import { type LoadResult, measureLoad } from "../lib/load_generator/mod.ts";
 import { connectService } from "../lib/service/mod.ts";
 import { isFailure, type TransportInUse } from "../lib/routing/mod.ts";
 import { BenchTable } from "./bench_table.ts";

@@ -1,5 +1,5 @@
 import { SECOND } from "../lib/base/mod.ts";
-import type { LoadResult } from "../lib/load/mod.ts";
+import type { LoadResult } from "../lib/load_generator/mod.ts";
 import type { TransportInUse } from "../lib/routing/mod.ts";
 import { stdoutStyle } from "./color.ts";
 import { formatDuration, formatMicros } from "./duration_text.ts";
