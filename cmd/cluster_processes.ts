@@ -67,7 +67,7 @@ async function sorterNear(
   nucleus: NucleusClient,
   node: string,
 ): Promise<(processes: PlacedProcess[]) => PlacedProcess[]> {
-  const atlas = await (await import("../lib/nearness/mod.ts")).Atlas.of(nucleus);
+  const atlas = await (await import("../lib/vivaldi_role/mod.ts")).Atlas.of(nucleus);
   const member = atlas.source(node);
   return (processes) => atlas.nearest(processes, member).map(({ instance }) => instance);
 }

@@ -117,7 +117,7 @@ async function sortedNear(
   node: string,
   find: "member" | "source",
 ): Promise<Discovered[]> {
-  const atlas = await (await import("../lib/nearness/mod.ts")).Atlas.of(nucleus);
+  const atlas = await (await import("../lib/vivaldi_role/mod.ts")).Atlas.of(nucleus);
   return atlas.nearest(withoutRtt(found), atlas[find](node)).map(({ instance, estimate }) => ({
     ...instance,
     estimatedMs: estimate?.rttMs ?? null,

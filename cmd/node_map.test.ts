@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { Placed } from "../lib/nearness/mod.ts";
+import type { Placed } from "../lib/vivaldi_role/mod.ts";
 import { mapLines, mapSvg, type NodeMap, nodeMapOf } from "./node_map.ts";
 
 function mapOf(places: Record<string, number[]>): NodeMap {

@@ -1,4 +1,4 @@
-import type { Placed } from "../lib/nearness/mod.ts";
+import type { Placed } from "../lib/vivaldi_role/mod.ts";
 import { principalPlane } from "../lib/vivaldi/mod.ts";
 import { formatRtt } from "./estimate_text.ts";
 

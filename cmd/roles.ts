@@ -71,8 +71,8 @@ export const ROLES: readonly RoleEntry[] = [{
   summary: "round trips, and the nearest instances",
   example: "cell call vivaldi stats",
   idempotent: ["get", "route", "distance", "stats"],
-  schema: async () => (await import("../lib/nearness/role_schema.json")).default as never,
-  load: async () => new (await import("../lib/nearness/mod.ts")).VivaldiRole(),
+  schema: async () => (await import("../lib/vivaldi_role/role_schema.json")).default as never,
+  load: async () => new (await import("../lib/vivaldi_role/mod.ts")).VivaldiRole(),
 }, {
   name: "gateway",
   summary: "HTTP, dashboard, metrics, Consul API and DNS",
@@ -100,6 +100,6 @@ export const ROLES: readonly RoleEntry[] = [{
   summary: "reads and sets how services scale",
   example: "cell call autoscaler policy hello",
   idempotent: ["registerPolicy", "policy", "status"],
-  schema: async () => (await import("../lib/scaling_role/role_schema.json")).default as never,
-  load: async () => new (await import("../lib/scaling_role/mod.ts")).AutoscalerRole(),
+  schema: async () => (await import("../lib/autoscaler_role/role_schema.json")).default as never,
+  load: async () => new (await import("../lib/autoscaler_role/mod.ts")).AutoscalerRole(),
 }];

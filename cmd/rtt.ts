@@ -1,7 +1,7 @@
 import type { Coordinates, Member } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError, toCellError } from "../lib/base/mod.ts";
-import { Atlas, type Estimate } from "../lib/nearness/mod.ts";
+import { Atlas, type Estimate } from "../lib/vivaldi_role/mod.ts";
 import { nearestOf } from "../lib/vivaldi/mod.ts";
 import { stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import type { NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError, toCellError } from "../lib/base/mod.ts";
-import { Atlas } from "../lib/nearness/mod.ts";
+import { Atlas } from "../lib/vivaldi_role/mod.ts";
 import { mapLines, mapSvg, nodeMapOf } from "./node_map.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
