@@ -8,7 +8,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
  */
 const LAYERS = [
   ["lib/base"],
-  ["lib/sys", "lib/sim", "lib/roots", "lib/vivaldi", "lib/node_bundle", "lib/autoscaler"],
+  ["lib/sys", "lib/sim", "lib/roots", "lib/vivaldi", "lib/autoscaler"],
   ["lib/file_trust"],
   ["lib/wire", "lib/schema"],
   ["lib/net", "lib/codegen", "lib/git"],

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { bundledForNode } from "../../lib/node_bundle/mod.ts";
+import { bundledForNode } from "../../lib/codegen/node_bundle/mod.ts";
 import {
   bundleForNode,
   type Case,

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { bundledForNode } from "../../lib/node_bundle/mod.ts";
+import { bundledForNode } from "../../lib/codegen/node_bundle/mod.ts";
 import { Machine } from "../harness/mod.ts";
 
 const node = Bun.which("node");

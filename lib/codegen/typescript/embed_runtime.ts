@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../../base/mod.ts";
-import { bundledForNode } from "../../node_bundle/mod.ts";
+import { bundledForNode } from "../node_bundle/mod.ts";
 
 const PLACEHOLDER = "declare function runtimeCode(): string;\n";
 

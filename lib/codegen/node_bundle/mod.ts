@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 
-const root = join(import.meta.dir, "../..");
+const root = join(import.meta.dir, "../../..");
 
 /** What Node 20 lacks. The bundle gets functions of its own for these, and leaves the globals of its host alone. */
 const LATER_FUNCTIONS = {
