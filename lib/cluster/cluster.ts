@@ -18,16 +18,13 @@ import {
 import { Changes } from "./changes.ts";
 import { ClusterFile } from "./cluster_file.ts";
 import { Comeback } from "./comeback.ts";
-import { doorsOf } from "./doors.ts";
-import { askToJoin, type Doors, type JoinAttempt, type Joined } from "./ask_to_join.ts";
+import { askToJoin, type Doors, doorsOf, isNumbered, type JoinAttempt, type Joined, Tokens } from "./joining/mod.ts";
 import { KnownMembers } from "./known_members.ts";
 import type { LocalNode } from "./local_node.ts";
 import { Network } from "./network.ts";
 import { networkCondition } from "./network_condition.ts";
-import { isNumbered } from "./numbered_name.ts";
 import { Overview } from "./overview.ts";
 import { OwnIdentity } from "./own_identity.ts";
-import { Tokens } from "./tokens.ts";
 import { Turns } from "./turns.ts";
 
 /** What makes a node a member of a cluster. */

@@ -21,19 +21,8 @@
  * (`changes.ts`, `watchers.ts`). With a look for each service of each process at each change, an agent would do nothing
  * else.
  *
- * **Joining** (`ask_to_join.ts`, `admit_node.ts`, `tokens.ts`). A token has the fingerprint of the authority, a secret, and
- * addresses.
- * 1. The machine makes a key, and finds a node by those addresses or by asking the LAN.
- * 2. It believes the node only if the node's certificate leads to that fingerprint, and shows the secret to an agent
- *    alone.
- * 3. The node takes a use of the token, durably, and only then certifies the key.
- * 4. The machine writes what it will remember, then who it is, then that both fit. Wherever that stops, the machine is
- *    either no member or a whole one.
- *
- * A node that has left and joins again shows the key that it has, and is who it was. Turned down: trust on first use,
- * where whoever answers first is the cluster; one password for all time, which cannot be taken back from a single
- * machine; joining over QUIC, whose listener would have to let clients in without certificates, while TLS over TCP
- * works where UDP does not.
+ * **Joining** (`joining/`). A machine shows a token's secret to a node that the token's fingerprint vouches for, and gets a
+ * certificate.
  *
  * **Keys.** The node's key signs certificates, its record and its catalog entries, and never leaves the agent. Every
  * end of every connection is an instance with a key of its own. The agent of its node certifies that key for an hour,
@@ -41,7 +30,7 @@
  * is such an instance (`agent_credentials.ts`). A process that serves, or that a service has started, gets that service's
  * certificate and not a command's, so access lists can name the service. Certificates are renewed long before they end,
  * and connections go on. Any holder renews the node's own certificate (`node_renewal.ts`,
- * `gatekeeper.ts`), for the same key and the same name, because managers are known by name.
+ * `joining/gatekeeper.ts`), for the same key and the same name, because managers are known by name.
  *
  * **Calls between agents.** `peer_schema.ts` declares them, `peer_service.ts` answers them: exchanging what both know,
  * starting a sleeping service, schemas (`species_schemas.ts`, which believes a schema when its fingerprint fits), and
@@ -70,8 +59,8 @@
  * is open to that node at once, and so does every process of its node, which is told with a new certificate. A node
  * that hears of its own removal turns its network off.
  *
- * **Invariants.** A use of a token is taken before a certificate is made. An instance is certified only while its
- * process holds its lock. What others are told of an instance ends with its process. No call passes through this room,
+ * **Invariants.** An instance is certified only while its process holds its lock.
+ * What others are told of an instance ends with its process. No call passes through this room,
  * except those that are relayed.
  */
 export { type CargoHost, type CargoPeer, SEALED_FILE_BYTES_MAX } from "./cargo_peer.ts";

@@ -25,7 +25,7 @@ import { Doorstep } from "./doorstep.ts";
 import { EventLink } from "./event_link.ts";
 import { FasterTransports } from "./faster_transport.ts";
 import { FleetLink } from "./fleet_link.ts";
-import { Gatekeeper } from "./gatekeeper.ts";
+import { Gatekeeper, type Tokens, WrongTokens } from "./joining/mod.ts";
 import { Holders } from "./holders/mod.ts";
 import type { CredentialsIssuer } from "./issue_credentials.ts";
 import { KnownMembers } from "./known_members.ts";
@@ -46,9 +46,7 @@ import { Published } from "./published.ts";
 import { SpeciesSchemas } from "./species_schemas.ts";
 import { startGossip } from "./start_gossip.ts";
 import { Tethers } from "./tethers.ts";
-import type { Tokens } from "./tokens.ts";
 import { Upkeep } from "./upkeep.ts";
-import { WrongTokens } from "./wrong_tokens.ts";
 
 /** How long a machine without an address is given to get one before it invites others, and between two looks. */
 const ADDRESS_MS_MAX = 3 * SECOND;

@@ -8,7 +8,7 @@ import type { ClusterFile } from "./cluster_file.ts";
 import type { Holders } from "./holders/mod.ts";
 import { portsToTry } from "./listen.ts";
 import type { Peers } from "./peers.ts";
-import type { Tokens } from "./tokens.ts";
+import type { Tokens } from "./joining/mod.ts";
 
 const PRESETS = { lan: LAN, wan: WAN, local: LOCAL };
 

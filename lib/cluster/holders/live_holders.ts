@@ -13,7 +13,7 @@ import {
 } from "../../net/identity/mod.ts";
 import type { KnownMembers } from "../known_members.ts";
 import type { Neighbours } from "../neighbours.ts";
-import type { Tokens } from "../tokens.ts";
+import type { Tokens } from "../joining/mod.ts";
 import { demoteRemoved, reissueRemovals } from "./aftermath.ts";
 import { ProcessVersions } from "./readiness.ts";
 import { RootSpreading } from "./root_spreading.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import * as path from "node:path";
-import { CellError } from "../base/mod.ts";
-import { eachInFolder, eachOnSteadyClock } from "../base/testing/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import { eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
 import {
   type Authority,
   createAuthority,
@@ -9,8 +9,8 @@ import {
   createNodeRequest,
   nodeIdOf,
   parseToken,
-} from "../net/identity/mod.ts";
-import { ClusterFile } from "./cluster_file.ts";
+} from "../../net/identity/mod.ts";
+import { ClusterFile } from "../cluster_file.ts";
 import { ARRIVAL_MS_MAX, Gatekeeper, type GatekeeperOptions } from "./gatekeeper.ts";
 import { Tokens } from "./tokens.ts";
 

@@ -7,11 +7,11 @@ import {
   NodeIdentity,
   nodeIdOf,
   parseToken,
-} from "../net/identity/mod.ts";
+} from "../../net/identity/mod.ts";
 import { admit, type Door } from "./admit_node.ts";
-import { ClusterFile } from "./cluster_file.ts";
+import { ClusterFile } from "../cluster_file.ts";
 import { Tokens } from "./tokens.ts";
-import { eachInFolder } from "../base/testing/mod.ts";
+import { eachInFolder } from "../../base/testing/mod.ts";
 
 let folder: string;
 

@@ -1,4 +1,4 @@
-import { CellError, MINUTE, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import {
   type AdoptedIdentity,
   CLOCK_TOLERANCE_MS,
@@ -8,11 +8,11 @@ import {
   type JoinToken,
   type KeyPair,
   NodeIdentity,
-} from "../net/identity/mod.ts";
-import { createClient } from "../rpc/mod.ts";
-import type { Link } from "../net/mod.ts";
+} from "../../net/identity/mod.ts";
+import { createClient } from "../../rpc/mod.ts";
+import type { Link } from "../../net/mod.ts";
 import { isNumbered, numbered } from "./numbered_name.ts";
-import { JOIN_SCHEMA, type JoinAnswer, KNOWS_ROOTS } from "./peer_schema.ts";
+import { JOIN_SCHEMA, type JoinAnswer, KNOWS_ROOTS } from "../peer_schema.ts";
 
 /** For everything that is asked of a node that answers. */
 const ANSWER_MS_MAX = 10 * SECOND;

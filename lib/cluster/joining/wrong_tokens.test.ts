@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { MINUTE } from "../base/mod.ts";
-import { eachOnSteadyClock } from "../base/testing/mod.ts";
+import { MINUTE } from "../../base/mod.ts";
+import { eachOnSteadyClock } from "../../base/testing/mod.ts";
 import { LINES_MAX, NETWORKS_MAX, WrongTokens } from "./wrong_tokens.ts";
 
 const clock = eachOnSteadyClock();

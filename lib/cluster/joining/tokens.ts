@@ -1,7 +1,14 @@
-import { CellError, MINUTE } from "../base/mod.ts";
-import { createToken, parseToken, redeem, redemptionError, tokenIdOf, type TokenRecord } from "../net/identity/mod.ts";
-import type { IssuedToken, OpenToken, TokenRequest } from "../agent_api/mod.ts";
-import type { ClusterFile, StoredToken } from "./cluster_file.ts";
+import { CellError, MINUTE } from "../../base/mod.ts";
+import {
+  createToken,
+  parseToken,
+  redeem,
+  redemptionError,
+  tokenIdOf,
+  type TokenRecord,
+} from "../../net/identity/mod.ts";
+import type { IssuedToken, OpenToken, TokenRequest } from "../../agent_api/mod.ts";
+import type { ClusterFile, StoredToken } from "../cluster_file.ts";
 
 /** Tokens that can be used at the same time. */
 export const TOKENS_MAX = 64;

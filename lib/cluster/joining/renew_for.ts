@@ -1,5 +1,5 @@
-import { CellError } from "../base/mod.ts";
-import { type Authority, nodeIdOf, readNodeRequest, shortId } from "../net/identity/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import { type Authority, nodeIdOf, readNodeRequest, shortId } from "../../net/identity/mod.ts";
 
 /** The member that asks for a new certificate. */
 export interface Renewing {

@@ -1,5 +1,5 @@
-import { MINUTE, setBounded } from "../base/mod.ts";
-import { networkOf } from "../net/tls/mod.ts";
+import { MINUTE, setBounded } from "../../base/mod.ts";
+import { networkOf } from "../../net/tls/mod.ts";
 
 /** Networks that are remembered; one more makes the one that was heard of first forgotten. */
 export const NETWORKS_MAX = 256;

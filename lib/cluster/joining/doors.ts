@@ -1,7 +1,7 @@
-import { CellError, SECOND } from "../base/mod.ts";
-import { seekCluster } from "../gossip/mod.ts";
-import { type NetworkSettings, NUCLEUS, parseHostPort } from "../home/mod.ts";
-import { dialTls } from "../net/tls/mod.ts";
+import { CellError, SECOND } from "../../base/mod.ts";
+import { seekCluster } from "../../gossip/mod.ts";
+import { type NetworkSettings, NUCLEUS, parseHostPort } from "../../home/mod.ts";
+import { dialTls } from "../../net/tls/mod.ts";
 import type { Doors } from "./ask_to_join.ts";
 
 /** A host that does not answer keeps nobody longer. */

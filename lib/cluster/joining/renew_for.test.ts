@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { createAuthority, createKeyPair, createNodeRequest, NodeIdentity, nodeIdOf } from "../net/identity/mod.ts";
+import { createAuthority, createKeyPair, createNodeRequest, NodeIdentity, nodeIdOf } from "../../net/identity/mod.ts";
 import { renewFor } from "./renew_for.ts";
 
 const key = createKeyPair();

@@ -1,8 +1,8 @@
-import { CellError, SECOND, setBounded } from "../base/mod.ts";
-import { EVERY_NODE } from "../home/mod.ts";
-import { type Authority, isNodeId } from "../net/identity/mod.ts";
+import { CellError, SECOND, setBounded } from "../../base/mod.ts";
+import { EVERY_NODE } from "../../home/mod.ts";
+import { type Authority, isNodeId } from "../../net/identity/mod.ts";
 import { admit, type Door } from "./admit_node.ts";
-import type { JoinAnswer, JoinRequest } from "./peer_schema.ts";
+import type { JoinAnswer, JoinRequest } from "../peer_schema.ts";
 import { renewFor } from "./renew_for.ts";
 
 /**

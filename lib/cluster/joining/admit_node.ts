@@ -1,7 +1,14 @@
-import { CellError } from "../base/mod.ts";
-import { type Authority, type NodeId, nodeIdOf, readNodeRequest, SECRET_BYTES, shortId } from "../net/identity/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import {
+  type Authority,
+  type NodeId,
+  nodeIdOf,
+  readNodeRequest,
+  SECRET_BYTES,
+  shortId,
+} from "../../net/identity/mod.ts";
 import { numbered } from "./numbered_name.ts";
-import { type JoinAnswer, type JoinRequest, KNOWS_ROOTS } from "./peer_schema.ts";
+import { type JoinAnswer, type JoinRequest, KNOWS_ROOTS } from "../peer_schema.ts";
 import type { Tokens } from "./tokens.ts";
 import type { WrongTokens } from "./wrong_tokens.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { CellError, MINUTE } from "../base/mod.ts";
-import { eachAtTime } from "../base/testing/mod.ts";
+import { CellError, MINUTE } from "../../base/mod.ts";
+import { eachAtTime } from "../../base/testing/mod.ts";
 import {
   type Authority,
   createAuthority,
@@ -9,11 +9,11 @@ import {
   nodeIdOf,
   parseToken,
   readNodeRequest,
-} from "../net/identity/mod.ts";
-import { memoryLinks } from "../net/mod.ts";
-import { createServer } from "../rpc/mod.ts";
+} from "../../net/identity/mod.ts";
+import { memoryLinks } from "../../net/mod.ts";
+import { createServer } from "../../rpc/mod.ts";
 import { askToJoin, type Doors } from "./ask_to_join.ts";
-import { JOIN_SCHEMA, type JoinRequest } from "./peer_schema.ts";
+import { JOIN_SCHEMA, type JoinRequest } from "../peer_schema.ts";
 
 /** The cluster's time. */
 const START_MS = Date.now();
