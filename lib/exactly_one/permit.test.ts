@@ -1,4 +1,4 @@
-/** The two sides of a permit's file: `FileSlot` in this process, and `obeyPermit` in processes that stand for workers. */
+/** The two sides of a permit's file: `PermitFileSlot` in this process, and `obeyPermit` in processes that stand for workers. */
 import { afterEach, beforeEach, expect, setDefaultTimeout, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,18 +6,18 @@ import { join } from "node:path";
 import { until } from "../../test/harness/until.ts";
 import { MINUTE, SECOND } from "../base/mod.ts";
 import { bootMs, processEntry } from "../sys/mod.ts";
-import { FileSlot } from "./permit_slot.ts";
+import { PermitFileSlot } from "./permit_slot.ts";
 
 setDefaultTimeout(2 * MINUTE);
 
 const homeBefore = process.env["CELL_HOME"];
 let home: string;
-let slot: FileSlot;
+let slot: PermitFileSlot;
 let workers: Bun.Subprocess[];
 
 beforeEach(() => {
   process.env["CELL_HOME"] = home = mkdtempSync(join(tmpdir(), "cell-permit-"));
-  slot = new FileSlot("billing");
+  slot = new PermitFileSlot("billing");
   workers = [];
 });
 

@@ -2,7 +2,7 @@ import { type Permit, PermitFile } from "../home/mod.ts";
 import type { PermitSlot } from "./tenure.ts";
 
 /** The agent's side of a service's permit file. */
-export class FileSlot implements PermitSlot {
+export class PermitFileSlot implements PermitSlot {
   /** Stays open while a worker may run: a file that is put in its place has another lock. */
   #file: PermitFile | undefined;
 

@@ -3,7 +3,7 @@ import { PermitFile } from "../home/mod.ts";
 import { outsideCalls } from "../rpc/mod.ts";
 import { isSilence, type StoreClient } from "../store_client/mod.ts";
 import { bootMs } from "../sys/mod.ts";
-import { FileSlot } from "./permit_slot.ts";
+import { PermitFileSlot } from "./permit_slot.ts";
 import { askStore, connectStore, KEY_PREFIX } from "./store_requests.ts";
 import { type StoreReply, type StoreRequest, Tenure } from "./tenure.ts";
 
@@ -22,7 +22,7 @@ export interface TenuresOptions {
 
 interface Entry {
   readonly tenure: Tenure;
-  readonly slot: FileSlot;
+  readonly slot: PermitFileSlot;
   timer?: Timer;
   /** As `onChange` has told them last. */
   fence?: number | undefined;
@@ -112,7 +112,7 @@ export class Tenures {
   }
 
   #add(service: string): Entry {
-    const slot = new FileSlot(service);
+    const slot = new PermitFileSlot(service);
     const entry = { tenure: new Tenure(slot, slot.inherit()), slot };
     this.#entries.set(service, entry);
     return entry;

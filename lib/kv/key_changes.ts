@@ -9,7 +9,7 @@ import { CHANGES_MAX } from "./store_limits.ts";
  * What one command changes, in one revision: all of it or nothing. Changes are made in the keyspace at once, so that
  * later operations see them, and the entries from before are kept to take them back.
  */
-export class Changes {
+export class KeyChanges {
   readonly #changed = new Map<StoredKey, { readonly before: Entry | undefined; now: Entry | undefined }>();
 
   /** With those that a later operation has overwritten. */

@@ -1,6 +1,6 @@
 import { CellError, compareBytes } from "../base/mod.ts";
 import { type Answer, type Result, resultBytes } from "./answer.ts";
-import type { Changes } from "./key_changes.ts";
+import type { KeyChanges } from "./key_changes.ts";
 import type { Comparison, Condition, Operation, Transaction } from "./command.ts";
 import type { Entry } from "./key_entry.ts";
 import { storedKey, validKey } from "./key.ts";
@@ -29,7 +29,7 @@ export function checkPermissions(permissions: Permissions, caller: string, trans
  */
 export function runTransaction(
   keyspace: Keyspace,
-  changes: Changes,
+  changes: KeyChanges,
   assertLease: (lease: number) => void,
   { conditions, success, failure }: Transaction,
 ): Omit<Extract<Answer, { kind: "transaction" }>, "revision"> {
@@ -52,7 +52,7 @@ export function runTransaction(
 
 function run(
   keyspace: Keyspace,
-  changes: Changes,
+  changes: KeyChanges,
   assertLease: (lease: number) => void,
   operation: Operation,
 ): Result {
@@ -75,7 +75,7 @@ function run(
   }
 }
 
-function deleteAll(keyspace: Keyspace, changes: Changes, operation: Extract<Operation, { kind: "delete" }>): number {
+function deleteAll(keyspace: Keyspace, changes: KeyChanges, operation: Extract<Operation, { kind: "delete" }>): number {
   const { from, end } = boundsOf(operation.selection);
   const count = keyspace.entries.count(from, end);
   changes.assertRoom(count);

@@ -28,7 +28,7 @@ function checksumOf(frame: Uint8Array, offset: number): number {
 }
 
 /** Finds the frames in a part of a file. */
-export class FrameReader {
+export class CheckedFrameReader {
   readonly #buffer: Buffer;
 
   /** `start` is where the bytes begin in their file. */

@@ -4,7 +4,7 @@ import { checkpointFile, isCheckpointFile } from "./checkpoint.ts";
 import { Contents } from "./contents.ts";
 import type { Disk } from "./disk.ts";
 import { damaged } from "./disk_errors.ts";
-import { FRAME_HEADER_BYTES, FrameReader } from "./checked_frame.ts";
+import { CheckedFrameReader, FRAME_HEADER_BYTES } from "./checked_frame.ts";
 import { isMark, type LogFile, logFileName, logFileNumber, pageEnd } from "./log_files.ts";
 import { type LogRecord, readRecords } from "./log_record.ts";
 
@@ -42,7 +42,7 @@ export class LogReader {
   }
 
   #addFile(number: number, bytes: Uint8Array, isLast: boolean): void {
-    const frames = new FrameReader(bytes);
+    const frames = new CheckedFrameReader(bytes);
     if (frames.foreignVersion !== undefined) throw this.#foreign(number, frames.foreignVersion);
     const file = { number, bytes: 0, lastIndex: 0 };
     for (let payload; (payload = frames.payloadAt(file.bytes)) !== undefined;) {
@@ -98,7 +98,7 @@ export class LogReader {
    * Only the last group can be cut short by a crash: each was synced before the next was written. So anything whole
    * behind the end proves that the disk has lost what was there.
    */
-  #checkRest(frames: FrameReader, file: LogFile): void {
+  #checkRest(frames: CheckedFrameReader, file: LogFile): void {
     for (const payload of frames.payloadsFrom(file.bytes)) {
       const [first] = readRecords(payload);
       if (!isMark(first, file.number) || first.bytes > file.bytes) throw this.#damagedAt(file);

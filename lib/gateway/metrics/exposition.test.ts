@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { fakeReading } from "../../machine/testing/fake_reading.ts";
 import { fakeKept, fakeMember, fakeReport } from "../survey/testing/fake_node.ts";
 import { exposition, type Family, formatFor } from "./exposition.ts";
-import { Ledger } from "./totals_ledger.ts";
+import { TotalsLedger } from "./totals_ledger.ts";
 import { metricFamilies } from "./metric_families.ts";
 
 const CPU: Family = {
@@ -39,7 +39,7 @@ test.each(
 
 test("the metrics have OpenTelemetry's names, buckets from 1 µs on, and no label that Prometheus renames", () => {
   const report = fakeReport([fakeReading({ OK: { 0: 1, 15: 2, 5119: 4 }, NOT_FOUND: { 63: 1 } }, { cpuMs: 250 })]);
-  const ledger = new Ledger(0);
+  const ledger = new TotalsLedger(0);
   ledger.enter(report, [], 0);
   const self = fakeMember("pi");
   const cluster = { self, members: [self, fakeMember("vps", "failed")], hasAgent: true };

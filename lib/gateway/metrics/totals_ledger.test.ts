@@ -6,13 +6,13 @@ import { join } from "node:path";
 import { fakeReading, withoutBuckets } from "../../machine/testing/fake_reading.ts";
 import { LatencyHistogram } from "../../rpc/mod.ts";
 import { fakeReport } from "../survey/testing/fake_node.ts";
-import { BOUNDS_MICROS, FORGET_MS, Ledger } from "./totals_ledger.ts";
+import { BOUNDS_MICROS, FORGET_MS, TotalsLedger } from "./totals_ledger.ts";
 import { readLedger, writeLedger } from "./ledger_file.ts";
 
 const calls = (count: number, pid = 7) => fakeReading({ OK: { 15: count } }, { pid, cpuMs: count });
 
 test("totals outlive an instance, and its last reading counts once", () => {
-  const ledger = new Ledger(0);
+  const ledger = new TotalsLedger(0);
   ledger.enter(fakeReport([calls(100)]), [], 0);
   ledger.enter(fakeReport([calls(5, 8)]), [], 1000);
   expect(ledger.accounts).toMatchObject([{ service: "hello", calls: 105, cpuMs: 105 }]);
@@ -28,7 +28,7 @@ test("a call is in the first bucket whose bound is above its duration", () => {
     fc.property(fc.oneof(nearBounds, fc.double({ min: 0, max: 2e9, noNaN: true })), (micros) => {
       const histogram = new LatencyHistogram();
       histogram.record(micros);
-      const ledger = new Ledger(0);
+      const ledger = new TotalsLedger(0);
       ledger.enter(fakeReport([fakeReading({ OK: { [histogram.durations().upperMicros[0]!]: 1 } })]), [], 0);
       const bucket = ledger.accounts[0]!.outcomes["OK greet"]!.counts.indexOf(1);
       expect(bucket).toBe(BOUNDS_MICROS.filter((bound) => bound <= micros).length);
@@ -38,13 +38,13 @@ test("a call is in the first bucket whose bound is above its duration", () => {
 });
 
 test("a released worker counts in calls and errors, and in no bucket", () => {
-  const ledger = new Ledger(0);
+  const ledger = new TotalsLedger(0);
   ledger.enter(fakeReport([withoutBuckets(fakeReading({ OK: { 15: 9 }, INTERNAL: { 15: 1 } }))]), [], 0);
   expect(ledger.accounts).toEqual([{ service: "hello", calls: 10, errors: 1, cpuMs: 0, restarts: 0, outcomes: {} }]);
 });
 
 test("restarts do not fall when an instance goes, and are not counted again when the agent comes back", () => {
-  const ledger = new Ledger(0);
+  const ledger = new TotalsLedger(0);
   const second = fakeReading({}, { instance: "hello@2", pid: 8 });
   ledger.enter(fakeReport([calls(0), second], { restarts: 2 }), [], 0);
   ledger.enter({ ...fakeReport([calls(0)]), services: [], instances: [] }, [], 1000);
@@ -53,7 +53,7 @@ test("restarts do not fall when an instance goes, and are not counted again when
 });
 
 test("a service that is gone loses its series after an hour", () => {
-  const ledger = new Ledger(0);
+  const ledger = new TotalsLedger(0);
   ledger.enter(fakeReport([calls(1)]), [], 0);
   ledger.enter(fakeReport([]), [], FORGET_MS);
   expect(ledger.accounts.length).toBe(1);

@@ -37,7 +37,7 @@ export interface LedgerState {
 }
 
 /** Totals by service that never fall, from processes that come and go. Times are monotonic. */
-export class Ledger {
+export class TotalsLedger {
   readonly #accounts: Map<string, { account: Account; seenAtMs: number }>;
   readonly #increases: Increases;
   #restarts: ReadonlyMap<string, number>;

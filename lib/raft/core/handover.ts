@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { isVoter, type MemberId } from "../membership/mod.ts";
 import type { MemberState } from "./member_state.ts";
-import type { Peers } from "./raft_peers.ts";
+import type { RaftPeers } from "./raft_peers.ts";
 
 /** Gives leadership to another member: one that was chosen, or any when this one is no voter any more. */
 export class Handover {
@@ -10,7 +10,7 @@ export class Handover {
   /** When the member is asked, again and again in case that the question is lost. */
   #askAtMs = 0;
 
-  constructor(private readonly state: MemberState, private readonly peers: Peers) {}
+  constructor(private readonly state: MemberState, private readonly peers: RaftPeers) {}
 
   /** Whether a member was chosen: nothing new is taken into the log until it has all of it. */
   get isUnderWay(): boolean {

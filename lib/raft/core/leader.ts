@@ -1,14 +1,14 @@
 import { CellError, type Code } from "../../base/mod.ts";
 import type { MemberId } from "../membership/mod.ts";
 import { quorumReached } from "../quorum/mod.ts";
-import { Authority } from "./leader_authority.ts";
+import { LeaderAuthority } from "./leader_authority.ts";
 import { sizeOf } from "./log_entry.ts";
 import { Handover } from "./handover.ts";
 import { COMMAND_BYTES_MAX } from "./raft_limits.ts";
 import { MemberChanges } from "./member_changes.ts";
 import type { MemberState } from "./member_state.ts";
 import type { Message } from "./raft_message.ts";
-import { Peers } from "./raft_peers.ts";
+import { RaftPeers } from "./raft_peers.ts";
 import type { Progress } from "./progress.ts";
 import { type PendingRead, ReadRounds } from "./read_rounds.ts";
 import { replicate } from "./replication.ts";
@@ -20,21 +20,21 @@ import { Window } from "./window.ts";
  */
 export class Leader {
   readonly kind = "leader";
-  readonly peers: Peers;
+  readonly peers: RaftPeers;
   readonly changes: MemberChanges;
   readonly handover: Handover;
   readonly reads = new ReadRounds();
   /** When `tick` is due. */
   nextAtMs: number;
-  readonly #authority: Authority;
+  readonly #authority: LeaderAuthority;
   /** Entries that were taken and are not committed, also by earlier leaders: all are held in memory until they are. */
   readonly #uncommitted: Window;
 
   constructor(private readonly state: MemberState, nowMs: number) {
     this.nextAtMs = nowMs;
-    this.peers = new Peers(state);
+    this.peers = new RaftPeers(state);
     this.peers.follow(nowMs);
-    this.#authority = new Authority(state, this.peers);
+    this.#authority = new LeaderAuthority(state, this.peers);
     this.changes = new MemberChanges(state, this.peers);
     this.handover = new Handover(state, this.peers);
     this.#uncommitted = new Window(Infinity, state.options.uncommittedBytesMax);

@@ -1,20 +1,20 @@
 import type { MemberId } from "../membership/mod.ts";
 import { quorumReached } from "../quorum/mod.ts";
 import type { MemberState } from "./member_state.ts";
-import type { Peers } from "./raft_peers.ts";
+import type { RaftPeers } from "./raft_peers.ts";
 import type { Progress } from "./progress.ts";
 
 /**
  * Whether a leader is still followed. It counts its heartbeats in rounds; a member that answers one has followed it
  * after the round began. A round that a quorum has answered proves that no other leader had been elected when it began.
  */
-export class Authority {
+export class LeaderAuthority {
   /** The last round that a quorum has answered. */
   confirmedRound = 0;
   round = 0;
   #wasAlone = false;
 
-  constructor(private readonly state: MemberState, private readonly peers: Peers) {}
+  constructor(private readonly state: MemberState, private readonly peers: RaftPeers) {}
 
   /**
    * Whether no quorum has said anything for an election time-out. Any message counts: a heartbeat waits behind the

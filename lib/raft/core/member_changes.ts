@@ -9,11 +9,11 @@ import {
   planChange,
 } from "../membership/mod.ts";
 import type { MemberState } from "./member_state.ts";
-import type { Peers } from "./raft_peers.ts";
+import type { RaftPeers } from "./raft_peers.ts";
 
 /** Leads the group from one configuration to the next, one at a time. */
 export class MemberChanges {
-  constructor(private readonly state: MemberState, private readonly peers: Peers) {}
+  constructor(private readonly state: MemberState, private readonly peers: RaftPeers) {}
 
   /**
    * Whether the last change is over. A new leader has to commit something of its own first: a change that an earlier

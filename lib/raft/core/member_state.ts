@@ -7,7 +7,7 @@ import type { Entry, EntryKind } from "./log_entry.ts";
 import { Log } from "./log.ts";
 import { KEPT_FOR_SNAPSHOT_FACTOR, STALLED_DISK_ELECTIONS } from "./raft_limits.ts";
 import type { RaftOptions } from "./options.ts";
-import { Outbox } from "./raft_outbox.ts";
+import { RaftOutbox } from "./raft_outbox.ts";
 import type { Base, Snapshot } from "./snapshot.ts";
 import type { StoredState } from "./stored_state.ts";
 import { type Ballot, Writes } from "./writes.ts";
@@ -17,7 +17,7 @@ export class MemberState {
   readonly log: Log;
   readonly configurations: Configurations;
   readonly writes: Writes;
-  readonly outbox: Outbox;
+  readonly outbox: RaftOutbox;
   readonly applying: Applying;
   /** Everything up to here is decided for ever. */
   commitIndex: number;
@@ -37,7 +37,7 @@ export class MemberState {
     this.log = new Log(stored.base, stored.entries);
     this.configurations = new Configurations(stored.base, stored.entries);
     this.writes = new Writes(this.log.lastIndex);
-    this.outbox = new Outbox(this.writes);
+    this.outbox = new RaftOutbox(this.writes);
     this.applying = new Applying(stored.appliedIndex);
     this.commitIndex = stored.appliedIndex;
     this.partialSnapshot = stored.partialSnapshot;

@@ -9,7 +9,7 @@ interface Held {
 }
 
 /** Messages on their way out. None leaves before what it promises is on the disk. */
-export class Outbox {
+export class RaftOutbox {
   #ready: Message[] = [];
   #held: Held[] = [];
 

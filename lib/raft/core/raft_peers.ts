@@ -3,7 +3,7 @@ import type { MemberState } from "./member_state.ts";
 import { Progress } from "./progress.ts";
 
 /** The members that a leader sends its log to: all others, and for a moment those that it has removed. */
-export class Peers {
+export class RaftPeers {
   readonly #known = new Map<MemberId, Progress>();
   #configurationIndex = -1;
 

@@ -63,7 +63,7 @@ export async function resolveReleases(
   catalog: ReleaseCatalog,
   options: ResolveOptions,
 ): Promise<Resolution> {
-  const resolver = new Resolver(catalog, options);
+  const resolver = new ReleaseResolver(catalog, options);
   let heard = new Set(wants);
   for (let round = 1;; round++) {
     const choices = await resolver.choose([...heard]);
@@ -124,7 +124,7 @@ function titleOf({ authority, service }: Pick<Want, "authority" | "service">, re
   return `${service}${release === undefined ? "" : ` ${release}`} of ${shortKey(authority)}`;
 }
 
-class Resolver {
+class ReleaseResolver {
   readonly #authors = new Map<PublicKey, { mirrors: Set<string>; services: Promise<Services> }>();
   readonly #floors = new Map<PublicKey, number[]>();
   readonly #schemas = new Map<string, Promise<Schema>>();

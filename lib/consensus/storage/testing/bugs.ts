@@ -1,6 +1,6 @@
 import { replaceMethod } from "../../../base/testing/mod.ts";
 import { Contents } from "../contents.ts";
-import { FrameReader } from "../checked_frame.ts";
+import { CheckedFrameReader } from "../checked_frame.ts";
 import { LogFiles } from "../log_files.ts";
 import { SimulatedDisk } from "./simulated_disk.ts";
 import { SimulatedFile } from "./simulated_file.ts";
@@ -50,12 +50,12 @@ export const BUGS: readonly Bug[] = [
   {
     name: "checksums are not checked",
     seeds: 100,
-    inject: () => replaceMethod(FrameReader.prototype, "isIntact", () => () => true),
+    inject: () => replaceMethod(CheckedFrameReader.prototype, "isIntact", () => () => true),
   },
   {
     name: "damage in the middle is taken for the end of the log",
     seeds: 300,
-    inject: () => replaceMethod(FrameReader.prototype, "payloadsFrom", () => function* () {}),
+    inject: () => replaceMethod(CheckedFrameReader.prototype, "payloadsFrom", () => function* () {}),
   },
   {
     name: "nothing tells whether the last group was synced",

@@ -5,7 +5,7 @@ import { Leader } from "../leader.ts";
 import { Log } from "../log.ts";
 import { MemberChanges } from "../member_changes.ts";
 import { MemberState } from "../member_state.ts";
-import { Outbox } from "../raft_outbox.ts";
+import { RaftOutbox } from "../raft_outbox.ts";
 import { ReadRounds } from "../read_rounds.ts";
 import { Writes } from "../writes.ts";
 import { FaultyDisk } from "./faulty_disk.ts";
@@ -101,8 +101,8 @@ export const BUGS: readonly Bug[] = [
     name: "a follower acknowledges before its disk has the entry",
     seeds: 100,
     inject: () =>
-      replaceMethod(Outbox.prototype, "sendWhenDurable", () =>
-        function (this: Outbox, message) {
+      replaceMethod(RaftOutbox.prototype, "sendWhenDurable", () =>
+        function (this: RaftOutbox, message) {
           this.send(message);
         }),
   },
