@@ -8,6 +8,7 @@ BUN  := node_modules/.bin/bun
 DENO := node_modules/.bin/deno
 OUT  ?= dist/cell
 PREFIX ?= /usr/local
+DEPTH ?= 1
 
 SOURCES := main.ts $(shell find cmd sdk lib \( -name '*.ts' -o -name '*schema.json' \) -not -name '*.test.ts' 2>/dev/null)
 # The runtimes of generated clients are embedded as text.
@@ -15,8 +16,7 @@ SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
 
 ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./test/arm64/emulated_placement.ts
-STORE_TESTS := $(wildcard ./test/consensus/*.story.ts)
-CROWD_TESTS := $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
+SOAK_TESTS = $(shell grep -rlE 'IS_SOAK|inSoak|soakSize|propertySeeds' ./lib ./test --exclude-dir=testing --exclude-dir=harness)
 
 .PHONY: demo test test-projects test-arm64 test-fleet test-agent test-store test-crowds test-gateway test-sandbox test-registry test-events test-macros clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture bytecode-order
 
@@ -48,11 +48,11 @@ test-agent: build
 
 # The store with real members, some of them killed or frozen; `.ci/run` runs it, too.
 test-store: build
-	@$(BUN) scripts/test.ts $(STORE_TESTS)
+	@$(BUN) scripts/test.ts $(wildcard ./test/consensus/*.story.ts)
 
 # Dozens of processes, hundreds of clients, and shared memory under strain; `.ci/run` runs it, too.
 test-crowds: build
-	@$(BUN) scripts/test.ts $(CROWD_TESTS)
+	@$(BUN) scripts/test.ts $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
 
 # The gateway with real clients: Prometheus, HAProxy, nginx, dig and others. `.ci/run` runs it. TESTS names some files.
 test-gateway: build
@@ -108,12 +108,10 @@ lint: node_modules/.installed
 bench: build
 	@$(BUN) bench/run.ts $(CASES)
 
-# Long random runs; never part of `make test`.
+# The long forms of all tests that have one. DEPTH=10 runs ten times their seeds and rounds; TESTS names some files.
 soak: build
-	@CELL_SOAK=1 $(BUN) test --timeout 3600000 test/hostile test/shm test/nucleus/power_loss test/nucleus/turmoil test/volatile fuzz rpc/hostile net/quic/hostile gossip/catalog/convergence gossip/catalog/hostile gossip/core gossip/attacks raft/core/storm raft/core/bugs consensus/storage/storm lib/kv exactly_one/partitions roots/convergence cluster/floods cluster/turmoil dht/core/simulation lib/fleet/core schema/codec schema/compatibility/wire json/members_of_json autoscaler/simulation events/core/delivery_simulation lib/registry/core lib/git
-	@CELL_SOAK=1 $(BUN) test --timeout 120000 ./test/fleet/exactly_one.story.ts ./test/fleet/secrets.story.ts ./test/fleet/trust.story.ts
-	@CELL_SOAK=1 $(BUN) test --timeout 3600000 $(STORE_TESTS) $(CROWD_TESTS) $(ARM64_TESTS)
-	@CELL_SOAK=1 $(BUN) test ./test/events/crashes.story.ts
+	@scripts/debian-packages.sh
+	@CELL_SOAK=$(DEPTH) $(BUN) scripts/test.ts $(or $(TESTS),$(SOAK_TESTS))
 
 # Rewrites the golden vectors in docs/vectors from the code. A test fails when they differ from it.
 vectors: node_modules/.installed

@@ -26,8 +26,11 @@ function check(title: string, command: string[]): Outcome {
 /** Files of tests that run at a time: two for each core, since many of them wait for processes of their own. */
 const AT_ONCE = Math.min(4, 2 * availableParallelism());
 
-/** How tests run: each has two minutes, on a machine that may be busy. What a file leaves behind in its process is no secret to the next one: the runtime has its QUIC only once. */
-const TEST_COMMAND = [process.execPath, "test", "--timeout", "120000", `--parallel=${AT_ONCE}`, "--no-isolate"];
+/** A test has two minutes, on a machine that may be busy. In a soak it has an hour for each unit of depth. */
+const LIMIT_MS = 3_600_000 * Number(process.env["CELL_SOAK"] ?? 0) || 120_000;
+
+/** Files share their process, because the runtime has its QUIC only once. */
+const TEST_COMMAND = [process.execPath, "test", `--timeout=${LIMIT_MS}`, `--parallel=${AT_ONCE}`, "--no-isolate"];
 
 /** The runtime keeps what it made of a source, and may have kept one whose macro it did not run. */
 const TEST_ENVIRONMENT = { ...process.env, BUN_RUNTIME_TRANSPILER_CACHE_PATH: "0" };

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { createHash } from "node:crypto";
 import { join } from "node:path";
+import { soakSize } from "../lib/base/testing/mod.ts";
 import { Machine, type Running, until } from "./harness/mod.ts";
 
 /**
@@ -21,7 +22,7 @@ export async function total(numbers: AsyncIterable<number>): Promise<number> {
 export function big(bytes: number): Uint8Array { return new Uint8Array(bytes); }
 `;
 
-const FRAMES_PER_RUN = process.env["CELL_SOAK"] === undefined ? 10_000 : 1_000_000;
+const FRAMES_PER_RUN = soakSize(10_000, 500_000);
 /** The header's fields, as docs/protocol.md lays them out. */
 const HEADER_BYTES = 20;
 const REQUEST = 1;

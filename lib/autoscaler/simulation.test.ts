@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
+import { IS_SOAK, SOAK_LIMIT_MS, soakSize } from "../base/testing/mod.ts";
 import { forEachSeed } from "../sim/mod.ts";
 import { knativeRule, kubernetesRule, runPeer } from "./testing/peer_rules.ts";
 import { instanceSeconds, turnsOf } from "./testing/run_figures.ts";
 import { callsOf, RAMP, SINE, STEPS, type Trace } from "./testing/traces.ts";
 import { runWorld, type WorldOptions } from "./testing/world.ts";
 
-const IS_SOAK = process.env["CELL_SOAK"] === "1";
 /** News is up to three looks late, and a tenth is lost. */
 const ROUGH = { lateSeconds: 6, loss: 0.1, isUneven: true };
 
@@ -13,8 +13,8 @@ const ROUGH = { lateSeconds: 6, loss: 0.1, isUneven: true };
 function scene(name: string, play: (seed: number) => void, seeds = 20): void {
   test(
     name,
-    () => forEachSeed({ file: "lib/autoscaler/simulation", test: name, count: IS_SOAK ? seeds : 1 }, play),
-    3_600_000,
+    () => forEachSeed({ file: "lib/autoscaler/simulation", test: name, count: soakSize(1, seeds) }, play),
+    SOAK_LIMIT_MS,
   );
 }
 

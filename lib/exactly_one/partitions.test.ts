@@ -1,11 +1,12 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../base/mod.ts";
+import { soakSize } from "../base/testing/mod.ts";
 import { forEachSeed } from "../sim/mod.ts";
 import { LEASE_MS } from "./tenure.ts";
 import type { Contender, Mistake } from "./testing/contender.ts";
 import { Contest } from "./testing/contest.ts";
 
-const PARTITIONS = process.env["CELL_SOAK"] === undefined ? 200 : 10_000;
+const PARTITIONS = soakSize(200, 10_000);
 const PARTITIONS_PER_SEED = 20;
 
 function play(seed: number, mistake?: Mistake): Contest {

@@ -1,6 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { deflateSync } from "node:zlib";
 import { MIB } from "../base/mod.ts";
+import { IS_SOAK } from "../base/testing/mod.ts";
 import { objectsOfPack } from "./fetched_objects.ts";
 import type { GitFiles, JobHost } from "./git_job.ts";
 import { runJob } from "./git_jobs.ts";
@@ -12,7 +13,7 @@ const server = new GitServer();
 afterAll(() => server[Symbol.asyncDispose]());
 
 /** `make soak` damages every byte. */
-const STEP = process.env["CELL_SOAK"] === undefined ? 11 : 1;
+const STEP = IS_SOAK ? 1 : 11;
 const JOB = { kind: "read", ref: "refs/heads/main", selection: [""] } as const;
 
 /** A packed repository whose files are so alike that git stores most as deltas. */

@@ -1,11 +1,9 @@
 import { expect, test } from "bun:test";
-import { SECOND } from "../base/mod.ts";
+import { IS_SOAK, SOAK_LIMIT_MS } from "../base/testing/mod.ts";
 import { BUGS } from "./testing/bugs.ts";
 
-const SOAKS = process.env["CELL_SOAK"] !== undefined;
 /** Rare ones are looked for in long runs only. */
-const BUGS_TRIED = BUGS.filter(({ seeds }) => SOAKS || seeds <= 50);
-const TIMEOUT_MS = SOAKS ? 3_600 * SECOND : 120 * SECOND;
+const BUGS_TRIED = BUGS.filter(({ seeds }) => IS_SOAK || seeds <= 50);
 
 test.each(BUGS_TRIED)("it is found out when $name", ({ run, inject, seeds }) => {
   const takeBack = inject();
@@ -15,7 +13,7 @@ test.each(BUGS_TRIED)("it is found out when $name", ({ run, inject, seeds }) => 
   expect(seed).toBeLessThanOrEqual(seeds);
   // It was the bug, and nothing else.
   run(seed);
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 function isFine(run: (seed: number) => void, seed: number): boolean {
   try {

@@ -1,14 +1,12 @@
 import { expect, test } from "bun:test";
-import { SECOND } from "../base/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../base/testing/mod.ts";
 import { Chance, forEachSeed } from "../sim/mod.ts";
 import { decodeAnswer, encodeAnswer, encodeCommand, KeyValueStore } from "./mod.ts";
 import { checkpointBytes } from "./testing/checkpoints.ts";
 import { RandomCommands } from "./testing/random_commands.ts";
 
-const SOAKS = process.env["CELL_SOAK"] !== undefined;
-const SEEDS = SOAKS ? 100_000 : 20;
+const SEEDS = soakSize(20, 2_000);
 const COMMANDS = 500;
-const TIMEOUT_MS = SOAKS ? 3_600 * SECOND : 120 * SECOND;
 
 test("no bytes make a store throw, and two stores take them in the same way", () => {
   forEachSeed({ file: "lib/kv/fuzz", test: "no bytes", count: SEEDS }, (seed) => {
@@ -24,7 +22,7 @@ test("no bytes make a store throw, and two stores take them in the same way", ()
     }
     expect(checkpointBytes(other)).toEqual(checkpointBytes(one));
   });
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 /** The version stays as it is, or is an old one. */
 function damaged(chance: Chance, bytes: Uint8Array): Uint8Array {

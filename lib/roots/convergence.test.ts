@@ -1,9 +1,10 @@
 import { expect, test } from "bun:test";
+import { soakSize } from "../base/testing/mod.ts";
 import { Chance } from "../sim/mod.ts";
 import { type Demotion, draftDemotion, type RootList, type Statement } from "./mod.ts";
 import { contentOf, demotion, forged, grant, listOf, tell, vote } from "./testing/statements.ts";
 
-const SEEDS = process.env["CELL_SOAK"] === undefined ? 300 : 20_000;
+const SEEDS = soakSize(300, 20_000);
 const NODES = 5;
 const STEPS = 40;
 

@@ -1,6 +1,7 @@
 import { encode } from "@msgpack/msgpack";
 import { expect } from "bun:test";
 import fc from "fast-check";
+import { IS_SOAK } from "../base/testing/mod.ts";
 import { memoryLinks } from "../net/mod.ts";
 import { HEADER_BYTES, Kind } from "../wire/mod.ts";
 import { createClient, createServer, type RpcClient } from "./mod.ts";
@@ -37,8 +38,7 @@ const METHODS = {
 };
 const { schema, handlers } = serviceOf(METHODS);
 /** In memory all frames come cheap. Another transport carries the same bytes: fewer, unless `make soak` asks for all. */
-const shareOver = ({ name }: Transport): number =>
-  name === "memory" || process.env["CELL_SOAK"] !== undefined ? 1 : 0.1;
+const shareOver = ({ name }: Transport): number => name === "memory" || IS_SOAK ? 1 : 0.1;
 const framesOver = (transport: Transport): number => 10_000 * shareOver(transport);
 /** One frame in so many at least reaches a handler. */
 const CALLS_ONE_IN = 50;

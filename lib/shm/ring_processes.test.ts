@@ -1,10 +1,11 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { SECOND } from "../base/mod.ts";
+import { soakSize } from "../base/testing/mod.ts";
 import type { RingRun } from "./testing/ring_process.ts";
 
 const PROGRAM = join(import.meta.dir, "testing", "ring_process.ts");
-const RECORDS = process.env["CELL_SOAK"] === undefined ? 1_000_000 : 50_000_000;
+const RECORDS = soakSize(1_000_000, 50_000_000);
 
 test(
   "a million records of random sizes reach another process whole, while both fall asleep and wake each other",

@@ -2,12 +2,13 @@ import { expect, test } from "bun:test";
 import { appendFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../base/mod.ts";
+import { soakSize } from "../base/testing/mod.ts";
 import { fill, pictureOf } from "./testing/contents.ts";
 import { FullDisk } from "../package/testing/full_disk.ts";
 import { StateFolder } from "./testing/state_folder.ts";
 
 const WRITER = join(import.meta.dir, "testing/writer.ts");
-const KILLS = process.env["CELL_SOAK"] === "1" ? 500 : 12;
+const KILLS = soakSize(12, 500);
 
 function startWriter(path: string): Bun.Subprocess<"ignore", "pipe", "inherit"> {
   return Bun.spawn([process.execPath, WRITER, path], { stdin: "ignore", stdout: "pipe", stderr: "inherit" });

@@ -1,5 +1,6 @@
 import { expect } from "bun:test";
 import { join } from "node:path";
+import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { Machine } from "../harness/mod.ts";
 import { EMULATOR, testEmulated } from "./emulator.ts";
 
@@ -18,7 +19,7 @@ testEmulated(
     const command = [...EMULATOR, binary];
     const file = machine.write("hello.ts", "export function greet(name: string) { return `Hello, ${name}!`; }\n");
     // The emulated compiler takes half a minute. Outside of `make soak` the native binary reads the types into the cache.
-    if (process.env["CELL_SOAK"] === undefined) expect((await machine.cell(["describe", file])).exit).toBe(0);
+    if (!IS_SOAK) expect((await machine.cell(["describe", file])).exit).toBe(0);
     const service = machine.start(["run", file], { command });
     await service.serving();
     const called = await machine.cell(["call", "hello", "greet", "name=arm"], { command });

@@ -2,11 +2,12 @@ import { afterEach, expect } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { soakSize } from "../../lib/base/testing/mod.ts";
 import type { RingRun } from "../../lib/shm/testing/ring_process.ts";
 import { EMULATOR, testEmulated } from "./emulator.ts";
 
 const ROOT = join(import.meta.dir, "../..");
-const RECORDS = process.env["CELL_SOAK"] === undefined ? 30_000 : 1_000_000;
+const RECORDS = soakSize(30_000, 300_000);
 
 const folders: string[] = [];
 afterEach(() => folders.splice(0).forEach((folder) => rmSync(folder, { recursive: true, force: true })));

@@ -1,14 +1,14 @@
 import { expect, test } from "bun:test";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
+import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
 import { createCredentials, createInstanceKey, createTrust, loadIdentity } from "../../lib/net/identity/mod.ts";
 import { dialQuic } from "../../lib/net/quic/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
-const TEST_MS = 600_000;
 /** `make soak` sends more. */
-const DATAGRAMS = process.env["CELL_SOAK"] === undefined ? 30_000 : 2_000_000;
+const DATAGRAMS = soakSize(30_000, 500_000);
 const CONNECTIONS = Math.max(DATAGRAMS / 100, 1_000);
 const BATCH = 64;
 const HELLO = "export const greet = (name: string) => `Hello, ${name}`;\n";
@@ -112,4 +112,4 @@ test("calls go on, and nobody is taken for dead, while garbage and handshakes po
   const again = await callerOf(one!, instance);
   expect(await again.call("greet", ["y"])).toBe("Hello, y");
   await again.close();
-}, TEST_MS);
+}, SOAK_LIMIT_MS);

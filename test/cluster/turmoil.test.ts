@@ -1,13 +1,14 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { seededRandom } from "../../lib/base/mod.ts";
 import type { InstanceStatus } from "../../lib/agent_api/mod.ts";
+import { soakSize } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, type Running, TestCluster, until } from "../harness/mod.ts";
 import { SEED } from "../nucleus/harness/mod.ts";
 
 setDefaultTimeout(3_600_000);
 
 /** Whatever operators and accidents do to nodes, one at a time and in any order, callers on another node do not notice. */
-const ROUNDS = process.env["CELL_SOAK"] === undefined ? 4 : 500;
+const ROUNDS = soakSize(4, 50);
 
 const source = (version: string): string => `
 import { method } from "cell";

@@ -1,14 +1,15 @@
 import { expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { inSoak, until } from "../harness/mod.ts";
+import { inSoak, IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
+import { until } from "../harness/mod.ts";
 import { RegisterClients } from "./register_clients.ts";
 import { StoreMachine } from "./store_machine.ts";
 
 /** Enough to have passed through whoever leads. */
 const WRITES = 30;
-const ROUNDS = process.env["CELL_SOAK"] === undefined ? 1 : 50;
-const SIZES = process.env["CELL_SOAK"] === undefined ? [3] : [3, 5];
+const ROUNDS = soakSize(1, 5);
+const SIZES = IS_SOAK ? [3, 5] : [3];
 
 test.each(SIZES)(
   "no acknowledged write is lost while leaders of %d members are killed and frozen, and all start again",

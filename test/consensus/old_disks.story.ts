@@ -1,7 +1,8 @@
 import { expect, test } from "bun:test";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterNode, inSoak, TestCluster, until } from "../harness/mod.ts";
+import { inSoak } from "../../lib/base/testing/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { untilVoters } from "./node_voters.ts";
 import { StoreMachine } from "./store_machine.ts";
 

@@ -1,5 +1,6 @@
 import { expect } from "bun:test";
-import { type ClusterNode, inSoak, TestCluster, until } from "../harness/mod.ts";
+import { inSoak } from "../../lib/base/testing/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { untilVoters } from "./node_voters.ts";
 
 inSoak(

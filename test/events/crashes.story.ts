@@ -2,15 +2,15 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import type { EventsStatus } from "../../lib/agent_api/mod.ts";
+import { soakSize } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
-const IS_SOAK = process.env["CELL_SOAK"] !== undefined;
-const EVENTS = IS_SOAK ? 100_000 : 3_000;
+const EVENTS = soakSize(3_000, 100_000);
 /** Each round kills an instance and an agent. */
-const ROUNDS = IS_SOAK ? 9 : 2;
+const ROUNDS = soakSize(2, 9);
 /** The keys of each publisher. Each has one event on its way to the agent at a time. */
 const KEYS = 32;
-const WAIT_MS = IS_SOAK ? 600_000 : 100_000;
+const WAIT_MS = soakSize(100_000, 600_000);
 
 const TICK = "type Tick = { key: number; node: string; count: number };";
 

@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterNode, inSoak, TestCluster, until } from "../harness/mod.ts";
+import { inSoak } from "../../lib/base/testing/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { failuresDuring, PATIENT, untilKept, untilOffered } from "./kept_hello.ts";
 
 /** Each instance notes its start in one file for all nodes, and which of the earlier ones live at that moment. */

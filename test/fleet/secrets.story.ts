@@ -3,7 +3,8 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { SecretStatus } from "../../lib/agent_api/mod.ts";
-import { ClusterNode, inSoak, TestCluster, until } from "../harness/mod.ts";
+import { inSoak } from "../../lib/base/testing/mod.ts";
+import { ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { chosenNodes, PATIENT, untilKept, untilOffered, untilRunning } from "./kept_hello.ts";
 
 const SOURCE = `if (process.env.PASSWORD === undefined) throw new Error("no password");

@@ -3,7 +3,8 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { FleetStatus, SecretStatus } from "../../lib/agent_api/mod.ts";
-import { type ClusterNode, inSoak, TestCluster, until } from "../harness/mod.ts";
+import { inSoak } from "../../lib/base/testing/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { helloSource, PATIENT, untilKept, untilOffered } from "./kept_hello.ts";
 
 const FAILING = `${helloSource("bad")}throw new Error("cannot connect to " + process.env.MARK);\n`;

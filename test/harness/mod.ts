@@ -6,7 +6,6 @@ export { TestCluster } from "./cluster.ts";
 export { ClusterNode, type ClusterNodeOptions } from "./cluster_node.ts";
 export { COMMAND, CommandMachine } from "./command_machine.ts";
 export { endHome, processesOf } from "./end_home.ts";
-export { inSoak } from "./in_soak.ts";
 export { BINARY, type CommandOptions, Machine } from "./machine.ts";
 export { Lan, type LanHost, whyNoLan, whyNoRouter } from "./lan.ts";
 export { Running } from "./running.ts";

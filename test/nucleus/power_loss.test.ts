@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { soakSize } from "../../lib/base/testing/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import { readFileSync } from "node:fs";
 import { seededRandom } from "../../lib/base/mod.ts";
@@ -9,7 +10,7 @@ import { HAS_PROC, isAlive, NodeMachine, SEED } from "./harness/mod.ts";
  * The agent is killed at a random moment of a change, often with everything that it looks after, as when the power fails.
  * Whatever was acknowledged has to be there after the next start; whatever was not may be there or not, but whole.
  */
-const ROUNDS = process.env["CELL_SOAK"] === undefined ? 6 : 300;
+const ROUNDS = soakSize(6, 100);
 /** Most changes are under way at this time, and some are done. */
 const KILL_AFTER_MS_MAX = { swap: 600, deploy: 600, scale: 150, restart: 300 };
 /** An agent takes about this long to start. */

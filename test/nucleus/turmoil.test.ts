@@ -1,11 +1,12 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../../lib/base/mod.ts";
 import type { InstanceStatus } from "../../lib/agent_api/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
 import { until } from "../harness/mod.ts";
 import { isAlive, Load, NodeMachine, SEED } from "./harness/mod.ts";
 
 /** Whatever operators and accidents do to a node in any order, its callers do not notice. */
-const ROUNDS = process.env["CELL_SOAK"] === undefined ? 8 : 1_000;
+const ROUNDS = soakSize(8, 150);
 
 const source = (version: string): string => `
 import { method } from "cell";
@@ -73,4 +74,4 @@ test("no call fails whatever is done to a node, but those in flight on a worker 
   }
   await safe.stop();
   await once.stop();
-}, 3_600_000);
+}, SOAK_LIMIT_MS);

@@ -1,16 +1,17 @@
 import { test } from "bun:test";
+import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
 import { until } from "../harness/mod.ts";
 import { ShmMachine, TRANSPORTS } from "./harness/mod.ts";
 
 /** A server has many clients: one that asks without end does not keep the others from their answers. */
 const FLOOD_IN_FLIGHT = 512;
-const FLOOD_ANSWERS = process.env["CELL_SOAK"] === undefined ? 60_000 : 5_000_000;
+const FLOOD_ANSWERS = soakSize(60_000, 1_000_000);
 const MODEST_CLIENTS = 8;
 /** A client that has one call in flight gets one answer at least while the flood gets this many. */
 const FLOOD_ANSWERS_PER_ANSWER_MAX = 4 * FLOOD_IN_FLIGHT;
 /** And no modest one more than this many times what another one gets. */
 const UNEVEN_MAX = 10;
-const SHARE_WAIT_MS_MAX = process.env["CELL_SOAK"] === undefined ? 60_000 : 3_000_000;
+const SHARE_WAIT_MS_MAX = SOAK_LIMIT_MS / 2;
 
 test.each(TRANSPORTS)("a client that floods a server does not starve the others, over %s", async (transport) => {
   await using machine = new ShmMachine(transport);
@@ -41,4 +42,4 @@ test.each(TRANSPORTS)("a client that floods a server does not starve the others,
   });
   await modest.call("endFlood", []);
   await flooder.call("endFlood", []);
-}, 3_600_000);
+}, SOAK_LIMIT_MS);

@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { seededRandom } from "../../lib/base/mod.ts";
+import { soakSize } from "../../lib/base/testing/mod.ts";
 import type { RemoteService } from "../../lib/routing/mod.ts";
 import { type Running, until } from "../harness/mod.ts";
 import { SEED } from "../nucleus/harness/mod.ts";
@@ -20,7 +21,7 @@ import {
  * Servers that know the protocol and mean harm, against a client that is the compiled binary. Its calls end, it lives, what
  * it shared is given back, and afterwards it uses no CPU.
  */
-const ROUNDS = process.env["CELL_SOAK"] === undefined ? 20 : 2_000;
+const ROUNDS = soakSize(20, 200);
 /** Mutations of one connection at most. */
 const MUTATIONS_MAX = 2_000;
 const FLOOD_FRAMES = 5_000;

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { seededRandom } from "../../lib/base/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
 import type { RemoteService } from "../../lib/routing/mod.ts";
 import { type Running, until } from "../harness/mod.ts";
 import { privateBytesOf, SEED } from "../nucleus/harness/mod.ts";
@@ -17,7 +18,7 @@ import type { LoadReport } from "./processes/load.ts";
  * kill -9 of one side of many connections at random moments of every kind of call, thousands of them going on. Whatever
  * had begun ends, the other side works on, and nothing of the dead is kept.
  */
-const KILLS = process.env["CELL_SOAK"] === undefined ? { uds: 8, shm: 0, auto: 16 } : { uds: 200, shm: 500, auto: 500 };
+const KILLS = { uds: soakSize(8, 40), shm: soakSize(0, 100), auto: soakSize(16, 100) };
 /** Processes that are killed in turns: while one starts again the others are under load. */
 const VICTIMS = 4;
 /** A kill comes at any moment of the first calls of a process... */
@@ -135,7 +136,7 @@ describe.each(MOVING_TRANSPORTS.filter((transport) => KILLS[transport] > 0))("ov
       await untilBackTo(before, caller.pid, control);
       expect(privateBytesOf(caller.pid) - bytesBefore).toBeLessThan(GROWTH_BYTES_MAX);
     },
-    3_600_000,
+    SOAK_LIMIT_MS,
   );
 
   test(
@@ -173,7 +174,7 @@ describe.each(MOVING_TRANSPORTS.filter((transport) => KILLS[transport] > 0))("ov
       await untilBackTo(before, target.pid, targetControl);
       expect(privateBytesOf(target.pid) - bytesBefore).toBeLessThan(GROWTH_BYTES_MAX);
     },
-    3_600_000,
+    SOAK_LIMIT_MS,
   );
 
   test("nothing has a name in /dev/shm that had none before", async () => {

@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { SHARED_BYTES_MAX } from "../../lib/shm/mod.ts";
 import { MOVE_AFTER_FRAMES } from "../../lib/shm/move.ts";
 import { until } from "../harness/mod.ts";
@@ -20,7 +21,7 @@ const CLIENTS_TOO_MANY = 600;
 const CALLS = MOVE_AFTER_FRAMES + 4;
 const LARGE_BYTES = 600 * 1024;
 /** A socket has no rings to grow. */
-const SOCKET_BYTES = process.env["CELL_SOAK"] === undefined ? 64 * 1024 : LARGE_BYTES;
+const SOCKET_BYTES = IS_SOAK ? LARGE_BYTES : 64 * 1024;
 
 test.each(TRANSPORTS)(
   "256 clients are served within the budget and leave nothing behind, over %s",

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { BINARY, inSoak } from "../harness/mod.ts";
+import { inSoak } from "../../lib/base/testing/mod.ts";
+import { BINARY } from "../harness/mod.ts";
 import { mainThreadMicrosOf, ShmMachine, type Transport, TRANSPORTS } from "./harness/mod.ts";
 
 /** On one core whoever spins keeps the other one from what it waits for. */

@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { statSync } from "node:fs";
 import { seededRandom } from "../../lib/base/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
 import { openSharedMemory } from "../../lib/sys/mod.ts";
 import { until } from "../harness/mod.ts";
 import { SEED } from "../nucleus/harness/mod.ts";
@@ -18,7 +19,7 @@ import {
  * Memory that changes under the hands of who reads it: in a segment anybody who has it may write anything at any time. The
  * processes live, other connections are answered, and afterwards nobody uses CPU.
  */
-const MUTATIONS = process.env["CELL_SOAK"] === undefined ? 60_000 : 1_000_000;
+const MUTATIONS = soakSize(60_000, 1_000_000);
 /** Mutations between two looks at what became of the connection. */
 const MUTATIONS_PER_ROUND = 200;
 
@@ -75,7 +76,7 @@ describe.skipIf(!TRANSPORTS.includes("shm"))("a server of shared memory", () => 
         return sharedMappingsOf(server.caller.pid) === 0 && sharedDescriptorsOf(server.caller.pid).length === 0;
       }, "the client's memory to be given back");
     },
-    3_600_000,
+    SOAK_LIMIT_MS,
   );
 
   /** Maps a segment of the caller; undefined when it has just gone. */

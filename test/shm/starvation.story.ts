@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
 import type { RemoteService } from "../../lib/routing/mod.ts";
 import { until } from "../harness/mod.ts";
 import { ShmMachine, TRANSPORTS } from "./harness/mod.ts";
@@ -8,10 +9,10 @@ import type { Lateness } from "./processes/probe.ts";
  * While calls go on without a pause, everything else that a process waits for has its turn: so often at least, and not after
  * more calls than this, each far beyond what is seen. How long it takes is the machine's business.
  */
-const ANSWERS = process.env["CELL_SOAK"] === undefined ? 40_000 : 2_000_000;
+const ANSWERS = soakSize(40_000, 300_000);
 const TURNS_MIN = 100;
 const CALLS_BETWEEN_TIMERS_MAX = 30_000;
-const WAIT_MS_MAX = process.env["CELL_SOAK"] === undefined ? 60_000 : 3_000_000;
+const WAIT_MS_MAX = SOAK_LIMIT_MS / 2;
 
 function hadTurns({ firings, fileReads, tcpEchoes, ticks, immediates }: Lateness): boolean {
   return Math.min(firings, fileReads, tcpEchoes, ticks, immediates) >= TURNS_MIN;

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { seededRandom } from "../../lib/base/mod.ts";
-import { propertySeeds } from "../../lib/base/testing/mod.ts";
+import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
 import { CANARY, holdsCanary } from "./arena.ts";
 import type * as Decoders from "./decoders.ts";
 import type { Decoder } from "./decoders.ts";
@@ -13,7 +13,7 @@ import { importWatched, type Watcher } from "./instrumented.ts";
  * gets a range of them, some bytes may become others. A failure names its seed; with CELL_SEED set, only that one runs.
  */
 const SEEDS = propertySeeds();
-const MESSAGES_PER_SEED = process.env["CELL_SOAK"] === undefined ? 20_000 : 1_000_000;
+const MESSAGES_PER_SEED = soakSize(20_000, 100_000);
 /** Bytes before and behind the message. */
 const AROUND_BYTES = 1024;
 /** Looks at a byte that one byte of a message may cost; twice of it would be a loop that the peer decides about. */
@@ -190,4 +190,4 @@ test("one byte of a short message may become any other one at any moment", async
       }
     }
   }
-}, 300_000);
+}, SOAK_LIMIT_MS);

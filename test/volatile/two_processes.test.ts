@@ -1,8 +1,9 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
+import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
 
 /** Changes that another process makes to messages while they are read. A failure names its seed. */
-const CHANGES = process.env["CELL_SOAK"] === undefined ? 1_000_000 : 200_000_000;
+const CHANGES = soakSize(1_000_000, 200_000_000);
 const SEED = Number(process.env["CELL_SEED"] ?? Date.now() % 2 ** 31);
 
 test(`a process outlives another one that rewrites what it reads (seed ${SEED})`, async () => {
@@ -28,7 +29,7 @@ test(`a process outlives another one that rewrites what it reads (seed ${SEED})`
     writer.kill();
     await Promise.all([reader.exited, writer.exited]);
   }
-}, 3_600_000);
+}, SOAK_LIMIT_MS);
 
 async function* readLines(stream: ReadableStream<Uint8Array<ArrayBuffer>>): AsyncGenerator<string, undefined> {
   let rest = "";

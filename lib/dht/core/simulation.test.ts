@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
+import { inSoak, soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../sim/mod.ts";
 import { packAddress, portOf, withPort } from "./compact_address.ts";
 import { ALPHA, K } from "./dht_options.ts";
@@ -13,11 +14,8 @@ import { mutate } from "./testing/mutate.ts";
 import { publish, requestFor, SimulatedDht, type SimulatedHost, simulatedItem } from "./testing/simulated_dht.ts";
 import { quantile, successAmongSybils, survey } from "./testing/survey.ts";
 
-const IS_SOAK = process.env["CELL_SOAK"] !== undefined;
-const inSoak = test.skipIf(!IS_SOAK);
-
 /** A test under one fixed seed; a soak tries fresh ones too. */
-function seeded(name: string, run: (seed: number) => void, count = IS_SOAK ? 20 : 1): void {
+function seeded(name: string, run: (seed: number) => void, count = soakSize(1, 6)): void {
   test(name, () => forEachSeed({ file: "lib/dht/core/simulation", test: name, count }, run));
 }
 

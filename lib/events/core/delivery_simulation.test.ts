@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
+import { soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../sim/mod.ts";
 import { EVENT, EventWorld } from "./testing/event_world.ts";
 
-const IS_SOAK = process.env["CELL_SOAK"] === "1";
 const NODES = ["a", "b", "c"];
 
 function eachSeed(name: string, run: (seed: number) => void): void {
-  const options = { file: "lib/events/core/delivery_simulation", test: name, count: IS_SOAK ? 2000 : 4 };
+  const options = { file: "lib/events/core/delivery_simulation", test: name, count: soakSize(4, 400) };
   test(name, () => forEachSeed(options, run));
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Spread } from "../../agent_api/mod.ts";
+import { IS_SOAK } from "../../base/testing/mod.ts";
 import { Chance } from "../../sim/mod.ts";
 import { sha256OfText } from "../sha256_of_text.ts";
 import type { Move } from "./fleet_records.ts";
@@ -7,7 +8,7 @@ import { type Candidate, naturalLog, place } from "./placement.ts";
 import { unevenNodes } from "./testing/placement_cases.ts";
 
 const SERVICES = Array.from({ length: 400 }, (_, index) => `service-${index}`);
-const SIZES = process.env["CELL_SOAK"] === undefined ? [2, 3, 7, 30] : [2, 3, 5, 7, 10, 30, 100];
+const SIZES = IS_SOAK ? [2, 3, 5, 7, 10, 30, 100] : [2, 3, 7, 30];
 const SPREADS: readonly Spread[] = ["node", "zone", "region"];
 
 function placed(

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { inSoak } from "../../../test/harness/in_soak.ts";
 import { SECOND } from "../../base/mod.ts";
+import { inSoak } from "../../base/testing/mod.ts";
 import { FleetWorld, type WorldOptions } from "./testing/fleet_world.ts";
 import { type SimulatedAgent, wordOf } from "./testing/simulated_agent.ts";
 import { SILENCE_MS_MAX } from "./waves.ts";
@@ -45,7 +45,7 @@ inSoak("a roll-out takes 100 nodes less than 30 s", () => {
   ann.keep("hello", "v2");
   expect(world.follow(ann, "hello")).toBeLessThan(30 * SECOND);
   expect(words(world)).toEqual(Array(100).fill("v2"));
-}, 600_000);
+});
 
 test("code that crashes reaches one node only, and its number is not used again", () => {
   const { world, ann, order } = withHello({ nodes: 3 });

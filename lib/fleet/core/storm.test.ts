@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
+import { IS_SOAK } from "../../base/testing/mod.ts";
 import { Chance, forEachSeed } from "../../sim/mod.ts";
 import { FleetWorld } from "./testing/fleet_world.ts";
 import { type SimulatedAgent, wordOf } from "./testing/simulated_agent.ts";
 
-const IS_SOAK = process.env["CELL_SOAK"] !== undefined;
 const SERVICES = ["alpha", "beta"];
 /** For so long after a crash, other nodes may still count on its instances. */
 const UNNOTICED_MS = 30 * SECOND;

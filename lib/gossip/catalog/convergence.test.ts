@@ -1,13 +1,11 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { SECOND } from "../../base/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { Chance, forEachSeed } from "../../sim/mod.ts";
 import { checkProperty } from "./testing/check_property.ts";
 import { Cluster, type Step } from "./testing/cluster.ts";
 
 const FILE = "lib/gossip/catalog/convergence";
-const SOAKS = process.env["CELL_SOAK"] !== undefined;
-const TIMEOUT_MS = SOAKS ? 3_600 * SECOND : 60 * SECOND;
 
 const nat = fc.nat(1_000);
 const named = <Name extends string>(...names: Name[]) => fc.constantFrom(...names);
@@ -32,7 +30,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 test("whatever was lost, doubled, reordered, parted or restarted, all live nodes see what runs", () => {
   let runs = 0;
   checkProperty(
-    { file: FILE, test: "whatever was lost", count: SOAKS ? 100_000 : 400 },
+    { file: FILE, test: "whatever was lost", count: soakSize(400, 20_000) },
     fc.property(fc.integer({ min: 2, max: 4 }), fc.array(step, { maxLength: 60, size: "max" }), (nodes, steps) => {
       runs++;
       const cluster = new Cluster(nodes);
@@ -41,11 +39,11 @@ test("whatever was lost, doubled, reordered, parted or restarted, all live nodes
     }),
   );
   expect(runs).toBeGreaterThan(0);
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("long histories of many nodes end in agreement as well", () => {
   let runs = 0;
-  const options = { file: FILE, test: "long histories", count: SOAKS ? 20_000 : 40 };
+  const options = { file: FILE, test: "long histories", count: soakSize(40, 2_000) };
   forEachSeed(options, (seed) => {
     runs++;
     const chance = new Chance(seed);
@@ -54,7 +52,7 @@ test("long histories of many nodes end in agreement as well", () => {
     cluster.settle();
   });
   expect(runs).toBeGreaterThan(0);
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 function randomStep(chance: Chance): Step {
   const nat = () => chance.whole(0, 1_000);

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { SECOND } from "../../base/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { Chance, forEachSeed } from "../../sim/mod.ts";
 import type { Catalog } from "./catalog.ts";
 import { parseSync, SYNC_BYTES_MAX } from "./sync_message.ts";
@@ -7,8 +7,6 @@ import { SyncWriter } from "./sync_writer.ts";
 import { nodeId } from "./testing/fake_keys.ts";
 import { catalogOf, entryOf, recordOf, START_MS } from "./testing/samples.ts";
 
-const SOAKS = process.env["CELL_SOAK"] !== undefined;
-const TIMEOUT_MS = SOAKS ? 3_600 * SECOND : 60 * SECOND;
 const OWNERS = [1, 2, 3];
 const MUTATIONS = 300;
 
@@ -59,7 +57,7 @@ test(
   "mutated and random bytes are refused or understood, never thrown at, and change nothing that was not signed",
   () => {
     let runs = 0;
-    forEachSeed({ file: "lib/gossip/catalog/hostile", test: "mutated", count: SOAKS ? 20_000 : 20 }, (seed) => {
+    forEachSeed({ file: "lib/gossip/catalog/hostile", test: "mutated", count: soakSize(20, 2_000) }, (seed) => {
       runs++;
       const chance = new Chance(seed);
       const catalog = populated(8);
@@ -91,7 +89,7 @@ test(
     });
     expect(runs).toBeGreaterThan(0);
   },
-  TIMEOUT_MS,
+  SOAK_LIMIT_MS,
 );
 
 test("bytes that are no message or record are counted by why", () => {

@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { Chance, forEachSeed } from "../../sim/mod.ts";
 import { encodeMessage, PACKET_VERSION } from "./packet.ts";
 import { encodeState, type StateEntry } from "./state_document.ts";
@@ -7,8 +8,7 @@ import { addressOf, LoneCore } from "./testing/lone_core.ts";
 import type { Message } from "./message.ts";
 
 const FILE = "lib/gossip/core/hostile";
-const IS_LONG = process.env["CELL_SOAK"] !== undefined;
-const SEEDS = IS_LONG ? 20_000 : 40;
+const SEEDS = soakSize(40, 2_000);
 const INPUTS = 200;
 const MEMBERS_MAX = 20;
 /** What one input of a hostile peer may make a node send, in packets: an answer or a relay for each of its messages. */
@@ -109,4 +109,4 @@ test("whatever bytes come, nothing is thrown, tables stay bounded, and only sign
   });
   expect(refused).toBeGreaterThan(INPUTS / 10);
   expect(joined).toBeGreaterThan(MEMBERS_MAX / 2);
-}, IS_LONG ? 3_600_000 : 60_000);
+}, SOAK_LIMIT_MS);

@@ -1,12 +1,11 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
+import { IS_SOAK, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../sim/mod.ts";
 import { PLAIN_SWIM } from "./mod.ts";
 import { runSlowExperiment, type SlowExperiment, type SlowResult } from "./testing/slow_members.ts";
 
 const FILE = "lib/gossip/core/lifeguard";
-const IS_LONG = process.env["CELL_SOAK"] !== undefined;
-const TIMEOUT_MS = IS_LONG ? 3_600_000 : 120_000;
 
 /** What Lifeguard has to be worth. */
 const TIMES_FEWER = 30;
@@ -43,7 +42,7 @@ const LONG: readonly Comparison[] = [10, 100, 1_000].flatMap((nodes) =>
 
 /** Plain SWIM and all of Lifeguard under the same seeds. */
 function compare(name: string, seeds: number, experiment: Omit<SlowExperiment, "seed">): [SlowResult, SlowResult] {
-  const chosen = IS_LONG ? Array.from({ length: seeds }, (_, index) => index + 1) : undefined;
+  const chosen = IS_SOAK ? Array.from({ length: seeds }, (_, index) => index + 1) : undefined;
   const run = (membership: SlowExperiment["membership"]): SlowResult => {
     const total = { falsePositives: 0, falseAtHealthy: 0, packets: 0, bytes: 0 };
     const add = (seed: number) => {
@@ -55,11 +54,11 @@ function compare(name: string, seeds: number, experiment: Omit<SlowExperiment, "
     return total;
   };
   const results: [SlowResult, SlowResult] = [run(PLAIN_SWIM), run({})];
-  if (IS_LONG) console.log(name, { plain: results[0], lifeguard: results[1] });
+  if (IS_SOAK) console.log(name, { plain: results[0], lifeguard: results[1] });
   return results;
 }
 
-for (const { nodes, loss, seeds } of IS_LONG ? LONG : SHORT) {
+for (const { nodes, loss, seeds } of IS_SOAK ? LONG : SHORT) {
   const name = `among ${nodes} with ${100 * loss} % loss`;
   test(
     `${name}, slow members cost 30 times fewer false positives than in plain SWIM, for about as many packets`,
@@ -70,16 +69,16 @@ for (const { nodes, loss, seeds } of IS_LONG ? LONG : SHORT) {
       expect(lifeguard.packets).toBeLessThanOrEqual(plain.packets * MORE_PACKETS);
       expect(lifeguard.bytes).toBeLessThan(plain.bytes);
     },
-    TIMEOUT_MS,
+    SOAK_LIMIT_MS,
   );
 }
 
-for (const nodes of IS_LONG ? [10, 100] : [10]) {
+for (const nodes of IS_SOAK ? [10, 100] : [10]) {
   const name = `among ${nodes} whose slow members stop altogether`;
   test(`${name}, hardly anybody is taken for failed, for about as many packets`, () => {
-    const seeds = IS_LONG ? 1_000 / nodes : 6;
+    const seeds = IS_SOAK ? 1_000 / nodes : 6;
     const [plain, lifeguard] = compare(name, seeds, { ...experimentOf(nodes, 0), kind: "process" });
     expect(lifeguard.falsePositives).toBeLessThanOrEqual(Math.max(1, plain.falsePositives));
     expect(lifeguard.packets).toBeLessThanOrEqual(plain.packets * MORE_PACKETS_STOPPED);
-  }, TIMEOUT_MS);
+  }, SOAK_LIMIT_MS);
 }

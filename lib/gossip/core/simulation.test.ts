@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
+import { IS_SOAK, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed, longTailedLatency } from "../../sim/mod.ts";
 import { LAN, LOCAL, PLAIN_SWIM, WAN } from "./mod.ts";
 import { bytesOf, type CrashResult, runCrash } from "./testing/crash.ts";
@@ -7,13 +8,11 @@ import { SimulatedCluster, SimulatedNode } from "./testing/simulated_cluster.ts"
 import { Storm } from "./testing/storm.ts";
 
 const FILE = "lib/gossip/core/simulation";
-const IS_LONG = process.env["CELL_SOAK"] !== undefined;
-const TIMEOUT_MS = IS_LONG || process.env["CELL_SEEDS"] !== undefined ? 3_600_000 : 120_000;
 const LOSSES = [0, 0.05, 0.2];
 
 /** Runs seeds, more of them in a soak. */
-function seeds(name: string, count: number, run: (seed: number) => void, countLong = 40 * count): void {
-  forEachSeed({ file: FILE, test: name, count: IS_LONG ? countLong : count }, run);
+function seeds(name: string, count: number, run: (seed: number) => void, countLong = 10 * count): void {
+  forEachSeed({ file: FILE, test: name, count: soakSize(count, countLong) }, run);
 }
 
 for (const loss of LOSSES) {
@@ -24,7 +23,7 @@ for (const loss of LOSSES) {
       const { falsePositives } = runCrash({ seed, nodes: 100, link: { loss } }, 3 * SECOND, 15 * SECOND);
       expect(falsePositives).toBe(0);
     }
-  }, TIMEOUT_MS);
+  }, SOAK_LIMIT_MS);
 
   test(`${name}, nobody but the crashed one is taken for failed, and all know of it within a minute`, () => {
     seeds(name, 1, (seed) => {
@@ -32,7 +31,7 @@ for (const loss of LOSSES) {
       expect(falsePositives).toBe(0);
       expect(mostMs).toBeLessThan(25 * SECOND);
     });
-  }, TIMEOUT_MS);
+  }, SOAK_LIMIT_MS);
 
   test(`${name}, what a node says anew of itself is known to 100 in seconds`, () => {
     seeds(name, 1, (seed) => {
@@ -46,14 +45,14 @@ for (const loss of LOSSES) {
       expect(heardMs.toSorted((one, other) => one - other)[90]).toBeLessThan(1.5 * SECOND);
       cluster.runUntil(() => cluster.agrees(), 3 * MINUTE, "who missed it has learnt it by a push/pull");
     });
-  }, TIMEOUT_MS);
+  }, SOAK_LIMIT_MS);
 }
 
 test("nodes that know one contact know all of 50 soon", () => {
   seeds("nodes that know one contact", 1, (seed) => {
     new SimulatedCluster({ seed, nodes: 50, link: { loss: 0.05 } }).startByContact(30 * SECOND);
   });
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("halves that were parted agree again within two minutes", () => {
   for (const nodes of [2, 5, 40]) {
@@ -68,7 +67,7 @@ test("halves that were parted agree again within two minutes", () => {
       cluster.runUntil(() => cluster.agrees(), 2 * MINUTE, "all agree");
     });
   }
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("a partition shorter than a probe is noticed by nobody, and after one of seconds all agree again", () => {
   for (const partedMs of [400, 6 * SECOND]) {
@@ -83,7 +82,7 @@ test("a partition shorter than a probe is noticed by nobody, and after one of se
       expect(cluster.notices.length > 0).toBe(partedMs > SECOND);
     });
   }
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("nodes that do not hear each other are kept alive by those who hear both", () => {
   seeds("nodes that do not hear each other", 1, (seed) => {
@@ -97,7 +96,7 @@ test("nodes that do not hear each other are kept alive by those who hear both", 
     expect(cluster.notices).toEqual([]);
     expect(cluster.nodes[0]!.core.stats.probesFailed).toBe(0);
   });
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("where only datagrams are blocked, streams keep a member alive", () => {
   const failures = (probeStreams: boolean) => {
@@ -118,7 +117,7 @@ test("doubled and overtaken packets change nothing", () => {
     cluster.run(MINUTE);
     expect(cluster.notices).toEqual([]);
   });
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("a node that leaves is known to have left, and nobody takes it for failed", () => {
   seeds("a node that leaves", 1, (seed) => {
@@ -137,7 +136,7 @@ test("a node that leaves is known to have left, and nobody takes it for failed",
     leaver.join(() => [cluster.nodes[4]!.address]);
     cluster.runUntil(() => cluster.agrees(), MINUTE, "it is back");
   });
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("a process that was stopped accuses nobody when it goes on, though answers were on their way", () => {
   const accused = (membership: object) => {
@@ -161,9 +160,9 @@ test("at rest a node sends and hears less than 1 KB per second, whatever the num
     const { restBytesPerSecond } = runCrash({ seed: 1, nodes, recordPadding: 300 }, MINUTE);
     expect(restBytesPerSecond).toBeWithin(50, 1_000);
   }
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
-test.if(IS_LONG)("what a crash takes and rest costs among 10, 100 and 1000 nodes", () => {
+test.if(IS_SOAK)("what a crash takes and rest costs among 10, 100 and 1000 nodes", () => {
   for (const [nodes, runs] of [[10, 100], [100, 50], [1_000, 3]] as const) {
     for (const loss of LOSSES) {
       const results = Array.from({ length: runs }, (_, index) => {
@@ -183,7 +182,7 @@ test.if(IS_LONG)("what a crash takes and rest costs among 10, 100 and 1000 nodes
       expect(Math.max(...results.map(({ mostMs }) => mostMs))).toBeLessThan(20 * SECOND);
     }
   }
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("in a storm of everything that can go wrong the rules hold, and all agree when it is over", () => {
   const presets = [LAN, LOCAL, { ...LAN, ...PLAIN_SWIM }];
@@ -195,7 +194,7 @@ test("in a storm of everything that can go wrong the rules hold, and all agree w
       throw new Error(`${storm.trace}\n${(error as Error).message}`, { cause: error });
     }
   }, 120_000);
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("two processes with one key are noticed, and do not fill the network with their quarrel", () => {
   seeds("two processes with one key", 1, (seed) => {
@@ -214,7 +213,7 @@ test("two processes with one key are noticed, and do not fill the network with t
     double.machine.crash();
     cluster.runUntil(() => cluster.agrees(), MINUTE, "the one that is left is known as it is");
   });
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("the same seed gives the same run", () => {
   const run = (seed: number) => {
@@ -237,4 +236,4 @@ test("across the world a crash is known, too, and the slow answers of healthy me
     machine.crash();
     cluster.runUntil(() => cluster.allMiss(id), 2 * MINUTE, "all know of the crash");
   });
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);

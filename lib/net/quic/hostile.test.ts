@@ -1,5 +1,6 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { KIB, MIB, seededRandom } from "../../base/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { proveIdentity } from "../identity/mod.ts";
 import { encodeIntroduction, INTRODUCTION_BYTES_MAX, IntroductionKind } from "./introduction.ts";
 import { Flood } from "../testing/flood.ts";
@@ -9,10 +10,8 @@ import { EchoClient, QuicWorld, send, Stranger, until } from "./testing/mod.ts";
 
 afterEach(() => void jest.useRealTimers());
 
-/** Longer with CELL_SOAK=1 (`make soak`). */
-const isSoak = process.env["CELL_SOAK"] === "1";
-const GARBAGE_DATAGRAMS = isSoak ? 1_000_000 : 100_000;
-const HALF_HANDSHAKES = isSoak ? 5_000 : 150;
+const GARBAGE_DATAGRAMS = soakSize(100_000, 1_000_000);
+const HALF_HANDSHAKES = soakSize(150, 5_000);
 
 test("100,000 datagrams of garbage do not hurt who is connected, nor who connects", async () => {
   await using world = await QuicWorld.create();
@@ -40,7 +39,7 @@ test("100,000 datagrams of garbage do not hurt who is connected, nor who connect
   expect(client.answers).toEqual(Array.from({ length: asked }, (_, index) => index + 1));
   expect(listener.strangers).toBe(0);
   socket.close();
-}, 600_000);
+}, SOAK_LIMIT_MS);
 
 test("handshakes that nobody finishes hold few places, and keep nobody out", async () => {
   await using world = await QuicWorld.create();
@@ -65,7 +64,7 @@ test("handshakes that nobody finishes hold few places, and keep nobody out", asy
   expect(world.refused.length).toBeGreaterThan(0);
   await new EchoClient(await world.dial(listener.port)).ask(1);
   socket.close();
-}, 600_000);
+}, SOAK_LIMIT_MS);
 
 test.if(process.platform === "linux")(
   "calls are answered while handshakes come faster than they are answered",

@@ -3,6 +3,7 @@ import { constants } from "node:crypto";
 import { connect as connectPlain, type Socket } from "node:net";
 import { connect as connectSecure, type ConnectionOptions, type TLSSocket } from "node:tls";
 import { KIB, MIB } from "../../base/mod.ts";
+import { soakSize } from "../../base/testing/mod.ts";
 import { formatPem } from "../identity/mod.ts";
 import { CLOSE_LINGER_MS } from "../mod.ts";
 import { turnsUntil as until } from "../testing/turns_until.ts";
@@ -16,7 +17,7 @@ const { handshakeMs, anonymousMs } = DEFAULT_TLS_LIMITS;
 /** A listener that gives a handshake its time and no more. */
 const HURRIED = { limits: { handshakeMs } };
 /** As many as a soak makes; fewer otherwise, so that a run takes a moment. */
-const FLOOD = process.env["CELL_SOAK"] === undefined ? 300 : 20_000;
+const FLOOD = soakSize(300, 20_000);
 /** Where attackers come from: another address than everybody else's. */
 const ATTACKER = "127.0.0.7";
 

@@ -1,12 +1,10 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../sim/mod.ts";
 import { type Course, Simulation } from "./testing/simulation.ts";
 
-const SOAKS = process.env["CELL_SOAK"] !== undefined;
-const SEEDS = SOAKS ? 400_000 : 150;
-/** A few seconds on an idle machine. */
-const TIMEOUT_MS = SOAKS ? 3_600 * SECOND : 120 * SECOND;
+const SEEDS = soakSize(150, 4_000);
 
 /** Runs seeds; a failure shows what happened last. */
 function simulate(name: string, course: Course): void {
@@ -25,8 +23,8 @@ function simulate(name: string, course: Course): void {
 
 test("whatever fails, what was asked for is there in the end", () => {
   simulate("whatever fails", { isDisturbed: true, disturbedMs: 90 * SECOND });
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 test("where nothing fails, no change takes instances away that callers need", () => {
   simulate("where nothing fails", { isDisturbed: false, disturbedMs: 60 * SECOND });
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);

@@ -1,13 +1,11 @@
 import { expect, test } from "bun:test";
-import { SECOND } from "../../base/mod.ts";
+import { IS_SOAK, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { BUGS } from "./testing/bugs.ts";
 import { LEDGER } from "./testing/ledger_machine.ts";
 import { Storm } from "./testing/storm.ts";
 
-const SOAKS = process.env["CELL_SOAK"] !== undefined;
 /** Rare ones are looked for in long runs only. */
-const BUGS_TRIED = BUGS.filter(({ seeds }) => SOAKS || seeds <= 100);
-const TIMEOUT_MS = SOAKS ? 3_600 * SECOND : 120 * SECOND;
+const BUGS_TRIED = BUGS.filter(({ seeds }) => IS_SOAK || seeds <= 100);
 
 test.each(BUGS_TRIED)("storms find out when $name", ({ inject, seeds }) => {
   const takeBack = inject();
@@ -16,7 +14,7 @@ test.each(BUGS_TRIED)("storms find out when $name", ({ inject, seeds }) => {
   expect(seed).toBeLessThanOrEqual(seeds);
   // It was the bug, and nothing else.
   new Storm(seed, LEDGER).run();
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);
 
 /** The first seed from 1 on whose storm breaks something; Infinity if none up to `seedMax` does. */
 function seedThatFails(seedMax: number): number {

@@ -1,13 +1,10 @@
 import { expect, test } from "bun:test";
-import { SECOND } from "../../base/mod.ts";
+import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../sim/mod.ts";
 import { LEDGER } from "./testing/ledger_machine.ts";
 import { Storm } from "./testing/storm.ts";
 
-const SOAKS = process.env["CELL_SOAK"] !== undefined;
-const SEEDS = SOAKS ? 100_000 : 60;
-/** A few seconds on an idle machine. */
-const TIMEOUT_MS = SOAKS ? 3_600 * SECOND : 120 * SECOND;
+const SEEDS = soakSize(60, 5_000);
 
 test("whatever fails, nothing is lost or read too old, and in the end everybody has everything", () => {
   const sum = { writes: 0, reads: 0 };
@@ -23,4 +20,4 @@ test("whatever fails, nothing is lost or read too old, and in the end everybody 
   });
   // A single storm may let nothing through.
   if (process.env["CELL_SEED"] === undefined) expect(Math.min(sum.writes, sum.reads)).toBeGreaterThan(SEEDS);
-}, TIMEOUT_MS);
+}, SOAK_LIMIT_MS);

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { inSoak } from "../../../test/harness/in_soak.ts";
+import { inSoak } from "../../base/testing/mod.ts";
 import { type History, parseHistory, readHistory, skimHistory } from "./author_history.ts";
 import { compareHistories } from "./compare_histories.ts";
 import { HistoryError } from "./history_error.ts";

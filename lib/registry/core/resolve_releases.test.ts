@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError, seededRandom } from "../../base/mod.ts";
+import { soakSize } from "../../base/testing/mod.ts";
 import { compareSchemas, finishSchema, type Method, type Schema } from "../../schema/mod.ts";
 import type { History } from "./author_history.ts";
 import type { HistoryLine } from "./history_line.ts";
@@ -183,7 +184,7 @@ test("dependencies without end stop at the limit", async () => {
 
 test("in random graphs every caller gets a release that accepts it, and with the lock nothing else is chosen", async () => {
   const letters = ["a", "b", "ab", "bc", "abc"];
-  for (let seed = 1; seed <= (process.env["CELL_SOAK"] ? 2000 : 40); seed++) {
+  for (let seed = 1; seed <= soakSize(40, 2000); seed++) {
     const random = seededRandom(seed);
     const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)]!;
     const plan = ["p", "q", "r", "s"].flatMap((service) => [1, 2, 3].map(() => [service, pick(letters)] as const));

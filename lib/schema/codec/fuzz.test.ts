@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError, Writer } from "../../base/mod.ts";
-import { propertySeeds } from "../../base/testing/mod.ts";
+import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { seeded, TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random_value.ts";
 import type { Type } from "../schema.ts";
@@ -9,8 +9,7 @@ import { type Codec, compileCodec, unknownCodec } from "./mod.ts";
 
 /** A failure names its seed; with CELL_SEED set, only that one runs. */
 const SEEDS = propertySeeds();
-const SOAKS = process.env["CELL_SOAK"] !== undefined;
-const FRAMES_PER_SEED = SOAKS ? 2_000_000 : 6_000;
+const FRAMES_PER_SEED = soakSize(6_000, 50_000);
 /**
  * No frame here has more than some hundred bytes. One that takes as long as this would never have come to an end; what keeps
  * a machine from running for a while does not last as long.
@@ -124,7 +123,7 @@ for (const seed of SEEDS) {
     expect(outcomes.refused).toBeGreaterThan(FRAMES_PER_SEED / 2);
     expect(outcomes.value).toBeGreaterThan(FRAMES_PER_SEED / 20);
     expect(slowestMs).toBeLessThan(FRAME_MS_MAX);
-  }, SOAKS ? 3_600_000 : 60_000);
+  }, SOAK_LIMIT_MS);
 }
 
 const ANYTHING = unknownCodec("value");

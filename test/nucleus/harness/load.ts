@@ -1,4 +1,5 @@
 import { toCellError } from "../../../lib/base/mod.ts";
+import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
 import { connectService } from "../../../lib/service/mod.ts";
 import type { RemoteService } from "../../../lib/routing/mod.ts";
 import { until } from "../../harness/mod.ts";
@@ -6,7 +7,7 @@ import { until } from "../../harness/mod.ts";
 /** Callers that ask at the same time, each with a moment between its calls. */
 const CALLERS_DEFAULT = 8;
 /** More than 1,000 calls a second; in `make soak` several times as many. */
-const PAUSE_MS = process.env["CELL_SOAK"] === undefined ? 5 : 1;
+const PAUSE_MS = IS_SOAK ? 1 : 5;
 
 /** What a load calls, and how. */
 export interface LoadOptions {

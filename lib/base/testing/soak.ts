@@ -1,0 +1,29 @@
+import { test } from "bun:test";
+import { MINUTE } from "../mod.ts";
+
+/** CELL_SOAK=1 runs the long forms of tests, and CELL_SOAK=10 runs ten times their seeds, rounds and messages. */
+const DEPTH = Number(process.env["CELL_SOAK"] ?? 0);
+if (!Number.isInteger(DEPTH) || DEPTH < 0) throw new Error("CELL_SOAK has to be a whole number, such as 1");
+
+/** True under `make soak`, which runs every test file that uses an export of this file. */
+export const IS_SOAK: boolean = DEPTH > 0;
+
+/** The time limit of a test that is long in a soak, or when CELL_SEEDS asks for many seeds. */
+export const SOAK_LIMIT_MS: number = IS_SOAK || "CELL_SEEDS" in process.env
+  ? Math.max(1, DEPTH) * 60 * MINUTE
+  : 2 * MINUTE;
+
+/** A test that only a soak runs. */
+export const inSoak = test.skipIf(!IS_SOAK);
+
+/** A number of seeds, rounds or messages. Choose `long` so that the file takes a minute or two. */
+export function soakSize(short: number, long: number): number {
+  return IS_SOAK ? long * DEPTH : short;
+}
+
+/** The seeds of a test with random inputs: one in `make test`, more in a soak, or the one that CELL_SEED names. */
+export function propertySeeds(): number[] {
+  const { CELL_SEED } = process.env;
+  if (CELL_SEED !== undefined) return [Number(CELL_SEED)];
+  return IS_SOAK ? [1, 2, 3, Date.now() % 2 ** 31] : [1];
+}
