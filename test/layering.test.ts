@@ -157,6 +157,13 @@ test("every room of lib has a door that opens with what it is for", () => {
   }
 });
 
+test("the map of the code lists the rooms in the order of the layers", () => {
+  const map = readFileSync(join(root, "docs/code-map.md"), "utf8");
+  const layers = [...map.matchAll(/^\| \[.*?\]\(\.\.\/(.*?)\)/gm)].map(([, path = ""]) => layerOf(path));
+  expect(layers.length).toBe(LAYERS.flat().length);
+  expect(layers).toEqual(layers.toSorted((a, b) => a - b));
+});
+
 test("pure rooms import nothing from outside the project", () => {
   const broken = imports.filter(({ from, target }) =>
     PURE.some((room) => isWithin(from, room)) && target === undefined

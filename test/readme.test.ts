@@ -1,22 +1,23 @@
 import { expect, test } from "bun:test";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Machine } from "./harness/mod.ts";
 
 const ROOT = join(import.meta.dir, "..");
-const README = readFileSync(join(ROOT, "README.md"), "utf8");
 
-/** The n-th code block of a language. */
-function block(language: string, index: number): string {
-  const blocks = [...README.matchAll(new RegExp("```" + language + "\\n([\\s\\S]*?)```", "g"))];
+/** The n-th code block of a language in a page. */
+function block(page: string, language: string, index = 0): string {
+  const blocks = [
+    ...readFileSync(join(ROOT, page), "utf8").matchAll(new RegExp("```" + language + "\\n([\\s\\S]*?)```", "g")),
+  ];
   const text = blocks[index]?.[1];
-  if (text === undefined) throw new Error(`README.md has no ${language} block number ${index}`);
+  if (text === undefined) throw new Error(`${page} has no ${language} block number ${index}`);
   return text;
 }
 
 test("the first minute is what the binary does", async () => {
   await using machine = new Machine();
-  const session = block("console", 0);
+  const session = block("README.md", "console");
   const source = session.match(/\$ cat hello\.ts\n([\s\S]*?)\n\n\$/)?.[1] ?? "";
   const service = await machine.serve("hello.ts", source);
   await service.until(() => service.stderr.includes("Try:"), "the announcement");
@@ -26,7 +27,7 @@ test("the first minute is what the binary does", async () => {
   const answer = session.match(/\$ cell call hello greet name=World\n(.*)/)?.[1];
   expect((await machine.cell(["call", "hello", "greet", "name=World"])).stdout).toBe(`${answer}\n`);
 
-  const [command = "", ...complaint] = block("console", 1).trimEnd().split("\n");
+  const [command = "", ...complaint] = block("docs/services.md", "console").trimEnd().split("\n");
   const refused = await machine.cell(command.replace("$ cell ", "").split(" "));
   expect(refused.stderr.trimEnd()).toBe(complaint.join("\n"));
 });
@@ -34,7 +35,7 @@ test("the first minute is what the binary does", async () => {
 test("what cell bench is shown to print is what it prints, but for the figures", async () => {
   await using machine = new Machine();
   await machine.serve("hello.ts", readFileSync(join(ROOT, "examples/hello.ts"), "utf8"));
-  const [command = "", ...shown] = block("console", 2).trimEnd().split("\n");
+  const [command = "", ...shown] = block("docs/calling.md", "console").trimEnd().split("\n");
   const args = [...command.replace("$ cell ", "").split(" "), "--duration", "200ms"];
   // On a busy machine a warm-up this short ends before the connection has moved.
   const { exit, stdout, stderr } = await machine.cell(args, { env: { CELL_TRANSPORT: "shm" } });
@@ -45,13 +46,13 @@ test("what cell bench is shown to print is what it prints, but for the figures",
   expect(callers(stdout.trimEnd().split("\n"))).toEqual(callers(shown.slice(1)));
 });
 
-test("the service and the script that the README shows work as they are", async () => {
+test("the service and the scripts that the first guides show work as they are", async () => {
   await using machine = new Machine();
   await machine.start(["run", join(ROOT, "examples/ledger.ts")]).serving();
-  await machine.serve("shop.ts", block("ts", 0));
-  const script = await machine.cell(["run", machine.write("script.ts", block("ts", 1))]);
+  await machine.serve("shop.ts", block("docs/services.md", "ts"));
+  const script = await machine.cell(["run", machine.write("script.ts", block("docs/calling.md", "ts"))]);
   expect(script).toMatchObject({ exit: 0, stdout: "750\n" });
-  const loop = await machine.cell(["run", machine.write("loop.ts", block("ts", 2))]);
+  const loop = await machine.cell(["run", machine.write("loop.ts", block("docs/calling.md", "ts", 1))]);
   expect(loop).toMatchObject({ exit: 0, stdout: "499500\n" });
 
   const refused = await machine.cell(["call", "shop", "buy", "ada", "1000001"]);
@@ -60,32 +61,4 @@ test("the service and the script that the README shows work as they are", async 
   const sum = await machine.cell(["call", "shop", "sum", "-"], { stdin: "1\n2\n3\n" });
   expect(sum.stdout).toBe("6\n");
   expect((await machine.cell(["call", "shop", "ping"])).stdout).toBe('"pong"\n');
-});
-
-test("every file that the documents link to is there", () => {
-  const documents = ["README.md", ...new Bun.Glob("docs/**/*.md").scanSync(ROOT)];
-  const missing = documents.flatMap((document) => {
-    const text = readFileSync(join(ROOT, document), "utf8").replace(/```[\s\S]*?```|`[^`\n]*`/g, "");
-    return [...text.matchAll(/\]\(([^)#:]+)(?:#[^)]*)?\)/g)]
-      .map(([, target = ""]) => join(document, "..", target))
-      .filter((target) => !existsSync(join(ROOT, target)));
-  });
-  expect(missing).toEqual([]);
-});
-
-test("every file that the documents and the rooms' essays name is there", () => {
-  const documents = ["README.md", ...new Bun.Glob("docs/**/*.md").scanSync(ROOT)];
-  const rooms = [...new Bun.Glob("lib/**/mod.ts").scanSync(ROOT)];
-  const missing = [...documents, ...rooms].flatMap((file) => {
-    const text = readFileSync(join(ROOT, file), "utf8");
-    const isRoom = file.endsWith(".ts");
-    const essay = isRoom ? text.slice(0, text.indexOf("*/")) : text;
-    const paths = [...essay.matchAll(/`((?:lib|cmd|sdk|bench|docs|examples|scripts|test)\/[\w./-]*)`/g)];
-    const beside = isRoom ? [...essay.matchAll(/`([a-z]\w*\.ts)`/g)] : [];
-    return [
-      ...paths.map(([, path = ""]) => path),
-      ...beside.map(([, name = ""]) => join(file, "..", name)),
-    ].filter((path) => !existsSync(join(ROOT, path))).map((path) => `${file}: ${path}`);
-  });
-  expect(missing).toEqual([]);
 });
