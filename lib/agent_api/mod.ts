@@ -1,5 +1,5 @@
 /**
- * What the node agent answers, as its callers and the agent itself see it.
+ * The API of the node agent (`lib/nucleus`): its methods and their types, for its callers and for the agent itself.
  *
  * The agent is a service like any other: it has a schema, a socket, and a name (`nucleus`) that is a lock. So
  * `cell call nucleus status` works without this room, and so does a client in any language. Our own commands and workers are

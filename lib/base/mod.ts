@@ -1,6 +1,14 @@
 /**
- * The ground that every room stands on: errors, units, bytes, near names, seeded chance. No I/O, no dependencies, no
- * state. Every room may import it, and it imports nothing.
+ * Small parts that every room may use. This room imports nothing and does no I/O. Look here before you write a helper.
+ *
+ *     errors    `CellError` with gRPC's codes, `assert`, `didYouMean` for a misspelt name
+ *     units     `SECOND`, `MIB`; `durationMs` and `sizeBytes` read "2s" and "64MB"
+ *     bytes     `Writer`, the buffer of frames; `ByteWriter` and `ByteReader` for records
+ *     text      `decodeText` for users' files, `escapeControl` for terminals, `compareText`
+ *     waiting   `Alarm`, `Bell`, `answerWithin`
+ *     bounds    `TokenBucket`, `setBounded`, `validOptions`
+ *     labels    the labels of nodes, and conditions on them
+ *     chance    `seededRandom`
  */
 export { Alarm } from "./alarm.ts";
 export { AmbiguousName } from "./ambiguous_name.ts";

@@ -2,9 +2,10 @@
  * The parts of a kept service that do not fit into its record: its package, its variables and its secrets. A record has
  * 900 bytes and goes to every node. So it names hashes, and the bytes travel between the nodes that need them.
  *
- * **Three holders** (`cargo.ts`). Before a record is written, its writer and two more nodes have the load on disk. Every node
- * ranks the nodes alike for a package (`holder_order.ts`), so a node knows whom to ask first, and when it has to step in for
- * a lost holder (`restocker.ts`). Every byte is checked against its hash, so no source has to be trusted.
+ * **Three holders** (`cargo.ts`). Before a record is written, its writer and two more nodes have these parts on disk.
+ * Every node ranks the nodes alike for a package (`holder_order.ts`), so a node knows whom to ask first, and when it
+ * has to step in for a lost holder (`restocker.ts`). Every byte is checked against its hash, so no source has to be
+ * trusted.
  *
  * **Boxes** (`box.ts`). The variables of a release are one box, and each secret is one. A box is a text under a random
  * AES-256-GCM key, and that key wrapped for each reader with X25519 (`seal_key.ts`). The record names the hash of a list of

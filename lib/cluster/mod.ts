@@ -6,14 +6,14 @@
  * it off. Such changes happen one after the other, and none begins while the agent is ending. When the network cannot
  * be turned on, the agent does everything else. `network_condition.ts` tells why, and how a membership ended.
  *
- * **While it is on** (`network.ts`), there are four things:
+ * **While it is on** (`network.ts`), the agent has:
  * - the agent's port, one number for QUIC and for TLS (`doorstep.ts`);
  * - the choice between the two for each other node, from gossip's pings (`faster_transport.ts`);
  * - the gossip (`start_gossip.ts`);
  * - connections to other agents, made when one is needed and shared by everything that the two say (`peers.ts`);
- * - what this node publishes of its instances (`presences.ts`, `published.ts`).
+ * - the published list of its instances (`presences.ts`, `published.ts`).
  *
- * `upkeep.ts` looks every few seconds whether what others know of this node still holds: its instances, its addresses,
+ * `upkeep.ts` checks every few seconds that the published facts of this node still hold: its instances, its addresses,
  * its clock.
  *
  * **Overview** (`overview.ts`). The locks of this node, the catalog and the members make up what `cell discover` and
@@ -59,9 +59,8 @@
  * is open to that node at once, and so does every process of its node, which is told with a new certificate. A node
  * that hears of its own removal turns its network off.
  *
- * **Invariants.** An instance is certified only while its process holds its lock.
- * What others are told of an instance ends with its process. No call passes through this room,
- * except those that are relayed.
+ * **Invariants.** An instance is certified only while its process holds its lock. An instance's published entry ends
+ * with its process. No call passes through this room, except those that are relayed.
  */
 export { type CargoHost, type CargoPeer, SEALED_FILE_BYTES_MAX } from "./cargo_peer.ts";
 export { Cluster, type ClusterOptions } from "./cluster.ts";

@@ -1,6 +1,6 @@
 /**
- * The role `dht`: signed values, and the addresses of whoever provides something, in a network that needs no cluster and no
- * server. The protocol is in `core/`. This room connects it to sockets, files and callers. `docs/dht.md` is the manual.
+ * The role `dht`: signed values, and the addresses of providers, in a network that needs no cluster and no server. The
+ * protocol is in `core/`. This room connects it to sockets, files and callers. `docs/dht.md` is the manual.
  *
  *     driver     dht_socket (one node)  dht_network (all of a machine)  entrances  cluster_entrances
  *     files      file_slot  saved_table  saved_pace

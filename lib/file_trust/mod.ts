@@ -1,5 +1,5 @@
 /**
- * Which of the files around a source file count.
+ * Decides whether a file around a source file, such as its tsconfig.json, may be trusted, or could be another user's.
  *
  * **The problem.** A tsconfig.json, a package.json, a node_modules, a cell.toml or a `.cell/types` decides what the
  * source beside it means, and so what runs. Cell finds them by walking up from the source. In `/tmp`, or in any folder
@@ -20,10 +20,10 @@
  * folders. A group counts as other users as soon as anybody else is in it (`accounts.ts`).
  *
  * **Where the rule is applied.** `lib/schema/typescript` reads only a tsconfig.json that counts, and finds no packages
- * that do not. The runtime gets its options from that file (`lib/service/runtime_tsconfig.ts`). What only running code
- * asks for is refused when it is loaded, in every thread of a service (`refuse_foreign_code.ts`).
+ * that do not. The runtime gets its options from that file (`lib/service/runtime_tsconfig.ts`). A foreign file that
+ * only running code asks for is refused when it is loaded, in every thread of a service (`refuse_foreign_code.ts`).
  *
- * **What gets through.** A file that another user adds to a shared folder while the service runs. The runtime sees it
+ * **One gap remains:** a file that another user adds to a shared folder while the service runs. The runtime sees it
  * after an import has failed there, and asks no plugin about a name without a dot.
  *
  * **Turned down.**

@@ -1,12 +1,31 @@
 /**
- * The role `gateway`: services for browsers, and the cluster for tools that know HTTP, Prometheus, Consul or DNS.
+ * The role `gateway`: services for browsers, and the cluster for tools that know HTTP, Prometheus, Consul or DNS. These
+ * clients do not speak Cell's protocol and have no certificate. `docs/gateway.md`, `docs/monitoring.md` and
+ * `docs/discovery.md` are the manuals.
+ *
+ *     access/     the gate: Host, Origin and tokens
+ *     http/       the listener, and calls as `/SERVICE/METHOD`, with their streams
+ *     openapi/    `/openapi.json`, made from the schemas
+ *     catalog/    the cluster's services for Consul's API, DNS and Prometheus's discovery
+ *     survey/     readings of the processes of all nodes, for the next two
+ *     metrics/    `/metrics`: this node's processes
+ *     dashboard/  the page at `/`: all nodes, and their troubles
  *
  * **Parts around one frame.** The role reads its settings, follows the agent (`ClusterView`) and starts its parts
  * (`gateway_parts.ts`). Each part gets the same `Gateway`: it adds routes to the HTTP listener, or opens a listener of its
  * own. A port that is taken costs only its own listener.
  *
- * **Every request passes the gate** (`access/`) before a route sees it. The gate checks Host, Origin and token, and gives
- * the route a `Grant`: the services that the request may call and see.
+ * **Every request passes the gate** before a route sees it. The gate gives the route a `Grant`: the services that the
+ * request may call and see.
+ *
+ * **The gateway is an ordinary caller**, under the name `gateway`. So balancing, retries, deadlines and access lists need
+ * no second implementation. It calls users' services only, because the agent and the roles trust every member of the
+ * cluster.
+ *
+ * **Turned down** (decision 0075).
+ * - HTTP in each worker: every service would pay its memory, and need a port and tokens of its own.
+ * - The gateway inside the agent, like other roles on a small board: its calls would be the agent's, which pass every
+ *   access list.
  */
 export { listTokens, newToken, revokeToken, storeToken, type TokenRecord } from "./access/mod.ts";
 export { GatewayRole } from "./gateway_role.ts";

@@ -1,5 +1,6 @@
 /**
- * Files in a git repository elsewhere: read one commit, change one file of a branch, push a folder as a commit.
+ * A git client for the registry. It reads one commit of a remote repository, changes one file of a branch, or pushes a
+ * folder as a commit.
  *
  * **The problem.** A node has no `git`, and a repository is a stranger's. So isomorphic-git speaks the protocol
  * (`git_jobs.ts`), and every size and every wait has a limit (`git_limits.ts`).
@@ -9,8 +10,9 @@
  * `git receive-pack` for a push to a path, so that hooks and locks work and a killed push leaves nothing. A path is read
  * in place.
  *
- * **Packs** are unpacked here, with the runtime's zlib (`pack_entry.ts`): isomorphic-git is several times slower than git, and has
- * no limit. It sees the objects of a fetch (`fetched_objects.ts`) or of a path (`objects_in_place.ts`) as single files.
+ * **Packs** are unpacked here, with the runtime's zlib (`pack_entry.ts`): isomorphic-git is several times slower than
+ * git, and has no limit. It sees the objects of a fetch (`fetched_objects.ts`) or of a path (`objects_in_place.ts`) as
+ * single files.
  *
  * **Threads.** Unpacking stalls the event loop for a quarter of a second, so each job runs in a Worker of its own
  * (`git_thread.ts`). Transports stay in the caller's thread: ending the Worker then leaves no process behind.
@@ -18,7 +20,8 @@
  * **No clone on disk.** A job fetches one commit with depth 1 into memory (`memory_disk.ts`). Any number of processes
  * can work at once, and a crash leaves nothing to repair.
  *
- * **Turned down:** decision 0095.
+ * **Turned down** (decision 0095): the command `git`, which every node would need and which unpacks without a limit; a
+ * clone in the home, which needs locks and repair.
  */
 export { type GitAddress, parseGitAddress } from "./git_address.ts";
 export { GIT_FILES_BYTES_MAX } from "./git_limits.ts";

@@ -9,11 +9,11 @@
  *     here        `GossipNode`: one UDP socket, one timer. `GossipState` ties the cores together and does no I/O either
  *
  * **Two ways between nodes.** Datagrams carry probes, rumours and hellos: small, sealed, allowed to get lost.
- * Everything that must arrive, is large or is secret (keys) goes over a stream, which the owner of `GossipNode` makes
- * (`GossipStreams`) and whose ends are authenticated by their certificates. An exchange is bytes in and bytes out
- * (`exchanger.ts`); its carrier knows nothing of the content, and the answering
- * node keeps nothing between two messages. It begins with digests, so that known facts are not sent again: two nodes
- * that know the same exchange some 300 bytes, and 25 for each node that has instances.
+ * Everything that must arrive, is large or is secret (keys) goes over a stream, which the owner of `GossipNode` (the
+ * agent, in `lib/cluster`) makes (`GossipStreams`) and whose ends are authenticated by their certificates. An exchange
+ * is bytes in and bytes out (`exchanger.ts`); its carrier knows nothing of the content, and the answering node keeps
+ * nothing between two messages. It begins with digests, so that known facts are not sent again: two nodes that know the
+ * same exchange some 300 bytes, and 25 for each node that has instances.
  *
  * **A node's record** (`NodeRecord`) holds its addresses, ports, place and certificate, signed with its key, in at most
  * 1,024 bytes, mostly below 600. Every receiver checks it up to the authority: id, certificate, time, revocation,
@@ -36,8 +36,9 @@
  * that turns up unannounced at a member's address is fetched from there, once in ten seconds, because the address may
  * be forged.
  *
- * **Coordinates** are the owner's. This room times the pings, and carries two kinds of bytes that it does not read: a sample
- * with each answer to a ping, and broadcasts of published coordinates. Older versions ignore both.
+ * **Coordinates** are computed elsewhere (`lib/cluster/coordinates`). This room times the pings, and carries two kinds
+ * of bytes that it does not read: a sample with each answer to a ping, and broadcasts of published coordinates. Older
+ * versions ignore both.
  *
  * **Clocks** that differ by more than the tolerance part two nodes. A node that ignores a hello for that reason greets
  * the sender now and then, and is ignored in turn: so both can tell their owners (`ClockSkews`).

@@ -1,5 +1,5 @@
 /**
- * `$CELL_HOME`, the folder that all cells of one user on one machine share, and what its files mean.
+ * `$CELL_HOME`, the folder that all of one user's Cell processes on a machine share, and what its files mean.
  *
  *     node.toml     who this node is: id, name, place, network settings      node_file.ts
  *     run/          a lock and a socket for each name that is served         name_lock.ts, claim.ts, holders.ts
@@ -21,9 +21,9 @@
  * **Names are kept** (`name_keeper.ts`). A holder looks at its lock every few seconds. It puts removed files back, and hears
  * when another process has its name or the home is gone: a service that nobody can find must not run on.
  *
- * **Who a process speaks for** (`descent.ts`). A process belongs to the service whose lock it holds, or that has started it.
- * One that finishes its last calls without the lock leaves a mark, which is a lock too (`process_mark.ts`). The kernel's word
- * counts, never what a process says of itself.
+ * **The service of a process** (`descent.ts`). A process belongs to the service whose lock it holds, or that has
+ * started it. One that finishes its last calls without the lock leaves a mark, which is a lock too (`process_mark.ts`).
+ * The kernel's word counts, never what a process says of itself.
  *
  * **Folders are closed.** Everything is created for its owner alone. A folder that other users could read is closed, and one
  * that they could have changed is refused.

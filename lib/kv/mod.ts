@@ -1,7 +1,7 @@
 /**
- * A key-value store that all members of a group have the same of: each applies the same log of commands. It has ordered
- * keys with revisions, transactions, leases, watches, sessions and permissions, much like etcd. No I/O, no clock, no
- * chance.
+ * The state machine of the replicated store. Each member applies the same log of commands, and so has the same keys and
+ * values. The store has ordered keys with revisions, transactions, leases, watches, sessions and permissions, much like
+ * etcd. No I/O, no clock, no chance.
  *
  * **How to drive it.** `encodeCommand` makes the entries of the log. Every member gives them to `KeyValueStore.apply`, in
  * order, and entries that are not commands to `skip`. `range` and `changes` answer reads. A member that has to see what
@@ -22,9 +22,9 @@
  * changes, once after each hold.
  *
  * **History.** The last changes are kept with the values before them, in bounds of number and size. A watch reads them
- * from a revision on. Taking them back gives the keys of an older revision, for the next page of a range: on any member,
- * and as long as the changes are kept. Old changes go by themselves. Whoever needs them gets an error that says from
- * where on to begin again.
+ * from a revision on. Taking them back gives the keys of an older revision, for the next page of a range: on any
+ * member, and as long as the changes are kept. Old changes go by themselves. A reader that needs them gets an error
+ * with the revision at which to begin again.
  *
  * **Leases** end when the leader says so (`LeaseClock`). It counts the full time of each anew when it is elected. A
  * keep-alive needs no entry in the log: the leader proves that it still leads before it answers. A lock is a queue of keys
@@ -33,17 +33,18 @@
  * **Sessions.** A client numbers its requests, and gets the stored answer when it repeats one. Refusals are stored too. A
  * session that has ended refuses everything, since nobody knows any more what was done.
  *
- * **Permissions.** Whoever changes the rules stays an admin of all keys, so no typing error locks everybody out. A lease
- * belongs to the caller that got it (lease_access.ts): else others could put keys on it, or keep a lock from being free.
+ * **Permissions.** The caller that changes the rules stays an admin of all keys, so no typing error locks everybody
+ * out. A lease belongs to the caller that got it (lease_access.ts): else others could put keys on it, or keep a lock
+ * from being free.
  *
  * **Invariants**, tested against a plain model and in the storms of lib/raft: the same log leads to the same bytes of a
  * checkpoint, whatever checkpoints were loaded on the way; a refused command changes nothing; a watch that follows
  * `next` sees each change once; one lease at a time holds a lock, and fences grow; a numbered request is done once.
  *
- * **Turned down.** SQLite for the state: a checkpoint while it serves needs a second connection and a log that grows, and
- * it takes megabytes when it is empty. Versions of each key, as in etcd: they have to be
- * compacted and defragmented, and an operator has to know of both. Keep-alives in the log: ten thousand idle clients
- * would write all day. Leases that end by the clocks of all members: these differ.
+ * **Turned down.** SQLite for the state: a checkpoint while it serves needs a second connection and a log that grows,
+ * and it takes megabytes when it is empty. Versions of each key, as in etcd: they have to be compacted and
+ * defragmented, and an operator has to know of both. Keep-alives in the log: ten thousand idle clients would write all
+ * day. Leases that end by the clocks of all members: these differ.
  */
 export type { Answer, Page, Result } from "./answer.ts";
 export { decodeAnswer, encodeAnswer } from "./answer_codec.ts";

@@ -1,21 +1,22 @@
 /**
- * What runs on this machine, and what the machine lacks: the answers of `cell ps` and `cell doctor`.
+ * Inspects this machine for `cell ps`, `cell top` and `cell doctor`: its instances, their activity, and the things that
+ * it lacks.
  *
- * **What runs** (`process_snapshot.ts`). It finds every live instance by its lock, and asks the instance and the agent. An
- * instance that hangs is listed without what it did not say. Without an agent everything that runs is listed all the
- * same.
+ * **Instances** (`process_snapshot.ts`). A snapshot finds every live instance by its lock, and asks the instance and
+ * the agent. An instance that hangs is listed without what it did not say. Without an agent everything that runs is
+ * listed all the same.
  * - The agent says what state an instance is in, the instance gives its counters, and the kernel gives memory and CPU.
  * - Memory is the process's own anonymous memory. Turned down: resident size, which counts the binary's pages once for
  *   every instance that shares them.
  * - Rates are those of the last heartbeat. Measuring them for a listing would make it as slow as the measurement.
  *
- * **What it does** (`process_readings.ts`, `recent_work.ts`), for readers that look again and again: `cell top`, the
+ * **Activity** (`process_readings.ts`, `recent_work.ts`), for readers that look again and again: `cell top`, the
  * dashboard and `/metrics`. A reading has the counters of one process since its start. Two readings give an increase
  * (`reading_increase.ts`), and increases add up over time, processes and machines. Percentiles come from added buckets.
  *
- * **What it lacks** (`checks/`). One file per question that a new machine raises: can a home be made here, do sockets
- * work, are there enough file descriptors? A check puts back everything that it changes, never throws, and says what to
- * do when it fails. A check that can only guess warns. Only what keeps a service from working is a failure.
+ * **Checks** (`checks/`). One file per question that a new machine raises: can a home be made here, do sockets work,
+ * are there enough file descriptors? A check puts back everything that it changes, never throws, and says what to do
+ * when it fails. A check that can only guess warns. A check fails only if a service could not work.
  */
 export { type Check, type Finding, type FindingStatus, ok, warn } from "./finding.ts";
 export { examineMachine } from "./examine.ts";

@@ -1,8 +1,23 @@
 /**
- * Strongly consistent state for a few machines: a log that they agree on, whatever happens to a minority of them. The
- * rooms inside do no I/O: `quorum` says what a set of voters has decided, `membership` how that set changes, and `core`
- * is one member, which is told what happens and says what is to be written, sent and applied. Its door explains the
- * algorithm and how to drive it.
+ * Raft: a few machines agree on one log, and go on when a minority of them fails. This room has the algorithm alone. It
+ * does no I/O and reads no clock, so the same code runs in the store and in the simulator.
+ *
+ *     quorum/      what a set of voters has decided: how far the log is committed, how a vote stands
+ *     membership/  how that set changes without two majorities at once
+ *     core/        one member: elections, replication, reads, snapshots
+ *     testing/     a checker of linearizability for the histories of clients
+ *
+ * Read them in this order. The essay of `core/` has the algorithm, its invariants and the rejected alternatives.
+ *
+ * **A member is a state machine** (`Raft`). Its driver gives it messages, the time and the disk's reports. `take` returns
+ * the entries to write, the messages to send and the entries to apply. The core holds a message back until the write that
+ * it depends on is durable, so a driver cannot send it too early.
+ *
+ * **The store is three rooms.** This one orders commands and does not read them. `lib/kv` applies them to keys and
+ * values. `lib/consensus` drives both, with a disk and with connections between the members.
+ *
+ * **Only the store uses Raft**, and `exactly-one` through it. Raft stops without a majority, so two machines would stop
+ * when one dies. Membership (`lib/gossip`), kept services (`lib/fleet`) and events (`lib/events`) therefore do without it.
  */
 export * from "./core/mod.ts";
 export {

@@ -1,6 +1,6 @@
 /**
- * Which instance of a service gets a call, and what happens when the call fails. `docs/routing.md` has the rules as users
- * see them.
+ * Chooses the instance of a service that gets a call, and retries a call that fails. `docs/routing.md` has the rules as
+ * users see them.
  *
  * **Callers balance for themselves.** A `Directory` lists the instances; this room does not know where from.
  * `ServiceClient` is the client of one name. Its `pool/` connects to some instances, and `core/` picks one for each call

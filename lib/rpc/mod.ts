@@ -16,12 +16,12 @@
  * - An AbortController, a trace id and the caller's identity are made when the handler asks for them. Streams, nesting
  *   and waiting have code of their own, which a plain call never enters.
  *
- * **Waiting.** A client queues calls while the connection or the server's limit takes no more. A server queues them
- * by priority (`call_queue.ts`): when a method has its limit of running calls (`method_gate.ts`), which may follow its
- * latency (`concurrency_limit.ts`), and while handlers keep the processor busy (`handler_slices.ts`). A stream waits for credit in bytes: its source
- * is asked for an item only when that item may be sent (`outgoing_stream.ts`, `incoming_stream.ts`). A server stops
- * reading from a client that does not take its answers. A client always reads, or two full directions would wait for
- * each other.
+ * **Waiting.** A client queues calls while the connection or the server's limit takes no more. A server queues them by
+ * priority (`call_queue.ts`): when a method has its limit of running calls (`method_gate.ts`), which may follow its
+ * latency (`concurrency_limit.ts`), and while handlers keep the processor busy (`handler_slices.ts`). A stream waits
+ * for credit in bytes: its source is asked for an item only when that item may be sent (`outgoing_stream.ts`,
+ * `incoming_stream.ts`). A server stops reading from a client that does not take its answers. A client always reads, or
+ * two full directions would wait for each other.
  *
  * **Every call ends, exactly once on each side**: by its answer, its deadline, cancellation or the loss of the
  * connection. `active_call.ts` and `pending_call.ts` draw the states. When a call ends early, its handler hears it from

@@ -12,16 +12,16 @@
  * recursive types included. Turned down: a tree with every name inlined, because types that refer to each other have
  * factorially many paths.
  *
- * **Unions are decided when the schema is made.** Plain MessagePack has no room for a tag. So the members are told apart
- * by the category of the first byte, by literals, or by a discriminating property (`union.ts`). What is left becomes one
- * automaton of tests on properties and elements (`alternatives.ts`, `decision.ts`), which encoders, decoders and JSON
- * share. A union is refused only if two members would read one value differently (`lookalikes.ts`). Turned down: trying
- * one member after the other, because the sender then decides how long decoding takes, and the final error names no
- * member. Only members that agree on every value are tried. TypeScript lets an object have the properties of several
- * members. A sender refuses it if no member declares them all (`foreign_properties.ts`).
+ * **Unions are decided when the schema is made.** Plain MessagePack has no room for a tag. So the members are told
+ * apart by the category of the first byte, by literals, or by a discriminating property (`union.ts`). The remaining
+ * members become one automaton of tests on properties and elements (`alternatives.ts`, `decision.ts`), which encoders,
+ * decoders and JSON share. A union is refused only if two members would read one value differently (`lookalikes.ts`).
+ * Turned down: trying one member after the other, because the sender then decides how long decoding takes, and the
+ * final error names no member. Only members that agree on every value are tried. TypeScript lets an object have the
+ * properties of several members. A sender refuses it if no member declares them all (`foreign_properties.ts`).
  *
- * **Constraints of two ages.** Those that the first version enforced are part of the fingerprints. Later ones are in
- * `checks`, which the canonical form leaves out. So an unchanged file is the same species to all versions.
+ * **Constraints of two ages.** The constraints that the first version enforced are part of the fingerprints. Later ones
+ * are in `checks`, which the canonical form leaves out. So an unchanged file is the same species to all versions.
  *
  * **Documents come from outside.** A client reads the schema of a server that it does not trust and compiles code from
  * it. `parseSchema` is the only way in: every length and depth has a bound in `limits.ts`, unknown fields are dropped,

@@ -1,6 +1,6 @@
 /**
- * From a file to a service that answers, and from a service's name to a call that arrives. How a name is held, and how
- * a process is known, is told in `lib/home`.
+ * Both ends of a service. `serve.ts` makes a loaded file a service that answers, and the client leads from a name to an
+ * instance. `lib/home` says how a name is held, and how a process is known.
  *
  * **Finding a service.** A client lists the instances of a name through a `Directory`, chooses one of them (`lib/routing`)
  * and calls it directly. `network/` adds the instances of other nodes.

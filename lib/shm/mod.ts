@@ -1,6 +1,6 @@
 /**
- * Connections in shared memory between processes of one user on one machine: a call there and back in about a
- * microsecond, a tenth of the time of a Unix socket.
+ * Connections in shared memory between processes of one user on one machine. They are the fastest transport;
+ * `docs/benchmarks/shared-memory.md` has the figures.
  *
  * **A connection moves while it is used.** It begins on the service's Unix socket. After a few frames client and server
  * agree to move it: `upgrade/` is that conversation, `move.ts` carries it out. The protocol above (`lib/rpc`) sees one

@@ -1,9 +1,9 @@
 /**
- * What was asked for, durably: services, their settings, their releases. What runs is not stored; the agent finds it by
- * its locks.
+ * A node's desired state on disk: services, their settings, their releases. Running processes are not stored; the agent
+ * finds them by their locks.
  *
- * **One SQLite database**, `state.db`, with a write-ahead log and a full sync of every commit. What a method did when
- * it returned survives a loss of power; a method that threw did nothing.
+ * **One SQLite database**, `state.db`, with a write-ahead log and a full sync of every commit. Once a method has
+ * returned, its change survives a loss of power; a method that threw did nothing.
  * `docs/decisions/0012-state-is-one-sqlite-file.md` has the alternatives.
  *
  * **A file is judged before it is touched** (`open_database.ts`).

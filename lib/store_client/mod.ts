@@ -1,16 +1,16 @@
 /**
- * Clients of the replicated store (`lib/consensus`): what the commands `cell kv`, `cell lock` and `cell consensus` stand on.
- * The store answers calls like any service. This room adds what a client needs that has no second chance: a shell sees one
- * exit code.
+ * The client of the replicated store (`lib/consensus`), for the commands `cell kv`, `cell lock` and `cell consensus`.
+ * The store answers calls like any service. This room hides the failure of a member, because a shell sees only one exit
+ * code.
  *
- * **A write happens once** (`StoreClient`). When the member that was called dies, nobody knows whether it has passed the
- * write on. So a client opens a session with its first write and numbers its requests. It repeats a request that was not
- * answered on another member, and the store gives the first answer again. That is one round trip more than the write alone.
- * Turned down: a condition on the key's revision instead of a session. When it does not hold after a repetition, it may be
- * the own write that has changed the key, and another client's write looks the same.
- * Turned down as well: a session that begins with the first write, under a number that the client has chosen, which would save
- * that round trip. The store ends the oldest session when there are too many. A write that is repeated after that is refused
- * today; it would look like the first one of a new session then, and be done twice.
+ * **A write happens once** (`StoreClient`). When the member that was called dies, nobody knows whether it has passed
+ * the write on. So a client opens a session with its first write and numbers its requests. It repeats a request that
+ * was not answered on another member, and the store gives the first answer again. That is one round trip more than the
+ * write alone. Turned down: a condition on the key's revision instead of a session. When it does not hold after a
+ * repetition, the client's own write may have changed the key, and another client's write looks the same. Turned down
+ * as well: a session that begins with the first write, under a number that the client has chosen, which would save that
+ * round trip. The store ends the oldest session when there are too many. A write that is repeated after that must be
+ * refused, but it would look like the first one of a new session, and be done twice.
  *
  * **A member that hangs is left alone** (`SingleMembers`). A service's client gives its calls to the nearest instance, and a
  * frozen process looks like a slow one. So after half a second of silence the store's client asks two other members, and

@@ -1,14 +1,14 @@
 /**
- * What only the kernel can answer or do. Everything else goes through the runtime.
+ * The system calls that the runtime does not offer. Everything else goes through the runtime.
  *
- * - Who is at the other end of a Unix socket, and whether anybody reads from a pipe.
+ * - The process at the other end of a Unix socket, and whether a pipe still has a reader.
  * - A lock that dies with its holder, and who holds it.
- * - Where a process comes from, and how a child ended that the runtime did not start.
- * - Putting another program in the place of this one.
- * - Killing this process at a certain time, whatever it does then.
- * - Letting others have this processor, and moving to another one.
+ * - A process's ancestors, and the exit status of a child that the runtime did not start.
+ * - Replacing this process by another program (exec).
+ * - A kernel timer that kills this process, whatever it does then.
+ * - Yielding the processor, and moving to another one.
  * - Confining this process: Landlock, seccomp, capabilities.
- * - Giving two processes the same memory, and one process an open file of another.
+ * - Shared memory, and passing a descriptor to another process.
  * - Not hearing of datagrams that did not arrive, nor of some that did.
  * - Losing a datagram that the kernel refuses to send.
  * - Abandoning a TCP connect that nobody answers, and resending lost segments sooner.
@@ -24,9 +24,9 @@
  *
  * **Shared memory** is a memfd on Linux: a file without a name. A killed process leaves nothing behind, nobody can
  * guess a name, and a full file system is not in the way. The peer opens `/proc/PID/fd/N`, with the pid that the kernel
- * gives for the socket's other end. Where the kernel forbids that, as in a sandbox, the descriptor is sent. macOS has no memfd: there the memory
- * has a name, which is removed as soon as the peer has it. `docs/decisions/0016-segments-have-no-name.md` has the
- * alternatives.
+ * gives for the socket's other end. Where the kernel forbids that, as in a sandbox, the descriptor is sent. macOS has
+ * no memfd: there the memory has a name, which is removed as soon as the peer has it.
+ * `docs/decisions/0016-segments-have-no-name.md` has the alternatives.
  *
  * **A mapping that goes wrong ends the process by a signal**, so every cause is ruled out before the first touch.
  * - Somebody cuts the file off (SIGBUS): the size of a memfd is sealed for ever, and one without the seals is refused.
