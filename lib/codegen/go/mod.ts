@@ -1,8 +1,9 @@
 /**
  * The Go client: one file that is a package of its own, so a program may import any number of them.
  *
- * An object is a struct, a union a sealed interface, a stream an `iter.Seq2`. What may be absent or null is a pointer,
- * unless its type has a nil already. Each type gets plain code that writes and reads it; reflection serves only `any`.
+ * An object is a struct, a union a sealed interface, a stream an `iter.Seq2`. A value that may be absent or null is a
+ * pointer, unless its type has a nil already. Each type gets plain code that writes and reads it; reflection serves
+ * only `any`.
  *
  * `runtime/` is a Go package that `go vet` checks. `go_runtime.ts` joins its files. The output is as gofmt writes it.
  */

@@ -1,16 +1,17 @@
 /**
  * One member at work. `Replica` drives the consensus core (`lib/raft`), the disk (`../storage`) and the key-value store
- * (`lib/kv`), as their doors ask for it. `Commands` has the group do what clients ask.
+ * (`lib/kv`), by the rules in their essays. `Commands` passes the clients' requests to the group.
  *
  * **A turn.** Messages, commands and reads of one turn of the event loop are acted on together in the next: they share a
  * message, a sync and a round of heartbeats. Many committed entries are applied in several turns, so heartbeats go on.
  *
- * **Once, whoever leads.** A client may call any member, and its call outlives a change of the leader. Each command has a tag
- * in the log: the life of the member that took it, and a number. That member sees the log, too, so it learns what became of
- * the command wherever it was sent. If a later term has begun in the log without it, it will never come, and is proposed
- * again. So nobody has to guess, and nothing of this is stored. Only when a snapshot has stood in for the entries, after
- * minutes without a link, is the outcome unknown; the error says so. Turned down: the store's sessions for this. They are
- * for clients that call again after their member has died, and cost memory on every member.
+ * **A command runs once, under any leader.** A client may call any member, and its call outlives a change of the
+ * leader. Each command has a tag in the log: the life of the member that took it, and a number. That member sees the
+ * log, too, so it learns what became of the command wherever it was sent. If a later term has begun in the log without
+ * it, it will never come, and is proposed again. So nobody has to guess, and nothing of this is stored. Only when a
+ * snapshot has stood in for the entries, after minutes without a link, is the outcome unknown; the error says so.
+ * Turned down: the store's sessions for this. They are for clients that call again after their member has died, and
+ * cost memory on every member.
  *
  * **Leases** (lease_keeper.ts) are counted by the leader alone.
  *

@@ -9,8 +9,8 @@
  * **One sync for many writes.** Writes that come during a sync form the next group. A group has a checksum, and is there
  * after a crash as a whole or not at all. The next one is written when it is synced.
  *
- * **Torn or damaged.** Therefore only the last group can be cut short by a crash. It is cut off, since nobody was told that
- * it is stored. If anything whole follows a broken group, the disk has lost data that was stored once: the store does not
+ * **Torn or damaged.** Only the last group can be cut short by a crash. It is cut off, since nobody was told that it is
+ * stored. If anything whole follows a broken group, the disk has lost data that was stored once: the store does not
  * open, names the place, and changes nothing. When no group follows, a mark on the next page says that the last one was
  * synced. Telling the two apart matters: a member that forgets entries which it has acknowledged can lose them for the
  * whole group ("Protocol-Aware Recovery for Consensus-Based Storage", Alagappan et al. 2018).

@@ -2,7 +2,7 @@
  * Discovery: nodes on one network find each other, and their cluster, without anybody typing an address.
  *
  * Every message is a datagram to one multicast group that stays on the link (TTL 1). It is sealed, so a listener learns
- * that there is a cell, and nothing else. There are two kinds:
+ * that Cell runs there, and nothing else. There are two kinds:
  *
  * - **hello** (`helloDelayMs` says when): a member shows its record, sealed under the cluster's key. A node that does
  *   not know it gets in touch with it over an authenticated stream. A lost hello costs only time, and a false one is

@@ -24,8 +24,8 @@
  * - A boot looks older than the one before when the clock was set back in between. It is accepted from the moment at
  *   which its clock has passed everything that was heard.
  *
- * **What a member could do.** The secret is shared. So a member can send datagrams as another, and make others refuse
- * that one's datagrams or suspect it. It cannot change what another node says of itself. It has a certificate of the
+ * **A hostile member.** The secret is shared. So a member can send datagrams as another, and make others refuse that
+ * one's datagrams or suspect it. It cannot change what another node says of itself. It has a certificate of the
  * authority; the remedy is to revoke it.
  *
  * `docs/decisions/0023-gossip-is-sealed.md` has the alternatives and their figures.

@@ -1,5 +1,5 @@
 /**
- * Who is who between machines: keys, the ids that come from them, the certificates that tie instances to nodes and
+ * Identities between machines: keys, the ids that come from them, the certificates that tie instances to nodes and
  * nodes to a cluster, and how a machine becomes a member and stops being one.
  *
  * **Ids come from keys.** A node's id is computed from its public key. So nobody can claim another node's id, and

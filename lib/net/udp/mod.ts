@@ -6,9 +6,9 @@
  * CASES=udp`). Where it is asked for and forbidden, as in most containers, the runtime's socket takes its place. Both ask for a
  * receive buffer of 4 MiB, and neither lets a flood keep the event loop.
  *
- * **Sending** (`send_batch.ts`). The datagrams of one turn of the event loop leave together. Those of one size to one receiver
- * are joined, and the kernel splits them (`UDP_SEGMENT`): that is the one thing that makes sending several times as fast.
- * Nothing waits for room: a datagram that the kernel does not take is dropped.
+ * **Sending** (`send_batch.ts`). The datagrams of one turn of the event loop leave together. Datagrams of one size to
+ * one receiver are joined, and the kernel splits them (`UDP_SEGMENT`): that is the one thing that makes sending several
+ * times as fast. Nothing waits for room: a datagram that the kernel does not take is dropped.
  *
  * `docs/decisions/0041-the-ring-is-not-the-default.md` says what was turned down.
  */

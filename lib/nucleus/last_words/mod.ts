@@ -1,5 +1,5 @@
 /**
- * What the log of an instance says about its end. The exit code of a process says nothing about the reason, so the agent
+ * Finds in the log of an instance why it ended. The exit code of a process says nothing about the reason, so the agent
  * and `cell ps` look for the error that the process printed last.
  *
  * An error that kept the service from starting stands behind a fixed beginning (`failedStart`), and is certain. Code that

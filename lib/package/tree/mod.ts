@@ -8,11 +8,11 @@
  * does. Nothing is rewritten, so the only question is which files are needed (`pack_tree.ts`):
  *
  * 1. Every file that the bundler reaches from the entry.
- * 2. What the user's code names by a path that begins at its own place (`own_references.ts`, `path_value.ts`), and what
- *    `[cell] files` names. Code among these is followed like the entry.
+ * 2. The files that the user's code names by a path that begins at its own place (`own_references.ts`,
+ *    `path_value.ts`), and those of `[cell] files`. Code among these is followed like the entry.
  * 3. The whole of each npm package that depends on its place, with the packages that its manifest names
  *    (`npm_packages.ts`). The same goes for `[cell] external`, and for dependencies that the user's code names in a text.
- * 4. What the npm packages open while they are loaded in a trial start (`trial_start.ts`).
+ * 4. The files that the npm packages open while they are loaded in a trial start (`trial_start.ts`).
  *
  * Steps 2 to 4 guess, so they keep to the project and leave out what `[cell] files` excludes.
  *

@@ -68,10 +68,9 @@
  * earlier terms; no two members commit different entries at one index; an answer is based on everything that any
  * earlier answer was based on. When faults end, there is a leader and everybody catches up.
  *
- * **What the members must be.** They may crash, stall, lose and delay messages, but they do not lie: the
- * driver takes a message only over a link to the member that it names as its sender. A member is one
- * log: a machine that has lost its disk, or got an old copy of it back, has forgotten votes and acknowledged entries,
- * and joins under a new id.
+ * **Members are honest.** They may crash, stall, lose and delay messages, but they do not lie: the driver takes a
+ * message only over a link to the member that it names as its sender. A member is one log: a machine that has lost its
+ * disk, or got an old copy of it back, has forgotten votes and acknowledged entries, and joins under a new id.
  *
  * **Turned down.** Multi-Paxos and Viewstamped Replication do the same with as many messages; Raft has the better
  * described edge cases, and operators who know it. A leaderless protocol (EPaxos) saves a round trip between

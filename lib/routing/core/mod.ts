@@ -6,11 +6,10 @@
  * penalty for failures and its `Breaker`. The `Balancer` decides which instances may get calls, and a strategy picks among
  * those. So health, ejection and distance work alike under every strategy.
  *
- * **Who may get calls** changes only at a tick or when an instance changes its state. It is decided in this order:
- * 1. `subset.ts`: the instances that this caller connects to at all;
- * 2. `breaker.ts`, `outliers.ts`, pings: which of them are ejected or unwell;
- * 3. `eligible.ts`: whether so few are left that the others are needed too;
- * 4. `Balancer.reach`: how far away they may be, for strategies that prefer near ones.
+ * **The set of eligible instances** changes only at a tick or when an instance changes its state. It is decided in this
+ * order: 1. `subset.ts`: the instances that this caller connects to at all; 2. `breaker.ts`, `outliers.ts`, pings:
+ * which of them are ejected or unwell; 3. `eligible.ts`: whether so few are left that the others are needed too; 4.
+ * `Balancer.reach`: how far away they may be, for strategies that prefer near ones.
  *
  * **Nothing is avoided for ever.** An instance that gets no calls cannot show that it has recovered. So penalties fade,
  * breakers let a trial through, and an instance that has lost every comparison gets a call now and then.
