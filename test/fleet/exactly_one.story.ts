@@ -110,14 +110,18 @@ test("an agent that executes its binary anew goes on with the lease", async () =
   expect(last()).toMatchObject({ home: before.home, fence: before.fence });
 });
 
-inSoak("a node that goes down gives its lease back", async () => {
+inSoak("a node that goes down gives its lease back, and gets the instance again when it returns", async () => {
   const [before, node] = [last(), holder()];
   const other = cluster.nodes.find((one) => one !== node)!;
   await node.ok(["down"]);
   expect((await other.cell(["kv", "get", "cell/exactly-one/hello"])).stdout).not.toContain(node.name);
   await expectTakeover(before);
+  const replacement = last();
   await node.up();
   await cluster.untilAgreed();
+  await expectTakeover(replacement);
+  expect(holder()).toBe(node);
+  await untilKept(node, ({ up }) => up === 1, "the instance");
 });
 
 test("the kernel ends a stopped worker whose agent is dead, before another node takes over", async () => {
