@@ -25,11 +25,7 @@ export function createCommand(name: string, help: HelpParts) {
     .showSuggestionAfterError(true)
     .exitOverride()
     .configureHelp({ helpWidth: HELP_WIDTH })
-    .configureOutput({
-      writeOut: (text) => console.log(text.trimEnd()),
-      writeErr: () => {},
-      outputError: () => {},
-    })
+    .configureOutput({ writeErr: () => {}, outputError: () => {} })
     .addHelpText("after", parts.join("\n"));
 }
 

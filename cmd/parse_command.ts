@@ -2,6 +2,7 @@ import { CommanderError } from "@commander-js/extra-typings";
 import type { AnyCommand } from "./command.ts";
 import { EXIT } from "./exit_code.ts";
 import { didYouMeanWord } from "./meant_word.ts";
+import { printLines } from "./stdout.ts";
 import { UsageError } from "./usage_error.ts";
 
 /** Parses the arguments and runs the command's action. Throws UsageError when they do not fit the command. */
@@ -12,17 +13,26 @@ export async function parse(command: AnyCommand, args: readonly string[]): Promi
   if (names.length > 0 && action === undefined && isWord(first)) {
     throw new UsageError(`expected ${names.join(", ")}; found "${first}".${didYouMeanWord(first, names)}`);
   }
-  for (const one of [command, ...command.commands]) one.options.forEach(nameInErrors);
+  const help: string[] = [];
+  for (const one of withActions(command)) {
+    one.options.forEach(nameInErrors);
+    one.configureOutput({ writeOut: (text) => help.push(text.trimEnd()) });
+  }
   try {
     await command.parseAsync(args, { from: "user" });
   } catch (error) {
     if (error instanceof UsageError && action !== undefined) throw new UsageError(error.message, action);
     if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode === EXIT.ok) return;
+    if (error.exitCode === EXIT.ok) return await printLines(help);
     if (error.code === "commander.help") throw new UsageError(`what shall it do? ${names.join(", ")}`);
     const about = command.commands.find((one) => one.name() === action) ?? command;
     throw new UsageError(inOurWords(error, about), action);
   }
+}
+
+/** A command and all commands below it. */
+function withActions(command: AnyCommand): AnyCommand[] {
+  return [command, ...command.commands.flatMap(withActions)];
 }
 
 /** What the parser says, with what was likely meant, or with the arguments that the command takes. */

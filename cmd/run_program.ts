@@ -5,19 +5,23 @@ import type { Program } from "./commands.ts";
  * nothing, and a running service carries no code of the other commands.
  */
 export async function runProgram(program: Program): Promise<void> {
-  const { version } = program;
   const [first, ...rest] = process.argv.slice(2);
-  if (first === "--version" || first === "-V" || first === "-v") {
-    console.log(`cell ${version}`);
-  } else if (first === "--help" || first === "-h" || (first === "help" && rest.length === 0)) {
-    const [{ helpText }, { stdoutStyle }, { printLines }] = await Promise.all([
-      import("./help.ts"),
-      import("./color.ts"),
-      import("./stdout.ts"),
-    ]);
-    await printLines([helpText(version, stdoutStyle())]);
-  } else {
-    const { dispatch } = await import("./dispatch.ts");
-    await dispatch(program, first, rest);
+  try {
+    if (first === "--version" || first === "-V" || first === "-v") {
+      // Unlike `console.log`, this throws when stdout takes nothing.
+      await Bun.write(Bun.stdout, `cell ${program.version}\n`);
+    } else if (first === "--help" || first === "-h" || (first === "help" && rest.length === 0)) {
+      const [{ helpText }, { stdoutStyle }, { printLines }] = await Promise.all([
+        import("./help.ts"),
+        import("./color.ts"),
+        import("./stdout.ts"),
+      ]);
+      await printLines([helpText(program.version, stdoutStyle())]);
+    } else {
+      const { dispatch } = await import("./dispatch.ts");
+      await dispatch(program, first, rest);
+    }
+  } catch (thrown) {
+    (await import("./exit_with_error.ts")).exitWithError(thrown, program, first);
   }
 }
