@@ -19,8 +19,9 @@ export function command(): AnyCommand {
     .argument("<name>", "the service's name", parseServiceName)
     .option("--in <folder>", "the folder (default: one with the service's name)")
     .action(async (name, options) => {
+      const here = process.cwd();
       const { file, created, kept, advice } = await createService(name, options.in ?? name);
-      const shown = (path: string): string => relative(process.cwd(), path) || path;
+      const shown = (path: string): string => relative(here, path) || path;
       for (const path of created) say(`created ${shown(path)}`);
       for (const path of kept) say(`kept    ${shown(path)}, which was there already`);
       if (advice !== undefined) warn([advice]);
