@@ -1,6 +1,6 @@
-import { existsSync, lstatSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { CellError } from "../base/mod.ts";
+import { closeSync, existsSync, lstatSync, mkdirSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { CellError, toCellError } from "../base/mod.ts";
 import { assertServiceName } from "../home/mod.ts";
 import { configFileOf } from "../schema/typescript/mod.ts";
 import { canOthersAddTo, describeUser, usersThatCount } from "../file_trust/mod.ts";
@@ -46,25 +46,39 @@ export async function createService(name: string, folder: string): Promise<Creat
     );
   }
   refuseForeignTypes(root);
-  const created = [file];
+  const created: string[] = [];
+  try {
+    return await writeService(name, file, created);
+  } catch (error) {
+    // A file that stays would refuse the next try, and may be empty.
+    for (const path of created) rmSync(path, { force: true });
+    if (error instanceof CellError) throw error;
+    throw new CellError("FAILED_PRECONDITION", `making the service ${name}: ${toCellError(error).message}`, {
+      cause: error,
+    });
+  }
+}
+
+/** Adds each file to `created` as soon as it exists. */
+async function writeService(name: string, file: string, created: string[]): Promise<CreatedService> {
+  const root = dirname(file);
   const kept: string[] = [];
   const write = (path: string, text: string): void => {
     if (path !== file && existsSync(path)) return void kept.push(path);
     // "wx" fails where somebody else has made the file since.
-    writeFileSync(path, text, { flag: "wx" });
-    if (path !== file) created.push(path);
+    const fd = openSync(path, "wx");
+    created.push(path);
+    try {
+      writeFileSync(fd, text);
+    } finally {
+      closeSync(fd);
+    }
   };
-  try {
-    mkdirSync(root, { recursive: true });
-    write(file, serviceText(name));
-    // A new one would hide the one above from this folder.
-    write(configFileOf(file) ?? join(root, "tsconfig.json"), configurationText());
-    if (kept.length === 0 && !existsSync(join(root, ".gitignore"))) write(join(root, ".gitignore"), IGNORED);
-  } catch (error) {
-    throw new CellError("FAILED_PRECONDITION", `making the service ${name}: ${(error as Error).message}`, {
-      cause: error,
-    });
-  }
+  mkdirSync(root, { recursive: true });
+  write(file, serviceText(name));
+  // A new one would hide the one above from this folder.
+  write(configFileOf(file) ?? join(root, "tsconfig.json"), configurationText());
+  if (kept.length === 0 && !existsSync(join(root, ".gitignore"))) write(join(root, ".gitignore"), IGNORED);
   const project = created.length > 1 ? root : projectFolder(file);
   writeSdkDeclaration(project);
   writeTestDeclaration(project);

@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { textIfReadable } from "../sys/mod.ts";
@@ -15,6 +15,7 @@ export function writeIfChanged(path: string, text: string): void {
     writeFileSync(partial, text);
     renameSync(partial, path);
   } catch (error) {
+    if (existsSync(partial)) rmSync(partial);
     throw new CellError("FAILED_PRECONDITION", `writing ${path}: ${(error as Error).message}`, { cause: error });
   }
 }
