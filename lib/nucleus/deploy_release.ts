@@ -1,21 +1,31 @@
+import { realpathSync } from "node:fs";
 import type { DeployAnswer, DeployRequest } from "../agent_api/mod.ts";
 import { isScaling, rulesAfterDeploy } from "../autoscaler/rules/mod.ts";
 import { CellError } from "../base/mod.ts";
-import { holders } from "../home/mod.ts";
-import { assertRunsHere, openPackage, packageSchema } from "../package/mod.ts";
+import { holders, home } from "../home/mod.ts";
+import { assertRunsHere, openPackage, packageSchema, roleOf } from "../package/mod.ts";
+import { whyUnloadable } from "../sys/mod.ts";
 import { isStopped } from "./activation.ts";
 import { type Code, type Deployment, planDeployment, type ReleaseRequest } from "./deployment.ts";
 import { assertRulesFit } from "./scaling/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 import type { Supervisor } from "./supervisor.ts";
 
-/** The package of a request, whole. Throws INVALID_ARGUMENT when it is of another service, and what `assertRunsHere` throws. */
+/**
+ * The package of a request, whole. Throws INVALID_ARGUMENT when it is of another service, FAILED_PRECONDITION when no code
+ * can be loaded from this home, and what `assertRunsHere` throws.
+ */
 export async function codeOf({ service, package: sha256 }: DeployRequest): Promise<Code> {
   const { schema, manifest } = await openPackage(sha256);
   if (manifest.service !== service) {
     throw new CellError("INVALID_ARGUMENT", `deploying ${service}: the package was built as ${manifest.service}`);
   }
   assertRunsHere(manifest);
+  // The code of a role is in the binary.
+  const why = roleOf(sha256) === undefined ? whyUnloadable(home()) ?? whyUnloadable(realpathSync(home())) : undefined;
+  if (why !== undefined) {
+    throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Set CELL_HOME to another folder.`);
+  }
   return { sha256, species: schema.species, schema, swap: manifest.swap };
 }
 

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rmSync } from "node:fs";
 import { CellError, KIB, SECOND } from "../base/mod.ts";
+import { makeTemporaryFolder } from "../sys/mod.ts";
 import { endGroup } from "./end_group.ts";
 import type { BundlerResult, BundlerRun } from "./run_bundler.ts";
 
@@ -43,7 +42,7 @@ export async function runWithMacros(
 ): Promise<{ result: BundlerResult; macros: MacroUse }> {
   const [calls, modules] = [new Set<string>(), new Set<string>()];
   const outcome = Promise.withResolvers<BundlerResult | "late" | "ended">();
-  const folder = mkdtempSync(join(tmpdir(), "cell-macros-"));
+  const folder = makeTemporaryFolder("cell-macros-");
   const child = Bun.spawn([...command], {
     stdio: ["ignore", "pipe", "pipe"],
     // A process group of its own holds the processes that a macro starts.

@@ -1,7 +1,7 @@
 import { accessSync, constants, readdirSync, statSync } from "node:fs";
 import { basename, dirname, extname, resolve } from "node:path";
 import { CellError, didYouMean, errorCode } from "../base/mod.ts";
-import { effectiveUserId } from "../sys/mod.ts";
+import { effectiveUserId, whyUnloadable } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
 
 /** What the runtime can load as a module and the schema reader can read. */
@@ -35,7 +35,8 @@ export function sourceFile(file: string): string {
   if (!EXTENSIONS.includes(extname(path))) {
     throw refused(file, `it is no TypeScript file: its name ends with none of ${EXTENSIONS.join(" ")}`);
   }
-  if (path.includes("?")) throw refused(file, "its path has a question mark in it, with which no module can be loaded");
+  const why = whyUnloadable(path);
+  if (why !== undefined) throw refused(file, why);
   return path;
 }
 

@@ -108,3 +108,5 @@ export { type Capability, dropPrivileges } from "./privileges.ts";
 export { restrictBySeccomp, seccompFilter } from "./seccomp.ts";
 export { hasMarkOf, markStart } from "./start_mark.ts";
 export { shownPath } from "./shown_path.ts";
+export { whyUnloadable } from "./loadable_path.ts";
+export { makeTemporaryFolder } from "./make_temporary_folder.ts";

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { home } from "../../home/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../routing/mod.ts";
 
@@ -20,8 +21,10 @@ export function workerEnvironment(
   const passedOn = Object.entries(process.env).filter(([name]) =>
     PASSED_ON.has(name) || name.startsWith("LC_") || TRACE_SETTING.test(name)
   );
+  // The temporary folder of the session that started the agent may have gone with that session.
+  const usable = passedOn.filter(([name, value = ""]) => name !== "TMPDIR" || existsSync(value));
   return {
-    ...Object.fromEntries(passedOn) as Record<string, string>,
+    ...Object.fromEntries(usable) as Record<string, string>,
     ...own,
     CELL_HOME: home(),
     [INSTANCE_VARIABLE]: instance,

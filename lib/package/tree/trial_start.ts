@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../base/mod.ts";
+import { makeTemporaryFolder } from "../../sys/mod.ts";
 import { endGroup } from "../end_group.ts";
 import type { TrialFailure, TrialOrders, TrialReport } from "../trial_run.ts";
 
@@ -18,7 +18,7 @@ const LINKER_FAILURE = /symbol lookup error.*|undefined symbol.*/;
  * report has no entry for the imports behind it.
  */
 export async function trialStart(command: readonly string[], orders: TrialOrders): Promise<TrialReport> {
-  const folder = mkdtempSync(join(tmpdir(), "cell-trial-"));
+  const folder = makeTemporaryFolder("cell-trial-");
   try {
     const cwd = join(folder, "work");
     mkdirSync(cwd);
