@@ -1,5 +1,5 @@
 import { CellError, didYouMean, jsonText } from "../lib/base/mod.ts";
-import { holders, INSTANCE_NUMBER_MAX } from "../lib/home/mod.ts";
+import { holders, INSTANCE_NUMBER_MAX, NUCLEUS } from "../lib/home/mod.ts";
 import { followLogs, LINES_MAX, loggedInstances, loggedServices, type LogLine, readLogs } from "../lib/logs/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
@@ -84,7 +84,7 @@ function assertLogged(service: string, number: number): void {
 async function nothingLogged(service: string): Promise<void> {
   const running = holders();
   const own = running.filter((holder) => holder.service === service);
-  const bare = own.find(({ number }) => number === undefined);
+  const bare = own.find(({ number }) => number === undefined && service !== NUCLEUS);
   if (bare !== undefined) return say(`${service} prints into the terminal that runs it (pid ${bare.pid ?? "unknown"})`);
   if (own.length > 0) return say(`${service} has printed nothing yet`);
   const { otherNodesWith } = await import("./where_else.ts");

@@ -54,13 +54,16 @@ export function workerCommand(program: Program): AnyCommand {
 async function runAgent(command: string[], { version, roles }: Program, detached: boolean): Promise<void> {
   takeTitle(command);
   const { runNucleus } = await import("../lib/nucleus/mod.ts");
-  const file = await logFile(detached);
+  // In the background, standard output and error are this file, too.
+  const file = new LogFile(NUCLEUS, { takesOutput: detached });
   await runNucleus({
     version,
     roles: process.env[ROLES_VARIABLE] === "off" ? undefined : roles,
     // A container may have less than its machine; 0 says that it has no limit of its own.
     memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
     log: (line) => {
+      // The file may have been removed or renamed since the last line.
+      file.checkSize();
       file.line("system", line);
       if (!detached) say(line);
     },
@@ -71,9 +74,4 @@ async function runAgent(command: string[], { version, roles }: Program, detached
     command,
     versionCommand: selfCommand("--version"),
   });
-}
-
-/** `logs/nucleus.log`, where `cell logs nucleus` looks; in the background standard output and error are the same file. */
-async function logFile(takesOutput: boolean): Promise<LogFile> {
-  return new LogFile(NUCLEUS, { takesOutput });
 }
