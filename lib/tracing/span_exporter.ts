@@ -9,6 +9,8 @@ export const BATCH_SPANS = 512;
 export const QUEUED_SPANS_MAX = 2048;
 /** Of one batch, the first included. */
 export const ATTEMPTS_MAX = 6;
+/** A proxy would look for a collector with such a host on its own machine. */
+const THIS_MACHINE = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 /** The statuses that OTLP calls retryable. */
 const RETRIED = new Set([429, 502, 503, 504]);
 /** The pause doubles from the first. The second also bounds Retry-After. */
@@ -89,9 +91,10 @@ export class SpanExporter {
     headers.set("Content-Type", "application/json");
     if (isGzipped) headers.set("Content-Encoding", "gzip");
     const signal = AbortSignal.timeout(timeoutMs);
+    const route = THIS_MACHINE.test(new URL(url).hostname) ? { proxy: false } as const : {};
     try {
       // User code may have wrapped the global fetch to trace it. A redirection would take the headers elsewhere.
-      const response = await Bun.fetch(url, { method: "POST", headers, body, signal, redirect: "manual" });
+      const response = await Bun.fetch(url, { method: "POST", headers, body, signal, redirect: "manual", ...route });
       await response.body?.cancel();
       if (response.ok) return undefined;
       return {
