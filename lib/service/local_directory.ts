@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { assert, CellError, didYouMean } from "../base/mod.ts";
+import { assert, CellError, didYouMean, errorCode } from "../base/mod.ts";
 import {
   assertServiceName,
   existingRunDirectory,
@@ -68,28 +68,42 @@ export class MachineDirectory implements Directory {
     return this.#listed.recall(
       run,
       service,
-      () => this.access.holdersOf(service).filter(isListening).map(this.#endpointOf),
+      () => this.#holdersOf(service).filter(isListening).map(this.#endpointOf),
     );
   }
 
   /** The instances that accept connections at this moment; nobody is asked and nothing started. */
   ready(service: string): Endpoint[] {
     assertServiceName(service);
-    return this.access.holdersOf(service).filter(isListening).map(this.#endpointOf);
+    return this.#holdersOf(service).filter(isListening).map(this.#endpointOf);
   }
 
   async find(service: string): Promise<Endpoint[]> {
     assertServiceName(service);
-    const before = this.access.holdersOf(service);
+    const before = this.#holdersOf(service);
     const ready = before.filter(isListening);
     if (ready.length > 0) return ready.map(this.#endpointOf);
     const isDeployed = before.every(({ number }) => number !== undefined);
     const wasActivated = isDeployed && service !== NUCLEUS && await this.activate(service);
-    const after = wasActivated ? this.access.holdersOf(service) : before;
+    const after = wasActivated ? this.#holdersOf(service) : before;
     const started = after.filter(isListening);
     if (started.length > 0) return started.map(this.#endpointOf);
     if (after[0] !== undefined) throw notAccepting(after[0]);
     throw wasActivated ? goneAgain(service) : notRunning(this.access, service);
+  }
+
+  #holdersOf(service: string): Holder[] {
+    try {
+      return this.access.holdersOf(service);
+    } catch (error) {
+      const code = errorCode(error instanceof CellError ? error.cause : error);
+      if (code !== "EMFILE" && code !== "ENFILE") throw error;
+      const who = code === "EMFILE" ? "process" : "machine";
+      throw new CellError("RESOURCE_EXHAUSTED", `looking for ${service}: this ${who} has too many open files`, {
+        data: { started: false },
+        cause: error,
+      });
+    }
   }
 }
 
