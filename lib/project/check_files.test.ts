@@ -45,6 +45,11 @@ export async function size(path: string, times: u8 = 1): Promise<number> {
   expect(readdirSync(join(folder, ".cell"))).toEqual(["types"]);
 });
 
+test('a test may import "cell/test" in a folder without a tsconfig.json, and its use is checked', async () => {
+  const file = write("a.test.ts", 'import { mock } from "cell/test";\nmock("math", {});\nmock(3, {});\n');
+  expect((await checkFiles([file])).problems.map(({ line }) => line)).toEqual([3]);
+});
+
 test("a file that is imported with a type is text, or its path, and it has to be there", async () => {
   write("photo.bin", "");
   write("notes.md", "");

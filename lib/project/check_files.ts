@@ -160,7 +160,9 @@ async function readExports(
     if (!(error instanceof SchemaErrors)) throw error;
     const follows = (hint: string): boolean => [...missing.keys()].some((name) => hint.includes(`"cell:${name}"`));
     // What is unknown because a service is unknown is said once, where the service is imported.
-    return { problems: error.problems.filter(({ hint }) => !follows(hint)).map(problemOf), warnings: [] };
+    const own = error.problems.filter(({ hint }) => !follows(hint));
+    // The reader of services does not know the module of tests. The type check does.
+    return { problems: own.filter(({ message }) => !message.endsWith('"cell/test"')).map(problemOf), warnings: [] };
   }
 }
 

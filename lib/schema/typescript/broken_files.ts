@@ -59,6 +59,7 @@ export function reportUnresolvedImports(context: ReadContext): void {
 }
 
 function hintForPackage(specifier: string, importer: string, entry: string): string {
+  if (specifier === "cell/test") return "only tests can import it: run the file with cell test";
   const objection = objectionToPackage(specifier, importer, entry);
   if (objection !== undefined) return objection;
   // It may also be a short name, of a tsconfig.json that does not count.

@@ -326,3 +326,8 @@ test("a type without a name that grows without an end in two places is refused a
     export function f(value: Ever<{ a: string }>) {}`);
   expect(problem!.message).toBe("types are nested deeper than 40");
 });
+
+test("a service that imports the module of tests is not told to install it", async () => {
+  const problems = await problemsOf('import { mock } from "cell/test";\nexport const f = () => 1;');
+  expect(problems.map(({ hint }) => hint)).toEqual(["only tests can import it: run the file with cell test"]);
+});
