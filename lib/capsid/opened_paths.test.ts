@@ -33,3 +33,7 @@ test("a link that the service cannot change is accepted, and a loop is missing",
   expect([problemOf("alias", "up"), problemOf("up", "beside")]).toEqual([undefined, undefined]);
   expect(problemOf("up", "loop")).toContain("does not exist");
 });
+
+test("a path that is missing is not answered with an example of another one", () => {
+  expect(problemOf("up", "absent")).toEndWith("does not exist on this machine. Create it, or leave it out");
+});

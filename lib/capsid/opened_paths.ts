@@ -5,11 +5,12 @@ import type { CapsidSettings } from "./capsid_settings.ts";
 
 /** The kernel follows no more links in one path. */
 export const LINKS_MAX = 40;
+const MISSING = "does not exist on this machine";
 
 /** A path of `read` or `write` that no sandbox can open. */
 export interface PathProblem {
   readonly key: "read" | "write";
-  /** Begins with the table and the key, and ends with an example. */
+  /** Begins with the table and the key, and ends with what to do. */
   readonly message: string;
 }
 
@@ -66,7 +67,7 @@ export function localPathProblem(settings: Pick<CapsidSettings, "read" | "write"
     if (places.some((place) => isWithin(place, real))) return `holds the cell home ${home()}, ${closed}`;
     const above = settings.write.find((other) => passes(resolvedPath(resolve(other))));
     if (above !== undefined) return `leads through ${above}, where the service could replace it with a link`;
-    return systemProblem(real) ?? (existsSync(path) ? undefined : "does not exist on this machine");
+    return systemProblem(real) ?? (existsSync(path) ? undefined : MISSING);
   });
 }
 
@@ -102,8 +103,8 @@ function firstProblem(
     for (const path of settings[key]) {
       const problem = problemOf(path);
       if (problem === undefined) continue;
-      const example = `Write for example ${key} = ["/srv/photos"]`;
-      return { key, message: `[cell.capsid] ${key}: ${JSON.stringify(path)} ${problem}. ${example}` };
+      const advice = problem === MISSING ? "Create it, or leave it out" : `Write for example ${key} = ["/srv/photos"]`;
+      return { key, message: `[cell.capsid] ${key}: ${JSON.stringify(path)} ${problem}. ${advice}` };
     }
   }
   return undefined;

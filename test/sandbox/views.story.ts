@@ -112,7 +112,7 @@ describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
       Object.entries(paths).map(async ([path, why], index) => {
         const { exit, stderr } = await machine.cell(tenant(machine, `wrong${index}`, [`read = ["${at(path)}"]`]));
         expect(exit).not.toBe(0);
-        expect(stderr).toMatch(new RegExp(`cell\\.toml:2: .*${why}.*for example read = `));
+        expect(stderr).toMatch(new RegExp(`cell\\.toml:2: .*${why}.*(Create it|for example read = )`));
       }),
     );
   });
