@@ -291,3 +291,9 @@ test.each([
   expect(parseTree(tree, ["app/a.ts"])).toEqual(tree);
   expect(() => parseTree({ ...tree, ...change }, ["app/a.ts"])).toThrow(field);
 });
+
+test("the note gives a small package's size in KiB", async () => {
+  await using place = new TestHome();
+  const { notes } = await pack(place, { "a.ts": 'new URL("./b.html", import.meta.url);', "b.html": "" });
+  expect(notes).toEqual([expect.stringMatching(/^packed as \d files, 1 KiB/)]);
+});

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { CellError, MIB } from "../../base/mod.ts";
+import { CellError, KIB, MIB } from "../../base/mod.ts";
 import { isInstalled } from "../import_graph.ts";
 import { ownPlatform, platformsOf, runsOn } from "../native_platform.ts";
 import { openPackage } from "../open_package.ts";
@@ -174,11 +174,11 @@ function assertSize({ content: { files }, entry }: NeededFiles): void {
   for (const file of files) sizes.set(packageNameOf(file), (sizes.get(packageNameOf(file)) ?? 0) + statSync(file).size);
   const bytes = sizes.values().reduce((sum, size) => sum + size, 0);
   if (bytes <= PACKAGE_BYTES_MAX && files.size < PACKAGE_FILES_MAX) return;
-  const largest = [...sizes].sort(([, a], [, b]) => b - a).map(([name, size]) => `${name} (${mebibytes(size)})`);
+  const largest = [...sizes].sort(([, a], [, b]) => b - a).map(([name, size]) => `${name} (${sizeText(size)})`);
   throw new CellError(
     "RESOURCE_EXHAUSTED",
-    `packing ${entry}: it needs ${files.size} files with ${mebibytes(bytes)}, and a package holds at most ` +
-      `${PACKAGE_FILES_MAX} files with ${mebibytes(PACKAGE_BYTES_MAX)}. The largest are ${listed(largest)}.`,
+    `packing ${entry}: it needs ${files.size} files with ${sizeText(bytes)}, and a package holds at most ` +
+      `${PACKAGE_FILES_MAX} files with ${sizeText(PACKAGE_BYTES_MAX)}. The largest are ${listed(largest)}.`,
   );
 }
 
@@ -191,11 +191,11 @@ function noteOn(
   const whole = [...wholePackages].filter(([, dependent]) => dependent === undefined);
   const names = [...[...named].map((path) => relative(root, path)), ...whole.map(([folder]) => packageNameOf(folder))];
   const count = `${contents.size} ${contents.size === 1 ? "file" : "files"}`;
-  return `packed as ${count}, ${mebibytes(bytes)}${names.length === 0 ? "" : `, with ${listed(names.sort())}`}`;
+  return `packed as ${count}, ${sizeText(bytes)}${names.length === 0 ? "" : `, with ${listed(names.sort())}`}`;
 }
 
-function mebibytes(bytes: number): string {
-  return `${(bytes / MIB).toFixed(1)} MiB`;
+function sizeText(bytes: number): string {
+  return bytes < MIB ? `${Math.ceil(bytes / KIB)} KiB` : `${(bytes / MIB).toFixed(1)} MiB`;
 }
 
 function listed(names: readonly string[]): string {
