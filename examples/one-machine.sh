@@ -1,12 +1,12 @@
 #!/bin/sh
 # Everything that one machine needs: an agent, a service with three instances, more of them, a new version, the end.
+# It works in a home of its own, so your own services go on.
 #
-#     CELL_HOME=/tmp/try sh examples/one-machine.sh
-#
-# Without CELL_HOME it works on ~/.cell, where your own services may live.
+#     sh examples/one-machine.sh
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)
+export CELL_HOME="$work/home"
 trap 'cell down || true; rm -rf "$work"' EXIT
 
 cell init --node-id 1

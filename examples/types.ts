@@ -2,7 +2,7 @@
  * A catalogue of every type that can cross the wire. Nearly every function gives back what it was given, so that each
  * can be tried from a shell:
  *
- *     cell run examples/types.ts
+ *     cell run examples/types.ts &
  *     cell describe types
  *     cell call types direction value=north
  *

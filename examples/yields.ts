@@ -1,6 +1,7 @@
 /**
  * Events: the publisher knows no receiver.
  *
+ *     cell up
  *     cell deploy examples/yields.ts
  *     cell call yields scan
  *     cell publish yield-found protocol=aave amountUsd:=5

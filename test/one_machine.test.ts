@@ -15,5 +15,8 @@ test("the example script sets a machine up, uses it and takes it down", async ()
     '{"greeting":"Welcome, World!"}',
   ]);
   for (const instance of ["hello@1", "hello@2", "hello@3"]) expect(stdout).toContain(instance);
-  expect(processesOf(machine.home)).toEqual([]);
+  // The script ends with `cell down`, so it must stay out of the home of whoever tries it.
+  const home = /^node 1 .* (\/\S+)$/m.exec(stdout)![1]!;
+  expect(home).not.toBe(machine.home);
+  expect(processesOf(home)).toEqual([]);
 });
