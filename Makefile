@@ -117,10 +117,10 @@ soak: build
 vectors: node_modules/.installed
 	@for script in scripts/vectors*.ts; do $(BUN) $$script; done
 
-# Rewrites the tables and the plot of docs/routing.md from the simulation; takes some minutes.
+# Rewrites the tables and the plot of docs/routing from the simulation; takes some minutes.
 routing-figures: node_modules/.installed
 	@$(BUN) bench/routing/report.ts
-	@scripts/deno.sh fmt --quiet docs/routing.md docs/routing/simulation.md
+	@scripts/deno.sh fmt --quiet docs/routing/simulation.md
 
 # Rewrites the tables and the plot of docs/vivaldi.md from the simulation; takes some minutes.
 vivaldi-figures: node_modules/.installed

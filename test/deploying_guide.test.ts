@@ -6,16 +6,15 @@ import { MINUTE } from "../lib/base/mod.ts";
 import { readServiceConfig } from "../lib/package/mod.ts";
 import { Machine } from "./harness/mod.ts";
 
-const GUIDE = readFileSync(join(import.meta.dir, "../docs/deploying.md"), "utf8");
-
-function block(language: string): string {
-  return GUIDE.match(new RegExp("```" + language + "\\n([\\s\\S]*?)```"))?.[1] ?? "";
+function block(page: string, language: string): string {
+  const guide = readFileSync(join(import.meta.dir, "../docs", page), "utf8");
+  return guide.match(new RegExp("```" + language + "\\n([\\s\\S]*?)```"))?.[1] ?? "";
 }
 
 test("the cell.toml that the guide shows means what it says", () => {
   const folder = mkdtempSync(join(tmpdir(), "cell-test-guide-"));
   try {
-    writeFileSync(join(folder, "cell.toml"), block("toml"));
+    writeFileSync(join(folder, "cell.toml"), block("deploying.md", "toml"));
     expect(readServiceConfig(folder)).toEqual({
       name: "shop",
       entry: "main.ts",
@@ -48,7 +47,7 @@ test("cell run gives a service the environment of its cell.toml, and what its ca
 
 test("the files that the guide imports are read", async () => {
   await using machine = new Machine();
-  const file = machine.write("shelf.ts", block("ts"));
+  const file = machine.write("shelf.ts", block("packing.md", "ts"));
   machine.write("prices.json", '{"tea":3}');
   machine.write("greeting.txt", "hi\n");
   machine.write("photo.bin", "12345");
@@ -63,4 +62,17 @@ test("the files that the guide imports are read", async () => {
   } finally {
     await machine.cell(["down"]);
   }
+});
+
+test("the guide's test passes, and its mock fits the example's schema", async () => {
+  await using machine = new Machine();
+  const types = "../examples/.cell/types/ledger.schema.json";
+  machine.write(".cell/types/ledger.schema.json", readFileSync(join(import.meta.dir, types), "utf8"));
+  machine.write(
+    "shop.ts",
+    `import { open } from "cell:ledger";
+export const buy = async (customer: string, price: number) => ({ left: (await open(customer, 1000)).cents - price });`,
+  );
+  machine.write("shop.test.ts", block("testing.md", "ts"));
+  expect(await machine.cell(["test"])).toMatchObject({ exit: 0, stderr: expect.stringContaining(" 1 pass") });
 });

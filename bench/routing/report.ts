@@ -1,6 +1,6 @@
 /**
  * `make routing-figures`: simulates every strategy in every scenario from fixed seeds, and writes the tables and the plot
- * into `docs`. `docs/routing.md` describes the model.
+ * into `docs/routing`. Its `simulation.md` describes the model.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,10 +9,11 @@ import { FAULTS, RAMP, type Scenario, TARGET_LOADS, UNIFORM } from "./scenarios.
 import type { Figures } from "./simulate.ts";
 import { type Column, msText, runAll, tableOf } from "./table.ts";
 
-const DOCS = join(import.meta.dir, "..", "..", "docs");
-/** The table between these two lines of routing.md is replaced. */
+const DOCS = join(import.meta.dir, "..", "..", "docs", "routing");
+/** The tables between these two lines of the page are replaced. */
 const MARKED = /(<!-- simulation -->\n)[^]*(<!-- end of simulation -->)/;
 const FIGURES: { readonly [title: string]: (figures: Figures) => string } = {
+  "p99, ms": ({ p99Ms }) => msText(p99Ms),
   "p50, ms": ({ p50Ms }) => msText(p50Ms),
   "p99.9, ms": ({ p999Ms }) => msText(p999Ms),
   "Errors, %": ({ errors }) => (100 * errors).toFixed(2),
@@ -32,12 +33,7 @@ const faults = run([UNIFORM, ...FAULTS]);
 const tablesOf = (cell: (figures: Figures) => string): string =>
   `${tableOf(loads, cell)}\n\n${tableOf(faults, cell)}\n`;
 
-const page = join(DOCS, "routing.md");
-writeFileSync(page, readFileSync(page, "utf8").replace(MARKED, `$1\n${tablesOf(({ p99Ms }) => msText(p99Ms))}\n$2`));
-writeFileSync(join(DOCS, "routing", "simulation.svg"), plotOf(ramp));
-writeFileSync(
-  join(DOCS, "routing", "simulation.md"),
-  "# The routing simulation: further figures\n\n`make routing-figures` writes this page. " +
-    "[routing.md](../routing.md#simulation) has the model and the p99.\n" +
-    Object.entries(FIGURES).map(([title, cell]) => `\n## ${title}\n\n${tablesOf(cell)}`).join(""),
-);
+const page = join(DOCS, "simulation.md");
+const sections = Object.entries(FIGURES).map(([title, cell]) => `\n## ${title}\n\n${tablesOf(cell)}`).join("");
+writeFileSync(page, readFileSync(page, "utf8").replace(MARKED, `$1${sections}\n$2`));
+writeFileSync(join(DOCS, "simulation.svg"), plotOf(ramp));
