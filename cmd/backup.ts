@@ -9,7 +9,7 @@ import { printJson } from "./stdout.ts";
 export function command(): AnyCommand {
   return createCommand("backup", {
     description: "Save this node in one file that only you can read: its settings, the deployed services " +
-      "with code, environment and what they wrote into data/. Services go on meanwhile.",
+      "with code, environment and what they wrote into data/, and the events that wait. Services go on meanwhile.",
     examples: [
       ["cell backup /mnt/usb/pi.backup", "every night, over the one before"],
       ["cell backup --keys pi.backup", "also what others know the node by"],
@@ -22,7 +22,7 @@ export function command(): AnyCommand {
   })
     .argument("<file>", "a new file, or a backup that is to be replaced")
     .option("--keys", "with the node's keys, and the authority's where it holds that")
-    .option("--no-data", "without the folders that services write into")
+    .option("--no-data", "without the folders of services, and without events")
     .option("--json", "print { file, bytes, services, warnings }")
     .action(async (file, { json, ...options }) => {
       const written = await writeBackup(file, options);

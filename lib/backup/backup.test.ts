@@ -14,7 +14,17 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { claimInstance, claimName, home, keysDirectory, localSecret, NUCLEUS } from "../home/mod.ts";
+import {
+  claimInstance,
+  claimName,
+  dhtKeyFile,
+  eventsFolder,
+  home,
+  keysDirectory,
+  localSecret,
+  NUCLEUS,
+  ownAuthorFile,
+} from "../home/mod.ts";
 import { initIdentity, loadIdentity } from "../net/identity/mod.ts";
 import { FullDisk } from "../package/testing/full_disk.ts";
 import { TestHome } from "../service/testing/mod.ts";
@@ -69,6 +79,38 @@ test("with its keys a node comes back as who it was; the secret of the machine's
   expect(loadIdentity(keysDirectory())?.node.nodeId).toBe(node.nodeId);
   expect(readdirSync(keysDirectory())).toEqual(["identity.pem"]);
   expect(existsSync(join(home(), "data"))).toBe(false);
+});
+
+test("a backup without keys names the signing keys that it lacks", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  await initIdentity(keysDirectory(), "x", Date.now());
+  for (const path of [dhtKeyFile(), ownAuthorFile()]) writeFileSync(path, "");
+  const file = join(place.folder, "backup");
+  expect((await writeBackup(file)).warnings).toEqual(["DHT", "registry"].map((word) => expect.stringContaining(word)));
+  expect((await writeBackup(file, { keys: true })).warnings).toEqual([]);
+});
+
+test("events are saved with the data, also from the log of their database; damaged ones cost no backup", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  mkdirSync(eventsFolder());
+  const path = join(eventsFolder(), "events.db");
+  {
+    using database = new Database(path);
+    database.run("PRAGMA journal_mode = WAL; CREATE TABLE events (id); INSERT INTO events VALUES (7)");
+    await writeBackup(join(place.folder, "whole"));
+    await writeBackup(join(place.folder, "bare"), { data: false });
+  }
+  writeFileSync(path, "no database");
+  const { warnings } = await writeBackup(join(place.folder, "damaged"));
+  expect(warnings).toEqual([expect.stringContaining("events/events.db cannot be read")]);
+  moveTo(place, "second");
+  await restoreBackup(join(place.folder, "bare"));
+  expect(existsSync(eventsFolder())).toBe(false);
+  for (const name of ["whole", "damaged"]) await restoreBackup(join(place.folder, name));
+  using restored = new Database(join(eventsFolder(), "events.db"));
+  expect(restored.query("SELECT id FROM events").values()).toEqual([[7]]);
 });
 
 test("a restore replaces all of a store, keeps what was there, and leaves other stores alone", async () => {

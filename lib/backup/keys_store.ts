@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { home } from "../home/mod.ts";
+import { dhtKeyFile, home, ownAuthorFile } from "../home/mod.ts";
 import { loadIdentity } from "../net/identity/mod.ts";
 import type { BackupStore } from "./backup_store.ts";
 
@@ -27,3 +27,13 @@ export const KEYS: BackupStore = {
     loadIdentity(join(folder, FOLDER));
   },
 };
+
+/** One warning for each author that this node signs as. No token brings such a key back. */
+export function signingKeysAtStake(): string[] {
+  return [{ file: dhtKeyFile(), what: "its values in the DHT" }, {
+    file: ownAuthorFile(),
+    what: "releases in the registry",
+  }]
+    .filter(({ file }) => existsSync(file))
+    .map(({ what }) => `without --keys it lacks the key with which this node signs ${what}`);
+}

@@ -1,5 +1,6 @@
 import type { BackupStore } from "./backup_store.ts";
 import { DATA } from "./data_store.ts";
+import { EVENTS } from "./events_store.ts";
 import { KEYS } from "./keys_store.ts";
 import { NODE } from "./node_store.ts";
 import { REGISTRY } from "./registry_store.ts";
@@ -7,7 +8,7 @@ import { SEALED } from "./sealed_store.ts";
 import { SERVICES } from "./services_store.ts";
 
 /** Everything that a backup may have. What is to survive a machine has its store here. */
-export const STORES: readonly BackupStore[] = [NODE, SERVICES, SEALED, REGISTRY, DATA, KEYS];
+export const STORES: readonly BackupStore[] = [NODE, SERVICES, SEALED, REGISTRY, DATA, EVENTS, KEYS];
 
 /** Those of which `folder`, laid out like a home, has something. */
 export function storesIn(names: readonly string[]): BackupStore[] {

@@ -7,8 +7,9 @@ import { failedAttempt } from "./backup_error.ts";
 import { FIRST_LINE_PATTERN } from "./backup_format.ts";
 import { BackupWriter } from "./backup_writer.ts";
 import { DATA } from "./data_store.ts";
+import { EVENTS } from "./events_store.ts";
 import { unreadable } from "./file_path.ts";
-import { KEYS } from "./keys_store.ts";
+import { KEYS, signingKeysAtStake } from "./keys_store.ts";
 import { PartialFolder } from "./partial_folder.ts";
 import { assertSettled } from "./place_home.ts";
 import { checkBackup } from "./read_backup.ts";
@@ -19,7 +20,7 @@ import { STORES } from "./stores.ts";
 export interface BackupOptions {
   /** Whether it has the node's keys: its reader can then take the node's place. @default false */
   readonly keys?: boolean;
-  /** Whether it has the folders that services write into. @default true */
+  /** Whether it has the folders that services write into, and the events that wait. @default true */
   readonly data?: boolean;
 }
 
@@ -47,7 +48,7 @@ export async function writeBackup(
   try {
     assertSettled();
     await assertReplaceable(file);
-    const left = [...(keys ? [] : [KEYS]), ...(data ? [] : [DATA])];
+    const left = [...(keys ? [] : [KEYS]), ...(data ? [] : [DATA, EVENTS])];
     await using partial = await PartialFolder.beside(file);
     const folder = partial.path;
     const complete = join(folder, "backup");
@@ -72,6 +73,7 @@ export async function writeBackup(
     if (sealed.length > 0) {
       warnings.push(`without --keys it cannot open the variables and secrets of ${sealed.join(", ")}`);
     }
+    if (!keys) warnings.push(...signingKeysAtStake());
     await checkBackup(complete);
     renameSync(complete, file);
     syncPath(dirname(file));

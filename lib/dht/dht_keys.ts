@@ -1,7 +1,6 @@
 import { createPublicKey, type KeyObject, verify } from "node:crypto";
-import { join } from "node:path";
 import { assert, CellError, KIB } from "../base/mod.ts";
-import { keysDirectory } from "../home/mod.ts";
+import { dhtKeyFile, keysDirectory } from "../home/mod.ts";
 import {
   createKeyPair,
   type KeyPair,
@@ -14,7 +13,6 @@ import {
 import { createFile } from "../sys/mod.ts";
 import { type Binary, type Cryptography, type MutableItem, signedBytes, toBinary, toBytes } from "./core/mod.ts";
 
-const KEY_FILE = "dht.pem";
 const KEY_FILE_BYTES_MAX = 4 * KIB;
 /** Importing a key costs a tenth of a verification, and an author mostly writes several items. */
 const IMPORTED_KEYS_MAX = 64;
@@ -51,7 +49,7 @@ export function signItem(author: KeyPair, salt: Binary, seq: number | bigint, va
 }
 
 /** The key in a file, which is made if there is none. Throws as `readKeyFile` and `createFile`. */
-export function openKeyFile(path: string = join(keysDirectory(), KEY_FILE)): KeyPair {
+export function openKeyFile(path: string = dhtKeyFile()): KeyPair {
   if (readKeyFile(path, KEY_FILE_BYTES_MAX) === undefined) createFile(path, privateKeyPem(createKeyPair()));
   const bytes = readKeyFile(path, KEY_FILE_BYTES_MAX);
   assert(bytes !== undefined, `${path} is there after it was made`);

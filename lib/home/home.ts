@@ -101,6 +101,11 @@ export function scalingFile(): string {
   return join(home(), "scaling.json");
 }
 
+/** The key with which this node signs its values in the DHT. It need not exist. */
+export function dhtKeyFile(): string {
+  return join(home(), "keys", "dht.pem");
+}
+
 /** The file of the home that says for which author of the registry this machine signs. It need not exist. */
 export function ownAuthorFile(): string {
   return join(home(), "keys", "registry-author.json");

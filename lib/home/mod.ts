@@ -40,6 +40,7 @@ export { commandAs } from "./command_as.ts";
 export {
   cacheDirectory,
   dataDirectory,
+  dhtKeyFile,
   eventsFolder,
   existingRunDirectory,
   HERE_SUFFIX,
