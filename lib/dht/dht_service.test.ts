@@ -1,5 +1,5 @@
 import { afterAll, expect, spyOn, test } from "bun:test";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "../../test/harness/until.ts";
 import { formatPublicKey } from "../base/mod.ts";
@@ -203,6 +203,23 @@ test("a write is saved when it is answered, and another instance takes it over o
   }
   for (const file of first.orphans()) heir.publications.adopt(file);
   expect([heir.publications.size, [...first.orphans()]]).toEqual([1, []]);
+});
+
+test("a write that cannot be saved fails, and is saved once the disk takes it", async () => {
+  using nodes = new LoopbackNodes();
+  const [running, ending] = [join(folder, "later/running"), join(folder, "later/ending")];
+  const first = await nodes.add({ publicationsFile: running });
+  const second = await nodes.add({ publicationsFile: ending });
+  const writes = [first.store({ key: "k", value: "v" }), second.announce({ key: "k" })];
+  for (const { message } of await Promise.all(writes.map(rejection))) {
+    expect(message).toContain("would forget it at a restart");
+    expect(message).not.toContain("Nothing was changed");
+  }
+  mkdirSync(join(folder, "later"));
+  second.close();
+  expect(existsSync(ending)).toBe(true);
+  await until(() => existsSync(running), "the next try");
+  expect(await first.remove({ key: "k" })).toBe(true);
 });
 
 test("the node of a command goes on at the pace of the one before", async () => {

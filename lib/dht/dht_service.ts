@@ -38,16 +38,17 @@ export interface DhtServiceOptions {
 /** The methods of the service `dht`. It enters the network when it is made, and owns the sockets. */
 export class DhtService implements DhtApi {
   readonly publications: Publications;
+  /** Writes without waiting for the disk: for values that their owner writes again after a restart. */
+  readonly writer: ValueWriter;
   readonly #entrances: Entrances;
   readonly #reader: ValueReader;
-  readonly #writer: ValueWriter;
   readonly #closed = new AbortController();
 
   constructor(readonly network: DhtNetwork, private readonly options: DhtServiceOptions) {
     const { key, sources, publicationsFile, log } = options;
     this.publications = new Publications(network, publicationsFile, log);
     this.#reader = new ValueReader(network, toBinary(key.publicKey));
-    this.#writer = new ValueWriter(network, this.publications, key, log);
+    this.writer = new ValueWriter(network, this.publications, key, log);
     this.#entrances = new Entrances(network, sources);
     void this.#entrances.enter().then(() => this.#closed.signal.aborted || this.publications.resume());
   }
@@ -59,7 +60,7 @@ export class DhtService implements DhtApi {
 
   async store(request: Api.StoreRequest): Promise<Api.Stored> {
     await this.ready();
-    return await this.#saved(await this.#writer.store(request));
+    return await this.#saved(await this.writer.store(request));
   }
 
   async get(wanted: Api.Wanted): Promise<Api.Found | null> {
@@ -71,7 +72,7 @@ export class DhtService implements DhtApi {
     const askedMs = interval_secs === undefined ? WATCH_INTERVAL_MS : interval_secs * SECOND;
     const intervalMs = Math.min(Math.max(askedMs || 0, WATCH_INTERVAL_MS_MIN), WATCH_INTERVAL_MS_MAX);
     const signal = AbortSignal.any([this.#closed.signal, currentCall()?.signal ?? []].flat());
-    const { changes } = this.#writer;
+    const { changes } = this.writer;
     let shown: Item | undefined;
     for (let isFirst = true; !signal.aborted; isFirst = false) {
       const seen = changes.count;
@@ -98,7 +99,7 @@ export class DhtService implements DhtApi {
 
   async remove(request: Request<"remove">): Promise<boolean> {
     await this.ready();
-    return await this.#saved(await this.#writer.remove(request));
+    return await this.#saved(await this.writer.remove(request));
   }
 
   async announce({ key, port, ttl_secs }: Request<"announce">): Promise<{ info_hash: string; copies: number }> {

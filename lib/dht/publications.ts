@@ -1,5 +1,5 @@
 import { readFileSync, renameSync, rmSync } from "node:fs";
-import { Alarm, Bell, CellError, errorCode, MINUTE, toCellError } from "../base/mod.ts";
+import { Alarm, Bell, CellError, errorCode, MINUTE, SECOND, toCellError } from "../base/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 import { isNewer, type Item, type Kept, type MutableItem, targetOf } from "./core/mod.ts";
 import { CRYPTOGRAPHY } from "./dht_keys.ts";
@@ -9,6 +9,8 @@ import type { DhtNetwork } from "./dht_network.ts";
 export const KEPT_MAX = 10_000;
 /** A tombstone is kept until the last copy of its value has expired. */
 export const TOMBSTONE_MS = 120 * MINUTE;
+/** A save that has failed is tried again after this time. */
+const SAVE_AGAIN_MS = 1 * SECOND;
 const FORMAT = 1;
 
 /** Something that this node keeps in the network. */
@@ -27,6 +29,8 @@ export class Publications {
   readonly #alarm = new Alarm(Date.now, () => this.#expire());
   readonly #saves = new Bell();
   #saving: ReturnType<typeof setTimeout> | undefined;
+  /** The reason for which the file lacks changes, and the next try. */
+  #unsaved: { readonly error: CellError; readonly again: ReturnType<typeof setTimeout> } | undefined;
   /** How long the last save took. Changes are collected for as long, so saving takes half of the time at most. */
   #saveMs = 0;
 
@@ -55,9 +59,10 @@ export class Publications {
     if (this.#save()) rmSync(path, { force: true });
   }
 
-  /** Resolves when the changes so far are in the file, or the log says why not. */
+  /** Resolves when the changes so far are in the file. Throws if it cannot be written: the changes stand, and the node tries on. */
   async saved(): Promise<void> {
     if (this.#saving !== undefined) await this.#saves.after(this.#saves.count);
+    if (this.#unsaved !== undefined) throw this.#unsaved.error;
   }
 
   /** The root item under a name. */
@@ -91,7 +96,8 @@ export class Publications {
 
   close(): void {
     this.#alarm.stop();
-    if (this.#saving !== undefined) this.#save();
+    if (this.#saving !== undefined || this.#unsaved !== undefined) this.#save();
+    clearTimeout(this.#unsaved?.again);
   }
 
   #expire(): void {
@@ -124,13 +130,17 @@ export class Publications {
   #save(): boolean {
     const startMs = performance.now();
     clearTimeout(this.#saving);
+    clearTimeout(this.#unsaved?.again);
     this.#saving = undefined;
     const withSeq = (key: string, value: unknown): unknown => key === "seq" ? String(value) : value;
     try {
       replaceFile(this.path!, JSON.stringify({ format: FORMAT, publications: [...this.#all] }, withSeq));
+      this.#unsaved = undefined;
       return true;
-    } catch (error) {
-      this.log(`warn: ${toCellError(error).message}`);
+    } catch (thrown) {
+      const error = unsavedError(toCellError(thrown));
+      if (this.#unsaved === undefined) this.log(`warn: ${error.message}`);
+      this.#unsaved = { error, again: setTimeout(() => this.#save(), SAVE_AGAIN_MS).unref() };
       return false;
     } finally {
       this.#saveMs = performance.now() - startMs;
@@ -165,6 +175,13 @@ export class Publications {
       return [];
     }
   }
+}
+
+function unsavedError(cause: CellError): CellError {
+  const why = cause.message.replace(" Nothing was changed.", "");
+  return new CellError(cause.code, `the DHT has the change, but this node would forget it at a restart: ${why}`, {
+    cause,
+  });
 }
 
 function rootIn(publication: Publication | undefined): Item | undefined {

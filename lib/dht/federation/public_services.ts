@@ -145,17 +145,18 @@ export class PublicServices {
     const signed = { plain_salt: true, private_key: privateKeyPem(authority.key) };
     const others = await otherRoles(who);
     const relays = [...new Set([...this.#ownRelays, ...others.flatMap(({ stats }) => stats.relays).sort()])];
+    await dht.ready();
     for (const key of services) {
       const instances = (await localAgent().discover(key)).filter(({ health }) => health !== "down")
         .map((known) => ({ ...known, endpoints: known.endpoints.filter((endpoint) => endpoint.startsWith("tls:")) }));
       const value = formatRecord({ instances, relays });
       const before = this.#written.get(key);
       if (before?.text === value && performance.now() - before.atMs < REWRITE_MS) continue;
-      await dht.store({ key, value, ttl_secs: RECORD_TTL_SECS, ...signed });
+      await dht.writer.store({ key, value, ttl_secs: RECORD_TTL_SECS, ...signed });
       this.#written.set(key, { text: value, atMs: performance.now() });
     }
     for (const key of new Set(this.#written.keys()).difference(services)) {
-      await dht.remove({ key, ...signed });
+      await dht.writer.remove({ key, ...signed });
       this.#written.delete(key);
     }
   }
