@@ -39,6 +39,9 @@ async function run(program: Program, name: string | undefined, args: string[]): 
     await (await HIDDEN[name]!()).main(args, program);
     return LINGERING.has(name);
   }
+  if (args.some((word) => word.includes("\uFFFD"))) {
+    (await import("./lost_letters.ts")).refuseLostLetters(args.length + 1);
+  }
   if (name === "call") postponeCompiling();
   // A command without options needs no parser. Loading it takes a tenth of a call's time, and a tenth of a service's memory.
   const isPlain = !args.some((word) => word.startsWith("-"));

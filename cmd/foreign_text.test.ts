@@ -75,3 +75,17 @@ test("all text leaves the commands through the writers, which show control chara
     expect(source, file).not.toMatch(/\bconsole\.|\bwriteSync\(|Bun\.stdout|process\.std(?:out|err)\.write/);
   }
 });
+
+test.skipIf(process.platform !== "linux")(
+  "an argument that is no UTF-8 is refused, since its letters would be lost",
+  async () => {
+    const [call, put, written] = await Promise.all([
+      machine.bash(String.raw`cell call foreign take $'value.gr\xf6n=other'`),
+      machine.bash(String.raw`cell kv put --json key $'\xff'`),
+      machine.bash('cell call foreign take \'{"\uFFFD":"other"}\''),
+    ]);
+    expect([call.exit, put.exit, written.exit]).toEqual([2, 2, 0]);
+    expect(call.stderr).toContain('argument 4: the byte 0xF6 is not UTF-8. In Windows-1252 (ANSI) it is "ö"');
+    expect(put.stderr).toContain("argument 5: the byte 0xFF is not UTF-8");
+  },
+);

@@ -77,7 +77,7 @@ export { leadSession } from "./lead_session.ts";
 export { tryLockExclusive } from "./lock.ts";
 export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./open_ports.ts";
 export { type ProcessEntry, processEntry } from "./process_entry.ts";
-export { allPids, commandOf, environmentOf } from "./process_texts.ts";
+export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process_texts.ts";
 export { redirect } from "./redirect.ts";
 export { type Credentials, hasPeerEnded, peerCredentials } from "./peer.ts";
 export { carriesSandboxMark, isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./sandbox_mark.ts";
