@@ -2,29 +2,33 @@ import type { Capacity, Member } from "../../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../../lib/agent_client/mod.ts";
 import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
 import type { BuiltPackage } from "../../lib/package/mod.ts";
-import type { Handling } from "../../lib/schema/mod.ts";
+import { type Handling, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { type Problem, problemLines, SchemaErrors } from "../../lib/schema/typescript/mod.ts";
 import { type DeclaredEvents, eventBreaks, readParties } from "../../lib/service/mod.ts";
 import { warn } from "../warn.ts";
 import { askEvents } from "./ask_events.ts";
 import { needsAboveLimits } from "./needs_above_limits.ts";
+import { backlogWarnings, knownParties } from "./release_warnings.ts";
 
 /** A node that takes longer to tell its size counts as one of unknown size. */
 const ASK_MS_MAX = 5 * SECOND;
 
 /**
  * Refuses a release whose events do not fit those of the cluster, or whose handlers need more than any node has. Throws
- * SchemaErrors with the places in the source; with `force` it warns.
+ * SchemaErrors with the places in the source; with `force` it warns. It also warns of harm to events that wait.
  */
 export async function checkEvents(
   { service, events, eventPlaces, config }: BuiltPackage,
   { force }: { force?: true | undefined },
 ): Promise<void> {
-  if (events === undefined || eventPlaces === undefined) return;
+  if (events === undefined || eventPlaces === undefined) {
+    await using nucleus = await connectNucleus();
+    return warn(await backlogWarnings(nucleus, { service, ...NO_EVENTS }, await knownParties(nucleus)));
+  }
   const declared = { service, events, eventPlaces };
   const problems = await askEvents(`deploying ${service}`, async (nucleus) => {
     const parties = readParties(await nucleus.eventParties());
-    warn(await orphanWarnings(nucleus, declared, parties));
+    warn(await backlogWarnings(nucleus, { service, ...events }, parties));
     return [
       ...eventBreaks(declared, parties),
       ...needsAboveLimits(declared, config),
@@ -35,25 +39,6 @@ export async function checkEvents(
   if (problems.length > 0) {
     throw new SchemaErrors(problems.map((one) => ({ ...one, hint: "--force deploys it anyway" })));
   }
-}
-
-/** One line for each handler that the release removes or renames while events wait for it. */
-async function orphanWarnings(
-  nucleus: NucleusClient,
-  { service, events }: DeclaredEvents,
-  parties: ReturnType<typeof readParties>,
-): Promise<string[]> {
-  const removed = parties.filter((party) => party.service === service).flatMap(({ handles }) => Object.entries(handles))
-    .filter(([method, { on }]) => events.handles[method]?.on !== on).map(([method, { on }]) =>
-      `${on} ${service}.${method}`
-    );
-  if (removed.length === 0) return [];
-  return (await nucleus.eventsStatus()).handlers
-    .filter(({ event, handler, waiting }) => waiting > 0 && removed.includes(`${event} ${handler}`))
-    .map(({ event, handler, waiting }) =>
-      `this release has no handler ${handler} of ${event}, which has ${waiting} waiting. Its events become dead letters ` +
-      "a minute after it is gone: keep the method's name until cell events shows none"
-    );
 }
 
 async function needsProblems(nucleus: NucleusClient, { events, eventPlaces }: DeclaredEvents): Promise<Problem[]> {

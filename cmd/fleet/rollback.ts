@@ -4,6 +4,7 @@ import { stdoutStyle } from "../color.ts";
 import { type AnyCommand, createCommand } from "../command.ts";
 import { parseCount } from "../count.ts";
 import { formatDuration } from "../duration_text.ts";
+import { knownParties, rollbackWarnings } from "../events/release_warnings.ts";
 import { parseDeployedName } from "../service_name.ts";
 import { say } from "../stderr.ts";
 import { printJson, printLines } from "../stdout.ts";
@@ -47,7 +48,13 @@ export function command(): AnyCommand {
       await using nucleus = await connectNucleus();
       const before = await requireKept(nucleus, service);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
+      const parties = await knownParties(nucleus);
       const answer = await nucleus.rollback(service, to);
+      // A rollback is never refused for its events: a publisher and its handler go back one after the other.
+      const earlier = before.releases.find(({ number }) => number === answer.again);
+      if (earlier !== undefined && answer.action !== "unchanged") {
+        answer.warnings.push(...await rollbackWarnings(nucleus, service, earlier.package, parties));
+      }
       const kept = await settleRelease(nucleus, answer, options);
       if (kept === undefined) return;
       const what = answer.action === "unchanged" ? "runs already" : `is release ${answer.again} again`;

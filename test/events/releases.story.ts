@@ -1,5 +1,6 @@
 /** Events while the releases of their handler change, on one node. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
+import { join } from "node:path";
 import { ClusterNode, until } from "../harness/mod.ts";
 
 const node = new ClusterNode("one");
@@ -40,4 +41,71 @@ test("a release that renames a handler is warned of its events, and their retry 
   );
   const refused = await node.cell(["events", "retry", id]);
   expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining("renamer.before was removed")]);
+});
+
+test("a release that changes the keys of waiting events, or has no events any more, is warned of them", async () => {
+  const source = (shardBy: string): string =>
+    `import { method } from "cell";
+    export const take = method({ on: "moved", shardBy: "${shardBy}", retries: 100 }, (e: { a: string; b: string }) => {
+      throw new Error("later");
+    });`;
+  const deploy = async (text: string): Promise<string> => (await node.deploy("mover", text, ["--observe", "0"])).stderr;
+  await deploy(source("b"));
+  expect(await deploy(source("a"))).not.toContain("warn");
+  await node.ok(["publish", "moved", "a=1", "b=2"]);
+  await node.ok(["publish", "moved", "a=1", "b=2"]);
+  expect(await deploy(source("b"))).toContain("this release changes the keys of mover.take");
+  expect(await deploy("export function take(e: { a: string; b: string }) {}")).toContain("has no handler mover.take");
+  await node.ok(["rm", "mover"]);
+});
+
+test("a rollback warns of the event types that it breaks, and of the handlers that it takes from waiting events", async () => {
+  const first = `import { method } from "cell";
+    export const take = method({ on: "undone" }, (e: { n: number }) => {});`;
+  const second = `${first.replace("number", "number | string")}
+    export const added = method({ on: "added", shardBy: "k", retries: 100 }, (e: { k: string }) => {
+      throw new Error("later");
+    });`;
+  await node.deploy("undone", first, ["--keep", "1"]);
+  await node.deploy("undone", second, ["--observe", "0"]);
+  await node.deploy(
+    "sender",
+    `import { event } from "cell";
+    export const undone = event<{ n: string }>("undone");
+    export function ping() {}`,
+  );
+  await node.ok(["publish", "added", "k=a"]);
+  await node.ok(["publish", "added", "k=a"]);
+  expect((await node.json<{ warnings: string[] }>(["rollback", "undone", "--json"])).warnings).toEqual([
+    expect.stringContaining("the handler undone.take cannot take undone as sender publishes it"),
+    expect.stringContaining("this release has no handler undone.added of added"),
+  ]);
+  expect((await node.ok(["rollback", "undone"])).stderr).not.toContain("warn");
+});
+
+test("a backup brings waiting events and dead letters to another machine", async () => {
+  await node.deploy(
+    "saved",
+    `import { CellError, method } from "cell";
+    const seen: number[] = [];
+    export const all = () => seen;
+    export const take = method({ on: "saved", shardBy: "k" }, (e: { k: string; n: number }) => {
+      if (e.n === 0) throw new CellError("INVALID_ARGUMENT", "no");
+      seen.push(e.n);
+    });`,
+  );
+  const { id } = await node.json<{ id: string }>(["publish", "saved", "k=a", "n:=0", "--json"]);
+  await until(async () => (await node.ok(["events", "dead"])).stdout.includes(id), "a dead letter");
+  await node.ok(["stop", "saved"]);
+  for (const n of [1, 2]) await node.ok(["publish", "saved", "k=a", `n:=${n}`]);
+  await node.ok(["backup", "events.backup"]);
+
+  await using other = new ClusterNode("other");
+  await other.ok(["restore", join(node.folder, "events.backup")]);
+  await other.up();
+  expect((await other.ok(["events", "dead"])).stdout).toContain(id);
+  await other.ok(["publish", "saved", "k=a", "n:=3"]);
+  await other.ok(["scale", "saved", "1"]);
+  await until(async () => (await other.call<number[]>("saved", "all")).length === 3, "the three events");
+  expect(await other.call<number[]>("saved", "all")).toEqual([1, 2, 3]);
 });

@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import type { Handling } from "../../schema/mod.ts";
+import { hasSameKeys } from "../../schema/mod.ts";
 import type { Backlog, Job } from "./backlog.ts";
 import type { EventHost } from "./event_host.ts";
 import { ORPHAN_MS, SUSPECT_CRASHES, WINDOW } from "./event_limits.ts";
@@ -90,7 +90,7 @@ export class Dispatcher {
   }
 
   #warnOfNewKeys({ options }: Backlog, handler: KnownHandler): void {
-    if (options?.shardBy === undefined || keyRuleOf(options) === keyRuleOf(handler.options)) return;
+    if (options?.shardBy === undefined || hasSameKeys(options, handler.options)) return;
     this.host.log(
       `warn: shardBy or ranges of ${handler.id} has changed: waiting events keep their old keys, so new ones may pass them`,
     );
@@ -185,11 +185,6 @@ export class Dispatcher {
 
 function placesOf({ sent }: Backlog): number {
   return sent.values().reduce((sum, places) => sum + places, 0);
-}
-
-/** Equal for options that give each event the same key. */
-function keyRuleOf({ shardBy, ranges }: Handling): string {
-  return `${shardBy} ${ranges}`;
 }
 
 function count(counts: Map<string, number>, name: string, change: number): void {

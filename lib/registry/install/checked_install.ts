@@ -1,10 +1,9 @@
 import { CellError } from "../../base/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
+import { NO_EVENTS } from "../../schema/mod.ts";
 import { breaksOfArrivals, type Party, readParties } from "../../service/mod.ts";
 import { type Installation, type InstalledService, installReleases, stepsFor } from "./install_releases.ts";
 import type { RegistrySupply } from "./registry_supply.ts";
-
-const NO_EVENTS = { handles: {}, publishes: {} };
 
 /** How an installation treats events that do not fit. */
 export interface EventTerms {

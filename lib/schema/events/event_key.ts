@@ -16,6 +16,11 @@ export function eventKey({ shardBy, ranges }: Sharding, event: unknown): string 
   return `range ${ranges.filter((bound) => (value as number | bigint) >= bound).length}`;
 }
 
+/** Whether two releases of a handler give each event the same key. */
+export function hasSameKeys(one: Sharding, other: Sharding): boolean {
+  return one.shardBy === other.shardBy && String(one.ranges) === String(other.ranges);
+}
+
 function fieldOf(event: unknown, path: string): unknown {
   return path.split(".").reduce((value, name) => (value as Record<string, unknown> | undefined)?.[name], event);
 }

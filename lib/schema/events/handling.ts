@@ -50,3 +50,6 @@ export interface ServiceEvents {
   /** By event. */
   publishes: { [event: string]: EventType };
 }
+
+/** The events of a service whose manifest lists none. */
+export const NO_EVENTS: ServiceEvents = { handles: {}, publishes: {} };

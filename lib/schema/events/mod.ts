@@ -5,13 +5,14 @@
  * the options are read from the source (`typescript/`) and stand in the package's manifest. They are no part of a
  * fingerprint: a handler is an ordinary method to its callers.
  */
-export { eventKey, isForHandler } from "./event_key.ts";
+export { eventKey, hasSameKeys, isForHandler } from "./event_key.ts";
 export {
   type EventHandler,
   type EventType,
   type Handling,
   type Level,
   LEVELS,
+  NO_EVENTS,
   RETRIES,
   type ServiceEvents,
 } from "./handling.ts";

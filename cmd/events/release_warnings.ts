@@ -1,0 +1,65 @@
+import { existsSync } from "node:fs";
+import type { NucleusClient } from "../../lib/agent_client/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
+import { eventsFolder } from "../../lib/home/mod.ts";
+import { packageManifest } from "../../lib/package/mod.ts";
+import { hasSameKeys, NO_EVENTS } from "../../lib/schema/mod.ts";
+import { breaksOfArrivals, type Party, readParties, withoutEvents } from "../../lib/service/mod.ts";
+
+/** The events of the cluster's releases; none if the agent has never met an event, or is too old for them. */
+export async function knownParties(nucleus: NucleusClient): Promise<Party[]> {
+  // The question would make the agent load its code for events.
+  if (!existsSync(eventsFolder())) return [];
+  try {
+    return readParties(await nucleus.eventParties());
+  } catch (error) {
+    if (withoutEvents("", error) === undefined) throw error;
+    return [];
+  }
+}
+
+/** One line for each handler with waiting events that the release `next` removes, renames or gives other keys. */
+export async function backlogWarnings(nucleus: NucleusClient, next: Party, parties: Party[]): Promise<string[]> {
+  const changed = parties.filter(({ service }) => service === next.service)
+    .flatMap(({ handles }) => Object.entries(handles))
+    .map(([method, before]) => ({ name: `${next.service}.${method}`, before, after: next.handles[method] }))
+    .filter(({ before, after }) => after?.on !== before.on || !hasSameKeys(before, after));
+  if (changed.length === 0) return [];
+  return await orReason(async () =>
+    (await nucleus.eventsStatus()).handlers.flatMap(({ event, handler, waiting }) => {
+      const change = changed.find(({ name, before }) => name === handler && before.on === event);
+      if (change === undefined || waiting === 0) return [];
+      const subject = `${handler} of ${event}, which has ${waiting} waiting`;
+      return change.after?.on === event
+        ? `this release changes the keys of ${subject}. These keep their old keys, so new events may pass them`
+        : `this release has no handler ${subject}. Its events become dead letters a minute after it is gone: ` +
+          "keep the method's name until cell events shows none";
+    })
+  );
+}
+
+/** The same for a rollback to a package of this node, with the event types that it breaks. `parties` are those from before. */
+export function rollbackWarnings(
+  nucleus: NucleusClient,
+  service: string,
+  sha256: string,
+  parties: Party[],
+): Promise<string[]> {
+  return orReason(async () => {
+    if (parties.length === 0) return [];
+    const next = { service, ...packageManifest(sha256).events ?? NO_EVENTS };
+    const breaks = breaksOfArrivals([next], parties)
+      .map((line) => `${line}. Such events become dead letters: see cell events dead`);
+    return [...breaks, ...await backlogWarnings(nucleus, next, parties)];
+  });
+}
+
+/** A node whose events cannot be read still takes a release. */
+async function orReason(warnings: () => Promise<string[]>): Promise<string[]> {
+  try {
+    return await warnings();
+  } catch (error) {
+    if (!(error instanceof CellError)) throw error;
+    return [`the events of this release were not checked: ${error.message}`];
+  }
+}
