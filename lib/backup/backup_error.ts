@@ -1,11 +1,10 @@
-import { CellError, errorCode, toCellError } from "../base/mod.ts";
+import { CellError, isDiskFull, toCellError } from "../base/mod.ts";
 
-const FULL_DISK: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT"]);
 const UNCHANGED = "Nothing was changed.";
 
 /** Any failure of `attempt`, which left everything as it was, as an error that says so. */
 export function failedAttempt(attempt: string, error: unknown): CellError {
-  if (FULL_DISK.has(errorCode(error))) {
+  if (isDiskFull(error)) {
     return new CellError("RESOURCE_EXHAUSTED", `${attempt}: the disk is full. ${UNCHANGED} Make room and try again.`, {
       cause: error,
     });

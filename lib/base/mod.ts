@@ -30,7 +30,7 @@ export {
 export { CONTROLS, escapeControl } from "./controls.ts";
 export { decodeText, type TextEncoding, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { durationMs, TIMER_MS_MAX } from "./duration.ts";
-export { errorCode } from "./error_code.ts";
+export { errorCode, isDiskFull } from "./error_code.ts";
 export { assert, CellError, type CellErrorOptions, type Code, CODES, toCellError } from "./errors.ts";
 export { ipText, packIp } from "./ip_text.ts";
 export { jsonText } from "./json_text.ts";

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { open, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { ByteReader, ByteWriter, CellError, errorCode, ifWellFormed, KIB, MS, toCellError } from "../base/mod.ts";
+import { ByteReader, ByteWriter, CellError, ifWellFormed, isDiskFull, KIB, MS, toCellError } from "../base/mod.ts";
 import { syncPath } from "../sys/mod.ts";
 import type { StoredEntry } from "./core/mod.ts";
 
@@ -108,7 +108,7 @@ export class RecordFile {
       this.#hasFailed = false;
     } catch (error) {
       this.#roomBytes = 0;
-      const isFull = ["ENOSPC", "EDQUOT"].includes(errorCode(error) ?? "");
+      const isFull = isDiskFull(error);
       const why = isFull ? "the disk is full. Make room and try again" : (error as Error).message;
       throw new CellError(isFull ? "RESOURCE_EXHAUSTED" : "FAILED_PRECONDITION", `writing ${this.path}: ${why}`, {
         cause: error,

@@ -11,8 +11,9 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode } from "../base/mod.ts";
+import { CellError, errorCode, isDiskFull } from "../base/mod.ts";
 import { carriesSandboxMark, tryLockExclusive, unlessReadOnly } from "../sys/mod.ts";
+import { home } from "./home.ts";
 import { ownFolder } from "./own_folder.ts";
 
 const LOCK_MODE = 0o600;
@@ -82,11 +83,16 @@ export function openLocked(
 
 /**
  * Writes into a lock file who holds it, for others to read. One line is one write: whoever reads meanwhile finds the old line
- * or the new one, and behind a shorter one the rest of the old, which is on no line of its own.
+ * or the new one, and behind a shorter one the rest of the old, which is on no line of its own. Throws RESOURCE_EXHAUSTED on a full disk.
  */
 export function signLock(fd: number, record: LockRecord): void {
-  const length = writeSync(fd, `${JSON.stringify(record)}\n`, 0);
-  ftruncateSync(fd, length);
+  try {
+    ftruncateSync(fd, writeSync(fd, `${JSON.stringify(record)}\n`, 0));
+  } catch (error) {
+    if (!isDiskFull(error)) throw error;
+    const message = `writing a lock file: the disk of ${home()} is full. Make room and try again.`;
+    throw new CellError("RESOURCE_EXHAUSTED", message, { cause: error });
+  }
 }
 
 /** What the last holder wrote into the lock file; undefined when nobody did. */

@@ -12,7 +12,7 @@ import {
   writeSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { CellError, errorCode, MINUTE } from "../base/mod.ts";
+import { CellError, errorCode, isDiskFull, MINUTE } from "../base/mod.ts";
 import { syncPath } from "./sync_path.ts";
 
 const { O_CREAT, O_EXCL, O_WRONLY } = constants;
@@ -20,7 +20,6 @@ const OWNER_READS_AND_WRITES = 0o600;
 /** A file that has been written for longer than this was left by a crash. */
 const LEFTOVER_MS = 1 * MINUTE;
 /** The system's errors for a disk without room. */
-const FULL_DISK: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT"]);
 
 /**
  * Makes a file that only its owner may read, unless the name is taken. Returns whether it made it: of many processes that
@@ -98,7 +97,7 @@ function writeAndSync(path: string, bytes: Uint8Array, mode: number): void {
 }
 
 function unwritable(path: string, isPublished: boolean, error: unknown): CellError {
-  const isFull = FULL_DISK.has(errorCode(error) ?? "");
+  const isFull = isDiskFull(error);
   const why = isFull ? "the disk is full" : (error as Error).message;
   const state = isPublished ? "It is there, but a loss of power may undo it." : "Nothing was changed.";
   const advice = isFull ? " Make room and try again." : "";

@@ -33,6 +33,9 @@ cell scale steady 2 >/dev/null 2>err || fail "scaling after there was room again
 for pid in $(echo "$before" | tr -dc '0-9\\n'); do kill -0 "$pid" || fail "process $pid is gone"; done
 echo "kept"
 cell down >/dev/null 2>err || fail down
+dd if=/dev/zero of="$CELL_HOME/ballast" bs=4k >/dev/null 2>&1
+cell up >/dev/null 2>err && fail "an agent started on a full disk"
+grep -q "the disk of $CELL_HOME is full" err || fail "the start does not say which disk is full"
 echo "done"
 `;
 

@@ -1,11 +1,9 @@
-import { CellError, errorCode } from "../../base/mod.ts";
-
-const FULL_DISK: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT"]);
+import { CellError, isDiskFull } from "../../base/mod.ts";
 
 /** The error for something that the disk refused: RESOURCE_EXHAUSTED if it is full, else UNAVAILABLE. */
 export function refusedByDisk(attempt: string, error: unknown): CellError {
   if (error instanceof CellError) return error;
-  const isFull = FULL_DISK.has(errorCode(error) ?? "");
+  const isFull = isDiskFull(error);
   const advice =
     "The member tries again by itself. If the disk stays broken, give the member an empty one: it gets the " +
     "store from the other members.";
