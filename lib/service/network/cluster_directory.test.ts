@@ -212,6 +212,40 @@ test("a service is not said to be nowhere when the agent is too slow to name its
   expect(await world.find()).toEqual(["near/hello@1 1"]);
 });
 
+test("a service is not said to be nowhere when the agent does not say which nodes are silent", async () => {
+  const world = new World();
+  world.agent.members = () => Promise.reject(new CellError("DEADLINE_EXCEEDED", "no answer"));
+  const error = await rejection(world.find());
+  expect([error.code, error.retryable, isNowhere(error)]).toEqual(["UNAVAILABLE", true, false]);
+});
+
+test("an agent that lacks the list of services only costs the near names", async () => {
+  const world = new World();
+  world.agent.services = () => Promise.reject(new CellError("NOT_FOUND", "no such method"));
+  expect(isNowhere(await rejection(world.find()))).toBe(true);
+});
+
+test("a listing outlasts an error of the agent, but hides no fault of the program", async () => {
+  const world = new World();
+  world.local = ["hello@1"];
+  world.agent.self = () => Promise.reject(new CellError("DEADLINE_EXCEEDED", "no answer"));
+  expect(await world.list()).toEqual(["hello@1 0"]);
+  world.agent.self = () => Promise.reject(new TypeError("a fault"));
+  await expect(world.list()).rejects.toThrow("a fault");
+  world.directory.close();
+});
+
+test("a caller that insists on the network is told that the agent does not answer", async () => {
+  const world = new World({ isInsisting: true });
+  world.local = ["hello@1"];
+  world.agent.discover = () => Promise.reject(new CellError("DEADLINE_EXCEEDED", "no answer"));
+  expect(await rejection(world.find())).toMatchObject({
+    code: "UNAVAILABLE",
+    message: "asking the node agent where hello listens: no answer",
+    data: { started: false },
+  });
+});
+
 test("an agent that does not answer has not said that there is no such service elsewhere, and keeps nothing from here", async () => {
   const world = new World();
   world.agent.onLookup = () => Promise.reject(new CellError("UNAVAILABLE", "the agent is gone"));

@@ -1,4 +1,4 @@
-import type { CatalogInstance, Member } from "../../agent_api/mod.ts";
+import type { CatalogInstance } from "../../agent_api/mod.ts";
 import { answerWithin, CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted } from "../../rpc/mod.ts";
 import { type Directory, type Endpoint, nowhere, type Reach } from "../../routing/mod.ts";
@@ -113,7 +113,11 @@ export class ClusterDirectory implements Directory {
   /** Over the network only. What sleeps here is started, and found by the next attempt when it listens. */
   async #insist(service: string): Promise<Endpoint[]> {
     const { agent } = this.options;
-    const running = await this.#endpointsOf(agent.discover(service)).catch(() => []);
+    const running = await this.#endpointsOf(agent.discover(service)).catch((thrown: unknown) => {
+      const error = toCellError(thrown);
+      const message = `asking the node agent where ${service} listens: ${error.message}`;
+      throw notStarted(new CellError(ABSENT.has(error.code) ? "UNAVAILABLE" : error.code, message, { cause: error }));
+    });
     if (running.length > 0) return running;
     const found = await this.#startHere(service, this.#lookUp(service));
     const elsewhere = found.filter(({ distance }) => distance > 0);
@@ -181,18 +185,18 @@ export class ClusterDirectory implements Directory {
         },
       });
     }
-    // Without an answer a listing has this machine's instances; the next one asks again.
-    if (this.#self === undefined) await this.#whoIsSelf().catch(() => {});
+    // Without an answer a listing has this machine's instances; the next one asks again, and `find` reports the error.
+    if (this.#self === undefined) await answerOrError(this.#whoIsSelf());
     if (this.#known === undefined) await answerWithin(this.#firstNews.promise, NEWS_MS_MAX);
   }
 
   async #nowhere(service: string, here: CellError): Promise<CellError> {
     const { agent } = this.options;
-    const [services, members] = await Promise.all([
-      agent.services().catch((): string[] => []),
-      agent.members().catch((): Member[] => []),
-    ]);
-    const others = members.filter(({ isSelf }) => !isSelf);
+    const [names, members] = await Promise.all([answerOrError(agent.services()), answerOrError(agent.members())]);
+    if (members instanceof CellError && ABSENT.has(members.code)) return unasked(here, members);
+    // The lookup has had its answer. An agent that refuses these lists only costs the hints.
+    const services = names instanceof CellError ? [] : names;
+    const others = members instanceof CellError ? [] : members.filter(({ isSelf }) => !isSelf);
     const silent = others.filter(({ state }) => SILENT.has(state)).map(({ name }) => name);
     return nowhere({ service, here, services, silent, wasAsked: others.some(({ state }) => state === "alive") });
   }
@@ -202,4 +206,14 @@ export class ClusterDirectory implements Directory {
 function unasked(here: CellError, silence: CellError): CellError {
   const message = `${here.message} Whether another node has it the node agent does not say: ${silence.message}`;
   return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false }, cause: silence });
+}
+
+/** The agent's answer, or its error as a value. Any other exception is a fault of this program, and is thrown. */
+async function answerOrError<T>(asked: Promise<T>): Promise<T | CellError> {
+  try {
+    return await asked;
+  } catch (error) {
+    if (error instanceof CellError) return error;
+    throw error;
+  }
 }
