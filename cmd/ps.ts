@@ -1,7 +1,13 @@
 import type { ServiceStatus } from "../lib/agent_api/mod.ts";
 import { CellError, didYouMean } from "../lib/base/mod.ts";
 import { NUCLEUS } from "../lib/home/mod.ts";
-import { instanceSandboxes, type ServiceProcess, type Snapshot, takeSnapshot } from "../lib/machine/mod.ts";
+import {
+  instanceSandboxes,
+  type ServiceProcess,
+  type Snapshot,
+  takeSnapshot,
+  withMeasuredRates,
+} from "../lib/machine/mod.ts";
 import { sayUnanswered } from "./ask_nodes.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
@@ -27,7 +33,7 @@ export function command(): AnyCommand {
     ],
     notes: "NOW: calls in flight. P50: median of the method that is called most; P99: 99th\n" +
       "percentile of the slowest. MEMORY: what the process has for itself. CALLS/S and\n" +
-      "CPU: of the last heartbeat interval; of what `cell run` serves, all its life.",
+      "CPU: of the last heartbeat interval; with `cell run`, of half a second.",
   })
     .argument("[service]", "only this service", parseServiceName)
     .option("-a, --all", "of every node; exit code 1 if one does not answer or has failed")
@@ -43,7 +49,8 @@ export function command(): AnyCommand {
       if (all || near !== undefined) return await listCluster(service, near, wide, json);
       if (on !== undefined) return await listNode(on, service, wide, json);
       const snapshot = await takeSnapshot();
-      const shown = withSandboxes(wanted(snapshot.processes, service), wide ? instanceSandboxes() : undefined);
+      const measured = await withMeasuredRates(wanted(snapshot.processes, service));
+      const shown = withSandboxes(measured, wide ? instanceSandboxes() : undefined);
       if (service !== undefined && shown.length === 0) await assertKnown(service, snapshot);
       if (json) return await printJson(shown);
       if (shown.length > 0) {
@@ -69,7 +76,7 @@ async function listCluster(
 ): Promise<void> {
   const { clusterProcesses } = await import("./cluster_processes.ts");
   const { processes, services, answers, failed } = await clusterProcesses(nearNode, isWide);
-  const shown = wanted(processes, service);
+  const shown = await withMeasuredRates(wanted(processes, service));
   const idle = services.filter(({ node, name }) =>
     (service === undefined || name === service) &&
     !shown.some((process) => process.node === node && process.service === name)

@@ -1,6 +1,13 @@
 import { SECOND } from "../lib/base/mod.ts";
 import { NUCLEUS } from "../lib/home/mod.ts";
-import { readProcesses, RecentWork, type Snapshot, takeSnapshot, withRecentFigures } from "../lib/machine/mod.ts";
+import {
+  readProcesses,
+  RecentWork,
+  type Snapshot,
+  takeSnapshot,
+  withMeasuredRates,
+  withRecentFigures,
+} from "../lib/machine/mod.ts";
 import { stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { EventInbox } from "./event_inbox.ts";
@@ -34,7 +41,8 @@ export function command(): AnyCommand {
     .option("--once", "print one frame and end")
     .action(async (service, { once }) => {
       if (once) {
-        const state = startState(await snapshotOf(service));
+        const snapshot = await snapshotOf(service);
+        const state = startState({ ...snapshot, processes: await withMeasuredRates(snapshot.processes) });
         return await printLines(topFrame(state, stdoutWidth(), undefined, stdoutStyle()));
       }
       if (!isTerminal(STDOUT) || !process.stdout.isTTY) {

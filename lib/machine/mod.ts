@@ -23,6 +23,7 @@ export { examineMachine } from "./examine.ts";
 export { mergeProcesses, type ProcessState, type ServiceProcess } from "./service_processes.ts";
 export { instanceSandboxes } from "./instance_sandboxes.ts";
 export { DurationSum } from "./duration_sum.ts";
+export { withMeasuredRates } from "./measured_rates.ts";
 export { readProcesses } from "./process_readings.ts";
 export { type Increase, Increases } from "./reading_increase.ts";
 export {

@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import type { InstanceLoad, InstanceStatus } from "../agent_api/mod.ts";
 import type { ServerStats } from "../rpc/mod.ts";
 import type { Instance } from "../service/mod.ts";
+import { withRatesUntil } from "./measured_rates.ts";
 import { mergeProcesses } from "./service_processes.ts";
 
 const LOAD: InstanceLoad = {
@@ -117,9 +118,9 @@ test("an instance that cannot run is listed with the reason and without a proces
   });
 });
 
-test("without an agent everything is known but who looks after it, and rates are since the start", () => {
+test("without an agent everything is known but who looks after it, and a young process has the rates of its life", () => {
   const [bare, silent, draining] = mergeProcesses(
-    [found(undefined, stats()), found(1, undefined), found(2, stats({ draining: true }))],
+    [found(undefined, stats({ uptimeMs: 4000 })), found(1, undefined), found(2, stats({ draining: true }))],
     [],
     usage,
   );
@@ -128,8 +129,8 @@ test("without an agent everything is known but who looks after it, and rates are
     number: null,
     state: "up",
     restarts: 0,
-    callsPerSecond: 2,
-    cpuShare: 0.2,
+    callsPerSecond: 5,
+    cpuShare: 0.5,
   });
   expect(silent).toMatchObject({
     instance: "hello@1",
@@ -151,4 +152,15 @@ test("instances are sorted by service and number", () => {
     instance
   );
   expect(names).toEqual(["hello@2", "hello@3", "hello@10"]);
+});
+
+test("an older process without heartbeats has the rates between two looks, not those of its life", () => {
+  const look = (changes: Partial<ServerStats>, cpuMs: number) =>
+    mergeProcesses([found(undefined, stats(changes))], [], () => ({ memoryBytes: 1, cpuMs }));
+  const first = look({}, 2000);
+  const rates = (later: typeof first) => withRatesUntil(first, later).map((one) => [one.callsPerSecond, one.cpuShare]);
+  expect(rates(look({ uptimeMs: 10_500 }, 2000))).toEqual([[0, 0]]);
+  expect(rates(look({ uptimeMs: 10_500, calls: 70 }, 2250))).toEqual([[100, 0.5]]);
+  expect(rates(look({ uptimeMs: 100, calls: 0 }, 10))).toEqual([[null, null]]);
+  expect(rates([])).toEqual([[null, null]]);
 });

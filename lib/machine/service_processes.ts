@@ -4,6 +4,7 @@ import { compareInstances } from "../home/mod.ts";
 import type { MethodStats, ServerStats } from "../rpc/mod.ts";
 import type { Instance } from "../service/mod.ts";
 import { privateMemoryBytesOf, processEntry } from "../sys/mod.ts";
+import { RECENT_MS } from "./recent_work.ts";
 
 /** Where a process is in its life; "silent" when nobody looks after it and it does not answer. */
 export type ProcessState = InstanceState | "silent";
@@ -28,7 +29,7 @@ export interface ServiceProcess {
   inFlight: number | null;
   calls: number | null;
   errors: number | null;
-  /** Over the last heartbeat interval; of a process that the agent does not know, since it started. */
+  /** Over the last heartbeat interval. A process without heartbeats has it in its first seconds, or by `withMeasuredRates`. */
   callsPerSecond: number | null;
   /** The median of the method that is called most; null before the first call. */
   p50Micros: number | null;
@@ -83,7 +84,9 @@ function describe(
   const pid = live?.pid ?? known?.pid ?? null;
   const { memoryBytes, cpuMs } = pid === null ? {} as Partial<Usage> : usage(pid);
   const uptimeMs = stats?.uptimeMs ?? known?.uptimeMs ?? null;
-  const lifeSeconds = stats === undefined ? undefined : Math.max(stats.uptimeMs, 1) / SECOND;
+  // The average of a longer life says nothing of the present.
+  const isYoung = stats !== undefined && stats.uptimeMs <= RECENT_MS;
+  const lifeSeconds = isYoung ? Math.max(stats.uptimeMs, 1) / SECOND : undefined;
   return {
     service: known?.service ?? live!.service,
     instance: known?.instance ?? live!.instance,
