@@ -6,6 +6,7 @@ import { testCommand } from "../lib/project/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { durationWithin } from "./duration_text.ts";
 import { EXIT } from "./exit_code.ts";
+import { ProcessFamily } from "./process_family.ts";
 import { selfCommand } from "./self.ts";
 import { signalExitCode, SignalRelay } from "./signal_relay.ts";
 import { say } from "./stderr.ts";
@@ -53,13 +54,23 @@ export function command(): AnyCommand {
       const isSlow = await answerWithin(runner.exited.then(() => false), MACRO_DOUBT_MS, () => true);
       // The runner drops the message of a macro that throws. If a test imports the calling file, it also never ends.
       const failures = isSlow || runner.exitCode === EXIT.failed
-        ? await macroFailuresOfTests(places, runtimeOptions, selfCommand("__macros"))
+        ? await macroFailuresOfTests(places, runtimeOptions, selfCommand("__macros")).catch((error) =>
+          giveUp(runner, error)
+        )
         : [];
       for (const line of failures) say(line);
       if (failures.length > 0 && runner.exitCode === null) say("The tests may hang because of that. Ctrl-C ends them.");
       await runner.exited;
       process.exitCode = runner.exitCode ?? signalExitCode(runner.signalCode!);
     });
+}
+
+/** Ends a runner that hangs in a macro, and throws `error`. A runner that has ended by itself keeps its verdict. */
+async function giveUp(runner: Bun.Subprocess, error: unknown): Promise<string[]> {
+  if (runner.exitCode !== null || runner.signalCode !== null) return [];
+  new ProcessFamily(runner).signal("SIGKILL");
+  await runner.exited;
+  throw error;
 }
 
 /** `[cell.env]` of the working directory, and over it that of the folder of the tests. */

@@ -26,8 +26,8 @@ export async function throwMacroFailure(
 }
 
 /**
- * For tests that have failed or hang: runs the macros that they lead to again, and returns a line for each that throws. `paths` are
- * files of tests or folders with them.
+ * For tests that have failed or hang: runs the macros that they lead to again, and returns a line for each that throws. Throws
+ * DEADLINE_EXCEEDED for one that does not end. `paths` are files of tests or folders with them.
  */
 export async function macroFailuresOfTests(
   paths: readonly string[],
@@ -40,7 +40,7 @@ export async function macroFailuresOfTests(
   for (const file of new Set(files)) {
     if (macroCalls(file, readFileSync(file, "utf8")).length === 0) continue;
     await bundle(file, options, macroCommand).catch((error: unknown) => {
-      if (!(error instanceof CellError)) throw error;
+      if (!(error instanceof CellError) || error.code === "DEADLINE_EXCEEDED") throw error;
       // The runner has named the other mistakes.
       for (const line of error.message.split("\n")) if (THROWN.test(line)) lines.add(line.trim());
     });

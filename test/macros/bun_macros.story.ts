@@ -39,6 +39,19 @@ test.concurrent("a macro that never settles ends the deploy, and the processes t
   await expectNothingLeft(machine);
 }, TEST_MS);
 
+test.concurrent.each(["waits()", "loops()"])(
+  "the macro %s ends cell test, and all that it has started",
+  async (call) => {
+    await using machine = await machineCalling(call);
+    machine.write("shop.test.ts", 'import "./shop.ts";');
+    const { exit, stderr } = await machine.cell(["test", "shop.test.ts"]);
+    expect(stderr).toMatch(/the macro at shop.ts:2 has not finished within 10 s/);
+    expect(exit).toBe(4);
+    await expectNothingLeft(machine);
+  },
+  TEST_MS,
+);
+
 test.concurrent.each(["SIGINT", "SIGKILL"] as const)(
   "an endless loop ends with a deploy that gets %s",
   async (signal) => {
