@@ -9,6 +9,7 @@ import { foundingNode } from "./founding_node.ts";
 import type { StoreMember } from "./store_member.ts";
 import { readStoreRecord } from "./store_record.ts";
 import type * as Api from "./role_api.ts";
+import { UNREACHED } from "./roster.ts";
 import { isAlone, nodeId, nodes } from "./surroundings.ts";
 
 /** How often it is looked whether all members are there. */
@@ -57,19 +58,35 @@ export async function settleStore(service: string, instances: number): Promise<s
   const client = await connectService(service);
   try {
     await client.call("found", []);
-    const untilMs = performance.now() + SETTLE_MS_MAX;
-    const isSettled = (members: Api.MemberStatus[]) =>
-      members.length >= instances && members.some(({ role }) => role === "leader") &&
-      members.every(({ role, is_reachable }) => role !== "learner" && is_reachable);
-    while (performance.now() < untilMs) {
-      const members = await client.call("members", []).catch(() => []) as Api.MemberStatus[];
-      if (isSettled(members)) break;
-      await Bun.sleep(LOOK_MS);
-    }
-    return (await client.call("status", []) as Api.StoreStatus).warnings;
+    return await settledWarnings({
+      members: () => client.call("members", []) as Promise<Api.MemberStatus[]>,
+      status: () => client.call("status", []) as Promise<Api.StoreStatus>,
+    }, instances);
   } finally {
     await client.close();
   }
+}
+
+/** The questions that tell whether a store is whole. */
+interface SettlingStore {
+  members(): Promise<Pick<Api.MemberStatus, "role" | "is_reachable">[]>;
+  status(): Promise<Pick<Api.StoreStatus, "warnings">>;
+}
+
+/** Waits until a store has `instances` voters that reach each other, or for `SETTLE_MS_MAX`. Gives its warnings. */
+export async function settledWarnings(store: SettlingStore, instances: number): Promise<string[]> {
+  const untilMs = performance.now() + SETTLE_MS_MAX;
+  for (; performance.now() < untilMs; await Bun.sleep(LOOK_MS)) {
+    // A member that has not joined yet fails. The last question reports a failure that stays.
+    const members = await store.members().catch(() => []);
+    const isWhole = members.length >= instances && members.some(({ role }) => role === "leader") &&
+      members.every(({ role, is_reachable }) => role !== "learner" && is_reachable);
+    if (!isWhole) continue;
+    // The list is the leader's. Any member tells the status, and it may find the newest one later.
+    const { warnings } = await store.status();
+    if (!warnings.some((warning) => warning.includes(UNREACHED))) return warnings;
+  }
+  return (await store.status()).warnings;
 }
 
 /** One node decides, so that a cluster has one store. */

@@ -8,6 +8,9 @@ import type { Replica } from "./replica/mod.ts";
 import type * as Api from "./role_api.ts";
 import { hasLeftCluster, nodes } from "./surroundings.ts";
 
+/** The words by which a warning tells of members that do not answer. */
+export const UNREACHED = "cannot be reached";
+
 /** How often it is looked whether a change is done. */
 const LOOK_MS = 20 * MS;
 /** After so long, a member that has not taken over is asked again. */
@@ -247,7 +250,7 @@ export class Roster {
     const away = voters.filter((id) => id !== this.member.id && !this.member.links.isAnswering(id));
     if (away.length > 0) {
       const advice = `For a machine that is gone for good: cell consensus remove ${away[0]}`;
-      warnings.push(`${away.join(", ")} cannot be reached. ${advice}`);
+      warnings.push(`${away.join(", ")} ${UNREACHED}. ${advice}`);
     }
     if (voters.length === 2) {
       warnings.push(
