@@ -33,6 +33,7 @@ export function historyVectors(): HistoryVector[] {
   const teamRelease = team.releaseBody("ledger");
   const next = alice.releaseBody("exchange");
   const dependency = { name: "books", service: "ledger", authority: bob.publicKey, mirrors: ["example.org/ledger"] };
+  const source = { hash: Bun.SHA256.hash("a source", "hex"), bytes: 4711 };
   const keys = { kind: "keys", authority, keys: [bob.publicKey], threshold: 1 };
   const alive = { kind: "alive" };
   const weak = alice.sign({ kind: "keys", authority, keys: [`ed25519:${IDENTITY}`], threshold: 1 });
@@ -41,6 +42,7 @@ export function historyVectors(): HistoryVector[] {
   const cases: [name: string, file: string, fault?: string][] = [
     ["only keys", first.text],
     ["every kind", alice.release("exchange", { dependencies: [dependency] }).withdraw("exchange", 1).alive().text],
+    ["a release with its source", alice.release("exchange", { source }).text],
     ["two of three keys", team.forged(teamRelease, [releaseKey, carol])],
     ["alive by one of three keys", team.forged(alive, [carol])],
     ["no keys", alice.keys([]).text],
@@ -83,6 +85,9 @@ export function historyVectors(): HistoryVector[] {
     ["a release number again", alice.forged({ ...next, release: 1 }), "expected release 2"],
     ["a name with a path", alice.forged({ ...next, service: "../x" }), "service:"],
     ["a hash in upper case", alice.forged({ ...next, package: "A".repeat(64) }), "package:"],
+    ["a source that is no object", alice.forged({ ...next, source: source.hash }), "source:"],
+    ["a source without a hash", alice.forged({ ...next, source: { bytes: source.bytes } }), "source.hash:"],
+    ["a source of negative size", alice.forged({ ...next, source: { ...source, bytes: -1 } }), "source.bytes:"],
     ["a dependency twice", alice.forged({ ...next, dependencies: [dependency, dependency] }), "twice"],
     ["a withdrawal of nothing", alice.forged({ kind: "withdraw", service: "exchange", release: 2 }), "not released"],
   ];
