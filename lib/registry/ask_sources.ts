@@ -19,7 +19,7 @@ import { trustedAuthors } from "./trusted_authors.ts";
 const ANSWER_MS_MAX = { mirror: 120 * SECOND, peer: 30 * SECOND } as const;
 
 /** The wait for the others once one source has a history that is as good as the stored one. The DHT names holders that are gone. */
-const PATIENCE_MS = { mirror: 20 * SECOND, peer: 2 * SECOND } as const;
+export const PATIENCE_MS = { mirror: 20 * SECOND, peer: 2 * SECOND } as const;
 
 /** A place that may have an author's file: a git mirror, a node of the cluster, a holder from the DHT. None is trusted. */
 export interface HistorySource extends SourceName {

@@ -1,11 +1,11 @@
-import { expect, test } from "bun:test";
+import { expect, jest, test } from "bun:test";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { restoreBackup, writeBackup } from "../backup/mod.ts";
 import { AmbiguousName } from "../base/mod.ts";
-import { eachInHome } from "../base/testing/temporary_folder.ts";
+import { eachInHome, settled } from "../base/testing/mod.ts";
 import { home, initHome } from "../home/mod.ts";
-import { currentHistory, type HistorySource } from "./ask_sources.ts";
+import { currentHistory, type HistorySource, PATIENCE_MS } from "./ask_sources.ts";
 import { authorPath } from "./core/mod.ts";
 import { TestAuthor } from "./core/testing/test_author.ts";
 import { findService, type SourcesOf } from "./find_author.ts";
@@ -72,14 +72,16 @@ test("a silent peer is given up once another source is good, but not for a damag
     kind: "peer",
     history: (_, signal) => new Promise((resolve) => signal.addEventListener("abort", () => resolve(undefined))),
   };
+  const late = Promise.withResolvers<Uint8Array>();
+  const slow: HistorySource = { name: "node slow", kind: "peer", history: () => late.promise };
+  jest.useFakeTimers();
   const first = currentHistory(alice.authority, [silent, mirror(alice)]);
-  // Its answer comes when the patience with both peers is over.
-  const slow: HistorySource = {
-    name: "node slow",
-    kind: "peer",
-    history: () => first.then(() => Bun.sleep(10)).then(() => bob.bytes),
-  };
   const second = currentHistory(bob.authority, [slow, mirror(damaged(bob))]);
+  await settled();
+  jest.advanceTimersByTime(PATIENCE_MS.peer);
+  await settled();
+  jest.useRealTimers();
+  late.resolve(bob.bytes);
   expect((await first).reports[0]).toMatchObject({ state: "unreachable" });
   expect((await second).reports.map(({ state }) => state)).toEqual(["current", "damaged"]);
 });

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from "bun:test";
 import { CellError, KIB, MIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { settled } from "../../base/testing/mod.ts";
 import {
   HEAD_START_MS,
   HEAT_BYTES,
@@ -14,6 +15,11 @@ const STEP_MS = 10;
 
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
+
+/** Resolves when `race` has moved the virtual clock so far. */
+function virtualTime(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}
 
 interface Conduct {
   /** @default 0 */
@@ -36,7 +42,7 @@ class FakeHolder implements Holder {
   constructor(readonly name: string, private readonly conduct: Conduct, private readonly sizeBytes: number) {}
 
   async has(): Promise<boolean> {
-    await new Promise((resolve) => setTimeout(resolve, this.conduct.answerMs ?? 0));
+    await virtualTime(this.conduct.answerMs ?? 0);
     return this.conduct.has ?? true;
   }
 
@@ -44,7 +50,7 @@ class FakeHolder implements Holder {
     const { bytesPerSecond, silentAt = Infinity, failsAt = Infinity, crawlsAt = Infinity } = this.conduct;
     this.startsAtMs.push(performance.now());
     for (let bytes = 0; bytes < this.sizeBytes || bytes >= crawlsAt;) {
-      await new Promise((resolve) => setTimeout(resolve, STEP_MS));
+      await virtualTime(STEP_MS);
       signal.throwIfAborted();
       if (bytes >= failsAt) throw new CellError("DATA_LOSS", "wrong hash");
       const count = bytes >= silentAt ? 0 : (bytes >= crawlsAt ? 20 * KIB : bytesPerSecond) * STEP_MS / SECOND;
@@ -61,7 +67,7 @@ async function race(sizeBytes: number, peers: Record<string, Conduct>, mirrors: 
   const startMs = performance.now();
   const running = raceHolders([Promise.resolve(peerHolders)], mirrorHolders);
   while (Bun.peek.status(running) === "pending" && performance.now() - startMs < MINUTE) {
-    for (let turn = 0; turn < 20; turn++) await Promise.resolve();
+    await settled();
     jest.advanceTimersByTime(STEP_MS);
   }
   expect(Bun.peek.status(running)).toBe("fulfilled");
