@@ -25,6 +25,8 @@ demo: build
 
 test: build
 	@scripts/debian-packages.sh
+	@# systemd checks the units of the guide. A developer's machine does not get an init system unasked.
+	@[ "$$CI" != true ] || scripts/debian-packages.sh systemd
 	@$(BUN) scripts/test.ts $(TESTS)
 
 # Packing, services on real packages from npm, and the npm package of Cell. Takes minutes; `.ci/run` runs it before `make test`.

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { lacks } from "../lib/base/testing/mod.ts";
 import { COMMAND, CommandMachine, until } from "../test/harness/mod.ts";
 import { OnTerminal } from "./testing/on_terminal.ts";
 
@@ -75,8 +76,7 @@ function startShell(shell: string, startUp: string): OnTerminal {
 }
 
 for (const [title, shell, startUp, names, takesControls] of SHELLS) {
-  const isMissing = [shell, "setsid"].some((program) => Bun.which(program) === null) && process.env["CI"] === undefined;
-  test.skipIf(isMissing)(`${title}: Tab completes a word as the service called it`, async () => {
+  test.skipIf(lacks(shell, "setsid"))(`${title}: Tab completes a word as the service called it`, async () => {
     await using terminal = startShell(shell, startUp);
     const words = join(machine.folder, "words");
     terminal.press("echo star''ted\r");

@@ -6,8 +6,9 @@ command -v dpkg-query >/dev/null 2>&1 || exit 0
 
 # The arm64 binary runs under emulation; workers run in bubblewrap; the completions run in the
 # shells they are for; machines on one LAN are network namespaces, and nftables makes a router of one.
+# The seccomp filter is compared with the kernel's headers, and an ext4 is made to fail.
 # Arguments replace this list.
-packages="${*:-qemu-user-static libc6-arm64-cross zsh fish python3-minimal iproute2 nftables bubblewrap}"
+packages="${*:-qemu-user-static libc6-arm64-cross zsh fish python3-minimal iproute2 nftables bubblewrap linux-libc-dev e2fsprogs}"
 
 missing=""
 for package in $packages; do

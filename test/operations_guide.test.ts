@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { lacks } from "../lib/base/testing/mod.ts";
 import { COMMANDS } from "../cmd/commands.ts";
 import { Machine, processesOf, until } from "./harness/mod.ts";
 
@@ -44,15 +45,13 @@ test("the journal finds the agent by the name of its process", () => {
   expect(files).toEqual(["cell-nucleus", "cell-nucleus"]);
 });
 
-const systemdAnalyze = Bun.which("systemd-analyze");
-
-test.skipIf(systemdAnalyze === null)("systemd understands every line of both units", async () => {
+test.skipIf(lacks("systemd-analyze"))("systemd understands every line of both units", async () => {
   await using machine = new Machine();
   for (const [scope, unit] of [["--system", SYSTEM], ["--user", USER]] as const) {
     // The binary and the user are not on every machine; everything else is to be understood.
     const here = unit.replaceAll("/usr/local/bin/cell", machine.binary).replace(/^User=.*$/m, "");
     const path = machine.write("cell-test.service", here);
-    const checked = await machine.cell([scope, "verify", path], { command: [systemdAnalyze!] });
+    const checked = await machine.cell([scope, "verify", path], { command: ["systemd-analyze"] });
     expect(checked.stderr.split("\n").filter((line) => line.includes("cell-test.service"))).toEqual([]);
   }
 });

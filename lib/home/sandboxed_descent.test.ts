@@ -1,12 +1,12 @@
 import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
+import { lacks } from "../base/testing/mod.ts";
 import { TestHome } from "../service/testing/mod.ts";
 import { sandboxOfProcess, serviceOfProcess } from "./descent.ts";
 import { dataDirectory } from "./home.ts";
 
 /** Without the right to raise limits, as in a sandbox. Only root has that right to drop. */
 const CONFINED = ["setpriv", "--no-new-privs", ...(process.getuid!() === 0 ? ["--bounding-set=-sys_resource"] : [])];
-const hasTools = ["setpriv", "prlimit"].every((tool) => Bun.which(tool) !== null);
 
 /** Runs `script` in a shell below `prefix`, and then leaves an orphan without an environment. Gives its pid. */
 async function orphan(home: TestHome, prefix: readonly string[], script: string = ""): Promise<number> {
@@ -30,7 +30,7 @@ function belowWorker(service: string): string[] {
   return [...CONFINED, process.execPath, "-e", code];
 }
 
-describe.skipIf(!hasTools)("a process below a sandboxed worker", () => {
+describe.skipIf(lacks("setpriv", "prlimit"))("a process below a sandboxed worker", () => {
   test("is that service's after all its parents have ended", async () => {
     await using home = new TestHome();
     for (const service of ["hello", "other"]) dataDirectory(service);

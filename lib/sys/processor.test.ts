@@ -1,6 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { lacks } from "../base/testing/mod.ts";
 import { systemError } from "./errno.ts";
 import { currentProcessor, leaveProcessor, runnableThreads } from "./processor.ts";
 import * as systemCalls from "./system_call.ts";
@@ -20,7 +21,7 @@ test.skipIf(!isLinux)("a thread that has left its processor may use the same one
   expect(allowedProcessors()).toBe(before);
 });
 
-test.skipIf(!isLinux || Bun.which("taskset") === null)("a thread that is bound to one processor stays there", () => {
+test.skipIf(!isLinux || lacks("taskset"))("a thread that is bound to one processor stays there", () => {
   const processor = currentProcessor();
   const code = `const sys = await import(${JSON.stringify(join(import.meta.dir, "processor.ts"))});
     console.log(JSON.stringify([sys.leaveProcessor(), sys.currentProcessor()]));`;

@@ -86,7 +86,7 @@ test.concurrent("a connection whose headers never end is closed", async () => {
   expect((await gateway.fetch("/readyz")).status).toBe(503);
 }, 120_000);
 
-const hasLan = whyNoLan() === undefined || process.env["CI"] === "true";
+const hasLan = whyNoLan() === undefined;
 
 test.concurrent.skipIf(!hasLan)(
   "another address than loopback needs tokens, and warns of its lack of TLS (needs root)",

@@ -4,22 +4,27 @@ import { BINARY } from "./machine.ts";
 /** Network namespaces of the tests have names that nobody else's have. */
 const PREFIX = "celltest";
 
-/** Why this process cannot make networks of its own; undefined when it can. */
+/** Why this process cannot make networks of its own; undefined when it can. Throws instead with CI=true. */
 export function whyNoLan(): string | undefined {
-  if (process.geteuid?.() !== 0) return "network namespaces need root";
+  if (process.geteuid?.() !== 0) return excuse("network namespaces need root");
   const probe = `${PREFIX}-${process.pid}-probe`;
   try {
     ip("netns", "add", probe);
     ip("netns", "del", probe);
     return undefined;
   } catch (error) {
-    return `network namespaces cannot be made here: ${(error as Error).message.split("\n")[0]}`;
+    return excuse(`network namespaces cannot be made here: ${(error as Error).message.split("\n")[0]}`);
   }
 }
 
-/** Why this process cannot make a router; undefined when it can. */
+/** Why this process cannot make a router; undefined when it can. Throws instead with CI=true. */
 export function whyNoRouter(): string | undefined {
-  return whyNoLan() ?? (Bun.which("nft") === null ? "nft is not installed" : undefined);
+  return whyNoLan() ?? (Bun.which("nft") === null ? excuse("nft is not installed") : undefined);
+}
+
+function excuse(why: string): string {
+  if (process.env["CI"] === "true") throw new Error(`tests with networks of their own have to run: ${why}`);
+  return why;
 }
 
 /** A home router: it gives each connection a port by chance, and lets nothing in that was not asked for. */

@@ -2,8 +2,9 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { lacks } from "../../lib/base/testing/mod.ts";
 import { run } from "../harness/provide_tool.ts";
-import { lacks, sampleFolder } from "./models/workbench.ts";
+import { sampleFolder } from "./models/workbench.ts";
 
 const SLOW_MS = 120_000;
 const [go, rust, java, c] = [sampleFolder("go"), sampleFolder("rust"), sampleFolder("java"), sampleFolder("c")];

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { cpSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { lacks } from "../../lib/base/testing/mod.ts";
 import { Machine } from "../harness/mod.ts";
 import { run } from "../harness/provide_tool.ts";
 import { PYTHON } from "./models/install.ts";
-import { lacks } from "./models/workbench.ts";
 
 const EXAMPLE = join(import.meta.dir, "../../examples/macros");
 const MAKE_ORDER = "from order import Order; order = Order(item='tea', changedAt=0, changedBy='ada')";

@@ -2,12 +2,13 @@ import { describe, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { seededRandom } from "../../lib/base/mod.ts";
+import { lacks } from "../../lib/base/testing/mod.ts";
 import { fromJson, parseJson, toJson } from "../../lib/json/mod.ts";
 import { type MacroInput, randomValue } from "../../lib/schema/mod.ts";
 import { run } from "../harness/provide_tool.ts";
 import { MYPY_CACHE, PYTHON } from "./models/install.ts";
 import { PATTERNS, samplesFor } from "./models/samples.ts";
-import { lacks, sampleFolder } from "./models/workbench.ts";
+import { sampleFolder } from "./models/workbench.ts";
 
 const SLOW_MS = 120_000;
 const VALUES_OF_A_TYPE = 25;

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { lacks } from "../../lib/base/testing/mod.ts";
 import type { NodeStatus } from "../../lib/agent_api/mod.ts";
 import { connectNucleus } from "../../lib/agent_client/mod.ts";
 import { processesOf, until } from "../harness/mod.ts";
@@ -134,12 +135,10 @@ test("the agent is a service: it describes itself and answers calls", async () =
   expect((await machine.ok(["run", script])).stdout).toBe("test\n");
 });
 
-const python = Bun.which("python3");
-
-test.skipIf(python === null)("another language asks the agent with nothing but the protocol", async () => {
+test.skipIf(lacks("python3"))("another language asks the agent with nothing but the protocol", async () => {
   await using machine = await NodeMachine.up();
   const client = Bun.spawn([
-    python!,
+    "python3",
     join(import.meta.dir, "../clients/python_client.py"),
     join(machine.home, "run/nucleus.sock"),
   ], {

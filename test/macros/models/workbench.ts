@@ -12,10 +12,3 @@ export function sampleFolder(macro: string): { folder: string; paths: string[] }
   for (const [path, text] of Object.entries(files)) writeFileSync(join(folder, path), text);
   return { folder, paths: Object.keys(files) };
 }
-
-/** Whether the tests that need a program are skipped. In CI they fail instead. */
-export function lacks(program: string): boolean {
-  const isSkipped = Bun.which(program) === null && process.env["CI"] !== "true";
-  if (isSkipped) console.error(`${program} is absent: the tests that need it are skipped`);
-  return isSkipped;
-}
