@@ -4,6 +4,14 @@ import { sourceEntry } from "../lib/package/mod.ts";
 import type { RoleEntry } from "../lib/role/mod.ts";
 import { UsageError } from "./usage_error.ts";
 
+/** Parts of cell that look like roles and cannot be deployed, each with the command to type instead. */
+const BUILT_IN: ReadonlyMap<string, string> = new Map([
+  [NUCLEUS, "is the agent, which keeps the others running: cell up starts it"],
+  ["worker", "is an agent without other roles: cell worker runs it"],
+  ["registry", "needs no deploy: every agent shares its packages. See cell registry --help"],
+  ["codegen", "needs no deploy: cell generate writes clients, and cell expand models"],
+]);
+
 /** What `cell deploy` makes a package of: the path of a file or folder, or a role. */
 export type DeploySource = string | RoleEntry;
 
@@ -17,7 +25,8 @@ export function deploySource(text: string, roles: readonly RoleEntry[]): DeployS
   if (ownService() === text) return ".";
   const role = roles.find(({ name }) => name === text);
   if (role !== undefined) return role;
-  if (text === NUCLEUS) throw new UsageError("nucleus is the agent, which keeps the others running: cell up starts it");
+  const instead = BUILT_IN.get(text);
+  if (instead !== undefined) throw new UsageError(`${text} ${instead}`);
   return text;
 }
 
