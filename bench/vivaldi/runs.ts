@@ -1,9 +1,13 @@
-import { DEFAULTS, SERF } from "../../lib/vivaldi/mod.ts";
+import { Vivaldi } from "../../lib/vivaldi/mod.ts";
+import { SerfNode } from "../../lib/vivaldi/testing/serf_node.ts";
 import { type Errors, type Picks, Swarm, type SwarmOptions } from "../../lib/vivaldi/testing/swarm.ts";
 import { median } from "../harness/statistics.ts";
 
 /** The two sides of every comparison. */
-export const PRESETS = { Cell: DEFAULTS, serf: SERF };
+export const PRESETS = {
+  Cell: (random: () => number) => new Vivaldi(random),
+  serf: (random: () => number) => new SerfNode(random),
+};
 export type Preset = keyof typeof PRESETS;
 
 const SEEDS = [1, 2, 3];
@@ -17,7 +21,7 @@ export interface Figures extends Pick<Errors, "median" | "p90" | "p99"> {
 }
 
 /** A simulation without its preset and its seed. */
-export type Scenario = Omit<SwarmOptions, "vivaldi" | "seed">;
+export type Scenario = Omit<SwarmOptions, "makeNode" | "seed">;
 
 /** The figures at each of `stops`, which are numbers of samples in ascending order. Each is the median over the seeds. */
 export function figuresOf(scenario: Scenario, preset: Preset, stops: readonly number[], seeds = SEEDS): Figures[] {
@@ -49,7 +53,7 @@ export function picksOf(
 /** Serf has no near peers. */
 function swarmOf(scenario: Scenario, preset: Preset, seed: number): Swarm {
   const seeksNear = scenario.seeksNear === true && preset === "Cell";
-  return new Swarm({ ...scenario, seeksNear, vivaldi: PRESETS[preset], seed });
+  return new Swarm({ ...scenario, seeksNear, makeNode: PRESETS[preset], seed });
 }
 
 function medianOf<T extends Record<keyof T, number>>(runs: readonly T[]): T {

@@ -1,5 +1,9 @@
 import { MINUTE, MS } from "../base/mod.ts";
 
+/** Axes of the space, the same on all nodes. Each costs 4 bytes on the wire, and little is gained above 8. */
+export const DIMENSIONS = 8;
+/** Two places that are nearer have no direction between them. */
+export const SAME_PLACE_MS = 0.001;
 /** The lowest height. A height of 0 could never grow again under Dabek's rule (section 5.4); the value is serf's. */
 export const HEIGHT_MS_MIN = 0.01 * MS;
 /** The error of a node without samples, and the largest. The value is serf's. */
@@ -13,7 +17,7 @@ export interface Coordinate {
   readonly vector: readonly number[];
   /** The node's access link, which is part of every round trip (Dabek, section 5.4). */
   readonly heightMs: number;
-  /** An offset for what the geometry does not explain; may be negative. Only the serf preset uses it. */
+  /** An offset for what the geometry does not explain; may be negative. Cell publishes 0. */
   readonly adjustmentMs: number;
   /** The usual relative error of the node's estimates, from 0 to `ERROR_MAX`. */
   readonly error: number;
@@ -24,6 +28,7 @@ export type CoordinateFlaw = "dimension" | "extent" | "height" | "error";
 
 /** For error messages: what a coordinate without the flaw has. */
 export const VALID_COORDINATE = {
+  dimension: `a vector of ${DIMENSIONS} numbers`,
   extent: `numbers from -${EXTENT_MS_MAX} to ${EXTENT_MS_MAX}`,
   height: `a height from ${HEIGHT_MS_MIN} to ${EXTENT_MS_MAX}`,
   error: `an error from 0 to ${ERROR_MAX}`,
@@ -37,9 +42,16 @@ export function vectorOf(dimensions: number, partOf: (axis: number) => number): 
   return vector;
 }
 
+/** A random unit vector, which parts two nodes in the same place (Dabek, section 2.4). */
+export function randomDirection(dimensions: number, random: () => number): number[] {
+  const vector = Array.from({ length: dimensions }, () => random() - 0.5);
+  const length = Math.hypot(...vector);
+  return vector.map((part, axis) => length > 0 ? part / length : Number(axis === 0));
+}
+
 /** The coordinate of a node without samples. */
-export function origin(dimensions: number): Coordinate {
-  return { vector: vectorOf(dimensions, () => 0), heightMs: HEIGHT_MS_MIN, adjustmentMs: 0, error: ERROR_MAX };
+export function origin(): Coordinate {
+  return { vector: vectorOf(DIMENSIONS, () => 0), heightMs: HEIGHT_MS_MIN, adjustmentMs: 0, error: ERROR_MAX };
 }
 
 /** The estimated round trip between two nodes. Both coordinates have the same dimension. */
@@ -84,10 +96,10 @@ export function movementMs(from: Coordinate, to: Coordinate): number {
 }
 
 /** What is wrong with a coordinate; undefined for a valid one. NaN fails every comparison here. */
-export function flawOf(coordinate: Coordinate, dimensions: number): CoordinateFlaw | undefined {
+export function flawOf(coordinate: Coordinate): CoordinateFlaw | undefined {
   const { vector, heightMs, adjustmentMs, error } = coordinate;
-  if (vector.length !== dimensions) return "dimension";
-  for (let axis = 0; axis < dimensions; axis++) {
+  if (vector.length !== DIMENSIONS) return "dimension";
+  for (let axis = 0; axis < DIMENSIONS; axis++) {
     if (!(Math.abs(vector[axis]!) <= EXTENT_MS_MAX)) return "extent";
   }
   if (!(Math.abs(adjustmentMs) <= EXTENT_MS_MAX)) return "extent";

@@ -5,13 +5,13 @@
  *
  * **Sources.** "Dabek" is Dabek et al., "Vivaldi: a decentralized network coordinate system", SIGCOMM 2004. "Ledlie" is
  * Ledlie et al., "Network coordinates in the wild", NSDI 2007. The defences follow Seibert et al., "Newton: securing
- * virtual coordinates by enforcing physical laws", 2014. `SERF` is the algorithm of hashicorp/serf, for comparisons.
+ * virtual coordinates by enforcing physical laws", 2014. `testing/serf_node.ts` is hashicorp/serf, for comparisons.
  *
  * **A sample** (`Vivaldi.observe`):
  * 1. An invalid coordinate or round trip is counted and changes nothing.
- * 2. A moving percentile of the peer's last round trips removes the delay of queues (`sampled_peer.ts`).
- * 3. The node moves (`step_rule.ts`). In Dabek's rule only the last sample pulls, so the node never comes to rest
- *    (`single_spring.ts`). Here the springs to the last 32 peers pull together (`relaxation.ts`).
+ * 2. The lowest of the peer's last round trips removes the delay of queues (`sampled_peer.ts`).
+ * 3. The node moves. In Dabek's rule only the last sample pulls, so the node never comes to rest.
+ *    Here the springs to the last 32 peers pull together (`relaxation.ts`).
  * 4. Gravity pulls a little toward the origin, so that the whole does not drift away.
  * 5. The published coordinate follows only if it is off by a good part of the usual error.
  *
@@ -28,12 +28,20 @@
  * **Delays.** A peer can delay an answer, and never hasten it. So a long round trip buys no trust under these laws, and
  * the spring to a near peer keeps some of its force under any strain.
  *
- * **Invariants.** A node's coordinates are always valid. Memory is bounded by `peersMax` and `springs`. One seed gives one
+ * **Invariants.** A node's coordinates are always valid. Memory is bounded by `PEERS_MAX` and `SPRINGS_MAX`. One seed gives one
  * run. `docs/decisions/0049-all-springs-pull-together.md` has the alternatives.
  */
-export { type Coordinate, distanceMs, errorBetween, flawOf, movementMs, VALID_COORDINATE } from "./coordinate.ts";
+export {
+  type Coordinate,
+  DIMENSIONS,
+  distanceMs,
+  errorBetween,
+  flawOf,
+  movementMs,
+  VALID_COORDINATE,
+} from "./coordinate.ts";
 export { decodeCoordinate, encodeCoordinate } from "./coordinate_codec.ts";
 export { nearestOf } from "./nearest.ts";
 export { principalPlane } from "./principal_plane.ts";
+export { SPRINGS_MAX } from "./springs.ts";
 export { SAMPLES_PER_NEAR, Vivaldi } from "./vivaldi.ts";
-export { DEFAULTS, SERF, type VivaldiOptions } from "./vivaldi_options.ts";

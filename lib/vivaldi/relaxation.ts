@@ -6,11 +6,12 @@ import {
   HEIGHT_MS_MIN,
   lengthBetween,
   magnitudeOf,
+  randomDirection,
+  SAME_PLACE_MS,
   vectorOf,
 } from "./coordinate.ts";
 import type { SampledPeer } from "./sampled_peer.ts";
 import { Springs } from "./springs.ts";
-import { randomDirection, SAME_PLACE_MS, type StepRule } from "./step_rule.ts";
 
 /** The share of the mean force that a step follows. Springs pull in different directions, so more than 1 does not overshoot. */
 const STEP_SHARE = 1.4;
@@ -43,28 +44,30 @@ const MOVE_TIMES = 3;
 /** So many first steps are nudged, by this share of the expected error. */
 const NUDGE = { steps: 4, share: 0.05 };
 
+/** A coordinate whose vector is new, and the caller's. */
+type Step = Coordinate & { readonly vector: number[] };
+
 /**
  * Moves a node toward the place where the springs to its last peers are at rest: one round of reweighted least squares a
  * sample. `mod.ts` explains the three defences.
  */
-export class Relaxation implements StepRule {
-  readonly #springs: Springs;
+export class Relaxation {
+  readonly #springs = new Springs();
   #steps = 0;
   #usualRttMs = 0;
   #usualMoveMs = 0;
   /** A strain is a spring's residual over its length. */
   #medianStrain = 1;
 
-  constructor(springsMax: number, private readonly random: () => number) {
-    this.#springs = new Springs(springsMax);
-  }
+  constructor(private readonly random: () => number) {}
 
   /** The moving average of the round trips. */
   get usualRttMs(): number {
     return this.#usualRttMs;
   }
 
-  step(own: Coordinate, peer: SampledPeer): ReturnType<StepRule["step"]> {
+  /** The next coordinate, after a sample of `peer`. */
+  step(own: Coordinate, peer: SampledPeer): Step {
     const { rttMs, coordinate: remote, movedMs } = peer;
     const missed = Math.abs(distanceMs(own, remote) - rttMs) / (rttMs + NOISE_MS);
     const weight = Math.max(SAMPLE_WEIGHT, 1 / ++this.#steps);
@@ -114,7 +117,7 @@ export class Relaxation implements StepRule {
     };
   }
 
-  #relax(own: Coordinate, error: number): ReturnType<StepRule["step"]> {
+  #relax(own: Coordinate, error: number): Step {
     const springs = this.#springs;
     const kept = 1 - Math.max(DECAY.min, Math.min(DECAY.max, DECAY.steps / this.#steps));
     springs.pull(own, this.#medianStrain, this.#shortMs, LONG_SHARE * this.#usualRttMs, kept);

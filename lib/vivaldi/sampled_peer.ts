@@ -1,5 +1,8 @@
 import type { Coordinate } from "./coordinate.ts";
 
+/** Round trips that are kept of a peer (Ledlie, section 4.1). With fewer, a slower route is believed sooner. */
+const FILTER_SAMPLES = 4;
+
 /** What a node remembers of a peer that it has sampled. */
 export class SampledPeer {
   /** The filtered round trip. */
@@ -17,22 +20,11 @@ export class SampledPeer {
   /** `coordinate` is the one of its last sample. */
   constructor(public coordinate: Coordinate) {}
 
-  /** Takes a round trip into the moving-percentile filter (Ledlie, section 4.1). */
-  filter(rttMs: number, samplesMax: number, percentile: number): void {
+  /** Takes a round trip. Queues only add delay, so the lowest of the last ones is the path itself. */
+  filter(rttMs: number): void {
     const window = this.#window;
-    window[this.#samples++ % samplesMax] = rttMs;
-    this.rttMs = atRank(window, Math.floor(percentile * window.length / 100));
+    window[this.#samples++ % FILTER_SAMPLES] = rttMs;
+    this.rttMs = rttMs;
+    for (let index = 0; index < window.length; index++) this.rttMs = Math.min(this.rttMs, window[index]!);
   }
-}
-
-/** The value that sorting would put at `rank`. For a handful of values, counting is faster than sorting a copy. */
-function atRank(values: readonly number[], rank: number): number {
-  let found = 0;
-  for (let index = 0; index < values.length; index++) {
-    const value = values[index]!;
-    let below = 0;
-    for (let other = 0; other < values.length; other++) if (values[other]! < value) below++;
-    if (below <= rank && value > found) found = value;
-  }
-  return found;
 }

@@ -1,16 +1,19 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../base/mod.ts";
 import { magnitudeOf } from "./coordinate.ts";
-import { DEFAULTS, distanceMs, SERF, Vivaldi } from "./mod.ts";
+import { distanceMs, Vivaldi } from "./mod.ts";
 import { ATTACKS } from "./testing/attacks.ts";
+import { SerfNode } from "./testing/serf_node.ts";
 import { Swarm, type SwarmOptions } from "./testing/swarm.ts";
 import { circle, detours, grid, line, matrixOf, shapeless, trace, twoClusters } from "./testing/topologies.ts";
 
 const WORLD = detours(80, 1);
 const measured = trace();
 
+const serfIn = (dimensions: number) => ({ makeNode: (random: () => number) => new SerfNode(random, dimensions) });
+
 function after(rounds: number, options: Partial<SwarmOptions>): Swarm {
-  const swarm = new Swarm({ matrix: WORLD, vivaldi: DEFAULTS, seed: 1, neighbours: 32, ...options });
+  const swarm = new Swarm({ matrix: WORLD, seed: 1, neighbours: 32, ...options });
   swarm.run(rounds);
   return swarm;
 }
@@ -24,7 +27,7 @@ test.each([
   ["shapeless", shapeless(25, 1), 8, 0.075, 0.33],
 ])("the serf preset is as accurate as serf on a %s", (_, matrix, dimensions, meanMax, worstMax) => {
   const isWithin = (seed: number): boolean => {
-    const { mean, max } = after(1000, { matrix, seed, isDrawn: true, vivaldi: { ...SERF, dimensions } }).errors();
+    const { mean, max } = after(1000, { matrix, seed, isDrawn: true, ...serfIn(dimensions) }).errors();
     return mean <= meanMax && max <= worstMax;
   };
   expect([1, 2, 3].some(isWithin)).toBe(true);
@@ -33,7 +36,7 @@ test.each([
 test("gravity brings the centre of a square back toward the origin under the serf preset", () => {
   const matrix = matrixOf(4, (a, b) => b - a === 2 ? 500 * Math.SQRT2 : 500);
   const ratios = [1, 2, 3].map((seed) => {
-    const swarm = after(1000, { matrix, seed, isDrawn: true, vivaldi: { ...SERF, dimensions: 2 } });
+    const swarm = after(1000, { matrix, seed, isDrawn: true, ...serfIn(2) });
     const offCentreMs = (): number =>
       magnitudeOf([0, 1].map((axis) => swarm.nodes.reduce((sum, { coordinate }) => sum + coordinate.vector[axis]!, 0)));
     const beforeMs = offCentreMs();
@@ -47,7 +50,7 @@ for (
   const [name, matrix] of [["generated", WORLD], ["measured (skipped without CELL_BENCH_TRACE)", measured]] as const
 ) {
   test.skipIf(matrix === undefined)(`on equal samples Cell errs and moves less than the serf preset: ${name}`, () => {
-    const [ours, serf] = [DEFAULTS, SERF].map((vivaldi) => after(80, { matrix: matrix!, vivaldi })) as [Swarm, Swarm];
+    const [ours, serf] = [after(80, { matrix: matrix! }), after(80, { matrix: matrix!, ...serfIn(8) })];
     expect(ours.run(20)).toBeLessThan(serf.run(20) / 2);
     const [errors, serfErrors] = [ours.errors(), serf.errors()];
     expect(errors.median).toBeLessThan(0.85 * serfErrors.median);
@@ -77,7 +80,7 @@ test.each([[2, 2], [3, 1], [8, 2], [5, 5]])(
 test("a node that comes back to a local network with a far coordinate finds its place in a few samples", () => {
   const swarm = after(100, { matrix: matrixOf(5, () => 0.5) });
   const { published } = swarm.nodes[0]!;
-  swarm.nodes[0] = new Vivaldi({}, seededRandom(1), { ...published, vector: published.vector.with(0, 150) });
+  swarm.nodes[0] = new Vivaldi(seededRandom(1), { ...published, vector: published.vector.with(0, 150) });
   swarm.run(10);
   expect(distanceMs(swarm.nodes[0].published, swarm.nodes[1]!.published)).toBeLessThan(5);
 });
@@ -94,7 +97,7 @@ test.each([2, 3, 4])("%d nodes know their round trips after 24 samples each", (n
 
 test("a local network with jitter hardly publishes once it has settled", () => {
   const swarm = after(200, { matrix: matrixOf(12, () => 0.3), isNoisy: true });
-  const moves = (): number => swarm.nodes.reduce((sum, { stats }) => sum + stats.moves, 0);
+  const moves = (): number => swarm.nodes.reduce((sum, node) => sum + (node as Vivaldi).stats.moves, 0);
   const before = moves();
   swarm.run(300);
   expect(moves() - before).toBeLessThan(swarm.nodes.length / 2);
@@ -124,7 +127,7 @@ test.each([["restarted", true], ["replaced", false]])("a quarter of the nodes is
   const swarm = after(200, {});
   const before = swarm.errors().median;
   for (let node = 0; node < 20; node++) {
-    swarm.nodes[node] = new Vivaldi({}, seededRandom(node), isSaved ? swarm.nodes[node]!.published : undefined);
+    swarm.nodes[node] = new Vivaldi(seededRandom(node), isSaved ? swarm.nodes[node]!.published : undefined);
   }
   swarm.run(isSaved ? 8 : 50);
   expect(swarm.errors().median).toBeLessThan(1.3 * before);

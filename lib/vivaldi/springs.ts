@@ -1,10 +1,9 @@
-import type { Coordinate } from "./coordinate.ts";
+import { type Coordinate, DIMENSIONS, SAME_PLACE_MS } from "./coordinate.ts";
 import type { SampledPeer } from "./sampled_peer.ts";
-import { SAME_PLACE_MS } from "./step_rule.ts";
 
-/** The loop over the springs is written out for so many axes: that takes a third of the time of a loop over the axes. */
-export const DIMENSIONS_MAX = 8;
-/** A spring's row: the peer's vector, padded with zeros, then these. */
+/** So many of the last sampled peers pull at each step. More outvote liars and bad routes, and take longer to compute. */
+export const SPRINGS_MAX = 32;
+/** A spring's row: the peer's vector, then these. */
 const HEIGHT = 8, RTT = 9, STIFFNESS = 10, FLOOR = 11, SAMPLED_AT = 12, ROW = 13;
 /** A spring pulls hardest at this many times the median strain. Beyond, its force falls again. */
 const STRAIN_TIMES_MAX = 4;
@@ -12,18 +11,14 @@ const STRAIN_TIMES_MAX = 4;
 /** The springs from a node to its last sampled peers, and the sum of their forces. */
 export class Springs {
   /** The results of `pull`. The weighted sums of the forces on the vector and on the height, and of the weights. */
-  readonly force = new Float64Array(DIMENSIONS_MAX);
+  readonly force = new Float64Array(DIMENSIONS);
   liftMs = 0;
   weights = 0;
   /** How many springs are strained more than the median that was given. */
   strained = 0;
   readonly #peers: SampledPeer[] = [];
-  readonly #rows: Float64Array;
-  readonly #place = new Float64Array(DIMENSIONS_MAX);
-
-  constructor(private readonly countMax: number) {
-    this.#rows = new Float64Array(countMax * ROW);
-  }
+  readonly #rows = new Float64Array(SPRINGS_MAX * ROW);
+  readonly #place = new Float64Array(DIMENSIONS);
 
   get count(): number {
     return this.#peers.length;
@@ -53,6 +48,7 @@ export class Springs {
   pull({ vector, heightMs }: Coordinate, medianStrain: number, shortMs: number, longMs: number, kept: number): void {
     const rows = this.#rows, place = this.#place, force = this.force;
     for (let axis = 0; axis < vector.length; axis++) place[axis] = vector[axis]!;
+    // Written out for eight axes, this takes a third of the time of a loop over them.
     const p0 = place[0]!, p1 = place[1]!, p2 = place[2]!, p3 = place[3]!;
     const p4 = place[4]!, p5 = place[5]!, p6 = place[6]!, p7 = place[7]!;
     let f0 = 0, f1 = 0, f2 = 0, f3 = 0, f4 = 0, f5 = 0, f6 = 0, f7 = 0;
@@ -85,7 +81,7 @@ export class Springs {
   }
 
   #freeSlot(): number {
-    if (this.count < this.countMax) return this.count;
+    if (this.count < SPRINGS_MAX) return this.count;
     const rows = this.#rows;
     let oldest = 0;
     for (let at = ROW; at < rows.length; at += ROW) {

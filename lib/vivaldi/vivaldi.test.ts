@@ -4,16 +4,15 @@ import { ERROR_MAX, EXTENT_MS_MAX, origin } from "./coordinate.ts";
 import {
   type Coordinate,
   decodeCoordinate,
-  DEFAULTS,
   distanceMs,
   encodeCoordinate,
   flawOf,
   nearestOf,
   principalPlane,
-  SERF,
   Vivaldi,
 } from "./mod.ts";
-import { NEAR_PEERS, RTT_MS_MAX } from "./vivaldi.ts";
+import { SerfNode } from "./testing/serf_node.ts";
+import { NEAR_PEERS, PEERS_MAX, RTT_MS_MAX } from "./vivaldi.ts";
 
 const at = (...parts: number[]): Coordinate => ({
   vector: Array.from({ length: 8 }, (_, axis) => parts[axis] ?? 0),
@@ -21,7 +20,7 @@ const at = (...parts: number[]): Coordinate => ({
   adjustmentMs: 0,
   error: 0.1,
 });
-const node = (options = DEFAULTS, saved?: Coordinate) => new Vivaldi(options, seededRandom(1), saved);
+const node = (saved?: Coordinate) => new Vivaldi(seededRandom(1), saved);
 
 test("a distance is the straight line and both heights; adjustments count unless they make it negative", () => {
   expect(distanceMs(at(3), at(0, 4))).toBe(7);
@@ -49,13 +48,12 @@ test.each(
   const vivaldi = node();
   expect(vivaldi.observe(rttMs, remote, "peer")).toBe(false);
   expect(Object.entries(vivaldi.stats.rejected).filter(([, count]) => count > 0)).toEqual([[reason, 1]]);
-  expect([vivaldi.coordinate, vivaldi.measuredMs("peer")]).toEqual([origin(8), undefined]);
+  expect([vivaldi.coordinate, vivaldi.measuredMs("peer")]).toEqual([origin(), undefined]);
 });
 
-test.each([["Cell", DEFAULTS], ["serf", SERF]])(
+test.each([["Cell", node()], ["serf", new SerfNode(seededRandom(1))]])(
   "the most extreme valid samples leave a coordinate of %s valid",
-  (_, options) => {
-    const vivaldi = node(options);
+  (_, vivaldi) => {
     const random = seededRandom(2);
     const oneOf = (...values: number[]): number => values[Math.floor(random() * values.length)]!;
     for (let sample = 0; sample < 2000; sample++) {
@@ -65,32 +63,29 @@ test.each([["Cell", DEFAULTS], ["serf", SERF]])(
         adjustmentMs: oneOf(0, -EXTENT_MS_MAX),
         error: oneOf(0, ERROR_MAX),
       };
-      vivaldi.observe(oneOf(Number.MIN_VALUE, 1, RTT_MS_MAX), remote, `${oneOf(1, 2, 3)}`);
-      expect(flawOf(decodeCoordinate(encodeCoordinate(vivaldi.published))!, 8)).toBeUndefined();
+      expect(vivaldi.observe(oneOf(Number.MIN_VALUE, 1, RTT_MS_MAX), remote, `${oneOf(1, 2, 3)}`)).toBe(true);
+      expect(flawOf(decodeCoordinate(encodeCoordinate(vivaldi.published))!)).toBeUndefined();
     }
-    expect(vivaldi.stats.samples).toBe(2000);
   },
 );
 
 test("the filter hides three slow round trips in a row, and believes the fourth; serf's takes the median", () => {
-  const filtered = (options: typeof DEFAULTS): unknown[] => {
-    const vivaldi = node(options);
-    return [10, 500, 90, 80, 70, 5].map((rttMs) => vivaldi.observe(rttMs, at(), "peer") && vivaldi.measuredMs("peer"));
-  };
-  expect(filtered(DEFAULTS)).toEqual([10, 10, 10, 10, 70, 5]);
-  expect(filtered(SERF)).toEqual([10, 500, 90, 90, 80, 70]);
+  const filtered = (vivaldi: Vivaldi | SerfNode): unknown[] =>
+    [10, 500, 90, 80, 70, 5].map((rttMs) => vivaldi.observe(rttMs, at(), "peer") && vivaldi.estimateMs("peer", at()));
+  expect(filtered(node())).toEqual([10, 10, 10, 10, 70, 5]);
+  expect(filtered(new SerfNode(seededRandom(1)))).toEqual([10, 500, 90, 90, 80, 70]);
 });
 
-test("a node remembers at most peersMax peers, and keeps those that it samples again", () => {
-  const vivaldi = node({ ...DEFAULTS, peersMax: 16 });
-  const ids = Array.from({ length: 200 }, (_, index) => `${index}`);
+test("a node remembers at most PEERS_MAX peers, and keeps those that it samples again", () => {
+  const vivaldi = node();
+  const ids = Array.from({ length: 4 * PEERS_MAX }, (_, index) => `${index}`);
   for (const id of ids) for (const peer of [id, "friend"]) vivaldi.observe(10, at(10), peer);
-  expect(ids.filter((id) => vivaldi.measuredMs(id) !== undefined).length).toBeLessThan(16);
+  expect(ids.filter((id) => vivaldi.measuredMs(id) !== undefined).length).toBeLessThan(PEERS_MAX);
   expect([vivaldi.estimateMs("friend", at(900)), vivaldi.estimateMs("0", at(900)) > 800]).toEqual([10, true]);
 });
 
 test("the nearest peers are sampled in turn", () => {
-  const vivaldi = node(DEFAULTS, at());
+  const vivaldi = node(at());
   const nodes = Array.from({ length: 100 }, (_, index) => ({ id: `${index}`, coordinate: at(index + 1) }));
   const sampled = Array.from({ length: 2 * NEAR_PEERS }, () => {
     const { id, coordinate } = vivaldi.nearPeerAmong(nodes.toReversed())!;
@@ -101,14 +96,8 @@ test("the nearest peers are sampled in turn", () => {
 });
 
 test("a saved coordinate is the first one, unless it is invalid", () => {
-  expect(node(DEFAULTS, at(5)).published).toEqual(at(5));
-  expect(node(DEFAULTS, at(NaN)).published).toEqual(origin(8));
-});
-
-test("an option out of its bounds is refused by name", () => {
-  expect(() => node({ ...DEFAULTS, dimensions: 9 })).toThrow(
-    "vivaldi option dimensions: expected a whole number from 1 to 8",
-  );
+  expect(node(at(5)).published).toEqual(at(5));
+  expect(node(at(NaN)).published).toEqual(origin());
 });
 
 test("a coordinate has 45 bytes on the wire, and no other length is read", () => {

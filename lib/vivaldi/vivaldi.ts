@@ -1,4 +1,4 @@
-import { SECOND } from "../base/mod.ts";
+import { MS, SECOND } from "../base/mod.ts";
 import {
   type Coordinate,
   type CoordinateFlaw,
@@ -11,9 +11,6 @@ import {
 import { nearestOf } from "./nearest.ts";
 import { SampledPeer } from "./sampled_peer.ts";
 import { Relaxation } from "./relaxation.ts";
-import { SingleSpring } from "./single_spring.ts";
-import type { StepRule } from "./step_rule.ts";
-import { validateOptions, type VivaldiOptions } from "./vivaldi_options.ts";
 
 /** A longer round trip is a stalled process or a clock's jump. The value is serf's. */
 export const RTT_MS_MAX = 10 * SECOND;
@@ -21,6 +18,14 @@ export const RTT_MS_MAX = 10 * SECOND;
 export const NEAR_PEERS = 24;
 /** Of so many samples, one is of a near peer. */
 export const SAMPLES_PER_NEAR = 3;
+/** Peers whose round trips are remembered. More give more estimates that are measurements, and older ones. */
+export const PEERS_MAX = 256;
+/** Less stops drift sooner, and squeezes the space. */
+const GRAVITY_MS = 150 * SECOND;
+/** The published coordinate moves when it is off by this share of the usual error. More saves broadcasts and costs accuracy. */
+const DAMPING_SHARE = 0.3;
+/** The published coordinate ignores smaller moves. More keeps a local network quiet; less tells its racks apart. */
+const MOVEMENT_MS_MIN = 0.25 * MS;
 /** The published error follows when the error has changed by this factor, unless both are below `ERROR_SMALL`. */
 const ERROR_TIMES_MAX = 3;
 const ERROR_SMALL = 0.1;
@@ -46,22 +51,20 @@ export class Vivaldi {
     resets: 0,
     rejected: { dimension: 0, extent: 0, height: 0, error: 0, round_trip: 0 },
   };
-  readonly #options: VivaldiOptions;
   readonly #peers = new Map<string, SampledPeer>();
   #roundTrips = 0;
-  #rule: StepRule;
+  #rule: Relaxation;
   #coordinate: Coordinate;
   #published: Coordinate;
 
   /**
    * `random` gives numbers from 0 to below 1. `saved` is the coordinate of an earlier run; an invalid one is counted and
-   * ignored. Throws INVALID_ARGUMENT for an option out of its bounds.
+   * ignored.
    */
-  constructor(options: Partial<VivaldiOptions>, private readonly random: () => number, saved?: Coordinate) {
-    this.#options = validateOptions(options);
-    this.#rule = this.#newRule();
+  constructor(private readonly random: () => number, saved?: Coordinate) {
+    this.#rule = new Relaxation(this.random);
     const isSaved = saved !== undefined && this.admits(saved);
-    this.#coordinate = this.#published = isSaved ? saved : origin(this.#options.dimensions);
+    this.#coordinate = this.#published = isSaved ? saved : origin();
   }
 
   /** Moves with every sample. Peers take their samples with it. */
@@ -76,7 +79,7 @@ export class Vivaldi {
 
   /** Whether a coordinate is valid. An invalid one is counted. */
   admits(coordinate: Coordinate): boolean {
-    const flaw = flawOf(coordinate, this.#options.dimensions);
+    const flaw = flawOf(coordinate);
     if (flaw !== undefined) this.stats.rejected[flaw]++;
     return flaw === undefined;
   }
@@ -90,8 +93,8 @@ export class Vivaldi {
     peer.coordinate = remote;
     this.stats.samples++;
     const next = this.#rule.step(this.#coordinate, peer);
-    this.#pullToOrigin(next.vector);
-    if (flawOf(next, this.#options.dimensions) === undefined) this.#coordinate = next;
+    pullToOrigin(next.vector);
+    if (flawOf(next) === undefined) this.#coordinate = next;
     else this.#reset();
     if (this.#hasMoved()) {
       this.#published = this.#coordinate;
@@ -102,7 +105,7 @@ export class Vivaldi {
 
   /** Takes a round trip to a peer that tells no coordinate. This node does not move. False if the round trip is rejected. */
   measure(rttMs: number, id: string): boolean {
-    return this.#filter(rttMs, id, origin(this.#options.dimensions)) !== undefined;
+    return this.#filter(rttMs, id, origin()) !== undefined;
   }
 
   /** How many round trips `observe` and `measure` have taken. */
@@ -135,16 +138,15 @@ export class Vivaldi {
   #filter(rttMs: number, id: string, coordinate: Coordinate): SampledPeer | undefined {
     if (!(rttMs > 0 && rttMs <= RTT_MS_MAX)) return void this.stats.rejected.round_trip++;
     const peer = this.#peers.get(id) ?? this.#meet(id, coordinate);
-    peer.filter(rttMs, this.#options.filterSamples, this.#options.filterPercentile);
+    peer.filter(rttMs);
     peer.sampledAt = ++this.#roundTrips;
     return peer;
   }
 
   #meet(id: string, coordinate: Coordinate): SampledPeer {
-    const { peersMax } = this.#options;
-    if (this.#peers.size >= peersMax) {
+    if (this.#peers.size >= PEERS_MAX) {
       // At least a quarter makes room, so that the walk is seldom.
-      const oldest = this.#roundTrips - Math.floor(peersMax * 3 / 4);
+      const oldest = this.#roundTrips - Math.floor(PEERS_MAX * 3 / 4);
       for (const [other, { sampledAt }] of this.#peers) if (sampledAt <= oldest) this.#peers.delete(other);
     }
     const peer = new SampledPeer(coordinate);
@@ -152,16 +154,9 @@ export class Vivaldi {
     return peer;
   }
 
-  #pullToOrigin(vector: number[]): void {
-    const { gravityMs } = this.#options;
-    const kept = 1 - SECOND * magnitudeOf(vector) / (gravityMs * gravityMs);
-    for (let axis = 0; axis < vector.length; axis++) vector[axis]! *= kept;
-  }
-
   #hasMoved(): boolean {
-    const { dampingPercent, movementMinMs } = this.#options;
     const { error } = this.#coordinate;
-    const toleratedMs = Math.max(movementMinMs, dampingPercent / 100 * error * this.#rule.usualRttMs);
+    const toleratedMs = Math.max(MOVEMENT_MS_MIN, DAMPING_SHARE * error * this.#rule.usualRttMs);
     if (movementMs(this.#published, this.#coordinate) >= toleratedMs) return true;
     const times = Math.max(error, ERROR_SMALL) / Math.max(this.#published.error, ERROR_SMALL);
     return times > ERROR_TIMES_MAX || times < 1 / ERROR_TIMES_MAX;
@@ -170,12 +165,13 @@ export class Vivaldi {
   #reset(): void {
     this.stats.resets++;
     this.#peers.clear();
-    this.#rule = this.#newRule();
-    this.#coordinate = origin(this.#options.dimensions);
+    this.#rule = new Relaxation(this.random);
+    this.#coordinate = origin();
   }
+}
 
-  #newRule(): StepRule {
-    const { springs } = this.#options;
-    return springs === 1 ? new SingleSpring(this.random) : new Relaxation(springs, this.random);
-  }
+/** Pulls a vector `(distance / GRAVITY_MS)²` seconds toward the origin (Ledlie, section 7.2). */
+export function pullToOrigin(vector: number[]): void {
+  const kept = 1 - SECOND * magnitudeOf(vector) / (GRAVITY_MS * GRAVITY_MS);
+  for (let axis = 0; axis < vector.length; axis++) vector[axis]! *= kept;
 }

@@ -1,6 +1,6 @@
 import type { NucleusApi } from "../agent_api/mod.ts";
 import { CellError, optionError } from "../base/mod.ts";
-import { type Coordinate, DEFAULTS, flawOf, VALID_COORDINATE } from "../vivaldi/mod.ts";
+import { type Coordinate, flawOf, VALID_COORDINATE } from "../vivaldi/mod.ts";
 import { Atlas } from "./atlas.ts";
 import type * as Api from "./role_api.ts";
 
@@ -60,8 +60,10 @@ export class VivaldiService implements Pick<typeof Api, keyof typeof Api> {
 
 function validCoordinate({ vector, height_ms, error }: Api.Coordinate): Coordinate {
   const coordinate = { vector, heightMs: height_ms, adjustmentMs: 0, error };
-  const flaw = flawOf(coordinate, DEFAULTS.dimensions);
+  const flaw = flawOf(coordinate);
   if (flaw === undefined) return coordinate;
-  const expected = flaw === "dimension" ? `a vector of ${DEFAULTS.dimensions} numbers` : VALID_COORDINATE[flaw];
-  throw new CellError("INVALID_ARGUMENT", `source_coordinate: expected ${expected}. The method get gives a valid one.`);
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `source_coordinate: expected ${VALID_COORDINATE[flaw]}. The method get gives a valid one.`,
+  );
 }

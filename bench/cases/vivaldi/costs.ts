@@ -4,13 +4,13 @@ import { Atlas } from "../../../lib/vivaldi_role/mod.ts";
 import {
   type Coordinate,
   decodeCoordinate,
-  DEFAULTS,
+  DIMENSIONS,
   distanceMs,
   encodeCoordinate,
-  SERF,
   Vivaldi,
-  type VivaldiOptions,
 } from "../../../lib/vivaldi/mod.ts";
+import { SerfNode } from "../../../lib/vivaldi/testing/serf_node.ts";
+import type { SwarmNode } from "../../../lib/vivaldi/testing/swarm.ts";
 import { type Case, compare, interleave } from "../../harness/mod.ts";
 
 /** Short rounds: most of them run without a switch to another process. */
@@ -29,7 +29,11 @@ export const vivaldiCosts: Case = {
   needsBinary: false,
   async measure() {
     const places = Array.from({ length: NODES }, randomCoordinate);
-    const observing = await interleave(ROUNDS, observer(DEFAULTS, places), observer(SERF, places));
+    const observing = await interleave(
+      ROUNDS,
+      observer(new Vivaldi(Math.random), places),
+      observer(new SerfNode(Math.random), places),
+    );
     const vectors = places.map(({ vector }) => vector);
     const distances = await interleave(
       ROUNDS,
@@ -59,19 +63,18 @@ export const vivaldiCosts: Case = {
 };
 
 function randomCoordinate(): Coordinate {
-  const vector = Array.from({ length: DEFAULTS.dimensions }, () => 100 * (Math.random() - 0.5));
+  const vector = Array.from({ length: DIMENSIONS }, () => 100 * (Math.random() - 0.5));
   // As coordinates reach a node.
   return decodeCoordinate(encodeCoordinate({ vector, heightMs: 1 + 10 * Math.random(), adjustmentMs: 0, error: 0.1 }))!;
 }
 
 /** All springs are in use, and the round trips are up to 10 % off. */
-function observer(options: VivaldiOptions, places: readonly Coordinate[]): () => number {
-  const vivaldi = new Vivaldi(options, Math.random);
+function observer(vivaldi: SwarmNode, places: readonly Coordinate[]): () => number {
   const ids = places.map((_, node) => nodeId(node));
   const rttsMs = places.map((place) => distanceMs(places.at(-1)!, place) * (1 + 0.1 * Math.random()));
   const observeAll = (): number => {
     for (let peer = 0; peer < PEERS; peer++) vivaldi.observe(rttsMs[peer]!, places[peer]!, ids[peer]!);
-    return vivaldi.stats.samples;
+    return vivaldi.coordinate.heightMs;
   };
   return () => nanosOf(observeAll, PEERS);
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { errorCode, toCellError } from "../../base/mod.ts";
 import { replaceFile } from "../../sys/mod.ts";
-import { type Coordinate, DEFAULTS, flawOf } from "../../vivaldi/mod.ts";
+import { type Coordinate, flawOf } from "../../vivaldi/mod.ts";
 
 const FORMAT = 1;
 
@@ -42,7 +42,7 @@ function parse(text: string): { node: unknown; coordinate: Coordinate } | undefi
     const { format, node, coordinate: { vector, heightMs, adjustmentMs, error } } = JSON.parse(text);
     const coordinate = { vector, heightMs, adjustmentMs, error };
     const isWhole = [...vector, heightMs, adjustmentMs, error].every((value) => typeof value === "number");
-    const isValid = format === FORMAT && isWhole && flawOf(coordinate, DEFAULTS.dimensions) === undefined;
+    const isValid = format === FORMAT && isWhole && flawOf(coordinate) === undefined;
     return isValid ? { node, coordinate } : undefined;
   } catch {
     return undefined;

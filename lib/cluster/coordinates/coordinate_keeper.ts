@@ -70,7 +70,7 @@ export class CoordinateKeeper {
     const { gossip, path, log } = options;
     this.#file = new CoordinateFile(path, gossip.id, log);
     const restored = this.#file.read();
-    const vivaldi = this.#vivaldi = new Vivaldi({}, Math.random, restored);
+    const vivaldi = this.#vivaldi = new Vivaldi(Math.random, restored);
     this.#samplesMin = restored === undefined ? SAMPLES_MIN : 1;
     this.#saved = vivaldi.published;
     this.#book = new CoordinateBook({

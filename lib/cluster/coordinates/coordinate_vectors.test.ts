@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readPayload } from "../../gossip/broadcast_payload.ts";
 import { verifyNodeSignature } from "../../net/identity/mod.ts";
-import { DEFAULTS, distanceMs, flawOf } from "../../vivaldi/mod.ts";
+import { distanceMs, flawOf } from "../../vivaldi/mod.ts";
 import { coordinatesDocument } from "../testing/coordinate_vectors.ts";
 import { decodeSample, decodeStatement, signedPartsOf } from "./statement.ts";
 
@@ -30,6 +30,6 @@ test("a sample and a statement are read as what stands beside them", () => {
 test("refused samples are refused for their reason", () => {
   for (const { refused, payload } of refusedSamples) {
     const read = decodeSample(bytesIn(payload, "sample"));
-    expect(read === undefined ? "malformed" : flawOf(read.coordinate, DEFAULTS.dimensions)).toBe(refused);
+    expect(read === undefined ? "malformed" : flawOf(read.coordinate)).toBe(refused);
   }
 });

@@ -1,6 +1,6 @@
 import { MS } from "../../base/mod.ts";
 import type { GossipNode } from "../../gossip/mod.ts";
-import { DEFAULTS, SAMPLES_PER_NEAR } from "../../vivaldi/mod.ts";
+import { SAMPLES_PER_NEAR, SPRINGS_MAX } from "../../vivaldi/mod.ts";
 
 /** A hurried node sends a ping so often. */
 export const HURRY_MS = 200 * MS;
@@ -46,7 +46,7 @@ export class ExtraPings {
 
   /** In a smaller cluster, every member has a spring. */
   get #isLarge(): boolean {
-    return this.gossip.live - 1 > DEFAULTS.springs;
+    return this.gossip.live - 1 > SPRINGS_MAX;
   }
 
   #pingNext(): void {

@@ -1,12 +1,18 @@
 import { seededRandom } from "../../base/mod.ts";
-import { type Coordinate, distanceMs, movementMs, SAMPLES_PER_NEAR, Vivaldi, type VivaldiOptions } from "../mod.ts";
+import { type Coordinate, distanceMs, movementMs, SAMPLES_PER_NEAR, Vivaldi } from "../mod.ts";
 import type { Attack } from "./attacks.ts";
 import type { Matrix } from "./topologies.ts";
+
+/** The part of a node that a swarm needs. Without `nearPeerAmong` it samples random peers only. */
+export type SwarmNode =
+  & Pick<Vivaldi, "coordinate" | "published" | "observe" | "estimateMs">
+  & Partial<Pick<Vivaldi, "nearPeerAmong">>;
 
 /** A simulated cluster. */
 export interface SwarmOptions {
   readonly matrix: Matrix;
-  readonly vivaldi: Partial<VivaldiOptions>;
+  /** @default a `Vivaldi` */
+  readonly makeNode?: (random: () => number) => SwarmNode;
   readonly seed: number;
   /** Each node samples a fixed random set of so many, in turn. @default all nodes, as gossip does */
   readonly neighbours?: number;
@@ -43,7 +49,7 @@ const PICKS = 4000;
 export class Swarm {
   /** May be replaced: routes change. A round trip of 0 is a pair that cannot reach each other. */
   matrix: Matrix;
-  readonly nodes: Vivaldi[];
+  readonly nodes: SwarmNode[];
   rounds = 0;
   readonly #random: () => number;
   readonly #ids: readonly string[];
@@ -52,12 +58,12 @@ export class Swarm {
   readonly #neighbours: readonly (readonly number[])[];
 
   constructor(private readonly options: SwarmOptions) {
-    const { matrix, vivaldi, seed, neighbours, liars } = options;
+    const { matrix, makeNode = (random) => new Vivaldi(random), seed, neighbours, liars } = options;
     this.matrix = matrix;
     this.#random = seededRandom(seed);
     const all = matrix.map((_, node) => node);
     const ownRandom = seededRandom(~seed);
-    this.nodes = all.map(() => new Vivaldi(vivaldi, ownRandom));
+    this.nodes = all.map(() => makeNode(ownRandom));
     this.#ids = all.map(String);
     this.#neighbours = all.map((node) => shuffled(all.toSpliced(node, 1), this.#random).slice(0, neighbours));
     const lying = new Set(shuffled(all, this.#random).slice(0, Math.round((liars?.share ?? 0) * all.length)));
@@ -77,7 +83,7 @@ export class Swarm {
         const neighbours = this.#neighbours[node]!;
         const turn = this.options.isDrawn ? Math.floor(this.#random() * neighbours.length) : this.rounds;
         const drawn = neighbours[turn % neighbours.length]!;
-        this.#sample(node, listed === undefined ? drawn : vivaldi.nearPeerAmong(listed.toSpliced(node, 1))!.node);
+        this.#sample(node, (listed && vivaldi.nearPeerAmong?.(listed.toSpliced(node, 1))?.node) ?? drawn);
         if (!this.#isLiar[node]) movedMs += movementMs(before, vivaldi.published);
       });
     }
