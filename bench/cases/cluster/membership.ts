@@ -1,5 +1,5 @@
 import { KIB, SECOND } from "../../../lib/base/mod.ts";
-import { LAN, PLAIN_SWIM } from "../../../lib/gossip/core/mod.ts";
+import { LAN } from "../../../lib/gossip/core/mod.ts";
 import { runCrash } from "../../../lib/gossip/core/testing/crash.ts";
 import { type Case, compare, type Comparison, interleave } from "../../harness/mod.ts";
 
@@ -21,7 +21,7 @@ export const detection: Case = {
     const seconds = (membership: object) => () =>
       runCrash({ seed: ++seed, nodes: 100, membership }, 5 * SECOND).allMs / SECOND;
     return [
-      compare(await interleave(ROUNDS, seconds(LAN), seconds({ ...LAN, ...PLAIN_SWIM })), {
+      compare(await interleave(ROUNDS, seconds(LAN), seconds({ ...LAN, isPlainSwim: true })), {
         metric: "a crash known to all of 100 nodes",
         unit: "simulated s",
         reference: "plain SWIM, which does not wait for confirmations",

@@ -5,7 +5,7 @@
 export class Awareness {
   #score = 0;
 
-  constructor(private readonly max: number, private readonly isOn: boolean) {}
+  constructor(private readonly max: number) {}
 
   get score(): number {
     return this.#score;
@@ -13,7 +13,7 @@ export class Awareness {
 
   /** Good news is negative: a probe that was answered -1; an accusation of this node or an answer that did not come +1. */
   apply(delta: number): void {
-    if (this.isOn) this.#score = Math.min(this.max - 1, Math.max(0, this.#score + delta));
+    this.#score = Math.min(this.max - 1, Math.max(0, this.#score + delta));
   }
 
   /** How long something should take at the moment that takes `durationMs` on a healthy node. */

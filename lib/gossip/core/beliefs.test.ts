@@ -166,7 +166,7 @@ test("somebody who was gone before is not learnt from a merge, but the newest in
 
 test("confirmations shorten a suspicion, those of strangers and repetitions do not", () => {
   const failedAfterMs = (...accusers: number[]) => {
-    const lone = new LoneCore({ probeStreams: false }).know(9);
+    const lone = new LoneCore().know(9);
     const startMs = lone.nowMs;
     for (const from of accusers) lone.hear(suspect(2, 0, from));
     while (lone.state(2) !== "failed") lone.pass(50);

@@ -199,7 +199,7 @@ export class Beliefs {
   /** Tells a member that it is suspect, before everybody else has. */
   #tellAccused({ id, incarnation, address }: Member): void {
     const { mailer, self, options } = this.context;
-    if (options.buddySystem) mailer.send({ id, address }, { kind: "suspect", id, incarnation, from: self.id });
+    if (!options.isPlainSwim) mailer.send({ id, address }, { kind: "suspect", id, incarnation, from: self.id });
   }
 
   #join(id: NodeId, incarnation: number, record: Uint8Array, { address }: RecordFacts, nowMs: number): void {

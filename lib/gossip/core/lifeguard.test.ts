@@ -2,7 +2,6 @@ import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../sim/mod.ts";
-import { PLAIN_SWIM } from "./mod.ts";
 import { runSlowExperiment, type SlowExperiment, type SlowResult } from "./testing/slow_members.ts";
 
 const FILE = "lib/gossip/core/lifeguard";
@@ -53,7 +52,7 @@ function compare(name: string, seeds: number, experiment: Omit<SlowExperiment, "
     else chosen.forEach(add);
     return total;
   };
-  const results: [SlowResult, SlowResult] = [run(PLAIN_SWIM), run({})];
+  const results: [SlowResult, SlowResult] = [run({ isPlainSwim: true }), run({})];
   if (IS_SOAK) console.log(name, { plain: results[0], lifeguard: results[1] });
   return results;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { BROADCAST_BYTES_MAX, BROADCASTS_MAX, CONTACTS_MAX, Membership, RECORD_BYTES_MAX } from "./mod.ts";
+import { BROADCAST_BYTES_MAX, BROADCASTS_MAX, Membership, RECORD_BYTES_MAX } from "./mod.ts";
 import { GONE_ASKERS } from "./packet_limits.ts";
 import { idOf, readFakeRecord } from "./testing/fake_record.ts";
 import { addressOf, aliveOf, changesIn, LoneCore, messagesIn, packetOf, sentIn } from "./testing/lone_core.ts";
@@ -95,15 +95,6 @@ test("what a node says anew of itself is told at a new incarnation", () => {
   lone.core.updateSelf(lone.nowMs);
   expect(messagesIn(lone.pass(1 * SECOND), "alive")).toContainEqual(aliveOf(0, 4, "10.1.1.1:7"));
   expect(lone.core.member(idOf(0))?.address).toBe("10.1.1.1:7");
-});
-
-test("contacts are asked for everything, a bounded number, and never itself", () => {
-  const lone = new LoneCore();
-  expect(lone.core.contact([addressOf(0), addressOf(1), "bad address", ""], lone.nowMs)).toEqual([
-    { kind: "push_pull", with: undefined, address: addressOf(1) },
-  ]);
-  const many = Array.from({ length: CONTACTS_MAX + 5 }, (_, index) => addressOf(index + 1));
-  expect(lone.core.contact(many, lone.nowMs).length).toBe(CONTACTS_MAX);
 });
 
 test("everything is compared with a live member now and then, and a failed one is tried again", () => {

@@ -2,11 +2,11 @@ import { CellError } from "../../base/mod.ts";
 import { Awareness } from "./awareness.ts";
 import { Beliefs } from "./beliefs.ts";
 import type { Effect } from "./membership_effect.ts";
-import { ADDRESS_BYTES_MAX, BROADCAST_BYTES_MAX, CONTACTS_MAX } from "./packet_limits.ts";
+import { ADDRESS_BYTES_MAX, BROADCAST_BYTES_MAX } from "./packet_limits.ts";
 import { Mailer } from "./mailer.ts";
 import { type MemberView, type NodeId, type RecordReader, type Self, viewOf } from "./member.ts";
 import type { Message } from "./message.ts";
-import { type MembershipOptions, validateOptions } from "./membership_options.ts";
+import { LAN, type MembershipOptions } from "./membership_options.ts";
 import { decodePacket, encodeMessage } from "./packet.ts";
 import { ProbeOrder } from "./probe_order.ts";
 import { Prober } from "./prober.ts";
@@ -30,8 +30,7 @@ export class Membership {
 
   /**
    * `incarnationFirst` may be anything that a former life of this node has probably not reached, such as the seconds
-   * since 1970; when it has, the first node that is met says so, and this one goes above. Throws INVALID_ARGUMENT when
-   * an option is out of its bounds.
+   * since 1970; when it has, the first node that is met says so, and this one goes above.
    */
   constructor(
     private readonly self: Self,
@@ -41,11 +40,11 @@ export class Membership {
     nowMs: number,
     incarnationFirst = 0,
   ) {
-    this.#options = validateOptions(options);
+    this.#options = { ...LAN, ...options };
     this.#sinceMs = nowMs;
-    const { membersMax, awarenessMax, localHealth } = this.#options;
+    const { membersMax, awarenessMax, isPlainSwim } = this.#options;
     const shared = { options: this.#options, random, stats: this.stats };
-    const awareness = new Awareness(awarenessMax, localHealth);
+    const awareness = new Awareness(isPlainSwim ? 1 : awarenessMax);
     const mailer = new Mailer(this.#options, this.stats, () => this.#beliefs.live);
     const order = new ProbeOrder(membersMax, random, (member) => this.#beliefs.table.get(member.id) === member);
     this.#beliefs = new Beliefs({
@@ -138,16 +137,6 @@ export class Membership {
     }
     return this.#input(nowMs, () => {
       for (const message of messages) this.#hear(from, message, nowMs);
-    });
-  }
-
-  /** Asks for a push/pull with nodes of which nothing but the address is known: at most CONTACTS_MAX of them. */
-  contact(addresses: readonly string[], nowMs: number): Effect[] {
-    return this.#input(nowMs, () => {
-      const others = addresses.filter((address) => isAddress(address) && address !== this.#beliefs.own.address);
-      for (const address of others.slice(0, CONTACTS_MAX)) {
-        this.#mailer.push({ kind: "push_pull", with: undefined, address });
-      }
     });
   }
 
@@ -263,9 +252,9 @@ export class Membership {
    * the same time counts once.
    */
   #noticeLostTime(nowMs: number): void {
-    const { forgivesLostTime, probeTimeoutMs } = this.#options;
+    const { isPlainSwim, probeTimeoutMs } = this.#options;
     const lostMs = nowMs - this.#dueMs;
-    if (!forgivesLostTime || lostMs < probeTimeoutMs) return;
+    if (isPlainSwim || lostMs < probeTimeoutMs) return;
     const forgivenMs = lostMs + probeTimeoutMs;
     this.stats.lapses++;
     this.#prober.extend(forgivenMs);

@@ -15,8 +15,8 @@ export type Change =
 export type Effect =
   /** `member` is set where `to` is only the address that a member is known by: the driver may know a better one. */
   | { readonly kind: "send"; readonly to: string; readonly member: NodeId | undefined; readonly packet: Uint8Array }
-  /** Compare everything with this node over a stream; `with` is not known for one that was given as a contact. */
-  | { readonly kind: "push_pull"; readonly with: NodeId | undefined; readonly address: string }
+  /** Compare everything with this node over a stream. */
+  | { readonly kind: "push_pull"; readonly with: NodeId; readonly address: string }
   /** Try to reach this node over a stream, within `timeoutMs`, and tell `onProbeStream`. */
   | { readonly kind: "probe_stream"; readonly id: NodeId; readonly address: string; readonly timeoutMs: number }
   | { readonly kind: "change"; readonly change: Change; readonly member: MemberView }

@@ -1,4 +1,4 @@
-import { type Bounds, MINUTE, MS, optionError, SECOND, validOptions } from "../../base/mod.ts";
+import { MINUTE, MS, SECOND } from "../../base/mod.ts";
 import { MEMBERS_MAX } from "./packet_limits.ts";
 
 /**
@@ -24,12 +24,6 @@ export interface MembershipOptions {
    * @default 3
    */
   readonly indirectProbes: number;
-  /**
-   * Whether a member that does not answer is also tried over a stream (effect `probe_stream`): where only datagrams are
-   * lost or blocked, nobody is accused. Costs a connection per unanswered probe.
-   * @default true
-   */
-  readonly probeStreams: boolean;
   /**
    * How often rumours are told, while there are any. Smaller spreads news faster (all know after about
    * log(n) / log(1 + gossipNodes) intervals) and bursts more.
@@ -59,39 +53,22 @@ export interface MembershipOptions {
    */
   readonly suspicionMultiplier: number;
   /**
-   * With `confirmedSuspicion`, a suspicion that nobody confirms lasts suspicionMaxMultiplier * min. Larger protects the
+   * A suspicion that nobody confirms lasts suspicionMaxMultiplier * min. Larger protects the
    * healthy from a node that is itself slow; smaller bounds how long a crash that only one node sees stays unknown.
    * @default 6
    */
   readonly suspicionMaxMultiplier: number;
   /**
-   * With `localHealth`, a node that finds itself slow takes up to this many times as long for its probes. Larger forgives
+   * A node that finds itself slow takes up to this many times as long for its probes. Larger forgives
    * more, and a node that really is slow finds crashes that much later (others find them in time).
    * @default 8
    */
   readonly awarenessMax: number;
   /**
-   * Lifeguard's LHA-Probe: who gets no answers, or is accused itself, first doubts itself, and probes more slowly.
-   * @default true
+   * SWIM as it was published, without Lifeguard and without forgiving lost time. The simulation compares with it.
+   * @default false
    */
-  readonly localHealth: boolean;
-  /**
-   * Lifeguard's LHA-Suspicion: a suspicion starts with its longest time, and others that suspect the same shorten it, by
-   * the logarithm of their number.
-   * @default true
-   */
-  readonly confirmedSuspicion: boolean;
-  /**
-   * Lifeguard's buddy system: a ping to a suspect tells it so, and its answer carries the refutation.
-   * @default true
-   */
-  readonly buddySystem: boolean;
-  /**
-   * Time in which this process did not run counts against nobody: deadlines of others move by it. Without it, a process
-   * that was stopped accuses all whose answers it could not read.
-   * @default true
-   */
-  readonly forgivesLostTime: boolean;
+  readonly isPlainSwim: boolean;
   /**
    * How often everything is compared with one other member, up to 32 of them; with more it is this times
    * ceil(log2(n / 32)) + 1. Smaller repairs missed rumours sooner; each costs 8 bytes when all is equal and the whole
@@ -128,7 +105,6 @@ export const LAN: MembershipOptions = {
   probeIntervalMs: 1 * SECOND,
   probeTimeoutMs: 500 * MS,
   indirectProbes: 3,
-  probeStreams: true,
   gossipIntervalMs: 200 * MS,
   gossipNodes: 3,
   gossipToTheDeadMs: 30 * SECOND,
@@ -136,10 +112,7 @@ export const LAN: MembershipOptions = {
   suspicionMultiplier: 4,
   suspicionMaxMultiplier: 6,
   awarenessMax: 8,
-  localHealth: true,
-  confirmedSuspicion: true,
-  buddySystem: true,
-  forgivesLostTime: true,
+  isPlainSwim: false,
   pushPullIntervalMs: 30 * SECOND,
   reconnectIntervalMs: 30 * SECOND,
   goneKeptMs: 24 * 60 * MINUTE,
@@ -172,43 +145,3 @@ export const LOCAL: MembershipOptions = {
   reconnectIntervalMs: 15 * SECOND,
   indirectProbes: 1,
 };
-
-/** What holds unless told otherwise. */
-export const DEFAULTS = LAN;
-
-/** SWIM as it was published: none of what came after. For comparisons. */
-export const PLAIN_SWIM = {
-  localHealth: false,
-  confirmedSuspicion: false,
-  buddySystem: false,
-  forgivesLostTime: false,
-} as const satisfies Partial<MembershipOptions>;
-
-const DAY_MS = 24 * 60 * MINUTE;
-const BOUNDS: Bounds<MembershipOptions> = {
-  probeIntervalMs: [10, DAY_MS],
-  probeTimeoutMs: [1, DAY_MS],
-  indirectProbes: [0, 16],
-  gossipIntervalMs: [1, DAY_MS],
-  gossipNodes: [1, 32],
-  gossipToTheDeadMs: [0, DAY_MS],
-  retransmitMultiplier: [1, 32],
-  suspicionMultiplier: [1, 100],
-  suspicionMaxMultiplier: [1, 100],
-  awarenessMax: [1, 64],
-  pushPullIntervalMs: [100, DAY_MS],
-  reconnectIntervalMs: [100, DAY_MS],
-  goneKeptMs: [1 * SECOND, 30 * DAY_MS],
-  packetBytesMax: [1_150, 8_900],
-  membersMax: [1, MEMBERS_MAX],
-};
-
-/** The options with the defaults of a local network. Throws INVALID_ARGUMENT with the bound that was broken. */
-export function validateOptions(given: Partial<MembershipOptions>): MembershipOptions {
-  const options = validOptions("membership", DEFAULTS, given, BOUNDS);
-  const { probeTimeoutMs, probeIntervalMs } = options;
-  if (probeTimeoutMs < probeIntervalMs) return options;
-  // What is left of the interval is for the probes of others.
-  const expected = `less than probeIntervalMs, which is ${probeIntervalMs}`;
-  throw optionError("membership option probeTimeoutMs", expected, probeTimeoutMs);
-}

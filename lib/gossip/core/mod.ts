@@ -2,7 +2,7 @@
  * Membership: who is in the cluster and who is not any more, among machines that have no master to ask. The algorithm
  * is SWIM ("SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", Das, Gupta, Motivala
  * 2002) with the three extensions of Lifeguard ("Lifeguard: Local Health Awareness for More Accurate Failure
- * Detection", Dadgar, Phillips, Currey 2018). Each extension is a switch. So plain SWIM (`PLAIN_SWIM`) is the same
+ * Detection", Dadgar, Phillips, Currey 2018). One switch turns them off. So plain SWIM (`isPlainSwim`) is the same
  * code, and the difference can be measured. The pace follows memberlist, whose presets years of use have settled.
  *
  * **One probe at a time.** In each interval a node pings one other, the next in a random order of all (probe_order.ts).
@@ -21,7 +21,7 @@
  * - LHA-Suspicion (suspicion.ts): a suspicion that nobody confirms lasts six times as long as one that three have.
  * - Buddy system: a ping to a suspect carries the suspicion, so its answer carries the refutation.
  * - Beyond the paper: a process that was not running notices it by its own timers, and moves the deadlines of all
- *   others by that time (`forgivesLostTime`).
+ *   others by that time.
  *
  * **Rumours ride along.** A node puts news into every packet that goes out anyway, and sends packets of its own while
  * it has some. The least-told news goes first, and each is told a number of times that grows with the logarithm of n
@@ -31,8 +31,8 @@
  * **Push/pull repairs what gossip missed.** Two nodes compare digests of 8 bytes over a stream, and exchange states
  * when they differ (state_document.ts). If one holds a member for failed, that is an accusation, not a fact: a living
  * member refutes it. Failed members are tried again now and then, so a partition heals by itself. Only nodes that have
- * all moved to other addresses cannot be found that way. For them the driver goes on trying the contacts it has
- * (`contact`), even when it knows somebody.
+ * all moved to other addresses cannot be found that way. For them the driver goes on trying the contacts it has,
+ * even when it knows somebody.
  *
  * **A living member does not stay gone.** Nobody signs that a member failed or left, because a dead one could not. Such
  * news is believed at once. A few of those who hear it tell the member, and so does any node that hears from it later
@@ -64,7 +64,6 @@ export {
   ADDRESS_BYTES_MAX,
   BROADCAST_BYTES_MAX,
   BROADCASTS_MAX,
-  CONTACTS_MAX,
   MEMBERS_MAX,
   RECORD_BYTES_MAX,
   RELAYS_MAX,
@@ -79,6 +78,6 @@ export {
   type Self,
 } from "./member.ts";
 export { Membership } from "./membership.ts";
-export { DEFAULTS, LAN, LOCAL, type MembershipOptions, PLAIN_SWIM, WAN } from "./membership_options.ts";
+export { LAN, LOCAL, type MembershipOptions, WAN } from "./membership_options.ts";
 export { DIGEST_BYTES, STATE_BYTES_MAX } from "./state_document.ts";
 export type { MembershipStats, Refusal } from "./stats.ts";

@@ -42,5 +42,3 @@ export const CONFLICT_WINDOW_MS = 1 * MINUTE;
  */
 export const FOREIGN_RECORDS_MAX = 3;
 export const FOREIGN_WINDOW_MS = 10 * MINUTE;
-/** So many addresses are asked at a time when nothing is known yet. */
-export const CONTACTS_MAX = 16;

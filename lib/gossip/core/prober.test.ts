@@ -79,7 +79,7 @@ test("an answer to another probe, or a stream that failed, is none", () => {
 });
 
 test("a node that hears not even nacks doubts itself and slows down; answers restore it", () => {
-  const lone = new LoneCore({ probeStreams: false }).know(20);
+  const lone = new LoneCore().know(20);
   nextPing(lone);
   const startMs = lone.nowMs;
   nextPing(lone);
@@ -94,7 +94,7 @@ test("a node that hears not even nacks doubts itself and slows down; answers res
 
 test("nacks from those who were asked leave the doubt with the target; one sender counts once", () => {
   const score = (nackers: number[]) => {
-    const lone = new LoneCore({ probeStreams: false }).know(20);
+    const lone = new LoneCore().know(20);
     const { sequence } = nextPing(lone);
     lone.pass(600);
     for (const from of nackers) lone.hearFrom(addressOf(from), { kind: "nack", sequence });
@@ -107,14 +107,14 @@ test("nacks from those who were asked leave the doubt with the target; one sende
 });
 
 test("without local health nothing slows a node down", () => {
-  const lone = new LoneCore({ probeStreams: false, localHealth: false }).know(20);
+  const lone = new LoneCore({ isPlainSwim: true }).know(20);
   for (let probes = 0; probes < 5; probes++) nextPing(lone);
   expect(lone.core.healthScore).toBe(0);
 });
 
 test("a ping to a suspect begins with the accusation, so that the answer can refute it", () => {
   const pingTo = (buddySystem: boolean) => {
-    const lone = new LoneCore({ buddySystem }).know(1);
+    const lone = new LoneCore({ isPlainSwim: !buddySystem }).know(1);
     lone.hear({ kind: "suspect", id: idOf(1), incarnation: 0, from: idOf(7) });
     const { sent } = nextPing(lone);
     return sent.find(({ messages }) => messages.some(({ kind }) => kind === "ping"))!.messages;
@@ -174,7 +174,7 @@ test("probes for others are bounded, and only for members that are known", () =>
 
 test("time in which the process did not run is nobody's fault", () => {
   const suspectedAfterStop = (forgivesLostTime: boolean) => {
-    const lone = new LoneCore({ forgivesLostTime }).know(9);
+    const lone = new LoneCore({ isPlainSwim: !forgivesLostTime }).know(9);
     const { sequence, target } = nextPing(lone);
     lone.nowMs += 30 * SECOND;
     const before = changesIn(lone.core.tick(lone.nowMs));
@@ -188,7 +188,7 @@ test("time in which the process did not run is nobody's fault", () => {
 
 test("an answer that came while the process did not run is handed on to who asked for it", () => {
   const answersAfterStop = (forgivesLostTime: boolean) => {
-    const lone = new LoneCore({ forgivesLostTime }).know(3);
+    const lone = new LoneCore({ isPlainSwim: !forgivesLostTime }).know(3);
     const request = { kind: "probe_request", sequence: 77, target: idOf(2), wantsNack: true } as const;
     const { sequence } = messagesIn(lone.hearFrom(addressOf(1), request), "ping")[0]!;
     lone.nowMs += 30 * SECOND;
@@ -224,7 +224,7 @@ test("lost time counts once, however much is read before the next tick", () => {
 
 test("suspects get the lost time too", () => {
   const stateAfterStop = (forgivesLostTime: boolean) => {
-    const lone = new LoneCore({ forgivesLostTime }).know(9);
+    const lone = new LoneCore({ isPlainSwim: !forgivesLostTime }).know(9);
     lone.hear({ kind: "suspect", id: idOf(3), incarnation: 0, from: idOf(1) });
     lone.nowMs += 60 * SECOND;
     lone.core.tick(lone.nowMs);

@@ -160,7 +160,7 @@ export class Prober {
   /** Goes before the ping, so that the refutation is there already when it is answered. */
   #accusation({ id, incarnation, state }: Member): Message[] {
     const { options, selfId } = this.context;
-    if (state !== "suspect" || !options.buddySystem) return [];
+    if (state !== "suspect" || options.isPlainSwim) return [];
     return [{ kind: "suspect", id, incarnation, from: selfId }];
   }
 
@@ -169,12 +169,11 @@ export class Prober {
     const { member, sequence } = probe;
     probe.askAtMs = Infinity;
     const others = beliefs.table.draw(options.indirectProbes, (other) => other !== member && other.state === "alive");
-    const wantsNack = options.localHealth;
+    const wantsNack = !options.isPlainSwim;
     probe.nacksExpected = wantsNack ? others.length : 0;
     for (const other of others) {
       mailer.send(other, { kind: "probe_request", sequence, target: member.id, wantsNack });
     }
-    if (!options.probeStreams) return;
     mailer.push({ kind: "probe_stream", id: member.id, address: member.address, timeoutMs: probe.endMs - nowMs });
   }
 

@@ -21,7 +21,7 @@ export function suspicionMsMin(options: MembershipOptions, live: number): number
  */
 export function confirmationsExpected(options: MembershipOptions, live: number): number {
   const expected = options.suspicionMultiplier - 2;
-  return !options.confirmedSuspicion || live - 2 < expected ? 0 : Math.max(0, expected);
+  return options.isPlainSwim || live - 2 < expected ? 0 : Math.max(0, expected);
 }
 
 /** How long from one push/pull to the next. */

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import { IS_SOAK, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed, longTailedLatency } from "../../sim/mod.ts";
-import { LAN, LOCAL, PLAIN_SWIM, WAN } from "./mod.ts";
+import { LAN, LOCAL, WAN } from "./mod.ts";
 import { bytesOf, type CrashResult, runCrash } from "./testing/crash.ts";
 import { SimulatedCluster, SimulatedNode } from "./testing/simulated_cluster.ts";
 import { Storm } from "./testing/storm.ts";
@@ -86,7 +86,7 @@ test("a partition shorter than a probe is noticed by nobody, and after one of se
 
 test("nodes that do not hear each other are kept alive by those who hear both", () => {
   seeds("nodes that do not hear each other", 1, (seed) => {
-    const options = { seed, nodes: 10, membership: { probeStreams: false } };
+    const options = { seed, nodes: 10, probeStreams: false };
     const cluster = new SimulatedCluster(options).startTogether();
     const [one, other, third] = cluster.nodes.map(({ address }) => address);
     cluster.network.cut(one!, other!);
@@ -100,7 +100,7 @@ test("nodes that do not hear each other are kept alive by those who hear both", 
 
 test("where only datagrams are blocked, streams keep a member alive", () => {
   const failures = (probeStreams: boolean) => {
-    const cluster = new SimulatedCluster({ seed: 1, nodes: 5, membership: { probeStreams } }).startTogether();
+    const cluster = new SimulatedCluster({ seed: 1, nodes: 5, probeStreams }).startTogether();
     const [blocked, ...others] = cluster.nodes.map(({ address }) => address);
     for (const address of others) cluster.network.setLink(address, blocked!, { loss: 1 });
     cluster.run(MINUTE);
@@ -152,7 +152,7 @@ test("a process that was stopped accuses nobody when it goes on, though answers 
     ).length;
   };
   expect(accused({})).toBe(0);
-  expect(accused({ ...PLAIN_SWIM })).toBeGreaterThan(3);
+  expect(accused({ isPlainSwim: true })).toBeGreaterThan(3);
 });
 
 test("at rest a node sends and hears less than 1 KB per second, whatever the number of nodes", () => {
@@ -185,7 +185,7 @@ test.if(IS_SOAK)("what a crash takes and rest costs among 10, 100 and 1000 nodes
 }, SOAK_LIMIT_MS);
 
 test("in a storm of everything that can go wrong the rules hold, and all agree when it is over", () => {
-  const presets = [LAN, LOCAL, { ...LAN, ...PLAIN_SWIM }];
+  const presets = [LAN, LOCAL, { ...LAN, isPlainSwim: true }];
   seeds("in a storm", 12, (seed) => {
     const storm = new Storm(seed, presets[seed % presets.length]);
     try {
@@ -217,7 +217,7 @@ test("two processes with one key are noticed, and do not fill the network with t
 
 test("the same seed gives the same run", () => {
   const run = (seed: number) => {
-    const cluster = new SimulatedCluster({ seed, nodes: 10, link: { loss: 0.3 }, membership: { probeStreams: false } });
+    const cluster = new SimulatedCluster({ seed, nodes: 10, link: { loss: 0.3 }, probeStreams: false });
     cluster.startByContact(MINUTE);
     cluster.run(30 * SECOND);
     return JSON.stringify(cluster.notices);

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { Awareness } from "./awareness.ts";
-import { LAN, LOCAL, validateOptions, WAN } from "./membership_options.ts";
+import { LAN, LOCAL, WAN } from "./membership_options.ts";
 import { confirmationsExpected, nackMs, pushPullMs, retransmissions, suspicionMsMin } from "./scaling.ts";
 import { Suspicion } from "./suspicion.ts";
 
@@ -28,12 +28,12 @@ test("lost time is added to the end", () => {
 });
 
 test("awareness stays within its bounds and scales by them", () => {
-  const awareness = new Awareness(8, true);
+  const awareness = new Awareness(8);
   awareness.apply(-3);
   expect(awareness.scale(500)).toBe(500);
   awareness.apply(100);
   expect([awareness.score, awareness.scale(500)]).toEqual([7, 4_000]);
-  const off = new Awareness(8, false);
+  const off = new Awareness(1);
   off.apply(3);
   expect(off.score).toBe(0);
 });
@@ -46,12 +46,11 @@ test("times and numbers grow with the logarithm of the members", () => {
 
 test("confirmations are expected only where there are others who can give them", () => {
   expect([2, 3, 4, 100].map((live) => confirmationsExpected(LAN, live))).toEqual([0, 0, 2, 2]);
-  expect(confirmationsExpected({ ...LAN, confirmedSuspicion: false }, 100)).toBe(0);
+  expect(confirmationsExpected({ ...LAN, isPlainSwim: true }, 100)).toBe(0);
 });
 
 test("with every preset a nack is there before the asker's interval is over", () => {
   for (const options of [LAN, WAN, LOCAL]) {
-    expect(validateOptions(options)).toEqual(options);
     expect(options.probeTimeoutMs + nackMs(options)).toBeLessThan(options.probeIntervalMs);
     expect(nackMs(options)).toBeGreaterThan(0);
   }

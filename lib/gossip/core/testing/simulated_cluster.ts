@@ -22,6 +22,8 @@ import { fakeRecord, idOf, readFakeRecord } from "./fake_record.ts";
 /** How often a node that knows nobody tries its contacts again, and how often one that does. */
 const CONTACT_MS = 5 * SECOND;
 const CONTACT_AGAIN_MS = 60 * SECOND;
+/** So many contacts are asked at a time. */
+const CONTACTS_MAX = 16;
 /** How long a push/pull may take. */
 const PUSH_PULL_MS_MAX = 10 * SECOND;
 /** The first byte of a request over a stream. */
@@ -47,6 +49,8 @@ export interface ClusterOptions {
   readonly seed: number;
   readonly nodes: number;
   readonly membership?: Partial<MembershipOptions>;
+  /** False leaves a silent member untried over a stream. @default true */
+  readonly probeStreams?: boolean;
   readonly link?: Partial<LinkOptions>;
   readonly skew?: (node: number) => Skew;
   /** Bytes that each record has more: signatures and certificates. @default 0 */
@@ -190,7 +194,9 @@ export class SimulatedNode implements Program {
   }
 
   contact(addresses: readonly string[]): void {
-    this.do((core, nowMs) => core.contact(addresses, nowMs));
+    for (const address of addresses.filter((other) => other !== this.address).slice(0, CONTACTS_MAX)) {
+      this.#pushPull(address);
+    }
   }
 
   /** Makes a request to the passenger of another node, over a stream. */
@@ -268,6 +274,7 @@ export class SimulatedNode implements Program {
   }
 
   #probeStream(id: NodeId, address: string, timeoutMs: number): void {
+    if (this.cluster.options.probeStreams === false) return;
     this.cluster.network.exchange(this.machine.address, address, new Uint8Array(1), timeoutMs, (answer, nowMs) => {
       this.core.onProbeStream(id, answer !== undefined, nowMs);
     });
