@@ -94,7 +94,7 @@ export class GossipNode {
   }
 
   /**
-   * Begins to gossip. Throws INVALID_ARGUMENT for options out of their bounds, UNAVAILABLE when the port cannot be listened
+   * Begins to gossip. Throws INVALID_ARGUMENT for a wrong port or group, UNAVAILABLE when the port cannot be listened
    * at.
    */
   static async start(given: GossipOptions): Promise<GossipNode> {

@@ -4,7 +4,7 @@ import type { Binary } from "./binary.ts";
 import { type Address, type Family, mayTell, portOf, scopeOf } from "./compact_address.ts";
 import { DhtCounters } from "./dht_counters.ts";
 import type { Cryptography } from "./dht_item.ts";
-import { type DhtOptions, dhtOptions, isLimited, K, type Limited, seatOf, senderOf } from "./dht_options.ts";
+import { DEFAULTS, type DhtOptions, isLimited, K, type Limited, seatOf, senderOf } from "./dht_options.ts";
 import type { Id } from "./distance.ts";
 import { ItemStore } from "./item_store.ts";
 import { IterativeLookup, type LookupHost, type LookupRequest } from "./iterative_lookup.ts";
@@ -70,9 +70,8 @@ export class DhtNode implements LookupHost, ServerHost {
   #movedAtMs = -Infinity;
   #hasMetOthers = false;
 
-  /** Throws INVALID_ARGUMENT for options out of bounds. */
   constructor(private readonly world: DhtWorld, given: Partial<DhtOptions>, nowMs: number) {
-    const { limited, isReadOnly, itemsMax, swarmsMax } = dhtOptions(given);
+    const { limited, isReadOnly, itemsMax, swarmsMax } = { ...DEFAULTS, ...given };
     const { id, family, cryptography, random } = world;
     this.family = family;
     this.cryptography = cryptography;

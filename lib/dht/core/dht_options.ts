@@ -1,4 +1,4 @@
-import { MINUTE, SECOND, validOptions } from "../../base/mod.ts";
+import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { Binary } from "./binary.ts";
 import { type Address, ipOf, scopeOf, subnetOf } from "./compact_address.ts";
 
@@ -30,12 +30,8 @@ export interface DhtOptions {
   readonly swarmsMax: number;
 }
 
-const DEFAULTS: DhtOptions = { isReadOnly: false, limited: "remote", itemsMax: 10_000, swarmsMax: 2_000 };
-
-/** The defaults with `given` in their place. Throws INVALID_ARGUMENT. */
-export function dhtOptions(given: Partial<DhtOptions>): DhtOptions {
-  return validOptions("DHT", DEFAULTS, given, { itemsMax: [1, 1_000_000], swarmsMax: [1, 1_000_000] });
-}
+/** The options of a node that is told nothing else. */
+export const DEFAULTS: DhtOptions = { isReadOnly: false, limited: "remote", itemsMax: 10_000, swarmsMax: 2_000 };
 
 /** Whether the limits apply to an address. */
 export function isLimited(limited: Limited, address: Address): boolean {

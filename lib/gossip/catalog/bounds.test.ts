@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Catalog } from "./catalog.ts";
-import { DEFAULTS } from "./catalog_options.ts";
+import { DEFAULTS, TOMBSTONE_MS } from "./catalog_options.ts";
 import { CORRECTIONS_MAX, CORRECTIONS_WINDOW_MS } from "./publisher.ts";
 import { REPORTED_MAX, REPORTS_MAX } from "./tally.ts";
 import { nodeId } from "./testing/fake_keys.ts";
@@ -70,7 +70,7 @@ test("tombstones of one owner are bounded: the oldest are forgotten, and that is
 
 test("a tombstone that is too old to be kept ends its entry even where there are too many", () => {
   const options = { ...SMALL, tombstonesPerOwnerMax: 1, tombstonesMax: 1 };
-  const later = START_MS + DEFAULTS.tombstoneMs + 100;
+  const later = START_MS + TOMBSTONE_MS + 100;
   const catalog = joined(catalogOf(OBSERVER, { options }), 1);
   says(catalog, 1, 1, { from: 500, isEnded: true });
   says(catalog, 1, 2);

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { generateKeyPairSync, sign, verify } from "node:crypto";
 import { Catalog } from "./catalog.ts";
-import { DEFAULTS } from "./catalog_options.ts";
+import { OWNER_GONE_MS, TOMBSTONE_MS, VERSION_AHEAD_MS_MAX } from "./catalog_options.ts";
 import { nodeId } from "./testing/fake_keys.ts";
 import { catalogOf, entryOf, pushPull, recordOf, START_MS } from "./testing/samples.ts";
 
@@ -84,9 +84,9 @@ test("what is heard of a failed node is kept for its return, and forgotten when 
   b.nodeFailed(nodeId(1), START_MS);
   b.receive(recordOf(1, START_MS + 1, "hello", { load: 9 }).bytes, START_MS);
   expect(b.all()).toEqual([]);
-  b.tick(START_MS + DEFAULTS.ownerGoneMs - 1);
+  b.tick(START_MS + OWNER_GONE_MS - 1);
   expect(b.stats.owners).toBe(2);
-  b.tick(START_MS + DEFAULTS.ownerGoneMs + 60_000);
+  b.tick(START_MS + OWNER_GONE_MS + 60_000);
   expect(b.stats).toMatchObject({ owners: 1, entries: 0 });
 });
 
@@ -156,7 +156,7 @@ test("an old entry that comes back is buried again by its owner, above its versi
   const { a, b } = pair();
   const old = a.put(entryOf("hello"), START_MS)[0]!.payload;
   a.remove("hello", "hello", START_MS);
-  const later = START_MS + DEFAULTS.tombstoneMs + 60_000;
+  const later = START_MS + TOMBSTONE_MS + 60_000;
   a.tick(later);
   expect(a.stats.tombstones).toBe(0);
   b.receive(old, later);
@@ -171,7 +171,7 @@ test("tombstones end with their time, and one that comes later still ends its en
   const { a, b } = pair();
   b.receive(a.put(entryOf("hello"), START_MS)[0]!.payload, START_MS);
   const { payload } = a.remove("hello", "hello", START_MS)[0]!;
-  const later = START_MS + DEFAULTS.tombstoneMs + 60_000;
+  const later = START_MS + TOMBSTONE_MS + 60_000;
   expect(b.receive(payload, later).length).toBe(1);
   expect(b.stats).toMatchObject({ visible: 0, entries: 0, tombstones: 0 });
   expect(b.receive(payload, later), "and is news once").toEqual([]);
@@ -193,7 +193,7 @@ test("of two statements with one version everybody keeps the same, and says who 
 
 test("a version far ahead of the clock is refused until the clock comes near", () => {
   const { b } = pair();
-  const { bytes } = recordOf(1, START_MS + DEFAULTS.versionAheadMsMax + 1, "hello", {});
+  const { bytes } = recordOf(1, START_MS + VERSION_AHEAD_MS_MAX + 1, "hello", {});
   b.receive(bytes, START_MS);
   expect([b.all().length, b.stats.refused.future]).toEqual([0, 1]);
   b.receive(bytes, START_MS + 1);

@@ -3,7 +3,7 @@ import { AntiEntropy } from "./anti_entropy.ts";
 import { assertOwnEntry, type CatalogEntry, isNodeId, keyOf, type NodeId, type OwnEntry } from "./entry.ts";
 import { Intake } from "./intake.ts";
 import { Ledger } from "./ledger.ts";
-import { type CatalogOptions, validateOptions } from "./catalog_options.ts";
+import { type CatalogOptions, DEFAULTS } from "./catalog_options.ts";
 import { Publisher } from "./publisher.ts";
 import type { CatalogRecord, Signer, Verifier } from "./record.ts";
 import { Sweep } from "./sweep.ts";
@@ -51,21 +51,20 @@ export class Catalog {
   readonly #sweep: Sweep;
   readonly #onChange: (service: string) => void;
 
-  /** Throws INVALID_ARGUMENT for an option out of its bounds. */
   constructor({ self, sign, verify, firstVersion, options = {}, onChange = () => {} }: CatalogSetup) {
     assert(isNodeId(self), `a node's id has 32 hex digits; "${self}" is none`);
-    this.#options = validateOptions(options);
-    this.#publisher = new Publisher(self, sign, firstVersion, this.#options);
+    this.#options = { ...DEFAULTS, ...options };
+    this.#publisher = new Publisher(self, sign, firstVersion);
     this.#ledger = new Ledger(self, this.#publisher, this.#tally, this.#options);
-    this.#intake = new Intake(verify, this.#ledger, this.#publisher, this.#tally, this.#options);
+    this.#intake = new Intake(verify, this.#ledger, this.#publisher, this.#tally);
     this.#antiEntropy = new AntiEntropy(this.#ledger.store);
-    this.#sweep = new Sweep(this.#ledger.store, this.#options);
+    this.#sweep = new Sweep(this.#ledger.store);
     this.#onChange = onChange;
   }
 
   /**
    * Publishes an instance of this node, in place of what was published of it, and gives what to broadcast: nothing where
-   * that would say the same, or only another load that is not worth it yet (`loadStep`, `loadIntervalMs`). Throws
+   * that would say the same, or only another load that is not worth it yet (`LOAD_STEP`, `LOAD_INTERVAL_MS`). Throws
    * INVALID_ARGUMENT for what is no entry and RESOURCE_EXHAUSTED where this node has too many.
    */
   put(entry: OwnEntry, nowMs: number): Item[] {
@@ -125,7 +124,7 @@ export class Catalog {
     this.#told([]);
   }
 
-  /** A node has failed: what it has is hidden at once, and forgotten after `ownerGoneMs`. */
+  /** A node has failed: what it has is hidden at once, and forgotten after `OWNER_GONE_MS`. */
   nodeFailed(node: NodeId, nowMs: number): void {
     const owner = this.#ledger.store.owners.get(node);
     if (owner !== undefined) this.#ledger.hide(owner, nowMs);

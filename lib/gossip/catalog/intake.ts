@@ -1,5 +1,5 @@
 import type { Ledger } from "./ledger.ts";
-import type { CatalogOptions } from "./catalog_options.ts";
+import { TOMBSTONE_MS, VERSION_AHEAD_MS_MAX } from "./catalog_options.ts";
 import type { Publisher } from "./publisher.ts";
 import { type CatalogRecord, decodeRecord, isAbove, isSigned, type Verifier } from "./record.ts";
 import type { Refusal, Tally } from "./tally.ts";
@@ -18,7 +18,6 @@ export class Intake {
     private readonly ledger: Ledger,
     private readonly publisher: Publisher,
     private readonly tally: Tally,
-    private readonly options: CatalogOptions,
   ) {}
 
   /** Takes a record if it says something new. Looks first at what costs least: a signature takes longer than all the rest. */
@@ -26,7 +25,7 @@ export class Intake {
     const { store } = this.ledger;
     const record = decodeRecord(bytes);
     if (record === undefined) return this.refuse("malformed");
-    if (record.version > nowMs + this.options.versionAheadMsMax) return this.refuse("future");
+    if (record.version > nowMs + VERSION_AHEAD_MS_MAX) return this.refuse("future");
     const held = store.owners.get(record.node)?.records.get(record.key);
     if (this.#isStale(record, held, nowMs)) return this.#skip();
     if (!isSigned(record, this.verify)) return this.refuse("forged");
@@ -54,7 +53,7 @@ export class Intake {
   }
 
   #isExpired({ entry, version }: CatalogRecord, nowMs: number): boolean {
-    return entry === undefined && version < nowMs - this.options.tombstoneMs;
+    return entry === undefined && version < nowMs - TOMBSTONE_MS;
   }
 
   /** Somebody holds a record of this node that it does not: says above its version what is true. */

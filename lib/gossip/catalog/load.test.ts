@@ -1,9 +1,7 @@
 import { expect, test } from "bun:test";
-import { DEFAULTS } from "./catalog_options.ts";
+import { LOAD_INTERVAL_MS, LOAD_STEP } from "./catalog_options.ts";
 import { SWEEP_INTERVAL_MS } from "./sweep.ts";
 import { catalogOf, entryOf, START_MS } from "./testing/samples.ts";
-
-const { loadStep, loadIntervalMs } = DEFAULTS;
 
 function published() {
   const catalog = catalogOf(1);
@@ -17,11 +15,11 @@ function published() {
 test("a load is published when it is an eighth away from what was published, not when it wavers around some edge", () => {
   const { put, shown } = published();
   for (let turn = 0; turn < 20; turn++) {
-    const load = 100 + (turn % 2 === 0 ? 1 : -1) * (loadStep - 1);
-    expect(put(load, (turn + 1) * loadIntervalMs)).toBe(0);
+    const load = 100 + (turn % 2 === 0 ? 1 : -1) * (LOAD_STEP - 1);
+    expect(put(load, (turn + 1) * LOAD_INTERVAL_MS)).toBe(0);
   }
-  expect(put(100 + loadStep, 30 * loadIntervalMs)).toBe(1);
-  expect(shown()).toBe(100 + loadStep);
+  expect(put(100 + LOAD_STEP, 30 * LOAD_INTERVAL_MS)).toBe(1);
+  expect(shown()).toBe(100 + LOAD_STEP);
 });
 
 test("a load that changes fast is published once in an interval, at last as it is", () => {
@@ -34,9 +32,9 @@ test("a load that changes fast is published once in an interval, at last as it i
   }
   const gapsMs = times.slice(1).map((at, index) => at - times[index]!);
   expect(gapsMs.length).toBeGreaterThanOrEqual(4);
-  expect(Math.min(...gapsMs)).toBeGreaterThanOrEqual(loadIntervalMs);
+  expect(Math.min(...gapsMs)).toBeGreaterThanOrEqual(LOAD_INTERVAL_MS);
   put(150, 60_001);
-  catalog.tick(START_MS + 60_000 + loadIntervalMs);
+  catalog.tick(START_MS + 60_000 + LOAD_INTERVAL_MS);
   expect(shown()).toBe(150);
 });
 
@@ -44,25 +42,25 @@ test("what was held back is published by the tick that is due, once", () => {
   const { catalog, put, shown } = published();
   catalog.tick(START_MS);
   expect(put(250, 1)).toBe(0);
-  expect(catalog.nextAtMs).toBe(START_MS + Math.min(loadIntervalMs, SWEEP_INTERVAL_MS));
-  expect(catalog.tick(START_MS + loadIntervalMs - 1)).toEqual([]);
-  expect(catalog.tick(START_MS + loadIntervalMs).length).toBe(1);
+  expect(catalog.nextAtMs).toBe(START_MS + Math.min(LOAD_INTERVAL_MS, SWEEP_INTERVAL_MS));
+  expect(catalog.tick(START_MS + LOAD_INTERVAL_MS - 1)).toEqual([]);
+  expect(catalog.tick(START_MS + LOAD_INTERVAL_MS).length).toBe(1);
   expect(shown()).toBe(250);
-  expect(catalog.tick(START_MS + 2 * loadIntervalMs)).toEqual([]);
+  expect(catalog.tick(START_MS + 2 * LOAD_INTERVAL_MS)).toEqual([]);
 });
 
 test("a load that came back by itself is not published any more", () => {
   const { catalog, put } = published();
   put(250, 1);
   put(101, 2);
-  expect(catalog.tick(START_MS + 2 * loadIntervalMs)).toEqual([]);
+  expect(catalog.tick(START_MS + 2 * LOAD_INTERVAL_MS)).toEqual([]);
 });
 
 test("what is held back is not published after its instance has gone", () => {
   const { catalog, put } = published();
   put(250, 1);
   catalog.remove("hello", "hello", START_MS + 2);
-  expect(catalog.tick(START_MS + 2 * loadIntervalMs)).toEqual([]);
+  expect(catalog.tick(START_MS + 2 * LOAD_INTERVAL_MS)).toEqual([]);
   expect(catalog.all()).toEqual([]);
 });
 

@@ -37,7 +37,7 @@
  * reaches its owner, which buries it again above that version. The same corrects entries that an owner does not know
  * from its life before a restart. Of a dead owner nothing can be corrected, and nothing is shown.
  *
- * **Load** is coarse and changes all the time. It is published when it is an eighth of the scale (`loadStep`) away from
+ * **Load** is coarse and changes all the time. It is published when it is an eighth of the scale (`LOAD_STEP`) away from
  * the published value. That is a distance, not a border, so a wavering load says nothing. It is published at most every
  * ten seconds; a later `tick` publishes what was held back, as it is then.
  *
@@ -67,7 +67,7 @@ export {
   type NodeId,
   type OwnEntry,
 } from "./entry.ts";
-export { type CatalogOptions, DEFAULTS } from "./catalog_options.ts";
+export type { CatalogOptions } from "./catalog_options.ts";
 export { ITEM_BYTES_MAX, RECORD_BYTES_MAX, SIGNATURE_BYTES, type Signer, type Verifier } from "./record.ts";
 export { hasMore, SYNC_BYTES_MAX } from "./sync_message.ts";
 export { type CatalogReport, type CatalogStats, type Refusal, REPORTS_MAX } from "./tally.ts";

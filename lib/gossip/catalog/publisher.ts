@@ -1,6 +1,6 @@
 import { assert, SECOND } from "../../base/mod.ts";
 import { keyOf, type NodeId, type OwnEntry, sayTheSame } from "./entry.ts";
-import type { CatalogOptions } from "./catalog_options.ts";
+import { LOAD_INTERVAL_MS, LOAD_STEP, VERSION_AHEAD_MS_MAX } from "./catalog_options.ts";
 import { type CatalogRecord, makeRecord, type Signer } from "./record.ts";
 
 /** Corrections in one window: an owner that restarts may find as many old entries as it may have. */
@@ -27,7 +27,6 @@ export class Publisher {
     private readonly self: NodeId,
     private readonly sign: Signer,
     firstVersion: number,
-    private readonly options: CatalogOptions,
   ) {
     const isTime = firstVersion >= 1 && firstVersion <= Number.MAX_SAFE_INTEGER;
     assert(isTime, `the first version is milliseconds since 1970, not ${firstVersion}`);
@@ -43,7 +42,7 @@ export class Publisher {
   get nextAtMs(): number {
     if (this.#heldBack === 0) return Infinity;
     const waiting = [...this.#paces.values()].filter(({ heldBack }) => heldBack !== undefined);
-    return Math.min(...waiting.map(({ publishedAtMs }) => publishedAtMs)) + this.options.loadIntervalMs;
+    return Math.min(...waiting.map(({ publishedAtMs }) => publishedAtMs)) + LOAD_INTERVAL_MS;
   }
 
   /** Whether an entry is to be published now, in place of `published`. What it says of the load may wait. */
@@ -51,7 +50,7 @@ export class Publisher {
     if (published === undefined || !sayTheSame(entry, published)) return true;
     const pace = this.#paces.get(keyOf(entry.service, entry.instance))!;
     this.#holdBack(pace, undefined);
-    if (Math.abs(entry.load - published.load) < this.options.loadStep) return false;
+    if (Math.abs(entry.load - published.load) < LOAD_STEP) return false;
     if (this.#isDue(pace, nowMs)) return true;
     this.#holdBack(pace, entry);
     return false;
@@ -77,7 +76,7 @@ export class Publisher {
 
   /** Whether nobody takes this version: the clock was wrong when it was made, and has been set right since. */
   isStranded(version: number, nowMs: number): boolean {
-    return version > nowMs + this.options.versionAheadMsMax;
+    return version > nowMs + VERSION_AHEAD_MS_MAX;
   }
 
   /** Somebody holds this version of a record of ours: the next ones are above it. */
@@ -112,6 +111,6 @@ export class Publisher {
   /** A clock that was set back makes it due, or it would be silent until the old time comes again. */
   #isDue({ publishedAtMs }: Pace, nowMs: number): boolean {
     const elapsedMs = nowMs - publishedAtMs;
-    return elapsedMs >= this.options.loadIntervalMs || elapsedMs < 0;
+    return elapsedMs >= LOAD_INTERVAL_MS || elapsedMs < 0;
   }
 }

@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import type { CatalogOptions } from "./catalog_options.ts";
+import { OWNER_GONE_MS, TOMBSTONE_MS } from "./catalog_options.ts";
 import type { Owner } from "./owner.ts";
 import type { RecordStore } from "./record_store.ts";
 
@@ -11,7 +11,7 @@ export class Sweep {
   /** When there is something to do, at the latest. */
   nextAtMs = 0;
 
-  constructor(private readonly store: RecordStore, private readonly options: CatalogOptions) {}
+  constructor(private readonly store: RecordStore) {}
 
   run(nowMs: number): void {
     const isSetBack = this.nextAtMs > nowMs + SWEEP_INTERVAL_MS;
@@ -23,10 +23,10 @@ export class Sweep {
   #look(owner: Owner, nowMs: number): void {
     if (!owner.isAlive) {
       owner.goneAtMs = Math.min(owner.goneAtMs, nowMs);
-      if (nowMs - owner.goneAtMs >= this.options.ownerGoneMs) return this.store.drop(owner);
+      if (nowMs - owner.goneAtMs >= OWNER_GONE_MS) return this.store.drop(owner);
     }
     if (owner.tombstones === 0) return;
-    const oldest = nowMs - this.options.tombstoneMs;
+    const oldest = nowMs - TOMBSTONE_MS;
     for (const record of owner.records.values()) {
       if (record.entry === undefined && record.version < oldest) this.store.remove(owner, record);
     }

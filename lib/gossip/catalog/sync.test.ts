@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { Catalog } from "./catalog.ts";
 import { MERGE_NEWS_MAX } from "./catalog.ts";
-import { DEFAULTS } from "./catalog_options.ts";
+import { OWNER_GONE_MS } from "./catalog_options.ts";
 import { DIGEST_OWNERS_MAX, hasMore, SYNC_BYTES_MAX } from "./sync_message.ts";
 import { nodeId } from "./testing/fake_keys.ts";
 import { catalogOf, entryOf, pushPull, recordOf, START_MS } from "./testing/samples.ts";
@@ -151,7 +151,7 @@ test("two nodes that forget a dead one at different times do not keep its entrie
   a.nodeFailed(nodeId(1), START_MS);
   b.nodeFailed(nodeId(1), START_MS + 120_000);
   for (let minute = 1; minute < 100; minute++) {
-    const nowMs = START_MS + DEFAULTS.ownerGoneMs + minute * 60_000;
+    const nowMs = START_MS + OWNER_GONE_MS + minute * 60_000;
     for (const catalog of [a, b]) catalog.tick(nowMs);
     pushPull(a, b, nowMs);
     pushPull(b, a, nowMs);
@@ -164,7 +164,7 @@ test("a node that was set back in time forgets who is gone all the same", () => 
   const before = START_MS - 86_400_000;
   a.nodeFailed(nodeId(1), START_MS);
   a.tick(before);
-  a.tick(before + DEFAULTS.ownerGoneMs + 60_000);
+  a.tick(before + OWNER_GONE_MS + 60_000);
   expect(a.stats.entries).toBe(0);
 });
 

@@ -3,7 +3,7 @@ import { MINUTE } from "../../base/mod.ts";
 import { CLOCK_TOLERANCE_MS } from "../../net/identity/mod.ts";
 import { type ClusterKey, compareKeys, createClusterKey } from "./cluster_key.ts";
 import { KeyRing, KEYS_MAX } from "./key_ring.ts";
-import { DEFAULT_KEY_RING_OPTIONS, validateKeyRingOptions } from "./key_ring_options.ts";
+import { DEFAULT_KEY_RING_OPTIONS } from "./key_ring_options.ts";
 
 const START = 1_800_000_000_000;
 const DAY = 24 * 60 * MINUTE;
@@ -185,13 +185,4 @@ test("a ring that is told again what was removed before it was kept opens what t
   expect(again.exposedSinceMs(startedAtMs)).toBeUndefined();
   expect(opens(again, first, startedAtMs + revokedGraceMs)).toBe(false);
   expect(opens(again, second, startedAtMs + 10 * graceMs)).toBe(true);
-});
-
-test("options out of their bounds are refused by name", () => {
-  expect(() => validateKeyRingOptions({ adoptMs: -1 })).toThrow(
-    "key ring option adoptMs: expected milliseconds from 0",
-  );
-  expect(() => validateKeyRingOptions({ graceMs: 1, revokedGraceMs: 2 })).toThrow(
-    "expected at most graceMs (1), found 2",
-  );
 });

@@ -1,6 +1,6 @@
 import { CLOCK_TOLERANCE_MS } from "../../net/identity/mod.ts";
 import { type ClusterKey, compareKeys, createClusterKey } from "./cluster_key.ts";
-import { type KeyRingOptions, validateKeyRingOptions } from "./key_ring_options.ts";
+import { DEFAULT_KEY_RING_OPTIONS, type KeyRingOptions } from "./key_ring_options.ts";
 import { SealingKey } from "./sealing_key.ts";
 
 /** How many keys a ring holds: the newest ones. */
@@ -35,7 +35,7 @@ export class KeyRing {
   #exposedSinceMs = 0;
 
   constructor(options: Partial<KeyRingOptions> = {}) {
-    this.#options = validateKeyRingOptions(options);
+    this.#options = { ...DEFAULT_KEY_RING_OPTIONS, ...options };
   }
 
   get isEmpty(): boolean {

@@ -1,4 +1,4 @@
-import { type Bounds, MINUTE, optionError, SECOND, validOptions } from "../../base/mod.ts";
+import { MINUTE, SECOND } from "../../base/mod.ts";
 
 /** How keys follow each other. */
 export interface KeyRingOptions {
@@ -19,14 +19,3 @@ export const DEFAULT_KEY_RING_OPTIONS: KeyRingOptions = {
   graceMs: 60 * MINUTE,
   revokedGraceMs: 60 * SECOND,
 };
-
-const DAY_MS = 24 * 60 * MINUTE;
-const BOUNDS: Bounds<KeyRingOptions> = { adoptMs: [0, DAY_MS], graceMs: [0, DAY_MS], revokedGraceMs: [0, DAY_MS] };
-
-/** The defaults with `given` in their place. Throws INVALID_ARGUMENT naming the option and its bounds. */
-export function validateKeyRingOptions(given: Partial<KeyRingOptions> = {}): KeyRingOptions {
-  const options = validOptions("key ring", DEFAULT_KEY_RING_OPTIONS, given, BOUNDS);
-  const { graceMs, revokedGraceMs } = options;
-  if (revokedGraceMs <= graceMs) return options;
-  throw optionError("key ring option revokedGraceMs", `at most graceMs (${graceMs})`, revokedGraceMs);
-}

@@ -5,7 +5,7 @@ import type { CredentialsSource, Expected } from "../tls/mod.ts";
 import { formatAddress, resolveHost } from "./address.ts";
 import { Departure } from "./departure.ts";
 import { withDialEndpoint } from "./dial_endpoint.ts";
-import { type QuicOptions, validateQuicOptions } from "./quic_options.ts";
+import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import type { QuicLink } from "./quic_link.ts";
 import { loadQuic } from "./runtime.ts";
 import { connectOptions } from "./session_options.ts";
@@ -40,7 +40,7 @@ export interface DialQuicOptions {
  * been sent then.
  */
 export async function dialQuic(given: DialQuicOptions, begin: Begin = connect): Promise<QuicLink> {
-  const options = validateQuicOptions(given.options);
+  const options = { ...DEFAULT_QUIC_OPTIONS, ...given.options };
   const timeoutMs = given.timeoutMs ?? options.handshakeMs;
   let departure = new Departure(given, options);
   const timer = setTimeout(() => departure.giveUp(timeoutMs), timeoutMs);

@@ -5,7 +5,7 @@ import { ignoreDatagramErrors } from "../../sys/mod.ts";
 import { FloodGate } from "../flood_gate.ts";
 import type { CredentialsSource, PortRange } from "../tls/mod.ts";
 import { Arrival } from "./arrival.ts";
-import { type QuicOptions, validateQuicOptions } from "./quic_options.ts";
+import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import { type QuicLink } from "./quic_link.ts";
 import { describeAddress, formatAddress, portsOf } from "./address.ts";
 import { RefusalReports } from "../refusal_reports.ts";
@@ -58,7 +58,7 @@ export interface ListenerContext {
  * when this user may not use it.
  */
 export async function listenQuic(given: ListenQuicOptions): Promise<QuicListener> {
-  const options = validateQuicOptions(given.options);
+  const options = { ...DEFAULT_QUIC_OPTIONS, ...given.options };
   const listener = new PortListener(given, options);
   await listener.bind(await loadQuic());
   return listener;

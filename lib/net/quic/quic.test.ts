@@ -1,6 +1,5 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { join } from "node:path";
-import { validateQuicOptions } from "./quic_options.ts";
 import { turnsUntil } from "../testing/turns_until.ts";
 import { EchoClient, QuicWorld, until } from "./testing/mod.ts";
 
@@ -130,10 +129,4 @@ test("a script whose links are let go of ends by itself", async () => {
   // Above all no warning that QUIC is experimental.
   expect(await script.stderr.text()).toBe("");
   await until(() => world.accepted[0]!.queuedBytes === 0);
-});
-
-test("options outside of their bounds are named", () => {
-  expect(() => validateQuicOptions({ idleMs: 10 })).toThrow("idleMs: expected milliseconds from 1000");
-  expect(() => validateQuicOptions({ idleMs: 3_000, keepAliveMs: 1_500 })).toThrow("a third of idleMs");
-  expect(() => validateQuicOptions({ windowBytes: 10 })).toThrow("windowBytes: expected a whole number from 65536");
 });

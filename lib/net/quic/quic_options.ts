@@ -1,5 +1,4 @@
-import { type Bounds, MIB, MINUTE, optionError, SECOND, validOptions } from "../../base/mod.ts";
-import { INITIAL_WINDOW_BYTES } from "./flow_window.ts";
+import { MIB, SECOND } from "../../base/mod.ts";
 
 /** What a QUIC connection waits for, holds and lets strangers do. */
 export interface QuicOptions {
@@ -51,20 +50,3 @@ export const DEFAULT_QUIC_OPTIONS: QuicOptions = {
 
 /** No connection is lost for less silence. */
 export const IDLE_MS_MIN = 1 * SECOND;
-
-const BOUNDS: Bounds<QuicOptions> = {
-  handshakeMs: [10, MINUTE],
-  idleMs: [IDLE_MS_MIN, 10 * MINUTE],
-  keepAliveMs: [100, 3 * MINUTE],
-  unrefLingerMs: [1, 10 * MINUTE],
-  windowBytes: [INITIAL_WINDOW_BYTES, 64 * MIB],
-  strangersMax: [1, 16 * 1024],
-};
-
-/** The defaults with `given` in their place. Throws INVALID_ARGUMENT naming the option and its bounds. */
-export function validateQuicOptions(given: Partial<QuicOptions> = {}): QuicOptions {
-  const options = validOptions("QUIC", DEFAULT_QUIC_OPTIONS, given, BOUNDS);
-  const { idleMs, keepAliveMs } = options;
-  if (keepAliveMs <= idleMs / 3) return options;
-  throw optionError("QUIC option keepAliveMs", `at most a third of idleMs (${idleMs})`, keepAliveMs);
-}

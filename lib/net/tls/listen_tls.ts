@@ -4,7 +4,7 @@ import type { Trust } from "../identity/mod.ts";
 import type { AnonymousPeer, RemotePeer, StreamLink } from "../mod.ts";
 import type { AdmitsCluster } from "./guest_identity.ts";
 import { Incoming, type IncomingOwner, type IncomingSocket } from "./incoming.ts";
-import { type TlsLimits, validateTlsLimits } from "./tls_limits.ts";
+import { DEFAULT_TLS_LIMITS, type TlsLimits } from "./tls_limits.ts";
 import { LinkRegistry } from "./link_registry.ts";
 import { RefusalReports } from "../refusal_reports.ts";
 import { socketPath } from "../socket_path.ts";
@@ -79,7 +79,7 @@ class PortListener implements TlsListener, IncomingOwner {
 
   constructor(private readonly options: ListenTlsOptions) {
     this.trust = options.trust;
-    this.limits = validateTlsLimits(options.limits);
+    this.limits = { ...DEFAULT_TLS_LIMITS, ...options.limits };
     this.takesAnonymous = options.onAnonymous !== undefined;
     this.admitsCluster = options.admitsCluster;
     this.gate = new StrangerGate(this.limits);

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { eachOnSteadyClock } from "../../base/testing/mod.ts";
-import { DEFAULT_TLS_LIMITS, type TlsLimits, validateTlsLimits } from "./tls_limits.ts";
+import { DEFAULT_TLS_LIMITS, type TlsLimits } from "./tls_limits.ts";
 import { ADDRESSES_MAX, networkOf, StrangerGate } from "./stranger_gate.ts";
 
 const clock = eachOnSteadyClock();
-const gateWith = (limits: Partial<TlsLimits> = {}) => new StrangerGate(validateTlsLimits(limits));
+const gateWith = (limits: Partial<TlsLimits> = {}) => new StrangerGate({ ...DEFAULT_TLS_LIMITS, ...limits });
 
 test("one address may have so many strangers inside, and others as many beside it, up to the number for all", () => {
   const gate = gateWith({ strangersMax: 5, strangersPerAddressMax: 2 });
@@ -96,15 +96,4 @@ test("an IPv6 customer is its first 64 bits", () => {
     ["192.0.2.7", "192.0.2.7"],
   ] as const;
   for (const [address, network] of cases) expect(networkOf(address), address).toBe(network);
-});
-
-test("a limit out of its bounds is refused by its name", () => {
-  expect(validateTlsLimits()).toEqual(DEFAULT_TLS_LIMITS);
-  for (const name of Object.keys(DEFAULT_TLS_LIMITS)) {
-    for (const value of [0, -1, NaN, 2 ** 30]) {
-      expect(() => validateTlsLimits({ [name]: value }), `${name} ${value}`).toThrow(
-        `TLS option ${name}: expected`,
-      );
-    }
-  }
 });

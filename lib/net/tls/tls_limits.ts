@@ -1,4 +1,4 @@
-import { type Bounds, MINUTE, SECOND, validOptions } from "../../base/mod.ts";
+import { SECOND } from "../../base/mod.ts";
 
 /** What a listener does for clients that have not proved who they are. */
 export interface TlsLimits {
@@ -37,19 +37,3 @@ export const DEFAULT_TLS_LIMITS: TlsLimits = {
   connectionsPerSecond: 400,
   connectionsPerSecondPerAddress: 100,
 };
-
-/** Strangers that may be let in at most, whatever is configured. */
-const COUNT_MAX = 2 ** 16;
-const BOUNDS: Bounds<TlsLimits> = {
-  handshakeMs: [1, 10 * MINUTE],
-  anonymousMs: [1, 10 * MINUTE],
-  strangersMax: [1, COUNT_MAX],
-  strangersPerAddressMax: [1, COUNT_MAX],
-  connectionsPerSecond: [1, COUNT_MAX],
-  connectionsPerSecondPerAddress: [1, COUNT_MAX],
-};
-
-/** The defaults with `given` in their place. Throws INVALID_ARGUMENT naming the limit and its bounds. */
-export function validateTlsLimits(given: Partial<TlsLimits> = {}): TlsLimits {
-  return validOptions("TLS", DEFAULT_TLS_LIMITS, given, BOUNDS);
-}

@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import type { CoreOptions } from "./core_options.ts";
+import { type CoreOptions, DRAIN_TIMEOUT_MS, START_TIMEOUT_MS } from "./core_options.ts";
 import type { Slot } from "./slot.ts";
 import type { Turn } from "./turn.ts";
 
@@ -20,11 +20,9 @@ export function dueOf(slot: Slot, turn: Turn): Due {
   if (now < slot.deadlineAt(options)) return NOTHING;
   switch (slot.phase) {
     case "starting":
-      return slot.hasMissedStart(now)
-        ? kill(`failed to start: not ready after ${seconds(options.startTimeoutMs)}`)
-        : NOTHING;
+      return slot.hasMissedStart(now) ? kill(`failed to start: not ready after ${seconds(START_TIMEOUT_MS)}`) : NOTHING;
     case "draining":
-      return kill(`did not end within ${seconds(options.drainTimeoutMs)}`);
+      return kill(`did not end within ${seconds(DRAIN_TIMEOUT_MS)}`);
     case "killing":
       return kill(slot.reason ?? "");
     case "crash-looping":

@@ -64,7 +64,7 @@
  * `promote` and `abort` durably before it gives the new spec, and when it could not, it tries that again itself.
  */
 export type { Effect, Exclusion, ExitStatus, InstanceId } from "./effect.ts";
-export { type CoreOptions, DEFAULTS, START_TIMEOUT_MS } from "./core_options.ts";
+export { type CoreOptions, START_TIMEOUT_MS } from "./core_options.ts";
 export type { FoundInstance } from "./slots.ts";
 export type { ReleaseSpec, ScalingAdvice, ServiceSpec, SwapMode } from "./spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";

@@ -1,4 +1,4 @@
-import type { CoreOptions } from "./core_options.ts";
+import { type CoreOptions, PING_TIMEOUT_MS } from "./core_options.ts";
 
 /** Half of an interval on top: a beat that is a little late has not been missed. */
 const SLACK = 0.5;
@@ -56,10 +56,10 @@ export class Pulse {
   }
 
   /** When to examine it again. */
-  nextAt({ heartbeatMs, pingTimeoutMs }: CoreOptions): number {
+  nextAt({ heartbeatMs }: CoreOptions): number {
     if (this.#pingedAt === undefined) return this.#heardAt + (MISSED_UNTIL_PING + SLACK) * heartbeatMs;
     const missedAt = this.#heardAt + (MISSED_UNTIL_HUNG + SLACK) * heartbeatMs;
-    return this.#hasPingFailed ? missedAt : Math.max(missedAt, this.#pingedAt + pingTimeoutMs);
+    return this.#hasPingFailed ? missedAt : Math.max(missedAt, this.#pingedAt + PING_TIMEOUT_MS);
   }
 
   /** Leaves out a time in which nobody could listen. */

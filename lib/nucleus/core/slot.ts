@@ -3,7 +3,13 @@ import { backoffMs } from "./backoff.ts";
 import { CRASH_LOOP_RETRY_MS, failuresAfter, isCrashLoop } from "./crash_loop.ts";
 import type { InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
-import type { CoreOptions } from "./core_options.ts";
+import {
+  type CoreOptions,
+  DRAIN_TIMEOUT_MS,
+  EVENT_LOOP_LAG_MS_MAX,
+  SETTLE_MS,
+  START_TIMEOUT_MS,
+} from "./core_options.ts";
 import { Pulse } from "./pulse.ts";
 import type { SlotPhase } from "./slot_phase.ts";
 import type { Turn } from "./turn.ts";
@@ -222,11 +228,11 @@ export class Slot {
     this.#wait(0, now);
   }
 
-  onHeartbeat(load: LoadReport, ageMs: number, { now, options }: Turn): void {
+  onHeartbeat(load: LoadReport, ageMs: number, { now }: Turn): void {
     this.#onLoad(load, now);
     this.#pulse.onHeartbeat(now - ageMs);
     if (this.phase !== "up") return;
-    const isLate = load.eventLoopLagMs > options.eventLoopLagMsMax;
+    const isLate = load.eventLoopLagMs > EVENT_LOOP_LAG_MS_MAX;
     this.reason = isLate ? `its event loop was blocked for ${Math.round(load.eventLoopLagMs)} ms` : undefined;
   }
 
@@ -241,8 +247,8 @@ export class Slot {
   }
 
   /** Sees whether it has been up for long enough. */
-  settle({ now, options }: Turn): void {
-    this.hasSettled ||= this.phase === "up" && now >= this.since + options.settleMs;
+  settle({ now }: Turn): void {
+    this.hasSettled ||= this.phase === "up" && now >= this.since + SETTLE_MS;
   }
 
   /** What the time that has passed means for an instance that is up. */
@@ -274,11 +280,11 @@ export class Slot {
       case "waiting":
         return this.startAt;
       case "starting":
-        return this.#lastLookAt ?? this.since + options.startTimeoutMs;
+        return this.#lastLookAt ?? this.since + START_TIMEOUT_MS;
       case "up":
-        return Math.min(this.hasSettled ? Infinity : this.since + options.settleMs, this.#pulse.nextAt(options));
+        return Math.min(this.hasSettled ? Infinity : this.since + SETTLE_MS, this.#pulse.nextAt(options));
       case "draining":
-        return Math.max(this.since, this.prolongedAt) + options.drainTimeoutMs;
+        return Math.max(this.since, this.prolongedAt) + DRAIN_TIMEOUT_MS;
       case "killing":
         return this.since + KILL_RETRY_MS;
       case "crash-looping":

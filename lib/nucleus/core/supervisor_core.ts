@@ -1,6 +1,6 @@
 import type { Effect, ExitStatus, InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
-import { type CoreOptions, validateOptions } from "./core_options.ts";
+import { type CoreOptions, DEFAULTS } from "./core_options.ts";
 import { scalingView } from "./scaling_view.ts";
 import { mayLinger } from "./lingering.ts";
 import { Service } from "./service.ts";
@@ -33,7 +33,7 @@ export class SupervisorCore {
   #nextTickAt = Infinity;
 
   /**
-   * Throws INVALID_ARGUMENT when an option is out of bounds. `random` returns numbers in [0, 1). `roomForStarts` says how
+   * `random` returns numbers in [0, 1). `roomForStarts` says how
    * many processes have room to start beside each other, and is asked when some want to. One may try in any case.
    */
   constructor(
@@ -41,7 +41,7 @@ export class SupervisorCore {
     private readonly random: () => number,
     private readonly roomForStarts: () => number = () => Infinity,
   ) {
-    this.#options = validateOptions(options);
+    this.#options = { ...DEFAULTS, ...options };
   }
 
   /** What is wanted of a service from now on. */

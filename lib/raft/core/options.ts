@@ -1,4 +1,4 @@
-import { type Bounds, KIB, MIB, MINUTE, MS, optionError, validOptions } from "../../base/mod.ts";
+import { MIB, MS } from "../../base/mod.ts";
 
 /** How a member of a group paces itself. All members should have the same. */
 export interface RaftOptions {
@@ -63,26 +63,3 @@ export const DEFAULTS: RaftOptions = {
   logBytesKept: 16 * MIB,
   logBytesMax: 256 * MIB,
 };
-
-const BOUNDS: Bounds<RaftOptions> = {
-  heartbeatMs: [1, 1 * MINUTE],
-  electionTimeoutMs: [2, 10 * MINUTE],
-  appendBytesMax: [1, 16 * MIB],
-  inflightMessagesMax: [1, 65_536],
-  inflightBytesMax: [1, 1_024 * MIB],
-  uncommittedBytesMax: [1 * KIB, 1_024 * MIB],
-  logBytesKept: [0, 1_024 * MIB],
-  logBytesMax: [1 * KIB, 16_384 * MIB],
-};
-
-/** The options with the defaults. Throws INVALID_ARGUMENT with the bound that was broken. */
-export function validateOptions(given: Partial<RaftOptions>): RaftOptions {
-  const options = validOptions("consensus", DEFAULTS, given, BOUNDS);
-  const { heartbeatMs, electionTimeoutMs } = options;
-  if (heartbeatMs * 2 <= electionTimeoutMs) return options;
-  throw optionError(
-    "consensus option heartbeatMs",
-    `at most half of electionTimeoutMs, ${electionTimeoutMs}`,
-    heartbeatMs,
-  );
-}

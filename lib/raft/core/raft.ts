@@ -5,7 +5,7 @@ import type { Leader } from "./leader.ts";
 import { CHUNK_BYTES_MAX, READS_WAITING_MAX } from "./raft_limits.ts";
 import { MemberState } from "./member_state.ts";
 import type { Message } from "./raft_message.ts";
-import { type RaftOptions, validateOptions } from "./options.ts";
+import { DEFAULTS, type RaftOptions } from "./options.ts";
 import { hasWork, type Output } from "./output.ts";
 import { noLeader, Roles } from "./roles.ts";
 import type { SnapshotPiece } from "./snapshot.ts";
@@ -22,12 +22,12 @@ export class Raft {
   #hasFailed = false;
 
   /**
-   * `random` gives numbers from 0 to below 1. Throws if the stored state is damaged or an option is out of its bounds.
+   * `random` gives numbers from 0 to below 1. Throws if the stored state is damaged.
    */
   constructor(id: MemberId, stored: StoredState, options: Partial<RaftOptions>, random: () => number, nowMs: number) {
     checkMemberId(id);
     checkStoredState(stored);
-    this.#state = new MemberState(id, stored, validateOptions(options), random, nowMs);
+    this.#state = new MemberState(id, stored, { ...DEFAULTS, ...options }, random, nowMs);
     this.#roles = new Roles(this.#state, nowMs);
   }
 

@@ -1,4 +1,4 @@
-import { DEFAULTS } from "../core_options.ts";
+import { DEFAULTS, SETTLE_MS } from "../core_options.ts";
 import { Slot } from "../slot.ts";
 import { Turn } from "../turn.ts";
 import type { LoadReport } from "../view.ts";
@@ -29,7 +29,7 @@ export function slotOf({ number, phase = "up", isStale = false, idleMs, inFlight
   slot.begin(100 + number, 0);
   if (phase === "starting") return slot;
   slot.serve("species", 0);
-  slot.settle(new Turn(DEFAULTS.settleMs, DEFAULTS, () => 0));
+  slot.settle(new Turn(SETTLE_MS, DEFAULTS, () => 0));
   const load: LoadReport = { inFlight, calls: 0, errors: 0, eventLoopLagMs: 0 };
   if (idleMs !== undefined) slot.onHeartbeat(load, 0, new Turn(idleMs, DEFAULTS, () => 0));
   return slot;

@@ -1,6 +1,6 @@
 import type { Effect, ExitStatus, InstanceId } from "../effect.ts";
 import type { CallCounts } from "../error_rate.ts";
-import { type CoreOptions, DEFAULTS } from "../core_options.ts";
+import { type CoreOptions, SETTLE_MS } from "../core_options.ts";
 import type { ReleaseSpec, ServiceSpec } from "../spec.ts";
 import { SupervisorCore } from "../supervisor_core.ts";
 import type { LoadReport } from "../view.ts";
@@ -73,7 +73,7 @@ export class Stage {
   /** Processes exist and serve, for long enough that others may go for them. */
   up(...numbers: number[]): string[] {
     this.spawned(...numbers);
-    return [...numbers.flatMap((number) => this.registered(number)), ...this.wait(DEFAULTS.settleMs)];
+    return [...numbers.flatMap((number) => this.registered(number)), ...this.wait(SETTLE_MS)];
   }
 
   /** Processes exist and are ready to run the service's code. */
