@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { home, isHost, NETWORK_DEFAULTS, PORT_MAX, readNodeFile } from "../../lib/home/mod.ts";
+import { PORT_MAX } from "../../lib/base/mod.ts";
+import { home, isHost, NETWORK_DEFAULTS, readNodeFile } from "../../lib/home/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import { parseCount } from "../count.ts";
 import { say } from "../stderr.ts";

@@ -1,3 +1,5 @@
+/** The highest number of a port. */
+export const PORT_MAX = 65_535;
 const ZEROS = "\0".repeat(16);
 
 /** The 4 or 16 bytes of a valid IP address, one character for each. */
@@ -31,4 +33,9 @@ export function ipText(ip: string): string {
   const full = `:${Array.from({ length: 8 }, (_, at) => group(at)).join(":")}:`;
   const [zeros] = (full.match(/:0(?::0)+:/g) ?? []).sort((one, other) => other.length - one.length);
   return (zeros === undefined ? full : full.replace(zeros, "::")).replace(/^:(?!:)|(?<!:):$/g, "");
+}
+
+/** "192.0.2.7:9043", "[2001:db8::7]:9043", "example.org:9043". */
+export function formatAddress(host: string, port: number): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -32,9 +32,10 @@ export { decodeText, type TextEncoding, textEncodingOf, wrongByte } from "./deco
 export { durationMs, TIMER_MS_MAX } from "./duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
 export { assert, CellError, type CellErrorOptions, type Code, CODES, toCellError } from "./errors.ts";
-export { ipText, packIp } from "./ip_text.ts";
+export { formatAddress, ipText, packIp, PORT_MAX } from "./ip_text.ts";
 export { jsonText } from "./json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";
+export { MinHeap } from "./min_heap.ts";
 export { didYouMean, editDistance, nearest } from "./near.ts";
 export { compareBytes, compareText } from "./order.ts";
 export { type Bounds, optionError, validOptions } from "./valid_options.ts";

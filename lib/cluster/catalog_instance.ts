@@ -1,9 +1,8 @@
-import { compareText } from "../base/mod.ts";
+import { compareText, formatAddress } from "../base/mod.ts";
 import type { CatalogEntry } from "../gossip/catalog/mod.ts";
 import { LOAD_MAX } from "../gossip/catalog/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import type { CatalogInstance } from "../agent_api/mod.ts";
-import { hostAndPort } from "./own_addresses.ts";
 
 /** Addresses of one carrier that callers are told. */
 const CARRIER_HOSTS_MAX = 2;
@@ -20,10 +19,10 @@ export function catalogInstance(
 ): CatalogInstance {
   const { service, instance, species, release, node, health, load, quicPort, tlsPort } = entry;
   const at = (transport: string, port: number) =>
-    port === 0 ? [] : record.addresses.map((host) => `${transport}:${hostAndPort(host, port)}`);
+    port === 0 ? [] : record.addresses.map((host) => `${transport}:${formatAddress(host, port)}`);
   const direct = [...at("quic", quicPort), ...at("tls", tlsPort), ...at("relay", record.nodePort)];
   const carried = carriers.flatMap(({ addresses, nodePort, nodeId }) =>
-    addresses.slice(0, CARRIER_HOSTS_MAX).map((host) => `relay:${hostAndPort(host, nodePort)}/${nodeId}`)
+    addresses.slice(0, CARRIER_HOSTS_MAX).map((host) => `relay:${formatAddress(host, nodePort)}/${nodeId}`)
   );
   return {
     service,

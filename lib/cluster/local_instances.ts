@@ -1,8 +1,7 @@
-import type { Bell } from "../base/mod.ts";
+import { type Bell, formatAddress } from "../base/mod.ts";
 import type { CatalogInstance, Member } from "../agent_api/mod.ts";
 import { type Holder, holders, NUCLEUS } from "../home/mod.ts";
 import type { Condition, LocalNode } from "./local_node.ts";
-import { hostAndPort } from "./own_addresses.ts";
 import type { Presences } from "./presences.ts";
 
 /** How an instance does of which the agent knows no more than that it runs. */
@@ -60,7 +59,7 @@ export function localInstances(
     const advertised = listening?.presences.of(instance);
     const { health, load, release: shown = release } = conditions.get(instance) ?? UNTOLD;
     const at = (transport: string, port: number | undefined) =>
-      port === undefined || port === 0 ? [] : [`${transport}:${hostAndPort(listening!.instanceHost, port)}`];
+      port === undefined || port === 0 ? [] : [`${transport}:${formatAddress(listening!.instanceHost, port)}`];
     return {
       service,
       instance,

@@ -1,6 +1,6 @@
+import { formatAddress } from "../base/mod.ts";
 import type { ClusterMember } from "../gossip/mod.ts";
 import type { Member } from "../agent_api/mod.ts";
-import { hostAndPort } from "./own_addresses.ts";
 
 /** Another node as callers of the agent see it, with so many `instances` in the catalog. */
 export function memberOf({ id, state, record, forMs }: ClusterMember, instances: number): Member {
@@ -8,7 +8,7 @@ export function memberOf({ id, state, record, forMs }: ClusterMember, instances:
   return {
     name: record.name,
     id,
-    address: hostAndPort(host, record.nodePort),
+    address: formatAddress(host, record.nodePort),
     state,
     sinceMs: forMs,
     region: record.region,

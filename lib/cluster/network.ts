@@ -1,5 +1,5 @@
 import { findMember } from "../agent_api/mod.ts";
-import { Bell, CellError, MS, SECOND, toCellError } from "../base/mod.ts";
+import { Bell, CellError, formatAddress, MS, SECOND, toCellError } from "../base/mod.ts";
 import type { ClusterMember, GossipNode } from "../gossip/mod.ts";
 import { NODE_PORT, type NodeSettings } from "../home/mod.ts";
 import {
@@ -37,7 +37,7 @@ import { memberOf } from "./member_of.ts";
 import { Neighbours } from "./neighbours.ts";
 import type { SkewFacts } from "./network_condition.ts";
 import { NodeRenewal } from "./node_renewal.ts";
-import { ANY_HOSTS, hostAndPort, isNowhere, ownAddresses } from "./own_addresses.ts";
+import { ANY_HOSTS, isNowhere, ownAddresses } from "./own_addresses.ts";
 import { AgentCredentials } from "./agent_credentials.ts";
 import { agentPeer, PeerService } from "./peer_service.ts";
 import { Peers } from "./peers.ts";
@@ -185,7 +185,7 @@ export class Network implements CredentialsIssuer {
 
   /** HOST:PORT where other nodes reach this one's agent. */
   get hints(): string[] {
-    return this.#addresses.map((host) => hostAndPort(host, this.nodePort));
+    return this.#addresses.map((host) => formatAddress(host, this.nodePort));
   }
 
   /** For how long it is on. */

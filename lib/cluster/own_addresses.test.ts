@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
+import { formatAddress } from "../base/mod.ts";
 import { NETWORK_DEFAULTS } from "../home/mod.ts";
-import { ADDRESSES_MAX, hostAndPort, type InterfaceAddress, ownAddresses } from "./own_addresses.ts";
+import { ADDRESSES_MAX, type InterfaceAddress, ownAddresses } from "./own_addresses.ts";
 import { eachWithInterfaces, four } from "./testing/interfaces.ts";
 
 const machine = eachWithInterfaces();
@@ -38,8 +39,8 @@ test("no more addresses are told than a record holds", () => {
 });
 
 test("an IPv6 address has brackets before a port", () => {
-  expect(hostAndPort("2001:db8::1", 1)).toBe("[2001:db8::1]:1");
-  expect(hostAndPort("192.0.2.1", 1)).toBe("192.0.2.1:1");
+  expect(formatAddress("2001:db8::1", 1)).toBe("[2001:db8::1]:1");
+  expect(formatAddress("192.0.2.1", 1)).toBe("192.0.2.1:1");
 });
 
 test("a machine with many long addresses says those that fit into its record", () => {

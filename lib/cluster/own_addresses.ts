@@ -38,11 +38,6 @@ export function isNowhere(addresses: readonly string[]): boolean {
   return addresses.every((address) => address === LOOPBACK);
 }
 
-/** "host:port", with brackets around an IPv6 address. */
-export function hostAndPort(host: string, port: number): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-}
-
 /** The first of them that there is room for. */
 function fitting(addresses: readonly string[]): string[] {
   let length = 0;

@@ -1,4 +1,4 @@
-import { CellError, formatPublicKey, MINUTE, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, formatPublicKey, MINUTE, PORT_MAX, SECOND, toCellError } from "../base/mod.ts";
 import type { KeyPair } from "../net/identity/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import { addressText, type Id, isNewer, type Item, targetOf, toBinary, toHex } from "./core/mod.ts";
@@ -17,7 +17,6 @@ const WATCH_INTERVAL_MS = 5 * SECOND;
 /** More often would use up what the holders of the value allow one address. */
 const WATCH_INTERVAL_MS_MIN = 1 * SECOND;
 const WATCH_INTERVAL_MS_MAX = 60 * MINUTE;
-const PORT_MAX = 65_535;
 
 /** The role itself answers `expose`. */
 type DhtApi = Omit<typeof Api, "expose">;

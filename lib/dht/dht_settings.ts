@@ -1,11 +1,10 @@
 import { isIP } from "node:net";
-import { optionError } from "../base/mod.ts";
+import { optionError, PORT_MAX } from "../base/mod.ts";
 import { meaningsOf } from "../home/mod.ts";
 import type { Limited } from "./core/mod.ts";
 
 /** Where a node listens unless it is told otherwise, if the port is free. */
 export const DHT_PORT = 9045;
-const PORT_MAX = 65_535;
 const LIMITED: readonly Limited[] = ["all", "remote", "none"];
 
 /** The entrances of BitTorrent's network. They are asked only with `isPublic`. */

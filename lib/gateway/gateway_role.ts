@@ -1,4 +1,5 @@
 import { Hono } from "hono";
+import { formatAddress } from "../base/mod.ts";
 import { initHome } from "../home/mod.ts";
 import type { Role, RoleEntry, RoleHost } from "../role/mod.ts";
 import { outsideCalls } from "../rpc/mod.ts";
@@ -8,7 +9,7 @@ import { ClusterView } from "./cluster_view.ts";
 import type { Gateway, RouteEnv, StartedPart } from "./gateway.ts";
 import { GATEWAY_PARTS } from "./gateway_parts.ts";
 import { gatewaySettings } from "./gateway_settings.ts";
-import { addressText, isLoopback, type ListenerName, Listeners } from "./listeners.ts";
+import { isLoopback, type ListenerName, Listeners } from "./listeners.ts";
 import { RequestTally } from "./request_tally.ts";
 import type { Status } from "./role_api.ts";
 import { UserServices } from "./user_services.ts";
@@ -70,7 +71,7 @@ export class GatewayRole implements Role {
 function statusOf(listeners: Listeners): Status {
   const at = (name: ListenerName): string | null => {
     const address = listeners.addressOf(name);
-    return address === undefined ? null : addressText(address);
+    return address === undefined ? null : formatAddress(address.host, address.port);
   };
   return { http: at("http"), consul: at("consul"), dns: at("dns"), warnings: listeners.warnings };
 }

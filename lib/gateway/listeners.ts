@@ -1,4 +1,4 @@
-import { CellError, errorCode, toCellError } from "../base/mod.ts";
+import { CellError, errorCode, formatAddress, toCellError } from "../base/mod.ts";
 import type { GatewaySettings, ListenAddress } from "../home/mod.ts";
 
 /** The listeners of a gateway, by their keys in `[gateway]`. */
@@ -28,13 +28,13 @@ export class Listeners {
       const listener = await listen(wanted);
       const address = { host: wanted.host, port: listener.port };
       this.#open.set(name, { address, listener });
-      this.log(`${name}: ${name === "dns" ? "" : "http://"}${addressText(address)}`);
+      this.log(`${name}: ${name === "dns" ? "" : "http://"}${formatAddress(address.host, address.port)}`);
       if (!isLoopback(address.host)) this.#warn(exposure(name, address));
     } catch (error) {
       const why = errorCode(error) === "EADDRINUSE" ? "the port is taken" : toCellError(error).message;
       this.#warn(
         `${name} is off: listening at ${
-          addressText(wanted)
+          formatAddress(wanted.host, wanted.port)
         }: ${why}. Choose another address with --${name}, or in [gateway] of node.toml.`,
       );
     }
@@ -68,13 +68,8 @@ export function isLoopback(host: string): boolean {
   return host === "::1" || host.startsWith("127.");
 }
 
-/** HOST:PORT, an IPv6 address in brackets. */
-export function addressText({ host, port }: ListenAddress): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-}
-
 function exposure(name: ListenerName, address: ListenAddress): string {
-  const open = `${name} at ${addressText(address)} is open to other machines`;
+  const open = `${name} at ${formatAddress(address.host, address.port)} is open to other machines`;
   return name === "dns"
     ? `${open}. DNS has no tokens: they all can look up services and nodes.`
     : `${open} and has no TLS. Requests need a token (cell gateway token create), and tokens travel in clear unless a proxy with TLS is in front.`;

@@ -1,5 +1,6 @@
+import { formatAddress, PORT_MAX } from "../base/mod.ts";
 import type { NodeFacts } from "./node_record.ts";
-import { formatAddress, parseAddress, type SocketAddress } from "./socket_address.ts";
+import { parseAddress, type SocketAddress } from "./socket_address.ts";
 
 /** Where a node of the cluster may be found. */
 export interface Contact {
@@ -10,7 +11,6 @@ export interface Contact {
 }
 
 const PORT = /^[1-9][0-9]{0,4}$/;
-const PORT_MAX = 65_535;
 
 /** Where the node with these facts may be found. */
 export function contactOf({ addresses, gossipPort, nodePort }: NodeFacts): Contact {
@@ -19,7 +19,9 @@ export function contactOf({ addresses, gossipPort, nodePort }: NodeFacts): Conta
 
 /** "192.0.2.7:9044/9043": the host, its gossip port and its node port; the last is left out where it is not known. */
 export function formatContact({ gossip, nodePort }: Contact): string {
-  return nodePort === undefined ? formatAddress(gossip) : `${formatAddress(gossip)}/${nodePort}`;
+  return nodePort === undefined
+    ? formatAddress(gossip.host, gossip.port)
+    : `${formatAddress(gossip.host, gossip.port)}/${nodePort}`;
 }
 
 /** Reads HOST:PORT or HOST:PORT/NODEPORT; undefined for anything else. */

@@ -1,4 +1,4 @@
-import { Alarm, CellError, SECOND } from "../base/mod.ts";
+import { Alarm, CellError, formatAddress, SECOND } from "../base/mod.ts";
 import type { NodeId, NodeIdentity } from "../net/identity/mod.ts";
 import { samplePayload } from "./broadcast_payload.ts";
 import type { Catalog, CatalogStats, OwnEntry } from "./catalog/mod.ts";
@@ -19,7 +19,7 @@ import type { NodeFacts } from "./node_record.ts";
 import { Outbox } from "./outbox.ts";
 import { Resolver } from "./resolver.ts";
 import { DatagramKind, type Refusal } from "./seal/mod.ts";
-import { formatAddress, type SocketAddress } from "./socket_address.ts";
+import type { SocketAddress } from "./socket_address.ts";
 import { StreamCalls } from "./stream_calls.ts";
 import { type StreamTarget, targetOf } from "./stream_target.ts";
 import { openUsual, type UdpSocket } from "./udp_socket.ts";
@@ -365,7 +365,7 @@ export class GossipNode {
     const id = this.#state.routes.memberAt(address);
     if (id !== undefined) return this.#state.membership.member(id)?.state === "alive";
     const { addresses, gossipPort } = this.#state.description.facts;
-    return addresses.some((host) => formatAddress({ host, port: gossipPort }) === address);
+    return addresses.some((host) => formatAddress(host, gossipPort) === address);
   }
 
   /** Members have changed: once after many changes at a time. */

@@ -1,4 +1,4 @@
-import { optionError } from "../base/mod.ts";
+import { optionError, PORT_MAX } from "../base/mod.ts";
 import type { NodeId, NodeIdentity, RevocationSet, RootBook } from "../net/identity/mod.ts";
 import type { CatalogOptions } from "./catalog/mod.ts";
 import { type Change, LAN, type MembershipOptions, type MemberState } from "./core/mod.ts";
@@ -122,8 +122,6 @@ export const GOSSIP_DEFAULTS = {
   clocks: systemClocks(),
   random: Math.random,
 } satisfies Partial<GossipOptions>;
-
-const PORT_MAX = 65_535;
 
 /** The options with their defaults. Throws INVALID_ARGUMENT with the bound that was broken. */
 export function validateGossip(options: GossipOptions): ValidGossipOptions {

@@ -1,4 +1,4 @@
-import { SECOND } from "../base/mod.ts";
+import { formatAddress, SECOND } from "../base/mod.ts";
 import { type NodeId, type NodeIdentity, REVOCATION_BYTES, shortId, verifyNodeSignature } from "../net/identity/mod.ts";
 import { catalogPayload, coordinatePayload, keyPayload, readPayload, recordPayload } from "./broadcast_payload.ts";
 import { Catalog, hasMore, type Item, type OwnEntry } from "./catalog/mod.ts";
@@ -18,7 +18,6 @@ import { type ClusterKey, DatagramSeal, PAYLOAD_BYTES_MAX } from "./seal/mod.ts"
 import { SelfDescription } from "./self_description.ts";
 import { ServiceNews } from "./service_news.ts";
 import { ShuttingOut } from "./shutting_out.ts";
-import { formatAddress } from "./socket_address.ts";
 import { type StreamTarget, targetOf } from "./stream_target.ts";
 
 /** How often a node that is held for gone, and speaks, is told so. */
@@ -422,5 +421,5 @@ export class GossipState implements ExchangeState {
 }
 
 function addressOf({ addresses, gossipPort }: NodeFacts): RecordFacts {
-  return { address: formatAddress({ host: addresses[0]!, port: gossipPort }) };
+  return { address: formatAddress(addresses[0]!, gossipPort) };
 }

@@ -1,4 +1,4 @@
-import { MINUTE, SECOND } from "../base/mod.ts";
+import { formatAddress, MINUTE, SECOND } from "../base/mod.ts";
 import { type NodeId, REVOCATION_BYTES, shortId } from "../net/identity/mod.ts";
 import { Cooldown } from "./cooldown.ts";
 import type { Clocks } from "./gossip_options.ts";
@@ -6,7 +6,7 @@ import type { GossipState } from "./gossip_state.ts";
 import type { Heard } from "./greeter.ts";
 import { decodeHello } from "./hello_payload.ts";
 import { type DatagramHeader, DatagramKind, type RefusedDatagram } from "./seal/mod.ts";
-import { formatAddress, parseAddress, type SocketAddress } from "./socket_address.ts";
+import { parseAddress, type SocketAddress } from "./socket_address.ts";
 import type { StreamTarget } from "./stream_target.ts";
 
 /** How often keys are fetched from one node that seals under an unknown one: its address may be forged. */
@@ -91,7 +91,7 @@ export class Inbox {
     const steadyMs = this.clocks.steadyMs();
     routes.set(sender, addresses, gossipPort);
     // A hello to all comes from a socket that only sends.
-    if (isMulticast) routes.heardNearby(sender, formatAddress({ host: source.host, port: gossipPort }), steadyMs);
+    if (isMulticast) routes.heardNearby(sender, formatAddress(source.host, gossipPort), steadyMs);
     else routes.heard(sender, from, steadyMs);
     this.hands.onHello({ record, from: source, wantsAnswer: hello.wantsAnswer, isMulticast });
   }

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from "bun:test";
+import { formatAddress } from "../base/mod.ts";
 import { HURRY_MS, Knocker } from "./knocker.ts";
 import { Resolver } from "./resolver.ts";
-import { formatAddress } from "./socket_address.ts";
 
 const hellos: string[] = [];
 const exchanges: string[] = [];
@@ -21,7 +21,7 @@ function knocker(seeds: string[], remembered: string[] = []): Knocker {
     isAlone: () => isAlone,
     hasKey: () => hasKey,
     isMemberAt: (address: string) => members.has(address),
-    sayHello: (to: { host: string; port: number }) => hellos.push(formatAddress(to)),
+    sayHello: (to: { host: string; port: number }) => hellos.push(formatAddress(to.host, to.port)),
     exchange: ({ hosts, nodePort }: { hosts: readonly string[]; nodePort: number }) =>
       exchanges.push(`${hosts[0]}:${nodePort}`),
     random: () => 0.5,

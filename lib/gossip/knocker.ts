@@ -1,8 +1,9 @@
+import { formatAddress } from "../base/mod.ts";
 import type { Contact } from "./contact.ts";
 import { ContactBook, knockDelayMs } from "./contact_book.ts";
 import { GOSSIP_PORT, NODE_PORT } from "../home/mod.ts";
 import type { Resolver } from "./resolver.ts";
-import { formatAddress, type SocketAddress } from "./socket_address.ts";
+import type { SocketAddress } from "./socket_address.ts";
 import type { StreamTarget } from "./stream_target.ts";
 
 /** Addresses of one name that are knocked at. */
@@ -70,7 +71,7 @@ export class Knocker {
     const hosts = (await this.resolver.fresh(gossip.host)).slice(0, KNOCKS_PER_NAME_MAX);
     for (const host of hosts) {
       const address = { host, port: gossip.port };
-      if (this.#isStopped || this.hands.isMemberAt(formatAddress(address))) continue;
+      if (this.#isStopped || this.hands.isMemberAt(formatAddress(address.host, address.port))) continue;
       this.hands.sayHello(address);
       const isImpatient = this.hands.isAlone() && (this.#rounds > PATIENT_ROUNDS || !this.hands.hasKey());
       const port = nodePort ?? (gossip.port === GOSSIP_PORT ? NODE_PORT : undefined);

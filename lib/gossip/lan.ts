@@ -1,4 +1,4 @@
-import { MS } from "../base/mod.ts";
+import { formatAddress, MS } from "../base/mod.ts";
 import {
   helloDelayMs,
   type MulticastOptions,
@@ -7,7 +7,6 @@ import {
   SeekAnswerer,
   type SeekKnowledge,
 } from "./discovery/mod.ts";
-import { formatAddress } from "./socket_address.ts";
 
 /** The shortest time from one hello to the next, however many reasons there are to hurry. */
 export const HURRIED_HELLO_MS = 250 * MS;
@@ -54,7 +53,7 @@ export class Lan {
       lan.#receiver?.close();
       lan.#receiver = undefined;
       lan.nextHelloAtMs = Infinity;
-      lan.#report(`listening to ${formatAddress({ host: group, port })}: ${(error as Error).message}`);
+      lan.#report(`listening to ${formatAddress(group, port)}: ${(error as Error).message}`);
     }
     return lan;
   }

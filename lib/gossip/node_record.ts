@@ -1,4 +1,4 @@
-import { type ByteReader, ByteWriter, CellError } from "../base/mod.ts";
+import { type ByteReader, ByteWriter, CellError, PORT_MAX } from "../base/mod.ts";
 import type { NodeId, NodeIdentity } from "../net/identity/mod.ts";
 import { isHost } from "./socket_address.ts";
 
@@ -11,7 +11,6 @@ const HOST_BYTES_MAX = 56;
 const PLACE_BYTES_MAX = 63;
 const VERSION_BYTES_MAX = 63;
 const FORMAT = 1;
-const PORT_MAX = 65_535;
 /** Bits of the roles; those that a later version adds are passed over. */
 const ROLE_AUTHORITY = 1;
 const ROLE_BEHIND_ROUTER = 2;

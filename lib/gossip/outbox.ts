@@ -1,8 +1,9 @@
+import { formatAddress } from "../base/mod.ts";
 import type { Clocks } from "./gossip_options.ts";
 import type { GossipState } from "./gossip_state.ts";
 import { encodeHello } from "./hello_payload.ts";
 import { DatagramKind } from "./seal/mod.ts";
-import { formatAddress, type SocketAddress } from "./socket_address.ts";
+import type { SocketAddress } from "./socket_address.ts";
 
 /** Seals what this node says, and sends it. Says nothing while there is no key. */
 export class Outbox {
@@ -18,7 +19,7 @@ export class Outbox {
   }
 
   sayHello(to: SocketAddress, wantsAnswer: boolean): void {
-    this.send(formatAddress(to), DatagramKind.HELLO, this.#hello(wantsAnswer));
+    this.send(formatAddress(to.host, to.port), DatagramKind.HELLO, this.#hello(wantsAnswer));
   }
 
   /** A hello to everybody, sealed; undefined while there is no key. */

@@ -1,6 +1,5 @@
 import { isIP } from "node:net";
-import { MINUTE, SECOND } from "../base/mod.ts";
-import { formatAddress } from "./socket_address.ts";
+import { formatAddress, MINUTE, SECOND } from "../base/mod.ts";
 
 /** Nodes whose routes are kept: more than a cluster has members. The one that changed least recently makes room. */
 export const ROUTES_MAX = 12_000;
@@ -51,7 +50,7 @@ export class Routes {
 
   /** A member is reached at these hosts, the best first, with this port. */
   set(id: string, hosts: readonly string[], port: number): void {
-    const candidates = hosts.map((host) => formatAddress({ host, port }));
+    const candidates = hosts.map((host) => formatAddress(host, port));
     if (this.#byNode.get(id)?.candidates.join() === candidates.join()) return;
     this.delete(id);
     const [oldest] = this.#byNode.keys();

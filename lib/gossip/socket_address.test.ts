@@ -1,11 +1,12 @@
 import { expect, test } from "bun:test";
+import { formatAddress } from "../base/mod.ts";
 import { formatContact, parseContact } from "./contact.ts";
-import { formatAddress, isHost, parseAddress, plainHost } from "./socket_address.ts";
+import { isHost, parseAddress, plainHost } from "./socket_address.ts";
 
 for (const text of ["192.0.2.7:9044", "[2001:db8::7]:1", "node.example:65535", "my_host:80"]) {
   test(`${text} is an address, and written as it was`, () => {
     const address = parseAddress(text);
-    expect(address && formatAddress(address)).toBe(text);
+    expect(address && formatAddress(address.host, address.port)).toBe(text);
   });
 }
 

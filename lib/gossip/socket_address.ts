@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
+import { PORT_MAX } from "../base/mod.ts";
 
-const PORT_MAX = 65_535;
 const IPV4_MAPPED = "::ffff:";
 /** Of a host in the DNS, or in a hosts file. */
 const NAME = /^[A-Za-z0-9_](?:[A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?$/;
@@ -10,11 +10,6 @@ export interface SocketAddress {
   /** An IP address, or a name. */
   readonly host: string;
   readonly port: number;
-}
-
-/** "192.0.2.7:9044" or "[2001:db8::7]:9044". */
-export function formatAddress({ host, port }: SocketAddress): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 /** Reads HOST:PORT, the host being a name or an IP address, IPv6 in brackets; undefined for anything else. */

@@ -1,8 +1,8 @@
-import { CellError, errorCode } from "../base/mod.ts";
+import { CellError, errorCode, formatAddress } from "../base/mod.ts";
 import { type DatagramSocket, openDatagramSocket } from "../net/udp/mod.ts";
 import { GOSSIP_PORT } from "../home/mod.ts";
 import type { Resolver } from "./resolver.ts";
-import { formatAddress, parseAddress, plainHost } from "./socket_address.ts";
+import { parseAddress, plainHost } from "./socket_address.ts";
 
 /** Takes a datagram and where it came from. The bytes are the taker's. */
 export type DatagramReceiver = (datagram: Uint8Array, from: string) => void;
@@ -34,7 +34,7 @@ export class UdpSocket {
       const socket = await openDatagramSocket({
         host,
         port,
-        onDatagram: (datagram, port, host) => onDatagram(datagram, formatAddress({ host: plainHost(host), port })),
+        onDatagram: (datagram, port, host) => onDatagram(datagram, formatAddress(plainHost(host), port)),
       });
       return new UdpSocket(socket, resolver);
     } catch (error) {
@@ -43,7 +43,7 @@ export class UdpSocket {
       if (isWithoutIpv6) return await UdpSocket.open({ ...options, host: "0.0.0.0" });
       throw new CellError(
         "UNAVAILABLE",
-        `listening for gossip at UDP ${formatAddress({ host, port })}: ${code ?? (error as Error).message}`,
+        `listening for gossip at UDP ${formatAddress(host, port)}: ${code ?? (error as Error).message}`,
         { cause: error },
       );
     }

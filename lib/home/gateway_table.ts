@@ -1,4 +1,5 @@
-import { isHost, PORT_MAX } from "./host_port.ts";
+import { PORT_MAX } from "../base/mod.ts";
+import { isHost } from "./host_port.ts";
 import { ipVersion } from "./ip_version.ts";
 import type { NodeTable } from "./node_table.ts";
 

@@ -1,3 +1,4 @@
+import { PORT_MAX } from "../base/mod.ts";
 import { ipVersion } from "./ip_version.ts";
 
 /** A host's name or address, and a port. */
@@ -7,7 +8,6 @@ export interface HostPort {
   readonly port: number;
 }
 
-export const PORT_MAX = 65_535;
 /** DNS has no longer names. */
 const HOST_LENGTH_MAX = 253;
 const NAME_PATTERN = /^[A-Za-z0-9_](?:[A-Za-z0-9._-]*[A-Za-z0-9_])?\.?$/;

@@ -1,4 +1,5 @@
-import { isHost, parseHostPort, PORT_MAX } from "./host_port.ts";
+import { PORT_MAX } from "../base/mod.ts";
+import { isHost, parseHostPort } from "./host_port.ts";
 import { ipVersion } from "./ip_version.ts";
 import type { NodeTable } from "./node_table.ts";
 

@@ -1,3 +1,4 @@
+import { PORT_MAX } from "../../base/mod.ts";
 import type { Dictionary } from "./bencode.ts";
 import { copyOf } from "./binary.ts";
 import { type Address, type Family, familyOf, ipOf, withPort } from "./compact_address.ts";
@@ -16,7 +17,6 @@ const ANSWER_PEERS = { 4: 64, 6: 25 } as const;
 const SAMPLES_MAX = 20;
 /** A crawler is told to come back after so many seconds (BEP 51). */
 const SAMPLE_INTERVAL_SECS = 3_600;
-const PORT_MAX = 65_535;
 
 /** What a node answers from. */
 export interface ServerHost {

@@ -1,4 +1,4 @@
-import { Bell, CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { Bell, CellError, formatAddress, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { keysDirectory, parseHostPort, serviceOfProcess } from "../../home/mod.ts";
 import { loadIdentity, privateKeyPem } from "../../net/identity/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
@@ -124,7 +124,7 @@ export class PublicServices {
     const addresses = [
       ...mapper?.mapping === undefined ? [] : [`${mapper.mapping.host}:${mapper.mapping.port}`],
       ...seen.map((address) => addressText(packAddress(hostOf(address), port))),
-      ...own === undefined ? [] : [`${own.host.includes(":") ? `[${own.host}]` : own.host}:${port}`],
+      ...own === undefined ? [] : [formatAddress(own.host, port)],
     ];
     this.#ownRelays = [...new Set(addresses)].map((address) => `relay:${address}`);
   }

@@ -1,6 +1,6 @@
+import { MinHeap } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
 import type { StoredEvent } from "./event_host.ts";
-import { MinHeap } from "./min_heap.ts";
 import { ShardMap, shardOf } from "./shard_map.ts";
 
 /** A stored event in memory. */
@@ -110,7 +110,12 @@ export class Backlog {
     job.state = "ready";
     const place = job.key === null ? this.map.sideOf(shardOf(job.event.id)) : this.map.holderOfKey(job.key)?.id ?? "";
     let heap = this.#ready.get(place);
-    if (heap === undefined) this.#ready.set(place, heap = new MinHeap(({ event }) => event.sequence));
+    if (heap === undefined) {
+      this.#ready.set(
+        place,
+        heap = new MinHeap((one, other) => one.event.sequence < other.event.sequence),
+      );
+    }
     heap.add(job);
   }
 }

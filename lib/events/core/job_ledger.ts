@@ -1,4 +1,4 @@
-import { CellError, MIB } from "../../base/mod.ts";
+import { CellError, MIB, MinHeap } from "../../base/mod.ts";
 import { RETRIES } from "../../schema/mod.ts";
 import { Backlog, type Job, type OpenEvent } from "./backlog.ts";
 import type { EventHost, StoreChange, WaitingEvent } from "./event_host.ts";
@@ -11,7 +11,6 @@ import {
   WAITING_EVENTS_MAX,
 } from "./event_limits.ts";
 import type { Outcome } from "./line_messages.ts";
-import { MinHeap } from "./min_heap.ts";
 import { PublisherShares } from "./publisher_shares.ts";
 
 /** An instance without room is left alone for this long. */
@@ -43,7 +42,7 @@ export function retryDelayMs(failures: number, chance: number): number {
 export class JobLedger {
   /** By handler; only handlers with jobs. */
   readonly backlogs = new Map<string, Backlog>();
-  readonly #resting = new MinHeap<Job>((job) => job.dueMs);
+  readonly #resting = new MinHeap<Job>((one, other) => one.dueMs < other.dueMs);
   /** By id: the callers that wait for the disk, or null once the event is on it. */
   readonly #published = new Map<string, { event: OpenEvent; waiting: Then[] | null }>();
   readonly #shares = new PublisherShares();

@@ -1,6 +1,5 @@
 /** The paths of Consul's HTTP API that are answered, and the JSON of each. No I/O. */
-import { CellError } from "../../base/mod.ts";
-import { addressText } from "../listeners.ts";
+import { CellError, formatAddress } from "../../base/mod.ts";
 import type { Selection } from "./consul_query.ts";
 import { DATACENTER, type Entry, type ListedNode, type Listing, STATUSES, statusOf } from "./listing.ts";
 
@@ -57,8 +56,8 @@ const ANSWERERS: ReadonlyMap<string, Answerer> = new Map(
   Object.entries<Answerer>({
     "/v1/agent/self": ({ self }) => agentJson(self),
     "/v1/agent/services": (selected) => servicesById(selected.allEntries(selected.self)),
-    "/v1/status/leader": ({ self }, _, port) => addressText({ host: self.host, port }),
-    "/v1/status/peers": ({ self }, _, port) => [addressText({ host: self.host, port })],
+    "/v1/status/leader": ({ self }, _, port) => formatAddress(self.host, port),
+    "/v1/status/peers": ({ self }, _, port) => [formatAddress(self.host, port)],
     "/v1/catalog/datacenters": () => [DATACENTER],
     "/v1/catalog/nodes": (selected) => selected.nodes().map(nodeJson),
     "/v1/catalog/services": (selected) => tagsByService(selected.allEntries()),

@@ -1,4 +1,4 @@
-import { addressText } from "../listeners.ts";
+import { formatAddress } from "../../base/mod.ts";
 import { GATEWAYS_SERVICE, type Listing, statusOf } from "./listing.ts";
 
 /** The path of Prometheus's HTTP discovery, on both HTTP listeners. */
@@ -13,7 +13,7 @@ export interface TargetGroup {
 /** One group for each gateway, also for one in bad health: its `up` has to say so. */
 export function prometheusTargets({ services }: Listing): TargetGroup[] {
   return (services.get(GATEWAYS_SERVICE) ?? []).map((entry) => ({
-    targets: [addressText({ host: entry.node.host, port: entry.port })],
+    targets: [formatAddress(entry.node.host, entry.port)],
     labels: {
       __meta_cell_node: entry.node.name,
       __meta_cell_node_id: entry.node.id,

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, PORT_MAX } from "../../base/mod.ts";
 
 /** A node, derived from its key: 32 lower-case hex digits. */
 export type NodeId = string;
@@ -51,7 +51,6 @@ const INSTANCE_NUMBER_PATTERN = /^[1-9][0-9]{0,3}$/;
 const COMMAND_SERVICE = "cell";
 const PROCESS_ID_PATTERN = /^[1-9][0-9]{0,9}$/;
 const SPECIES_PATTERN = /^[0-9a-f]{16}$/;
-const PORT_MAX = 0xffff;
 
 /** Where an instance of a node is filed: no two of them share it, and neither name contains the separator. */
 export function keyOf(service: string, instance: string): string {

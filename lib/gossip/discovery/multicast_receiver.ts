@@ -1,7 +1,6 @@
 import { createSocket, type Socket } from "node:dgram";
-import { errorCode } from "../../base/mod.ts";
+import { errorCode, formatAddress } from "../../base/mod.ts";
 import { FloodGate } from "../../net/mod.ts";
-import { formatAddress } from "../socket_address.ts";
 import type { DatagramReceiver } from "../udp_socket.ts";
 import { ownInterfaces } from "./interfaces.ts";
 import type { MulticastOptions } from "./multicast_options.ts";
@@ -21,7 +20,7 @@ export class MulticastReceiver {
     const gate = new FloodGate(() => options.port, "all");
     socket.on("message", (datagram, { address, port }) => {
       gate.onDatagram();
-      onDatagram(datagram, formatAddress({ host: address, port }));
+      onDatagram(datagram, formatAddress(address, port));
     });
     const bound = Promise.withResolvers<void>();
     socket.once("error", bound.reject);

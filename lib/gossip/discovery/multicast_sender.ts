@@ -1,5 +1,5 @@
-import { errorCode } from "../../base/mod.ts";
-import { formatAddress, parseAddress } from "../socket_address.ts";
+import { errorCode, formatAddress } from "../../base/mod.ts";
+import { parseAddress } from "../socket_address.ts";
 import type { DatagramReceiver } from "../udp_socket.ts";
 import { ownInterfaces } from "./interfaces.ts";
 import type { MulticastOptions } from "./multicast_options.ts";
@@ -24,7 +24,7 @@ export class MulticastSender {
       port: 0,
       binaryType: "buffer",
       socket: {
-        data: (_, datagram, port, host) => onAnswer(datagram, formatAddress({ host, port })),
+        data: (_, datagram, port, host) => onAnswer(datagram, formatAddress(host, port)),
         error() {},
       },
     });

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, formatAddress, toCellError } from "../../base/mod.ts";
 import {
   alertError,
   type Credentials,
@@ -9,7 +9,6 @@ import {
   verifyIdentity,
 } from "../identity/mod.ts";
 import type { Expected } from "../tls/mod.ts";
-import { formatAddress } from "./address.ts";
 import { CloseCode, errorCodeOf, isApplicationError } from "./close.ts";
 import type { DialQuicOptions } from "./dial_quic.ts";
 import { verifyEndorsement } from "./endorsement.ts";

@@ -1,8 +1,8 @@
 import { isIPv6 } from "node:net";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, formatAddress, toCellError } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import type { CredentialsSource, Expected } from "../tls/mod.ts";
-import { formatAddress, resolveHost } from "./address.ts";
+import { resolveHost } from "./address.ts";
 import { Departure } from "./departure.ts";
 import { withDialEndpoint } from "./dial_endpoint.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";

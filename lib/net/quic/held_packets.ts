@@ -1,6 +1,6 @@
+import { formatAddress } from "../../base/mod.ts";
 import { loseNextDatagram } from "../../sys/mod.ts";
 import type { CredentialsSource } from "../tls/mod.ts";
-import { formatAddress } from "./address.ts";
 import type { QuicOptions } from "./quic_options.ts";
 import { loadQuic, type QuicEndpoint } from "./runtime.ts";
 import { connectOptions } from "./session_options.ts";

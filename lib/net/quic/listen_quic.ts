@@ -1,13 +1,13 @@
 import { constants } from "node:os";
-import { CellError, type Code } from "../../base/mod.ts";
+import { CellError, type Code, formatAddress } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import { ignoreDatagramErrors } from "../../sys/mod.ts";
 import { FloodGate } from "../flood_gate.ts";
-import type { CredentialsSource, PortRange } from "../tls/mod.ts";
+import { type CredentialsSource, type PortRange, portsOf } from "../tls/mod.ts";
 import { Arrival } from "./arrival.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import { type QuicLink } from "./quic_link.ts";
-import { describeAddress, formatAddress, portsOf } from "./address.ts";
+import { describeAddress } from "./address.ts";
 import { RefusalReports } from "../refusal_reports.ts";
 import { loadQuic, type QuicAddress, type QuicEndpoint, type QuicRuntime, type QuicSession } from "./runtime.ts";
 import { listenOptions, SOCKET_OPTIONS } from "./session_options.ts";

@@ -1,8 +1,9 @@
+import { formatAddress } from "../../base/mod.ts";
 import { abandonConnect, nextDescriptor } from "../../sys/mod.ts";
 import type { Outgoing } from "./outgoing.ts";
 import { shownTo } from "./peer_certificate.ts";
 import type { SecureOptions } from "./secure_options.ts";
-import { formatAddress, prepare } from "./tcp.ts";
+import { prepare } from "./tcp.ts";
 import { networkError } from "./tls_errors.ts";
 
 const EVENTS: Bun.SocketHandler<Outgoing> = {

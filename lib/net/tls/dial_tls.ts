@@ -1,4 +1,4 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, formatAddress, SECOND } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import type { RemotePeer, StreamLink } from "../mod.ts";
 import type { Pipe } from "./byte_pipe.ts";
@@ -7,7 +7,6 @@ import { connectTcp } from "./connect_tcp.ts";
 import type { LinkRegistry } from "./link_registry.ts";
 import { type Expected, Outgoing, type Pin } from "./outgoing.ts";
 import { clientOptions, type CredentialsSource } from "./secure_options.ts";
-import { formatAddress } from "./tcp.ts";
 
 /** Everything of a connection until the server has let this side in takes no longer. */
 export const DIAL_MS = 5 * SECOND;

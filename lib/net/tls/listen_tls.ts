@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { CellError, errorCode, toCellError } from "../../base/mod.ts";
+import { CellError, errorCode, formatAddress, toCellError } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import type { AnonymousPeer, RemotePeer, StreamLink } from "../mod.ts";
 import type { AdmitsCluster } from "./guest_identity.ts";
@@ -10,7 +10,7 @@ import { RefusalReports } from "../refusal_reports.ts";
 import { socketPath } from "../socket_path.ts";
 import { type CredentialsSource, serverOptions } from "./secure_options.ts";
 import { networkOf, type Refusal, StrangerGate } from "./stranger_gate.ts";
-import { formatAddress, plainAddress, type PortRange, portsOf, prepare } from "./tcp.ts";
+import { plainAddress, type PortRange, portsOf, prepare } from "./tcp.ts";
 import { networkError } from "./tls_errors.ts";
 
 /** How a port is listened on. */

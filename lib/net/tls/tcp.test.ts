@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { formatAddress, plainAddress, portsOf } from "./tcp.ts";
+import { formatAddress } from "../../base/mod.ts";
+import { plainAddress, portsOf } from "./tcp.ts";
 
 test("addresses are written as people write them", () => {
   expect(plainAddress("::ffff:192.0.2.7")).toBe("192.0.2.7");

@@ -1,4 +1,4 @@
-import { CellError, errorCode, MS, SECOND } from "../../base/mod.ts";
+import { CellError, errorCode, MS, PORT_MAX, SECOND } from "../../base/mod.ts";
 import { RawDatagramSocket, resendSooner, tcpBacklog } from "../../sys/mod.ts";
 import type { LineState } from "../link.ts";
 import type { ByteStream, StreamLink } from "../stream_link.ts";
@@ -14,8 +14,6 @@ export const KEEP_ALIVE_MS = 5 * SECOND;
  * wait would resend packets that have arrived.
  */
 const RESEND_MS = 50 * MS;
-/** The highest number of a port. */
-const PORT_MAX = 65_535;
 
 /** Ports from `from` to `to`, both included. */
 export interface PortRange {
@@ -56,11 +54,6 @@ function isLost(address: string): boolean {
 /** An address as people write it: that of an IPv4 client of a socket for both comes in the clothes of IPv6. */
 export function plainAddress(address: string): string {
   return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1] ?? address;
-}
-
-/** "192.0.2.7:9043", "[2001:db8::7]:9043", "example.org:9043". */
-export function formatAddress(host: string, port: number): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 /** The ports that may be taken, in order. Throws INVALID_ARGUMENT for numbers that are no ports. */

@@ -1,4 +1,4 @@
-import { MINUTE } from "../../base/mod.ts";
+import { MINUTE, PORT_MAX } from "../../base/mod.ts";
 import type { DialCandidate } from "../../net/mod.ts";
 
 /** One way to an instance: directly, through the agent of its node, or through that of another node. */
@@ -13,7 +13,6 @@ export const REMEMBERED_NODES_MAX = 1_024;
 
 const ROUTE =
   /^(quic|tls|relay):(?:\[([0-9a-fA-F:.%]{2,64})\]|([0-9A-Za-z.-]{1,253})):([1-9][0-9]{0,4})(?:\/([0-9a-f]{32}))?$/;
-const PORT_MAX = 65_535;
 
 /** Reads "quic:192.0.2.7:41641", "tls:[2001:db8::1]:41641" or "relay:192.0.2.7:9043/NODE"; undefined for anything else. */
 export function parseRoute(text: string): Route | undefined {

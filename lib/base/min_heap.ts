@@ -1,8 +1,8 @@
-/** A binary heap: the item with the least rank is first. An item's rank must not change while the heap holds it. */
+/** A binary heap: no item `isBefore` the first. The order of two items must not change while the heap holds them. */
 export class MinHeap<T> {
   readonly #items: T[] = [];
 
-  constructor(private readonly rankOf: (item: T) => number) {}
+  constructor(private readonly isBefore: (one: T, other: T) => boolean) {}
 
   get first(): T | undefined {
     return this.#items[0];
@@ -15,9 +15,8 @@ export class MinHeap<T> {
 
   add(item: T): void {
     const items = this.#items;
-    const rank = this.rankOf(item);
     let index = items.length;
-    for (; index > 0 && this.rankOf(items[(index - 1) >> 1]!) > rank; index = (index - 1) >> 1) {
+    for (; index > 0 && this.isBefore(item, items[(index - 1) >> 1]!); index = (index - 1) >> 1) {
       items[index] = items[(index - 1) >> 1]!;
     }
     items[index] = item;
@@ -27,11 +26,10 @@ export class MinHeap<T> {
     const items = this.#items;
     const last = items.pop();
     if (last === undefined || items.length === 0) return;
-    const rank = this.rankOf(last);
     let index = 0;
     for (let child = 1; child < items.length; child = 2 * index + 1) {
-      if (child + 1 < items.length && this.rankOf(items[child + 1]!) < this.rankOf(items[child]!)) child++;
-      if (this.rankOf(items[child]!) >= rank) break;
+      if (child + 1 < items.length && this.isBefore(items[child + 1]!, items[child]!)) child++;
+      if (!this.isBefore(items[child]!, last)) break;
       items[index] = items[child]!;
       index = child;
     }
