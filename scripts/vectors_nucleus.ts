@@ -1,7 +1,7 @@
 /** Writes the schemas of the node agent, which its clients are compiled against. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { generateSchemas } from "../lib/agent_api/generate_schema.ts";
+import { generateSchemas } from "../lib/agent_api/testing/generate_schema.ts";
 
 for (const [file, text] of Object.entries(await generateSchemas())) {
   writeFileSync(join(import.meta.dir, "../lib/agent_api", file), text);

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compareMethods, parseSchema, type Schema } from "../schema/mod.ts";
-import { generateSchemas } from "./generate_schema.ts";
+import { generateSchemas } from "./testing/generate_schema.ts";
 import { PROCESS_SCHEMA } from "./process_schema.ts";
 import { NUCLEUS_SCHEMA } from "./nucleus_schema.ts";
 

@@ -54,7 +54,6 @@ export {
   type Peer,
   type RemotePeer,
 } from "./link.ts";
-export { memoryLinks } from "./memory.ts";
 export { dialNodeSocket, nodeSocketLink } from "./node_socket.ts";
 export { lost, STALL_MS, type Stallable, StallWatch } from "./stall_watch.ts";
 export {

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { NUCLEUS_SCHEMA } from "../agent_api/mod.ts";
-import { memoryLinks } from "../net/mod.ts";
 import { createClient } from "../rpc/mod.ts";
 import { AgentNode } from "./agent_node.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
-import { memoryLinks } from "../net/mod.ts";
 import type { Endpoint } from "../routing/mod.ts";
 import { DEFAULT_LIMITS } from "../rpc/mod.ts";
 import { RawPeer } from "../rpc/testing/raw_peer.ts";

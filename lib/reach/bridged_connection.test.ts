@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError, MIB } from "../base/mod.ts";
-import { type Link, memoryLinks, QUEUE_HIGH_BYTES } from "../net/mod.ts";
+import { type Link, QUEUE_HIGH_BYTES } from "../net/mod.ts";
 import { DEFAULT_LIMITS } from "../rpc/mod.ts";
 import { RawPeer } from "../rpc/testing/raw_peer.ts";
 import { collect, connect, NUMBER, numbers, streaming, streamOf, until } from "../rpc/testing/test_service.ts";

@@ -1,8 +1,8 @@
 import { encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
 import { AsyncLocalStorage } from "node:async_hooks";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
-import { memoryLinks } from "../net/mod.ts";
 import { Flag, Kind, writeGoaway } from "../wire/mod.ts";
 import { HeldTimers } from "./testing/held_timers.ts";
 import { KeepAlive } from "./keep_alive.ts";

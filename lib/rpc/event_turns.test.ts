@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
 import { rejection } from "../base/testing/mod.ts";
-import { memoryLinks } from "../net/mod.ts";
 import { finishSchema } from "../schema/mod.ts";
 import { createClient } from "./client.ts";
 import { EVENTS_AHEAD_MAX } from "./event_turns.ts";

@@ -1,8 +1,8 @@
 import { encode } from "@msgpack/msgpack";
 import { expect } from "bun:test";
 import fc from "fast-check";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { IS_SOAK } from "../base/testing/mod.ts";
-import { memoryLinks } from "../net/mod.ts";
 import { HEADER_BYTES, Kind } from "../wire/mod.ts";
 import { createClient, createServer, type RpcClient } from "./mod.ts";
 import type { Transport } from "./testing/link_conformance.ts";

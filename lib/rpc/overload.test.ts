@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { rejection } from "../base/testing/mod.ts";
-import { memoryLinks } from "../net/mod.ts";
 import { finishSchema } from "../schema/mod.ts";
 import { createClient, type RpcClient } from "./client.ts";
 import { ENGAGED_FROM, WINDOW } from "./concurrency_limit.ts";

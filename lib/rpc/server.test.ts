@@ -1,7 +1,8 @@
 import { encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
-import { memoryLinks, STALL_MS } from "../net/mod.ts";
+import { STALL_MS } from "../net/mod.ts";
 import { Flag, Kind } from "../wire/mod.ts";
 import { HeldTimers } from "./testing/held_timers.ts";
 import { createServer, DEFAULT_LIMITS, type RpcServer, type ServerLogEntry, type ServerOptions } from "./mod.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
-import { memoryLinks } from "../net/mod.ts";
 import { createClient } from "./mod.ts";
 import { type PumpedLink, pumpedLinks } from "./testing/pumped_links.ts";
 import {

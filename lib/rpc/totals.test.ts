@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
-import { memoryLinks } from "../net/mod.ts";
 import type { CallTotals } from "../wire/mod.ts";
 import { CALLERS_MAX, CallerTallies } from "./caller_tallies.ts";
 import { createClient, createServer, type RpcClient, type ServerOptions } from "./mod.ts";

@@ -8,7 +8,7 @@ import { canonicalMethod } from "./fingerprint.ts";
 import { goldenVectors } from "./testing/golden_vectors.ts";
 import { parseSchema } from "./parse.ts";
 import type { Definitions, Param, Type } from "./schema.ts";
-import { fromTaggedJson, toTaggedJson } from "./tagged_json.ts";
+import { fromTaggedJson, toTaggedJson } from "./testing/tagged_json.ts";
 import { schema, undefinedType } from "./testing/type_builders.ts";
 
 const folder = join(import.meta.dir, "../../docs/vectors");

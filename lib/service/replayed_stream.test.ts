@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { memoryLinks } from "../net/mod.ts";
+import { memoryLinks } from "../net/testing/memory_links.ts";
 import { createClient, createServer } from "../rpc/mod.ts";
 import { NUMBER, numbers, serviceOf, streamOf, unary, until, VOID } from "../rpc/testing/test_service.ts";
 import { type Directory, type Endpoint, ServiceClient } from "../routing/mod.ts";

@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { CellError, MINUTE } from "../../base/mod.ts";
 import { eachAtTime } from "../../base/testing/mod.ts";
 import {
@@ -10,7 +11,6 @@ import {
   parseToken,
   readNodeRequest,
 } from "../../net/identity/mod.ts";
-import { memoryLinks } from "../../net/mod.ts";
 import { createServer } from "../../rpc/mod.ts";
 import { askToJoin, type Doors } from "./ask_to_join.ts";
 import { JOIN_SCHEMA, type JoinRequest } from "../peer_schema.ts";

@@ -2,12 +2,13 @@ import { test } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { MIB, MINUTE } from "../../base/mod.ts";
 import { createTrust, type Credentials, type Trust } from "../../net/identity/mod.ts";
 import { dialQuic, listenQuic } from "../../net/quic/mod.ts";
 import { cluster, instanceOn } from "../../net/identity/testing/mod.ts";
 import { bytePipe, dialTls, listenTls, pipeToTcp } from "../../net/tls/mod.ts";
-import { dialUnix, type Link, listenUnix, memoryLinks } from "../../net/mod.ts";
+import { dialUnix, type Link, listenUnix } from "../../net/mod.ts";
 import { dialLocal, listenLocal } from "../../shm/mod.ts";
 import type { LinkPair, Transport } from "./link_conformance.ts";
 

@@ -2,7 +2,7 @@ import { CellError, Writer } from "../../base/mod.ts";
 import { canonicalMethod } from "../fingerprint.ts";
 import { type Codec, compileCodec, compileMethod } from "../codec/mod.ts";
 import type { Method, Schema, Type } from "../schema.ts";
-import { toTaggedJson } from "../tagged_json.ts";
+import { toTaggedJson } from "./tagged_json.ts";
 import {
   array,
   bigint,

@@ -1,10 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { assert } from "../base/mod.ts";
-import type { Schema } from "../schema/mod.ts";
-import { readService } from "../schema/typescript/mod.ts";
-import { METHODS, type NucleusApi } from "./methods.ts";
+import { assert } from "../../base/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { readService } from "../../schema/typescript/mod.ts";
+import { METHODS, type NucleusApi } from "../methods.ts";
 
 /** The files that declare the methods, and the interfaces in them. */
 const INTERFACES = {
@@ -55,7 +55,7 @@ function isDoc(key: string, value: unknown): boolean {
 
 /** The methods as the exports of a service's file: the agent itself is an object that needs a running node. */
 function surfaceText(names: readonly string[]): string {
-  return `import type { NucleusApi } from ${JSON.stringify(join(import.meta.dir, "methods.ts"))};
+  return `import type { NucleusApi } from ${JSON.stringify(join(import.meta.dir, "../methods.ts"))};
 declare const api: NucleusApi;
 export const { ${names.join(", ")} } = api;
 `;
@@ -64,7 +64,7 @@ export const { ${names.join(", ")} } = api;
 /** Takes the comments from the interfaces: a destructured export has none of its own. */
 function addComments(schema: Schema, names: ReadonlySet<string>): void {
   for (const [file, name] of Object.entries(INTERFACES)) {
-    const text = readFileSync(join(import.meta.dir, file), "utf8");
+    const text = readFileSync(join(import.meta.dir, "..", file), "utf8");
     const members = text.slice(text.indexOf(`export interface ${name} {`));
     for (const [, comment, member = ""] of members.matchAll(/^ {2}(?:\/\*\*((?:[^*]|\*(?!\/))*)\*\/\s+)?(\w+)\(/gm)) {
       if (!names.has(member)) continue;
