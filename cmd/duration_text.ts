@@ -1,8 +1,5 @@
-import { durationMs, MINUTE, SECOND, TIMER_MS_MAX } from "../lib/base/mod.ts";
+import { DAY, durationMs, HOUR, MINUTE, SECOND, TIMER_MS_MAX } from "../lib/base/mod.ts";
 import { UsageError } from "./usage_error.ts";
-
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
 
 /** Milliseconds of a duration that a timer can wait for: `500ms`, `2s`, `1h30m`. */
 export const parseDuration = durationWithin(0, TIMER_MS_MAX);

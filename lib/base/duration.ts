@@ -1,7 +1,4 @@
-import { MINUTE, MS, SECOND } from "./units.ts";
-
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
+import { DAY, HOUR, MINUTE, MS, SECOND } from "./units.ts";
 
 /** The units from the largest to the smallest, as people write them. */
 const UNITS: readonly (readonly [names: readonly string[], ms: number])[] = [

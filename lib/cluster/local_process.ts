@@ -1,6 +1,5 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, COMMAND_SERVICE } from "../base/mod.ts";
 import { formatInstanceId, holdersOf, instanceOfProcess, NUCLEUS, serviceOfProcess } from "../home/mod.ts";
-import { COMMAND_SERVICE } from "../net/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import { isSandboxed } from "../service/mod.ts";
 import { processEntry } from "../sys/mod.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { memoryLinks } from "../net/testing/memory_links.ts";
-import { type Link, type Peer } from "../net/mod.ts";
+import type { Link, Peer } from "../net/mod.ts";
 import { createClient, createServer, type Handler, type RpcClient } from "../rpc/mod.ts";
 import type { Advertisement } from "../agent_api/mod.ts";
 import { until } from "../../test/harness/until.ts";

@@ -1,6 +1,5 @@
-import { CellError, SECOND } from "../base/mod.ts";
+import { CellError, COMMAND_SERVICE, SECOND } from "../base/mod.ts";
 import { NUCLEUS } from "../home/mod.ts";
-import { COMMAND_SERVICE } from "../net/mod.ts";
 import type { KeyValueStore } from "../kv/mod.ts";
 import { currentCall, DEFAULT_TIMEOUT_MS, openCall } from "../rpc/mod.ts";
 

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { optionError, PORT_MAX } from "../base/mod.ts";
+import { optionError, PORT_MAX, truthOf } from "../base/mod.ts";
 import { meaningsOf } from "../home/mod.ts";
 import type { Limited } from "./core/mod.ts";
 
@@ -63,10 +63,6 @@ export function parseEntrance(text: string, what: string): string {
   // A resolver would take a port that stands alone for an IP address.
   if (meaning !== undefined && !/^\d+:\d+$/.test(meaning)) return meaning;
   throw optionError(what, `HOST:PORT, such as 192.0.2.7:${DHT_PORT}`, JSON.stringify(text.slice(0, 80)));
-}
-
-function truthOf(word: string): boolean | undefined {
-  return /^(?:true|1|yes|on)$/.test(word) ? true : /^(?:false|0|no|off)$/.test(word) ? false : undefined;
 }
 
 function variableOf(name: string): string {

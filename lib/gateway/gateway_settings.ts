@@ -1,4 +1,4 @@
-import { optionError } from "../base/mod.ts";
+import { optionError, truthOf } from "../base/mod.ts";
 import { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings } from "../home/mod.ts";
 import type { RoleHost } from "../role/mod.ts";
 
@@ -22,8 +22,4 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
     origins: setting("origins", (words) => words),
     tokens: setting("tokens", (words) => truthOf(last(words))),
   };
-}
-
-function truthOf(word: string): boolean | undefined {
-  return /^(?:true|1|yes|on)$/i.test(word) ? true : /^(?:false|0|no|off)$/i.test(word) ? false : undefined;
 }

@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
-import { COMMAND_SERVICE } from "../net/mod.ts";
+import { COMMAND_SERVICE } from "../base/mod.ts";
 import {
   inheritedMark,
   markAsSandboxed,

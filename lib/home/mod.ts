@@ -86,7 +86,7 @@ export { type Permit, PermitFile } from "./permit_file.ts";
 export { markProcess } from "./process_mark.ts";
 export { REGISTRY_DEFAULTS, type RegistrySettings } from "./registry_table.ts";
 export { systemHomes } from "./system_homes.ts";
-export { TomlFile, type TomlTable } from "./toml_file.ts";
+export { isTable, TomlFile, type TomlTable } from "./toml_file.ts";
 export { UnlockedHolders } from "./unlocked_holders.ts";
 export {
   hideSocket,

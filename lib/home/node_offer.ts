@@ -1,5 +1,5 @@
 import { availableParallelism, totalmem } from "node:os";
-import { BUILT_IN_LABELS, LABEL_RULE, type Labels, LABELS_BYTES_MAX, LABELS_MAX, labelWord, MIB } from "../base/mod.ts";
+import { BUILT_IN_LABELS, GIB, LABEL_RULE, type Labels, LABELS_BYTES_MAX, LABELS_MAX, labelWord } from "../base/mod.ts";
 import type { NodeTable } from "./node_table.ts";
 
 /** The settings of `[node]` that decide which kept services a node gets. */
@@ -11,7 +11,6 @@ export interface NodeOffer {
 }
 
 const CAPACITY_MAX = 10_000;
-const GIB = 1024 * MIB;
 
 /** Reads `labels` and `capacity`. Throws FAILED_PRECONDITION, naming the line and the key. */
 export function readOffer(node: NodeTable): NodeOffer {

@@ -1,5 +1,5 @@
 import { CellError, didYouMean } from "../base/mod.ts";
-import type { TomlFile, TomlTable } from "./toml_file.ts";
+import { isTable, type TomlFile, type TomlTable } from "./toml_file.ts";
 
 /** More characters of a value help nobody. */
 const SHOWN_LENGTH_MAX = 80;
@@ -47,10 +47,6 @@ export class NodeTable {
     const place = key === undefined ? this.file.path : this.file.placeOf(key);
     return new CellError("FAILED_PRECONDITION", `reading ${place}: ${why}`);
   }
-}
-
-function isTable(value: unknown): value is TomlTable {
-  return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 }
 
 function show(value: unknown): string {

@@ -52,3 +52,8 @@ export class TomlFile {
     return 1;
   }
 }
+
+/** Whether a value of a TOML document is a table. */
+export function isTable(value: unknown): value is TomlTable {
+  return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+}

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
-import { CellError, Writer } from "../base/mod.ts";
+import { CellError, seededRandom, Writer } from "../base/mod.ts";
 import { propertySeeds } from "../base/testing/mod.ts";
 import { compileCodec, type Definitions, type Method, randomValue, type Type, unionPlan } from "../schema/mod.ts";
 import { randomMixture } from "../schema/testing/random_mixture.ts";
-import { seeded, TypeGenerator } from "../schema/testing/random_type.ts";
+import { TypeGenerator } from "../schema/testing/random_type.ts";
 import {
   array,
   date,
@@ -54,7 +54,7 @@ const DRAWN: { [types: string]: (generator: TypeGenerator) => Type } = {
 describe.each(Object.keys(DRAWN))("values of %s", (types) => {
   for (const seed of SEEDS) {
     test(`come back from JSON and from the command line (seed ${seed})`, () => {
-      const random = seeded(seed);
+      const random = seededRandom(seed);
       const generator = new TypeGenerator(random);
       for (let count = 0; count < TYPES_PER_SEED;) {
         const type = DRAWN[types]!(generator);
@@ -78,7 +78,7 @@ describe.each(Object.keys(DRAWN))("values of %s", (types) => {
 
 for (const seed of SEEDS) {
   test(`JSON and words with properties of two members are refused or read with all of them (seed ${seed})`, () => {
-    const random = seeded(seed);
+    const random = seededRandom(seed);
     const generator = new TypeGenerator(random);
     for (let count = 0; count < TYPES_PER_SEED;) {
       const type = generator.alike();

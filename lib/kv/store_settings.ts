@@ -1,4 +1,4 @@
-import { type Bounds, MIB, validOptions } from "../base/mod.ts";
+import { type Bounds, GIB, MIB, validOptions } from "../base/mod.ts";
 
 /**
  * Limits that an operator may change. They are part of the state, changed by a command: all members have to refuse the
@@ -30,7 +30,6 @@ export const DEFAULT_SETTINGS: Settings = {
   historyBytesMax: 64 * MIB,
 };
 
-const GIB = 1024 * MIB;
 const BOUNDS: Bounds<Settings> = {
   bytesMax: [0, 1024 * GIB],
   historyChangesMax: [0, 100_000_000],

@@ -44,7 +44,6 @@ export {
 export { FloodGate } from "./flood_gate.ts";
 export {
   type AnonymousPeer,
-  COMMAND_SERVICE,
   describePeer,
   type LineState,
   type Link,

@@ -1,6 +1,6 @@
 import { IDLE_MS_MIN } from "../agent_api/mod.ts";
 import { CellError, didYouMean, durationMs, TIMER_MS_MAX, toCellError } from "../base/mod.ts";
-import { assertUserServiceName, INSTANCES_MAX, TomlFile, type TomlTable as Table } from "../home/mod.ts";
+import { assertUserServiceName, INSTANCES_MAX, isTable, TomlFile, type TomlTable as Table } from "../home/mod.ts";
 import { parseAccessList } from "../service/mod.ts";
 
 /** More characters of a value help nobody. */
@@ -129,11 +129,6 @@ export class ConfigReader {
   #biology(key: string, expected: string, found: unknown): CellError {
     return this.refused(key, `[cell.biology] ${key}: expected ${expected}, found ${show(found)}`);
   }
-}
-
-/** Whether a value of a TOML document is a table. */
-export function isTable(value: unknown): value is Table {
-  return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 }
 
 /** A value of a TOML document as an error shows it. */

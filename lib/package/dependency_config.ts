@@ -1,6 +1,6 @@
 import { didYouMean, formatPublicKey, publicKeyIn, toCellError } from "../base/mod.ts";
-import { assertUserServiceName, type TomlTable as Table } from "../home/mod.ts";
-import { type ConfigReader, isTable, show } from "./config_reader.ts";
+import { assertUserServiceName, isTable, type TomlTable as Table } from "../home/mod.ts";
+import { type ConfigReader, show } from "./config_reader.ts";
 
 /** Dependencies of one service. */
 export const DEPENDENCIES_MAX = 256;

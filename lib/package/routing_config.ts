@@ -1,8 +1,8 @@
 import { didYouMean, durationMs, shareOf } from "../base/mod.ts";
-import { isServiceName, type TomlTable } from "../home/mod.ts";
+import { isServiceName, isTable, type TomlTable } from "../home/mod.ts";
 import { type RoutingOptions, routingProblem, strategyNamed } from "../routing/mod.ts";
 import type { ServiceRouting } from "../service/mod.ts";
-import { type ConfigReader, isTable } from "./config_reader.ts";
+import type { ConfigReader } from "./config_reader.ts";
 
 /** Turns a value as people write it into the option's; leaves what it does not understand for the check to refuse. */
 type Read = (value: unknown) => unknown;

@@ -1,7 +1,7 @@
 import { ruleFlaw, RULES, type ScalingRules } from "../autoscaler/rules/mod.ts";
 import { durationMs, shareOf, sizeBytes } from "../base/mod.ts";
-import type { TomlTable } from "../home/mod.ts";
-import { type ConfigReader, isTable, show } from "./config_reader.ts";
+import { isTable, type TomlTable } from "../home/mod.ts";
+import { type ConfigReader, show } from "./config_reader.ts";
 
 /** The keys of `[cell.biology]` that scale a service by its load. */
 export const SCALING_KEYS: readonly string[] = Object.values(RULES).map(({ key }) => key);

@@ -1,6 +1,6 @@
-import { answerWithin, Bell, CellError, MINUTE } from "../base/mod.ts";
+import { answerWithin, Bell, CellError, COMMAND_SERVICE, MINUTE } from "../base/mod.ts";
 import { assertServiceName, markDescendants, serviceOfProcess } from "../home/mod.ts";
-import { COMMAND_SERVICE, listenUnix } from "../net/mod.ts";
+import { listenUnix } from "../net/mod.ts";
 import { directoryFor, DRAIN_GRACE_MS, originOf } from "../service/mod.ts";
 import { Bridge } from "./bridge.ts";
 import { bridgeSocket } from "./bridge_target.ts";

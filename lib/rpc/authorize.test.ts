@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
 import { rejection } from "../base/testing/mod.ts";
-import { type Peer } from "../net/mod.ts";
+import type { Peer } from "../net/mod.ts";
 import { createClient, createServer, type RpcClient, type ServerLogEntry } from "./mod.ts";
 import { NUMBER, numbers, serviceOf, streaming, streamOf, unary } from "./testing/test_service.ts";
 import { takeLinks, testOverTransports } from "./testing/test_transports.ts";

@@ -1,4 +1,5 @@
-import { COMMAND_SERVICE, type LocalPeer, type Peer } from "../net/mod.ts";
+import { COMMAND_SERVICE } from "../base/mod.ts";
+import type { LocalPeer, Peer } from "../net/mod.ts";
 
 /** Who makes a call: what a handler may want to know of it. */
 export interface Caller {

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { memoryLinks } from "../net/testing/memory_links.ts";
-import { type Peer } from "../net/mod.ts";
+import type { Peer } from "../net/mod.ts";
 import { createClient, createServer } from "./mod.ts";
 import { STRANGER_MESSAGE_BYTES_MAX, STRANGER_REQUESTS_MAX } from "./stranger.ts";
 import { serviceOf, STRING, unary } from "./testing/test_service.ts";

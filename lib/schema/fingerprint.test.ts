@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
+import { seededRandom } from "../base/mod.ts";
 import { canonicalMethod, finishSchema } from "./fingerprint.ts";
-import { seeded, TypeGenerator } from "./testing/random_type.ts";
+import { TypeGenerator } from "./testing/random_type.ts";
 import type { Definitions, Method, Schema, Type } from "./schema.ts";
 import {
   array,
@@ -42,7 +43,7 @@ describe("the canonical form", () => {
   });
 
   test("is JSON with sorted keys for every kind of type", () => {
-    const random = seeded(5);
+    const random = seededRandom(5);
     const generator = new TypeGenerator(random);
     for (let count = 0; count < 200; count++) {
       const { type, types } = generator.next();

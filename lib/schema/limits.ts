@@ -39,7 +39,5 @@ export const LITERAL_LENGTH_MAX = 4096;
 export const PATTERN_LENGTH_MAX = 1024;
 /** Regular expressions of one string beside its own. */
 export const PATTERNS_MAX = 16;
-/** Service names are safe as names of files, hosts and modules. */
-export const SERVICE_NAME = /^[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 /** Method names are what every language can call: ASCII identifiers. */
 export const METHOD_NAME = /^[A-Za-z_$][A-Za-z0-9_$]{0,127}$/;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { CellError } from "../base/mod.ts";
+import { CellError, seededRandom } from "../base/mod.ts";
 import {
   LITERAL_LENGTH_MAX,
   NAME_LENGTH_MAX,
@@ -12,7 +12,7 @@ import {
   UNION_WORK_MAX,
 } from "./limits.ts";
 import { parseMethod, parseSchema } from "./parse.ts";
-import { seeded, TypeGenerator } from "./testing/random_type.ts";
+import { TypeGenerator } from "./testing/random_type.ts";
 import type { Type } from "./schema.ts";
 import {
   array,
@@ -61,7 +61,7 @@ function typeProblem(type: unknown): string {
 
 describe("parseSchema", () => {
   test("gives back what finishSchema made, for types of every kind", () => {
-    const generator = new TypeGenerator(seeded(11));
+    const generator = new TypeGenerator(seededRandom(11));
     for (let count = 0; count < 200; count++) {
       const { type, types } = generator.next();
       const made = schema(

@@ -1,3 +1,4 @@
+import { SERVICE_NAME } from "../base/mod.ts";
 import { checkSchema } from "./check.ts";
 import {
   annotations,
@@ -34,7 +35,6 @@ import {
   NAME_LENGTH_MAX,
   PARAMS_MAX,
   PROPERTIES_MAX,
-  SERVICE_NAME,
   TYPE_DEPTH_MAX,
   TYPE_NODES_MAX,
   UNION_MEMBERS_MAX,

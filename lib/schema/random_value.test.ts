@@ -1,8 +1,7 @@
 import { expect, test } from "bun:test";
-import { Writer } from "../base/mod.ts";
+import { seededRandom, Writer } from "../base/mod.ts";
 import { compileCodec } from "./codec/mod.ts";
 import { FORMATS } from "./formats.ts";
-import { seeded } from "./testing/random_type.ts";
 import { randomValue } from "./random_value.ts";
 import type { Type } from "./schema.ts";
 import {
@@ -22,7 +21,7 @@ import {
 } from "./testing/type_builders.ts";
 
 function values(type: Type, types: { [name: string]: Type } = {}, count = 300): unknown[] {
-  const random = seeded(3);
+  const random = seededRandom(3);
   return Array.from({ length: count }, () => randomValue(type, definitions(types), random));
 }
 

@@ -1,6 +1,6 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, COMMAND_SERVICE } from "../base/mod.ts";
 import { NUCLEUS } from "../home/mod.ts";
-import { COMMAND_SERVICE, describePeer, type Peer } from "../net/mod.ts";
+import { describePeer, type Peer } from "../net/mod.ts";
 import { isAllowed, parseAccessList } from "./access_list.ts";
 import { originOf } from "./peer_origin.ts";
 

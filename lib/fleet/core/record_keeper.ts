@@ -1,5 +1,5 @@
 import type { RecordRefusals } from "../../agent_api/mod.ts";
-import { assert, ifWellFormed, MINUTE } from "../../base/mod.ts";
+import { assert, DAY, ifWellFormed, MINUTE } from "../../base/mod.ts";
 import { conflictOf } from "./conflicts.ts";
 import type { RecordBody, Signed } from "./fleet_records.ts";
 import { RecordTable } from "./record_table.ts";
@@ -15,7 +15,6 @@ import {
 } from "./signed_record.ts";
 import { type FleetKeys, WriterBook } from "./writer_book.ts";
 
-const DAY = 24 * 60 * MINUTE;
 /** Longer than a certificate lives: a node that has missed a deletion cannot come back after it is forgotten. */
 export const DELETION_KEPT_MS = 91 * DAY;
 /** A node writes its own records again after this time, so that only those of nodes that are gone expire. */

@@ -1,6 +1,5 @@
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { HOUR, SECOND } from "../../base/mod.ts";
 
-const HOUR = 60 * MINUTE;
 /**
  * How far, from 1 to 255, an instance's load has to be from what was published of it before that is worth a
  * broadcast. Smaller tells callers more and costs every node a message for every wave in a service's load; larger

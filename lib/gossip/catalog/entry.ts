@@ -1,4 +1,4 @@
-import { CellError, PORT_MAX } from "../../base/mod.ts";
+import { CellError, isInstanceOf, PORT_MAX, SERVICE_NAME } from "../../base/mod.ts";
 
 /** A node, derived from its key: 32 lower-case hex digits. */
 export type NodeId = string;
@@ -44,12 +44,6 @@ export const INSTANCE_LENGTH_MAX = 68;
 export const LOAD_MAX = 255;
 
 const NODE_PATTERN = /^[0-9a-f]{32}$/;
-const SERVICE_PATTERN = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
-/** What stands behind the service's name and "@". */
-const INSTANCE_NUMBER_PATTERN = /^[1-9][0-9]{0,3}$/;
-/** Commands at a shell; their instances are process ids. */
-const COMMAND_SERVICE = "cell";
-const PROCESS_ID_PATTERN = /^[1-9][0-9]{0,9}$/;
 const SPECIES_PATTERN = /^[0-9a-f]{16}$/;
 
 /** Where an instance of a node is filed: no two of them share it, and neither name contains the separator. */
@@ -64,13 +58,7 @@ export function isNodeId(text: string): boolean {
 
 /** Whether these can be the names of an instance: those that a certificate can have, since nobody reaches another. */
 export function areNames(service: string, instance: string): boolean {
-  return service.length <= SERVICE_LENGTH_MAX && SERVICE_PATTERN.test(service) && isInstanceOf(service, instance);
-}
-
-function isInstanceOf(service: string, instance: string): boolean {
-  if (service === COMMAND_SERVICE) return PROCESS_ID_PATTERN.test(instance);
-  if (instance === service) return true;
-  return instance.startsWith(`${service}@`) && INSTANCE_NUMBER_PATTERN.test(instance.slice(service.length + 1));
+  return SERVICE_NAME.test(service) && isInstanceOf(service, instance);
 }
 
 /** Whether `value` is whole and from 0 to `max`. */

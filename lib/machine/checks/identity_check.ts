@@ -1,10 +1,9 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { MINUTE } from "../../base/mod.ts";
+import { DAY } from "../../base/mod.ts";
 import { home } from "../../home/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 
-const DAY = 24 * 60 * MINUTE;
 /** A certificate is made anew when 30 days of it are left: with less than this, that has failed for weeks. */
 const DAYS_LEFT_MIN = 15;
 /** Nobody but their owner may read keys. */

@@ -1,4 +1,4 @@
-import { assert, CellError, MINUTE } from "../../base/mod.ts";
+import { assert, CellError, DAY } from "../../base/mod.ts";
 import type { DemotionDraft, RootId } from "../../roots/mod.ts";
 import { type Certificate, readCertificate } from "./certificate.ts";
 import { type GrantContent, issueGrant } from "./grant_certificate.ts";
@@ -13,8 +13,6 @@ import { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 import { encodeRevocation } from "./revocation.ts";
 import { signDemotion, signVote } from "./root_statement.ts";
 import { createTrust, fingerprintOf } from "./trust.ts";
-
-const DAY = 24 * 60 * MINUTE;
 
 /** How long an authority lasts. */
 export const AUTHORITY_LIFETIME_MS = 3652 * DAY;

@@ -1,11 +1,8 @@
-import { assert, CellError, MINUTE, SECOND } from "../../base/mod.ts";
+import { assert, CellError, DAY, HOUR, MINUTE, SECOND } from "../../base/mod.ts";
 import type { Certificate } from "./certificate.ts";
 
 /** How far the clocks of two machines may differ: certificates are taken for as much longer, at both ends. */
 export const CLOCK_TOLERANCE_MS = 10 * MINUTE;
-
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
 
 /** Where tokens come from. */
 const NEW_TOKEN = "run cell join again with a new token (cell token create on a machine of the cluster).";

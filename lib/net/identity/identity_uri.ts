@@ -1,11 +1,7 @@
-import { CellError } from "../../base/mod.ts";
-import { COMMAND_SERVICE } from "../link.ts";
+import { CellError, COMMAND_SERVICE, isInstanceOf, SERVICE_NAME } from "../../base/mod.ts";
 import { isNodeId, type NodeId } from "./node_id.ts";
 
 const SCHEME = "cell://";
-const SERVICE = /^[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
-const INSTANCE_NUMBER = /^[1-9][0-9]{0,3}$/;
-const PROCESS_ID = /^[1-9][0-9]{0,9}$/;
 
 /** Who an instance is, in the whole world. */
 export interface Identity {
@@ -55,13 +51,7 @@ export function parseIdentity(uri: string): Identity | undefined {
 
 /** Whether `text` has the form of a service's name. */
 export function isServiceName(text: string): boolean {
-  return SERVICE.test(text);
-}
-
-function isInstanceOf(service: string, instance: string): boolean {
-  if (service === COMMAND_SERVICE) return PROCESS_ID.test(instance);
-  if (instance === service) return true;
-  return instance.startsWith(`${service}@`) && INSTANCE_NUMBER.test(instance.slice(service.length + 1));
+  return SERVICE_NAME.test(text);
 }
 
 function segmentsOf(uri: string): string[] {

@@ -6,7 +6,7 @@ import { FloodGate } from "../flood_gate.ts";
 import { type CredentialsSource, type PortRange, portsOf } from "../tls/mod.ts";
 import { Arrival } from "./arrival.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
-import { type QuicLink } from "./quic_link.ts";
+import type { QuicLink } from "./quic_link.ts";
 import { describeAddress } from "./address.ts";
 import { RefusalReports } from "../refusal_reports.ts";
 import { loadQuic, type QuicAddress, type QuicEndpoint, type QuicRuntime, type QuicSession } from "./runtime.ts";

@@ -1,17 +1,5 @@
 import { CellError, type Code, errorCode } from "../../base/mod.ts";
 
-/** BoringSSL numbers the alerts that a peer sent from here. */
-const ALERT_REASONS = 1000;
-const REASON_MASK = 0xfff;
-
-/** The number of the alert that an error of the TLS stack is about; undefined when no alert was received. */
-export function alertOf(error: Error): number | undefined {
-  const packed = /error:([0-9a-f]{8}):SSL routines/i.exec(error.message)?.[1];
-  if (packed === undefined) return undefined;
-  const reason = parseInt(packed, 16) & REASON_MASK;
-  return reason >= ALERT_REASONS && reason < ALERT_REASONS + 256 ? reason - ALERT_REASONS : undefined;
-}
-
 /** The words of an error of the TLS stack without the numbers around them, such as "wrong version number". */
 export function reasonOf(error: Error): string {
   const packed = /SSL routines:[^:]*:(\w+)/.exec(error.message)?.[1];

@@ -1,3 +1,4 @@
+import { compareText } from "../../base/mod.ts";
 import type { Effect, ExitStatus, InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
 import { type CoreOptions, DEFAULTS } from "./core_options.ts";
@@ -211,7 +212,7 @@ export class SupervisorCore {
   instances(): InstanceView[] {
     return [...this.#services.values()]
       .flatMap(({ slots }) => [...slots.values()])
-      .toSorted((a, b) => compare(a.id.service, b.id.service) || a.id.number - b.id.number)
+      .toSorted((a, b) => compareText(a.id.service, b.id.service) || a.id.number - b.id.number)
       .map(slotView);
   }
 
@@ -301,8 +302,4 @@ export class SupervisorCore {
     this.#services.set(name, service);
     return service;
   }
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,6 +1,6 @@
 import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { CellError } from "../../base/mod.ts";
-import { type Link } from "../../net/mod.ts";
+import type { Link } from "../../net/mod.ts";
 import { createServer, type RpcServer, type ServerOptions } from "../../rpc/mod.ts";
 import { finishSchema, type Method, type Schema } from "../../schema/mod.ts";
 import { until } from "../../../test/harness/until.ts";

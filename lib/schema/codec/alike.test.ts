@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { isDeepStrictEqual } from "node:util";
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, seededRandom, Writer } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { randomMixture } from "../testing/random_mixture.ts";
-import { seeded, TypeGenerator } from "../testing/random_type.ts";
+import { TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random_value.ts";
 import { array, nothing, object, optional, string, tuple, union } from "../testing/type_builders.ts";
 import { unionPlan } from "../union.ts";
@@ -27,7 +27,7 @@ function arrived(codec: Codec, value: unknown): unknown {
 
 for (const seed of SEEDS) {
   test(`no value of a union whose members begin alike is read as another member (seed ${seed})`, () => {
-    const random = seeded(seed);
+    const random = seededRandom(seed);
     const generator = new TypeGenerator(random);
     for (let count = 0; count < TYPES_PER_SEED; count++) {
       const type = generator.alike();
@@ -45,7 +45,7 @@ for (const seed of SEEDS) {
   });
 
   test(`an object with properties of two members is refused or arrives with all of them (seed ${seed})`, () => {
-    const random = seeded(seed);
+    const random = seededRandom(seed);
     const generator = new TypeGenerator(random);
     const outcomes = { whole: 0, refused: 0 };
     for (let count = 0; count < TYPES_PER_SEED; count++) {

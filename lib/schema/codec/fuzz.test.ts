@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, seededRandom, Writer } from "../../base/mod.ts";
 import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
-import { seeded, TypeGenerator } from "../testing/random_type.ts";
+import { TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random_value.ts";
 import type { Type } from "../schema.ts";
 import { array, definitions, map, object, record, ref, set, string, unknown } from "../testing/type_builders.ts";
@@ -97,7 +97,7 @@ function mutated(frame: Uint8Array, random: () => number): Uint8Array {
 
 for (const seed of SEEDS) {
   test(`mutated, truncated and random frames give a value or a clear error (seed ${seed})`, () => {
-    const random = seeded(seed);
+    const random = seededRandom(seed);
     const generator = new TypeGenerator(random);
     const outcomes = { value: 0, refused: 0 };
     let slowestMs = 0;

@@ -1,10 +1,10 @@
 import { describe, test } from "bun:test";
 import { isDeepStrictEqual } from "node:util";
 import { decode as decodePlain, encode as encodePlain } from "@msgpack/msgpack";
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, seededRandom, Writer } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { finishSchema } from "../fingerprint.ts";
-import { seeded, TypeGenerator, type TypeWithDefinitions } from "../testing/random_type.ts";
+import { TypeGenerator, type TypeWithDefinitions } from "../testing/random_type.ts";
 import { randomValue } from "../random_value.ts";
 import { typeText } from "../type_text.ts";
 import { type Codec, compileCodec } from "./mod.ts";
@@ -27,7 +27,7 @@ function decoded(codec: Codec, bytes: Uint8Array): unknown {
 }
 
 function eachType(seed: number, hasPlainKeys: boolean, run: (type: TypeWithDefinitions, random: () => number) => void) {
-  const random = seeded(seed);
+  const random = seededRandom(seed);
   const generator = new TypeGenerator(random, hasPlainKeys);
   for (let count = 0; count < TYPES_PER_SEED; count++) {
     const type = generator.next();

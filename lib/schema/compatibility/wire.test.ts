@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, seededRandom, Writer } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { type Codec, compileMethod } from "../codec/mod.ts";
-import { seeded, TypeGenerator } from "../testing/random_type.ts";
+import { TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random_value.ts";
 import type { Definitions, Method, Param, Property, Schema, Type } from "../schema.ts";
 import { finishSchema } from "../fingerprint.ts";
@@ -241,7 +241,7 @@ function written(sender: Codec, value: unknown): Uint8Array {
 describe("what is called compatible is read by the other side", () => {
   for (const seed of SEEDS) {
     test(`for random changes of random types (seed ${seed})`, () => {
-      const random = seeded(seed);
+      const random = seededRandom(seed);
       const generator = new VersionGenerator(random);
       let compared = 0;
       for (let count = 0; count < PAIRS_PER_SEED; count++) {

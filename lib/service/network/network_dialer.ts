@@ -1,6 +1,6 @@
 import type { CatalogInstance } from "../../agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
-import { COMMAND_SERVICE, dialFirst, type Link, tlsFirst } from "../../net/mod.ts";
+import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
+import { dialFirst, type Link, tlsFirst } from "../../net/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { ownInstance, ownService } from "../identity.ts";
 import type { TransportChoice } from "../../routing/mod.ts";

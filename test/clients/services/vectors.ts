@@ -1,8 +1,9 @@
 /** The schema of the client `vectors`: a method for each type of the golden vectors, and for types that are hard to spell. */
+import { seededRandom } from "../../../lib/base/mod.ts";
 import refusedFile from "../../../docs/vectors/refused.json" with { type: "json" };
 import valuesFile from "../../../docs/vectors/values.json" with { type: "json" };
 import { type Definitions, finishSchema, type Param, type Schema, type Type } from "../../../lib/schema/mod.ts";
-import { seeded, TypeGenerator } from "../../../lib/schema/testing/random_type.ts";
+import { TypeGenerator } from "../../../lib/schema/testing/random_type.ts";
 import * as t from "../../../lib/schema/testing/type_builders.ts";
 
 /** An entry of values.json or refused.json. */
@@ -42,7 +43,7 @@ const RANDOM_TYPES = 60;
 /** With SEED=N in the environment, types by chance. Each has named types of its own. */
 function randomTypes(seed: string | undefined): { name: string; type: Type; types: Definitions }[] {
   if (seed === undefined) return [];
-  const generator = new TypeGenerator(seeded(Number(seed)));
+  const generator = new TypeGenerator(seededRandom(Number(seed)));
   return Array.from({ length: RANDOM_TYPES }, (_, index) => {
     const text = JSON.stringify(generator.next()).replace(
       /("kind":"ref","name":"|"(?=[ABC]":\{"type"))/g,
