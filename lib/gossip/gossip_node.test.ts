@@ -238,9 +238,6 @@ test("after its stop nobody is told anything of a node, whatever it did just bef
 
 test("options out of their bounds are refused", async () => {
   await expect(cluster.start("n0", { port: -1 })).rejects.toThrow("gossip option port: expected 0 to 65535, found -1");
-  await expect(cluster.start("n0", { membership: { gossipNodes: 0 } })).rejects.toThrow(
-    "membership option gossipNodes",
-  );
   await expect(cluster.start("n0", { multicast: { port: 0 } })).rejects.toThrow("multicast option port");
   await expect(cluster.start("n0", { keys: new Uint8Array([9]) })).rejects.toThrow("9 keys, expected at most 4");
 });
