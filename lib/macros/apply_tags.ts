@@ -77,7 +77,9 @@ async function answerTo(
     throw tagError(tag, `${shown} of ${tag.macro} was changed by hand. To replace it: ${command} --force`);
   }
   const unfit = pinned[0] === undefined ? undefined : unfitFile(project, pinned[0]);
-  const why = unfit !== undefined
+  const why = fitting !== undefined
+    ? "--update calls every macro"
+    : unfit !== undefined
     ? `${shownPath(join(project, unfit))} is missing or has changed since ${tag.macro} wrote it`
     : earlier.length === 0
     ? `${tag.macro} has not been applied to ${tag.on.name}`

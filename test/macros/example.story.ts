@@ -39,6 +39,10 @@ test.skipIf(lacks(PYTHON))(
       "args[0].changedAt: missing, expected Date",
     );
 
+    expect((await cell("expand", "--update", "shop.ts")).stderr).toContain(
+      "is needed, because --update calls every macro",
+    );
+
     machine.write("example/shop.ts", source.replace("item:", "name:"));
     expect(await cell("expand", "shop.ts")).toMatchObject({
       exit: 3,
