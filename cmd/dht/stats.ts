@@ -41,7 +41,7 @@ function statsLines(
     `holds     ${items} items, ${peers} peers; republishes ${published} of its own`,
     `packets   ${packets_in} in (${formatSize(bytes_in)}), ${packets_out} out (${formatSize(bytes_out)})`,
     `queries   ${served} answered, ${refused} of them refused; ${timeouts} of its own timed out`,
-    `dropped   ${malformed} malformed, ${limited} over the limit; ${banned} senders banned`,
+    `dropped   ${malformed} malformed or late, ${limited} over the limit; ${banned} senders banned`,
     `lookups   ${lookups.count}`,
     ...histogram("hops", lookups.hops, (bound) => `${bound}`),
     ...histogram("times", lookups.times_ms, (bound) => `<= ${bound} ms`),
