@@ -110,7 +110,7 @@ export const ask = async () => [await who(), await whoAtStar() as string];`,
 const why = whyNoRouter();
 
 test.skipIf(why !== undefined)(
-  `a board behind a router is called through the relay of its cluster${why ? ` (skipped: ${why})` : ""}`,
+  `a board behind a router, and the relay's own node, are called through the relay${why ? ` (skipped: ${why})` : ""}`,
   async () => {
     using lan = new Lan(3);
     await using shop = await TestCluster.start({ vps: { host: lan.hosts[0]! }, board: { host: lan.behind(1) } });
@@ -121,6 +121,7 @@ test.skipIf(why !== undefined)(
     await Promise.all([
       startDht(guest, "--bootstrap", `${lan.hosts[0]!.address}:${port}`),
       offer(board, "open", { isPublic: true, allow: [guestKey] }),
+      offer(vps, "near", { isPublic: true, allow: [guestKey] }),
     ]);
     await until(async () => (await vps.discover("open"))[0]?.endpoints[0]?.includes("/"), "the VPS to carry the board");
     expect(await untilFound(guest, shopKey, "open")).toEqual([
@@ -128,5 +129,13 @@ test.skipIf(why !== undefined)(
       expect.stringMatching(/^relay:10\.42\.0\.1:/),
     ]);
     expect(await guest.call<string>(`open@${shopKey}`, "who")).toBe(`cell@${guestKey}`);
+
+    // The role's own agent knows this instance at a loopback address, and without a relay.
+    const [direct = ""] = await untilFound(guest, shopKey, "near");
+    {
+      using _wall = lan.dropping(0, `ip saddr ${lan.hosts[2]!.address} tcp dport ${direct.split(":")[2]}`);
+      expect(await guest.call<string>(`near@${shopKey}`, "who")).toBe(`cell@${guestKey}`);
+    }
+    expect(direct).toStartWith("tls:10.42.0.1:");
   },
 );

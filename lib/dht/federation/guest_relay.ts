@@ -5,7 +5,8 @@ import { shortId } from "../../net/identity/mod.ts";
 import { dialFirst } from "../../net/mod.ts";
 import { listenTls, type TlsListener } from "../../net/tls/mod.ts";
 import { createClient, createServer, currentCall, type Handler, type RpcServer } from "../../rpc/mod.ts";
-import { loadRelay, loadTransports, localAgent, type OwnCredentials, routesOf } from "../../service/network/mod.ts";
+import { loadRelay, loadTransports, localAgent, type OwnCredentials } from "../../service/network/mod.ts";
+import { agentRoutes } from "./own_instances.ts";
 
 /** Connections that are relayed at once, and how many of them for one cluster. */
 const RELAYED_MAX = 256;
@@ -79,7 +80,7 @@ async function* pass(
   const known = (await localAgent().discover(service)).find((one) => one.nodeId === node && one.instance === instance);
   if (known === undefined) throw new CellError("NOT_FOUND", `${what}: it does not run any more`);
   const [{ dialAgentAt }, { relaySchema }] = await Promise.all([loadTransports(), loadRelay()]);
-  const routes = routesOf(known.endpoints, "tls").filter(({ transport }) => transport === "relay");
+  const routes = agentRoutes(known, (await localAgent().members()).find(({ isSelf }) => isSelf));
   const { link, through } = await dialFirst(routes, async (route, signal) => {
     const link = await dialAgentAt(route, node, credentials, signal);
     return { link, through: route.through, destroy: () => link.destroy() };

@@ -9,6 +9,7 @@ import { addressText, hostOf, packAddress, scopeOf } from "../core/mod.ts";
 import type { DhtService } from "../dht_service.ts";
 import type { PortMapper } from "../port_mapping/mod.ts";
 import { GuestRelay } from "./guest_relay.ts";
+import { directEndpoints } from "./own_instances.ts";
 
 /** After a change the records are looked at after this, then after twice as long each time: the catalog hears of it later. */
 const FIRST_LOOK_MS = 100 * MS;
@@ -146,9 +147,10 @@ export class PublicServices {
     const others = await otherRoles(who);
     const relays = [...new Set([...this.#ownRelays, ...others.flatMap(({ stats }) => stats.relays).sort()])];
     await dht.ready();
+    const self = (await localAgent().members()).find(({ isSelf }) => isSelf);
     for (const key of services) {
       const instances = (await localAgent().discover(key)).filter(({ health }) => health !== "down")
-        .map((known) => ({ ...known, endpoints: known.endpoints.filter((endpoint) => endpoint.startsWith("tls:")) }));
+        .map((known) => ({ ...known, endpoints: directEndpoints(known, self) }));
       const value = formatRecord({ instances, relays });
       const before = this.#written.get(key);
       if (before?.text === value && performance.now() - before.atMs < REWRITE_MS) continue;

@@ -1,0 +1,20 @@
+/** The agent describes the instances of its own node for callers on this machine: on loopback, and without a relay. */
+import type { CatalogInstance, Member } from "../../agent_api/mod.ts";
+import { routesOf } from "../../service/network/mod.ts";
+
+type Routes = ReturnType<typeof routesOf>;
+
+/** The TLS endpoints at which another machine reaches an instance. `self` is this node. */
+export function directEndpoints({ nodeId, endpoints }: CatalogInstance, self: Member | undefined): string[] {
+  const direct = endpoints.filter((endpoint) => endpoint.startsWith("tls:"));
+  if (nodeId !== self?.id) return direct;
+  return routesOf(direct, "tls").map(({ port }) => `tls:${self.address.replace(/\d+$/, String(port))}`);
+}
+
+/** The ways from this machine to the agent that relays to an instance. `self` is this node. */
+export function agentRoutes({ nodeId, endpoints }: CatalogInstance, self: Member | undefined): Routes {
+  const routes = routesOf(endpoints, "tls");
+  if (nodeId !== self?.id) return routes.filter(({ transport }) => transport === "relay");
+  // A machine behind a router may not reach its own public address. The agent listens where its instances do.
+  return routesOf([`relay:${self.address}`], "tls").map((route) => ({ ...route, host: routes[0]?.host ?? route.host }));
+}
