@@ -36,7 +36,7 @@ export function isCounted(tag: ConstraintTag): tag is (typeof COUNTED_TAGS)[numb
 }
 
 /** Tags that also count after other text: constraints, and what is often written behind a short description. */
-const INLINE_TAGS = [...CONSTRAINT_TAGS, "default", "deprecated", "title"];
+const INLINE_TAGS = [...CONSTRAINT_TAGS, "default", "deprecated", "title", "module"];
 /** A tag of the schema generators that read the same comments may have the prefix of one of them. */
 const TAG = /^@(?:TJS-)?([A-Za-z]+)/;
 

@@ -131,6 +131,11 @@ test("comments describe functions, parameters and their file", async () => {
   expect(show!.doc).toBe("Shows one.");
 });
 
+test("@module marks a file's comment of one line, too", async () => {
+  const { schema } = await readSource("/** Keeps notes. @module */\nexport function add() {}");
+  expect(schema.doc).toBe("Keeps notes.");
+});
+
 test("what method() is told is in the schema as far as it is constant", async () => {
   const { a, b, c } = await methods(`
     import { method } from "cell";
