@@ -1,7 +1,7 @@
-import { shortNodeId } from "../../lib/agent_api/mod.ts";
+import { type Member, shortNodeId } from "../../lib/agent_api/mod.ts";
 import { connectNucleus } from "../../lib/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
-import type { StoreClient } from "../../lib/store_client/mod.ts";
+import type { MemberStatus, StoreClient } from "../../lib/store_client/mod.ts";
 import { isAbsent } from "../running_nucleus.ts";
 
 /**
@@ -12,17 +12,30 @@ export async function memberNamed(store: StoreClient, name: string): Promise<str
   const members = (await store.ask("members")).map(({ member }) => member);
   if (members.includes(name)) return name;
   // A new machine may have the name of one that is gone: then both are meant.
-  const nodes = await nodesNamed(name);
-  const meant = members.filter((member) => nodes.some((id) => member.startsWith(`${shortNodeId(id)}.`)));
+  const nodes = (await knownNodes()).filter((node) => node.name === name);
+  const meant = members.filter((member) => nodes.some((node) => isOnNode(member, node)));
   if (meant.length <= 1) return meant[0] ?? name;
   throw new CellError("FAILED_PRECONDITION", `${name} has ${meant.length} members: write which, ${meant.join(" or ")}`);
 }
 
-/** The ids of all nodes that have or had this name; none where no agent runs. */
-async function nodesNamed(name: string): Promise<string[]> {
+/** The members, each with the name of its node. The store knows that name only while the member answers. */
+export async function membersWithNodes(store: StoreClient): Promise<MemberStatus[]> {
+  const [members, nodes] = await Promise.all([store.ask("members"), knownNodes()]);
+  return members.map((status) => {
+    const node = status.node ?? nodes.find((node) => isOnNode(status.member, node))?.name;
+    return node === undefined ? status : { ...status, node };
+  });
+}
+
+function isOnNode(member: string, { id }: Member): boolean {
+  return member.startsWith(`${shortNodeId(id)}.`);
+}
+
+/** All nodes that the agent remembers; none where no agent runs. */
+async function knownNodes(): Promise<Member[]> {
   try {
     await using nucleus = await connectNucleus();
-    return (await nucleus.members()).filter((node) => node.name === name).map(({ id }) => id);
+    return await nucleus.members();
   } catch (error) {
     if (isAbsent(error)) return [];
     throw error;

@@ -6,6 +6,7 @@ import { withStore } from "../kv/open_store.ts";
 import { printJson, printLines } from "../stdout.ts";
 import { type Column, titledTable } from "../table.ts";
 import { stdoutWidth } from "../terminal.ts";
+import { membersWithNodes } from "./member_named.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "MEMBER", align: "left" },
@@ -25,12 +26,12 @@ export function membersCommand(program: Program): AnyCommand {
       ["cell deploy consensus -i 3", "have three: on as many nodes if there are others"],
       ["cell rm consensus --on pi", "end the member on a node"],
     ],
-    notes: "LOG: so many entries of the log a member has.",
+    notes: "LOG: the entries of the log that a member has confirmed to the present leader.",
   })
     .option("--json", "print an array of objects")
     .action(async ({ json }) => {
       await withStore(program, async (store) => {
-        const members = await store.ask("members");
+        const members = await membersWithNodes(store);
         if (json) return await printJson(members);
         const style = stdoutStyle();
         await printLines(titledTable(COLUMNS, members.map((member) => row(member, style)), style, stdoutWidth()));

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { type ClusterNode, TestCluster } from "../harness/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { untilVoters } from "./node_voters.ts";
 
 test("a cluster has one store, with a member on each of three nodes; another node takes the place of one", async () => {
@@ -24,6 +24,11 @@ test("a cluster has one store, with a member on each of three nodes; another nod
   // A machine that is switched off stays a member, and two of three cannot do without one more.
   await four.ok(["down"]);
   await cluster.untilSeen(one, "node-4", "left");
+  const silent = await until(
+    async () => /^.* silent .*$/m.exec((await one.ok(["consensus", "members"])).stdout)?.[0],
+    "a silent member",
+  );
+  expect(silent).toContain(" node-4 ");
   const kept = await one.cell(["rm", "consensus", "--on", "node-2"]);
   expect(kept).toMatchObject({ exit: 1, stdout: "" });
   expect(kept.stderr).toContain("remove what is gone for good first: cell consensus remove ");
