@@ -1,4 +1,5 @@
 import { SECOND, toCellError } from "../base/mod.ts";
+import { NUCLEUS } from "../home/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { isSilence, type Item, StoreClient } from "../store_client/mod.ts";
 import { type HolderKey, LEASE_MS, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./tenure.ts";
@@ -9,7 +10,7 @@ export const KEY_PREFIX = "cell/exactly-one/";
 /** A client of the cluster's store. Throws NOT_FOUND if nobody runs one. */
 export async function connectStore(): Promise<StoreClient> {
   const schema = (await import("../consensus/role_schema.json")).default as unknown as Schema;
-  return await StoreClient.connect({ schema: { ...schema, name: "consensus" } });
+  return await StoreClient.connect({ schema: { ...schema, name: "consensus" }, callerService: NUCLEUS });
 }
 
 /**

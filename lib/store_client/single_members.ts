@@ -20,7 +20,7 @@ export class SingleMembers {
   readonly #clients = new Map<string, Promise<RpcClient>>();
   #turn = 0;
 
-  constructor(private readonly schema: Schema) {
+  constructor(private readonly schema: Schema, private readonly caller: { readonly callerService?: string }) {
     this.#directory = directoryFor(schema.name, "auto");
   }
 
@@ -54,8 +54,8 @@ export class SingleMembers {
 
   async #connect(endpoint: Endpoint, onEnd: () => void): Promise<RpcClient> {
     try {
-      const { schema } = this;
-      const client = createClient(await endpoint.dial("auto"), { schema, service: schema.name, onDraining: onEnd });
+      const options = { ...this.caller, schema: this.schema, service: this.schema.name, onDraining: onEnd };
+      const client = createClient(await endpoint.dial("auto"), options);
       void client.closed.then(onEnd);
       return client;
     } catch (error) {

@@ -20,6 +20,8 @@ export interface StoreClientOptions {
   schema: Schema;
   /** A call is repeated for so long while the store does not answer. @default 10_000 */
   timeoutMs?: number | undefined;
+  /** The name under which the store counts these calls; none for a command. */
+  callerService?: string;
 }
 
 /** What a client needs of the service. */
@@ -53,10 +55,10 @@ export class StoreClient implements AsyncDisposable {
   }
 
   /** Throws NOT_FOUND if nobody runs a store. */
-  static async connect({ schema, timeoutMs }: StoreClientOptions): Promise<StoreClient> {
+  static async connect({ schema, timeoutMs, ...caller }: StoreClientOptions): Promise<StoreClient> {
     // `ask` calls other members beside a silent one itself.
-    const service = await connectService(schema.name, { schema, routing: { hedge: false } });
-    return new StoreClient(service, new SingleMembers(schema), { timeoutMs });
+    const service = await connectService(schema.name, { schema, ...caller, routing: { hedge: false } });
+    return new StoreClient(service, new SingleMembers(schema, caller), { timeoutMs });
   }
 
   read(request: Request<"read">): Promise<Answer<"read">> {

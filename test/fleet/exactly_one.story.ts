@@ -3,7 +3,9 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { inSoak } from "../../lib/base/testing/mod.ts";
-import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { dialUnix } from "../../lib/net/mod.ts";
+import { createClient } from "../../lib/rpc/mod.ts";
+import { type ClusterNode, CommandMachine, TestCluster, until } from "../harness/mod.ts";
 import { failuresDuring, PATIENT, untilKept, untilOffered } from "./kept_hello.ts";
 
 /** Each instance notes its start in one file for all nodes, and which of the earlier ones live at that moment. */
@@ -77,6 +79,16 @@ test("one instance runs, with the fence of the key in the store", async () => {
   ]);
   expect(key).toMatchObject({ value: holder().name, create_revision: last().fence });
   expect(await holder().call<number>("hello", "greet")).toBe(1);
+});
+
+test("the store counts the agent's calls under its name, not as those of a shell", async () => {
+  await using machine = new CommandMachine();
+  machine.write("one.ts", "export const greet = (): number => 1;");
+  const deployed = await machine.bash("cell up && cell deploy consensus && cell deploy one.ts --keep exactly-one");
+  expect(deployed).toMatchObject({ exit: 0 });
+  const member = createClient(await dialUnix(join(machine.home, "run/consensus@1.sock")));
+  const { totals } = await member.stats("totals").finally(() => member.close());
+  expect(totals?.callers.map(({ service }) => service)).toContain("nucleus");
 });
 
 test("a number of instances does not end the promise", async () => {
