@@ -130,7 +130,8 @@ test("a snapshot fills a new store, which gives no number that the old one may h
   const held = await client.call("queue", [{ prefix: "lock/", lease }]) as { fence: number };
   expect(held.fence).toBeGreaterThan(fence);
   expect(await client.call("write", [{ key: "b", value: "new" }])).toEqual({ revision: revision + 2 });
-  expect((await rejection(client.call("restore", [snapshot()]))).message).toContain("this one has been written to");
+  expect((await rejection(client.call("restore", [snapshot()]))).message)
+    .toContain("this one has been written to. Stop its writers, also exactly-one services");
 
   await members.stop(1);
   await members.start(1);

@@ -117,7 +117,9 @@ export class StoreMember {
     const { revision } = this.replica.store;
     const { voters } = this.replica.status().configuration;
     if (revision > 0 || voters.length !== 1 || voters[0] !== this.id) {
-      const found = revision > 0 ? "this one has been written to" : `this one has ${voters.length} members`;
+      const found = revision > 0
+        ? "this one has been written to. Stop its writers, also exactly-one services, then make it anew"
+        : `this one has ${voters.length} members`;
       throw new CellError(
         "FAILED_PRECONDITION",
         `restoring a snapshot: expected a new store with one member, and ${found}`,
