@@ -8,7 +8,8 @@ import { NETWORK_KEYS, readNodeFile } from "../lib/home/mod.ts";
 import { TestCluster, until } from "./harness/mod.ts";
 
 const ROOT = join(import.meta.dir, "..");
-const GUIDE = readFileSync(join(ROOT, "docs/cluster.md"), "utf8");
+const GUIDE = ["cluster", "membership", "network"]
+  .map((page) => readFileSync(join(ROOT, `docs/${page}.md`), "utf8")).join("\n");
 const README = readFileSync(join(ROOT, "README.md"), "utf8");
 
 /** What node.toml says with this text. */

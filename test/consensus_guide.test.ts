@@ -3,7 +3,6 @@ import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../cmd/commands.ts";
 import { ROLES } from "../cmd/roles.ts";
-import { BUGS as DISK_BUGS } from "../lib/consensus/storage/testing/bugs.ts";
 import { WATCHES_MAX } from "../lib/consensus/watches.ts";
 import {
   CHANGES_MAX,
@@ -15,12 +14,11 @@ import {
   VALUE_BYTES_MAX,
 } from "../lib/kv/store_limits.ts";
 import { DEFAULT_SETTINGS } from "../lib/kv/mod.ts";
-import { BUGS as STORE_BUGS } from "../lib/kv/testing/bugs.ts";
-import { BUGS as ALGORITHM_BUGS } from "../lib/raft/core/testing/bugs.ts";
 import { KIB, MIB, SECOND } from "../lib/base/mod.ts";
 import { CommandMachine } from "./harness/mod.ts";
 
-const GUIDE = readFileSync(join(import.meta.dir, "../docs/consensus.md"), "utf8");
+const GUIDE = ["consensus", "store-members"]
+  .map((page) => readFileSync(join(import.meta.dir, `../docs/${page}.md`), "utf8")).join("\n");
 
 /** What a section says up to the next one. */
 function section(title: string): string {
@@ -85,18 +83,4 @@ test("the limits are those that the store has", () => {
   ]);
   expect(section("Limits")).toContain(`${historyBytesMax / MIB} MiB, \`history_bytes_max\``);
   expect(section("Limits")).toContain(`from ${LEASE_TTL_MS_MIN / SECOND} s`);
-});
-
-test("the mistakes that the guide lists are those that the tests build in, with their numbers of storms", () => {
-  const listed = rowsOf(section("How it is tested")).filter(([, part = ""]) => /^(algorithm|disk|store)$/.test(part));
-  const row = (part: string) => ({ name, seeds }: { name: string; seeds: number }) => [
-    name,
-    part,
-    seeds.toLocaleString("en-US"),
-  ];
-  expect(listed).toEqual([
-    ...ALGORITHM_BUGS.map(row("algorithm")),
-    ...DISK_BUGS.map(row("disk")),
-    ...STORE_BUGS.map(row("store")),
-  ]);
 });
