@@ -87,7 +87,7 @@ ${place("zone", zone)}
 # How often instances say how they are. One that hangs is noticed after three times this.
 heartbeat = "5s"
 
-# How it talks to other machines, once \`cell token create\` or \`cell join\` has turned that on; docs/cluster.md.
+# How it talks to other machines, once \`cell token create\` or \`cell join\` has turned that on; docs/network.md.
 [network]
 # host = "${NETWORK_DEFAULTS.host}"               # the interface to listen at
 # addresses = ["203.0.113.7"]    # where others reach this node, if not at this machine's addresses
