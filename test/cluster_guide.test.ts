@@ -62,7 +62,7 @@ function withoutFigures(text: string): string {
 }
 
 test("what the README shows of three machines is what three nodes print", async () => {
-  const [, session = ""] = /## Many machines[\s\S]*?```console\n([\s\S]*?)```/.exec(README) ?? [];
+  const [, session = ""] = /```console\n(pi\$ [\s\S]*?)```/.exec(README) ?? [];
   const steps = session.trimEnd().split("\n\n").map((step) => {
     const [prompt = "", ...printed] = step.split("\n");
     const [, name = "", line = ""] = /^(\w+)\$ cell (.*)$/.exec(prompt) ?? [];
