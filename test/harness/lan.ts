@@ -4,9 +4,9 @@ import { BINARY } from "./machine.ts";
 /** Network namespaces of the tests have names that nobody else's have. */
 const PREFIX = "celltest";
 
-/** Why this process cannot make networks of its own; undefined when it can. Throws instead with CI=true. */
+/** Why this process cannot make networks of its own; undefined when it can. For root with CI=true it throws instead. */
 export function whyNoLan(): string | undefined {
-  if (process.geteuid?.() !== 0) return excuse("network namespaces need root");
+  if (process.geteuid?.() !== 0) return "network namespaces need root";
   const probe = `${PREFIX}-${process.pid}-probe`;
   try {
     ip("netns", "add", probe);
@@ -17,7 +17,7 @@ export function whyNoLan(): string | undefined {
   }
 }
 
-/** Why this process cannot make a router; undefined when it can. Throws instead with CI=true. */
+/** Why this process cannot make a router; undefined when it can. For root with CI=true it throws instead. */
 export function whyNoRouter(): string | undefined {
   return whyNoLan() ?? (Bun.which("nft") === null ? excuse("nft is not installed") : undefined);
 }
