@@ -8,7 +8,8 @@
  * - The agent says what state an instance is in, the instance gives its counters, and the kernel gives memory and CPU.
  * - Memory is the process's own anonymous memory. Turned down: resident size, which counts the binary's pages once for
  *   every instance that shares them.
- * - Rates are those of the last heartbeat. Measuring them for a listing would make it as slow as the measurement.
+ * - Rates are those of the last heartbeat. A service of `cell run` sends none, so a listing reads its counters twice,
+ *   and waits for that (`measured_rates.ts`).
  *
  * **Activity** (`process_readings.ts`, `recent_work.ts`), for readers that look again and again: `cell top`, the
  * dashboard and `/metrics`. A reading has the counters of one process since its start. Two readings give an increase
