@@ -23,6 +23,16 @@ function linksOf(page: string): { file: string; anchor: string }[] {
     .map(([, path = "", anchor = ""]) => ({ file: path === "" ? page : join(page, "..", path), anchor }));
 }
 
+/** The anchors that GitHub gives to a page's headings. A repeated one gets a number. */
+function anchorsOf(page: string): string[] {
+  const names = [...withoutBlocks(page).matchAll(/^#+ (.*)$/gm)]
+    .map(([, heading = ""]) => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-"));
+  return names.map((name, index) => {
+    const earlier = names.slice(0, index).filter((other) => other === name).length;
+    return earlier === 0 ? name : `${name}-${earlier}`;
+  });
+}
+
 /** The words that a page's tables have as code. */
 function wordsInTables(page: string): string[] {
   const rows = read(page).split("\n").filter((line) => line.startsWith("|")).join("\n");
@@ -32,6 +42,16 @@ function wordsInTables(page: string): string[] {
 test("every file that the documents link to is there", () => {
   const missing = PAGES.flatMap((page) =>
     linksOf(page).filter(({ file }) => !existsSync(join(ROOT, file))).map(({ file }) => `${page}: ${file}`)
+  );
+  expect(missing).toEqual([]);
+});
+
+test("every heading that the documents link to is there", () => {
+  const anchors = new Map(PAGES.map((page) => [page, anchorsOf(page)]));
+  const missing = PAGES.flatMap((page) =>
+    linksOf(page)
+      .filter(({ file, anchor }) => anchor !== "" && !anchors.get(file)?.includes(anchor))
+      .map(({ file, anchor }) => `${page}: ${file}#${anchor}`)
   );
   expect(missing).toEqual([]);
 });
