@@ -1,6 +1,13 @@
 import { CellError, didYouMean, jsonText } from "../lib/base/mod.ts";
 import { holders, INSTANCE_NUMBER_MAX, NUCLEUS } from "../lib/home/mod.ts";
-import { followLogs, LINES_MAX, loggedInstances, loggedServices, type LogLine, readLogs } from "../lib/logs/mod.ts";
+import {
+  assertInstanceLogged,
+  followLogs,
+  LINES_MAX,
+  loggedServices,
+  type LogLine,
+  readLogs,
+} from "../lib/logs/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { parseCount } from "./count.ts";
@@ -12,8 +19,6 @@ import { untilUnwanted } from "./until_unwanted.ts";
 import { UsageError } from "./usage_error.ts";
 
 const LINES_DEFAULT = 100;
-/** More instances than this are not listed in an error. */
-const INSTANCES_SHOWN_MAX = 10;
 /** More commands than this do not help. */
 const NODES_SHOWN_MAX = 5;
 
@@ -49,7 +54,7 @@ export function command(): AnyCommand {
       const format = json ? jsonLine : (line: LogLine): string => textLine(line, style);
       if (node !== undefined) return await printRemote(node, service, { ...wanted, follow: follow === true }, format);
       if (!loggedServices().includes(service)) return await nothingLogged(service);
-      if (instance !== undefined && !follow) assertLogged(service, instance);
+      if (instance !== undefined && !follow) assertInstanceLogged(service, instance);
       const output = new StreamOutput();
       if (!follow) await output.writeData(readLogs(service, wanted).map(format).join(""));
       else {
@@ -70,14 +75,6 @@ export function textLine({ instance, time, stream, text }: LogLine, style: Style
 
 function jsonLine(line: LogLine): string {
   return `${jsonText(line)}\n`;
-}
-
-/** Throws NOT_FOUND, with the instances that have one, when there is no log of this instance. */
-function assertLogged(service: string, number: number): void {
-  if (loggedInstances(service, number).length > 0) return;
-  const logged = loggedInstances(service);
-  const shown = logged.slice(0, INSTANCES_SHOWN_MAX).join(", ") + (logged.length > INSTANCES_SHOWN_MAX ? ", ..." : "");
-  throw new CellError("NOT_FOUND", `there is no log of ${service}@${number}. There are logs of ${shown}`);
 }
 
 /** Why there is nothing to show; throws NOT_FOUND, which says on which nodes there is, when there is no such service. */

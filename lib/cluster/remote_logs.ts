@@ -1,13 +1,11 @@
 import type { LogQuery, RemoteLogLine } from "../agent_api/mod.ts";
 import { CellError, didYouMean } from "../base/mod.ts";
 import { assertServiceName, INSTANCE_NUMBER_MAX } from "../home/mod.ts";
-import { followLogs, LINES_MAX, loggedInstances, loggedServices, readLogs } from "../logs/mod.ts";
+import { assertInstanceLogged, followLogs, LINES_MAX, loggedServices, readLogs } from "../logs/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 
 /** Each looks at the files of a service ten times a second. */
 export const FOLLOWERS_OF_LOGS_MAX = 64;
-/** More instances than this are not listed in an error. */
-const INSTANCES_SHOWN_MAX = 10;
 
 let following = 0;
 
@@ -64,10 +62,7 @@ function assertLogged(service: string, number: number | undefined, follow: boole
     const near = didYouMean(service, new Set(services));
     throw new CellError("NOT_FOUND", `there is no log of a service named ${service}.${near}`);
   }
-  if (number === undefined || follow || loggedInstances(service, number).length > 0) return;
-  const logged = loggedInstances(service);
-  const shown = logged.slice(0, INSTANCES_SHOWN_MAX).join(", ") + (logged.length > INSTANCES_SHOWN_MAX ? ", ..." : "");
-  throw new CellError("NOT_FOUND", `there is no log of ${service}@${number}. There are logs of ${shown}`);
+  if (number !== undefined && !follow) assertInstanceLogged(service, number);
 }
 
 function assertWhole(what: string, value: number, minimum: number, maximum: number): void {

@@ -1,8 +1,11 @@
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { CellError } from "../base/mod.ts";
 import { assertServiceName, compareInstances, formatInstanceId, logsDirectory, parseInstanceId } from "../home/mod.ts";
 
 const SUFFIX = ".log";
+/** More instances than this are not listed in an error. */
+const INSTANCES_SHOWN_MAX = 10;
 
 /** The files of one log. */
 export interface LogPaths {
@@ -52,4 +55,12 @@ export function removeLogs(service: string): void {
     rmSync(old, { force: true });
     rmSync(current, { force: true });
   }
+}
+
+/** Throws NOT_FOUND, with the instances that have one, when there is no log of this instance. */
+export function assertInstanceLogged(service: string, number: number): void {
+  if (loggedInstances(service, number).length > 0) return;
+  const logged = loggedInstances(service);
+  const shown = logged.slice(0, INSTANCES_SHOWN_MAX).join(", ") + (logged.length > INSTANCES_SHOWN_MAX ? ", ..." : "");
+  throw new CellError("NOT_FOUND", `there is no log of ${service}@${number}. There are logs of ${shown}`);
 }

@@ -27,7 +27,7 @@
 export { followLogs, type FollowLogsOptions } from "./follow_logs.ts";
 export { LOG_BYTES_MAX, LogFile, type LogFileOptions, type WrittenStream } from "./log_file.ts";
 export { LINE_BYTES_MAX, type LogLine, type LogStream } from "./log_line.ts";
-export { loggedInstances, loggedServices, removeLogs } from "./log_paths.ts";
+export { assertInstanceLogged, loggedServices, removeLogs } from "./log_paths.ts";
 export { lastLines, LINES_MAX, readLogs, type ReadLogsOptions } from "./read_logs.ts";
 export { makeLogFiles } from "./turn_over.ts";
 export { WatchedLog } from "./watched_log.ts";

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { appendFileSync, truncateSync, writeFileSync } from "node:fs";
+import { loggedInstances } from "./log_paths.ts";
 import { KIB } from "../base/mod.ts";
 import { eachAtTime } from "../base/testing/mod.ts";
 import { logsDirectory } from "../home/mod.ts";
@@ -8,7 +9,6 @@ import {
   lastLines,
   LINE_BYTES_MAX,
   LogFile,
-  loggedInstances,
   loggedServices,
   type LogLine,
   readLogs,

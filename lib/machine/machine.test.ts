@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from "bun:test";
 import { chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { examineMachine, listProcesses } from "./mod.ts";
+import { examineMachine, takeSnapshot } from "./mod.ts";
 import { usageOf } from "./service_processes.ts";
 
 let folder: string;
@@ -54,7 +54,7 @@ test("sockets that crashed processes left behind are removed and reported", asyn
   try {
     const findings = await Array.fromAsync(examineMachine());
     expect(findings.find(({ name }) => name === "stale sockets")!.found).toContain("gone.sock");
-    expect(await listProcesses()).toEqual([]);
+    expect((await takeSnapshot()).processes).toEqual([]);
   } finally {
     listener.stop(true);
   }

@@ -36,4 +36,4 @@ export {
   withRecentFigures,
   type Work,
 } from "./recent_work.ts";
-export { listProcesses, type Snapshot, takeSnapshot } from "./process_snapshot.ts";
+export { type Snapshot, takeSnapshot } from "./process_snapshot.ts";

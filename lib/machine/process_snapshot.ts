@@ -3,7 +3,7 @@ import { connectNucleus } from "../agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../base/mod.ts";
 import { listInstances } from "../service/mod.ts";
 import type { RecentProcess } from "./recent_work.ts";
-import { mergeProcesses, type ServiceProcess } from "./service_processes.ts";
+import { mergeProcesses } from "./service_processes.ts";
 
 /** An agent that takes longer is shown as silent; what runs is listed without it. */
 const AGENT_ANSWER_MS_MAX = 2 * SECOND;
@@ -27,11 +27,6 @@ export async function takeSnapshot(): Promise<Snapshot> {
     answerWithin(askAgent(), AGENT_ANSWER_MS_MAX, () => SILENT),
   ]);
   return { ...answer, processes: mergeProcesses(found, statuses) };
-}
-
-/** Every instance on this machine with its counters, sorted by service and number. */
-export async function listProcesses(): Promise<ServiceProcess[]> {
-  return (await takeSnapshot()).processes;
 }
 
 interface AgentAnswer extends Pick<Snapshot, "agent" | "refusal" | "node"> {

@@ -1,9 +1,6 @@
-import { readFileSync } from "node:fs";
-import { errorCode } from "../base/mod.ts";
+import { readServiceTable, TABLE_FORMAT } from "./service_table_file.ts";
 import { replaceFile } from "../sys/mod.ts";
 import type { SwapMode } from "./core/mod.ts";
-
-const FORMAT = 1;
 
 /**
  * `swaps.json` of the home: how the releases of a service replace each other, where that was said or found out. All others
@@ -13,7 +10,11 @@ export class SwapModes {
   readonly #modes: Map<string, SwapMode>;
 
   constructor(private readonly path: string, log: (line: string) => void) {
-    this.#modes = read(path, log);
+    this.#modes = readServiceTable<SwapMode>(
+      path,
+      log,
+      (all) => all.filter(([, mode]) => mode === "beside" || mode === "after"),
+    );
   }
 
   of(service: string): SwapMode {
@@ -27,19 +28,8 @@ export class SwapModes {
     if (mode === "auto") modes.delete(service);
     else modes.set(service, mode);
     const services = Object.fromEntries([...modes].sort(([a], [b]) => (a < b ? -1 : 1)));
-    replaceFile(this.path, `${JSON.stringify({ format: FORMAT, services }, null, 2)}\n`);
+    replaceFile(this.path, `${JSON.stringify({ format: TABLE_FORMAT, services }, null, 2)}\n`);
     if (mode === "auto") this.#modes.delete(service);
     else this.#modes.set(service, mode);
-  }
-}
-
-function read(path: string, log: (line: string) => void): Map<string, SwapMode> {
-  try {
-    const { format, services } = JSON.parse(readFileSync(path, "utf8")) as { format?: unknown; services?: object };
-    if (format !== FORMAT) throw new Error(`expected format ${FORMAT}, found ${JSON.stringify(format)}`);
-    return new Map(Object.entries(services ?? {}).filter(([, mode]) => mode === "beside" || mode === "after"));
-  } catch (error) {
-    if (errorCode(error) !== "ENOENT") log(`warn: reading ${path}: ${(error as Error).message}. It is begun anew.`);
-    return new Map();
   }
 }

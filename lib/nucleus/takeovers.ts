@@ -1,13 +1,11 @@
-import { readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
+import { readServiceTable, TABLE_FORMAT } from "./service_table_file.ts";
 import type { ScalingRules } from "../autoscaler/rules/mod.ts";
-import { errorCode } from "../base/mod.ts";
 import type { NewRelease, StoredService, StoredSettings } from "../state/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 import type { SwapMode } from "./core/mod.ts";
 import { markOf } from "./kept_mark.ts";
 import type { LocalServices } from "./local_services.ts";
-
-const FORMAT = 1;
 
 /** A deployment by hand, as it was before the cluster took it over. */
 interface ByHand {
@@ -26,7 +24,7 @@ export class Takeovers {
   #entries: ReadonlyMap<string, ByHand>;
 
   constructor(private readonly path: string, private readonly local: LocalServices, log: (line: string) => void) {
-    this.#entries = read(path, log);
+    this.#entries = readServiceTable<ByHand>(path, log, (all) => all.filter(([, { releases }]) => releases.length > 0));
   }
 
   has(service: string): boolean {
@@ -87,7 +85,7 @@ export class Takeovers {
 
   #write(entries: ReadonlyMap<string, ByHand>): void {
     if (entries.size === 0) rmSync(this.path, { force: true });
-    else replaceFile(this.path, `${JSON.stringify({ format: FORMAT, services: Object.fromEntries(entries) })}\n`);
+    else replaceFile(this.path, `${JSON.stringify({ format: TABLE_FORMAT, services: Object.fromEntries(entries) })}\n`);
     this.#entries = entries;
   }
 }
@@ -99,15 +97,4 @@ export function hasKeptActive(service: StoredService): boolean {
 
 function activeOf({ releases }: StoredService): StoredService["releases"] {
   return releases.filter(({ role }) => role === "active");
-}
-
-function read(path: string, log: (line: string) => void): Map<string, ByHand> {
-  try {
-    const file = JSON.parse(readFileSync(path, "utf8")) as { format?: unknown; services: Record<string, ByHand> };
-    if (file.format !== FORMAT) throw new Error(`expected format ${FORMAT}, found ${JSON.stringify(file.format)}`);
-    return new Map(Object.entries(file.services).filter(([, { releases }]) => releases.length > 0));
-  } catch (error) {
-    if (errorCode(error) !== "ENOENT") log(`warn: reading ${path}: ${(error as Error).message}. It is begun anew.`);
-    return new Map();
-  }
 }

@@ -1,3 +1,6 @@
+/** A node that finds itself slow takes up to this many times as long for its probes, and finds crashes that much later. */
+export const AWARENESS_MAX = 8;
+
 /**
  * How well this node itself keeps up, from 0 (well) to one less than its maximum. Section IV.A of "Lifeguard: Local Health
  * Awareness for More Accurate Failure Detection" (Dadgar, Phillips, Currey 2018) calls it the local health multiplier.

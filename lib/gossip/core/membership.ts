@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { Awareness } from "./awareness.ts";
+import { Awareness, AWARENESS_MAX } from "./awareness.ts";
 import { Beliefs } from "./beliefs.ts";
 import type { Effect } from "./membership_effect.ts";
 import { ADDRESS_BYTES_MAX, BROADCAST_BYTES_MAX } from "./packet_limits.ts";
@@ -42,9 +42,9 @@ export class Membership {
   ) {
     this.#options = { ...LAN, ...options };
     this.#sinceMs = nowMs;
-    const { membersMax, awarenessMax, isPlainSwim } = this.#options;
+    const { membersMax, isPlainSwim } = this.#options;
     const shared = { options: this.#options, random, stats: this.stats };
-    const awareness = new Awareness(isPlainSwim ? 1 : awarenessMax);
+    const awareness = new Awareness(isPlainSwim ? 1 : AWARENESS_MAX);
     const mailer = new Mailer(this.#options, this.stats, () => this.#beliefs.live);
     const order = new ProbeOrder(membersMax, random, (member) => this.#beliefs.table.get(member.id) === member);
     this.#beliefs = new Beliefs({

@@ -59,12 +59,6 @@ export interface MembershipOptions {
    */
   readonly suspicionMaxMultiplier: number;
   /**
-   * A node that finds itself slow takes up to this many times as long for its probes. Larger forgives
-   * more, and a node that really is slow finds crashes that much later (others find them in time).
-   * @default 8
-   */
-  readonly awarenessMax: number;
-  /**
    * SWIM as it was published, without Lifeguard and without forgiving lost time. The simulation compares with it.
    * @default false
    */
@@ -111,7 +105,6 @@ export const LAN: MembershipOptions = {
   retransmitMultiplier: 4,
   suspicionMultiplier: 4,
   suspicionMaxMultiplier: 6,
-  awarenessMax: 8,
   isPlainSwim: false,
   pushPullIntervalMs: 30 * SECOND,
   reconnectIntervalMs: 30 * SECOND,

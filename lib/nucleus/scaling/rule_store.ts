@@ -1,10 +1,9 @@
-import { readFileSync } from "node:fs";
+import { readServiceTable, TABLE_FORMAT } from "../service_table_file.ts";
 import { isScaling, ruleFlaw, rulesAfter, type ScalingRules } from "../../autoscaler/rules/mod.ts";
-import { errorCode } from "../../base/mod.ts";
 import type { StoredService } from "../../state/mod.ts";
 import { replaceFile } from "../../sys/mod.ts";
 
-const FORMAT = 1;
+const DEPLOY_AGAIN = "Deploy the scaled services again to restore their rules.";
 
 /** The part of a service's scaling that `state.db` has no column for. */
 interface Entry {
@@ -23,7 +22,7 @@ export class RuleStore {
   #entries: ReadonlyMap<string, Entry>;
 
   constructor(private readonly path: string, log: (line: string) => void) {
-    this.#entries = read(path, log);
+    this.#entries = readServiceTable<Entry>(path, log, (all) => all.map(checked), DEPLOY_AGAIN);
   }
 
   rulesOf({ name, cpuTarget }: Service): ScalingRules {
@@ -53,7 +52,7 @@ export class RuleStore {
     if (entry === undefined) entries.delete(name);
     else entries.set(name, entry);
     const services = Object.fromEntries([...entries].sort(([a], [b]) => (a < b ? -1 : 1)));
-    replaceFile(this.path, `${JSON.stringify({ format: FORMAT, services }, null, 2)}\n`);
+    replaceFile(this.path, `${JSON.stringify({ format: TABLE_FORMAT, services }, null, 2)}\n`);
     this.#entries = entries;
     return true;
   }
@@ -65,26 +64,8 @@ export function modeOf(rules: ScalingRules, isFixed: boolean): "auto" | "fixed" 
   return isFixed ? "fixed" : "auto";
 }
 
-function read(path: string, log: (line: string) => void): Map<string, Entry> {
-  try {
-    const file = JSON.parse(readFileSync(path, "utf8")) as { format?: unknown; services?: Record<string, Entry> };
-    if (file.format !== FORMAT) throw new Error(`expected format ${FORMAT}, found ${JSON.stringify(file.format)}`);
-    return new Map(
-      Object.entries(file.services ?? {}).map(([name, { rules, fixedAfter }]) => {
-        const flaw = ruleFlaw(rules);
-        if (flaw !== undefined) throw new Error(`${name}: ${flaw.name}: expected ${flaw.expected}`);
-        return [name, {
-          rules: rulesAfter({}, rules),
-          fixedAfter: Number.isInteger(fixedAfter) ? fixedAfter : undefined,
-        }];
-      }),
-    );
-  } catch (error) {
-    if (errorCode(error) !== "ENOENT") {
-      log(
-        `warn: reading ${path}: ${(error as Error).message}. Deploy the scaled services again to restore their rules.`,
-      );
-    }
-    return new Map();
-  }
+function checked([name, { rules, fixedAfter }]: [string, Entry]): [string, Entry] {
+  const flaw = ruleFlaw(rules);
+  if (flaw !== undefined) throw new Error(`${name}: ${flaw.name}: expected ${flaw.expected}`);
+  return [name, { rules: rulesAfter({}, rules), fixedAfter: Number.isInteger(fixedAfter) ? fixedAfter : undefined }];
 }
