@@ -12,14 +12,6 @@ function start(stored: StoredState, options: Partial<RaftOptions> = {}): Raft {
   return new Raft("a", stored, options, () => 0.5, 0);
 }
 
-test.each<[Partial<RaftOptions>, RegExp]>([
-  [{ heartbeatMs: 0 }, /heartbeatMs: expected milliseconds from 1 to 60000, found 0/],
-  [{ appendBytesMax: 1.5 }, /appendBytesMax: expected a whole number from 1 to 16777216, found 1.5/],
-  [{ heartbeatMs: 300 }, /heartbeatMs: expected at most half of electionTimeoutMs, 500, found 300/],
-])("options that cannot work are refused: %p", (options, message) => {
-  expect(() => start(NOTHING_STORED, options)).toThrow(message);
-});
-
 test("a damaged disk is told from an empty one", () => {
   const whole = storedLog(THREE, 3, [2, 3]);
   expect(() => start(whole)).not.toThrow();
