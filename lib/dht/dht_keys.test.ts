@@ -1,10 +1,13 @@
 import { expect, test } from "bun:test";
+import { eachInHome } from "../base/testing/mod.ts";
 import { createKeyPair } from "../net/identity/mod.ts";
 import { fromHex, signedBytes, targetOf, toHex } from "./core/mod.ts";
-import { CRYPTOGRAPHY, signItem } from "./dht_keys.ts";
+import { CRYPTOGRAPHY, openKeyFile, signItem } from "./dht_keys.ts";
 
 const key = fromHex("77ff84905a91936367c01360803104f92432fcd904a43511876df5cdf3e7e548");
 const value = "12:Hello World!";
+
+eachInHome(() => {});
 
 test("the vectors of BEP 44 have their targets, and their signatures hold", () => {
   const vectors = [[
@@ -33,4 +36,8 @@ test("a signed item holds under its author's key and no other", () => {
     CRYPTOGRAPHY.verify(one, signedBytes(item), item.signature)
   );
   expect(holds).toEqual([true, false, false]);
+});
+
+test("a home without keys gets one, and keeps it", () => {
+  expect(openKeyFile().publicKey).toEqual(openKeyFile().publicKey);
 });

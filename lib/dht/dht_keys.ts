@@ -49,11 +49,17 @@ export function signItem(author: KeyPair, salt: Binary, seq: number | bigint, va
 }
 
 /** The key in a file, which is made if there is none. Throws as `readKeyFile` and `createFile`. */
-export function openKeyFile(path: string = dhtKeyFile()): KeyPair {
+export function openKeyFile(path: string = ownKeyFile()): KeyPair {
   if (readKeyFile(path, KEY_FILE_BYTES_MAX) === undefined) createFile(path, privateKeyPem(createKeyPair()));
   const bytes = readKeyFile(path, KEY_FILE_BYTES_MAX);
   assert(bytes !== undefined, `${path} is there after it was made`);
   return readPrivateKey(toBinary(bytes));
+}
+
+/** The node's own key file, in a folder that exists and is this user's alone. */
+function ownKeyFile(): string {
+  keysDirectory();
+  return dhtKeyFile();
 }
 
 /** The public key of the authority of this node's cluster. Throws FAILED_PRECONDITION if the node has none yet. */
