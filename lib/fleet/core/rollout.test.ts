@@ -181,7 +181,9 @@ test("a rollback goes to all nodes at once under a new number, and five releases
     world.follow(ann, "hello");
   }
   expect(ann.status("hello").releases.map(({ number }) => number)).toEqual([6, 5, 4, 3, 2]);
-  expect(() => ann.rollback("hello", 1)).toThrow("there is no release 1. The cluster remembers 6, 5, 4, 3, 2.");
+  expect(() => ann.rollback("hello", 1)).toThrow(
+    "there is no release 1. The cluster remembers the releases 6, 5, 4, 3, 2.",
+  );
   ann.rollback("hello", 3);
   expect(world.follow(ann, "hello")).toBeLessThan(2 * SECOND);
   expect(words(world)).toEqual(["v3", "v3", "v3"]);

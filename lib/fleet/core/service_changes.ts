@@ -134,7 +134,8 @@ export class ServiceChanges {
       : releases.find(({ number }) => number === to) ?? releases.find(({ again }) => again === to);
     if (found !== undefined) return found;
     const numbers = releases.map(({ number }) => number).join(", ");
-    const known = releases.length === 0 ? "It has no release." : `The cluster remembers ${numbers}.`;
+    const which = releases.length === 1 ? "only release" : "the releases";
+    const known = releases.length === 0 ? "It has no release." : `The cluster remembers ${which} ${numbers}.`;
     const missing = to === undefined
       ? "no release before the one that runs, with other code or variables"
       : `no release ${to}`;
