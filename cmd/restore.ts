@@ -4,6 +4,7 @@ import { type AnyCommand, createCommand } from "./command.ts";
 import { nameList } from "./name_list.ts";
 import { say } from "./stderr.ts";
 import { printJson } from "./stdout.ts";
+import { warn } from "./warn.ts";
 
 /** `cell restore` */
 export function command(): AnyCommand {
@@ -22,7 +23,14 @@ export function command(): AnyCommand {
     .argument("<file>", "a backup")
     .option("--json", "print { home, node, createdAt, services, replaced }")
     .action(async (file, { json }) => {
-      const { kept, ...restored } = await restoreBackup(file);
+      const { kept, eventsSetAside, ...restored } = await restoreBackup(file);
+      if (eventsSetAside > 0) {
+        warn([
+          `the backup lacks ${eventsSetAside} of the events that were kept here, so they are not delivered. To have this ` +
+          `home's events instead of the backup's, put ${restored.replaced}/events in the place of ${restored.home}/events ` +
+          "before cell up",
+        ]);
+      }
       if (kept.length > 0) {
         say(
           `Kept: ${nameList(kept)}. If other nodes know of later changes, those win; cell rollback undoes a release.`,

@@ -1,5 +1,5 @@
 import { Database } from "bun:sqlite";
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import {
   chmodSync,
   copyFileSync,
@@ -111,6 +111,47 @@ test("events are saved with the data, also from the log of their database; damag
   for (const name of ["whole", "damaged"]) await restoreBackup(join(place.folder, name));
   using restored = new Database(join(eventsFolder(), "events.db"));
   expect(restored.query("SELECT id FROM events").values()).toEqual([[7]]);
+});
+
+/** Gives this home events that wait, and dead letters. */
+function keepEvents(waiting: string[], dead: string[] = []): void {
+  mkdirSync(eventsFolder(), { recursive: true });
+  using database = new Database(join(eventsFolder(), "events.db"));
+  for (const [table, ids] of Object.entries({ events: waiting, dead })) {
+    database.run(`DROP TABLE IF EXISTS ${table}; CREATE TABLE ${table} (id)`);
+    for (const id of ids) database.run(`INSERT INTO ${table} VALUES (?)`, [id]);
+  }
+}
+
+test("an event that is handled during a backup is in it, or its effect on the data is", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  keepEvents(["order"]);
+  const entries = DATA.entries.bind(DATA);
+  using _handler = spyOn(DATA, "entries").mockImplementation(function* (scratch, warn) {
+    yield* entries(scratch, warn);
+    writeFileSync(join(home(), "data/hello/order"), "");
+    keepEvents([]);
+  });
+  await writeBackup(join(place.folder, "backup"));
+  moveTo(place, "second");
+  await restoreBackup(join(place.folder, "backup"));
+  using restored = new Database(join(eventsFolder(), "events.db"));
+  expect(restored.query("SELECT id FROM events").values()).toEqual([["order"]]);
+});
+
+test("a restore counts the events that it sets aside", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  const [before, file] = [join(place.folder, "before"), join(place.folder, "backup")];
+  await writeBackup(before);
+  keepEvents(["old", "failing"]);
+  await writeBackup(file);
+  keepEvents(["old", "new"], ["failing", "dead"]);
+  expect((await restoreBackup(before)).eventsSetAside).toBe(0);
+  expect((await restoreBackup(file)).eventsSetAside).toBe(2);
+  writeFileSync(join(eventsFolder(), "events.db"), "no database");
+  expect((await restoreBackup(file)).eventsSetAside).toBe(0);
 });
 
 test("a restore replaces all of a store, keeps what was there, and leaves other stores alone", async () => {

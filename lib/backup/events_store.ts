@@ -30,6 +30,23 @@ export const EVENTS: BackupStore = {
   check() {},
 };
 
+/** The number of waiting events and dead letters in `replaced`, laid out like a home, that this home lacks. */
+export function eventsOnlyIn(replaced: string): number {
+  const before = idsIn(join(replaced, FOLDER));
+  return before.size === 0 ? 0 : before.difference(idsIn(eventsFolder())).size;
+}
+
+/** A database that is missing or damaged has no events that an agent would deliver. */
+function idsIn(folder: string): Set<unknown> {
+  try {
+    using database = new Database(join(folder, DATABASE), { readwrite: true });
+    return new Set(database.query("SELECT id FROM events UNION ALL SELECT id FROM dead").values().flat());
+  } catch (error) {
+    if (error instanceof SQLiteError) return new Set();
+    throw error;
+  }
+}
+
 /** Copies one moment while the agent writes. Returns the reason if `source` cannot be read. Throws RESOURCE_EXHAUSTED. */
 function copyDatabase(source: string, copy: string): string | undefined {
   // SQLite would make it for everybody to read.

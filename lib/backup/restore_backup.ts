@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { type Claim, claimName, holders, home, NUCLEUS } from "../home/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
+import { eventsOnlyIn } from "./events_store.ts";
 import { placeHome, settleHome, stageIn } from "./place_home.ts";
 import { checkBackup, unpackBackup } from "./read_backup.ts";
 import { keptServicesIn, servicesIn } from "./services_store.ts";
@@ -21,6 +22,8 @@ export interface RestoredBackup {
   readonly kept: readonly string[];
   /** Where the replaced files are; undefined where there were none. */
   readonly replaced: string | undefined;
+  /** So many waiting events and dead letters are only among the replaced files now. */
+  readonly eventsSetAside: number;
 }
 
 const STAGE_PREFIX = ".restoring-";
@@ -62,7 +65,10 @@ async function restore(file: string): Promise<RestoredBackup> {
   const steps = placeHome(folder.path);
   for (;;) {
     const { done, value } = steps.next();
-    if (done) return { home: home(), node, createdAt: new Date(createdAt), services, kept, replaced: value.replaced };
+    if (!done) continue;
+    const { replaced } = value;
+    const eventsSetAside = replaced === undefined ? 0 : eventsOnlyIn(replaced);
+    return { home: home(), node, createdAt: new Date(createdAt), services, kept, replaced, eventsSetAside };
   }
 }
 

@@ -7,8 +7,11 @@ import { REGISTRY } from "./registry_store.ts";
 import { SEALED } from "./sealed_store.ts";
 import { SERVICES } from "./services_store.ts";
 
-/** Everything that a backup may have. What is to survive a machine has its store here. */
-export const STORES: readonly BackupStore[] = [NODE, SERVICES, SEALED, REGISTRY, DATA, EVENTS, KEYS];
+/**
+ * Everything that a backup may have, in the order in which it is saved. Events come before the data: an event that is handled
+ * between the two copies would otherwise be in neither.
+ */
+export const STORES: readonly BackupStore[] = [NODE, SERVICES, SEALED, REGISTRY, EVENTS, DATA, KEYS];
 
 /** Those of which `folder`, laid out like a home, has something. */
 export function storesIn(names: readonly string[]): BackupStore[] {
