@@ -39,7 +39,8 @@ async function run(program: Program, name: string | undefined, args: string[]): 
     await (await HIDDEN[name]!()).main(args, program);
     return LINGERING.has(name);
   }
-  if (args.some((word) => word.includes("\uFFFD"))) {
+  // A script gets its arguments as under any other runtime.
+  if (name !== "run" && args.some((word) => word.includes("\uFFFD"))) {
     (await import("./lost_letters.ts")).refuseLostLetters(args.length + 1);
   }
   if (name === "call") postponeCompiling();

@@ -89,3 +89,16 @@ test.skipIf(process.platform !== "linux")(
     expect(put.stderr).toContain("argument 5: the byte 0xFF is not UTF-8");
   },
 );
+
+test("the arguments of a script are the script's matter, also those that are no UTF-8", async () => {
+  machine.write("script.ts", "console.log(process.argv.at(-1));");
+  expect(await machine.bash(String.raw`cell run script.ts $'gr\xf6n'`)).toMatchObject({
+    exit: 0,
+    stdout: "gr\uFFFDn\n",
+  });
+});
+
+test("the version ends quietly when its reader has gone", async () => {
+  const closed = "mkfifo gone; exec 3<>gone 4>gone 3<&-";
+  expect(await machine.bash(`${closed}; cell --version >&4`)).toMatchObject({ exit: 0, stderr: "" });
+});

@@ -8,8 +8,9 @@ export async function runProgram(program: Program): Promise<void> {
   const [first, ...rest] = process.argv.slice(2);
   try {
     if (first === "--version" || first === "-V" || first === "-v") {
-      // Unlike `console.log`, this throws when stdout takes nothing.
-      await Bun.write(Bun.stdout, `cell ${program.version}\n`);
+      const line = `cell ${program.version}\n`;
+      // Only after a failure is the writer loaded that tells a full disk from a reader that has gone.
+      await Bun.write(Bun.stdout, line).catch(async () => (await import("./stdout.ts")).print(line));
     } else if (first === "--help" || first === "-h" || (first === "help" && rest.length === 0)) {
       const [{ helpText }, { stdoutStyle }, { printLines }] = await Promise.all([
         import("./help.ts"),
