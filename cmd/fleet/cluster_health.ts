@@ -1,4 +1,10 @@
-import type { FleetStatus, Health, Member, NodeStatus } from "../../lib/agent_api/mod.ts";
+import {
+  type FleetStatus,
+  type Health,
+  isClusterFault,
+  type Member,
+  type NodeStatus,
+} from "../../lib/agent_api/mod.ts";
 import type { NucleusClient } from "../../lib/agent_client/mod.ts";
 import { answeringMembers, askNodes, type NodeAnswer } from "../ask_nodes.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "../mixed_releases.ts";
@@ -40,7 +46,8 @@ function verdictOf(
     ...fleet.services.flatMap(({ name, problems }) => problems.map((problem) => `${name}: ${problem}`)),
     ...answers.flatMap(({ member: { name }, value, error }) => {
       if (error !== undefined) return isClosed(error) ? [] : [`node ${name} does not answer: ${error.message}`];
-      return value.health.healthy ? [] : value.health.problems.map((problem) => `node ${name}: ${problem}`);
+      const own = [...(value.health.healthy ? [] : value.health.problems), ...warningsOf(value).filter(isClusterFault)];
+      return own.map((problem) => `node ${name}: ${problem}`);
     }),
     ...mixedReleases(answers, ignored).map((mixed) => `${mixedText(mixed)}: ${MIXED_ADVICE}`),
   ];
@@ -49,12 +56,17 @@ function verdictOf(
     ...fleet.services.flatMap(({ name, notes }) => notes.map((note) => `${name}: ${note}`)),
     ...answers.flatMap(({ member: { name }, value, error }) => {
       if (error !== undefined) return isClosed(error) ? [`node ${name} refuses to be asked from here`] : [];
-      const own = [...(value.health.healthy ? value.health.problems : []), value.network.warning];
-      return own.filter((warning) => warning !== null).map((warning) => `node ${name}: ${warning}`);
+      return warningsOf(value).filter((warning) => !isClusterFault(warning)).map((warning) =>
+        `node ${name}: ${warning}`
+      );
     }),
     ...[tooOldText(fleet), refusedText(fleet)].filter((text) => text !== undefined),
   ];
   return { healthy: problems.length === 0, problems, warnings };
+}
+
+function warningsOf({ health, network }: NodeReport): string[] {
+  return [...(health.healthy ? health.problems : []), network.warning].filter((warning) => warning !== null);
 }
 
 /** The `managers` of that node leave this one out: a choice, and no failure. */

@@ -24,6 +24,7 @@ export * from "./scaling_api.ts";
 export type * from "./holder_api.ts";
 export { findMember, isIdOf, shortNodeId } from "./find_member.ts";
 export { CANARY_VARIABLE } from "./canary_variable.ts";
+export { COPIED_KEY, isClusterFault, NO_MAJORITY } from "./cluster_faults.ts";
 export { HEARTBEAT_PAGE_BYTES, HeartbeatPage, type IdleLoad } from "./heartbeat_page.ts";
 export { HELD_VARIABLE } from "./held_variable.ts";
 export { INSTALLED_VARIABLE } from "./installed_variable.ts";

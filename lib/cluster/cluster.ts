@@ -93,6 +93,7 @@ export class Cluster {
       knownAs,
       name: knownAs !== undefined && this.#isCalled(knownAs) ? knownAs : this.options.settings.id,
       skew: this.#network?.skew,
+      copy: this.#network?.copy,
       trouble: this.#network?.holders.trouble,
       failure: this.#failure,
       // A file that cannot be read is a failure; nothing is read here before it was tried.

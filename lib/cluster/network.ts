@@ -35,7 +35,7 @@ import type { LocalNode } from "./local_node.ts";
 import { Lookup } from "./lookup.ts";
 import { memberOf } from "./member_of.ts";
 import { Neighbours } from "./neighbours.ts";
-import type { SkewFacts } from "./network_condition.ts";
+import type { CopyFacts, SkewFacts } from "./network_condition.ts";
 import { NodeRenewal } from "./node_renewal.ts";
 import { ANY_HOSTS, isNowhere, ownAddresses } from "./own_addresses.ts";
 import { AgentCredentials } from "./agent_credentials.ts";
@@ -199,6 +199,15 @@ export class Network implements CredentialsIssuer {
     if (skew === undefined) return undefined;
     const { node, from, aheadMs } = skew;
     return { name: this.neighbours.nameOf(node) ?? shortId(node), from, aheadMs };
+  }
+
+  /** A node that has run twice lately; undefined where there is none. */
+  get copy(): CopyFacts | undefined {
+    const copied = this.#gossip?.copiedKey;
+    if (copied === undefined) return undefined;
+    const { node, addresses } = copied;
+    const name = node === this.identity.nodeId ? this.identity.name : this.neighbours.nameOf(node);
+    return { name: name ?? shortId(node), addresses };
   }
 
   /** Undefined until the gossip has begun. */

@@ -1,6 +1,6 @@
 import { MINUTE } from "../base/mod.ts";
 import { CLOCK_TOLERANCE_MS } from "../net/identity/mod.ts";
-import type { NetworkCondition, NetworkState } from "../agent_api/mod.ts";
+import { COPIED_KEY, type NetworkCondition, type NetworkState } from "../agent_api/mod.ts";
 import type { Departure } from "./cluster_file.ts";
 
 /** A node that does not hear this one, and is not heard, for their clocks. */
@@ -13,6 +13,12 @@ export interface SkewFacts {
   readonly aheadMs: number;
 }
 
+/** A node that was heard from two addresses at once. */
+export interface CopyFacts {
+  readonly name: string;
+  readonly addresses: readonly [string, string];
+}
+
 /** What the condition of a node's network follows from. */
 export interface NetworkFacts {
   /** While it is on: the name that the others know this node by. */
@@ -20,6 +26,7 @@ export interface NetworkFacts {
   /** The name that it should have, by node.toml. */
   readonly name: string;
   readonly skew: SkewFacts | undefined;
+  readonly copy?: CopyFacts | undefined;
   /** Why the others refuse this node's certificate. */
   readonly trouble?: string | undefined;
   /** What kept it from being turned on when that was tried last. */
@@ -29,9 +36,11 @@ export interface NetworkFacts {
 }
 
 /** Whether this node is among others; where it is not although somebody may think so, with the reason and what to do. */
-export function networkCondition({ knownAs, name, skew, trouble, failure, memory }: NetworkFacts): NetworkCondition {
+export function networkCondition(
+  { knownAs, name, skew, copy, trouble, failure, memory }: NetworkFacts,
+): NetworkCondition {
   if (knownAs !== undefined) {
-    const warning = trouble ?? (skew === undefined ? renamed(knownAs, name) : skewed(skew));
+    const warning = copied(copy) ?? trouble ?? (skew === undefined ? renamed(knownAs, name) : skewed(skew));
     return { state: "on", problem: null, warning };
   }
   if (failure !== undefined) return withProblem("failed", `the network is off and should be on: ${failed(failure)}`);
@@ -55,6 +64,11 @@ function withProblem(state: NetworkState, problem: string): NetworkCondition {
 
 function failed(failure: string): string {
   return `${failure.replace(/\.$/, "")}. It is tried again now and then, and at once by cell restart nucleus`;
+}
+
+function copied(copy: CopyFacts | undefined): string | undefined {
+  return copy && `node ${copy.name} was at ${copy.addresses.join(" and at ")} at once: ${COPIED_KEY}. ` +
+      "Stop one of them, and let it join as a node of its own. The warning ends up to 2 minutes later";
 }
 
 function skewed({ name, from, aheadMs }: SkewFacts): string {

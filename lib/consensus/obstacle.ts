@@ -1,3 +1,4 @@
+import { NO_MAJORITY } from "../agent_api/mod.ts";
 import { isVoter, membersOf, type RaftStatus } from "../raft/mod.ts";
 
 /** Why a member does not answer, and what to do. `isReached` tells whether another member answers it. */
@@ -14,7 +15,7 @@ export function obstacleOf(
   const reached = voters.filter((voter) => voter === id || isReached(voter));
   const found = `${reached.length} of ${voters.length} members ${reached.length === 1 ? "answers" : "answer"}`;
   if (reached.length * 2 <= voters.length) {
-    return `no majority: ${found}. Start the others. If they run, cell members shows which nodes this one hears, and at which addresses`;
+    return `${NO_MAJORITY}: ${found}. Start the others. If they run, cell members shows which nodes this one hears, and at which addresses`;
   }
   if (leaderId === undefined) return `the members have no leader at the moment (${found})`;
   return isVoter(configuration, id) ? "the store did not answer in time" : "this member is still learning the store";

@@ -140,6 +140,7 @@ test("a node whose key was copied to another process is reported", async () => {
   await cluster.join("n1", nodes[0]!, { identity });
   const line = `node ${gossip.id.slice(0, 8)} is at 127.0.0.1:`;
   await until("somebody says so", () => nodes.some(({ lines }) => lines.some((text) => text.startsWith(line))));
+  expect(nodes.map((node) => node.gossip.copiedKey?.node)).toContain(gossip.id);
 });
 
 test("the usual port is given up for another where it is taken, one that was asked for is not", async () => {

@@ -3,6 +3,7 @@ import type { NodeId, NodeIdentity } from "../net/identity/mod.ts";
 import { samplePayload } from "./broadcast_payload.ts";
 import type { Catalog, CatalogStats, OwnEntry } from "./catalog/mod.ts";
 import type { ClockSkew } from "./clock_skew.ts";
+import { COPIED_KEY_TOLD_MS, type CopiedKey } from "./copied_key.ts";
 import { contactOf, formatContact } from "./contact.ts";
 import { REMEMBERED_MAX } from "./contact_book.ts";
 import type { MembershipStats } from "./core/mod.ts";
@@ -146,6 +147,12 @@ export class GossipNode {
   get clockSkew(): ClockSkew | undefined {
     const { wallMs, steadyMs } = this.#options.clocks;
     return this.#state.skews.current(wallMs(), steadyMs(), this.#isAlone);
+  }
+
+  /** A node that was heard from two addresses at once lately; undefined where there is none. */
+  get copiedKey(): CopiedKey | undefined {
+    const last = this.#state.copiedKey;
+    return last !== undefined && this.#options.clocks.steadyMs() - last.atMs <= COPIED_KEY_TOLD_MS ? last : undefined;
   }
 
   /** Where this node and live members gossip, for a node that joins: at most `max`, this node first. */

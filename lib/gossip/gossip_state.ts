@@ -6,6 +6,7 @@ import { ClockSkews } from "./clock_skew.ts";
 import { ClusterKeys } from "./cluster_keys.ts";
 import { type Contact, contactOf } from "./contact.ts";
 import { Cooldown } from "./cooldown.ts";
+import type { CopiedKey } from "./copied_key.ts";
 import { type Change, type Effect, isLive, Membership, type MemberView, type RecordFacts } from "./core/mod.ts";
 import type { ExchangeState } from "./exchanger.ts";
 import type { ClusterMember, ValidGossipOptions } from "./gossip_options.ts";
@@ -53,6 +54,8 @@ export class GossipState implements ExchangeState {
   readonly routes = new Routes();
   readonly skews = new ClockSkews();
   readonly quietLog: QuietLog;
+  /** The last one that was noticed. */
+  copiedKey: CopiedKey | undefined;
   /** Whose packet is being looked at. */
   #sender: NodeId | undefined;
   /** The sample in that packet. */
@@ -324,6 +327,7 @@ export class GossipState implements ExchangeState {
         if (effect.id === this.#sender) this.options.events.onRoundTrip?.(effect.id, effect.rttMs, this.#sample);
         return;
       case "conflict":
+        this.copiedKey = { node: effect.id, addresses: effect.addresses, atMs: this.options.clocks.steadyMs() };
         return this.quietLog.say(
           `conflict ${effect.id}`,
           this.options.clocks.steadyMs(),

@@ -40,6 +40,7 @@ import type { LocalServices } from "./local_services.ts";
 import { assertCount, assertTogether } from "./service_settings.ts";
 import type { StoredService } from "../state/mod.ts";
 import { healthOf, withError } from "./service_status.ts";
+import { storeProblems } from "./store_problems.ts";
 import { takeName } from "./take_name.ts";
 import { unknownService } from "./unknown_service.ts";
 
@@ -105,8 +106,9 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
     const closed = (await this.#gatewayPorts.closed("gateway", this.local.instances())).map((line) =>
       `gateway: ${line}`
     );
+    const ofStore = await storeProblems(this.local.instances());
     // A restart of the machine, which a watchdog may order, helps with none of these.
-    return { healthy, problems: [...problems, ...losses, ...closed, ...diskProblems()] };
+    return { healthy, problems: [...problems, ...losses, ...closed, ...ofStore, ...diskProblems()] };
   }
 
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {

@@ -62,3 +62,24 @@ test("a node ends members only when the store can do without them, and a refusal
   await untilVoters(one, "node-1", "node-2");
   expect(await one.call("consensus", "read", "key=a")).toMatchObject({ value: "b" });
 });
+
+test("a cluster is not healthy while its store has no majority, and each of its nodes is", async () => {
+  await using cluster = await TestCluster.start(2);
+  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
+  const untilHealth = (exit: number) =>
+    until(async () => {
+      const health = await one.cell(["health", "--all"]);
+      return health.exit === exit ? health : undefined;
+    }, `health --all to exit with ${exit}`);
+  await one.ok(["deploy", "consensus", "--instances", "2"]);
+  await untilVoters(one, "node-1", "node-2");
+  await untilHealth(0);
+  await two.ok(["down"]);
+  await cluster.untilSeen(one, "node-2", "left");
+  const line = "consensus: no majority: 1 of 2 members answers";
+  const { stdout, stderr } = await untilHealth(1);
+  expect([stdout, stderr]).toEqual([expect.stringContaining(`node node-1: ${line}`), ""]);
+  expect((await one.ok(["health"])).stderr).toContain(`warn: ${line}`);
+  await two.up();
+  await untilHealth(0);
+});
