@@ -164,3 +164,10 @@ test("an older process without heartbeats has the rates between two looks, not t
   expect(rates(look({ uptimeMs: 100, calls: 0 }, 10))).toEqual([[null, null]]);
   expect(rates([])).toEqual([[null, null]]);
 });
+
+test("the life of a stream is no latency", () => {
+  const greet = stats().methods["greet"]!;
+  const watch = { ...greet, calls: 99, hasStreams: true, p50Micros: 144e6, p99Micros: 144e6 };
+  const [mixed] = mergeProcesses([found(1, stats({ methods: { greet, watch } }))], [], usage);
+  expect(mixed).toMatchObject({ p50Micros: 50, p99Micros: 80 });
+});

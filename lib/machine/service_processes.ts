@@ -1,7 +1,7 @@
 import { SECOND } from "../base/mod.ts";
 import type { InstanceState, InstanceStatus } from "../agent_api/mod.ts";
 import { compareInstances } from "../home/mod.ts";
-import type { MethodStats, ServerStats } from "../rpc/mod.ts";
+import { type MethodStats, serverLatencies, type ServerStats } from "../rpc/mod.ts";
 import type { Instance } from "../service/mod.ts";
 import { privateMemoryBytesOf, processEntry } from "../sys/mod.ts";
 import { RECENT_MS } from "./recent_work.ts";
@@ -33,7 +33,7 @@ export interface ServiceProcess {
   callsPerSecond: number | null;
   /** The median of the method that is called most; null before the first call. */
   p50Micros: number | null;
-  /** The 99th percentile of the slowest method; null before the first call. */
+  /** The 99th percentile of the slowest method without streams; null before the first call. */
   p99Micros: number | null;
   /** Anonymous memory of the process alone. */
   memoryBytes: number | null;
@@ -108,7 +108,7 @@ function describe(
     callsPerSecond: load?.callsPerSecond ?? perSecond(stats?.calls, lifeSeconds),
     ...(stats === undefined && load !== undefined
       ? { p50Micros: load.p50Micros, p99Micros: load.p99Micros }
-      : latencies(stats)),
+      : serverLatencies(stats?.methods ?? {})),
     memoryBytes: memoryBytes ?? load?.memoryBytes ?? null,
     cpuShare: load?.cpuShare ?? perSecond(cpuMs === undefined ? undefined : cpuMs / SECOND, lifeSeconds),
     cpuMs: cpuMs ?? null,
@@ -125,11 +125,4 @@ function stateOf(stats: ServerStats | undefined): ProcessState {
 
 function perSecond(amount: number | undefined, seconds: number | undefined): number | null {
   return amount === undefined || seconds === undefined ? null : amount / seconds;
-}
-
-function latencies(stats: ServerStats | undefined): Pick<ServiceProcess, "p50Micros" | "p99Micros"> {
-  const called = Object.values(stats?.methods ?? {}).filter((method) => method.calls > 0);
-  if (called.length === 0) return { p50Micros: null, p99Micros: null };
-  const busiest = called.reduce((most, method) => (method.calls > most.calls ? method : most));
-  return { p50Micros: busiest.p50Micros, p99Micros: Math.max(...called.map((method) => method.p99Micros)) };
 }

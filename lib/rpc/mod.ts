@@ -68,6 +68,7 @@ export {
 } from "./reflection.ts";
 export type { Handler, HandlerOptions } from "./served_method.ts";
 export { createServer, type RpcServer, type ServerLogEntry, type ServerOptions } from "./server.ts";
+export { serverLatencies } from "./server_latencies.ts";
 export { maybeStarted, notStarted } from "./not_started.ts";
 export { markNested } from "./nested_error.ts";
 export type { Caller, ProcessOrigin } from "./caller.ts";

@@ -49,6 +49,8 @@ export interface MethodStats {
   abandoned: number;
   /** How many calls may run at once, if there is a limit at the moment. */
   limit?: number;
+  /** There for a method with streams: its times are how long they lived. Older servers do not say. */
+  hasStreams?: boolean;
   /**
    * Percentiles of the time from the request's arrival to its last answer. Calls that wait for something are all timed, and
    * so are those of a method that takes long without waiting; of fast ones some are, in place of all.

@@ -158,7 +158,7 @@ export class ServedMethod {
   }
 
   stats(): MethodStats {
-    const { calls, errors, inFlight, abandoned } = this;
+    const { calls, errors, inFlight, abandoned, hasStreams } = this;
     const histogram = this.allDurations();
     const limit = this.gate?.limit ?? Infinity;
     const micros = (share: number) => histogram?.percentileMicros(share) ?? 0;
@@ -168,6 +168,7 @@ export class ServedMethod {
       inFlight,
       abandoned,
       ...(limit !== Infinity && { limit: Math.ceil(limit) }),
+      ...(hasStreams && { hasStreams }),
       p50Micros: micros(0.5),
       p90Micros: micros(0.9),
       p99Micros: micros(0.99),

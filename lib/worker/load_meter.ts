@@ -1,6 +1,6 @@
 import { SECOND } from "../base/mod.ts";
 import type { InstanceLoad } from "../agent_api/mod.ts";
-import type { ServerStats } from "../rpc/mod.ts";
+import { serverLatencies, type ServerStats } from "../rpc/mod.ts";
 import { privateMemoryBytes } from "../sys/mod.ts";
 
 const MICROS_PER_MS = 1000;
@@ -26,18 +26,10 @@ export class LoadMeter {
       calls,
       errors,
       callsPerSecond: newCalls / (elapsedMs / SECOND),
-      ...latencies(methods),
+      ...serverLatencies(methods),
       memoryBytes: privateMemoryBytes(),
       cpuShare: usedMicros / (elapsedMs * MICROS_PER_MS),
       eventLoopLagMs: Math.max(0, lateMs),
     };
   }
-}
-
-/** The busiest method's median and the slowest method's 99th percentile. */
-function latencies(methods: ServerStats["methods"]): Pick<InstanceLoad, "p50Micros" | "p99Micros"> {
-  const called = Object.values(methods).filter(({ calls }) => calls > 0);
-  if (called.length === 0) return { p50Micros: null, p99Micros: null };
-  const busiest = called.reduce((best, method) => method.calls > best.calls ? method : best);
-  return { p50Micros: busiest.p50Micros, p99Micros: Math.max(...called.map(({ p99Micros }) => p99Micros)) };
 }
