@@ -1,6 +1,15 @@
+import { COMMAND_SERVICE } from "../lib/base/mod.ts";
 import { exampleWords } from "../lib/json/mod.ts";
 import type { RoleEntry } from "../lib/role/mod.ts";
 import type { Schema } from "../lib/schema/mod.ts";
+import { isAllowed, parseAccessList } from "../lib/service/mod.ts";
+
+/** The facts about a service that its first example depends on. */
+export interface ExampleFacts {
+  readonly role?: RoleEntry;
+  /** Its `[cell.access] allow`. */
+  readonly allow?: readonly string[] | undefined;
+}
 
 /** A command line that calls a method with everything it requires. */
 export function exampleCall(service: string, method: string, schema: Schema): string {
@@ -9,9 +18,10 @@ export function exampleCall(service: string, method: string, schema: Schema): st
 
 /**
  * A hint for a service that has just started: the example of its role, else a call of its first method, else the tag
- * of its first macro. Undefined where it has no methods.
+ * of its first macro. Undefined where it has no methods, or commands may not call it.
  */
-export function firstExample(service: string, schema: Schema, role?: RoleEntry): string | undefined {
+export function firstExample(service: string, schema: Schema, { role, allow }: ExampleFacts): string | undefined {
+  if (allow !== undefined && !isAllowed(parseAccessList(allow), COMMAND_SERVICE)) return undefined;
   if (role?.example !== undefined && role.name === service) return role.example;
   const names = Object.keys(schema.methods);
   const first = names.find((name) => !schema.methods[name]!.macro);

@@ -204,7 +204,7 @@ test("a new version takes over; one that breaks callers or does not start change
   machine.write("new.ts", source.replace("Hello, ", "Welcome, "));
   const swapped = await machine.cell(["swap", "hello", "new.ts", "--observe", "0s"]);
   expect(swapped).toMatchObject({ exit: 0, stdout: "" });
-  expect(swapped.stderr).toContain("hello is deployed already: this is release 2, which takes over");
+  expect(swapped.stderr).toContain("hello: release 2 takes over");
   expect((await machine.cell(["call", "hello", "greet", "name=x"])).stdout).toContain("Welcome");
 
   machine.write("breaking.ts", source.replace("{ name: string }", "{ name: number }"));

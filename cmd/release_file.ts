@@ -55,7 +55,7 @@ export async function releaseFile({ mode, source, name }: Release, options: Rele
   const request = requestOf(mode, release, options);
   const answer = await tellingOfScaling(nucleus, request, on, () => deployPackage(nucleus, request, options));
   warn(answer.sandboxWarnings?.map((line) => `${answer.service}: ${line}`) ?? []);
-  announce(answer, options);
+  announce(answer, mode, options);
   if (answer.action === "swapping") { for (const change of changes) say(`  ${changeLine(change, stderrStyle())}`); }
   const last = options.detach ? undefined : await settle(nucleus, answer, on);
   const others = last === undefined ? [] : await othersBeside(nucleus, answer);
@@ -76,7 +76,7 @@ export async function releaseFile({ mode, source, name }: Release, options: Rele
     const end = `cell rm ${service} --species ${other.species}${onOption(on)}`;
     say(`release ${other.number} goes on beside it, for the callers of its own types. To end it: ${end}`);
   }
-  const example = firstExample(service, built.schema, typeof source === "string" ? undefined : source);
+  const example = firstExample(service, built.schema, typeof source === "string" ? built.config : { role: source });
   if (example !== undefined) say(style.dim(`Try: ${example}`));
 }
 
@@ -146,7 +146,11 @@ async function othersBeside(
 }
 
 /** What the agent has done with the request, where that is not what the command's name says. */
-function announce({ service, release, action }: DeployAnswer, { detach, parallel, canary, on }: ReleaseOptions): void {
+function announce(
+  { service, release, action }: DeployAnswer,
+  mode: Release["mode"],
+  { detach, parallel, canary, on }: ReleaseOptions,
+): void {
   const later = detach
     ? `; see cell status${onOption(on)}, cell logs ${on === undefined ? "" : `${on}/`}${service}`
     : "";
@@ -155,7 +159,8 @@ function announce({ service, release, action }: DeployAnswer, { detach, parallel
       Number((100 * (canary ?? 0)).toPrecision(3))
     } % of the calls, then takes over unless they fail`;
     const how = parallel ? "runs beside it" : canary === undefined ? "takes over" : share;
-    say(`${service} is deployed already: this is release ${release}, which ${how}${later}`);
+    const what = mode === "swap" ? `: release ${release}` : ` is deployed already: this is release ${release}, which`;
+    say(`${service}${what} ${how}${later}`);
   }
   if (action === "configured") {
     say(`${service} has this code already: release ${release} gets its new settings${later}`);

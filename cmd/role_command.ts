@@ -31,7 +31,7 @@ export function roleCommand(entry: RoleEntry, actions: readonly AnyCommand[]): A
         throw forCommand(error, entry);
       });
       drainOnSignals(service, log);
-      announce(service, entry);
+      announce(service, { role: entry });
       await endWith(service, log);
     });
   addRoleOptions(command, entry);

@@ -55,7 +55,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
       // Before anybody hears that it is ready: whoever does may stop it at once.
       if (parent === undefined) drainOnSignals(service, log);
       else drainWithParent(service, parent);
-      announce(service);
+      announce(service, { allow });
       setTimeout(() => {
         if (service.inFlight === 0) Bun.gc(true);
       }, TIDY_AFTER_MS).unref();

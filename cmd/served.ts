@@ -1,8 +1,7 @@
-import type { RoleEntry } from "../lib/role/mod.ts";
 import { describeMethod } from "../lib/schema/mod.ts";
 import { DRAIN_GRACE_MS, endProcess, type RunningService } from "../lib/service/mod.ts";
 import { stderrStyle } from "./color.ts";
-import { firstExample } from "./example_call.ts";
+import { type ExampleFacts, firstExample } from "./example_call.ts";
 import { EXIT } from "./exit_code.ts";
 import { say } from "./stderr.ts";
 
@@ -10,7 +9,7 @@ import { say } from "./stderr.ts";
 const METHODS_SHOWN_MAX = 10;
 
 /** Says what is served, as which role if it is one, and how to call it. */
-export function announce({ name, schema }: RunningService, role?: RoleEntry): void {
+export function announce({ name, schema }: RunningService, facts: ExampleFacts): void {
   const style = stderrStyle();
   const names = Object.keys(schema.methods);
   const count = `${names.length} ${names.length === 1 ? "method" : "methods"}`;
@@ -22,7 +21,7 @@ export function announce({ name, schema }: RunningService, role?: RoleEntry): vo
   if (names.length > METHODS_SHOWN_MAX) {
     say(style.dim(`  and ${names.length - METHODS_SHOWN_MAX} more: cell describe ${name}`));
   }
-  const example = firstExample(name, schema, role);
+  const example = firstExample(name, schema, facts);
   if (example !== undefined) say(style.dim(`Try: ${example}`));
 }
 

@@ -76,7 +76,7 @@ export async function keepRelease(
   if (kept === undefined) return;
   say(`${style.bold(style.green(service))} is kept: release ${answer.release}, ${upText(kept)}`);
   if (action === "created" && request.env === undefined) await warnOfLostVariables(nucleus, kept);
-  const example = firstExample(service, built.schema, typeof source === "string" ? undefined : source);
+  const example = firstExample(service, built.schema, typeof source === "string" ? built.config : { role: source });
   if (example !== undefined && action === "created") say(style.dim(`Try: ${example}`));
 }
 

@@ -42,7 +42,7 @@
  * throws on import, never finishes loading or only declares things is an error that names file and line. Standard
  * output belongs to the user code; our own lines go to a `log`.
  */
-export { ACCESS_PATTERNS_MAX, parseAccessList } from "./access_list.ts";
+export { ACCESS_PATTERNS_MAX, isAllowed, parseAccessList } from "./access_list.ts";
 export { directoryFor } from "./directory_for.ts";
 export { errorText } from "./error_text.ts";
 export { describeFailure, failedStart, guardStart, OPENING_MS } from "./failed_start.ts";
