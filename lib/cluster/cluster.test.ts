@@ -276,6 +276,21 @@ test("a node that keeps quiet since the agent began is removed by its whole id, 
   expect(one.cluster.network!.revoked()).toEqual([nodeId]);
 });
 
+test("a node that was shut down before the agent began is removed by its name", async () => {
+  const before = node("one");
+  const two = node("two");
+  await two.cluster.join((await before.cluster.createToken({})).token, undefined);
+  const { nodeId } = await two.cluster.overview.status();
+  await until(async () => (await before.names()).join() === "one alive,two alive", "the arrival");
+  await two.cluster.leave();
+  await until(async () => (await before.names()).join() === "one alive,two left", "the goodbye");
+  await before.cluster.pause();
+  const one = node("one");
+  await one.cluster.begin();
+  expect(await remove(one, "two")).toMatchObject({ id: nodeId, name: "two" });
+  expect(one.cluster.network!.revoked()).toEqual([nodeId]);
+});
+
 test("an agent without a network says so when it begins, and one whose network cannot be turned on does too", async () => {
   const off = node("one");
   await off.cluster.begin();

@@ -142,7 +142,7 @@ export class HolderService implements HolderApi, MembershipApi {
   async removeWithKey(node: string, recoveryKey: Uint8Array | undefined): Promise<Member> {
     const occasion = await this.#occasion(`removing ${node.slice(0, 64)}`, recoveryKey);
     const { network, network: { holders } } = occasion;
-    const member = findRemoved(node, occasion.members);
+    const member = findRemoved(node, occasion.members, holders.remembered());
     const [signer] = occasion.signers;
     // While the founder is the only root, it takes no other node for a holder.
     const isHolder = member.isAuthority && (signer === undefined || !holders.book.list.isEmpty);

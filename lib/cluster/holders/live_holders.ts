@@ -99,6 +99,11 @@ export class Holders implements Disposable {
       .filter(({ isAuthority, state }) => isAuthority && (state === "alive" || state === "suspect"));
   }
 
+  /** The other nodes that may come back, also those that gossip has forgotten. */
+  remembered(): Pick<Member, "id" | "name">[] {
+    return this.options.known.everybody();
+  }
+
   /** The tags of all nodes that may still have a valid certificate, for a demotion; but for the node `except`. */
   memberTags(except?: string): Set<string> {
     const { nodeId, name } = this.#identity;
