@@ -25,7 +25,7 @@ export function snapshotCommand(program: Program): AnyCommand {
     .action(async (action, file, { consistency }) => {
       await withStore(program, async (store) => {
         if (action === "save") return say(`${file}: ${formatSize(await saveSnapshot(store, file, consistency))}`);
-        say(`the store is as it was at revision ${await restoreSnapshot(store, file)}`);
+        say(`the store has the keys of ${file}, and goes on from revision ${await restoreSnapshot(store, file)}`);
       });
     });
 }
