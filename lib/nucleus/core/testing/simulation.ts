@@ -72,11 +72,11 @@ export class Simulation implements World, Listener {
     this.#planChange();
     while (this.time.now < this.course.disturbedMs) this.#step();
     this.isDisturbed = false;
-    this.#suspendedUntil = this.time.now;
     if (this.#agent === 0) this.#startAgent();
     this.#note("calm");
     let hasOpened = false;
-    this.time.after(LATE_MS_MAX, () => (hasOpened = true));
+    // A suspension lasts to its end, because the messages for the agent wait until then.
+    this.time.after(Math.max(0, this.#suspendedUntil - this.time.now) + LATE_MS_MAX, () => (hasOpened = true));
     while (!hasOpened) this.#step();
     for (const name of this.#store.keys()) this.#apply(this.#core.restart(name, this.time.now));
     const calmAt = this.time.now;
