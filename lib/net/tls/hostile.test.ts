@@ -136,7 +136,7 @@ test("garbage instead of a handshake is refused at once, and harms nobody", asyn
 
 test("hundreds of handshakes that are never finished leave room for others, and calls go on", async () => {
   const listener = await world.listen({
-    limits: { strangersPerAddressMax: 40, connectionsPerSecondPerAddress: 65_536 },
+    limits: { strangersPerAddressMax: 40, connectionsPerSecond: 65_536, connectionsPerSecondPerAddress: 65_536 },
   });
   const asker = new Asker(await world.dial(listener));
   const hello = await clientHello();
