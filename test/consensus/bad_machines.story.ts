@@ -54,7 +54,8 @@ asRoot("writes go on while the disk of the leader is full, and the member catche
   await $`mount -t tmpfs -o size=256m,mode=700 tmpfs ${disk}`;
   await using _mount = { [Symbol.asyncDispose]: async () => void await $`umount --lazy ${disk}` };
   await machine.ok(["deploy", "consensus", "-i", "3"]);
-  const { member } = (await machine.untilVoters(3)).find(({ instance }) => instance === "consensus@1")!;
+  // The instance that starts first takes the first folder, whatever its own number is.
+  const { member } = (await machine.untilVoters(3)).find(({ member }) => member.split(".")[1] === "1")!;
   const client = await machine.connect("consensus");
   using clients = new RegisterClients([client], 3);
   for (let round = 0; round < ROUNDS; round++) {

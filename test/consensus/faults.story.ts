@@ -21,6 +21,8 @@ test.each(SIZES)(
       return until(() => clients.writes >= writes + WRITES, "more writes to be acknowledged");
     };
     for (let round = 0; round < ROUNDS; round++) {
+      // Five kills in a row would be a crash loop. A restart begins the count anew.
+      if (round > 0) await machine.ok(["restart", "consensus"]);
       await untilWritten();
       process.kill(await machine.leaderPid(), "SIGKILL");
       await untilWritten();
