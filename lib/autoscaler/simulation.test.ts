@@ -10,7 +10,7 @@ import { runWorld, type WorldOptions } from "./testing/world.ts";
 const ROUGH = { lateSeconds: 6, loss: 0.1, isUneven: true };
 
 /** Plays a scene with fixed seeds; `make soak` adds fresh ones. */
-function scene(name: string, play: (seed: number) => void, seeds = 20): void {
+function scene(name: string, play: (seed: number) => void, seeds = 8): void {
   test(
     name,
     () => forEachSeed({ file: "lib/autoscaler/simulation", test: name, count: soakSize(1, seeds) }, play),

@@ -14,13 +14,13 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { IS_SOAK } from "../base/testing/mod.ts";
+import { IS_DEEP_SOAK, IS_SOAK } from "../base/testing/mod.ts";
 import { StateStore } from "./mod.ts";
 import { fill, pictureOf } from "./testing/contents.ts";
 import { StateFolder } from "./testing/state_folder.ts";
 
-/** Bytes between two that are flipped; CELL_SOAK=1 flips every one. */
-const STRIDE = IS_SOAK ? 1 : 509;
+/** Bytes between two that are flipped; a deep soak flips every one. */
+const STRIDE = IS_DEEP_SOAK ? 1 : IS_SOAK ? 7 : 509;
 const HEADER_BYTES = 100;
 
 /** The error of opening the folder's state, which must have changed nothing. */

@@ -8,6 +8,9 @@ if (!Number.isInteger(DEPTH) || DEPTH < 0) throw new Error("CELL_SOAK has to be 
 /** True under `make soak`, which runs every test file that uses an export of this file. */
 export const IS_SOAK: boolean = DEPTH > 0;
 
+/** True from CELL_SOAK=10 on: for single simulations that take many minutes and gigabytes. */
+export const IS_DEEP_SOAK: boolean = DEPTH >= 10;
+
 /** The time limit of a test that is long in a soak, or when CELL_SEEDS asks for many seeds. */
 export const SOAK_LIMIT_MS: number = IS_SOAK || "CELL_SEEDS" in process.env
   ? Math.max(1, DEPTH) * 60 * MINUTE

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { inSoak, soakSize } from "../../base/testing/mod.ts";
+import { inSoak, IS_DEEP_SOAK, soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../sim/mod.ts";
 import { packAddress, portOf, withPort } from "./compact_address.ts";
 import { ALPHA, K } from "./dht_options.ts";
@@ -313,17 +313,18 @@ test("a node announces again as soon as it knows of a new address", () => {
   expect(dht.open[1]!.node.peers.peers(infoHash, 2, dht.nowMs)).toContain(address);
 });
 
-for (const sessionMinutes of [60, 15, 5]) {
+for (const sessionMinutes of IS_DEEP_SOAK ? [60, 15, 5] : [60]) {
   inSoak(`1,000 nodes with all faults find 99 % at sessions of ${sessionMinutes} minutes`, () => {
     const dht = new SimulatedDht({ seed: sessionMinutes, loss: 0.05, natShare: 0.1, silentShare: 0.1 }).grow(1_000);
     expect(survey(dht.churn(sessionMinutes * MINUTE).run(30 * MINUTE), 500).success).toBeGreaterThanOrEqual(0.99);
   });
 }
 
-inSoak("10,000 nodes find 99.9 % within 5 hops at the median, and 99 % at sessions of 15 minutes", () => {
+inSoak("10,000 nodes find 99.9 % within 5 hops at the median, and in a deep soak 99 % under churn", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(10_000);
   const { success, hops } = survey(dht, 1_000);
   expect([success >= 0.999, quantile(hops, 0.5) <= 5]).toEqual([true, true]);
+  if (!IS_DEEP_SOAK) return;
   expect(survey(dht.churn(15 * MINUTE).run(15 * MINUTE), 1_000).success).toBeGreaterThanOrEqual(0.99);
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { IS_SOAK, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
+import { IS_DEEP_SOAK, IS_SOAK, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../sim/mod.ts";
 import { runSlowExperiment, type SlowExperiment, type SlowResult } from "./testing/slow_members.ts";
 
@@ -35,7 +35,7 @@ interface Comparison {
 }
 
 const SHORT: readonly Comparison[] = [{ nodes: 10, loss: 0, seeds: 12 }];
-const LONG: readonly Comparison[] = [10, 100, 1_000].flatMap((nodes) =>
+const LONG: readonly Comparison[] = (IS_DEEP_SOAK ? [10, 100, 1_000] : [10, 100]).flatMap((nodes) =>
   [0, 0.05, 0.2].map((loss) => ({ nodes, loss, seeds: { 10: 200, 100: 20 }[nodes] ?? 1 }))
 );
 

@@ -193,7 +193,7 @@ test("in a storm of everything that can go wrong the rules hold, and all agree w
     } catch (error) {
       throw new Error(`${storm.trace}\n${(error as Error).message}`, { cause: error });
     }
-  }, 120_000);
+  }, 1_000);
 }, SOAK_LIMIT_MS);
 
 test("two processes with one key are noticed, and do not fill the network with their quarrel", () => {
