@@ -12,7 +12,8 @@ import {
 } from "../../harness/mod.ts";
 import { assertTransports, figure, type Sides, startGreeting } from "./sides.ts";
 
-const ROUNDS = { warmUps: 1, rounds: 9 };
+/** Many, because the p99 of a round is either some 50 us or a whole time slice, over either transport. */
+const ROUNDS = { warmUps: 1, rounds: 31 };
 /** Some tenths of a second. Whether one call in a hundred is interrupted by the scheduler is settled over many of its turns. */
 const CALLS = 10_000;
 /** Long enough for a waiting process to have gone to sleep in between. */
