@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { answerWithin, CellError, SECOND } from "../../lib/base/mod.ts";
 import { TYPE } from "../../lib/gateway/catalog/dns_message.ts";
 import { headerOf, queryBytes } from "../../lib/gateway/catalog/testing/dns_queries.ts";
 import type { Status } from "../../lib/gateway/role_api.ts";
@@ -94,7 +94,14 @@ class Asker implements Disposable {
     });
   }
 
-  async p50Micros(): Promise<number> {
+  /** Throws when a query is lost. */
+  p50Micros(): Promise<number> {
+    return answerWithin(this.#medianOfRound(), 30 * SECOND, () => {
+      throw new CellError("DEADLINE_EXCEEDED", "a DNS query got no answer");
+    });
+  }
+
+  async #medianOfRound(): Promise<number> {
     const micros: number[] = [];
     while (micros.length < QUERIES_PER_ROUND) {
       const startedAt = performance.now();

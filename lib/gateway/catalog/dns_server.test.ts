@@ -80,9 +80,24 @@ test("a client that never lets the socket run empty does not keep other work wai
     return { rcode: 0 };
   });
   flooding.send(NODE_QUERY, flooded.port, host);
-  expect(await otherWork.promise).toBeLessThanOrEqual(DATAGRAMS_PER_TURN);
+  expect(await otherWork.promise).toBeLessThan(2 * DATAGRAMS_PER_TURN);
   await flooded.close();
   flooding.close();
+});
+
+test("a client that asks again the moment it is answered loses no query", async () => {
+  const asking = await Bun.udpSocket({ hostname: host, port: 0 });
+  const allAnswered = Promise.withResolvers<number>();
+  let answered = 0;
+  const asked = await listenDns({ host, port: 0 }, () => {
+    if (++answered === 3 * DATAGRAMS_PER_TURN) allAnswered.resolve(answered);
+    else asking.send(NODE_QUERY, asked.port, host);
+    return { rcode: 0 };
+  });
+  asking.send(NODE_QUERY, asked.port, host);
+  expect(await allAnswered.promise).toBe(3 * DATAGRAMS_PER_TURN);
+  await asked.close();
+  asking.close();
 });
 
 test("TCP answers queries that come in pieces and in bulk, also after the client's end", async () => {

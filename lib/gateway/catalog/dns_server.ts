@@ -24,14 +24,22 @@ const LOOPBACK_BYTES_MAX = 8 * KIB;
 /** Queries of one connection that are answered before other work gets a turn. */
 const QUERIES_PER_TURN = 32;
 /**
- * Further datagrams of one turn are dropped. The runtime reads until the socket is empty, so a client that sends faster than
+ * Datagrams that are answered in one turn. The runtime reads until the socket is empty, so a client that sends faster than
  * it is answered would keep calls waiting. The socket's usual buffer holds about as many.
  */
 export const DATAGRAMS_PER_TURN = 256;
+/** Further datagrams that wait for the next turn; the rest is dropped. A client that waits for its answers loses none. */
+const DATAGRAMS_WAITING_MAX = 128;
 /** Port 0 has to be free for UDP and for TCP. */
 const PORT_TRIES = 16;
 
 type Resolve = (question: Question) => Reply;
+
+interface Datagram {
+  readonly bytes: Buffer;
+  readonly from: string;
+  readonly fromPort: number;
+}
 
 /** Serves DNS on one port, over UDP and TCP. */
 export async function listenDns(address: ListenAddress, resolve: Resolve): Promise<Listener> {
@@ -52,23 +60,34 @@ function replyTo(query: Query, resolve: Resolve, bytesMax: number): Uint8Array {
 }
 
 async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promise<Listener> {
+  const waiting: Datagram[] = [];
   let inThisTurn = 0;
+  const receive = (datagram: Datagram): void => {
+    if (inThisTurn++ === 0) setImmediate(beginTurn);
+    if (inThisTurn <= DATAGRAMS_PER_TURN) answer(datagram);
+    else if (waiting.length < DATAGRAMS_WAITING_MAX) waiting.push(datagram);
+  };
+  const beginTurn = (): void => {
+    inThisTurn = 0;
+    waiting.splice(0).forEach(receive);
+  };
+  const answer = ({ bytes, from, fromPort }: Datagram): void => {
+    const query = readQuery(bytes);
+    if (query === undefined) return;
+    const pathBytes = isLoopback(from) ? LOOPBACK_BYTES_MAX : UNFRAGMENTED_BYTES_MAX;
+    const reply = replyTo(query, resolve, Math.min(query.payloadBytes ?? PLAIN_BYTES_MAX, pathBytes));
+    try {
+      listener.send(reply, fromPort, from);
+    } catch {
+      // No route leads to the sender, its address is forged, or the listener was closed meanwhile.
+    }
+  };
   const listener = await Bun.udpSocket({
     hostname: host,
     port,
     socket: {
-      data(socket, bytes, fromPort, from): void {
-        if (inThisTurn++ === 0) setImmediate(() => inThisTurn = 0);
-        if (inThisTurn > DATAGRAMS_PER_TURN) return;
-        const query = bytes.length > QUERY_BYTES_MAX ? undefined : readQuery(bytes);
-        if (query === undefined) return;
-        const pathBytes = isLoopback(from) ? LOOPBACK_BYTES_MAX : UNFRAGMENTED_BYTES_MAX;
-        const reply = replyTo(query, resolve, Math.min(query.payloadBytes ?? PLAIN_BYTES_MAX, pathBytes));
-        try {
-          socket.send(reply, fromPort, from);
-        } catch {
-          // No route leads to the sender, or its address is forged.
-        }
+      data(_socket, bytes, fromPort, from): void {
+        if (bytes.length <= QUERY_BYTES_MAX) receive({ bytes, from, fromPort });
       },
       // A client that has left before its reply is no failure of the server.
       error(): void {},
