@@ -15,7 +15,7 @@ test("the example script sets a machine up, uses it and takes it down", async ()
     '{"greeting":"Welcome, World!"}',
   ]);
   for (const instance of ["hello@1", "hello@2", "hello@3"]) expect(stdout).toContain(instance);
-  // The script ends with `cell down`, so it must stay out of the home of whoever tries it.
+  // The script ends with `cell down`, so it must stay out of the reader's own home.
   const home = /^node 1 .* (\/\S+)$/m.exec(stdout)![1]!;
   expect(home).not.toBe(machine.home);
   expect(processesOf(home)).toEqual([]);

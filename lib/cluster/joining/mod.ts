@@ -10,7 +10,7 @@
  *    either no member or a whole one.
  *
  * A node that has left and joins again shows the key that it has, and is who it was. Turned down: trust on first use,
- * where whoever answers first is the cluster; one password for all time, which cannot be taken back from a single
+ * where the first node to answer is the cluster; one password for all time, which cannot be taken back from a single
  * machine; joining over QUIC, whose listener would have to let clients in without certificates, while TLS over TCP
  * works where UDP does not.
  *
