@@ -3,7 +3,7 @@ import type { NucleusClient } from "../../lib/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { eventsFolder } from "../../lib/home/mod.ts";
 import { packageManifest } from "../../lib/package/mod.ts";
-import { hasSameKeys, NO_EVENTS } from "../../lib/schema/mod.ts";
+import { keyRuleOf, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { breaksOfArrivals, type Party, readParties, withoutEvents } from "../../lib/service/mod.ts";
 
 /** The events of the cluster's releases; none if the agent has never met an event, or is too old for them. */
@@ -23,7 +23,7 @@ export async function backlogWarnings(nucleus: NucleusClient, next: Party, parti
   const changed = parties.filter(({ service }) => service === next.service)
     .flatMap(({ handles }) => Object.entries(handles))
     .map(([method, before]) => ({ name: `${next.service}.${method}`, before, after: next.handles[method] }))
-    .filter(({ before, after }) => after?.on !== before.on || !hasSameKeys(before, after));
+    .filter(({ before, after }) => after?.on !== before.on || keyRuleOf(before) !== keyRuleOf(after));
   if (changed.length === 0) return [];
   return await orReason(async () =>
     (await nucleus.eventsStatus()).handlers.flatMap(({ event, handler, waiting }) => {
@@ -31,7 +31,7 @@ export async function backlogWarnings(nucleus: NucleusClient, next: Party, parti
       if (change === undefined || waiting === 0) return [];
       const subject = `${handler} of ${event}, which has ${waiting} waiting`;
       return change.after?.on === event
-        ? `this release changes the keys of ${subject}. These keep their old keys, so new events may pass them`
+        ? `this release changes the keys of ${subject}. New events of all keys wait until these are done or dead`
         : `this release has no handler ${subject}. Its events become dead letters a minute after it is gone: ` +
           "keep the method's name until cell events shows none";
     })

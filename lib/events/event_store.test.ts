@@ -12,7 +12,7 @@ let path: string;
 eachInFolder((folder) => void (path = join(folder, "events.db")));
 
 function add(sequence: number, handlers = ["h"], payload = Uint8Array.of(sequence)): StoreChange & { kind: "add" } {
-  const jobs = handlers.map((handler) => ({ handler, key: "k", attempts: 0, failures: 0, dueAtMs: 0 }));
+  const jobs = handlers.map((handler) => ({ handler, key: "k", keyRule: "id ", attempts: 0, failures: 0, dueAtMs: 0 }));
   const event = { sequence, id: `id-${sequence}`, publishedAtMs: 7, bytes: payload.length, jobs };
   return { kind: "add", event, payload, isRevived: false };
 }
@@ -104,10 +104,10 @@ test.each([
     "a later format",
     () => {
       using database = new Database(path);
-      database.run("PRAGMA user_version = 2");
+      database.run("PRAGMA user_version = 3");
     },
     "UNAVAILABLE",
-    "its format is 2",
+    "its format is 3",
   ],
 ])("%s is left as it is, and publishing says why it fails", async (_, make, code, words) => {
   make();
@@ -117,6 +117,19 @@ test.each([
   expect(thrownBy(() => store.assertRoom())).toMatchObject({ code, message: expect.stringContaining(words) });
   await store.close();
   expect(readFileSync(path)).toEqual(before);
+});
+
+test("a file of format 1 keeps its events, and stores the key rule of new ones", () => {
+  const before = new EventTables(path);
+  before.commit([add(1)]);
+  before.close();
+  const database = new Database(path);
+  database.run("ALTER TABLE jobs DROP COLUMN keyRule; PRAGMA user_version = 1");
+  database.close();
+  const tables = new EventTables(path);
+  tables.commit([add(2)]);
+  expect(tables.waiting()).toMatchObject([{ jobs: [{ key: "k", keyRule: "" }] }, { jobs: [{ keyRule: "id " }] }]);
+  tables.close();
 });
 
 test("a file that was cut to nothing is used anew, with a warning", async () => {
@@ -133,12 +146,12 @@ test("a file that cannot be read at the start is read as soon as it can", async 
   tables.commit([add(1)]);
   tables.close();
   using database = new Database(path);
-  database.run("PRAGMA user_version = 2");
+  database.run("PRAGMA user_version = 3");
   const store = new EventStore(path, () => {}, () => {});
   const late = Promise.withResolvers<unknown>();
   expect(await store.load(late.resolve)).toEqual([]);
-  expect(() => store.assertLoaded()).toThrow("its format is 2");
-  database.run("PRAGMA user_version = 1");
+  expect(() => store.assertLoaded()).toThrow("its format is 3");
+  database.run("PRAGMA user_version = 2");
   expect(await late.promise).toMatchObject([{ id: "id-1" }]);
   store.assertRoom();
   await store.close();

@@ -11,7 +11,6 @@ export const DEAD_BYTES_MAX = 1024 * MIB;
 /** One listing has at most this many dead letters. */
 export const LISTED_MAX = 1000;
 
-const FORMAT = 1;
 const TABLES = `
   CREATE TABLE events (sequence INTEGER PRIMARY KEY, id TEXT NOT NULL, publishedAtMs REAL NOT NULL, payload BLOB NOT NULL);
   CREATE TABLE jobs (
@@ -25,8 +24,10 @@ const TABLES = `
     UNIQUE (id, handler)
   );
   CREATE INDEX dead_by_handler ON dead (handler);
-  PRAGMA user_version = ${FORMAT};
 `;
+/** The statements that lead from each format to the next. A job of format 1 gets a key rule that no handler has. */
+const UPGRADES = [TABLES, "ALTER TABLE jobs ADD COLUMN keyRule TEXT NOT NULL DEFAULT '';"];
+const FORMAT = UPGRADES.length;
 
 /** An event that one handler gave up. */
 export interface DeadRow {
@@ -57,7 +58,8 @@ export class EventTables {
       if (format === 0) database.run("PRAGMA auto_vacuum = INCREMENTAL");
       database.run("PRAGMA busy_timeout = 2000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
       database.run(`PRAGMA journal_size_limit = ${16 * MIB}`);
-      if (format === 0) database.transaction(() => database.run(TABLES))();
+      const upgrade = `${UPGRADES.slice(format).join("")} PRAGMA user_version = ${FORMAT}`;
+      if (format < FORMAT) database.transaction(() => database.run(upgrade))();
     } catch (error) {
       database.close();
       throw error;
@@ -137,8 +139,8 @@ export class EventTables {
 
   #add({ event: { sequence, id, publishedAtMs, jobs }, payload, isRevived }: StoreChange & { kind: "add" }): void {
     this.#run("INSERT INTO events VALUES (?, ?, ?, ?)", sequence, id, publishedAtMs, payload);
-    for (const { handler, key } of jobs) {
-      this.#run("INSERT INTO jobs VALUES (?, ?, ?, 0, 0, 0)", sequence, handler, key);
+    for (const { handler, key, keyRule } of jobs) {
+      this.#run("INSERT INTO jobs VALUES (?, ?, ?, 0, 0, 0, ?)", sequence, handler, key, keyRule);
       if (isRevived) this.#run("DELETE FROM dead WHERE id = ? AND handler = ?", id, handler);
     }
   }

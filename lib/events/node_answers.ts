@@ -1,5 +1,6 @@
 import { CellError } from "../base/mod.ts";
 import type { EventAsker } from "../cluster/mod.ts";
+import { keyRuleOf } from "../schema/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 import { type Form, type NodeCounts, QUESTIONS, type Questions } from "./peer_forms.ts";
 
@@ -33,7 +34,11 @@ export class NodeAnswers implements Answers {
     if (this.#reviving.has(id)) return [];
     this.#reviving.add(id);
     try {
-      const letters = (await this.hub.store.dead(id)).filter(({ handler }) => this.hub.news.book.handler(handler));
+      const letters = (await this.hub.store.dead(id)).flatMap((letter) => {
+        const handler = this.hub.news.book.handler(letter.handler);
+        // A letter has lost its place in the order, so its old key need not hold up the others.
+        return handler === undefined ? [] : [{ ...letter, keyRule: keyRuleOf(handler.options) }];
+      });
       if (letters.length === 0) return [];
       const { publishedAtMs, payload } = letters[0]!;
       await this.hub.add({ id, publishedAtMs, payload: payload!, jobs: letters, isRevived: true });

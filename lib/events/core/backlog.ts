@@ -15,7 +15,8 @@ export interface Job {
   readonly event: OpenEvent;
   readonly backlog: Backlog;
   readonly key: string | null;
-  /** "new": not let in yet. "behind": an earlier job of its key is not over. "resting": it waits for a retry. */
+  readonly keyRule: string;
+  /** "new": not let in yet. "behind": an earlier job of its key, or of another key rule, is not over. "resting": it waits for a retry. */
   state: "new" | "behind" | "ready" | "sent" | "resting" | "over";
   attempts: number;
   failures: number;
@@ -42,21 +43,21 @@ export class Backlog {
   wakeDueMs = 0;
   /** By key: its jobs in order. Only the first may run. */
   readonly #lanes = new Map<string, Job[]>();
+  /** The jobs that may run in the order of their keys. All have the key rule `#keyRule`. */
+  readonly #admitted = new Set<Job>();
+  #keyRule = "";
+  /** The jobs since a change of the key rule, in order. Keys of two rules cannot be compared, so these wait for all admitted ones. */
+  readonly #held = new Set<Job>();
   /** By place: the `Seat.id` of the holder for a job with a key, else the `Side`. */
   #ready = new Map<string, MinHeap<Job>>();
 
   constructor(readonly handler: string) {}
 
-  /** Puts a job behind the others of its key. */
+  /** Puts a job behind the others of its key, and behind all of another key rule. */
   line(job: Job): void {
-    const lane = job.key === null ? undefined : this.#lanes.get(job.key);
-    if (lane !== undefined) {
-      job.state = "behind";
-      lane.push(job);
-      return;
-    }
-    if (job.key !== null) this.#lanes.set(job.key, [job]);
-    this.#offer(job);
+    job.state = "behind";
+    if (this.#held.size === 0 && this.#fits(job)) this.#admit(job);
+    else this.#held.add(job);
   }
 
   /** Makes a job that rested, or came back, ready again. */
@@ -66,21 +67,19 @@ export class Backlog {
   }
 
   hasFollower({ key }: Job): boolean {
+    if (this.#held.size > 0) return true;
     return key !== null && (this.#lanes.get(key)?.length ?? 0) > 1;
   }
 
-  /** Takes a job out of its key's order, and lets the next one run. */
+  /** Takes a job out of the order, and lets the next ones run. */
   leave(job: Job): void {
-    const lane = job.key === null ? undefined : this.#lanes.get(job.key);
-    if (lane === undefined) return;
-    if (lane[0] !== job) {
-      const index = lane.lastIndexOf(job);
-      if (index !== -1) lane.splice(index, 1);
-      return;
+    if (this.#admitted.delete(job)) this.#leaveLane(job);
+    else this.#held.delete(job);
+    for (const next of this.#held) {
+      if (!this.#fits(next)) return;
+      this.#held.delete(next);
+      if (next.state === "behind") this.#admit(next);
     }
-    lane.shift();
-    if (lane.length === 0) this.#lanes.delete(job.key!);
-    else if (lane[0]!.state === "behind") this.#offer(lane[0]!);
   }
 
   /** Takes a new map, and sorts the ready jobs anew if holders have changed. */
@@ -104,6 +103,28 @@ export class Backlog {
   /** Takes the job that `firsts` gave for a place. */
   take(place: string): void {
     this.#ready.get(place)!.removeFirst();
+  }
+
+  #fits({ keyRule }: Job): boolean {
+    return this.#admitted.size === 0 || keyRule === this.#keyRule;
+  }
+
+  #admit(job: Job): void {
+    this.#admitted.add(job);
+    this.#keyRule = job.keyRule;
+    const lane = job.key === null ? undefined : this.#lanes.get(job.key);
+    if (lane !== undefined) return void lane.push(job);
+    if (job.key !== null) this.#lanes.set(job.key, [job]);
+    this.#offer(job);
+  }
+
+  #leaveLane(job: Job): void {
+    if (job.key === null) return;
+    const lane = this.#lanes.get(job.key)!;
+    if (lane[0] !== job) return void lane.splice(lane.lastIndexOf(job), 1);
+    lane.shift();
+    if (lane.length === 0) this.#lanes.delete(job.key);
+    else if (lane[0]!.state === "behind") this.#offer(lane[0]!);
   }
 
   #offer(job: Job): void {

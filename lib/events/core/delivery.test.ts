@@ -160,7 +160,7 @@ test("a change of shardBy under a backlog is logged once", () => {
     world.deploy(["a"], "s", options);
   }
   world.settle();
-  expect(world.log).toEqual([expect.stringContaining("waiting events keep their old keys")]);
+  expect(world.log).toEqual([expect.stringContaining("new events wait for all earlier ones")]);
 });
 
 test("a dropped event that waited for a retry frees its key", () => {
@@ -178,7 +178,7 @@ test("a dropped event that waited for a retry frees its key", () => {
 test("publishing fails, retryably, while 100,000 events or 1 GiB wait", () => {
   const fill = (payload: Uint8Array): number => {
     const { core } = new EventWorld(1, ["a"]).node("a").agent!;
-    const jobs: NewEvent["jobs"] = [{ handler: "found s.handle", key: null }];
+    const jobs: NewEvent["jobs"] = [{ handler: "found s.handle", key: null, keyRule: "" }];
     let count = 0;
     const add = () => core.publish({ id: `${count}`, publishedAtMs: 0, payload, jobs, isRevived: false }, () => {});
     expect(() => {

@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import { hasSameKeys } from "../../schema/mod.ts";
+import { keyRuleOf } from "../../schema/mod.ts";
 import type { Backlog, Job } from "./backlog.ts";
 import type { EventHost } from "./event_host.ts";
 import { ORPHAN_MS, SUSPECT_CRASHES, WINDOW } from "./event_limits.ts";
@@ -90,10 +90,8 @@ export class Dispatcher {
   }
 
   #warnOfNewKeys({ options }: Backlog, handler: KnownHandler): void {
-    if (options?.shardBy === undefined || hasSameKeys(options, handler.options)) return;
-    this.host.log(
-      `warn: shardBy or ranges of ${handler.id} has changed: waiting events keep their old keys, so new ones may pass them`,
-    );
+    if (options === undefined || keyRuleOf(options) === keyRuleOf(handler.options)) return;
+    this.host.log(`warn: shardBy or ranges of ${handler.id} has changed: new events wait for all earlier ones`);
   }
 
   #wake(backlog: Backlog, handler: KnownHandler): void {

@@ -1,5 +1,5 @@
 import { type CellError, hashText } from "../../base/mod.ts";
-import { eventKey, isForHandler } from "../../schema/mod.ts";
+import { eventKey, isForHandler, keyRuleOf } from "../../schema/mod.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import type { EventHost, WaitingEvent } from "./event_host.ts";
 import { KEY_LENGTH_MAX, REPORT_MS } from "./event_limits.ts";
@@ -24,7 +24,7 @@ export function jobsFor(book: HandlerBook, event: string, valueOf: () => unknown
   return book.handlersOf(event).flatMap(({ id, options, variants }) => {
     const value = variants.some((one) => one.options.shardBy !== undefined) ? valueOf() : undefined;
     const isWanted = variants.some((one) => isForHandler(one.options, value));
-    return isWanted ? [{ handler: id, key: shortKey(eventKey(options, value)) }] : [];
+    return isWanted ? [{ handler: id, key: shortKey(eventKey(options, value)), keyRule: keyRuleOf(options) }] : [];
   });
 }
 

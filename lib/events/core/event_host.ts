@@ -24,6 +24,8 @@ export interface JobProgress {
 export interface StoredJob extends JobProgress {
   readonly handler: string;
   readonly key: string | null;
+  /** `keyRuleOf` the options that made the key. */
+  readonly keyRule: string;
 }
 
 /** An event with its unfinished jobs. */

@@ -1,7 +1,7 @@
 import { CellError, MIB, MinHeap } from "../../base/mod.ts";
 import { RETRIES } from "../../schema/mod.ts";
 import { Backlog, type Job, type OpenEvent } from "./backlog.ts";
-import type { EventHost, StoreChange, WaitingEvent } from "./event_host.ts";
+import type { EventHost, StoreChange, StoredJob, WaitingEvent } from "./event_host.ts";
 import {
   CRASHES_MAX,
   RETRY_MS_FIRST,
@@ -23,7 +23,7 @@ export interface NewEvent {
   readonly id: string;
   readonly publishedAtMs: number;
   readonly payload: Uint8Array;
-  readonly jobs: readonly { readonly handler: string; readonly key: string | null }[];
+  readonly jobs: readonly Pick<StoredJob, "handler" | "key" | "keyRule">[];
   /** It was a dead letter of these handlers. */
   readonly isRevived: boolean;
   /** The publishing service; undefined for a person. */
@@ -85,7 +85,7 @@ export class JobLedger {
       id,
       publishedAtMs,
       bytes: payload.length,
-      jobs: jobs.map(({ handler, key }) => ({ handler, key, attempts: 0, failures: 0, dueAtMs: 0 })),
+      jobs: jobs.map(({ handler, key, keyRule }) => ({ handler, key, keyRule, attempts: 0, failures: 0, dueAtMs: 0 })),
     };
     const event = this.#open(stored);
     if (publisher) this.#shares.add(publisher, event);
@@ -174,10 +174,10 @@ export class JobLedger {
 
   #open({ sequence, id, publishedAtMs, bytes, jobs }: WaitingEvent): OpenEvent {
     const event: OpenEvent = { sequence, id, publishedAtMs, bytes, jobs: [], open: jobs.length };
-    for (const { handler, key, attempts, failures } of jobs) {
+    for (const { handler, key, keyRule, attempts, failures } of jobs) {
       let backlog = this.backlogs.get(handler);
       if (backlog === undefined) this.backlogs.set(handler, backlog = new Backlog(handler));
-      const job: Job = { event, backlog, key, state: "new", attempts, failures, crashes: 0, dueMs: 0 };
+      const job: Job = { event, backlog, key, keyRule, state: "new", attempts, failures, crashes: 0, dueMs: 0 };
       event.jobs.push(job);
       backlog.jobs.add(job);
     }

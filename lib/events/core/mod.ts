@@ -15,6 +15,7 @@
  * **Invariants**, checked in `delivery_simulation.test.ts`:
  * - Every acknowledged event is handled or dead, for each handler that its node knew.
  * - An event starts only after the earlier ones of its key and node are done or dead. An instance never sees them go backwards.
+ * - After a change of `shardBy` or `ranges`, an event starts only after all that its node has keyed the earlier way (`shards.test.ts`).
  * - An instance never runs two events of one key, more than `WINDOW` events, or more than `maxConcurrency` of a handler.
  * - While all nodes know and reach each other, the whole cluster runs one event of a key at a time.
  */

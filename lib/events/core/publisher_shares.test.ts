@@ -11,7 +11,7 @@ test("a service fills nine tenths of the bytes that others leave, and gets them 
   const event = {
     publishedAtMs: 0,
     payload: new Uint8Array(MIB),
-    jobs: [{ handler: "h", key: null }],
+    jobs: [{ handler: "h", key: null, keyRule: "" }],
     isRevived: false,
   };
   let ids = 0;

@@ -176,3 +176,30 @@ test("a key that only one side of a trial wants stays on that side", () => {
   const holdersOf = (name: string) => [...new Set(keys(name).map((key) => map.holderOfKey(key)!.id))].sort();
   expect(["old", "new", "both"].map(holdersOf)).toEqual([["a/s@1"], ["a/s@2"], ["a/s@1", "a/s@2"]]);
 });
+
+test.each([
+  ["another field", { shardBy: "other" }, false],
+  ["no field", {}, false],
+  ["another field, before the agent restarted", { shardBy: "other" }, true],
+])("new events do not pass the waiting ones that were keyed by %s", (_, before, isRestarted) => {
+  const world = new EventWorld(1, ["a"]);
+  world.behave = ({ id, attempt }) => ({ ms: 100, result: id === "event-0" && attempt < 3 ? "failed" : "done" });
+  world.deploy(["a"], "s", before);
+  world.start("a/s@1");
+  for (const key of ["x", "y"]) world.publish("a", key);
+  world.pass(SECOND / 2);
+  world.deploy(["a"], "s", { shardBy: "key" });
+  const [, dropped] = ["x", "z", "y"].map((key) => world.publish("a", key));
+  world.pass(SECOND / 4);
+  expect(world.node("a").agent!.core.drop(dropped!.id)).toHaveLength(1);
+  dropped!.state = "refused";
+  world.pass(SECOND / 4);
+  if (isRestarted) {
+    world.crashAgent(world.node("a"));
+    world.startAgent(world.node("a"));
+  }
+  world.settle();
+  const [first, second] = world.attempts.slice(-2);
+  expect([first!.id, second!.id]).toEqual(["event-2", "event-4"]);
+  expect(second!.atMs - first!.atMs).toBeLessThan(100);
+});

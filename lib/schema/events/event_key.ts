@@ -16,9 +16,9 @@ export function eventKey({ shardBy, ranges }: Sharding, event: unknown): string 
   return `range ${ranges.filter((bound) => (value as number | bigint) >= bound).length}`;
 }
 
-/** Whether two releases of a handler give each event the same key. */
-export function hasSameKeys(one: Sharding, other: Sharding): boolean {
-  return one.shardBy === other.shardBy && String(one.ranges) === String(other.ranges);
+/** Equal for two releases of a handler that give each event the same key. It is stored with waiting events. */
+export function keyRuleOf({ shardBy = "", ranges = [] }: Sharding): string {
+  return `${shardBy} ${ranges}`;
 }
 
 function fieldOf(event: unknown, path: string): unknown {

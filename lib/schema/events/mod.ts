@@ -5,7 +5,7 @@
  * the options are read from the source (`typescript/`) and stand in the package's manifest. They are no part of a
  * fingerprint: a handler is an ordinary method to its callers.
  */
-export { eventKey, hasSameKeys, isForHandler } from "./event_key.ts";
+export { eventKey, isForHandler, keyRuleOf } from "./event_key.ts";
 export {
   type EventHandler,
   type EventType,
