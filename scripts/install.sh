@@ -24,9 +24,13 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-if [ -z "$prefix" ]; then
-  if [ "$(id -u)" = 0 ]; then prefix=/usr/local; else prefix=$HOME/.local; fi
-fi
+case $prefix in
+  "") if [ "$(id -u)" = 0 ]; then prefix=/usr/local; else prefix=$HOME/.local; fi ;;
+  /*) ;;
+  # Shells leave the ~ of --prefix=~/.local as it is.
+  "~" | "~/"*) prefix=$HOME${prefix#"~"} ;;
+  *) prefix=$PWD/$prefix ;;
+esac
 if [ -z "$from" ]; then
   [ -f "$0" ] || fail "expected the folder or the URL of a release, as in: ... | sh -s -- URL"
   from=$(dirname "$0")
@@ -81,7 +85,7 @@ else found=$(shasum -a 256 "$work/$archive")
 fi
 [ "${found%% *}" = "$expected" ] || fail "$archive is damaged: its SHA-256 is ${found%% *}, and SHA256SUMS says $expected"
 
-mkdir -p "$prefix/bin"
+mkdir -p "$prefix/bin" && [ -w "$prefix/bin" ] || fail "cannot write to $prefix/bin. Use sudo, or another --prefix"
 # Beside the old binary, then renamed: a worker that starts meanwhile finds a whole file. Programs may not run in $work.
 new=$prefix/bin/.cell.$$
 tar -xJOf "$work/$archive" cell >"$new" || fail "unpacking $archive failed. It takes tar and xz (Debian: xz-utils)"

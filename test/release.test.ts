@@ -98,3 +98,25 @@ test("install.sh installs nothing that is damaged or missing, and says what", as
   await Bun.write(join(folder, "SHA256SUMS"), "");
   expect(await refused()).toContain("this release has no cell-");
 });
+
+test.skipIf(!canMount)("install.sh names a folder that it cannot write, and does not blame the archive", async () => {
+  await using machine = new Machine();
+  const prefix = join(machine.folder, "prefix");
+  mkdirSync(prefix);
+  mkdirSync(join(prefix, "bin"), { mode: 0o555 });
+  const args = [join(await release(machine), "install.sh"), "--prefix", prefix];
+  // Root loses its rights in a namespace without users.
+  const { exit, stderr } = await machine.cell(args, { command: ["unshare", "-U", "sh"] });
+  expect(stderr).toEndWith(`install.sh: cannot write to ${prefix}/bin. Use sudo, or another --prefix\n`);
+  expect(exit).toBe(1);
+});
+
+test("install.sh makes a whole path of a relative prefix, and of a ~ that the shell has left", async () => {
+  await using machine = new Machine();
+  const script = join(await release(machine), "install.sh");
+  const home = join(machine.folder, "user");
+  for (const [given, meant] of [["here", join(machine.folder, "here")], ["~/.local", join(home, ".local")]]) {
+    const { stdout } = await machine.cell([script, `--prefix=${given}`], { command: ["sh"], env: { HOME: home } });
+    expect(stdout).toContain(`export PATH="${meant}/bin:$PATH"`);
+  }
+});
