@@ -137,8 +137,9 @@ dashboard-picture: build
 bytecode-order: build
 	@$(BUN) scripts/bytecode_order.ts $(OUT)
 
+# The archives of all platforms, or of PLATFORMS="linux-x64 darwin-arm64".
 release: node_modules/.installed
-	@$(BUN) scripts/release.ts
+	@$(BUN) scripts/release.ts $(PLATFORMS)
 
 # Copies beside the old binary and renames: a worker that starts meanwhile finds a whole file.
 install: build
