@@ -4,6 +4,7 @@ import { connectNucleus } from "../lib/agent_client/mod.ts";
 import { SECOND } from "../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
+import type { Program } from "./commands.ts";
 import { formatDuration, parseDuration } from "./duration_text.ts";
 import { MEMBERS_ACTIONS } from "./members_actions.ts";
 import { networkNotes } from "./network_notes.ts";
@@ -14,6 +15,7 @@ import { printJson, printLines } from "./stdout.ts";
 import { type Column, titledTable } from "./table.ts";
 import { stdoutWidth } from "./terminal.ts";
 import { UsageError } from "./usage_error.ts";
+import { warn } from "./warn.ts";
 import { watchFrames } from "./watch_frames.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -48,7 +50,7 @@ interface MembersOptions {
 }
 
 /** `cell members` */
-export function command(): AnyCommand {
+export function command(program: Program): AnyCommand {
   return createCommand("members", {
     description: "List the nodes of the cluster as this node sees them, take a node's right to be one away, " +
       "or choose the holders: the keys that admit, remove and renew nodes.",
@@ -79,6 +81,7 @@ export function command(): AnyCommand {
     .action(async (action, node, options) => {
       const { watch, json } = options;
       assertFits(action, node, options);
+      if (action === "remove") return await remove(program, node!, options.recovery);
       if (action !== undefined) return await act(action, node!, options);
       if (!watch) {
         await using nucleus = await connectNucleus();
@@ -119,18 +122,22 @@ function assertFits(action: Action | undefined, node: string | undefined, option
   }
 }
 
-async function act(action: Action, operand: string, { json, recovery, wait }: MembersOptions): Promise<void> {
-  if (action === "remove") return await remove(operand, recovery);
+async function act(
+  action: Exclude<Action, "remove">,
+  operand: string,
+  { json, recovery, wait }: MembersOptions,
+): Promise<void> {
   const { demote, listHolders, makeRecoveryKey, promote } = await import("./holders.ts");
   if (action === "holders") return await listHolders(json === true);
   await { promote, demote, recovery: makeRecoveryKey }[action](operand, { recovery, waitMs: wait ?? WAIT_MS });
 }
 
-async function remove(node: string, recovery: string | undefined): Promise<void> {
+async function remove(program: Program, node: string, recovery: string | undefined): Promise<void> {
   const key = recovery === undefined
     ? undefined
     : await (await import("./recovery_file.ts")).readRecoveryFile(recovery);
   await using nucleus = await connectNucleus();
+  const warningsFor = await (await import("./consensus/member_loss.ts")).lossWarnings(program);
   const { name, id, isAuthority } =
     await (key === undefined ? nucleus.removeMember(node) : nucleus.removeWithKey(node, key));
   say(
@@ -138,6 +145,7 @@ async function remove(node: string, recovery: string | undefined): Promise<void>
   );
   say("what runs on it goes on there; it can join again with a new token");
   if (isAuthority) say("its key is no holder any more. The holders that it promoted stay: check cell members holders");
+  warn(warningsFor({ id }));
 }
 
 /** What `cell members` prints. */

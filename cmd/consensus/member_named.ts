@@ -27,7 +27,8 @@ export async function membersWithNodes(store: StoreClient): Promise<MemberStatus
   });
 }
 
-function isOnNode(member: string, { id }: Member): boolean {
+/** Whether a member of the store belongs to a node. */
+export function isOnNode(member: string, { id }: Pick<Member, "id">): boolean {
   return member.startsWith(`${shortNodeId(id)}.`);
 }
 
