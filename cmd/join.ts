@@ -22,7 +22,7 @@ const POLL_MS = 50 * MS;
 const STDIN_BYTES_MAX = 16 * KIB;
 
 interface Joined {
-  readonly before: string;
+  readonly before: ClusterStatus;
   readonly status: ClusterStatus;
   readonly members: readonly Member[];
 }
@@ -52,14 +52,19 @@ export function command(): AnyCommand {
       const { before, status, members } = await join(invitation);
       if (json) return await printJson(status);
       const style = stderrStyle();
-      if (invitation !== undefined && status.node !== before) {
+      if (invitation !== undefined && status.node !== before.node) {
         say(
-          `another node is called ${before}, so this one is ${status.node}. To choose: id in node.toml, before joining`,
+          `another node is called ${before.node}, so this one is ${status.node}. To choose: id in node.toml, before joining`,
         );
       }
       say(
         `node ${style.bold(status.node)} (${shortNodeId(status.nodeId)}) is a member of ${describe(status, members)}`,
       );
+      if (before.state === "left" && before.cluster === status.cluster && before.nodeId !== status.nodeId) {
+        const earlier = shortNodeId(before.nodeId);
+        say(`this machine was node ${earlier}, and kept services wait for that node`);
+        say(`unless another machine has a copy of its keys: cell members remove ${earlier}`);
+      }
       say(style.dim("Try: cell members"));
     });
 }
@@ -69,13 +74,13 @@ async function read(words: readonly string[]): Promise<Invitation> {
   return readInvitation(words[0] === "-" ? [await tokenFromStdin(), ...words.slice(1)] : words);
 }
 
-/** What this node is now, and what it was called `before`. */
+/** What this node is now, and what it was `before`. */
 async function join(invitation: Invitation | undefined): Promise<Joined> {
   await using nucleus = await connectNucleus({ timeoutMs: JOIN_MS_MAX });
   const line = new ProgressLine();
   line.update(planOf(invitation));
   try {
-    const { node: before } = await nucleus.cluster();
+    const before = await nucleus.cluster();
     const status = await nucleus.join(invitation?.token, invitation?.address);
     return { before, status, members: await membersSoon(nucleus) };
   } finally {

@@ -1,6 +1,7 @@
 /** A kept service from a single machine into a cluster and out again. Each test goes on where the one before has ended. */
 import { afterAll, expect, test } from "bun:test";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { FleetStatus, InstanceStatus } from "../../lib/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { CRASHING_SOURCE, helloSource, PATIENT, untilKept, untilOffered, untilRunning } from "./kept_hello.ts";
@@ -118,4 +119,22 @@ test("on a node that has left, the service goes on and belongs to that node", as
   await bob.ok(["rm", "hello"]);
   expect(await pidsOf(bob)).toEqual([]);
   expect(await ann.call<string>("hello", "greet")).toBe("three!");
+});
+
+test("a renamed node says who it was, and the removal of that node ends the wait for it", async () => {
+  await using pair = await TestCluster.start({ dan: { network: PATIENT }, eve: { network: PATIENT } });
+  const [dan, eve] = [pair.node("dan"), pair.node("eve")];
+  await untilOffered(pair.nodes);
+  await dan.deploy("hello", helloSource("one"), ["--keep", "2", "--replace-after", "never"]);
+  await eve.ok(["leave"]);
+  await eve.ok(["down"]);
+  const settings = join(eve.home, "node.toml");
+  writeFileSync(settings, readFileSync(settings, "utf8").replace('"eve"', '"fay"'));
+  await eve.up();
+  const { stderr } = await eve.ok(["join", await dan.token()]);
+  const [, earlier] = /cell members remove (\w+)/.exec(stderr) ?? [];
+  expect(earlier).toBeDefined();
+  await untilKept(dan, ({ problems }) => problems.join().includes("eve is missing"), "the earlier node");
+  expect((await dan.ok(["members", "remove", earlier!])).stderr).not.toContain("warning");
+  await untilKept(dan, ({ problems, up }) => problems.length === 0 && up === 2, "nothing missing");
 });
