@@ -44,9 +44,8 @@ test("what the guide shows is what is printed, and its way out works when a majo
   expect(await machine.cell(["run", machine.write("script.ts", script)])).toMatchObject({ exit: 0, stdout: "blue\n" });
 
   const lines = [...section("When a majority is gone for good").matchAll(/^ {4}(.*)$/gm)].map(([, line = ""]) => line);
-  expect(lines).toHaveLength(7);
-  // The last one adds members: that is what other tests do.
-  for (const line of lines.slice(0, -1)) {
+  expect(lines).toHaveLength(6);
+  for (const line of lines) {
     if (line.startsWith("mv ")) {
       expect(line).toBe("mv ~/.cell/data/consensus consensus.old");
       renameSync(join(machine.home, "data/consensus"), join(machine.folder, "consensus.old"));

@@ -5,7 +5,8 @@ import type { Program } from "../commands.ts";
 import { markAnswered } from "../exit_code.ts";
 import { runningNucleus } from "../running_nucleus.ts";
 
-const STORE = "consensus";
+/** The store's service. */
+export const STORE = "consensus";
 /** How often it is looked whether a member is there. */
 const LOOK_MS = 200 * MS;
 

@@ -1,7 +1,7 @@
-import { CheckpointLoader } from "../kv/mod.ts";
 import { decodeMessage } from "../raft/mod.ts";
 import { assertAdmin, assertMemberCalls } from "./callers.ts";
 import { foundStore } from "./founding.ts";
+import { loadSnapshot } from "./snapshot_founding.ts";
 import type { StoreMember } from "./store_member.ts";
 import type { Roster } from "./roster.ts";
 import type { Submission } from "./replica/mod.ts";
@@ -46,9 +46,7 @@ export class GroupService {
 
   async restore(snapshot: AsyncIterable<Uint8Array>): ReturnType<typeof Api.restore> {
     await this.#assertAdmin();
-    const loader = new CheckpointLoader();
-    for await (const piece of snapshot) loader.add(piece);
-    const store = loader.finish();
+    const store = await loadSnapshot(snapshot);
     await this.member.restore(store);
     return { revision: store.revision };
   }

@@ -131,7 +131,7 @@ test("a snapshot fills a new store, which gives no number that the old one may h
   expect(held.fence).toBeGreaterThan(fence);
   expect(await client.call("write", [{ key: "b", value: "new" }])).toEqual({ revision: revision + 2 });
   expect((await rejection(client.call("restore", [snapshot()]))).message)
-    .toContain("this one has been written to. Stop its writers, also exactly-one services");
+    .toContain("this one has been written to. End it, move its folder away, and restore before");
 
   await members.stop(1);
   await members.start(1);

@@ -31,7 +31,8 @@
  *
  * **A backup is no member.** An old copy of a log has forgotten votes and acknowledged writes. So the files that say which member
  * and which store this is end in ".here", and no backup has them. A log without them is only data (`restored_store.ts`): it is
- * dropped where others have the store, and else a new store is made of it.
+ * dropped where others have the store, and else a new store is made of it. A snapshot becomes a store before any member runs
+ * (`snapshot_founding.ts`), since agents write to an empty one at once.
  *
  * **One store for a cluster** (`rivals.ts`). Machines that each have one may join one cluster. All nodes choose the same of the
  * stores by their names (`group_name.ts`). The others answer no clients from then on, and keep their data until an operator ends
@@ -43,3 +44,4 @@
  */
 export { ConsensusRole } from "./consensus_role.ts";
 export { admitStore, settleStore } from "./founding.ts";
+export { foundFromSnapshot } from "./snapshot_founding.ts";

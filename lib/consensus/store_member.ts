@@ -118,7 +118,7 @@ export class StoreMember {
     const { voters } = this.replica.status().configuration;
     if (revision > 0 || voters.length !== 1 || voters[0] !== this.id) {
       const found = revision > 0
-        ? "this one has been written to. Stop its writers, also exactly-one services, then make it anew"
+        ? "this one has been written to. End it, move its folder away, and restore before cell deploy consensus"
         : `this one has ${voters.length} members`;
       throw new CellError(
         "FAILED_PRECONDITION",

@@ -35,13 +35,15 @@ export async function saveSnapshot(client: StoreClient, path: string, consistenc
   }
 }
 
-/** Fills a new store with what `saveSnapshot` has saved; gives its revision. */
-export async function restoreSnapshot(client: StoreClient, path: string): Promise<number> {
+/** Gives a file of `saveSnapshot` to `restore`, which makes a store of it and returns its revision. */
+export async function restoreSnapshot(
+  path: string,
+  restore: (snapshot: AsyncIterable<Uint8Array>) => Promise<number>,
+): Promise<number> {
   const file = resolve(path);
   try {
     await using handle = await open(file);
-    const { revision } = await client.service.call("restore", [handle.createReadStream()]) as { revision: number };
-    return revision;
+    return await restore(handle.createReadStream());
   } catch (error) {
     throw failedFile("restoring the store from", file, error);
   }

@@ -1,4 +1,7 @@
 import { expect, test } from "bun:test";
+import { renameSync } from "node:fs";
+import { join } from "node:path";
+import { untilOffered } from "../fleet/kept_hello.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { untilVoters } from "./node_voters.ts";
 
@@ -82,4 +85,35 @@ test("a cluster is not healthy while its store has no majority, and each of its 
   expect((await one.ok(["health"])).stderr).toContain(`warn: ${line}`);
   await two.up();
   await untilHealth(0);
+});
+
+test("a removed node's member is warned of, and a snapshot founds the next store before any agent can write", async () => {
+  await using cluster = await TestCluster.start(3);
+  const [one, two, three] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+  await one.ok(["deploy", "consensus", "--instances", "2"]);
+  await untilVoters(one, "node-1", "node-2");
+  await one.ok(["kv", "put", "a", "b"]);
+  await untilOffered(cluster.nodes);
+  const source = "export const fence = (): number => Number(process.env.CELL_FENCE);";
+  await one.deploy("only", source, ["--keep", "exactly-one", "--where", "node=node-1"]);
+  const fence = await one.call<number>("only", "fence");
+  await one.ok(["consensus", "snapshot", "save", "store.snapshot"]);
+  await two.kill();
+  expect((await one.ok(["members", "remove", "node-2"])).stderr)
+    .toMatch(/warning: the store has lost 1 of its 2 members.*no majority/);
+
+  for (const command of ["stop", "rm"]) await one.ok([command, "consensus"]);
+  const restore = ["consensus", "snapshot", "restore"];
+  const data = join(one.home, "data", "consensus");
+  expect((await one.cell([...restore, "store.snapshot"])).stderr).toContain(`${data} is not empty`);
+  renameSync(data, join(one.folder, "consensus.old"));
+  expect((await three.cell([...restore, join(one.folder, "store.snapshot")])).stderr).toContain("from node-1");
+  expect(await one.cell([...restore, one.write("cut.snapshot", "no snapshot")])).toMatchObject({ exit: 1 });
+  expect((await one.ok([...restore, "store.snapshot"])).stderr).toContain("cell deploy consensus");
+  await one.ok(["deploy", "consensus", "--instances", "3"]);
+  await untilVoters(one, "node-1", "node-1", "node-3");
+  expect((await three.ok(["kv", "get", "a"])).stdout).toBe("b\n");
+  await until(async () => Number((await one.cell(["call", "only", "fence"])).stdout) > fence, "a greater fence");
+  expect((await one.ok(["members", "remove", "node-3"])).stderr)
+    .toMatch(/warning: the store has lost 1 of its 3 members.*cell consensus remove [0-9a-f]{8}\./);
 });

@@ -23,4 +23,4 @@ export { Commands, type CommandsOptions } from "./commands.ts";
 export type { Submission } from "./forwarded_commands.ts";
 export { Replica } from "./replica.ts";
 export type { Founding, ReplicaObserver, ReplicaOptions } from "./replica_options.ts";
-export { readWholeStore, type WholeStore } from "./saved_store.ts";
+export { readWholeStore, restoreStore, type WholeStore } from "./saved_store.ts";
