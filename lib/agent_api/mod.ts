@@ -36,5 +36,5 @@ export { NUCLEUS_SCHEMA } from "./nucleus_schema.ts";
 export type * from "./registry_api.ts";
 export { originIn, originVariable } from "./release_origin.ts";
 export type * from "./secrets_api.ts";
-export { type OpenTunnel, type TunnelLink, tunnelLink } from "./tunnel_link.ts";
+export { tunnelLink } from "./tunnel_link.ts";
 export { STOPPED_NOTE } from "./scaling_notes.ts";

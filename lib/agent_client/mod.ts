@@ -8,7 +8,7 @@
  *
  * This room loads neither the store nor the supervisor.
  */
-export { connectNucleus, type ConnectNucleusOptions, type NucleusClient } from "./connect_nucleus.ts";
+export { connectNucleus, type NucleusClient } from "./connect_nucleus.ts";
 export { RoleAgent } from "./role_agent.ts";
-export { awaitNucleus, startDetached, type StartedNucleus } from "./start_detached.ts";
+export { awaitNucleus, startDetached } from "./start_detached.ts";
 export { LOCK_VARIABLE, takeTitle, TITLE } from "./title.ts";

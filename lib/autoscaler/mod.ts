@@ -31,11 +31,11 @@
  *
  * `docs/decisions/0072-every-node-computes-the-shares.md` has the alternatives.
  */
-export { Autoscaler, type Outcome, type Situation } from "./autoscaler.ts";
-export { decodeDemand, type Demand, encodeDemand } from "./demand.ts";
-export type { MeteredInstance, Sample } from "./demand_meter.ts";
-export type { Decision, Explanation, NodeShare } from "./explanation.ts";
+export { Autoscaler, type Outcome } from "./autoscaler.ts";
+export { decodeDemand, encodeDemand } from "./demand.ts";
+export type { Sample } from "./demand_meter.ts";
+export type { Decision, Explanation } from "./explanation.ts";
 export { burstOf } from "./governor.ts";
 export { LOOK_MS } from "./scaling_pace.ts";
-export { COOLDOWN_MS_DEFAULT, MAX_DEFAULT, type Metric, type Policy } from "./scaling_policy.ts";
+export { COOLDOWN_MS_DEFAULT, MAX_DEFAULT, type Policy } from "./scaling_policy.ts";
 export type { Member } from "./shares.ts";

@@ -25,6 +25,6 @@
  * the same number may have other code in the backup. So a restore holds the agent's name, and refuses while instances
  * run. A backup can be made at any time.
  */
-export { restoreBackup, type RestoredBackup } from "./restore_backup.ts";
-export { type Settled, settleHome } from "./place_home.ts";
-export { type BackupOptions, writeBackup, type WrittenBackup } from "./write_backup.ts";
+export { restoreBackup } from "./restore_backup.ts";
+export { settleHome } from "./place_home.ts";
+export { writeBackup } from "./write_backup.ts";

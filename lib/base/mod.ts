@@ -28,16 +28,16 @@ export {
   withBuiltInLabels,
 } from "./conditions.ts";
 export { CONTROLS, escapeControl } from "./controls.ts";
-export { decodeText, type TextEncoding, textEncodingOf, wrongByte } from "./decode_text.ts";
+export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { durationMs, TIMER_MS_MAX } from "./duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
-export { assert, CellError, type CellErrorOptions, type Code, CODES, toCellError } from "./errors.ts";
+export { assert, CellError, type Code, CODES, toCellError } from "./errors.ts";
 export { formatAddress, ipText, packIp, PORT_MAX } from "./ip_text.ts";
 export { jsonText } from "./json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";
 export { MinHeap } from "./min_heap.ts";
 export { COMMAND_SERVICE, isInstanceOf, SERVICE_NAME } from "./name_rules.ts";
-export { didYouMean, editDistance, nearest } from "./near.ts";
+export { didYouMean, editDistance } from "./near.ts";
 export { compareBytes, compareText } from "./order.ts";
 export { truthOf } from "./truth.ts";
 export { type Bounds, optionError, validOptions } from "./valid_options.ts";

@@ -24,13 +24,11 @@ export {
   CAPSID_DEFAULTS,
   type CapsidSettings,
   NETWORK_CHOICES,
-  type NetworkChoice,
   parseCapsidSettings,
   type ResourceLimits,
   SANDBOX_CHOICES,
-  type SandboxChoice,
 } from "./capsid_settings.ts";
-export type { Confiner, Launch, SandboxLevel, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
+export type { Confiner, Launch, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
 export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
 export { launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";

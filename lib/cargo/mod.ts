@@ -24,9 +24,9 @@
  * every node.
  */
 export type { Reader } from "./box.ts";
-export { Cargo, type CargoOptions, type Spread } from "./cargo.ts";
+export { Cargo, type Spread } from "./cargo.ts";
 export { HOLDERS } from "./holder_order.ts";
 export { HOME_PACKAGES } from "./home_packages.ts";
 export { SealKey } from "./seal_key.ts";
-export type { SecretReaders, SettingsChange, Variables } from "./sealed_settings.ts";
+export type { SettingsChange, Variables } from "./sealed_settings.ts";
 export type { CargoCluster, KeptLoad, Load } from "./cargo_cluster.ts";

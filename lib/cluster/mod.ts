@@ -63,7 +63,7 @@
  * with its process. No call passes through this room, except those that are relayed.
  */
 export { type CargoHost, type CargoPeer, SEALED_FILE_BYTES_MAX } from "./cargo_peer.ts";
-export { Cluster, type ClusterOptions } from "./cluster.ts";
+export { Cluster } from "./cluster.ts";
 export { ClusterService } from "./cluster_service.ts";
 export type { EventAsker, EventLink, EventListener } from "./event_link.ts";
 export { HolderService } from "./holders/mod.ts";

@@ -21,7 +21,7 @@
  * **Adding a language** is a folder that exports a `Language`, a line in `languages.ts`, and a program for the suite in
  * `test/clients`, which all languages pass. The suite also runs its example in `docs/clients.md`.
  */
-export { type BuiltInMacro, builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
+export { builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
 export { generateClient, type GeneratedClient } from "./generate_client.ts";
 export { isGenerated, packageOf } from "./client_header.ts";
 export type { Language } from "./language.ts";

@@ -19,4 +19,4 @@
  * **Turned down** (docs/decisions/0069): a lease that the worker holds itself; an agent that kills the worker; a queue of
  * waiting nodes.
  */
-export { Tenures, type TenuresOptions } from "./tenures.ts";
+export { Tenures } from "./tenures.ts";

@@ -36,6 +36,6 @@ export { findAbove, foldersAbove, passedOver, realPath } from "./around.ts";
 export { objectionToPackage } from "./foreign_packages.ts";
 export { FOREIGN_SOURCE, ForeignSources } from "./foreign_sources.ts";
 export { HiddenPackages } from "./hidden_packages.ts";
-export { canOthersAddTo, type Found, lookAt, usersThatCount } from "./ownership.ts";
+export { canOthersAddTo, lookAt, usersThatCount } from "./ownership.ts";
 export { markedRootOf, projectRootOf } from "./project_root.ts";
 export { foreignCodePlugins, refuseForeignCode } from "./refuse_foreign_code.ts";

@@ -43,5 +43,5 @@ export { Fleet } from "./fleet.ts";
 export { FleetEditor } from "./fleet_editor.ts";
 export { FleetService } from "./fleet_service.ts";
 export type { RuleCheck } from "./kept_scaling.ts";
-export type { CargoSeam, DeploySeam, LeaseSeam, Prepared, Shipment } from "./seams.ts";
+export type { CargoSeam, DeploySeam, Prepared, Shipment } from "./seams.ts";
 export { sha256OfText } from "./sha256_of_text.ts";

@@ -23,8 +23,8 @@
  * **Turned down** (decision 0095): the command `git`, which every node would need and which unpacks without a limit; a
  * clone in the home, which needs locks and repair.
  */
-export { type GitAddress, parseGitAddress } from "./git_address.ts";
+export { parseGitAddress } from "./git_address.ts";
 export { GIT_FILES_BYTES_MAX } from "./git_limits.ts";
 export { isGitPath } from "./git_trees.ts";
-export { type Change, GitRepository, type RepositoryOptions } from "./git_repository.ts";
-export type { GitFiles, Selection } from "./git_job.ts";
+export { type Change, GitRepository } from "./git_repository.ts";
+export type { GitFiles } from "./git_job.ts";

@@ -69,18 +69,10 @@
  * 0.14 % of a core, among 10 nodes and, as each node probes one other at a time, among 1,000. Reading the record of an
  * unknown node takes 0.2 ms.
  */
-export type { ClockSkew } from "./clock_skew.ts";
-export type { Contact } from "./contact.ts";
-export { DEFAULT_MULTICAST, type MulticastOptions, seekCluster, seekKeyOf, type SeekOptions } from "./discovery/mod.ts";
+export { seekCluster } from "./discovery/mod.ts";
 export { EXCHANGE_BYTES_MAX } from "./exchange_message.ts";
 export { EXCHANGE_TIMEOUT_MS } from "./exchange_runner.ts";
-export { GossipNode, type GossipStats } from "./gossip_node.ts";
-export {
-  type Clocks,
-  type ClusterMember,
-  type GossipEvents,
-  type GossipOptions,
-  type GossipStreams,
-} from "./gossip_options.ts";
-export type { NodeFacts, NodeRecord } from "./node_record.ts";
+export { GossipNode } from "./gossip_node.ts";
+export type { ClusterMember, GossipEvents, GossipStreams } from "./gossip_options.ts";
+export type { NodeRecord } from "./node_record.ts";
 export { type StreamTarget, targetOf } from "./stream_target.ts";

@@ -60,7 +60,7 @@ export {
 } from "./home.ts";
 export { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings, type ListenAddress } from "./gateway_table.ts";
 export { isHost, meaningsOf, parseHostPort } from "./host_port.ts";
-export { initHome, type InitOptions, type InitResult, isHomeReadOnly, nodeIdOfHost } from "./init_home.ts";
+export { initHome, type InitResult, isHomeReadOnly, nodeIdOfHost } from "./init_home.ts";
 export {
   compareInstances,
   formatInstanceId,

@@ -25,10 +25,10 @@
  * text beside a kind that is written as text, text stays text; in unions of lists and a Map whose keys are not text, an
  * array that can be a list is one. No value becomes a prototype: `__proto__` is a key like any other.
  */
-export { type CommandArguments, readArguments } from "./arguments.ts";
+export { readArguments } from "./arguments.ts";
 export { exampleArguments, exampleWords } from "./example.ts";
-export { fromJson, type FromJsonOptions } from "./from_json.ts";
-export { type AssignableName, assignableNames, readNames } from "./assignable_names.ts";
+export { fromJson } from "./from_json.ts";
+export { assignableNames, readNames } from "./assignable_names.ts";
 export { argumentsFromJson, FROM_PROGRAM } from "./json_arguments.ts";
 export { fieldsParam, wholeType } from "./params.ts";
 export { innerType, isList, isObjectLike, namesWithin } from "./place.ts";

@@ -49,24 +49,15 @@
 export type { Answer, Page, Result } from "./answer.ts";
 export { decodeAnswer, encodeAnswer } from "./answer_codec.ts";
 export { CheckpointLoader } from "./checkpoint_loader.ts";
-export type {
-  Action,
-  Command,
-  Comparison,
-  Condition,
-  NumberedRequest,
-  Operation,
-  RangeOptions,
-  Transaction,
-} from "./command.ts";
+export type { Action, Command, Condition, NumberedRequest, Operation, RangeOptions, Transaction } from "./command.ts";
 export { decodeCommand, encodeCommand } from "./command_codec.ts";
 export type { KeyValue } from "./key_entry.ts";
-export type { Change, ChangeBatch } from "./history.ts";
+export type { Change } from "./history.ts";
 export { HOLDER_SHARE, LeaseClock } from "./lease_clock.ts";
-export { type Lease, noLease } from "./leases.ts";
+export { noLease } from "./leases.ts";
 export { KEY_BYTES_MAX, OPERATIONS_MAX, PIECE_BYTES_MAX, VALUE_BYTES_MAX } from "./store_limits.ts";
 export { enterQueue, lockKey, type LockPlace, placeInQueue } from "./lock_queue.ts";
-export { type Access, EVERYBODY, type Rule } from "./permissions.ts";
+export { type Access, EVERYBODY } from "./permissions.ts";
 export type { Selection } from "./selection.ts";
 export { DEFAULT_SETTINGS, type Settings } from "./store_settings.ts";
-export { KeyValueStore, type RangePage, type TooNew } from "./key_value_store.ts";
+export { KeyValueStore } from "./key_value_store.ts";

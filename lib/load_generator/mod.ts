@@ -12,4 +12,4 @@
  * some 70 ns, half of them the clock's. The histogram has a fixed number of buckets (`histogram.ts`), so a run of an
  * hour needs as much memory as one of a second.
  */
-export { type LoadOptions, type LoadResult, measureLoad } from "./measure.ts";
+export { type LoadResult, measureLoad } from "./measure.ts";

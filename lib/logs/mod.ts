@@ -24,11 +24,11 @@
  * or journald: not on every machine, another user's quota, no bound per instance. Compression: 8 MiB per instance are
  * the bound already.
  */
-export { followLogs, type FollowLogsOptions } from "./follow_logs.ts";
-export { LOG_BYTES_MAX, LogFile, type LogFileOptions, type WrittenStream } from "./log_file.ts";
-export { LINE_BYTES_MAX, type LogLine, type LogStream } from "./log_line.ts";
+export { followLogs } from "./follow_logs.ts";
+export { LOG_BYTES_MAX, LogFile } from "./log_file.ts";
+export { LINE_BYTES_MAX, type LogLine } from "./log_line.ts";
 export { assertInstanceLogged, loggedServices, removeLogs } from "./log_paths.ts";
-export { lastLines, LINES_MAX, readLogs, type ReadLogsOptions } from "./read_logs.ts";
+export { lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
 export { makeLogFiles } from "./turn_over.ts";
 export { WatchedLog } from "./watched_log.ts";
 export { appendSystemLine } from "./system_line.ts";

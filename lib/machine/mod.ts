@@ -28,7 +28,6 @@ export { withMeasuredRates } from "./measured_rates.ts";
 export { readProcesses } from "./process_readings.ts";
 export { type Increase, Increases } from "./reading_increase.ts";
 export {
-  type Figures,
   figuresOf,
   RECENT_MS_MAX,
   type RecentProcess,

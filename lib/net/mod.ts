@@ -45,7 +45,6 @@ export { FloodGate } from "./flood_gate.ts";
 export {
   type AnonymousPeer,
   describePeer,
-  type LineState,
   type Link,
   type LinkReceiver,
   type LinkTransport,

@@ -26,7 +26,5 @@
  * **The agent is a service.** `NucleusService` answers its API, whose schema is in `lib/agent_api`, and it is hosted as
  * a role (`lib/role`).
  */
-export { initHome, type InitOptions, type InitResult } from "../home/mod.ts";
 
-export type { RunNucleusOptions } from "./run_nucleus_options.ts";
 export { runNucleus } from "./run_nucleus.ts";

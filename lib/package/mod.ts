@@ -37,13 +37,13 @@
  */
 export { readArchive, storeArchive } from "./archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
-export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
+export { buildPackage, type BuiltPackage } from "./build_package.ts";
 export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./cluster_config.ts";
-export { DEPENDENCIES_MAX, type DependencyConfig } from "./dependency_config.ts";
+export type { DependencyConfig } from "./dependency_config.ts";
 export { checkEnvironment, parseEnvironment } from "./environment.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./macro_failure.ts";
 export { serveMacroRun } from "./macro_run.ts";
-export { MANIFEST_FILE, type PackageManifest } from "./manifest.ts";
+export { MANIFEST_FILE } from "./manifest.ts";
 export { assertRunsHere } from "./native_platform.ts";
 export {
   completePackage,
@@ -67,7 +67,7 @@ export { storedState } from "./package_draft.ts";
 export { packageFiles, storeFiles } from "./package_files.ts";
 export { prunePackages } from "./prune_packages.ts";
 export { assertCapsidPaths, CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./service_config.ts";
-export { packRole, roleOf, type RoleSource } from "./role_package.ts";
+export { packRole, roleOf } from "./role_package.ts";
 export { configIn, configOf, type SourceEntry, sourceEntry } from "./source_entry.ts";
 export { isLinkIntoPackage, showFiles } from "./shown_files.ts";
 export { type SourceSurvey, surveySource } from "./survey_source.ts";

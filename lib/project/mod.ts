@@ -29,8 +29,8 @@
  * **Invariants.** Nothing that a user wrote is ever overwritten. A file whose content would not change is not touched,
  * so that editors do not check again for nothing.
  */
-export { checkFiles, type CheckOptions, type CheckReport } from "./check_files.ts";
-export { type CreatedService, createService } from "./create.ts";
+export { checkFiles, type CheckReport } from "./check_files.ts";
+export { createService } from "./create.ts";
 export { recordServices } from "./declarations.ts";
 export { projectFolder } from "./folder.ts";
 export { showToEditors } from "./show_to_editors.ts";

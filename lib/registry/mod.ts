@@ -37,61 +37,30 @@ export { authorityKeyOf, exportAuthority } from "./authority_file.ts";
 export { addKey, type KeyChange, removeKey, revokeStolenKey } from "./change_keys.ts";
 export { signAliveIfDue } from "./alive_if_due.ts";
 export { type SearchHit, searchRegistry } from "./search_services.ts";
-export { type CurrentHistory, currentHistory, type HistorySource, refreshHistory } from "./ask_sources.ts";
+export { currentHistory, refreshHistory } from "./ask_sources.ts";
 export {
   admissionOf,
   authorPath,
-  compareHistories,
-  DEPENDENCIES_MAX,
-  type History,
-  HISTORY_BYTES_MAX,
-  HistoryError,
   isUsableKey,
   keysInForce,
   lineText,
-  type LockedRelease,
   type PublicKey,
-  type PublishedRelease,
-  readHistory,
   recordText,
-  type ReleaseBody,
-  type ReleaseCatalog,
-  type ReleaseDependency,
-  releasesByService,
   releasesOf,
-  type Resolution,
-  resolveReleases,
   shortKey,
   SignaturesMissing,
-  type Want,
   warningsOf,
 } from "./core/mod.ts";
-export { authorTitle, findService, type FoundService, knownAuthors } from "./find_author.ts";
-export {
-  existingSigner,
-  forgetOwnMirrors,
-  noteOwnAuthor,
-  type OwnSigner,
-  ownSigner,
-  requireHistory,
-  signRecord,
-} from "./own_signer.ts";
+export { authorTitle, findService, knownAuthors } from "./find_author.ts";
+export { existingSigner, forgetOwnMirrors, noteOwnAuthor, ownSigner, requireHistory } from "./own_signer.ts";
 export { storedHistory } from "./stored_histories.ts";
-export {
-  authorityOf,
-  authorNameOf,
-  distrustAuthor,
-  OWN_NAME,
-  trustAuthor,
-  type TrustedAuthor,
-  trustedAuthors,
-} from "./trusted_authors.ts";
+export { authorityOf, authorNameOf, distrustAuthor, OWN_NAME, trustAuthor, trustedAuthors } from "./trusted_authors.ts";
 export { serveBuild } from "./build/build_apart.ts";
-export { layOut, type PackageSource } from "./build/package_source.ts";
+export { layOut } from "./build/package_source.ts";
 export { GitMirror, mirrorText } from "./git/git_mirror.ts";
-export type { HistoryChange, PushedHistory } from "./git/push_history.ts";
+export type { PushedHistory } from "./git/push_history.ts";
 export { publishService } from "./publish_service.ts";
-export { type SourceHolder, verifyRelease } from "./verify_release.ts";
+export { verifyRelease } from "./verify_release.ts";
 export { installByName } from "./install/install_by_name.ts";
 export { ownReleases, renamedService } from "./install/installed_names.ts";
 export { emptyLock } from "./install/lock_file.ts";

@@ -23,6 +23,6 @@
  * end `stop` comes first, while calls are still answered, then the service drains and the name is given up, and `drained`
  * closes what the last calls needed. A successor finds nothing half done.
  */
-export { type HostOptions, hostRole, roleHandlers } from "./host_role.ts";
+export { hostRole, roleHandlers } from "./host_role.ts";
 export { type Role, type RoleHost } from "./role.ts";
-export { findRole, type RoleEntry, type RoleOption, roleSchema } from "./role_entry.ts";
+export { findRole, type RoleEntry, roleSchema } from "./role_entry.ts";

@@ -36,7 +36,7 @@ export {
   ROOTS_MAX,
   STATEMENTS_MAX,
 } from "./root_list.ts";
-export { type Ballot, ballotOf, type DemotionDraft, draftDemotion } from "./demotion_draft.ts";
+export { ballotOf, type DemotionDraft, draftDemotion } from "./demotion_draft.ts";
 export {
   type Demotion,
   type Grant,

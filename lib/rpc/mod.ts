@@ -51,28 +51,21 @@
  * over every transport too (`testing/test_transports.ts`).
  */
 export { type ClientOptions, createClient, type RpcClient } from "./client.ts";
-export { DEFAULT_LIMITS, DEFAULT_TIMEOUT_MS, type ServerLimits, STREAM_WINDOW_BYTES } from "./call_limits.ts";
+export { DEFAULT_LIMITS, DEFAULT_TIMEOUT_MS } from "./call_limits.ts";
 export type { CallOptions, FailedCall, Fallback } from "./pending_call.ts";
 export { type CallObserver, OVERTAKEN, type RunningCall } from "./call_observer.ts";
 export { isNewerCall } from "./client_connection.ts";
 export { LineWatch } from "./line_watch.ts";
 export { writeError } from "./error_payload.ts";
 export { LatencyHistogram } from "./latency_histogram.ts";
-export {
-  type CallTiming,
-  type Hello,
-  type LoadReport,
-  type MethodStats,
-  PROTOCOL_VERSION,
-  type ServerStats,
-} from "./reflection.ts";
+export type { CallTiming, Hello, MethodStats, ServerStats } from "./reflection.ts";
 export type { Handler, HandlerOptions } from "./served_method.ts";
 export { createServer, type RpcServer, type ServerLogEntry, type ServerOptions } from "./server.ts";
 export { serverLatencies } from "./server_latencies.ts";
 export { maybeStarted, notStarted } from "./not_started.ts";
 export { markNested } from "./nested_error.ts";
-export type { Caller, ProcessOrigin } from "./caller.ts";
-export { currentCall, openCall, outsideCalls, type ServerCall } from "./server_call.ts";
+export type { ProcessOrigin } from "./caller.ts";
+export { currentCall, openCall, outsideCalls } from "./server_call.ts";
 export {
   childContext,
   continueTrace,

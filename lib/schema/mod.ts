@@ -31,7 +31,7 @@
  * `print/` writes them as TypeScript, `pattern/` keeps regular expressions from hanging a process, `events/` describes
  * the events of a service.
  */
-export { type Change, compareMethods, compareSchemas, type MethodWithTypes } from "./compatibility/mod.ts";
+export { type Change, compareMethods, compareSchemas } from "./compatibility/mod.ts";
 export { type Codec, compileCheck, compileCodec, compileMethod, type MethodCodec, unknownCodec } from "./codec/mod.ts";
 export { type Alternative, type Decision, Row, rowOfPart, type Test } from "./decision.ts";
 export { READER_FORMS, schemaForEarlier } from "./earlier_readers.ts";
@@ -53,22 +53,6 @@ export {
 } from "./print/mod.ts";
 export { randomValue } from "./random_value.ts";
 export { partsOf, resolve, type ResolvedType, unionMembers } from "./resolve.ts";
-export {
-  type Annotations,
-  type BigintFormat,
-  type Definition,
-  type Definitions,
-  type IntegerFormat,
-  type ItemBounds,
-  type LengthBounds,
-  type Method,
-  type NumberBounds,
-  type Param,
-  type Property,
-  type Schema,
-  SCHEMA_FORMAT,
-  type TupleElement,
-  type Type,
-} from "./schema.ts";
+export type { Annotations, Definitions, ItemBounds, Method, Param, Schema, Type } from "./schema.ts";
 export { typeText } from "./type_text.ts";
 export { nilMeaning, type UnionPlan, unionPlan } from "./union.ts";

@@ -42,14 +42,14 @@
  * throws on import, never finishes loading or only declares things is an error that names file and line. Standard
  * output belongs to the user code; our own lines go to a `log`.
  */
-export { ACCESS_PATTERNS_MAX, isAllowed, parseAccessList } from "./access_list.ts";
+export { isAllowed, parseAccessList } from "./access_list.ts";
 export { directoryFor } from "./directory_for.ts";
 export { errorText } from "./error_text.ts";
 export { describeFailure, failedStart, guardStart, OPENING_MS } from "./failed_start.ts";
 export { holderOfPortIn } from "./port_holder.ts";
-export { handlersOf, type HandlersSource } from "./handlers.ts";
+export { handlersOf } from "./handlers.ts";
 export { ownService, setOwnService } from "./identity.ts";
-export { type Exports, importFile, type ImportOptions, WONDER_MS } from "./import_file.ts";
+export { importFile, WONDER_MS } from "./import_file.ts";
 export { type Instance, listInstances } from "./instances.ts";
 export { countersOf, passLastReading, takeLastReadings } from "./last_readings.ts";
 export { addMethodOptions, assertOptions, setMethodOptions } from "./handler_options.ts";
@@ -69,22 +69,21 @@ export {
   withoutEvents,
 } from "./publishing/mod.ts";
 export { ourImports } from "./imported_services.ts";
-export { aliasOf, installModules, type ModulesOptions } from "./modules.ts";
+export { aliasOf, installModules } from "./modules.ts";
 export { assertRunnable, serveDefaultExport } from "./runnable.ts";
 export { assertCalledName, ownNameOf } from "./federation/mod.ts";
 export { findPinnedSchema } from "./pinned.ts";
 export { connectService, openService } from "./remote.ts";
-export { readSchema, runFile, type RunOptions, type RunOutcome } from "./run.ts";
+export { readSchema, runFile } from "./run.ts";
 export { cacheSchema, readSource } from "./read_source.ts";
 export { equipThread, passModulesToThreads } from "./threads.ts";
 export { setRuntimeOptions, tsconfigText } from "./runtime_tsconfig.ts";
-export { DRAIN_GRACE_MS, type RunningService, serve, type ServeOptions } from "./serve.ts";
+export { DRAIN_GRACE_MS, type RunningService, serve } from "./serve.ts";
 export { keyWarnings, type ServiceRouting, setCallerRouting, usableServiceRouting } from "./service_routing.ts";
 export { callHandlersAfter, endProcess, onEndingSignal, watchSignalHandlers } from "./signal_handlers.ts";
 export { drainOnSignals } from "./signals.ts";
 export { sourceFile } from "./source_file.ts";
-export { surviveUserFailures } from "./user_failures.ts";
-export { userFrames, withoutPackagePath } from "./user_frames.ts";
+export { userFrames } from "./user_frames.ts";
 export { openPortably } from "./portable_remote.ts";
 export { remoteFunctions } from "./remote_module.ts";
 export { compilePlugin, looseMetadataPlugin } from "./compile_plugin.ts";

@@ -99,13 +99,7 @@
  * Nothing of the poller runs while all connections sleep. The memory is given back when the connection is gone, however
  * either side died.
  */
-export {
-  dialLocal,
-  type DialLocalOptions,
-  listenLocal,
-  type ListenLocalOptions,
-  type LocalTransport,
-} from "./local.ts";
+export { dialLocal, listenLocal, type LocalTransport } from "./local.ts";
 export { RING_BYTES_MAX } from "./layout.ts";
 export { SHARED_BYTES_MAX } from "./memory_budget.ts";
 export { RingConsumer } from "./ring_consumer.ts";

@@ -32,4 +32,4 @@ export { assertOwnLog } from "./change_marks.ts";
 export { keptReleases } from "./kept_releases.ts";
 export { type OpenOptions } from "./open_database.ts";
 export { StateStore } from "./state_store.ts";
-export type { NewCandidate, NewRelease, NewService, StoredRelease, StoredService, StoredSettings } from "./stored.ts";
+export type { NewRelease, NewService, StoredRelease, StoredService, StoredSettings } from "./stored.ts";

@@ -25,11 +25,11 @@
  * **A lease is given up early** (`KeptLease`). Its holder may rely on four fifths of the time since it last asked. After
  * three fifths without an answer it is told to stop, so that it has the rest to do so.
  */
-export { type Addition, type CountingOperation, countInTxn } from "./count_in_txn.ts";
+export { type CountingOperation, countInTxn } from "./count_in_txn.ts";
 export { deleteAll } from "./delete_all.ts";
 export { KeptLease } from "./kept_lease.ts";
 export { restoreSnapshot, saveSnapshot } from "./snapshot_file.ts";
-export { isSilence, STORE_TIMEOUT_MS, StoreClient, type StoreClientOptions } from "./store_client.ts";
-export { type LockOptions, takeLock } from "./store_lock.ts";
-export { watchKeys, type WatchOptions } from "./store_watch.ts";
+export { isSilence, STORE_TIMEOUT_MS, StoreClient } from "./store_client.ts";
+export { takeLock } from "./store_lock.ts";
+export { watchKeys } from "./store_watch.ts";
 export type * from "../consensus/role_api.ts";

@@ -13,4 +13,4 @@
  * Turned down (decision 0080): OpenTelemetry's SDK in every worker, and spans that travel through the agent.
  */
 export { openTracer } from "./open_tracer.ts";
-export type { OtlpTracer, TracedProcess } from "./otlp_tracer.ts";
+export type { OtlpTracer } from "./otlp_tracer.ts";

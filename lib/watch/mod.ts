@@ -15,4 +15,4 @@
  * changes within some milliseconds count as one. Watching alone would go blind when a folder is replaced or the system
  * has no watches left, so the files are looked at every second as well.
  */
-export { superviseFile, type SuperviseOptions } from "./supervise_file.ts";
+export { superviseFile } from "./supervise_file.ts";

@@ -27,7 +27,7 @@ export type { CallerTotals, CallTotals, Durations, OutcomeTotals } from "./call_
 export { CANCEL_LATE, CANCEL_OVERTAKEN, Flag, type Frame, HEADER_BYTES, Kind } from "./frame.ts";
 export { FrameReader, type FrameSink } from "./frame_reader.ts";
 export { type Gene, geneOf } from "./gene.ts";
-export { type Goaway, GOAWAY_REASONS, type GoawayReason, readGoaway, writeGoaway } from "./goaway.ts";
+export { type Goaway, type GoawayReason, readGoaway, writeGoaway } from "./goaway.ts";
 export { beginFrame, endFrame, GOAWAY_BYTES_MAX, UPGRADE_BYTES_MAX } from "./frame_header.ts";
 export { Cursor, readUint, writeUint } from "./message_pack.ts";
 export { PRIORITIES, type Priority } from "./priority.ts";

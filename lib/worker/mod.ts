@@ -19,4 +19,4 @@
  * compiler and no database, and it reports its load over one connection with the codecs of a few methods.
  */
 export { playInside } from "./play_inside.ts";
-export { runWorker, type WorkerOptions } from "./run_worker.ts";
+export { runWorker } from "./run_worker.ts";

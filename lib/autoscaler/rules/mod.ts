@@ -5,7 +5,6 @@
 export {
   CPU_TARGET_MAX,
   isScaling,
-  type RuleFlaw,
   ruleFlaw,
   RULES,
   rulesAfter,

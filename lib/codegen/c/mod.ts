@@ -22,7 +22,7 @@ import { CTypes } from "./c_types.ts";
 
 export { passingOf, streamNames } from "./c_functions.ts";
 export { cModels } from "./c_models.ts";
-export { type CTypes, isCopied, isUnit } from "./c_types.ts";
+export { type CTypes, isUnit } from "./c_types.ts";
 
 const PREFIX = /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/;
 

@@ -20,18 +20,9 @@
  * **Invariants.** No packet makes `receive` throw. Every table, store and lookup has a named bound. Every lookup and write ends,
  * and calls back once. A packet is answered by at most one packet, and by a ping if its sender would get a place in the table.
  */
-export { type Bencode, decodeBencode, type Dictionary, encodeBencode } from "./bencode.ts";
+export { type Bencode, decodeBencode, encodeBencode } from "./bencode.ts";
 export { type Binary, fromHex, randomBinary, toBinary, toBytes, toHex } from "./binary.ts";
-export {
-  type Address,
-  addressText,
-  type Family,
-  familyOf,
-  hostOf,
-  packAddress,
-  portOf,
-  scopeOf,
-} from "./compact_address.ts";
+export { type Address, addressText, familyOf, hostOf, packAddress, portOf, scopeOf } from "./compact_address.ts";
 export { LOOKUP_BOUNDS_MS } from "./dht_counters.ts";
 export {
   type Cryptography,
@@ -44,8 +35,8 @@ export {
   targetOf,
   VALUE_BYTES_MAX,
 } from "./dht_item.ts";
-export { DhtNode, type DhtWorld } from "./dht_node.ts";
-export { type DhtOptions, K, type Limited } from "./dht_options.ts";
+export { DhtNode } from "./dht_node.ts";
+export type { DhtOptions, Limited } from "./dht_options.ts";
 export { type Id, ID_BYTES, sharedBits } from "./distance.ts";
 export { findItem, findPeers, isNewer, type ItemRequest, type ItemResult, type PeersResult } from "./item_search.ts";
 export { announcePeer, putItem, type WriteResult } from "./item_writes.ts";

@@ -6,5 +6,4 @@
  * its time and gives it back at the end. Only the default gateway of IPv4 is believed, and only if it has a private address.
  */
 export { defaultGateway } from "./default_gateway.ts";
-export type { Gateway } from "./port_lease.ts";
 export { PortMapper } from "./port_mapper.ts";

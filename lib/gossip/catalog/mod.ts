@@ -57,17 +57,8 @@
  * 80 to 115 µs with its Ed25519 signature; a service's 1,000 instances found in 2 to 5 µs; a node without anything gets
  * all in 11 rounds, 1.5 MB and 0.8 to 2 s. A catalogue of 100,000 entries (`measure.ts 100 1000`) has 96 MB of heap.
  */
-export { Catalog, type CatalogSetup, type Item } from "./catalog.ts";
-export {
-  type CatalogEntry,
-  type Health,
-  HEALTHS,
-  INSTANCE_LENGTH_MAX,
-  LOAD_MAX,
-  type NodeId,
-  type OwnEntry,
-} from "./entry.ts";
+export { Catalog, type Item } from "./catalog.ts";
+export { type CatalogEntry, type Health, LOAD_MAX, type OwnEntry } from "./entry.ts";
 export type { CatalogOptions } from "./catalog_options.ts";
-export { ITEM_BYTES_MAX, RECORD_BYTES_MAX, SIGNATURE_BYTES, type Signer, type Verifier } from "./record.ts";
 export { hasMore, SYNC_BYTES_MAX } from "./sync_message.ts";
-export { type CatalogReport, type CatalogStats, type Refusal, REPORTS_MAX } from "./tally.ts";
+export type { CatalogStats, Refusal } from "./tally.ts";

@@ -60,14 +60,7 @@
  * worth.
  */
 export type { Change, Effect } from "./membership_effect.ts";
-export {
-  ADDRESS_BYTES_MAX,
-  BROADCAST_BYTES_MAX,
-  BROADCASTS_MAX,
-  MEMBERS_MAX,
-  RECORD_BYTES_MAX,
-  RELAYS_MAX,
-} from "./packet_limits.ts";
+export { BROADCAST_BYTES_MAX, BROADCASTS_MAX, RECORD_BYTES_MAX } from "./packet_limits.ts";
 export {
   isLive,
   type MemberState,
@@ -75,9 +68,8 @@ export {
   type NodeId,
   type RecordFacts,
   type RecordReader,
-  type Self,
 } from "./member.ts";
 export { Membership } from "./membership.ts";
 export { LAN, LOCAL, type MembershipOptions, WAN } from "./membership_options.ts";
 export { DIGEST_BYTES, STATE_BYTES_MAX } from "./state_document.ts";
-export type { MembershipStats, Refusal } from "./stats.ts";
+export type { MembershipStats } from "./stats.ts";

@@ -35,5 +35,5 @@ export { DEFAULT_MULTICAST, type MulticastOptions, validateMulticast } from "./m
 export { MulticastReceiver } from "./multicast_receiver.ts";
 export { MulticastSender } from "./multicast_sender.ts";
 export { SeekAnswerer, type SeekKnowledge } from "./seek_answerer.ts";
-export { seekCluster, type SeekOptions } from "./seek_cluster.ts";
+export { seekCluster } from "./seek_cluster.ts";
 export { seekKeyOf } from "./seek_key.ts";

@@ -83,11 +83,11 @@
  * with 0x30. Bytes from outside are bounded before they are read, and no reader recurses.
  */
 export { alertError, alertOfErrorCode } from "./alert.ts";
-export { Authority, AUTHORITY_LIFETIME_MS, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
-export { type Certificate, CERTIFICATE_BYTES_MAX, readCertificate } from "./certificate.ts";
-export { createCredentials, createInstanceKey, type Credentials, type InstanceKey } from "./credentials.ts";
-export { formatIdentity, type Identity, parseIdentity, type VerifiedIdentity } from "./identity_uri.ts";
-export { ADDRESSES_MAX, formatToken, type JoinToken, parseToken, SECRET_BYTES } from "./join_token.ts";
+export { Authority, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
+export { type Certificate, readCertificate } from "./certificate.ts";
+export { createCredentials, createInstanceKey, type Credentials } from "./credentials.ts";
+export type { Identity, VerifiedIdentity } from "./identity_uri.ts";
+export { formatToken, type JoinToken, parseToken, SECRET_BYTES } from "./join_token.ts";
 export {
   createKeyPair,
   type KeyPair,
@@ -100,13 +100,7 @@ export {
   verifyRaw,
 } from "./key_pair.ts";
 export { readKeyFile } from "./read_key_file.ts";
-export {
-  INSTANCE_LIFETIME_MS,
-  type InstanceToCertify,
-  type IssuedInstance,
-  NodeIdentity,
-  verifyNodeSignature,
-} from "./node_identity.ts";
+export { INSTANCE_LIFETIME_MS, NodeIdentity, verifyNodeSignature } from "./node_identity.ts";
 export {
   type AdoptedIdentity,
   adoptIdentity,
@@ -120,19 +114,9 @@ export { createNodeRequest, NODE_REQUEST_BYTES_MAX, readNodeRequest } from "./no
 export { formatPem, readPem } from "./pem.ts";
 export { PROOF_BYTES_MAX, proveIdentity, verifyProof } from "./proof.ts";
 export { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
-export { readRevocation, type Revocation, REVOCATION_BYTES } from "./revocation.ts";
-export { REVOCATION_LIFETIME_MS, REVOCATIONS_MAX, RevocationSet } from "./revocation_set.ts";
-export {
-  createToken,
-  redeem,
-  type Redemption,
-  redemptionError,
-  TOKEN_LIFETIME_MS_MAX,
-  TOKEN_USES_MAX,
-  tokenIdOf,
-  type TokenOptions,
-  type TokenRecord,
-} from "./token_record.ts";
+export { type Revocation, REVOCATION_BYTES } from "./revocation.ts";
+export { REVOCATIONS_MAX, RevocationSet } from "./revocation_set.ts";
+export { createToken, redeem, redemptionError, tokenIdOf, type TokenRecord } from "./token_record.ts";
 export { Holding } from "./holding.ts";
 export { formatRecoveryKey, parseRecoveryKey, RECOVERY_SEED_BYTES } from "./recovery_key.ts";
 export { issuerOf, RootBook, ROOTS_BYTES_MAX } from "./root_book.ts";
@@ -140,4 +124,4 @@ export { memberTagOf } from "./root_statement.ts";
 export { canRecertify, recertify } from "./recertify.ts";
 export { createPinnedTrust, createTrust, fingerprintOf, type Trust } from "./trust.ts";
 export { verifyIdentity } from "./verify_identity.ts";
-export { type VerifiedNode, verifyNode } from "./verify_node.ts";
+export { verifyNode } from "./verify_node.ts";

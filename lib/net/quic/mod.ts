@@ -75,5 +75,5 @@
  */
 export { dialQuic, type DialQuicOptions } from "./dial_quic.ts";
 export { listenQuic, type ListenQuicOptions, type QuicListener } from "./listen_quic.ts";
-export { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
+export { DEFAULT_QUIC_OPTIONS } from "./quic_options.ts";
 export { closeQuicLinks, closeQuicLinksOf, type QuicLink } from "./quic_link.ts";

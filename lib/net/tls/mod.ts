@@ -59,14 +59,14 @@
  * `onLink`, or told to `onRefused`, or counted. Every stranger that is counted is uncounted exactly once. No
  * certificate, however broken, makes an anonymous peer. `data.started` is false in every error of `dialTls`.
  */
-export { bytePipe, type Carrier, type Exchange, type Pipe } from "./byte_pipe.ts";
+export { bytePipe } from "./byte_pipe.ts";
 export { DIAL_MS, dialTls, type DialTlsOptions } from "./dial_tls.ts";
-export { DEFAULT_TLS_LIMITS, type TlsLimits } from "./tls_limits.ts";
+export { DEFAULT_TLS_LIMITS } from "./tls_limits.ts";
 export { LinkRegistry } from "./link_registry.ts";
 export { listenTls, type ListenTlsOptions, type TlsListener } from "./listen_tls.ts";
-export type { Expected, Pin } from "./outgoing.ts";
+export type { Expected } from "./outgoing.ts";
 export { PIPE_BYTES } from "./pipe_outbox.ts";
-export { pipeToTcp, type PipeToTcpOptions, RELAY_CONNECT_MS, RELAY_IDLE_MS } from "./pipe_to_tcp.ts";
+export { pipeToTcp, RELAY_IDLE_MS } from "./pipe_to_tcp.ts";
 export type { CredentialsSource } from "./secure_options.ts";
 export { networkOf } from "./stranger_gate.ts";
 export { type PortRange, portsOf } from "./tcp.ts";

@@ -64,8 +64,7 @@
  * `promote` and `abort` durably before it gives the new spec, and when it could not, it tries that again itself.
  */
 export type { Effect, Exclusion, ExitStatus, InstanceId } from "./effect.ts";
-export { type CoreOptions, START_TIMEOUT_MS } from "./core_options.ts";
-export type { FoundInstance } from "./slots.ts";
-export type { ReleaseSpec, ScalingAdvice, ServiceSpec, SwapMode } from "./spec.ts";
+export { START_TIMEOUT_MS } from "./core_options.ts";
+export type { ScalingAdvice, ServiceSpec, SwapMode } from "./spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";
-export type { InstanceView, LoadReport, ScalingView, ServiceView } from "./view.ts";
+export type { InstanceView, ScalingView, ServiceView } from "./view.ts";

@@ -25,10 +25,10 @@
  */
 export { replaceFormerAgents } from "./former_agents.ts";
 export { countProcesses, type HeldPort, heldPorts } from "./held_ports.ts";
-export { findLeftovers, killOrphans, type Leftovers, seeOff, type WorkerProcess } from "./leftovers.ts";
+export { findLeftovers, killOrphans, seeOff } from "./leftovers.ts";
 export { reapPassedOn } from "./passed_on_children.ts";
 export { ping, type Pong } from "./ping.ts";
-export { Processes, type ProcessesOptions, type WorkerCode } from "./processes.ts";
+export { Processes } from "./processes.ts";
 export { isRunning, mayBeWorkerOf } from "./instance_processes.ts";
 export { processEntry } from "../../sys/mod.ts";
 export { Sandboxes } from "./sandboxes.ts";

@@ -10,4 +10,4 @@
  * Nothing here has state or knows what an id is.
  */
 export { quorumReached, quorumVote, type Voters } from "./joint.ts";
-export { majorityOf, majorityReached, majorityVote, type VoteResult } from "./majority.ts";
+export { majorityReached, majorityVote, type VoteResult } from "./majority.ts";

@@ -22,7 +22,7 @@ export { compareHistories } from "./compare_histories.ts";
 export { HistoryError } from "./history_error.ts";
 export { type HistoryLine, lineText, parseLine } from "./history_line.ts";
 export { type Judgement, judgeOffers, type Offer, type SourceName } from "./judge_offers.ts";
-export { DEPENDENCIES_MAX, HISTORY_BYTES_MAX, LINE_BYTES_MAX, MIRRORS_MAX } from "./record_limits.ts";
+export { HISTORY_BYTES_MAX, LINE_BYTES_MAX, MIRRORS_MAX } from "./record_limits.ts";
 export { isUsableKey, type SigningKey, signingKeyOf } from "./record_signature.ts";
 export {
   authorPath,
@@ -35,12 +35,6 @@ export {
   shortKey,
   type SourceSeal,
 } from "./registry_record.ts";
-export {
-  type LockedRelease,
-  type ReleaseCatalog,
-  type Resolution,
-  resolveReleases,
-  type Want,
-} from "./resolve_releases.ts";
+export { type LockedRelease, type ReleaseCatalog, resolveReleases, type Want } from "./resolve_releases.ts";
 export { admissionOf, revokeKey } from "./revoke_key.ts";
 export { bestClaim, type Claim, matchServices, queryWords, type ServiceMatch } from "./match_services.ts";

@@ -31,4 +31,4 @@ export { DOUBT_MS } from "./lineup.ts";
 export { HOPELESS_MS } from "./method_latency.ts";
 export { type Need, Pool } from "./pool.ts";
 export { speciesInOrder } from "./species.ts";
-export type { Clock, RouteCounters } from "./traffic.ts";
+export type { RouteCounters } from "./traffic.ts";

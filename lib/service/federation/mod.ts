@@ -17,4 +17,4 @@
 export { Exposure } from "./exposure.ts";
 export { DHT_SERVICE, FederatedDirectory, fetchRecord } from "./federated_directory.ts";
 export { assertCalledName, type ForeignName, isCalledName, ownNameOf, parseForeignName } from "./foreign_name.ts";
-export { formatRecord, RECORD_INSTANCES_MAX, type RecordedInstance, type ServiceRecord } from "./service_record.ts";
+export { formatRecord } from "./service_record.ts";

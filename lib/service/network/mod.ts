@@ -26,12 +26,12 @@
  * connections with calls in flight, and callers that wait for one, keep a process alive. An instance of this node is
  * listed once, by its lock.
  */
-export { type AgentState, ConnectedStream, type NodeAgent } from "./node_agent.ts";
-export { ClusterDirectory, type ClusterDirectoryOptions, type MachineDirectory } from "./cluster_directory.ts";
+export { ConnectedStream, type NodeAgent } from "./node_agent.ts";
+export { ClusterDirectory } from "./cluster_directory.ts";
 export { localAgent } from "./local_agent.ts";
 export { NetworkDialer } from "./network_dialer.ts";
-export { NetworkPresence, type NetworkPresenceOptions } from "./network_presence.ts";
-export { OwnMachine, type OwnMachineOptions } from "./own_machine.ts";
+export { NetworkPresence } from "./network_presence.ts";
+export { OwnMachine } from "./own_machine.ts";
 export { type CredentialsHold, holdCredentials } from "./held_credentials.ts";
 export { loadRelay, loadTransports } from "./load_transports.ts";
 export { notOnline } from "./not_online.ts";

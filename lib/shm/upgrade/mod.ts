@@ -21,8 +21,6 @@
  * few lines performs them (`lib/shm/move.ts`). So the tests try every message in every state.
  */
 export type { MailedMemory, UpgradeAction } from "./action.ts";
-export { ClientUpgrade, type ClientUpgradeOptions } from "./client_upgrade.ts";
-export { UPGRADE_VERSION } from "./fields.ts";
-export { type MemoryHandle, readUpgrade, type UpgradeMessage, writeUpgrade } from "./upgrade_message.ts";
-export { SECRET_BYTES } from "./secret_proof.ts";
-export { ServerUpgrade, type ServerUpgradeOptions } from "./server_upgrade.ts";
+export { ClientUpgrade } from "./client_upgrade.ts";
+export { readUpgrade, type UpgradeMessage, writeUpgrade } from "./upgrade_message.ts";
+export { ServerUpgrade } from "./server_upgrade.ts";
