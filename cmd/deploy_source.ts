@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { orElse } from "../lib/base/mod.ts";
 import { isServiceName, NUCLEUS } from "../lib/home/mod.ts";
 import { sourceEntry } from "../lib/package/mod.ts";
 import type { RoleEntry } from "../lib/role/mod.ts";
@@ -22,19 +23,10 @@ export type DeploySource = string | RoleEntry;
 export function deploySource(text: string, roles: readonly RoleEntry[]): DeploySource {
   if (existsSync(text) || !isServiceName(text)) return text;
   if (existsSync(`${text}.ts`)) return `${text}.ts`;
-  if (ownService() === text) return ".";
+  if (orElse(() => sourceEntry(".", undefined).name, undefined) === text) return ".";
   const role = roles.find(({ name }) => name === text);
   if (role !== undefined) return role;
   const instead = BUILT_IN.get(text);
   if (instead !== undefined) throw new UsageError(`${text} ${instead}`);
   return text;
-}
-
-/** The name of the service in the working folder; undefined when it is not clear that there is one. */
-function ownService(): string | undefined {
-  try {
-    return sourceEntry(".", undefined).name;
-  } catch {
-    return undefined;
-  }
 }

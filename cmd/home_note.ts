@@ -1,3 +1,4 @@
+import { orElse } from "../lib/base/mod.ts";
 import { holders, home, systemHomes } from "../lib/home/mod.ts";
 import { stderrStyle } from "./color.ts";
 import { say } from "./stderr.ts";
@@ -20,9 +21,5 @@ export function noteDefaultHome(): void {
 
 /** A home that cannot be looked into is for the command to complain of. */
 function isInUse(): boolean {
-  try {
-    return holders().length > 0;
-  } catch {
-    return false;
-  }
+  return orElse(() => holders().length > 0, false);
 }

@@ -1,4 +1,5 @@
 import { fstatSync } from "node:fs";
+import { orElse } from "../lib/base/mod.ts";
 
 /** File descriptors of the standard streams. */
 export const STDOUT = 1;
@@ -9,11 +10,7 @@ export const STDERR = 2;
  * rewritten, and node:tty's answer would cost 4 ms of every start.
  */
 export function isTerminal(fd: number): boolean {
-  try {
-    return fstatSync(fd).isCharacterDevice();
-  } catch {
-    return false;
-  }
+  return orElse(() => fstatSync(fd).isCharacterDevice(), false);
 }
 
 /** Whether a terminal can move its cursor. */

@@ -1,3 +1,4 @@
+import { orElse } from "../../lib/base/mod.ts";
 import type { Item, Value } from "../../lib/store_client/mod.ts";
 import { onOneLine } from "../without_controls.ts";
 
@@ -14,9 +15,5 @@ export function valueText(value: Value): string {
 
 /** Bytes that are text are kept as text, so that listings can show them. Either way they come back as they are. */
 export function valueOf(bytes: Uint8Array): Value {
-  try {
-    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return bytes;
-  }
+  return orElse(() => new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes), bytes);
 }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, tolerating } from "../../lib/base/mod.ts";
 import { serviceNameOf } from "../../lib/home/mod.ts";
 import {
   CONFIG_FILE,
@@ -27,7 +27,12 @@ export function dependenciesOfFile(
   const file = resolve(path);
   const config = configOf(file);
   return provideAndTell(
-    { file, folder: dirname(file), config, name: name ?? config.name ?? nameIfValid(file) },
+    {
+      file,
+      folder: dirname(file),
+      config,
+      name: name ?? config.name ?? tolerating(CellError, () => serviceNameOf(file)),
+    },
     options,
   );
 }
@@ -81,14 +86,4 @@ async function provideAndTell(source: Source, options: Options): Promise<Readonl
 async function provide({ config: { dependencies = {} }, ...source }: Source, options: Options) {
   const { provideDependencies } = await import("../../lib/registry/mod.ts");
   return await provideDependencies({ ...source, dependencies }, { ...options, warn: (line) => warn([line]) });
-}
-
-/** A script may have any name. */
-function nameIfValid(file: string): string | undefined {
-  try {
-    return serviceNameOf(file);
-  } catch (error) {
-    if (error instanceof CellError) return undefined;
-    throw error;
-  }
 }

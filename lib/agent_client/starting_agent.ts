@@ -1,5 +1,5 @@
 import { readlinkSync } from "node:fs";
-import { MS, SECOND } from "../base/mod.ts";
+import { MS, orElse, SECOND } from "../base/mod.ts";
 import { holderOf, home, NUCLEUS } from "../home/mod.ts";
 import { allPids, commandOf, environmentOf } from "../sys/mod.ts";
 
@@ -36,9 +36,5 @@ function isAgent(pid: number): boolean {
 }
 
 function programOf(pid: number): string | undefined {
-  try {
-    return readlinkSync(`/proc/${pid}/exe`);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => readlinkSync(`/proc/${pid}/exe`), undefined);
 }

@@ -1,9 +1,10 @@
 import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
+import { tolerating } from "../base/mod.ts";
 import { PREFIX_BYTES } from "../package/mod.ts";
 import { type BackupHead, CONTENT_BYTES_MAX, type EntryHead, FIRST_LINE } from "./backup_format.ts";
 import type { BackupEntry } from "./backup_store.ts";
-import { type FilePath, isGone } from "./file_path.ts";
-import { type OpenFile, openWithin } from "./open_within.ts";
+import { type FilePath, GONE } from "./file_path.ts";
+import { openWithin } from "./open_within.ts";
 
 const FILE_MODE = 0o600;
 const OWNER_BITS = 0o700;
@@ -29,13 +30,8 @@ export class BackupWriter implements Disposable {
 
   /** Saves a file, or a folder without what is in it, as it is now. */
   add({ path, source, mayGo = false, within }: BackupEntry): void {
-    let file: OpenFile;
-    try {
-      file = openWithin(source, within);
-    } catch (error) {
-      if (mayGo && isGone(error)) return;
-      throw error;
-    }
+    const file = tolerating(mayGo ? GONE : [], () => openWithin(source, within));
+    if (file === undefined) return;
     const { fd } = file;
     try {
       this.#isEmpty = false;

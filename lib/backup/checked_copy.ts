@@ -1,6 +1,7 @@
 import { Database } from "bun:sqlite";
 import { rmSync } from "node:fs";
-import { isGone } from "./file_path.ts";
+import { tolerating } from "../base/mod.ts";
+import { GONE } from "./file_path.ts";
 import { copyWithin } from "./open_within.ts";
 import { stampOf, textAt } from "./steady_copy.ts";
 
@@ -45,11 +46,7 @@ function generationOf(path: string): string {
 
 function copyIfThere(source: string, target: string, within: string): void {
   rmSync(target, { force: true });
-  try {
-    copyWithin(source, target, within);
-  } catch (error) {
-    if (!isGone(error)) throw error;
-  }
+  tolerating(GONE, () => copyWithin(source, target, within));
 }
 
 /** Opening the copy replays its log, as its service would after a restore. */

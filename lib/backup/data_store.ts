@@ -1,12 +1,13 @@
 import { existsSync, lstatSync, readdirSync, realpathSync, rmSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
+import { tolerating } from "../base/mod.ts";
 import { HERE_SUFFIX, home } from "../home/mod.ts";
 import { isLinkIntoPackage } from "../package/mod.ts";
 import { unusableBackup } from "./backup_error.ts";
 import type { BackupEntry, BackupStore } from "./backup_store.ts";
 import { type CheckedCopy, checkedCopy } from "./checked_copy.ts";
 import { copyWithLog } from "./copy_with_log.ts";
-import { fileName, type FilePath, isGone, pathIn, unreadable } from "./file_path.ts";
+import { fileName, type FilePath, GONE, pathIn, unreadable } from "./file_path.ts";
 import { isDatabase, steadyCopy } from "./steady_copy.ts";
 
 const FOLDER = "data";
@@ -81,7 +82,7 @@ function* fileEntries(path: string, found: Stats, copy: string, warn: Warn): Gen
     yield* unsteadyEntries(endings(source).map((suffix) => path + suffix), found, warn);
     return;
   }
-  const checked = isWhole ? WHOLE : unlessGone(() => checkedCopy(source, copy, within));
+  const checked = isWhole ? WHOLE : tolerating(GONE, () => checkedCopy(source, copy, within));
   if (checked !== undefined) {
     warnOfCopy(path, checked, warn);
     for (const suffix of endings(copy)) yield { path: path + suffix, source: copy + suffix };
@@ -134,18 +135,9 @@ function serviceFolderOf(path: FilePath): string {
 
 /** Undefined for what its service has removed meanwhile. */
 function statsOf(path: FilePath): Stats | undefined {
-  return unlessGone(() => lstatSync(pathIn(home(), path)));
+  return tolerating(GONE, () => lstatSync(pathIn(home(), path)));
 }
 
 function namesIn(folder: FilePath): FilePath[] {
-  return unlessGone(() => readdirSync(folder, { encoding: "buffer" }).map(fileName)) ?? [];
-}
-
-function unlessGone<T>(look: () => T): T | undefined {
-  try {
-    return look();
-  } catch (error) {
-    if (isGone(error)) return undefined;
-    throw error;
-  }
+  return tolerating(GONE, () => readdirSync(folder, { encoding: "buffer" }).map(fileName)) ?? [];
 }

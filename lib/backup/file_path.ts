@@ -15,10 +15,8 @@ export function fileName(bytes: Buffer): FilePath {
   return isUtf8(bytes) ? bytes.toString() : bytes;
 }
 
-/** Whether a file could not be reached because it, or a folder above it, was removed or replaced meanwhile. */
-export function isGone(error: unknown): boolean {
-  return ["ENOENT", "ENOTDIR", "ELOOP", "ENXIO"].includes(String(errorCode(error)));
-}
+/** The errors for a file that was removed or replaced meanwhile, or whose folder was. */
+export const GONE = ["ENOENT", "ENOTDIR", "ELOOP", "ENXIO"];
 
 /** The warning for a file that its service has closed or nested too deep. Throws any other error again. */
 export function unreadable(path: FilePath, error: unknown): string {

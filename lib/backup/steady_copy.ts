@@ -1,5 +1,6 @@
 import { fstatSync, readSync, statSync } from "node:fs";
-import { isGone } from "./file_path.ts";
+import { tolerating } from "../base/mod.ts";
+import { GONE } from "./file_path.ts";
 import { copyWithin, openWithin } from "./open_within.ts";
 
 /** The change counter of a SQLite database: https://sqlite.org/fileformat.html#the_database_header */
@@ -19,12 +20,9 @@ const PAUSE_MS = 5;
 export function steadyCopy(source: string, target: string, within: string): boolean {
   if (!isDatabase(source)) return false;
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    try {
-      if (copiedSteadily(source, target, within)) return true;
-    } catch (error) {
-      if (isGone(error)) return false;
-      throw error;
-    }
+    const isSteady = tolerating(GONE, () => copiedSteadily(source, target, within));
+    if (isSteady === undefined) return false;
+    if (isSteady) return true;
     Bun.sleepSync(PAUSE_MS);
   }
   return false;
@@ -56,13 +54,10 @@ function isChanging(path: string): boolean {
 
 /** Bytes of a file, one a character. Empty where there is no file; shorter where it ends before. */
 export function textAt(path: string, at: number, length: number): string {
-  try {
+  return tolerating(GONE, () => {
     using file = openWithin(path, undefined);
     if (!fstatSync(file.fd).isFile()) return "";
     const bytes = Buffer.alloc(length);
     return bytes.toString("latin1", 0, readSync(file.fd, bytes, 0, length, at));
-  } catch (error) {
-    if (isGone(error)) return "";
-    throw error;
-  }
+  }) ?? "";
 }

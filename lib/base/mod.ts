@@ -1,7 +1,7 @@
 /**
  * Small parts that every room may use. This room imports nothing and does no I/O. Look here before you write a helper.
  *
- *     errors    `CellError` with gRPC's codes, `assert`, `didYouMean` for a misspelt name
+ *     errors    `CellError` with gRPC's codes, `assert`, `didYouMean` for a misspelt name, `tolerating` for an expected failure
  *     units     `SECOND`, `MIB`; `durationMs` and `sizeBytes` read "2s" and "64MB"
  *     bytes     `Writer`, the buffer of frames; `ByteWriter` and `ByteReader` for records
  *     text      `decodeText` for users' files, `escapeControl` for terminals, `compareText`
@@ -49,5 +49,6 @@ export { sizeBytes } from "./size_bytes.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
 export { hashText, mixed } from "./text_hash.ts";
 export { TokenBucket } from "./token_bucket.ts";
+export { orElse, tolerating } from "./tolerating.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./units.ts";
 export { Writer } from "./writer.ts";

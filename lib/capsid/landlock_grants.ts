@@ -1,11 +1,11 @@
 import { readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { errorCode } from "../base/mod.ts";
+import { tolerating } from "../base/mod.ts";
 import type { LandlockAccess, LandlockRules } from "../sys/mod.ts";
 
 /** From the least to the most. */
 const ACCESSES = ["none", "list", "read", "write"] as const;
-const UNREACHABLE: ReadonlySet<string | undefined> = new Set(["ENOENT", "ENOTDIR", "EACCES", "ELOOP"]);
+const UNREACHABLE = ["ENOENT", "ENOTDIR", "EACCES", "ELOOP"];
 
 /** The access to a path and everything below it, unless a rule for a deeper path says otherwise. */
 export type PathRule = readonly [path: string, access: LandlockAccess | "none"];
@@ -41,12 +41,7 @@ export function landlockGrants(rules: readonly PathRule[]): Grant[] {
 
 /** The path as the kernel finds it, also when its last parts do not exist yet. */
 export function withoutLinks(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch (error) {
-    if (!UNREACHABLE.has(errorCode(error))) throw error;
-    return join(withoutLinks(dirname(path)), basename(path));
-  }
+  return tolerating(UNREACHABLE, () => realpathSync(path)) ?? join(withoutLinks(dirname(path)), basename(path));
 }
 
 function rank(access: Access): number {
@@ -55,11 +50,6 @@ function rank(access: Access): number {
 
 /** Links are left out: a grant would hold for the target, which may be the closed path. */
 function entriesOf(folder: string): string[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).filter((entry) => !entry.isSymbolicLink())
-      .map(({ name }) => name);
-  } catch (error) {
-    if (UNREACHABLE.has(errorCode(error))) return [];
-    throw error;
-  }
+  const entries = tolerating(UNREACHABLE, () => readdirSync(folder, { withFileTypes: true })) ?? [];
+  return entries.filter((entry) => !entry.isSymbolicLink()).map(({ name }) => name);
 }

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join } from "node:path";
-import { errorCode } from "../base/mod.ts";
+import { tolerating } from "../base/mod.ts";
 import { home, ownLock, runDirectory } from "../home/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
@@ -116,11 +116,7 @@ function openFolders(path: Buffer): void {
 
 /** `run/` is empty when nothing runs. */
 function removeIfEmpty(): void {
-  try {
-    rmdirSync(join(home(), "run", SANDBOXES_FOLDER));
-  } catch (error) {
-    if (!["ENOTEMPTY", "ENOENT", "EROFS"].includes(errorCode(error) ?? "")) throw error;
-  }
+  tolerating(["ENOTEMPTY", "ENOENT", "EROFS"], () => rmdirSync(join(home(), "run", SANDBOXES_FOLDER)));
 }
 
 function filesOf(ownFolder: string): string[] {

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, type Stats, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode, ifWellFormed, MINUTE } from "../base/mod.ts";
+import { ifWellFormed, MINUTE, tolerating } from "../base/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 import { Box } from "./box.ts";
 import { boxesOf, type BoxList, decodeBoxList, encodeBoxList } from "./box_list.ts";
@@ -26,12 +26,7 @@ export class Shelf {
   /** The bytes of a list or a box, unchecked. */
   read(id: string): Uint8Array | undefined {
     if (!isHash(id)) return undefined;
-    try {
-      return readFileSync(join(this.folder, id));
-    } catch (error) {
-      if (errorCode(error) === "ENOENT") return undefined;
-      throw error;
-    }
+    return tolerating(["ENOENT"], () => readFileSync(join(this.folder, id)));
   }
 
   list(id: string): BoxList | undefined {

@@ -1,5 +1,6 @@
-import { lstatSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { lstatSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { namesIfReadable } from "../sys/mod.ts";
 import { foldersAbove, realPath } from "./around.ts";
 import { isShared, usersThatCount } from "./ownership.ts";
 import { type Refusal, within } from "./refusal.ts";
@@ -35,7 +36,7 @@ export class ForeignSources {
   /** For the runtime: what others have put into the shared folders above the source. */
   refusals(): Refusal[] {
     const shared = this.#folders.filter((folder) => isShared(folder, this.#users));
-    const found = shared.flatMap((folder) => namesIn(folder).map((name) => join(folder, name)))
+    const found = shared.flatMap((folder) => namesIfReadable(folder).map((name) => join(folder, name)))
       .filter((path) => !this.#chosen.has(path) && this.#isForeign(path));
     const paths = new Set([...found, ...found.flatMap((path) => this.#targetOf(path))]);
     return [...Map.groupBy(paths, dirname)].flatMap(([folder, inside]) => {
@@ -65,14 +66,5 @@ export class ForeignSources {
       // It leads nowhere, or where this user cannot follow.
       return [];
     }
-  }
-}
-
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    // The runtime cannot look into it either.
-    return [];
   }
 }

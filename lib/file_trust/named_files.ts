@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CellError, MIB } from "../base/mod.ts";
+import { CellError, MIB, orElse } from "../base/mod.ts";
 
 const TEXT_BYTES_MAX = MIB;
 const TEXTS = /"(?:[^"\\]|\\.)*"/g;
@@ -30,9 +30,5 @@ function belongsTo(path: string, users: ReadonlySet<number>): boolean {
 }
 
 function parse(text: string): string {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return "";
-  }
+  return orElse(() => JSON.parse(text), "");
 }

@@ -1,7 +1,7 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import type { BunPlugin } from "bun";
-import { CellError } from "../base/mod.ts";
+import { CellError, orElse } from "../base/mod.ts";
 
 /** A file or folder from which nothing is imported. */
 export interface Refusal {
@@ -51,9 +51,5 @@ function escaped(path: string): string {
 
 /** Where the runtime finds a path that leads over links. */
 function realPaths(path: string): string[] {
-  try {
-    return [realpathSync(path) + (path.endsWith("/") ? "/" : "")];
-  } catch {
-    return [];
-  }
+  return orElse(() => [realpathSync(path) + (path.endsWith("/") ? "/" : "")], []);
 }

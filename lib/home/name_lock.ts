@@ -11,7 +11,7 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode, isDiskFull } from "../base/mod.ts";
+import { CellError, errorCode, isDiskFull, orElse, tolerating } from "../base/mod.ts";
 import { carriesSandboxMark, tryLockExclusive, unlessReadOnly } from "../sys/mod.ts";
 import { home } from "./home.ts";
 import { ownFolder } from "./own_folder.ts";
@@ -97,11 +97,7 @@ export function signLock(fd: number, record: LockRecord): void {
 
 /** What the last holder wrote into the lock file; undefined when nobody did. */
 export function recordOf(path: string): LockRecord | undefined {
-  try {
-    return parseRecord(readFileSync(path, "utf8"));
-  } catch {
-    return undefined;
-  }
+  return orElse(() => parseRecord(readFileSync(path, "utf8")), undefined);
 }
 
 /** Like `recordOf`, of a file that is open. */
@@ -188,11 +184,6 @@ function open(path: string, absent: "create" | "leave"): number | undefined {
 /** Whether the open file is the one that others find at `path`. */
 export function isStillThere(fd: number, path: string): boolean {
   const opened = fstatSync(fd);
-  try {
-    const found = lstatSync(path);
-    return found.ino === opened.ino && found.dev === opened.dev;
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return false;
-    throw error;
-  }
+  const found = tolerating(["ENOENT"], () => lstatSync(path));
+  return found?.ino === opened.ino && found.dev === opened.dev;
 }

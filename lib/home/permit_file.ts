@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readdirSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { ByteReader, ByteWriter, CellError, errorCode } from "../base/mod.ts";
+import { ByteReader, ByteWriter, CellError, tolerating } from "../base/mod.ts";
 import { tryLockExclusive } from "../sys/mod.ts";
 import { runDirectory } from "./home.ts";
 import { ownFolder } from "./own_folder.ts";
@@ -35,12 +35,7 @@ export class PermitFile {
   /** Undefined if there is none. A sandboxed worker can only read and lock it. */
   static open(service: string): PermitFile | undefined {
     const path = pathOf(service);
-    try {
-      return new PermitFile(path, openSync(path, ownFolder() === undefined ? "r+" : "r"));
-    } catch (error) {
-      if (errorCode(error) === "ENOENT") return undefined;
-      throw error;
-    }
+    return tolerating(["ENOENT"], () => new PermitFile(path, openSync(path, ownFolder() === undefined ? "r+" : "r")));
   }
 
   /** The services that have a file. */

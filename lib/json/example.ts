@@ -1,3 +1,4 @@
+import { orElse } from "../base/mod.ts";
 import {
   compileCheck,
   type Definitions,
@@ -184,11 +185,7 @@ function scalarText(name: string, type: Type, definitions: Definitions, nth = 0)
 
 /** A value from the generator, the same one every time; `otherwise` for types that it finds none for. */
 function drawn(type: Type, otherwise: unknown, nth = 0, definitions: Definitions = {}): unknown {
-  try {
-    return randomValue(type, definitions, () => (CHANCE + nth * CHANCE_STEP) % 1);
-  } catch {
-    return otherwise;
-  }
+  return orElse(() => randomValue(type, definitions, () => (CHANCE + nth * CHANCE_STEP) % 1), otherwise);
 }
 
 /** A number that keeps the type's constraints. */

@@ -1,3 +1,4 @@
+import { orElse } from "../base/mod.ts";
 import { type Definitions, resolve, type Type, unionPlan } from "../schema/mod.ts";
 import { typeOfAny } from "./members_of_json.ts";
 import { parseJson } from "./parse_json.ts";
@@ -46,11 +47,7 @@ function elementType(list: List): Type {
 }
 
 function parsedOr(text: string): unknown {
-  try {
-    return parseJson(text, "");
-  } catch {
-    return text;
-  }
+  return orElse(() => parseJson(text, ""), text);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { errorCode } from "../base/mod.ts";
+import { tolerating } from "../base/mod.ts";
 import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import type { LogPaths } from "./log_paths.ts";
 
@@ -27,13 +27,8 @@ export function partAt(paths: LogPaths, which: keyof LogPaths): FilePart | undef
  */
 export function readPart({ paths, inode, bornMs }: FilePart, position: number, length: number): Uint8Array | undefined {
   for (const path of [paths.current, paths.old]) {
-    let fd: number;
-    try {
-      fd = openSync(path, "r");
-    } catch (error) {
-      if (errorCode(error) === "ENOENT") continue;
-      throw error;
-    }
+    const fd = tolerating(["ENOENT"], () => openSync(path, "r"));
+    if (fd === undefined) continue;
     try {
       const { ino, birthtimeMs } = fstatSync(fd);
       if (ino !== inode || birthtimeMs !== bornMs) continue;

@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, openSync, renameSync, statSync, truncateSync, writeSync } from "node:fs";
-import { errorCode, KIB, MIB } from "../base/mod.ts";
+import { KIB, MIB, tolerating } from "../base/mod.ts";
 import { redirect } from "../sys/mod.ts";
 import { cutLine } from "./cut_line.ts";
 import { LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
@@ -216,9 +216,5 @@ function redirectOutput(fd: number): void {
 
 /** Another writer of the same file may have done it in this very moment. */
 function moveAside({ current, old }: LogPaths): void {
-  try {
-    renameSync(current, old);
-  } catch (error) {
-    if (errorCode(error) !== "ENOENT") throw error;
-  }
+  tolerating(["ENOENT"], () => renameSync(current, old));
 }

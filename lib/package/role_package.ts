@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode } from "../base/mod.ts";
+import { tolerating } from "../base/mod.ts";
 import { assertUserServiceName } from "../home/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import type { BuiltPackage } from "./build_package.ts";
@@ -52,12 +52,7 @@ export function packRole({ role, schema, swap, env }: RoleSource): BuiltPackage 
 
 /** The role that a stored package stands for; undefined for a user's code, and for a package that is missing. */
 export function roleOf(sha256: string): string | undefined {
-  try {
-    return readFileSync(join(packagePath(sha256), ROLE_FILE), "utf8").trim();
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return undefined;
-    throw error;
-  }
+  return tolerating(["ENOENT"], () => readFileSync(join(packagePath(sha256), ROLE_FILE), "utf8").trim());
 }
 
 function substituteCode(role: string, methods: readonly string[]): string {

@@ -1,6 +1,6 @@
 import { lstatSync, mkdirSync, readlinkSync, renameSync, rmdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { SECOND } from "../base/mod.ts";
+import { orElse, SECOND } from "../base/mod.ts";
 import { dataDirectory, HERE_SUFFIX, holdersOf } from "../home/mod.ts";
 import { textIfReadable } from "../sys/mod.ts";
 import type { Package } from "./open_package.ts";
@@ -88,9 +88,5 @@ function replace(path: string, make: (draft: string) => void): void {
 }
 
 function targetOf(link: string | Buffer): string | undefined {
-  try {
-    return readlinkSync(link);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => readlinkSync(link), undefined);
 }

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
-import { CellError } from "../base/mod.ts";
+import { CellError, orElse } from "../base/mod.ts";
 import { serviceNameOf } from "../home/mod.ts";
 import { sourceFile } from "../service/mod.ts";
 import { lookAt, usersThatCount } from "../file_trust/mod.ts";
@@ -122,9 +122,5 @@ function sourcesIn(folder: string): string[] {
 
 /** False also for what cannot be looked at: reading it as a file says why. */
 function isFolder(path: string): boolean {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return false;
-  }
+  return orElse(() => statSync(path).isDirectory(), false);
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { CellError, SECOND } from "../base/mod.ts";
+import { CellError, orElse, SECOND } from "../base/mod.ts";
 import { cacheDirectory, serviceNameOf } from "../home/mod.ts";
 import { declareModule, type Schema } from "../schema/mod.ts";
 import { configFileOf, loadService, problemLines, SchemaErrors } from "../schema/typescript/mod.ts";
@@ -148,7 +148,7 @@ async function readExports(
 ): Promise<Pick<CheckReport, "problems" | "warnings">> {
   try {
     const { warnings = [] } = await loadService(file, {
-      name: nameOf(file),
+      name: orElse(() => serviceNameOf(file), NAMELESS),
       cacheDirectory: cacheDirectory(),
       remoteDeclarations: (name) => {
         const schema = schemas.get(name);
@@ -176,14 +176,6 @@ function problemOf({ file, line, column, path, message, hint, excerpt }: SchemaE
     hint: hint === "" ? undefined : hint,
     excerpt,
   };
-}
-
-function nameOf(file: string): string {
-  try {
-    return serviceNameOf(file);
-  } catch {
-    return NAMELESS;
-  }
 }
 
 function withExcerpt(problem: Problem): Problem {

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { CONTROLS } from "../base/mod.ts";
+import { CONTROLS, orElse } from "../base/mod.ts";
 import { formatInstanceId, instanceOfProcess } from "../home/mod.ts";
 import { allPids, mentionsPort, openPorts, socketsOf } from "../sys/mod.ts";
 import { listenFailureOf } from "./listen_failure.ts";
@@ -50,9 +50,5 @@ function nameOf(pid: number): string {
 
 /** The name that a process has given itself, which may hold anything. */
 function commandOf(pid: number): string {
-  try {
-    return readFileSync(`/proc/${pid}/comm`, "utf8").trim().replace(UNSEEN, "?");
-  } catch {
-    return "which has ended";
-  }
+  return orElse(() => readFileSync(`/proc/${pid}/comm`, "utf8").trim().replace(UNSEEN, "?"), "which has ended");
 }

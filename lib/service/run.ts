@@ -1,3 +1,4 @@
+import { orElse } from "../base/mod.ts";
 import { assertUserServiceName, type Claim, claimName, markDescendants, serviceNameOf } from "../home/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { problemLines, type ReadResult, SchemaErrors } from "../schema/typescript/mod.ts";
@@ -169,9 +170,5 @@ async function runService(
 }
 
 function nameForReading(path: string): string {
-  try {
-    return serviceNameOf(path);
-  } catch {
-    return NAMELESS;
-  }
+  return orElse(() => serviceNameOf(path), NAMELESS);
 }

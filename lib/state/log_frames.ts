@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import { errorCode } from "../base/mod.ts";
+import { tolerating } from "../base/mod.ts";
 
 /** The format of SQLite's log: https://sqlite.org/fileformat.html#the_write_ahead_log */
 const HEADER_BYTES = 32;
@@ -21,7 +21,7 @@ export interface LogFrame {
 
 /** The pages in the log at `path` that SQLite would read: it ends at the first one whose checksum is wrong. */
 export function* framesOf(path: string): Generator<LogFrame, void, void> {
-  const fd = openIfThere(path);
+  const fd = tolerating(["ENOENT"], () => openSync(path, "r"));
   if (fd === undefined) return;
   try {
     const header = new DataView(new ArrayBuffer(HEADER_BYTES));
@@ -60,15 +60,6 @@ class LogSum {
 
   isAt(bytes: DataView, at: number): boolean {
     return bytes.getUint32(at) === this.#first && bytes.getUint32(at + 4) === this.#second;
-  }
-}
-
-function openIfThere(path: string): number | undefined {
-  try {
-    return openSync(path, "r");
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return undefined;
-    throw error;
   }
 }
 

@@ -1,5 +1,5 @@
 import { closeSync, fchmodSync, ftruncateSync, openSync, readlinkSync, statSync } from "node:fs";
-import { errorCode } from "../base/mod.ts";
+import { errorCode, orElse } from "../base/mod.ts";
 import { attempt, errnoName, lastError } from "./errno.ts";
 import { MappedMemory } from "./mapped_memory.ts";
 import { memoryFunctions } from "./memory_functions.ts";
@@ -52,11 +52,7 @@ export function receiveMemfd(fd: number, byteCount: number): SharedMemory {
 
 /** Whether the kernel lets this process open the descriptors of a peer. It guards a process's `exe` by the same rule. */
 export function canOpenMemfdOf({ pid }: Credentials): boolean {
-  try {
-    return pid > 0 && readlinkSync(`/proc/${pid}/exe`) !== "";
-  } catch {
-    return false;
-  }
+  return orElse(() => pid > 0 && readlinkSync(`/proc/${pid}/exe`) !== "", false);
 }
 
 function mapVerified(fd: number, handleFd: number, byteCount: number, what: string): SharedMemory {

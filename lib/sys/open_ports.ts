@@ -1,4 +1,5 @@
 import { readlinkSync } from "node:fs";
+import { orElse } from "../base/mod.ts";
 import { namesIfReadable, textIfReadable } from "./if_readable.ts";
 
 /** A socket that takes connections, in /proc/net/tcp. */
@@ -41,10 +42,6 @@ export function mentionsPort(text: string, port: number): boolean {
 /** The inodes of the sockets that a process has open; none of one that cannot be looked into. */
 export function socketsOf(pid: number): string[] {
   return namesIfReadable(`/proc/${pid}/fd`).flatMap((fd) => {
-    try {
-      return /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? [];
-    } catch {
-      return [];
-    }
+    return orElse(() => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? [], []);
   });
 }

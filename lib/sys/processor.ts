@@ -1,4 +1,4 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, tolerating } from "../base/mod.ts";
 import { textIfReadable } from "./if_readable.ts";
 import { libc } from "./libc.ts";
 import { isMarkedAsSandboxed } from "./sandbox_mark.ts";
@@ -18,12 +18,12 @@ export function yieldProcessor(): void {
  */
 export function leaveProcessor(): boolean {
   if (process.platform !== "linux" || mayHaveForeignFilter()) return false;
-  const allowed = unlessRefused(affinity);
-  const processor = unlessRefused(currentProcessor);
+  const allowed = tolerating(CellError, affinity);
+  const processor = tolerating(CellError, currentProcessor);
   if (allowed === undefined || processor === undefined || !trySetAffinity(without(allowed, processor))) return false;
   // The kernel remembers a mask, and would keep the thread from processors that its control group is given later.
   trySetAffinity(new Uint8Array(MASK_BYTES).fill(0xff));
-  const isRestored = unlessRefused(affinity)?.every((bits, index) => bits === allowed[index]);
+  const isRestored = tolerating(CellError, affinity)?.every((bits, index) => bits === allowed[index]);
   // The kernel refuses the old mask if the control group has lost all of its processors meanwhile.
   if (!isRestored) trySetAffinity(allowed);
   return true;
@@ -54,16 +54,6 @@ function mayHaveForeignFilter(): boolean {
   return !(isMarkedAsSandboxed() && /^Seccomp_filters:\s1$/m.test(status));
 }
 
-/** The result of a system call; undefined if the kernel refuses it. */
-function unlessRefused<T>(call: () => T): T | undefined {
-  try {
-    return call();
-  } catch (error) {
-    if (error instanceof CellError) return undefined;
-    throw error;
-  }
-}
-
 function affinity(): Uint8Array {
   const mask = new Uint8Array(MASK_BYTES);
   systemCall("asking which processors this thread may use", "sched_getaffinity", 0, MASK_BYTES, mask);
@@ -73,7 +63,7 @@ function affinity(): Uint8Array {
 /** False if the kernel refuses. */
 function trySetAffinity(mask: Uint8Array): boolean {
   const attempted = "choosing this thread's processors";
-  return unlessRefused(() => systemCall(attempted, "sched_setaffinity", 0, MASK_BYTES, mask)) !== undefined;
+  return tolerating(CellError, () => systemCall(attempted, "sched_setaffinity", 0, MASK_BYTES, mask)) !== undefined;
 }
 
 function without(mask: Uint8Array, processor: number): Uint8Array {

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode } from "../base/mod.ts";
+import { errorCode, tolerating } from "../base/mod.ts";
 
 /** No file has this name. */
 const NOBODY = ".no-such-file";
@@ -43,9 +43,5 @@ function unescaped(path: string): string {
  * fail: whatever it keeps was there for others, who find nobody behind it.
  */
 export function unlessReadOnly(change: () => void): void {
-  try {
-    change();
-  } catch (error) {
-    if (errorCode(error) !== "EROFS") throw error;
-  }
+  tolerating(["EROFS"], change);
 }

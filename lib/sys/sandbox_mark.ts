@@ -1,4 +1,5 @@
 import { readlinkSync } from "node:fs";
+import { orElse } from "../base/mod.ts";
 import { lastError } from "./errno.ts";
 import { textIfReadable } from "./if_readable.ts";
 import { type Errno, openLibrary } from "./open_library.ts";
@@ -86,9 +87,5 @@ function limitsOf(pid: number | "self"): { mark: bigint | undefined; counter: bi
 
 /** False without /proc, and where it shows the pids of another namespace: it then says nothing of a peer. */
 function showsOwnNamespace(): boolean {
-  try {
-    return hasMarked || readlinkSync("/proc/self") === String(process.pid);
-  } catch {
-    return false;
-  }
+  return orElse(() => hasMarked || readlinkSync("/proc/self") === String(process.pid), false);
 }

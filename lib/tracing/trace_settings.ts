@@ -1,4 +1,4 @@
-import { SECOND, TIMER_MS_MAX } from "../base/mod.ts";
+import { orElse, SECOND, TIMER_MS_MAX } from "../base/mod.ts";
 import { SAMPLED_SHARE } from "../rpc/mod.ts";
 
 /** The variables of a process. */
@@ -118,11 +118,7 @@ function pairsOf(list: string): [string, string][] {
 }
 
 function unescaped(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return orElse(() => decodeURIComponent(text), text);
 }
 
 function shown(text: string): string {

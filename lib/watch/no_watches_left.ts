@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { orElse } from "../base/mod.ts";
 
 /** The kernel's settings behind the errors of a folder that cannot be watched (inotify(7)). */
 const SETTINGS: { [code: string]: string } = {
@@ -20,9 +21,5 @@ export function noWatchesLeft(code: string | undefined): string | undefined {
 
 /** Undefined where there is no such setting. */
 function valueOf(setting: string): number | undefined {
-  try {
-    return Number(readFileSync(`/proc/sys/fs/inotify/${setting}`, "utf8"));
-  } catch {
-    return undefined;
-  }
+  return orElse(() => Number(readFileSync(`/proc/sys/fs/inotify/${setting}`, "utf8")), undefined);
 }

@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { errorCode, SECOND } from "../../base/mod.ts";
+import { SECOND, tolerating } from "../../base/mod.ts";
 import { commandOf, environmentOf, processEntry } from "../../sys/mod.ts";
 
 /** The leaf of the agent and of everything without limits. A unit may name it in `DelegateSubgroup=`. */
@@ -51,12 +51,7 @@ export function wordsOf(path: string): string[] {
 
 /** The text of a file of the kernel; empty if the file, its process or its group is gone or closed to this user. */
 export function textOf(path: string): string {
-  try {
-    return readFileSync(path, "latin1");
-  } catch (error) {
-    if (["ENOENT", "ENODEV", "ESRCH", "EACCES", "EPERM"].includes(errorCode(error) ?? "")) return "";
-    throw error;
-  }
+  return tolerating(["ENOENT", "ENODEV", "ESRCH", "EACCES", "EPERM"], () => readFileSync(path, "latin1")) ?? "";
 }
 
 function isWritable(path: string): boolean {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { errorCode } from "../../base/mod.ts";
+import { tolerating } from "../../base/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import { AGENT_GROUP, type Controller, CONTROLLERS, groupOf, textOf, wordsOf } from "./delegation.ts";
 
@@ -42,11 +42,14 @@ export function divideGroup(folder: string, controllers: readonly Controller[]):
   mkdirSync(join(folder, AGENT_GROUP), { recursive: true });
   for (let move = 1;; move++) {
     for (const pid of wordsOf(join(folder, "cgroup.procs"))) {
-      unless(["ESRCH"], () => writeFileSync(join(folder, AGENT_GROUP, "cgroup.procs"), pid));
+      tolerating(["ESRCH"], () => writeFileSync(join(folder, AGENT_GROUP, "cgroup.procs"), pid));
     }
     const enabling = controllers.map((controller) => `+${controller}`).join(" ");
-    const enable = (): void => writeFileSync(join(folder, "cgroup.subtree_control"), enabling);
-    if (unless(move < MOVES_MAX ? ["EBUSY"] : [], enable)) return;
+    const isEnabled = tolerating(move < MOVES_MAX ? ["EBUSY"] : [], () => {
+      writeFileSync(join(folder, "cgroup.subtree_control"), enabling);
+      return true;
+    });
+    if (isEnabled) return;
   }
 }
 
@@ -54,7 +57,7 @@ export function divideGroup(folder: string, controllers: readonly Controller[]):
 export function removeEmptyGroups(folder: string, spared: ReadonlySet<string | undefined>): void {
   if (!existsSync(folder)) return;
   for (const name of readdirSync(folder).filter((name) => GROUP_NAME.test(name) && !spared.has(join(folder, name)))) {
-    unless(["EBUSY", "ENOENT", "ENOTEMPTY"], () => rmdirSync(join(folder, name)));
+    tolerating(["EBUSY", "ENOENT", "ENOTEMPTY"], () => rmdirSync(join(folder, name)));
   }
 }
 
@@ -117,22 +120,11 @@ export class InstanceGroup {
     const file = join(this.folder, "cgroup.kill");
     if (existsSync(file)) return writeFileSync(file, "1");
     for (const pid of wordsOf(join(this.folder, "cgroup.procs")).map(Number).filter((pid) => pid > 0)) {
-      unless(["ESRCH", "EPERM"], () => process.kill(pid, "SIGKILL"));
+      tolerating(["ESRCH", "EPERM"], () => process.kill(pid, "SIGKILL"));
     }
   }
 
   #events(name: string): number {
     return Number(new RegExp(`^${name} (\\d+)$`, "m").exec(textOf(join(this.folder, "memory.events")))?.[1] ?? 0);
-  }
-}
-
-/** Does `work`; false if it fails with one of the `expected` errors. */
-export function unless(expected: readonly string[], work: () => unknown): boolean {
-  try {
-    work();
-    return true;
-  } catch (error) {
-    if (expected.includes(errorCode(error) ?? "")) return false;
-    throw error;
   }
 }

@@ -1,7 +1,6 @@
-import { KIB } from "../../base/mod.ts";
+import { KIB, tolerating } from "../../base/mod.ts";
 import { allPids, hasMarkOf, markStart, type ProcessEntry, processEntry } from "../../sys/mod.ts";
 import { textOf } from "./delegation.ts";
-import { unless } from "./instance_group.ts";
 
 /** Each round stops the processes that were born during the last one. */
 const STOP_ROUNDS_MAX = 50;
@@ -68,7 +67,7 @@ export class InstanceTree {
   #signal(pid: number, signal: NodeJS.Signals): void {
     const entry = processEntry(pid);
     if (entry === undefined || entry.startTicks !== this.#members.get(pid)) return;
-    unless(["ESRCH", "EPERM"], () => process.kill(entry.group === pid ? -pid : pid, signal));
+    tolerating(["ESRCH", "EPERM"], () => process.kill(entry.group === pid ? -pid : pid, signal));
   }
 
   #isMember(pid: number): boolean {

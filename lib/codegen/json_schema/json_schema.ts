@@ -1,3 +1,4 @@
+import { orElse } from "../../base/mod.ts";
 import { type Annotations, type Definitions, resolve, type Type, unionMembers } from "../../schema/mod.ts";
 
 /** A schema of JSON Schema 2020-12. Keywords whose value is undefined are not written. */
@@ -264,9 +265,5 @@ function tightest(choose: (...bounds: number[]) => number, ...bounds: (number | 
 
 /** An example is JSON where it parses, else text. */
 function valueOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
+  return orElse(() => JSON.parse(text), text);
 }

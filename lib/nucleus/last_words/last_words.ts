@@ -1,3 +1,4 @@
+import { orElse } from "../../base/mod.ts";
 import { lastLines } from "../../logs/mod.ts";
 import { failedStart } from "../../service/mod.ts";
 
@@ -21,11 +22,7 @@ export function isSpawnFailure(reason: string): boolean {
 
 /** What the last process of an instance said at its end. Nothing where the log cannot be read. */
 export function lastWords(instance: string, linesMax: number): string[] {
-  try {
-    return sinceLastAttempt(lastLines(instance, linesMax));
-  } catch {
-    return [];
-  }
+  return orElse(() => sinceLastAttempt(lastLines(instance, linesMax)), []);
 }
 
 /**

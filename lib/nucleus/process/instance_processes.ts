@@ -1,6 +1,6 @@
 import { readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { errorCode } from "../../base/mod.ts";
+import { errorCode, orElse } from "../../base/mod.ts";
 import { SANDBOXES_FOLDER } from "../../capsid/mod.ts";
 import { allPids, commandOf, environmentOf, type ProcessEntry, processEntry } from "../../sys/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
@@ -37,7 +37,7 @@ export function mayBeWorkerOf(instance: string, pid: number): boolean {
  * lies in its place. `file` is the lock's name. False for a process that cannot be looked into.
  */
 export function holdsLostLock(pid: number, home: string, file: string): boolean {
-  const run = join(realPath(home), "run");
+  const run = join(orElse(() => realpathSync(home), home), "run");
   const open = openPaths(pid);
   if (open.includes(`${join(run, file)} (deleted)`)) return true;
   // A sandboxed worker has its lock open under another name, and closes it when it drains.
@@ -64,30 +64,13 @@ function isOfHome(pid: number, home: string): boolean {
   return environmentOf(pid).includes(`CELL_HOME=${home}`);
 }
 
-/** The path without links, as the kernel shows it; the path itself where nothing lies. */
-function realPath(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return path;
-  }
-}
-
 /** The files that a process has open, by the paths that they have now. */
 function openPaths(pid: number): string[] {
   const folder = `/proc/${pid}/fd`;
-  try {
-    return readdirSync(folder).map((fd) => targetOf(`${folder}/${fd}`));
-  } catch {
-    return [];
-  }
+  return orElse(() => readdirSync(folder).map((fd) => targetOf(`${folder}/${fd}`)), []);
 }
 
 /** Empty for a link that has gone. */
 function targetOf(link: string): string {
-  try {
-    return readlinkSync(link);
-  } catch {
-    return "";
-  }
+  return orElse(() => readlinkSync(link), "");
 }

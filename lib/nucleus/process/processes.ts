@@ -1,7 +1,7 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { HELD_VARIABLE } from "../../agent_api/mod.ts";
-import { toCellError } from "../../base/mod.ts";
+import { orElse, toCellError } from "../../base/mod.ts";
 import { type Launch, removeSandbox, type SandboxPlan, type StoredSandbox, storedSandboxes } from "../../capsid/mod.ts";
 import { dataDirectory, formatInstanceId, logsDirectory, runDirectory } from "../../home/mod.ts";
 import type { RoleEntry } from "../../role/mod.ts";
@@ -208,9 +208,5 @@ function makeExpendable(pid: number): void {
 
 /** A disk that takes no file loses lines; it must not keep a service from running. */
 function openLog(instance: string): number | undefined {
-  try {
-    return openSync(join(logsDirectory(), `${instance}.log`), "a", LOG_MODE);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => openSync(join(logsDirectory(), `${instance}.log`), "a", LOG_MODE), undefined);
 }

@@ -1,4 +1,4 @@
-import { errorCode } from "../../base/mod.ts";
+import { tolerating } from "../../base/mod.ts";
 import { processEntry } from "../../sys/mod.ts";
 
 /** Which process is meant: a pid is given to another one some time after its end, with another start time. */
@@ -35,10 +35,5 @@ export function isPassedOn({ pid, startTicks }: ProcessIdentity): boolean {
 
 /** A process that is gone, or that became another user's, is not ours to signal. */
 export function send(pid: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(pid, signal);
-  } catch (error) {
-    const code = errorCode(error);
-    if (code !== "ESRCH" && code !== "EPERM") throw error;
-  }
+  tolerating(["ESRCH", "EPERM"], () => process.kill(pid, signal));
 }

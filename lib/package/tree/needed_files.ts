@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, extname, join, relative, resolve } from "node:path";
-import { CellError, didYouMean } from "../../base/mod.ts";
+import { CellError, didYouMean, orElse } from "../../base/mod.ts";
 import { loadCompiler } from "../../schema/typescript/mod.ts";
 import { findAbove, ForeignSources, HiddenPackages } from "../../file_trust/mod.ts";
 import { type Edge, type ImportGraph, importGraph, isInstalled } from "../import_graph.ts";
@@ -341,9 +341,5 @@ export class NeededFiles {
 
 /** Undefined when the package has no such file. */
 function requiredFile(specifier: string, importer: string): string | undefined {
-  try {
-    return createRequire(importer).resolve(specifier);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => createRequire(importer).resolve(specifier), undefined);
 }

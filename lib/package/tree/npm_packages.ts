@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { orElse } from "../../base/mod.ts";
 import { foldersAbove, type HiddenPackages } from "../../file_trust/mod.ts";
 import { CODE_NAME } from "../place_dependence.ts";
 import { exclusionsOf, hasDotName, kindOf, matcherOf } from "./file_patterns.ts";
@@ -47,11 +48,7 @@ export function findPackage(name: string, from: string, hidden: HiddenPackages):
 
 /** The package.json of a folder; empty when there is none that can be read. */
 export function npmManifestOf(folder: string): NpmManifest {
-  try {
-    return Object(Bun.JSONC.parse(readFileSync(join(folder, "package.json"), "utf8")));
-  } catch {
-    return {};
-  }
+  return orElse(() => Object(Bun.JSONC.parse(readFileSync(join(folder, "package.json"), "utf8"))), {});
 }
 
 /** The names of the packages that a package may load. An optional peer that the project only develops with is left out. */

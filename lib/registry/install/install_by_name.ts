@@ -1,5 +1,6 @@
 import type { NamedRelease } from "../../agent_api/mod.ts";
 import { connectNucleus } from "../../agent_client/mod.ts";
+import { tolerating } from "../../base/mod.ts";
 import { askSources } from "../ask_sources.ts";
 import {
   HistoryError,
@@ -93,10 +94,5 @@ async function untrustedAuthorsOf(service: string, warn: (line: string) => void)
 }
 
 function hasService(authority: PublicKey, bytes: Uint8Array, service: string): boolean {
-  try {
-    return releasesOf(skimHistory(authority, bytes), service).length > 0;
-  } catch (error) {
-    if (error instanceof HistoryError) return false;
-    throw error;
-  }
+  return tolerating(HistoryError, () => releasesOf(skimHistory(authority, bytes), service).length > 0) ?? false;
 }

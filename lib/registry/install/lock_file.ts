@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, decodeText, formatPublicKey, MIB, publicKeyIn } from "../../base/mod.ts";
+import { CellError, decodeText, formatPublicKey, MIB, publicKeyIn, tolerating } from "../../base/mod.ts";
 import { isServiceName } from "../../home/mod.ts";
 import { replaceFile } from "../../sys/mod.ts";
 import type { LockedRelease } from "../core/mod.ts";
@@ -38,12 +38,7 @@ export function emptyLock(folder: string): boolean {
 }
 
 function hasLines(folder: string, text: string): boolean {
-  try {
-    return text === lockText(readLock(folder));
-  } catch (error) {
-    if (error instanceof CellError) return false;
-    throw error;
-  }
+  return tolerating(CellError, () => text === lockText(readLock(folder))) ?? false;
 }
 
 /** The releases that the text of a lock file names. `path` is for errors. */

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, statSync, unlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { MIB } from "../../base/mod.ts";
+import { MIB, orElse } from "../../base/mod.ts";
 import { readerVersion } from "./embed.ts" with { type: "macro" };
 import { configFileOf } from "./config_file.ts";
 import { expansionFileOf } from "./expansion_file.ts";
@@ -141,11 +141,7 @@ function exists(path: string): boolean {
 }
 
 function hashOfFile(path: string): string | undefined {
-  try {
-    return hashOf(readSourceText(path));
-  } catch {
-    return undefined;
-  }
+  return orElse(() => hashOf(readSourceText(path)), undefined);
 }
 
 function hashOrNull(text: string | undefined): string | null {

@@ -1,6 +1,6 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import { expansionFileOf } from "./expansion_file.ts";
 import { readSourceText } from "./source_text.ts";
 
@@ -64,11 +64,7 @@ export class WatchedFileSystem implements Evidence {
   }
 
   realpath(path: string): string {
-    try {
-      return realpathSync(path);
-    } catch {
-      return path;
-    }
+    return orElse(() => realpathSync(path), path);
   }
 
   private kind(path: string): "file" | "folder" | "nothing" {

@@ -1,0 +1,26 @@
+import { errorCode } from "./error_code.ts";
+
+/** Failures that a caller expects: the names of a system call's errors, such as ENOENT, or a class of errors. */
+type Expected = readonly string[] | (new (...args: never[]) => Error);
+
+/** The result of synchronous `work`; undefined if it fails as `expected`. Rethrows every other error. */
+export function tolerating<T>(expected: Expected, work: () => T): T | undefined {
+  try {
+    return work();
+  } catch (error) {
+    const isExpected = typeof expected === "function"
+      ? error instanceof expected
+      : expected.includes(errorCode(error) ?? "");
+    if (isExpected) return undefined;
+    throw error;
+  }
+}
+
+/** The result of synchronous `work`; `otherwise` if it fails. Only for a look whose every failure means the same. */
+export function orElse<T>(work: () => T, otherwise: T): T {
+  try {
+    return work();
+  } catch {
+    return otherwise;
+  }
+}
