@@ -1,4 +1,4 @@
-import { KIB, MIB } from "../lib/base/mod.ts";
+import { counted, KIB, MIB } from "../lib/base/mod.ts";
 import { writeBackup } from "../lib/backup/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { formatMemory } from "./process_table.ts";
@@ -28,16 +28,11 @@ export function command(): AnyCommand {
       const written = await writeBackup(file, options);
       for (const warning of written.warnings) say(`warn: ${warning}`);
       if (json) return await printJson(written);
-      say(`${written.file}: ${countServices(written.services.length)}, ${formatSize(written.bytes)}`);
+      say(`${written.file}: ${counted(written.services.length, "service")}, ${formatSize(written.bytes)}`);
     });
 }
 
 /** `45 KiB`, `3.2 MiB` */
 export function formatSize(bytes: number): string {
   return bytes < MIB ? `${Math.ceil(bytes / KIB)} KiB` : formatMemory(bytes);
-}
-
-/** `3 services` */
-export function countServices(count: number): string {
-  return `${count} ${count === 1 ? "service" : "services"}`;
 }

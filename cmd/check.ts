@@ -1,3 +1,4 @@
+import { counted } from "../lib/base/mod.ts";
 import { expand, pinsFit, reportLines, verifyPins } from "../lib/macros/mod.ts";
 import { checkFiles, type Problem } from "../lib/project/mod.ts";
 import { shownPath } from "../lib/sys/mod.ts";
@@ -65,5 +66,5 @@ function summary(problems: number, files: readonly string[], services: readonly 
   const what = files.length === 1 ? files[0]! : `${files.length} files`;
   const against = services.length === 0 ? "" : `, checked against ${services.join(", ")}`;
   if (problems === 0) return `${style.green("ok")}: ${what}${against}`;
-  return `${style.red(`${problems} ${problems === 1 ? "problem" : "problems"}`)} in ${what}${against}`;
+  return `${style.red(counted(problems, "problem"))} in ${what}${against}`;
 }

@@ -1,13 +1,12 @@
 import type { ServiceStatus } from "../lib/agent_api/mod.ts";
 import type { NucleusClient } from "../lib/agent_client/mod.ts";
-import { SECOND } from "../lib/base/mod.ts";
+import { counted, SECOND } from "../lib/base/mod.ts";
 import { assignableNames, readNames } from "../lib/json/mod.ts";
 import { describeMethod, type Method, type Schema } from "../lib/schema/mod.ts";
 import type { StoreClient } from "../lib/store_client/mod.ts";
 import type { AnyCommand } from "./command.ts";
 import { type CommandEntry, commandsOf, type Operand, type Program } from "./commands.ts";
 import { Deadline } from "./deadline.ts";
-import { countInstances } from "./follow_service.ts";
 import { TOPICS } from "./help.ts";
 import { MEMBERS_ACTIONS } from "./members_actions.ts";
 
@@ -203,7 +202,7 @@ async function discoveredCandidates(): Promise<Candidate[]> {
   const instances = await ask((nucleus) => nucleus.discover()) ?? [];
   return [...Map.groupBy(instances, ({ service }) => service)].map(([value, { length }]) => ({
     value,
-    about: countInstances(length),
+    about: counted(length, "instance"),
   }));
 }
 
@@ -231,7 +230,7 @@ async function tokenCandidates(): Promise<Candidate[]> {
   const tokens = await ask((nucleus) => nucleus.tokens()) ?? [];
   return tokens.map(({ id, usesLeft }) => ({
     value: id,
-    about: `${usesLeft} ${usesLeft === 1 ? "use" : "uses"} left`,
+    about: `${counted(usesLeft, "use")} left`,
   }));
 }
 

@@ -1,3 +1,4 @@
+import { counted } from "../lib/base/mod.ts";
 import { isFile } from "../lib/project/mod.ts";
 import { compareSchemas } from "../lib/schema/mod.ts";
 import { changeLine } from "./change_line.ts";
@@ -42,7 +43,7 @@ export function command(): AnyCommand {
 
 function summary(changes: number, breaking: number): string {
   if (changes === 0) return "no changes: the species is the same, or only names and docs differ";
-  const count = `${changes} ${changes === 1 ? "change" : "changes"}`;
+  const count = counted(changes, "change");
   return breaking === 0
     ? `${count}, all compatible`
     : `${count}, ${breaking} breaking: callers of the old need a new build`;

@@ -1,9 +1,8 @@
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
-import { CellError, MS, SECOND } from "../lib/base/mod.ts";
+import { CellError, counted, MS, SECOND } from "../lib/base/mod.ts";
 import { type Holder, holders, NUCLEUS } from "../lib/home/mod.ts";
 import { isRunning, processEntry } from "../lib/nucleus/process/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
-import { countInstances } from "./follow_service.ts";
 import { ProgressLine } from "./progress_line.ts";
 import { isAbsent } from "./running_nucleus.ts";
 import { say } from "./stderr.ts";
@@ -36,7 +35,7 @@ export function command(): AnyCommand {
       const ending = processesOf(hold());
       await shutDown(nucleus);
       await untilGone(ending, hold);
-      say(`nucleus is down${deployed.length === 0 ? "" : `, ${countInstances(deployed.length)} drained`}`);
+      say(`nucleus is down${deployed.length === 0 ? "" : `, ${counted(deployed.length, "instance")} drained`}`);
     });
 }
 
@@ -65,7 +64,7 @@ async function endOrphans(instances: readonly Holder[]): Promise<void> {
   const ending = processesOf(instances);
   for (const { pid } of instances) if (pid !== undefined) signalEnd(pid);
   await untilGone(ending, deployedHolders);
-  say(`${countInstances(instances.length)} drained`);
+  say(`${counted(instances.length, "instance")} drained`);
 }
 
 function signalEnd(pid: number): void {
@@ -113,7 +112,7 @@ async function untilGone(ending: readonly Ending[], hold: () => Holder[]): Promi
       );
     }
     const instances = remaining.filter(({ service }) => service !== NUCLEUS).length;
-    line.update(instances > 0 ? `draining, ${countInstances(instances)} left` : "waiting for the agent to end");
+    line.update(instances > 0 ? `draining, ${counted(instances, "instance")} left` : "waiting for the agent to end");
     await Bun.sleep(POLL_MS);
   }
   line.clear();
@@ -126,7 +125,7 @@ function deployedHolders(): Holder[] {
 /** `hello (3 instances), shop (1 instance)` */
 function listed(instances: readonly Holder[]): string {
   const counts = Map.groupBy(instances, ({ service }) => service);
-  const names = [...counts].map(([service, group]) => `${service} (${countInstances(group.length)})`);
+  const names = [...counts].map(([service, group]) => `${service} (${counted(group.length, "instance")})`);
   return names.slice(0, LISTED_MAX).join(", ") +
     (names.length > LISTED_MAX ? `, and ${names.length - LISTED_MAX} more` : "");
 }

@@ -31,8 +31,3 @@ export function progressText(service: string, { phase, up, wanted, message }: Pr
 function newsOf({ phase, up, message }: Progress): string {
   return `${phase} ${up} ${withoutNumbers(message)}`;
 }
-
-/** `1 instance`, `3 instances`. */
-export function countInstances(count: number): string {
-  return `${count} ${count === 1 ? "instance" : "instances"}`;
-}

@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { basename, extname } from "node:path";
-import { CellError, didYouMean, jsonText } from "../lib/base/mod.ts";
+import { CellError, counted, didYouMean, jsonText } from "../lib/base/mod.ts";
 import { generateClient, type GeneratedClient, type Language, languageNamed, LANGUAGES } from "../lib/codegen/mod.ts";
 import { isFile } from "../lib/project/mod.ts";
 import type { Schema } from "../lib/schema/mod.ts";
@@ -57,7 +57,7 @@ export function command(): AnyCommand {
       if (file === undefined) return await printData(new TextEncoder().encode(client.text));
       if (check) file.assertHolds(client.text);
       else file.write(client.text);
-      if (!check) say(`${output}: ${methodCount(schema)}, species ${schema.species}`);
+      if (!check) say(`${output}: ${counted(Object.keys(schema.methods).length, "method")}, species ${schema.species}`);
     });
 }
 
@@ -96,9 +96,4 @@ function misnamed({ requiredFileName }: GeneratedClient, language: Language, out
     ? language.fileNameProblem?.(name)
     : `it compiles only under the name ${requiredFileName}`;
   return problem === undefined ? [] : [`${output}: ${problem}`];
-}
-
-function methodCount({ methods }: Schema): string {
-  const count = Object.keys(methods).length;
-  return `${count} ${count === 1 ? "method" : "methods"}`;
 }

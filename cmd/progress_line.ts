@@ -9,13 +9,9 @@ const CLEAR_LINE = "\r\x1b[K";
  * the log of a script tells what happened.
  */
 export class ProgressLine {
-  readonly #rewrites: boolean;
+  readonly #rewrites = isTerminal(STDERR) && process.stderr.isTTY && hasCursor();
   readonly #said = new Set<string>();
   #shown = "";
-
-  constructor(rewrites = isTerminal(STDERR) && process.stderr.isTTY && hasCursor()) {
-    this.#rewrites = rewrites;
-  }
 
   /** Shows what is going on now, in the place of what was shown before. A log gets one line for the same `news`. */
   update(text: string, news = text): void {

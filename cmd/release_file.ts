@@ -1,6 +1,6 @@
 import type { DeployAnswer, DeployRequest, Progress, ServiceStatus } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
-import { CellError } from "../lib/base/mod.ts";
+import { CellError, counted } from "../lib/base/mod.ts";
 import { assertCapsidPaths } from "../lib/package/mod.ts";
 import { changeLine } from "./change_line.ts";
 import { changedChecks } from "./changed_checks.ts";
@@ -9,7 +9,7 @@ import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
 import { checkEvents } from "./events/check_events.ts";
 import { firstExample } from "./example_call.ts";
-import { countInstances, followService } from "./follow_service.ts";
+import { followService } from "./follow_service.ts";
 import { gapNote, gapOf } from "./gap_note.ts";
 import { onNode, onOption } from "./on_node.ts";
 import { warnOfPorts } from "./port_news.ts";
@@ -69,7 +69,7 @@ export async function releaseFile({ mode, source, name }: Release, options: Rele
   const { service, release: number, species } = answer;
   say(
     `${style.bold(style.green(service))} is deployed${onNode(on)}: release ${number}, ${
-      countInstances(last.up)
+      counted(last.up, "instance")
     } up, species ${species}${await gapNote(nucleus, service, gapMs)}`,
   );
   for (const other of others) {

@@ -1,11 +1,11 @@
 import type { NodeStatus } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
-import { CellError, MS, SECOND } from "../lib/base/mod.ts";
+import { CellError, counted, MS, SECOND } from "../lib/base/mod.ts";
 import { holderOf, NUCLEUS } from "../lib/home/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { meansCluster } from "./fleet/ask_fleet.ts";
 import { restartKept } from "./fleet/change_kept.ts";
-import { countInstances, followService } from "./follow_service.ts";
+import { followService } from "./follow_service.ts";
 import { gapNote, gapOf } from "./gap_note.ts";
 import { warnOfNetwork, withNetwork } from "./network_notes.ts";
 import { ON_NODE, onNode } from "./on_node.ts";
@@ -42,7 +42,7 @@ export function command(): AnyCommand {
       if (detach) return say(`${service}: restarting${onNode(on)}`);
       const last = await followService(nucleus, service);
       const gap = await gapNote(nucleus, service, await gapOf(nucleus, service));
-      say(`${service}: restarted, ${countInstances(last?.up ?? 0)} up${onNode(on)}${gap}`);
+      say(`${service}: restarted, ${counted(last?.up ?? 0, "instance")} up${onNode(on)}${gap}`);
       await warnOfPorts(nucleus, service);
     });
 }
@@ -53,7 +53,7 @@ async function restartNucleus(nucleus: NucleusClient, node: string | undefined, 
   if (detach) return say(`nucleus: restarting${onNode(node)}`);
   const status = await withNetwork(await successorOf(before, node), node);
   const { pid, version, services } = status;
-  const count = `${services.length} ${services.length === 1 ? "service" : "services"}`;
+  const count = counted(services.length, "service");
   say(`nucleus: restarted, pid ${pid}, version ${version}, ${count} as before${onNode(node)}`);
   warnOfNetwork(status);
 }

@@ -1,5 +1,5 @@
 import { restoreBackup } from "../lib/backup/mod.ts";
-import { countServices } from "./backup.ts";
+import { counted } from "../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { nameList } from "./name_list.ts";
 import { say } from "./stderr.ts";
@@ -39,7 +39,7 @@ export function command(): AnyCommand {
       if (json) return await printJson({ ...restored, replaced: restored.replaced ?? null });
       const { home, node, createdAt, services, replaced } = restored;
       const when = createdAt.toISOString().slice(0, 16).replace("T", " ");
-      say(`${home} is node ${node} as of ${when} UTC, with ${countServices(services.length)}`);
+      say(`${home} is node ${node} as of ${when} UTC, with ${counted(services.length, "service")}`);
       if (replaced !== undefined) {
         say(`The files from before are in ${replaced}: remove them when nothing is missed.`);
       }

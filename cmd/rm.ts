@@ -1,4 +1,5 @@
 import { connectNucleus } from "../lib/agent_client/mod.ts";
+import { SPECIES_PATTERN } from "../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import type { Program } from "./commands.ts";
 import { dismissRole } from "./dismiss_role.ts";
@@ -9,8 +10,6 @@ import { parseDeployedName } from "./service_name.ts";
 import { say } from "./stderr.ts";
 import { UsageError } from "./usage_error.ts";
 import { sayingWhere } from "./where_else.ts";
-
-const SPECIES_PATTERN = /^[0-9a-f]{16}$/;
 
 /** `cell rm` */
 export function command(program: Program): AnyCommand {

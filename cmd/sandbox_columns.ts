@@ -1,5 +1,5 @@
 import type { InstanceLimit, InstanceSandbox } from "../lib/agent_api/mod.ts";
-import { MIB } from "../lib/base/mod.ts";
+import { counted, MIB } from "../lib/base/mod.ts";
 import type { Column } from "./table.ts";
 
 /** A process in `cell ps --wide`. Its sandbox is null if it has none: it is a role, or `cell run` serves it, or it is down. */
@@ -37,7 +37,7 @@ export function sandboxCells({ pid, sandbox }: WithSandbox): string[] {
   const limits = [
     ...limit(sandbox.memoryBytes, (bytes) => `${Math.round(bytes / MIB)} MiB`),
     ...limit(sandbox.cpuShare, (share) => `${Number((share * 100).toFixed(1))}% CPU`),
-    ...limit(sandbox.processes, (count) => `${count} ${count === 1 ? "process" : "processes"}`),
+    ...limit(sandbox.processes, (count) => counted(count, "process", "processes")),
   ];
   return [sandbox.level, sandbox.view, sandbox.network, limits.join(", ") || "-"];
 }

@@ -1,5 +1,6 @@
 import { STOPPED_NOTE } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
+import { counted } from "../lib/base/mod.ts";
 import { stdoutStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import type { Program } from "./commands.ts";
@@ -7,7 +8,7 @@ import { parseInstances } from "./count.ts";
 import { dismissRole } from "./dismiss_role.ts";
 import { meansCluster } from "./fleet/ask_fleet.ts";
 import { scaleKept } from "./fleet/change_kept.ts";
-import { countInstances, followService } from "./follow_service.ts";
+import { followService } from "./follow_service.ts";
 import { ON_NODE, onNode, onOption } from "./on_node.ts";
 import { scalingCall } from "./scaling_call.ts";
 import { boundsText, scalingLines } from "./scaling_lines.ts";
@@ -56,7 +57,7 @@ export function command(program: Program): AnyCommand {
       if (count > 0) await dismissRole(program, nucleus, service, on, count);
       await sayingWhere(service, on, () => nucleus.scale(service, count));
       if (!detach) await followService(nucleus, service);
-      say(`${service}: ${countInstances(count)}${detach ? " wanted" : ""}${onNode(on)}`);
+      say(`${service}: ${counted(count, "instance")}${detach ? " wanted" : ""}${onNode(on)}`);
       await tellIfFixed(nucleus, service, on);
     });
 }

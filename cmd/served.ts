@@ -1,3 +1,4 @@
+import { counted } from "../lib/base/mod.ts";
 import { describeMethod } from "../lib/schema/mod.ts";
 import { DRAIN_GRACE_MS, endProcess, type RunningService } from "../lib/service/mod.ts";
 import { stderrStyle } from "./color.ts";
@@ -12,7 +13,7 @@ const METHODS_SHOWN_MAX = 10;
 export function announce({ name, schema }: RunningService, facts: ExampleFacts): void {
   const style = stderrStyle();
   const names = Object.keys(schema.methods);
-  const count = `${names.length} ${names.length === 1 ? "method" : "methods"}`;
+  const count = counted(names.length, "method");
   say(`${style.bold(style.green(name))} is ready: ${count}, species ${schema.species}, pid ${process.pid}`);
   for (const method of names.slice(0, METHODS_SHOWN_MAX)) {
     const found = schema.methods[method]!;

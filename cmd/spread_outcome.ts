@@ -1,7 +1,6 @@
-import { CellError, type Code } from "../lib/base/mod.ts";
+import { CellError, type Code, counted } from "../lib/base/mod.ts";
 import type { Style } from "./color.ts";
 import { EXIT } from "./exit_code.ts";
-import { countInstances } from "./follow_service.ts";
 import { placeText } from "./members.ts";
 import { nameList, nodesText } from "./name_list.ts";
 import { OutcomeError } from "./outcome_error.ts";
@@ -45,7 +44,7 @@ export function outcomeLines(outcomes: readonly Outcome[], style: Style): string
 
 function resultOf({ action, up, error }: Outcome, style: Style): string {
   if (error !== null) return `${style.red("failed")}: ${error.message.split("\n")[0]}`;
-  return up === null ? `${action}` : style.green(`${countInstances(up)} up`);
+  return up === null ? `${action}` : style.green(`${counted(up, "instance")} up`);
 }
 
 /** Throws when a node failed: which, why, and what runs now. */

@@ -14,8 +14,8 @@ export function isTerminal(fd: number): boolean {
 }
 
 /** Whether a terminal can move its cursor. */
-export function hasCursor(env: Record<string, string | undefined> = process.env): boolean {
-  return env["TERM"] !== undefined && env["TERM"] !== "" && env["TERM"] !== "dumb";
+export function hasCursor(): boolean {
+  return ![undefined, "", "dumb"].includes(process.env["TERM"]);
 }
 
 /** How many columns stdout shows; undefined when it is no terminal: then nothing has to be left out. */

@@ -1,8 +1,8 @@
 import { type CatalogInstance, type ClusterStatus, type Member, shortNodeId } from "../lib/agent_api/mod.ts";
 import { connectNucleus } from "../lib/agent_client/mod.ts";
+import { counted } from "../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
-import { countInstances } from "./follow_service.ts";
 import { formatLoad, styleHealth } from "./instance_health.ts";
 import { styleState } from "./state_color.ts";
 import { printJson, printLines } from "./stdout.ts";
@@ -90,7 +90,7 @@ export function topologyOf(
 export function topologyLines({ cluster, regions }: Topology, style: Style): string[] {
   const nodes = regions.flatMap(({ zones }) => zones.flatMap((zone) => zone.nodes));
   const instances = nodes.reduce((sum, node) => sum + node.instances.length, 0);
-  const count = `${nodes.length} ${nodes.length === 1 ? "node" : "nodes"}, ${countInstances(instances)}`;
+  const count = `${counted(nodes.length, "node")}, ${counted(instances, "instance")}`;
   const branches = regions.map(({ region, zones }) => {
     const isPlain = zones.length === 1 && zones[0]!.zone === "default";
     const below = isPlain ? zones[0]!.nodes.map((node) => nodeBranch(node, style)) : zones.map(({ zone, nodes }) => ({

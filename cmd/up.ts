@@ -1,5 +1,6 @@
 import type { NodeStatus } from "../lib/agent_api/mod.ts";
 import { connectNucleus } from "../lib/agent_client/mod.ts";
+import { counted } from "../lib/base/mod.ts";
 import { stderrStyle } from "./color.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { formatDuration } from "./duration_text.ts";
@@ -42,7 +43,7 @@ async function report(status: NodeStatus, isNew: boolean, json: true | undefined
 function sayUp(status: NodeStatus, isNew: boolean): void {
   const { node, pid, version, uptimeMs, services } = status;
   const style = stderrStyle();
-  const count = `${services.length} ${services.length === 1 ? "service" : "services"}`;
+  const count = counted(services.length, "service");
   say(
     isNew
       ? `${style.bold(style.green("nucleus"))} is up: node ${node}, pid ${pid}, version ${version}, ${count}`

@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import { SECOND } from "../../lib/base/mod.ts";
+import { counted, SECOND } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import type { Program } from "../commands.ts";
 import { parseCount } from "../count.ts";
@@ -45,7 +45,7 @@ export function announceCommand(program: Program): AnyCommand {
         }
         const announced = await dht.announce({ key, ...given({ port, ttl_secs: ttl && ttl / SECOND }) });
         if (json) return await printJson(announced);
-        say(`announced ${announced.info_hash} at ${announced.copies} ${announced.copies === 1 ? "node" : "nodes"}`);
+        say(`announced ${announced.info_hash} at ${counted(announced.copies, "node")}`);
       });
     });
 }

@@ -1,3 +1,4 @@
+import { counted } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import type { Program } from "../commands.ts";
 import { say } from "../stderr.ts";
@@ -15,6 +16,6 @@ export function joinCommand(program: Program): AnyCommand {
     .argument("<address...>", "HOST:PORT")
     .action(async (addresses) => {
       const { nodes } = await withDht(program, undefined, (dht) => dht.join({ addresses }));
-      say(`joined: this node knows ${nodes} ${nodes === 1 ? "other" : "others"}`);
+      say(`joined: this node knows ${counted(nodes, "other")}`);
     });
 }

@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { CellError, counted, SECOND } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import type { Program } from "../commands.ts";
 import { valueOf } from "../kv/item_text.ts";
@@ -52,7 +52,7 @@ export function putCommand(program: Program): AnyCommand {
       if (immutable) await printLines([stored.hash]);
       const whose = stored.author === undefined ? "" : `, number ${stored.seq} of ${stored.author}`;
       const end = bootstrap === undefined ? "" : "; nobody republishes it, so it ends in 2 hours";
-      say(`stored at ${stored.copies} ${stored.copies === 1 ? "node" : "nodes"}${whose}${end}`);
+      say(`stored at ${counted(stored.copies, "node")}${whose}${end}`);
       if (isOnlyHere) say("only this node has it: no other is known, or none has taken it. It spreads when they come.");
     });
 }

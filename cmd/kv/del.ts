@@ -1,3 +1,4 @@
+import { counted } from "../../lib/base/mod.ts";
 import { deleteAll } from "../../lib/store_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
 import type { Program } from "../commands.ts";
@@ -32,7 +33,7 @@ export function delCommand(program: Program): AnyCommand {
         const deleted = await ("prefix" in keys ? deleteAll(store, keys.prefix) : store.delete(keys));
         if (json) await printJson(deleted);
         if (key !== undefined && deleted.count === 0) throw noKey(key);
-        if (key === undefined) say(`${deleted.count} ${deleted.count === 1 ? "key" : "keys"} deleted`);
+        if (key === undefined) say(`${counted(deleted.count, "key")} deleted`);
       }, { timeout });
     });
 }

@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs";
+import { counted } from "../../lib/base/mod.ts";
 import {
   type Amendment,
   existingSigner,
@@ -32,7 +33,7 @@ export async function amend(
   const { history, pushed, failures, warnings } = outcome;
   warn(warnings);
   if (json) await printJson({ authority: history.authority, lines: history.lines.length, mirrors: pushed });
-  else say(`${done(outcome)}; pushed to ${pushed.length} ${pushed.length === 1 ? "mirror" : "mirrors"}`);
+  else say(`${done(outcome)}; pushed to ${counted(pushed.length, "mirror")}`);
   if (failures.length === 0) return;
   const advice =
     "cell registry alive pushes the history again. cell registry trust self --remove --mirror URL forgets a mirror.";

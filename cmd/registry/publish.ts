@@ -1,3 +1,4 @@
+import { counted } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/macros/mod.ts";
 import { sourceEntry } from "../../lib/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command.ts";
@@ -55,7 +56,7 @@ export function publishCommand(): AnyCommand {
           mirrors: pushed,
         });
       } else {
-        const where = `pushed to ${pushed.length} ${pushed.length === 1 ? "mirror" : "mirrors"}`;
+        const where = `pushed to ${counted(pushed.length, "mirror")}`;
         await printLines([
           `${service} ${release.release}: package ${release.package.slice(0, 8)}, signed by ${authority}, ${where}`,
         ]);

@@ -1,3 +1,4 @@
+import { counted } from "../base/mod.ts";
 import { type Demand, nextRecord } from "./demand.ts";
 import { DemandMeter, type MeteredInstance } from "./demand_meter.ts";
 import type { Decision, Explanation } from "./explanation.ts";
@@ -116,7 +117,7 @@ export class Autoscaler {
   wake(waiting: number, { policy, extra, room }: Pick<Situation, "policy" | "extra" | "room">, now: number): number {
     const count = this.#extra = Math.max(extra, Math.min(burstOf(waiting, policy), extra + room));
     this.#governor.follow(this.#wanted, count, now);
-    this.#decide(count, `${waiting} ${waiting === 1 ? "caller waits" : "callers wait"}`, now);
+    this.#decide(count, counted(waiting, "caller waits", "callers wait"), now);
     return count;
   }
 

@@ -4,7 +4,7 @@
  *     errors    `CellError` with gRPC's codes, `assert`, `didYouMean` for a misspelt name, `tolerating` for an expected failure
  *     units     `SECOND`, `MIB`; `durationMs` and `sizeBytes` read "2s" and "64MB"
  *     bytes     `Writer`, the buffer of frames; `ByteWriter` and `ByteReader` for records
- *     text      `decodeText` for users' files, `escapeControl` for terminals, `compareText`
+ *     text      `decodeText` for users' files, `escapeControl` for terminals, `compareText`; `counted` and `shortened` for messages
  *     waiting   `Alarm`, `Bell`, `answerWithin`
  *     bounds    `TokenBucket`, `setBounded`, `validOptions`
  *     labels    the labels of nodes, and conditions on them
@@ -36,7 +36,7 @@ export { formatAddress, ipText, packIp, PORT_MAX } from "./ip_text.ts";
 export { jsonText } from "./json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";
 export { MinHeap } from "./min_heap.ts";
-export { COMMAND_SERVICE, isInstanceOf, SERVICE_NAME } from "./name_rules.ts";
+export { COMMAND_SERVICE, isInstanceOf, NODE_NAME, SERVICE_NAME, SPECIES_PATTERN } from "./name_rules.ts";
 export { didYouMean, editDistance } from "./near.ts";
 export { compareBytes, compareText } from "./order.ts";
 export { truthOf } from "./truth.ts";
@@ -51,4 +51,5 @@ export { hashText, mixed } from "./text_hash.ts";
 export { TokenBucket } from "./token_bucket.ts";
 export { orElse, tolerating } from "./tolerating.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./units.ts";
+export { counted, shortened } from "./wording.ts";
 export { Writer } from "./writer.ts";

@@ -17,7 +17,7 @@ export function tolerating<T>(expected: Expected, work: () => T): T | undefined 
 }
 
 /** The result of synchronous `work`; `otherwise` if it fails. Only for a look whose every failure means the same. */
-export function orElse<T>(work: () => T, otherwise: T): T {
+export function orElse<T, U = T>(work: () => T, otherwise: U): T | U {
   try {
     return work();
   } catch {

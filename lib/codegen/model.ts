@@ -237,6 +237,12 @@ export function takesNil({ kind }: Shape): boolean {
   return kind === "nil" || kind === "nullable" || kind === "unknown";
 }
 
+/** Whether a shape has only numbers, booleans and null. */
+export function isFlat(shape: Shape): boolean {
+  if (shape.kind === "nullable") return isFlat(shape.of);
+  return /^(?:nil|boolean|f32|f64|[iu](?:8|16|32))$/.test(shape.kind);
+}
+
 /** Whether a shape has a name. */
 export function isDeclaration(shape: Shape): shape is Declaration {
   return "name" in shape;

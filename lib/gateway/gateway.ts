@@ -1,5 +1,5 @@
 import type { Hono } from "hono";
-import type { GatewaySettings, ListenAddress } from "../home/mod.ts";
+import type { ListenAddress } from "../home/mod.ts";
 import type { RoleHost } from "../role/mod.ts";
 import type { Gate } from "./access/mod.ts";
 import type { ClusterView } from "./cluster_view.ts";
@@ -17,7 +17,6 @@ export interface RouteEnv {
 export interface Gateway {
   /** The service's name under which the gateway calls. */
   readonly name: string;
-  readonly settings: GatewaySettings;
   readonly env: RoleHost["env"];
   readonly view: ClusterView;
   /** The services of the view that are no roles. */

@@ -50,7 +50,6 @@ export class GatewayRole implements Role {
     const tokens = new TokenGrants(stopping);
     const gateway: Gateway = {
       name: claim.name,
-      settings,
       env,
       view,
       services,

@@ -67,7 +67,7 @@ export class Exchanger {
     // Streams of revoked nodes are refused before this. One that slips through learns what it is, and no key.
     if (this.state.isRevoked(caller)) return this.#message({ keys: [], revocations: this.state.revocations() });
     this.#take(message);
-    const isSame = isEqual(message.membershipDigest, this.state.membershipDigest());
+    const isSame = Buffer.compare(message.membershipDigest, this.state.membershipDigest()) === 0;
     const wantsState = !isSame && message.state.length === 0;
     return this.#message({
       revocations: this.#revocationsFor(message),
@@ -99,7 +99,7 @@ export class Exchanger {
 
   #revocationsFor({ revocationsDigest }: ExchangeMessage): Uint8Array {
     const mine = this.state.revocations();
-    return isEqual(digestOf(mine), revocationsDigest) ? NOTHING : mine;
+    return Buffer.compare(digestOf(mine), revocationsDigest) === 0 ? NOTHING : mine;
   }
 
   #catalogFor({ catalog }: ExchangeMessage): Uint8Array {
@@ -122,8 +122,4 @@ export class Exchanger {
       ...blocks,
     });
   }
-}
-
-function isEqual(one: Uint8Array, other: Uint8Array): boolean {
-  return Buffer.compare(one, other) === 0;
 }

@@ -1,7 +1,7 @@
 import { Alarm, CellError, formatAddress, SECOND } from "../base/mod.ts";
 import type { NodeId, NodeIdentity } from "../net/identity/mod.ts";
 import { samplePayload } from "./broadcast_payload.ts";
-import type { Catalog, CatalogStats, OwnEntry } from "./catalog/mod.ts";
+import type { Catalog, OwnEntry } from "./catalog/mod.ts";
 import type { ClockSkew } from "./clock_skew.ts";
 import { COPIED_KEY_TOLD_MS, type CopiedKey } from "./copied_key.ts";
 import { contactOf, formatContact } from "./contact.ts";
@@ -31,14 +31,10 @@ const LEAVE_MS_MAX = 3 * SECOND;
 /** What has been counted since the start. */
 export interface GossipStats {
   readonly membership: MembershipStats;
-  readonly catalog: CatalogStats;
   /** Datagrams that were not used, by reason. */
   readonly refusals: Readonly<Record<Refusal, number>>;
-  /** Datagrams that could not be sent. */
-  readonly dropped: number;
   /** Exchanges that this node began. */
   readonly exchanges: number;
-  readonly exchangesFailed: number;
 }
 
 /** This machine as a member of a cluster: a UDP socket, one timer, and everything in this room behind them. */
@@ -170,11 +166,8 @@ export class GossipNode {
   stats(): GossipStats {
     return {
       membership: this.#state.membership.stats,
-      catalog: this.#state.catalog.stats,
       refusals: this.#state.seal.refusals,
-      dropped: this.#socket.dropped,
       exchanges: this.#calls.exchanges,
-      exchangesFailed: this.#calls.exchangesFailed,
     };
   }
 

@@ -1,4 +1,4 @@
-import { PORT_MAX } from "../base/mod.ts";
+import { NODE_NAME, PORT_MAX } from "../base/mod.ts";
 import { isHost, parseHostPort } from "./host_port.ts";
 import { ipVersion } from "./ip_version.ts";
 import type { NodeTable } from "./node_table.ts";
@@ -64,7 +64,6 @@ const ADDRESSES_MAX = 8;
 const ADDRESSES_LENGTH_MAX = 256;
 /** More are nobody's to keep in mind. */
 export const MANAGERS_MAX = 64;
-const NODE_NAME = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$/;
 /** All of them are asked again and again. */
 const SEEDS_MAX = 16;
 

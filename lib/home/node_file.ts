@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { CellError, durationMs, errorCode, MINUTE, MS, SECOND, textEncodingOf } from "../base/mod.ts";
+import { CellError, durationMs, errorCode, MINUTE, MS, NODE_NAME, SECOND, textEncodingOf } from "../base/mod.ts";
 import { type GatewaySettings, readGateway } from "./gateway_table.ts";
 import { NETWORK_DEFAULTS, type NetworkSettings, readNetwork } from "./network_settings.ts";
 import { type NodeOffer, readOffer } from "./node_offer.ts";
@@ -46,7 +46,6 @@ const HEARTBEAT_MS_MAX = 5 * MINUTE;
 
 const WEIGHT_MAX = 1000;
 
-const ID_PATTERN = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$/;
 const ID_RULE = "1 to 63 letters, digits, dots, hyphens and underscores, the first and the last a letter or digit";
 /** Both are in every entry of the catalog. */
 const PLACE_PATTERN = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,30}[A-Za-z0-9])?$/;
@@ -55,7 +54,7 @@ const KEYS = ["id", "region", "zone", "weight", "heartbeat", "labels", "capacity
 
 /** Throws INVALID_ARGUMENT unless `id` may be a node's id. */
 export function assertNodeId(id: string): void {
-  if (ID_PATTERN.test(id)) return;
+  if (NODE_NAME.test(id)) return;
   throw new CellError("INVALID_ARGUMENT", `"${id.slice(0, 64)}" is not a valid node id: expected ${ID_RULE}`);
 }
 
@@ -155,7 +154,7 @@ export function parseNodeFile(path: string, text: string): NodeSettings {
 }
 
 function readId(node: NodeTable): string {
-  const id = node.value("id", ID_RULE, matching(ID_PATTERN), undefined);
+  const id = node.value("id", ID_RULE, matching(NODE_NAME), undefined);
   if (id === undefined) throw node.unusable(`node.id: expected ${ID_RULE}, found nothing`);
   return id;
 }

@@ -1,4 +1,4 @@
-import { CellError, didYouMean } from "../base/mod.ts";
+import { CellError, didYouMean, shortened } from "../base/mod.ts";
 import { isTable, type TomlFile, type TomlTable } from "./toml_file.ts";
 
 /** More characters of a value help nobody. */
@@ -51,5 +51,5 @@ export class NodeTable {
 
 function show(value: unknown): string {
   const text = JSON.stringify(value) ?? "nothing";
-  return text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}...` : text;
+  return shortened(text, SHOWN_LENGTH_MAX);
 }

@@ -1,4 +1,4 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, shortened } from "../base/mod.ts";
 
 /** Text beyond this is cut in messages. */
 const SHOWN_CHARACTERS_MAX = 60;
@@ -11,7 +11,7 @@ export function parseJson(text: string, what: string): unknown {
   try {
     return JSON.parse(text, keepDigits);
   } catch (error) {
-    const shown = text.length > SHOWN_CHARACTERS_MAX ? `${text.slice(0, SHOWN_CHARACTERS_MAX)}...` : text;
+    const shown = shortened(text, SHOWN_CHARACTERS_MAX);
     const why = error instanceof RangeError ? "nested too deeply" : String(error).replace(/^.*JSON Parse error: /, "");
     throw new CellError("INVALID_ARGUMENT", `${what}: expected JSON, found ${shown || "nothing"} (${why})`, {
       cause: error,

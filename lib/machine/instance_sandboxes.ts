@@ -23,11 +23,11 @@ export function instanceSandboxes(): InstanceSandbox[] {
 }
 
 /** The sandbox of an instance that was started by `plan`. */
-export function describeSandbox(plan: SandboxPlan, keepers: Keepers, landlockAbi?: number): InstanceSandbox {
+function describeSandbox(plan: SandboxPlan, keepers: Keepers): InstanceSandbox {
   const { instance, level, limits } = plan;
   const limitOf = (name: keyof ResourceLimits): InstanceLimit | null =>
     limits[name] === undefined ? null : { value: limits[name], keeper: keepers[name] };
-  const open = level === "landlock" ? landlockGaps(landlockAbi) : [];
+  const open = level === "landlock" ? landlockGaps() : [];
   const isNetworkOpen = level === "landlock" && plan.network !== "all";
   return {
     instance,

@@ -38,11 +38,6 @@ export class RecentWork {
   #intervals: Interval[] = [];
   #lastMs: number | undefined;
 
-  /** False until there are two readings. */
-  get isKnown(): boolean {
-    return this.#intervals.length > 0;
-  }
-
   /** Takes the readings of one moment, and returns the work since the last ones. `nowMs` is monotonic. */
   add(readings: readonly ProcessReading[], nowMs: number): readonly Increase[] {
     const all = this.#increases.since(readings, nowMs);

@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import { CONTROLS, escapeControl, KIB } from "../base/mod.ts";
+import { CONTROLS, escapeControl, KIB, shortened } from "../base/mod.ts";
 import { type Tag, tagError } from "./expand_tags.ts";
 
 /** The longest text of one property's type. */
@@ -78,5 +78,5 @@ function nodesOf(compiler: typeof ts, root: ts.Node): ts.Node[] {
 
 /** A foreign text in quotes, on one line and of bounded length. */
 export function quoted(text: string): string {
-  return JSON.stringify(text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}...` : text);
+  return JSON.stringify(shortened(text, SHOWN_LENGTH_MAX));
 }

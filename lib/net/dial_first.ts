@@ -18,12 +18,6 @@ export interface DialFirstOptions {
   /** Who is to be reached, for errors, such as "the agent of node 0a1b2c3d". */
   readonly target?: string;
   /**
-   * How long the latest candidate is waited for before the next one is tried as well. Longer spares networks and servers
-   * attempts, shorter spares the caller a wait when the best way is blocked in silence.
-   * @default STAGGER_MS
-   */
-  readonly staggerMs?: number;
-  /**
    * Whether a failed candidate has told that no other one leads there either: then all are given up at once.
    * @default None has.
    */
@@ -79,7 +73,7 @@ export function tlsFirst<Candidate extends DialCandidate>(candidates: readonly C
 
 /**
  * Connects to the first of `candidates`, best first, that can be reached (Happy Eyeballs, RFC 8305, section 5): each gets
- * a head start of `staggerMs` before the next one, which begins at once when an attempt has failed. The others are
+ * a head start of STAGGER_MS before the next one, which begins at once when an attempt has failed. The others are
  * given up, and destroyed if they come through after all. Throws, when all have failed or one for all (`isFinal`), one error
  * that says of each why, with the most telling of their codes; CANCELLED by `signal`; UNAVAILABLE when there are none, or
  * when what was meant is not there any more: whether it is anywhere else is for others to say. In each, `data.started` is
@@ -144,9 +138,7 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
    * segments of a handshake.
    */
   private takeStaggerMs(): number {
-    if (!this.isAnswered || this.candidates[this.begun]?.transport === "quic") {
-      return this.options.staggerMs ?? STAGGER_MS;
-    }
+    if (!this.isAnswered || this.candidates[this.begun]?.transport === "quic") return STAGGER_MS;
     this.isAnswered = false;
     return ANSWERED_STAGGER_MS;
   }

@@ -1,5 +1,5 @@
 import type { CellError, Writer } from "../base/mod.ts";
-import type { Frame } from "../wire/mod.ts";
+import type { FrameSink } from "../wire/mod.ts";
 
 /** A process of this machine, as the kernel vouches for it. */
 export interface LocalPeer {
@@ -61,13 +61,7 @@ export interface LineState {
 }
 
 /** What a link tells its owner. One object serves a link for its whole life, so a frame costs no closure. */
-export interface LinkReceiver {
-  /** A whole frame. The frame and its bytes are only valid until this returns. */
-  onFrame(frame: Frame): void;
-  /** A frame announced a longer payload than `payloadBytesMax`: the payload is skipped, `frame` has only its header. */
-  onOversized(frame: Frame): void;
-  /** The bytes are no frames; the owner says so in a goaway and closes. Nothing is delivered afterwards. */
-  onViolation(error: CellError): void;
+export interface LinkReceiver extends FrameSink {
   /** `queuedBytes` fell below the low-water mark after it had been above the high-water mark. */
   onWritable(): void;
   /** The link is gone. Called once and last; undefined when one of both sides closed it in order. */

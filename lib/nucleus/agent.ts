@@ -1,5 +1,5 @@
 import { type NodeStatus, SANDBOX_METHODS } from "../agent_api/mod.ts";
-import { answerWithin, CellError, SECOND, toCellError } from "../base/mod.ts";
+import { answerWithin, CellError, counted, SECOND, toCellError } from "../base/mod.ts";
 import { Cluster, ClusterService, HolderService } from "../cluster/mod.ts";
 import {
   closeSecrets,
@@ -146,7 +146,7 @@ export class Agent implements Role {
     const { size } = supervisor.catalog;
     this.options.log(
       `nucleus is up: node ${this.#home!.id}, pid ${process.pid}, version ${this.options.version}, ` +
-        `${size} ${size === 1 ? "service" : "services"}, home ${home()}`,
+        `${counted(size, "service")}, home ${home()}`,
     );
     void this.#cluster!.begin().then(() => this.#kept!.begin());
   }

@@ -1,4 +1,4 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, counted } from "../base/mod.ts";
 import { type Change, compareSchemas, type Schema } from "../schema/mod.ts";
 import {
   CANARY_VARIABLE,
@@ -137,7 +137,7 @@ async function refuseBreaking(
     const changes: Change[] = compareSchemas(await schemaOf(sha256), code.schema);
     const breaking = changes.filter(({ compatible }) => !compatible);
     if (breaking.length === 0) continue;
-    const count = `${breaking.length} ${breaking.length === 1 ? "change breaks" : "changes break"}`;
+    const count = counted(breaking.length, "change breaks", "changes break");
     const [both, it] = active.length === 1 ? ["both", "it"] : ["all", `all ${active.length} releases`];
     throw new CellError(
       "FAILED_PRECONDITION",

@@ -1,5 +1,5 @@
 import { CANARY_VARIABLE, INSTALLED_VARIABLE, type KeepRequest, SEALED_VARIABLE } from "../agent_api/mod.ts";
-import { CellError } from "../base/mod.ts";
+import { CellError, counted } from "../base/mod.ts";
 import type { Cluster } from "../cluster/mod.ts";
 import type { DeploySeam, Release, RuleCheck } from "../fleet/mod.ts";
 import { assertUserServiceName } from "../home/mod.ts";
@@ -55,7 +55,7 @@ export class KeptDeploys implements DeploySeam {
       if (breaking === 0) continue;
       throw new CellError(
         "FAILED_PRECONDITION",
-        `replacing ${service}: ${breaking} ${breaking === 1 ? "change breaks" : "changes break"} its callers. ` +
+        `replacing ${service}: ${counted(breaking, "change breaks", "changes break")} its callers. ` +
           "Deploy it under another name, or replace it nevertheless with --force.",
         { data: { changes, release: number } },
       );

@@ -15,7 +15,7 @@ import type {
   Registration,
   RegistrationAnswer,
 } from "../agent_api/mod.ts";
-import { CellError } from "../base/mod.ts";
+import { CellError, SPECIES_PATTERN } from "../base/mod.ts";
 import {
   assertUserServiceName,
   formatInstanceId,
@@ -46,8 +46,6 @@ import { unknownService } from "./unknown_service.ts";
 
 /** Every service has a row, a schema and at least a release: this many fit into any machine's memory. */
 export const SERVICES_MAX = 1000;
-
-const SPECIES_PATTERN = /^[0-9a-f]{16}$/;
 
 /** What followers of a service see that was removed. */
 const GONE: Standing = {

@@ -3,18 +3,12 @@ import { CPU_TARGET_MAX } from "../autoscaler/rules/mod.ts";
 import { CellError, MINUTE, SECOND } from "../base/mod.ts";
 import { INSTANCES_MAX } from "../home/mod.ts";
 import { checkEnvironment } from "../package/mod.ts";
+import type { StoredSettings } from "../state/mod.ts";
 
 /** What a service has been told about how it is to run, whichever release. */
-export interface Settings {
-  readonly replicas: number;
-  /** `ALWAYS_ALL` where nobody has said how many may stop when they are idle: none then. */
-  readonly minReplicas: number;
-  readonly maxReplicas: number | undefined;
-  readonly idleMs: number;
-  readonly cpuTarget: number | undefined;
-}
+export type Settings = Omit<StoredSettings, "stopped">;
 
-/** A minimum that is never below what is wanted. */
+/** A minimum that is never below what is wanted. It is `minReplicas` where nobody has said how many may stop when idle. */
 export const ALWAYS_ALL = INSTANCES_MAX;
 
 /** How long an instance above the minimum may have nothing to do where nobody says. */

@@ -1,5 +1,5 @@
 import { IDLE_MS_MIN } from "../agent_api/mod.ts";
-import { CellError, didYouMean, durationMs, TIMER_MS_MAX, toCellError } from "../base/mod.ts";
+import { CellError, didYouMean, durationMs, shortened, TIMER_MS_MAX, toCellError } from "../base/mod.ts";
 import { assertUserServiceName, INSTANCES_MAX, isTable, TomlFile, type TomlTable as Table } from "../home/mod.ts";
 import { parseAccessList } from "../service/mod.ts";
 
@@ -137,5 +137,5 @@ export function show(value: unknown): string {
   if (isTable(value)) return "a table";
   if (typeof value === "object") return `the date ${String(value)}`;
   const text = typeof value === "string" ? JSON.stringify(value) : String(value);
-  return text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}...` : text;
+  return shortened(text, SHOWN_LENGTH_MAX);
 }

@@ -1,4 +1,4 @@
-import { CellError } from "../base/mod.ts";
+import { CellError, shortened } from "../base/mod.ts";
 import { TRANSPORT_VARIABLE } from "../routing/mod.ts";
 import { curlyQuotesTaken, inCurlyQuotes } from "./curly_quotes.ts";
 import { parseEnvFile } from "./env_file.ts";
@@ -93,7 +93,7 @@ function nameProblem(name: string): string | undefined {
 }
 
 function show(text: string): string {
-  return JSON.stringify(text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}...` : text);
+  return JSON.stringify(shortened(text, SHOWN_LENGTH_MAX));
 }
 
 function invalid(message: string): CellError {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { NucleusApi } from "../agent_api/mod.ts";
-import { CellError } from "../base/mod.ts";
+import { CellError, SPECIES_PATTERN } from "../base/mod.ts";
 import { storedSandboxes } from "../capsid/mod.ts";
 import { assertServiceName, parseInstanceId, runDirectory } from "../home/mod.ts";
 import type { Endpoint } from "../routing/mod.ts";
@@ -8,8 +8,6 @@ import { currentCall } from "../rpc/mod.ts";
 import { directoryFor, isSandboxed, originOf } from "../service/mod.ts";
 import type { BridgeProcesses } from "./bridge_processes.ts";
 import { bestFirst } from "./best_instance.ts";
-
-const SPECIES_PATTERN = /^[0-9a-f]{16}$/;
 
 /** What the agent answers `reach` with. */
 export class ReachService implements Pick<NucleusApi, "reach"> {

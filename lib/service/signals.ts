@@ -1,3 +1,4 @@
+import { counted } from "../base/mod.ts";
 import { DRAIN_GRACE_MS, type RunningService } from "./serve.ts";
 import { callHandlersAfter, onEndingSignal } from "./signal_handlers.ts";
 
@@ -5,14 +6,10 @@ import { callHandlersAfter, onEndingSignal } from "./signal_handlers.ts";
 const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 };
 
 /**
- * Drains on the first SIGTERM or SIGINT, for at most `graceMs`; a second one ends the process at once. SIGHUP is left
+ * Drains on the first SIGTERM or SIGINT, for at most DRAIN_GRACE_MS; a second one ends the process at once. SIGHUP is left
  * alone: under nohup it is ignored, and a handler would undo that.
  */
-export function drainOnSignals(
-  service: RunningService,
-  log: (line: string) => void,
-  graceMs: number = DRAIN_GRACE_MS,
-): void {
+export function drainOnSignals(service: RunningService, log: (line: string) => void): void {
   callHandlersAfter(service.stopped);
   let isDraining = false;
   const onSignal = (signal: keyof typeof SIGNAL_EXIT_CODES) => {
@@ -22,9 +19,9 @@ export function drainOnSignals(
     }
     isDraining = true;
     const { inFlight } = service;
-    const calls = `${inFlight} ${inFlight === 1 ? "call" : "calls"} in flight`;
-    if (inFlight > 0) log(`${service.name}: ${signal}, waiting up to ${graceMs / 1000} s for ${calls}`);
-    service.drain(graceMs).catch((error: unknown) => {
+    const calls = `${counted(inFlight, "call")} in flight`;
+    if (inFlight > 0) log(`${service.name}: ${signal}, waiting up to ${DRAIN_GRACE_MS / 1000} s for ${calls}`);
+    service.drain(DRAIN_GRACE_MS).catch((error: unknown) => {
       log(`error: draining ${service.name}: ${String(error)}`);
       process.exit(1);
     });

@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync } from "node:fs";
-import { CellError, errorCode, tolerating } from "../base/mod.ts";
+import { CellError, errorCode } from "../base/mod.ts";
 import { systemError } from "./errno.ts";
 import { systemCall } from "./system_call.ts";
 
@@ -47,10 +47,12 @@ export const LANDLOCK_ALL_THREADS_ABI = 8;
 /** The version of Landlock in this kernel; 0 if it is not built in, not enabled, or refused by a container. */
 export function landlockAbi(): number {
   if (process.platform !== "linux") return 0;
-  return tolerating(
-    CellError,
-    () => systemCall("asking for Landlock", "landlock_create_ruleset", 0, 0, CREATE_RULESET_VERSION),
-  ) ?? 0;
+  try {
+    return systemCall("asking for Landlock", "landlock_create_ruleset", 0, 0, CREATE_RULESET_VERSION);
+  } catch (error) {
+    if (error instanceof CellError) return 0;
+    throw error;
+  }
 }
 
 /**

@@ -1,4 +1,4 @@
-import { CellError, tolerating } from "../base/mod.ts";
+import { CellError } from "../base/mod.ts";
 import { textIfReadable } from "./if_readable.ts";
 import type { ProcessEntry } from "./process_entry.ts";
 import { systemCall } from "./system_call.ts";
@@ -16,10 +16,12 @@ type Start = Pick<ProcessEntry, "pid" | "startTicks">;
  */
 export function markStart(start: Start): boolean {
   const limits = BigUint64Array.of(markOf(start), markOf(start));
-  return tolerating(
-    CellError,
-    () => systemCall(`marking pid ${start.pid}`, "prlimit64", start.pid, RLIMIT_RTTIME, limits) === 0,
-  ) ?? false;
+  try {
+    return systemCall(`marking pid ${start.pid}`, "prlimit64", start.pid, RLIMIT_RTTIME, limits) === 0;
+  } catch (error) {
+    if (error instanceof CellError) return false;
+    throw error;
+  }
 }
 
 /** Whether the process `pid` carries the mark of `start`; false if it has ended. */

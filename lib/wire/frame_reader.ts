@@ -16,7 +16,7 @@ export interface FrameSink {
   onFrame(frame: Frame): void;
   /** A frame whose payload is longer than the limit: it is skipped, and `frame` has only its header. */
   onOversized(frame: Frame): void;
-  /** The bytes are no frames. The reader has stopped. */
+  /** The bytes are no frames. The reader has stopped; the owner of a link says so in a goaway and closes. */
   onViolation(error: CellError): void;
 }
 

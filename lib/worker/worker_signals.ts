@@ -1,4 +1,4 @@
-import { SECOND } from "../base/mod.ts";
+import { counted, SECOND } from "../base/mod.ts";
 import { callHandlersAfter, type RunningService } from "../service/mod.ts";
 
 /** How long calls and handlers of signals may take to finish: the agent kills later, container runtimes at 10 s. */
@@ -33,7 +33,7 @@ export function handleSignals(note: (line: string) => void, mayGoOn: () => Promi
     }
     isDraining = true;
     const { inFlight } = serving;
-    const calls = `${inFlight} ${inFlight === 1 ? "call" : "calls"} in flight`;
+    const calls = `${counted(inFlight, "call")} in flight`;
     if (inFlight > 0) note(`draining, waiting up to ${DRAIN_MS_MAX / SECOND} s for ${calls}`);
     let isTold = false;
     const asking = async (): Promise<boolean> => {

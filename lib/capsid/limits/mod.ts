@@ -17,3 +17,8 @@
  * **Invariants.** Nothing is moved, made or watched before the first instance with a limit starts. A limited instance leaves no
  * process behind. An instance that was ended for a limit has that limit as its reason.
  */
+export { type Delegation, delegationOf, type Obstacle } from "./delegation.ts";
+export { controllersOver } from "./instance_group.ts";
+export { InstanceTree } from "./instance_tree.ts";
+export { type Keepers, keepersOf, unkeptLimits } from "./keepers.ts";
+export { Limiter } from "./limiter.ts";

@@ -1,4 +1,4 @@
-import { type Literal, type MapShape, type ScalarKind, type Shape, type Slot, takesNil } from "../model.ts";
+import { isFlat, type Literal, type MapShape, type ScalarKind, type Shape, type Slot, takesNil } from "../model.ts";
 import type { GoNames } from "./go_names.ts";
 import { quoted } from "./go_syntax.ts";
 
@@ -110,12 +110,6 @@ function spellMap(shape: MapShape, names: GoNames): Spelling {
 function isComparable(key: Shape): boolean {
   if (key.kind === "union") return key.variants.every(({ shape }) => isComparable(shape));
   return key.kind !== "bigint" && key.kind !== "nullable";
-}
-
-/** Whether a shape has only numbers, booleans and null. */
-function isFlat(shape: Shape): boolean {
-  if (shape.kind === "nullable") return isFlat(shape.of);
-  return /^(?:nil|boolean|f32|f64|[iu](?:8|16|32))$/.test(shape.kind);
 }
 
 /** A slot's spelling, and for an optional one the condition that `value` is there. */

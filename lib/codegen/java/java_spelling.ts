@@ -1,4 +1,4 @@
-import { type Literal, type ScalarKind, type Shape, type Slot, takesNil } from "../model.ts";
+import { isFlat, type Literal, type ScalarKind, type Shape, type Slot, takesNil } from "../model.ts";
 import type { Lines } from "../source_lines.ts";
 import type { JavaNames } from "./java_names.ts";
 import { literalExpression, quoted } from "./java_syntax.ts";
@@ -80,12 +80,6 @@ export function spell(shape: Shape, names: JavaNames): Spelling {
     default:
       return SCALARS[shape.kind];
   }
-}
-
-/** Whether a shape has only numbers, booleans and null. */
-function isFlat(shape: Shape): boolean {
-  if (shape.kind === "nullable") return isFlat(shape.of);
-  return /^(?:nil|boolean|f32|f64|[iu](?:8|16|32))$/.test(shape.kind);
 }
 
 /** The Java type of a property, an element or a parameter, and an expression for its `WireField`. */

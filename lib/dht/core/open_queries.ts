@@ -55,10 +55,6 @@ export class OpenQueries {
 
   constructor(private readonly host: QueriesHost) {}
 
-  get size(): number {
-    return this.#open.size;
-  }
-
   /** Whether an address has lately let a query wait. Lookups ask it again, but do not wait for it. */
   isSilent(address: Address, nowMs: number): boolean {
     return (this.#silentUntil.get(address) ?? 0) > nowMs;

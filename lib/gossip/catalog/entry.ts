@@ -1,4 +1,4 @@
-import { CellError, isInstanceOf, PORT_MAX, SERVICE_NAME } from "../../base/mod.ts";
+import { CellError, isInstanceOf, PORT_MAX, SERVICE_NAME, SPECIES_PATTERN } from "../../base/mod.ts";
 
 /** A node, derived from its key: 32 lower-case hex digits. */
 export type NodeId = string;
@@ -44,7 +44,6 @@ export const INSTANCE_LENGTH_MAX = 68;
 export const LOAD_MAX = 255;
 
 const NODE_PATTERN = /^[0-9a-f]{32}$/;
-const SPECIES_PATTERN = /^[0-9a-f]{16}$/;
 
 /** Where an instance of a node is filed: no two of them share it, and neither name contains the separator. */
 export function keyOf(service: string, instance: string): string {

@@ -61,4 +61,4 @@ export { Catalog, type Item } from "./catalog.ts";
 export { type CatalogEntry, type Health, LOAD_MAX, type OwnEntry } from "./entry.ts";
 export type { CatalogOptions } from "./catalog_options.ts";
 export { hasMore, SYNC_BYTES_MAX } from "./sync_message.ts";
-export type { CatalogStats, Refusal } from "./tally.ts";
+export type { Refusal } from "./tally.ts";

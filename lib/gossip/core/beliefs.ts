@@ -1,3 +1,4 @@
+import { compareBytes } from "../../base/mod.ts";
 import type { Awareness } from "./awareness.ts";
 import type { Change } from "./membership_effect.ts";
 import { ACCUSATIONS_PER_MERGE_MAX, CONFLICT_WINDOW_MS, GONE_ASKERS, REFUSALS_PER_MERGE_MAX } from "./packet_limits.ts";
@@ -90,13 +91,12 @@ export class Beliefs {
     if (member === undefined) return;
     if (member.suspicion !== undefined) return this.#confirm(member, from);
     if (member.state !== "alive") return;
-    const { options, stats } = this.context;
+    const { options } = this.context;
     const minMs = suspicionMsMin(options, this.live);
     const expected = confirmationsExpected(options, this.live);
     this.#setState(member, "suspect", nowMs);
     const maxMs = minMs * options.suspicionMaxMultiplier;
     this.#suspects.begin(member, new Suspicion(from, expected, minMs, maxMs, nowMs));
-    stats.suspicions++;
     this.#tell({ kind: "suspect", id, incarnation, from });
     this.#change("suspected", member);
   }
@@ -267,7 +267,7 @@ export class Beliefs {
   #hearOwnRecord(incarnation: number, record: Uint8Array, nowMs: number): void {
     const { own } = this;
     if (this.isLeaving || incarnation < own.incarnation) return;
-    if (incarnation === own.incarnation && isSame(record, own.record)) return;
+    if (incarnation === own.incarnation && compareBytes(record, own.record) === 0) return;
     const facts = this.#read(this.context.self.id, incarnation, record);
     if (facts === undefined) return;
     this.#refuted(own.foreign(incarnation, nowMs));
@@ -314,8 +314,4 @@ export class Beliefs {
     this.context.stats.conflicts++;
     this.context.mailer.push({ kind: "conflict", id, addresses: [one, other] });
   }
-}
-
-function isSame(one: Uint8Array, other: Uint8Array): boolean {
-  return one.length === other.length && one.every((byte, index) => byte === other[index]);
 }

@@ -129,7 +129,6 @@ export class Membership {
   /** A packet from an address. Whatever is in it, this does not throw; what is not believed is counted in `stats`. */
   receive(from: string, packet: Uint8Array, nowMs: number): Effect[] {
     this.stats.packetsIn++;
-    this.stats.bytesIn += packet.length;
     const messages = isAddress(from) ? decodePacket(packet) : undefined;
     if (messages === undefined) {
       this.stats.refused.malformed++;

@@ -189,7 +189,6 @@ export class Prober {
     this.#probe = undefined;
     stats.probesFailed++;
     if (isReachedByStream) {
-      stats.probesByStream++;
       return;
     }
     awareness.apply(nacksExpected === 0 ? 1 : nacksExpected - nackedBy.size);

@@ -17,15 +17,10 @@ export type Refusal =
 export interface MembershipStats {
   packetsIn: number;
   packetsOut: number;
-  bytesIn: number;
   bytesOut: number;
   probes: number;
   /** Probes without an answer by the end of their interval. */
   probesFailed: number;
-  /** Members that only a stream reached. */
-  probesByStream: number;
-  /** Suspicions that began here. */
-  suspicions: number;
   /** Suspects whose time ended here first: this node declared them failed. */
   declared: number;
   /** Accusations of this node that it refuted. */
@@ -42,12 +37,9 @@ export function newStats(): MembershipStats {
   return {
     packetsIn: 0,
     packetsOut: 0,
-    bytesIn: 0,
     bytesOut: 0,
     probes: 0,
     probesFailed: 0,
-    probesByStream: 0,
-    suspicions: 0,
     declared: 0,
     refutations: 0,
     lapses: 0,

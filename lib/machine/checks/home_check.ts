@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, readdirSync, statfsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { MIB } from "../../base/mod.ts";
+import { counted, MIB } from "../../base/mod.ts";
 import { commandAs, home } from "../../home/mod.ts";
 import { effectiveUserId } from "../../sys/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
@@ -49,7 +49,7 @@ export function examineRunFolder(path: string): Finding {
   if (uid !== effectiveUserId()) return foreign(path, uid);
   if ((mode & FOREIGN_BITS) !== 0) return fail(`${path} has mode ${shown}, open to others`, `\`chmod 700 ${path}\``);
   const sockets = readdirSync(path).filter((name) => name.endsWith(".sock")).length;
-  return ok(`${path}, mode ${shown}, ${sockets} ${sockets === 1 ? "socket" : "sockets"}`);
+  return ok(`${path}, mode ${shown}, ${counted(sockets, "socket")}`);
 }
 
 /** What runs there needs it: taking it over comes last. */

@@ -45,13 +45,8 @@ export function formatIdentity({ cluster, node, service, instance }: Identity): 
 export function parseIdentity(uri: string): Identity | undefined {
   const [cluster, node, service, instance, ...rest] = segmentsOf(uri);
   if (cluster === undefined || node === undefined || service === undefined || instance === undefined) return undefined;
-  if (rest.length > 0 || !isNodeId(cluster) || !isNodeId(node) || !isServiceName(service)) return undefined;
+  if (rest.length > 0 || !isNodeId(cluster) || !isNodeId(node) || !SERVICE_NAME.test(service)) return undefined;
   return isInstanceOf(service, instance) ? { cluster, node, service, instance } : undefined;
-}
-
-/** Whether `text` has the form of a service's name. */
-export function isServiceName(text: string): boolean {
-  return SERVICE_NAME.test(text);
 }
 
 function segmentsOf(uri: string): string[] {

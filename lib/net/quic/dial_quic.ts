@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
 import { CellError, formatAddress, toCellError } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
-import type { CredentialsSource, Expected } from "../tls/mod.ts";
+import type { CredentialsSource, DialTlsOptions } from "../tls/mod.ts";
 import { resolveHost } from "./address.ts";
 import { Departure } from "./departure.ts";
 import { withDialEndpoint } from "./dial_endpoint.ts";
@@ -18,18 +18,11 @@ import { whyNoWayOut } from "./way_out.ts";
 export const HANDSHAKES_MAX = 3;
 
 /** The instance to connect to, and how. */
-export interface DialQuicOptions {
-  /** An address or a name. */
-  readonly host: string;
-  readonly port: number;
+export interface DialQuicOptions extends Pick<DialTlsOptions, "host" | "port" | "expect" | "signal"> {
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
-  /** The instance that must answer there. @default any of the cluster */
-  readonly expect?: Expected;
   /** For everything until the server has let this side in: name, handshake, introduction. @default options.handshakeMs */
   readonly timeoutMs?: number;
-  /** Gives up. */
-  readonly signal?: AbortSignal;
   /** @default DEFAULT_QUIC_OPTIONS */
   readonly options?: Partial<QuicOptions>;
 }

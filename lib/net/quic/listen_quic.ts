@@ -3,7 +3,7 @@ import { CellError, type Code, formatAddress } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import { ignoreDatagramErrors } from "../../sys/mod.ts";
 import { FloodGate } from "../flood_gate.ts";
-import { type CredentialsSource, type PortRange, portsOf } from "../tls/mod.ts";
+import { type CredentialsSource, type PortRange, portsOf, type TlsListener } from "../tls/mod.ts";
 import { Arrival } from "./arrival.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import type { QuicLink } from "./quic_link.ts";
@@ -30,15 +30,7 @@ export interface ListenQuicOptions {
 }
 
 /** A port that accepts connections. */
-export interface QuicListener {
-  readonly port: number;
-  /** Such as "0.0.0.0:9043". */
-  readonly address: string;
-  /** Clients that have not proved who they are. */
-  readonly strangers: number;
-  /** Stops accepting. Handshakes end, links that exist live on. */
-  close(): Promise<void>;
-}
+export type QuicListener = Omit<TlsListener, "closeWhere">;
 
 /** The listener, as its connections see it. */
 export interface ListenerContext {

@@ -41,11 +41,6 @@ export class QuicLink extends StreamLink<RemotePeer> {
     });
   }
 
-  /** The socket that its packets leave through; null once it is over. */
-  get endpoint(): QuicEndpoint | null {
-    return this.bytes.endpoint;
-  }
-
   get rttMs(): number | undefined {
     return this.bytes.rttMs;
   }

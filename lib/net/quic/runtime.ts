@@ -70,7 +70,7 @@ export interface QuicSession {
   createBidirectionalStream(options?: { highWaterMark?: number }): Promise<QuicStream>;
   close(options?: QuicCloseOptions): Promise<void>;
   destroy(error?: Error, options?: QuicCloseOptions): void;
-  readonly stats: { readonly smoothedRtt: bigint; readonly cwnd: bigint; readonly pktLost: bigint };
+  readonly stats: { readonly smoothedRtt: bigint };
 }
 
 /** A UDP socket with the connections on it. */
@@ -89,10 +89,6 @@ export interface QuicEndpoint {
 export interface QuicEndpointStats {
   readonly packetsReceived: bigint;
   readonly packetsSent: bigint;
-  readonly serverSessions: bigint;
-  readonly retryCount: bigint;
-  readonly serverBusyCount: bigint;
-  readonly sessionCreationRateLimited: bigint;
 }
 
 /** How an endpoint is made. */

@@ -17,8 +17,6 @@ export interface PipeToTcpOptions {
   readonly path?: string;
   /** @default RELAY_IDLE_MS */
   readonly idleMs?: number;
-  /** @default RELAY_CONNECT_MS */
-  readonly connectMs?: number;
 }
 
 /**
@@ -75,14 +73,14 @@ class RelayedConnection {
   }
 
   async open(): Promise<void> {
-    const { host = "127.0.0.1", port, path, connectMs = RELAY_CONNECT_MS } = this.options;
+    const { host = "127.0.0.1", port, path } = this.options;
     const attempted = `relaying to ${this.address}`;
     try {
       const connected = path === undefined
         ? Bun.connect<RelayedConnection>({ hostname: host, port, data: this, socket: EVENTS })
         : Bun.connect<RelayedConnection>({ unix: path, data: this, socket: EVENTS });
-      await answerWithin(connected, connectMs, () => {
-        const error = `${attempted}: nobody accepted within ${connectMs} ms`;
+      await answerWithin(connected, RELAY_CONNECT_MS, () => {
+        const error = `${attempted}: nobody accepted within ${RELAY_CONNECT_MS} ms`;
         throw new CellError("UNAVAILABLE", error, { data: { started: false } });
       });
     } catch (error) {

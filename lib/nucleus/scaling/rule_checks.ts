@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { ruleFlaw, RULES, type ScalingRules } from "../../autoscaler/rules/mod.ts";
-import { CellError, didYouMean, MIB } from "../../base/mod.ts";
+import { CellError, counted, didYouMean, MIB } from "../../base/mod.ts";
 import type { Schema, Type } from "../../schema/mod.ts";
 
 /** The service that rules are meant for. */
@@ -20,7 +20,7 @@ export function assertRulesFit(rules: ScalingRules, subject: RuleSubject): void 
   const flaw = ruleFlaw(rules, maxReplicas);
   if (flaw !== undefined) throw refused(flaw.name, flaw.expected, JSON.stringify(rules[flaw.name]));
   if (cpuTarget !== undefined && cpuTarget > cores) {
-    const expected = `at most ${cores * 100}% on a node with ${cores} ${cores === 1 ? "core" : "cores"}, such as "70%"`;
+    const expected = `at most ${cores * 100}% on a node with ${counted(cores, "core")}, such as "70%"`;
     throw refused("cpuTarget", expected, `"${Math.round(cpuTarget * 100)}%"`);
   }
   const metrics = Object.keys(schema.methods).filter((name) => isMetric(schema, name));

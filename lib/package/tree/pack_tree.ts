@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { CellError, KIB, MIB } from "../../base/mod.ts";
+import { CellError, counted, KIB, MIB } from "../../base/mod.ts";
 import { isInstalled } from "../import_graph.ts";
 import { ownPlatform, platformsOf, runsOn } from "../native_platform.ts";
 import { openPackage } from "../open_package.ts";
@@ -190,7 +190,7 @@ function noteOn(
   const bytes = contents.values().reduce((sum, { length }) => sum + length, 0);
   const whole = [...wholePackages].filter(([, dependent]) => dependent === undefined);
   const names = [...[...named].map((path) => relative(root, path)), ...whole.map(([folder]) => packageNameOf(folder))];
-  const count = `${contents.size} ${contents.size === 1 ? "file" : "files"}`;
+  const count = counted(contents.size, "file");
   return `packed as ${count}, ${sizeText(bytes)}${names.length === 0 ? "" : `, with ${listed(names.sort())}`}`;
 }
 

@@ -80,4 +80,14 @@
  * Configurations that count from when they are applied, as in etcd: a member would have to know how far it had applied
  * the log before it could vote for itself.
  */
+export type { Entry, EntryKind, Position } from "./log_entry.ts";
+export { CHUNK_BYTES_MAX, COMMAND_BYTES_MAX, SNAPSHOT_ID_BYTES_MAX } from "./raft_limits.ts";
+export type { Message } from "./raft_message.ts";
+export { decodeMessage, encodeMessage } from "./message_codec.ts";
+export { DEFAULTS, type RaftOptions } from "./options.ts";
+export type { Output } from "./output.ts";
 export { Raft } from "./raft.ts";
+export type { Base, Snapshot, SnapshotChunk, SnapshotPiece, SnapshotWish } from "./snapshot.ts";
+export type { PeerStatus, RaftStatus } from "./status.ts";
+export { foundingState, NOTHING_STORED, type StoredState } from "./stored_state.ts";
+export type { Ballot, Write } from "./writes.ts";

@@ -1,4 +1,4 @@
-import { Bell, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { Bell, counted, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { offeredPackages } from "../../package/mod.ts";
 import { storedAuthorities } from "../stored_histories.ts";
 import { callDht } from "./stranger_lenders.ts";
@@ -47,8 +47,4 @@ export async function announceHoldings(port: number, signal: AbortSignal, log: (
     await new Bell().after(0, signal, LOOK_MS);
   }
   await withdrawAllBut([]).catch(complain);
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

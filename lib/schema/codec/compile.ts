@@ -5,7 +5,7 @@ import type { Codec } from "./codec.ts";
 import { Cursor, ELEMENTS_MAX } from "./cursor.ts";
 import { DecoderSource } from "./decoder.ts";
 import { EncoderSource } from "./encoder.ts";
-import { apart, chosen, decodeFirst, decodeFirstScalar, encodeFirst } from "./first.ts";
+import { apart, chosen, type Decode, decodeFirst, decodeFirstScalar, type Encode, encodeFirst } from "./first.ts";
 import {
   duplicateKey,
   failure,
@@ -32,9 +32,6 @@ import type { ListShape } from "./wire_form.ts";
 
 /** What a codec is compiled from: one type, or a list of them. */
 export type Shape = { type: Type } | { list: ListShape };
-
-type Encode = (value: unknown, writer: Writer, position: number, depth: number, at?: string) => number;
-type Decode = (cursor: Cursor, depth: number, at?: string) => unknown;
 
 /** Decoders run one at a time, to their end: they call nothing that could begin another one. */
 const cursor = new Cursor();

@@ -5,8 +5,10 @@ import { failure, Refusal } from "./codec_failure.ts";
 import { REFUSED } from "./codec_program.ts";
 import { skip } from "./skip.ts";
 
-type Encode = (value: unknown, writer: Writer, position: number, depth: number, at?: string) => number;
-type Decode = (cursor: Cursor, depth: number, at?: string) => unknown;
+/** A generated encoder; returns where the value ends. */
+export type Encode = (value: unknown, writer: Writer, position: number, depth: number, at?: string) => number;
+/** A generated decoder. */
+export type Decode = (cursor: Cursor, depth: number, at?: string) => unknown;
 
 /** The functions of the members that a decision has left. If it has left none, all of them say what is wrong. */
 export function chosen<F>(choice: Choice, functions: readonly F[]): readonly F[] {

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, shortened } from "../../base/mod.ts";
 import type { SharedMemoryHandle } from "../../sys/mod.ts";
 import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../layout.ts";
 
@@ -119,7 +119,7 @@ function describe(value: unknown): string {
   if (value instanceof Uint8Array) return `${value.length} bytes`;
   if (typeof value === "number" || typeof value === "boolean" || value === null) return String(value);
   if (typeof value === "string") {
-    return JSON.stringify(value.length > SHOWN_LENGTH_MAX ? `${value.slice(0, SHOWN_LENGTH_MAX)}...` : value);
+    return JSON.stringify(shortened(value, SHOWN_LENGTH_MAX));
   }
   return Array.isArray(value) ? "an array" : typeof value === "object" ? "a map" : `a ${typeof value}`;
 }

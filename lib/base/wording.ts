@@ -1,0 +1,9 @@
+/** A count with its noun: "1 node", "2 nodes". */
+export function counted(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
+}
+
+/** A text for a message: a longer one is cut after `lengthMax` code units and ends with "...". */
+export function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}...` : text;
+}
