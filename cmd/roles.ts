@@ -72,7 +72,7 @@ export const ROLES: readonly RoleEntry[] = [{
   example: "cell call vivaldi stats",
   idempotent: ["get", "route", "distance", "stats"],
   schema: async () => (await import("../lib/vivaldi_role/role_schema.json")).default as never,
-  load: async () => new (await import("../lib/vivaldi_role/mod.ts")).VivaldiRole(),
+  load: async () => (await import("../lib/vivaldi_role/mod.ts")).vivaldiRole(),
 }, {
   name: "gateway",
   summary: "HTTP, dashboard, metrics, Consul API and DNS",
@@ -101,5 +101,5 @@ export const ROLES: readonly RoleEntry[] = [{
   example: "cell call autoscaler policy hello",
   idempotent: ["registerPolicy", "policy", "status"],
   schema: async () => (await import("../lib/autoscaler_role/role_schema.json")).default as never,
-  load: async () => new (await import("../lib/autoscaler_role/mod.ts")).AutoscalerRole(),
+  load: async () => (await import("../lib/autoscaler_role/mod.ts")).autoscalerRole(),
 }];

@@ -1,9 +1,7 @@
+import type { Spread } from "../lib/agent_api/mod.ts";
 import { compareText } from "../lib/base/mod.ts";
 
-/** What replicas are spread over. */
-export type SpreadBy = "region" | "zone" | "node";
-
-export const SPREADS: readonly SpreadBy[] = ["region", "zone", "node"];
+export const SPREADS: readonly Spread[] = ["region", "zone", "node"];
 
 /** Where a node is. */
 export interface Place {
@@ -21,7 +19,7 @@ type Rotation<T> = () => T;
  * there is one, else in another zone. Larger regions and zones come first, then the order is that of the names, so that the
  * same places get the same shares again. The shares of a smaller count are never above those of a larger one.
  */
-export function spread(places: readonly Place[], by: SpreadBy, count: number): number[] {
+export function spread(places: readonly Place[], by: Spread, count: number): number[] {
   if (places.length === 0) return [];
   const shares = new Map(places.map((place) => [place, 0]));
   const next = rotationBy(places, by);
@@ -32,7 +30,7 @@ export function spread(places: readonly Place[], by: SpreadBy, count: number): n
   return places.map((place) => shares.get(place)!);
 }
 
-function rotationBy(places: readonly Place[], by: SpreadBy): Rotation<Place> {
+function rotationBy(places: readonly Place[], by: Spread): Rotation<Place> {
   const regions = groups(places, ({ region }) => region).map((region) => groups(region, ({ zone }) => zone));
   switch (by) {
     case "region":

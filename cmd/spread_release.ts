@@ -1,4 +1,4 @@
-import type { DeployRequest, Member } from "../lib/agent_api/mod.ts";
+import type { DeployRequest, Member, Spread } from "../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../lib/agent_client/mod.ts";
 import { CellError } from "../lib/base/mod.ts";
 import { askNodes, NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
@@ -17,7 +17,7 @@ import {
   sendPackage,
 } from "./release_steps.ts";
 import { settleRole } from "./settle_role.ts";
-import { spread, type SpreadBy } from "./spread.ts";
+import { spread } from "./spread.ts";
 import { assertAll, assertNoneSkipped, type Outcome, outcomeLines } from "./spread_outcome.ts";
 import { say } from "./stderr.ts";
 import { printJson, printLines } from "./stdout.ts";
@@ -27,7 +27,7 @@ import { UsageError } from "./usage_error.ts";
 export interface SpreadRelease {
   source: DeploySource;
   name: string | undefined;
-  by: SpreadBy;
+  by: Spread;
   /** Of all nodes together. */
   replicas: number;
 }
@@ -92,7 +92,7 @@ function assertBetween(replicas: number, min: number | undefined, max: number | 
 /** Minimum and maximum are shared out like the replicas, so no node is asked for what contradicts itself. */
 function sharesOf(
   members: readonly Member[],
-  by: SpreadBy,
+  by: Spread,
   replicas: number,
   min: number | undefined,
   max: number | undefined,

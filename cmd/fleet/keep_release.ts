@@ -1,5 +1,6 @@
 import type { KeptService } from "../../lib/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../../lib/agent_client/mod.ts";
+import { orElse } from "../../lib/base/mod.ts";
 import { type ServiceConfig, sourceEntry } from "../../lib/package/mod.ts";
 import { changedChecks } from "../changed_checks.ts";
 import { changeLine } from "../change_line.ts";
@@ -100,11 +101,7 @@ async function isKeptAlready(service: string, on: string | undefined): Promise<b
 /** The name and the cell.toml of a source; undefined if they cannot be read. The build then says why. */
 function entryOf({ source, name }: Release): { name: string; config: ServiceConfig } | undefined {
   if (typeof source !== "string") return { name: name ?? source.name, config: {} };
-  try {
-    return sourceEntry(source, name);
-  } catch {
-    return name === undefined ? undefined : { name, config: {} };
-  }
+  return orElse(() => sourceEntry(source, name), name === undefined ? undefined : { name, config: {} });
 }
 
 function assertOneRelease({ parallel, canary }: ReleaseOptions): void {

@@ -9,6 +9,6 @@
  * This room loads neither the store nor the supervisor.
  */
 export { connectNucleus, type NucleusClient } from "./connect_nucleus.ts";
-export { RoleAgent } from "./role_agent.ts";
+export { AgentRole } from "./agent_role.ts";
 export { awaitNucleus, startDetached } from "./start_detached.ts";
 export { LOCK_VARIABLE, takeTitle, TITLE } from "./title.ts";

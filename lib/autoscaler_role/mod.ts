@@ -4,4 +4,4 @@
  * The agent scales its services whether or not the role runs (`lib/nucleus/scaling`). The role has no state: it asks its node's
  * agent at each call.
  */
-export { AutoscalerRole } from "./autoscaler_role.ts";
+export { autoscalerRole } from "./policy_service.ts";

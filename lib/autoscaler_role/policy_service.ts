@@ -1,4 +1,5 @@
 import type { ScalingApi } from "../agent_api/mod.ts";
+import { AgentRole } from "../agent_client/mod.ts";
 import { ruleFlaw, RULES, type ScalingRules } from "../autoscaler/rules/mod.ts";
 import { CellError, MIB, optionError, SECOND, toCellError } from "../base/mod.ts";
 import { assertOwnSandbox } from "../service/mod.ts";
@@ -14,6 +15,11 @@ const FIELDS = [
   ["target_metric", "metricTarget", 1, "a number above 0 together with metric, such as 100"],
   ["cooldown_secs", "cooldownMs", SECOND, "seconds from 0 to 86400, such as 60"],
 ] as const;
+
+/** The role `autoscaler`: the agent's scaling policies as a service. */
+export function autoscalerRole(): AgentRole {
+  return new AgentRole((agent) => new PolicyService(agent));
+}
 
 /** The methods of the role `autoscaler`. */
 export class PolicyService implements Pick<typeof Api, keyof typeof Api> {

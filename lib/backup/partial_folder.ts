@@ -1,6 +1,6 @@
 import { closeSync, existsSync, lstatSync, readdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { CellError } from "../base/mod.ts";
+import { CellError, orElse } from "../base/mod.ts";
 import { openLocked } from "../home/mod.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
 
@@ -60,12 +60,8 @@ function removeLeftovers(file: string): void {
 
 /** Its lock, open; "held" by a backup that goes on; "unknown" where the file system has no locks, or the folder is gone. */
 function lockOf(folder: string): number | "held" | "unknown" {
-  try {
-    const lock = openLocked(join(folder, LOCK), "create");
-    return lock === "missing" ? "unknown" : lock;
-  } catch {
-    return "unknown";
-  }
+  const lock = orElse(() => openLocked(join(folder, LOCK), "create"), undefined);
+  return lock === undefined || lock === "missing" ? "unknown" : lock;
 }
 
 function isOurs(path: string): boolean {

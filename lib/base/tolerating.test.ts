@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { orElse, tolerating } from "./tolerating.ts";
+import { orElse, succeeds, tolerating } from "./tolerating.ts";
 
 const missing = (): never => {
   throw Object.assign(new RangeError("no file"), { code: "ENOENT" });
@@ -15,4 +15,8 @@ test("only an expected code or class of errors is tolerated", () => {
 
 test("orElse answers every failure with the other value", () => {
   expect([orElse(() => "read", "other"), orElse(missing, "other")]).toEqual(["read", "other"]);
+});
+
+test("work succeeds whatever it returns, unless it throws", () => {
+  expect([succeeds(() => false), succeeds(missing)]).toEqual([true, false]);
 });

@@ -24,3 +24,11 @@ export function orElse<T, U = T>(work: () => T, otherwise: U): T | U {
     return otherwise;
   }
 }
+
+/** Whether synchronous `work` ends without an error. */
+export function succeeds(work: () => unknown): boolean {
+  return orElse(() => {
+    work();
+    return true;
+  }, false);
+}

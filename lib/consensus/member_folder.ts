@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode, toCellError } from "../base/mod.ts";
+import { CellError, errorCode, toCellError, tolerating } from "../base/mod.ts";
 import { HERE_SUFFIX } from "../home/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 import { FolderDisk, LOCK_FILE } from "./storage/mod.ts";
@@ -64,12 +64,7 @@ export class MemberFolder {
   }
 
   #readId(): string | undefined {
-    try {
-      return readFileSync(join(this.path, ID_FILE), "utf8").trim();
-    } catch (error) {
-      if (errorCode(error) === "ENOENT") return undefined;
-      throw error;
-    }
+    return tolerating(["ENOENT"], () => readFileSync(join(this.path, ID_FILE), "utf8").trim());
   }
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode } from "../base/mod.ts";
+import { tolerating } from "../base/mod.ts";
 import { HERE_SUFFIX } from "../home/mod.ts";
 import { createFile, replaceFile } from "../sys/mod.ts";
 
@@ -21,12 +21,7 @@ const FILE = `store${HERE_SUFFIX}`;
 
 /** Undefined while they belong to none. */
 export function readStoreRecord(folder: string): StoreRecord | undefined {
-  try {
-    return JSON.parse(readFileSync(join(folder, FILE), "utf8")) as StoreRecord;
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return undefined;
-    throw error;
-  }
+  return tolerating(["ENOENT"], () => JSON.parse(readFileSync(join(folder, FILE), "utf8")) as StoreRecord);
 }
 
 /** Decides for a store, unless another process of this machine was first: gives the one that counts. */

@@ -18,7 +18,7 @@
  *
  * **Nothing is loaded** in an agent that has no handler, no stored event and no question about either.
  */
-export { EventHub, type EventHubOptions } from "./event_hub.ts";
+export { EventHub } from "./event_hub.ts";
 export { EventsService } from "./events_service.ts";
 export type { LocalParty } from "./local_handlers.ts";
 export type { EventCluster } from "./news_keeper.ts";

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { textIfReadable } from "../sys/mod.ts";
 
 const ROOT = 0;
 
@@ -43,9 +43,5 @@ function accounts(): Account[] {
 
 /** The fields of each line; none where there is no such file. */
 function entriesOf(path: string): string[][] {
-  try {
-    return readFileSync(path, "utf8").split("\n").filter((line) => line !== "").map((line) => line.split(":"));
-  } catch {
-    return [];
-  }
+  return (textIfReadable(path) ?? "").split("\n").filter((line) => line !== "").map((line) => line.split(":"));
 }

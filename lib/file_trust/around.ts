@@ -1,5 +1,6 @@
 import { realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { orElse } from "../base/mod.ts";
 import { describeRefusal, lookAt, usersThatCount } from "./ownership.ts";
 
 /** What a walk upwards from a source file found. */
@@ -64,9 +65,5 @@ function folderOf(source: string): string {
 
 /** The path without links; as it is where nothing is there. */
 export function realPath(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return resolve(path);
-  }
+  return orElse(() => realpathSync(path), undefined) ?? resolve(path);
 }

@@ -66,14 +66,15 @@ export class RecordBook {
 
   #read(id: NodeId, bytes: Uint8Array, nowMs: number): NodeRecord {
     const known = this.#nodes.get(id);
-    if (known !== undefined && isEqual(known.bytes, bytes)) {
+    if (known !== undefined && Buffer.compare(known.bytes, bytes) === 0) {
       if (!this.#isStillGood(known, nowMs)) verifyNode(known.certificate.der, this.trust, nowMs, `node ${id}`);
       return known.record;
     }
     const { certificate: der, facts, incarnation, signed, signature } = decodeRecord(new ByteReader(bytes), bytes);
-    const certificate = known !== undefined && isEqual(known.certificate.der, der) && this.#isStillGood(known, nowMs)
-      ? known.certificate
-      : verifyNode(der, this.trust, nowMs, `the node at ${facts.addresses[0]}`).certificate;
+    const certificate =
+      known !== undefined && Buffer.compare(known.certificate.der, der) === 0 && this.#isStillGood(known, nowMs)
+        ? known.certificate
+        : verifyNode(der, this.trust, nowMs, `the node at ${facts.addresses[0]}`).certificate;
     if (nodeIdOf(certificate.publicKey) !== id) throw new MalformedError(`the record of node ${id} is another node's`);
     if (!verifyNodeSignature(certificate.publicKey, signed, signature)) {
       throw new MalformedError(`the record of node ${id} is not signed with its key`);
@@ -97,8 +98,4 @@ export class RecordBook {
     const { nodeId } = node.record;
     setBounded(this.#nodes, nodeId, node, this.recordsMax);
   }
-}
-
-function isEqual(one: Uint8Array, other: Uint8Array): boolean {
-  return Buffer.compare(one, other) === 0;
 }

@@ -5,7 +5,7 @@
  */
 import { closeSync, linkSync, lstatSync, openSync, renameSync, rmSync, type Stats } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode } from "../base/mod.ts";
+import { CellError, tolerating } from "../base/mod.ts";
 import { tryLockExclusive, unlessReadOnly } from "../sys/mod.ts";
 import { claimInstance, TRANSPORTS_OFFERED } from "./claim.ts";
 import type { InstanceOrigin } from "./held_claim.ts";
@@ -75,11 +75,8 @@ export async function lendName(
  */
 export function showSocket(instance: string, pid: number, folder: string): void {
   const { lock, socket } = pathsOf(instance);
-  try {
-    if (recordOf(lock)?.pid === pid) linkOver(ownSocket(folder), socket, (found) => found.isSocket());
-  } catch (error) {
-    if (errorCode(error) !== "ENOENT") throw error;
-  }
+  if (recordOf(lock)?.pid !== pid) return;
+  tolerating(["ENOENT"], () => linkOver(ownSocket(folder), socket, (found) => found.isSocket()));
 }
 
 /** For the agent: sends no more callers to the worker `pid`. */

@@ -1,5 +1,7 @@
-import { readFileSync, realpathSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { basename } from "node:path";
+import { orElse } from "../base/mod.ts";
+import { textIfReadable } from "../sys/mod.ts";
 import { home } from "./home.ts";
 import { NUCLEUS } from "./valid_names.ts";
 
@@ -11,12 +13,8 @@ const ACCEPTS = "00010000";
  * people. The kernel tells everybody where sockets were bound, so their names may be anything. None where there is no /proc.
  */
 export function systemHomes(sockets = "/proc/net/unix"): string[] {
-  let text: string;
-  try {
-    text = readFileSync(sockets, "utf8");
-  } catch {
-    return [];
-  }
+  const text = textIfReadable(sockets);
+  if (text === undefined) return [];
   // Every command asks, and a desktop has a thousand sockets.
   const found = text.split("\n").filter((line) => line.includes(NUCLEUS)).flatMap((line) => {
     const [, flags, path = ""] = /^\S+ \S+ \S+ (\S+) \S+ \S+ +\d+ (.*)$/.exec(line) ?? [];
@@ -31,9 +29,5 @@ export function systemHomes(sockets = "/proc/net/unix"): string[] {
 const BOUND = new RegExp(`^(/.*)/run/\\.${NUCLEUS}\\.sock\\.\\d+$`);
 
 function ownHome(): string {
-  try {
-    return realpathSync(home());
-  } catch {
-    return home();
-  }
+  return orElse(() => realpathSync(home()), home());
 }

@@ -1,5 +1,5 @@
 import { join, normalize } from "node:path";
-import { CellError } from "../base/mod.ts";
+import { CellError, orElse } from "../base/mod.ts";
 import type { MacroInput } from "../schema/mod.ts";
 import { shownPath } from "../sys/mod.ts";
 import { digestOf, LOCK_FILE, readPlainText } from "./generated_text.ts";
@@ -71,12 +71,8 @@ export function lockText({ pins, declarations }: ExpandLock): string | undefined
 
 /** The object that a JSON text holds; an empty one for any other text. */
 function parseObject(text: string): { [name: string]: unknown } {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : {};
-  } catch {
-    return {};
-  }
+  const value: unknown = orElse(() => JSON.parse(text), {});
+  return isObject(value) ? value : {};
 }
 
 function isPin(entry: { [name: string]: unknown }): entry is Pin & { [name: string]: unknown } {

@@ -1,14 +1,10 @@
 import { formatInstanceId, type Holder, holders, parseInstanceId } from "../home/mod.ts";
-import type { InstanceId } from "./core/mod.ts";
+import type { FoundInstance, InstanceId } from "./core/mod.ts";
 import { findLeftovers, killOrphans, mayBeWorkerOf, seeOff } from "./process/mod.ts";
 
 /** A worker that runs and that nobody looks after. */
-export interface FoundWorker {
+export interface FoundWorker extends FoundInstance {
   readonly id: InstanceId;
-  readonly release: number;
-  /** Undefined until it has read its package. */
-  readonly species: string | undefined;
-  readonly pid: number;
 }
 
 /** What runs of an agent that is gone. */

@@ -1,4 +1,4 @@
-import { Writer } from "../base/mod.ts";
+import { succeeds, Writer } from "../base/mod.ts";
 import { type Codec, compileCodec } from "./codec/mod.ts";
 import { formatOf } from "./formats.ts";
 import type { ResolvedType } from "./resolve.ts";
@@ -27,12 +27,7 @@ export function drawChecked(
 }
 
 function isValue(codec: Codec, value: unknown): boolean {
-  try {
-    codec.encode(value, new Writer());
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => codec.encode(value, new Writer()));
 }
 
 /** Without `checks`, their bounds and patterns taken over where the type has none of its own. */

@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import { CellError, didYouMean } from "../base/mod.ts";
+import { textIfReadable } from "../sys/mod.ts";
 import { thrownText } from "./error_text.ts";
 import { portHolder } from "./port_holder.ts";
 import { userFrames } from "./user_frames.ts";
@@ -74,12 +74,8 @@ async function describeMissingExport(path: string, name: string, module: string)
 
 /** Where in `file` a specifier stands: best effort, for people. */
 function placeOf(specifier: string, file: string): string | undefined {
-  let text: string;
-  try {
-    text = readFileSync(file, "utf8");
-  } catch {
-    return undefined;
-  }
+  const text = textIfReadable(file);
+  if (text === undefined) return undefined;
   for (const quote of ['"', "'"]) {
     const offset = text.indexOf(`${quote}${specifier}${quote}`);
     if (offset === -1) continue;

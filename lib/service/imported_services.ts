@@ -1,5 +1,6 @@
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { textIfReadable } from "../sys/mod.ts";
 import { isCalledName } from "./federation/mod.ts";
 
 /** A service with more files of its own than this has the rest looked at by the compiler only. */
@@ -65,11 +66,5 @@ function pathsOf(path: string): string[] {
 }
 
 function importsOf(file: string): Iterable<RegExpExecArray> {
-  let text: string;
-  try {
-    text = readFileSync(file, "utf8");
-  } catch {
-    return [];
-  }
-  return text.matchAll(IMPORTS);
+  return textIfReadable(file)?.matchAll(IMPORTS) ?? [];
 }

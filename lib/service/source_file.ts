@@ -1,7 +1,7 @@
-import { accessSync, constants, readdirSync, statSync } from "node:fs";
+import { accessSync, constants, statSync } from "node:fs";
 import { basename, dirname, extname, resolve } from "node:path";
 import { CellError, didYouMean, errorCode } from "../base/mod.ts";
-import { effectiveUserId, whyUnloadable } from "../sys/mod.ts";
+import { effectiveUserId, namesIfReadable, whyUnloadable } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
 
 /** What the runtime can load as a module and the schema reader can read. */
@@ -41,11 +41,7 @@ export function sourceFile(file: string): string {
 }
 
 function sourcesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder).filter((name) => EXTENSIONS.includes(extname(name)) && !name.endsWith(".d.ts")).sort();
-  } catch {
-    return [];
-  }
+  return namesIfReadable(folder).filter((name) => EXTENSIONS.includes(extname(name)) && !name.endsWith(".d.ts")).sort();
 }
 
 function refused(file: string, why: string, cause?: unknown): CellError {

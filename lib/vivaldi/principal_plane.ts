@@ -1,3 +1,4 @@
+import { sum } from "../base/mod.ts";
 import { magnitudeOf } from "./coordinate.ts";
 
 /** Rounds of the power iteration. Two axes that it cannot tell apart by then are equally good for a map. */
@@ -13,14 +14,14 @@ export interface Plane {
 
 /** Projects vectors of one dimension onto their first two principal components. */
 export function principalPlane(vectors: readonly (readonly number[])[]): Plane {
-  const mean = (vectors[0] ?? []).map((_, axis) => sumOf(vectors.map((vector) => vector[axis]!)) / vectors.length);
+  const mean = (vectors[0] ?? []).map((_, axis) => sum(vectors.map((vector) => vector[axis]!)) / vectors.length);
   const centred = vectors.map((vector) => vector.map((part, axis) => part - mean[axis]!));
   const first = widestAxis(centred);
   const xs = centred.map((vector) => dot(vector, first));
   const rest = centred.map((vector, index) => vector.map((part, axis) => part - xs[index]! * first[axis]!));
   const second = widestAxis(rest);
   const ys = rest.map((vector) => dot(vector, second));
-  const variance = sumOf(centred.map((vector) => dot(vector, vector)));
+  const variance = sum(centred.map((vector) => dot(vector, vector)));
   const shown = variance === 0 ? 1 : Math.min(1, (dot(xs, xs) + dot(ys, ys)) / variance);
   return { points: xs.map((x, index) => [x, ys[index]!]), shown };
 }
@@ -30,7 +31,7 @@ function widestAxis(vectors: readonly (readonly number[])[]): readonly number[] 
   let axis = vectors.reduce((longest, one) => dot(one, one) > dot(longest, longest) ? one : longest, vectors[0] ?? []);
   for (let round = 0; round < ROUNDS; round++) {
     const along = vectors.map((vector) => dot(vector, axis));
-    const next = axis.map((_, part) => sumOf(vectors.map((vector, index) => along[index]! * vector[part]!)));
+    const next = axis.map((_, part) => sum(vectors.map((vector, index) => along[index]! * vector[part]!)));
     const length = magnitudeOf(next);
     axis = next.map((part) => length > 0 ? part / length : 0);
   }
@@ -39,8 +40,4 @@ function widestAxis(vectors: readonly (readonly number[])[]): readonly number[] 
 
 function dot(a: readonly number[], b: readonly number[]): number {
   return a.reduce((sum, part, axis) => sum + part * b[axis]!, 0);
-}
-
-function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
 }

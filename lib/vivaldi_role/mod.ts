@@ -6,4 +6,4 @@
  * its node's agent at each call.
  */
 export { Atlas, type Estimate, type Placed } from "./atlas.ts";
-export { VivaldiRole } from "./vivaldi_role.ts";
+export { vivaldiRole } from "./vivaldi_service.ts";

@@ -1,10 +1,16 @@
 import type { NucleusApi } from "../agent_api/mod.ts";
+import { AgentRole } from "../agent_client/mod.ts";
 import { CellError, optionError } from "../base/mod.ts";
 import { type Coordinate, flawOf, VALID_COORDINATE } from "../vivaldi/mod.ts";
 import { Atlas } from "./atlas.ts";
 import type * as Api from "./role_api.ts";
 
 const RESULTS = { usual: 3, max: 10_000 };
+
+/** The role `vivaldi`: the agent's coordinates as a service. */
+export function vivaldiRole(): AgentRole {
+  return new AgentRole((agent) => new VivaldiService(agent));
+}
 
 /** The methods of the role `vivaldi`. */
 export class VivaldiService implements Pick<typeof Api, keyof typeof Api> {

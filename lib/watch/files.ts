@@ -1,6 +1,6 @@
 import { type FSWatcher, statSync, watch } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { errorCode, MS, SECOND } from "../base/mod.ts";
+import { errorCode, MS, orElse, SECOND } from "../base/mod.ts";
 import { noWatchesLeft } from "./no_watches_left.ts";
 
 /** Saving all files of an editor, or checking out a branch, is one change. */
@@ -112,10 +112,6 @@ export class FileWatcher implements Disposable {
 
 /** Differs when a file was written or replaced, as far as the file system keeps the time. */
 function stateOf(file: string): string {
-  try {
-    const { dev, ino, size, mtimeMs } = statSync(file);
-    return `${dev} ${ino} ${size} ${mtimeMs}`;
-  } catch {
-    return "away";
-  }
+  const stats = orElse(() => statSync(file), undefined);
+  return stats === undefined ? "away" : `${stats.dev} ${stats.ino} ${stats.size} ${stats.mtimeMs}`;
 }

@@ -1,3 +1,5 @@
+import { succeeds } from "../../base/mod.ts";
+
 /** A span of the week, such as `Mon-Fri 08:00-18:00`. */
 export interface Hours {
   /** The days on which it begins; Monday is 0. */
@@ -33,12 +35,7 @@ export function formatHours({ days, from, until }: Hours): string {
 
 /** Whether the runtime knows a time zone, such as `Europe/Berlin`. */
 export function isTimeZone(name: string): boolean {
-  try {
-    clockOf(name);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => clockOf(name));
 }
 
 /** The greatest minimum among the spans that hold `date` in a time zone; undefined if none does. */

@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { SECOND, tolerating } from "../../base/mod.ts";
+import { SECOND, succeeds, tolerating } from "../../base/mod.ts";
 import { commandOf, environmentOf, processEntry } from "../../sys/mod.ts";
 
 /** The leaf of the agent and of everything without limits. A unit may name it in `DelegateSubgroup=`. */
@@ -55,12 +55,7 @@ export function textOf(path: string): string {
 }
 
 function isWritable(path: string): boolean {
-  try {
-    accessSync(path, constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => accessSync(path, constants.W_OK));
 }
 
 /**

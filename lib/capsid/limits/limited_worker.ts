@@ -1,4 +1,4 @@
-import { MIB, SECOND } from "../../base/mod.ts";
+import { MIB, SECOND, sum } from "../../base/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import type { SandboxPlan } from "../sandbox_plan.ts";
 import type { InstanceGroup } from "./instance_group.ts";
@@ -87,8 +87,4 @@ export class LimitedWorker {
     if (usedBytes === undefined) return `killed for reaching its memory limit of ${limit}`;
     return `killed for using ${Math.ceil(usedBytes / MIB)} MiB, over its memory limit of ${limit}`;
   }
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }

@@ -19,8 +19,8 @@
  * Turned down: saving it when a member ends. With a million keys that takes 1.3 s of processor time, and the next start needs
  * 0.8 s at most to apply the log instead.
  */
-export { Commands, type CommandsOptions } from "./commands.ts";
+export { Commands } from "./commands.ts";
 export type { Submission } from "./forwarded_commands.ts";
 export { Replica } from "./replica.ts";
-export type { Founding, ReplicaObserver, ReplicaOptions } from "./replica_options.ts";
+export type { Founding, ReplicaObserver } from "./replica_options.ts";
 export { readWholeStore, restoreStore, type WholeStore } from "./saved_store.ts";

@@ -28,9 +28,7 @@ export {
   handlerId,
   type HandlerNews,
   handlerParts,
-  type LiveMember,
   type Party,
 } from "./handler_book.ts";
-export type { LocalInstance } from "./inlet.ts";
 export type { NewEvent } from "./job_ledger.ts";
 export * from "./line_messages.ts";

@@ -1,3 +1,4 @@
+import { sum } from "../../base/mod.ts";
 import { type Handling, LEVELS } from "../../schema/mod.ts";
 import { AGING_MS } from "./event_limits.ts";
 import type { Room } from "./line_messages.ts";
@@ -74,8 +75,4 @@ export function betterOfTwo(seats: readonly Seat[], seeker: Seeker, random: () =
 function fitOf(room: Room, needs: Handling["needs"]): number {
   if (!isLargeEnough(room, needs) || (needs?.memoryBytes ?? 0) > room.freeBytes) return 0;
   return needs?.cpu ? Math.min(1, room.freeCores / needs.cpu) : 1;
-}
-
-function sum(counts: readonly number[]): number {
-  return counts.reduce((total, count) => total + count, 0);
 }

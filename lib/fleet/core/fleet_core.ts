@@ -1,16 +1,14 @@
 import { MINUTE } from "../../base/mod.ts";
 import { Authorship } from "./authorship.ts";
 import { Downgrades } from "./downgrades.ts";
-import type { FleetHost, FleetLeases } from "./fleet_host.ts";
 import type { NodeOffer, RecordBody, Signed } from "./fleet_records.ts";
 import { type KeptReport, reportOf } from "./kept_report.ts";
-import type { Sha256 } from "./placement.ts";
 import { RecordKeeper, REFRESH_MS, type StoredEntry } from "./record_keeper.ts";
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
 import { type FleetMember, type RosterNode, rosterOf } from "./fleet_roster.ts";
 import { type Plan, type PlanContext, planOf, wishesOf } from "./service_plan.ts";
 import { isSameBody } from "./signed_record.ts";
-import { Steward } from "./steward.ts";
+import { Steward, type StewardOptions } from "./steward.ts";
 import type { FleetKeys } from "./writer_book.ts";
 
 /** One `tick` places services until it has scored this many nodes, which takes 1 to 2 ms. Each service counts as a few more. */
@@ -19,12 +17,9 @@ const SCORES_PER_SERVICE = 50;
 const SWEEP_MS = 10 * MINUTE;
 
 /** The surroundings of a `FleetCore`. It does no I/O but through them. */
-export interface FleetCoreOptions {
+export interface FleetCoreOptions extends Omit<StewardOptions, "look"> {
   readonly keys: FleetKeys;
   readonly wire: FleetWire;
-  readonly host: FleetHost;
-  readonly leases: FleetLeases;
-  readonly sha256: Sha256;
   /** The entries that `store` was given in earlier lives. */
   readonly stored: readonly StoredEntry[];
   /** This node's offer. Whether it is drained stays as it was. */
@@ -39,8 +34,6 @@ export interface FleetCoreOptions {
   onRecord(record: Signed): void;
   /** `nextAtMs` may be earlier than it was. */
   wake(): void;
-  wallMs(): number;
-  steadyMs(): number;
   random(): number;
 }
 

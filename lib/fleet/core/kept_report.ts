@@ -6,7 +6,7 @@ import type {
   UndoneRelease,
   UnfitNode,
 } from "../../agent_api/mod.ts";
-import { SECOND } from "../../base/mod.ts";
+import { SECOND, sum } from "../../base/mod.ts";
 import { failsToRestart, type RolloutWatch } from "./rollout_watch.ts";
 import { obeys, type RosterNode, unfitness } from "./fleet_roster.ts";
 import { areChosenUp, attemptOf, hasPassed, type Plan, type PlanContext } from "./service_plan.ts";
@@ -195,10 +195,6 @@ function orphanNotesOf({ service, code }: Plan, { records }: PlanContext): strin
 /** The names of the nodes on which the service was deployed by hand. */
 function takenOverOn({ reports }: Plan): string[] {
   return [...reports.values()].filter(({ holding }) => holding.isTakenOver).map(({ node }) => node.name).sort();
-}
-
-function sum(counts: readonly number[]): number {
-  return counts.reduce((total, count) => total + count, 0);
 }
 
 function byNode(one: { node: string }, other: { node: string }): number {

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { SECOND, TokenBucket } from "../../base/mod.ts";
+import { orElse, SECOND, TokenBucket } from "../../base/mod.ts";
 import { refusal } from "../error_response.ts";
 import type { Grant } from "../grant.ts";
 import { hashOfToken, idOfToken, readToken, tokenPath, type TokenRecord } from "./token_files.ts";
@@ -66,12 +66,8 @@ export class TokenGrants {
 
 /** Tells a file from an earlier one of the same name: a revoked token may be added again with other terms. */
 function stampOf(path: string): string | undefined {
-  try {
-    const { ino, ctimeMs, size } = statSync(path);
-    return `${ino} ${ctimeMs} ${size}`;
-  } catch {
-    return undefined;
-  }
+  const stats = orElse(() => statSync(path), undefined);
+  return stats && `${stats.ino} ${stats.ctimeMs} ${stats.size}`;
 }
 
 function grantOf({ services, observes }: TokenRecord, revoked: AbortSignal): Grant {

@@ -1,4 +1,4 @@
-import { CellError, didYouMean } from "../../base/mod.ts";
+import { CellError, didYouMean, succeeds } from "../../base/mod.ts";
 import type { Tracer } from "../../rpc/mod.ts";
 import { takesStream } from "../argument_forms.ts";
 import { HttpError, JSON_HEADERS, quoted, refusal } from "../error_response.ts";
@@ -146,12 +146,7 @@ export class HttpCalls {
     const isDocument = headers.has("content-length") && /^application\/json\b/i.test(headers.get("content-type") ?? "");
     if (!isDocument) return this.#bodies.lines(request);
     const text = await this.#bodies.text(request);
-    try {
-      parseBody(text, "the body");
-      return [text];
-    } catch {
-      return linesOf(text);
-    }
+    return succeeds(() => parseBody(text, "the body")) ? [text] : linesOf(text);
   }
 
   /** Browsers hide the status of a failed handshake, so wrong arguments are told on the open socket. */

@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, readdirSync, statfsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { counted, MIB } from "../../base/mod.ts";
+import { counted, MIB, succeeds } from "../../base/mod.ts";
 import { commandAs, home } from "../../home/mod.ts";
 import { effectiveUserId } from "../../sys/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
@@ -76,10 +76,5 @@ function nearestFolder(path: string): string {
 }
 
 function isWritable(folder: string): boolean {
-  try {
-    accessSync(folder, constants.R_OK | constants.W_OK | constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => accessSync(folder, constants.R_OK | constants.W_OK | constants.X_OK));
 }

@@ -3,7 +3,7 @@ import { CellError, type Code, formatAddress } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import { ignoreDatagramErrors } from "../../sys/mod.ts";
 import { FloodGate } from "../flood_gate.ts";
-import { type CredentialsSource, type PortRange, portsOf, type TlsListener } from "../tls/mod.ts";
+import { type CredentialsSource, type ListenTlsOptions, portsOf, type TlsListener } from "../tls/mod.ts";
 import { Arrival } from "./arrival.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import type { QuicLink } from "./quic_link.ts";
@@ -14,13 +14,9 @@ import { listenOptions, SOCKET_OPTIONS } from "./session_options.ts";
 import { unrefLinger } from "./unref_linger.ts";
 
 /** How a port is listened on. */
-export interface ListenQuicOptions {
+export interface ListenQuicOptions extends Pick<ListenTlsOptions, "port" | "credentials" | "trust"> {
   /** An address of this machine; "0.0.0.0" and "::" are all of them. */
   readonly host: string;
-  /** 0 for any that is free; of a range the first one that is. */
-  readonly port: number | PortRange;
-  readonly credentials: CredentialsSource;
-  readonly trust: Trust;
   /** Receives each connection whose client has proved which instance it is. */
   onLink(link: QuicLink): void;
   /** Hears of connections that were not let in, of at most REPORTS_MAX. */

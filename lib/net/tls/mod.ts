@@ -69,4 +69,4 @@ export { PIPE_BYTES } from "./pipe_outbox.ts";
 export { pipeToTcp, RELAY_IDLE_MS } from "./pipe_to_tcp.ts";
 export type { CredentialsSource } from "./secure_options.ts";
 export { networkOf } from "./stranger_gate.ts";
-export { type PortRange, portsOf } from "./tcp.ts";
+export { portsOf } from "./tcp.ts";

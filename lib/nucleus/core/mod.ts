@@ -65,6 +65,7 @@
  */
 export type { Effect, Exclusion, ExitStatus, InstanceId } from "./effect.ts";
 export { START_TIMEOUT_MS } from "./core_options.ts";
+export type { FoundInstance } from "./slots.ts";
 export type { ScalingAdvice, ServiceSpec, SwapMode } from "./spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";
 export type { InstanceView, ScalingView, ServiceView } from "./view.ts";

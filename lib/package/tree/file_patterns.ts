@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import { PACKAGE_FILES_MAX } from "../package_limits.ts";
 
 /** Where a path stops being literal. */
@@ -46,12 +46,8 @@ export function filesMatching(pattern: string): string[] {
 
 /** What a path leads to; undefined for nothing, and for sockets, devices and pipes. */
 export function kindOf(path: string): "file" | "folder" | undefined {
-  try {
-    const stats = statSync(path);
-    return stats.isFile() ? "file" : stats.isDirectory() ? "folder" : undefined;
-  } catch {
-    return undefined;
-  }
+  const stats = orElse(() => statSync(path), undefined);
+  return stats?.isFile() ? "file" : stats?.isDirectory() ? "folder" : undefined;
 }
 
 /** A test of whether patterns that are relative to `folder` mean a path, or a folder above it. Dots are no exception. */

@@ -29,4 +29,4 @@ export {
   optionProblems,
   type WrittenOptions,
 } from "./option_rules.ts";
-export { parseEventType, parseServiceEvents, readPeerEvents } from "./parse_events.ts";
+export { parseServiceEvents, readPeerEvents } from "./parse_events.ts";

@@ -1,4 +1,4 @@
-import { formatPublicKey, parsePublicKey } from "../../base/mod.ts";
+import { formatPublicKey, parsePublicKey, succeeds } from "../../base/mod.ts";
 import { assertServiceName } from "../../home/mod.ts";
 
 /** A service of another cluster. */
@@ -28,10 +28,5 @@ export function assertCalledName(text: string): void {
 
 /** Whether `assertCalledName` takes it. */
 export function isCalledName(text: string): boolean {
-  try {
-    assertCalledName(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => assertCalledName(text));
 }
