@@ -1,5 +1,4 @@
 import { CellError } from "./errors.ts";
-import { tolerating } from "./tolerating.ts";
 
 /** What is thrown at bytes from outside that do not have the form they should: INVALID_ARGUMENT. */
 export class MalformedError extends CellError {
@@ -11,5 +10,10 @@ export class MalformedError extends CellError {
 
 /** What `read` gives, or undefined where it throws a `MalformedError`. Rethrows everything else. */
 export function ifWellFormed<T>(read: () => T): T | undefined {
-  return tolerating(MalformedError, read);
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof MalformedError) return undefined;
+    throw error;
+  }
 }

@@ -1,4 +1,4 @@
-import { textIfReadable } from "../sys/mod.ts";
+import { readFileSync } from "node:fs";
 
 const ROOT = 0;
 
@@ -43,5 +43,9 @@ function accounts(): Account[] {
 
 /** The fields of each line; none where there is no such file. */
 function entriesOf(path: string): string[][] {
-  return (textIfReadable(path) ?? "").split("\n").filter((line) => line !== "").map((line) => line.split(":"));
+  try {
+    return readFileSync(path, "utf8").split("\n").filter((line) => line !== "").map((line) => line.split(":"));
+  } catch {
+    return [];
+  }
 }

@@ -11,7 +11,7 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode, isDiskFull, orElse, tolerating } from "../base/mod.ts";
+import { CellError, errorCode, isDiskFull, tolerating } from "../base/mod.ts";
 import { carriesSandboxMark, tryLockExclusive, unlessReadOnly } from "../sys/mod.ts";
 import { home } from "./home.ts";
 import { ownFolder } from "./own_folder.ts";
@@ -97,7 +97,11 @@ export function signLock(fd: number, record: LockRecord): void {
 
 /** What the last holder wrote into the lock file; undefined when nobody did. */
 export function recordOf(path: string): LockRecord | undefined {
-  return orElse(() => parseRecord(readFileSync(path, "utf8")), undefined);
+  try {
+    return parseRecord(readFileSync(path, "utf8"));
+  } catch {
+    return undefined;
+  }
 }
 
 /** Like `recordOf`, of a file that is open. */

@@ -1,4 +1,7 @@
-import { answerWithin, CellError, TIMER_MS_MAX } from "../base/mod.ts";
+import { answerWithin, CellError } from "../base/mod.ts";
+
+/** Timers of the runtime hold 31 bits. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
  * `answerWithin` for what comes before a call starts: it also throws CANCELLED as soon as `signal` aborts. `what` is the call,

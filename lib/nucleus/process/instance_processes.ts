@@ -1,8 +1,8 @@
-import { readdirSync, readlinkSync, realpathSync } from "node:fs";
+import { readlinkSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { errorCode, orElse } from "../../base/mod.ts";
 import { SANDBOXES_FOLDER } from "../../capsid/mod.ts";
-import { allPids, commandOf, environmentOf, type ProcessEntry, processEntry } from "../../sys/mod.ts";
+import { allPids, commandOf, environmentOf, namesIfReadable, type ProcessEntry, processEntry } from "../../sys/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
 
 /** A process that an instance's worker is or has started. */
@@ -67,10 +67,5 @@ function isOfHome(pid: number, home: string): boolean {
 /** The files that a process has open, by the paths that they have now. */
 function openPaths(pid: number): string[] {
   const folder = `/proc/${pid}/fd`;
-  return orElse(() => readdirSync(folder).map((fd) => targetOf(`${folder}/${fd}`)), []);
-}
-
-/** Empty for a link that has gone. */
-function targetOf(link: string): string {
-  return orElse(() => readlinkSync(link), "");
+  return namesIfReadable(folder).map((fd) => orElse(() => readlinkSync(`${folder}/${fd}`), ""));
 }

@@ -1,4 +1,3 @@
-import { counted } from "../../base/mod.ts";
 import { BIGINT_RANGES, INTEGER_RANGES } from "../check.ts";
 import { compilePattern } from "../pattern/mod.ts";
 import type { ResolvedType } from "../resolve.ts";
@@ -128,10 +127,14 @@ function checkLength(
 ): string {
   let code = "";
   if (least !== undefined && least > 0) {
-    code += bound(program, `${found} < ${least}`, `at least ${counted(least, unit)}`, found, at);
+    code += bound(program, `${found} < ${least}`, `at least ${amount(least, unit)}`, found, at);
   }
   if (greatest !== undefined) {
-    code += bound(program, `${found} > ${greatest}`, `at most ${counted(greatest, unit)}`, found, at);
+    code += bound(program, `${found} > ${greatest}`, `at most ${amount(greatest, unit)}`, found, at);
   }
   return code;
+}
+
+function amount(count: number, unit: string): string {
+  return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }
