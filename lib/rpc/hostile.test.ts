@@ -1,5 +1,5 @@
 import { encode } from "@msgpack/msgpack";
-import { expect } from "bun:test";
+import { afterAll, expect } from "bun:test";
 import fc from "fast-check";
 import { memoryLinks } from "../net/testing/memory_links.ts";
 import { IS_SOAK } from "../base/testing/mod.ts";
@@ -45,6 +45,9 @@ const CALLS_ONE_IN = 50;
 const NAMES = Object.keys(METHODS);
 /** The slowest transport answers within so many turns of an event loop that does nothing else. */
 const TURNS_MAX = 16;
+
+// The runtime counts thousands of closed segments as gigabytes of heap, and would let later files leave as much garbage.
+afterAll(() => void Bun.gc(true));
 
 function startServer() {
   const server = createServer({ schema, handlers, instance: "target" });
