@@ -89,8 +89,8 @@ export async function settledWarnings(store: SettlingStore, instances: number): 
   return (await store.status()).warnings;
 }
 
-/** One node decides, so that a cluster has one store. */
-async function assertAuthority(): Promise<void> {
+/** One node decides, so that a cluster has one store. Throws FAILED_PRECONDITION on the others, and while it is not known. */
+export async function assertAuthority(): Promise<void> {
   const caller = currentCall()?.caller.node;
   const first = foundingNode(await nodes() ?? []);
   const isFirst = first !== undefined && (caller === undefined ? first.isSelf : first.id === caller);

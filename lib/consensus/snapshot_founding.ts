@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { CellError } from "../base/mod.ts";
 import { dataDirectory } from "../home/mod.ts";
 import { CheckpointLoader, type KeyValueStore } from "../kv/mod.ts";
-import { admitStore } from "./founding.ts";
+import { admitStore, assertAuthority } from "./founding.ts";
 import { newGroupName } from "./group_name.ts";
 import { MemberFolder } from "./member_folder.ts";
 import { newMemberName } from "./member_name.ts";
@@ -31,6 +31,8 @@ export async function foundFromSnapshot(service: string, snapshot: AsyncIterable
     const advice = `To replace the store in it: cell rm ${service}, then move the folder away`;
     throw new CellError("FAILED_PRECONDITION", `restoring a snapshot: ${parent} is not empty. ${advice}`);
   }
+  // `admitStore` leaves a doubt to the members, and a member that has a store asks nobody.
+  await assertAuthority();
   const folder = MemberFolder.claim(parent);
   try {
     const member = folder.memberId(undefined, () => newMemberName(node, folder.number));

@@ -117,3 +117,16 @@ test("a removed node's member is warned of, and a snapshot founds the next store
   expect((await one.ok(["members", "remove", "node-3"])).stderr)
     .toMatch(/warning: the store has lost 1 of its 3 members.*cell consensus remove [0-9a-f]{8}\./);
 });
+
+test("a node that has not heard of the founding node since its start makes no store of a snapshot", async () => {
+  await using cluster = await TestCluster.start(2);
+  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
+  const snapshot = join(one.folder, "store.snapshot");
+  await one.ok(["deploy", "consensus"]);
+  await one.ok(["consensus", "snapshot", "save", snapshot]);
+  await two.ok(["down"]);
+  await one.kill();
+  await two.up();
+  expect(await two.cell(["consensus", "snapshot", "restore", snapshot]))
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("founding the cluster's store") });
+});
