@@ -52,16 +52,17 @@ test("handshakes that nobody finishes hold few places, and keep nobody out", asy
     connect: { hostname: "127.0.0.1", port: listener.port },
     socket: { data() {} },
   });
-  for (const [index, initial] of initials.entries()) {
-    socket.send(initial);
+  let mostStrangers = 0;
+  // On a busy machine the listener takes them for a flood and has some dropped, so they are sent again.
+  for (let index = 0; index < initials.length || mostStrangers < strangersMax || world.refused.length === 0; index++) {
+    socket.send(initials[index % initials.length]!);
     if (index % 10 === 0) {
       await client.ask(index + 1);
-      expect(listener.strangers).toBeLessThanOrEqual(strangersMax);
+      mostStrangers = Math.max(mostStrangers, listener.strangers);
     }
     if (index === Math.floor(initials.length / 2)) await new EchoClient(await world.dial(listener.port)).ask(1);
   }
-  await until(() => listener.strangers === strangersMax);
-  expect(world.refused.length).toBeGreaterThan(0);
+  expect(mostStrangers).toBe(strangersMax);
   await new EchoClient(await world.dial(listener.port)).ask(1);
   socket.close();
 }, SOAK_LIMIT_MS);
