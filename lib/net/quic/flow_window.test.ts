@@ -1,8 +1,11 @@
-import { expect, test } from "bun:test";
-import { FlowWindow, INITIAL_WINDOW_BYTES } from "./flow_window.ts";
+import { afterEach, expect, jest, test } from "bun:test";
+import { turnsUntil } from "../testing/turns_until.ts";
+import { FlowWindow, INITIAL_WINDOW_BYTES, REPEAT_MS } from "./flow_window.ts";
 import type { QuicStream } from "./runtime.ts";
 
 const WINDOW_BYTES = 100_000;
+
+afterEach(() => void jest.useRealTimers());
 
 /** A stream whose other end is the test. */
 function fakeStream() {
@@ -39,6 +42,22 @@ test("a side grants its window at first, and more when a quarter of it has been 
   expect(grants.length).toBe(1);
   window.onConsumed(1);
   expect(grants).toEqual([WINDOW_BYTES, WINDOW_BYTES * 1.25]);
+});
+
+test("a side repeats its grant until the stream is over", async () => {
+  jest.useFakeTimers();
+  const { stream, grants } = fakeStream();
+  const end = Promise.withResolvers<never>();
+  stream[Symbol.asyncIterator] = async function* () {
+    yield await end.promise;
+  };
+  new FlowWindow(WINDOW_BYTES, () => {}).open(stream);
+  jest.advanceTimersByTime(2 * REPEAT_MS);
+  expect(grants).toEqual([WINDOW_BYTES, WINDOW_BYTES, WINDOW_BYTES]);
+  end.reject(new Error("the session is over"));
+  await turnsUntil(() => jest.getTimerCount() === 0);
+  jest.advanceTimersByTime(REPEAT_MS);
+  expect(grants.length).toBe(3);
 });
 
 test("what is held beyond the grant is an overrun", () => {

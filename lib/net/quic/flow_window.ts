@@ -1,3 +1,4 @@
+import { SECOND } from "../../base/mod.ts";
 import type { QuicStream } from "./runtime.ts";
 
 /** What a side may send before the other one has said anything: enough for introductions and the first calls. */
@@ -6,6 +7,8 @@ export const INITIAL_WINDOW_BYTES = 64 * 1024;
 const GRANT_BYTES = 8;
 /** A grant is sent when this share of the window would be free by it. */
 const GRANT_SHARE = 1 / 4;
+/** The last grant is said again this often. The runtime's server ends a connection after 60 s without a byte on any stream. */
+export const REPEAT_MS = 20 * SECOND;
 
 /**
  * How much each side may send: absolute numbers of bytes, said on a stream of their own. The runtime takes in whatever a
@@ -33,7 +36,9 @@ export class FlowWindow {
     this.stream = stream;
     stream.onerror = () => {};
     this.grant();
-    this.read(stream).catch(() => {});
+    const repeating = setInterval(() => this.say(this.granted), REPEAT_MS);
+    repeating.unref();
+    void this.read(stream).catch(() => {}).then(() => clearInterval(repeating));
   }
 
   onSent(byteCount: number): void {
@@ -53,11 +58,14 @@ export class FlowWindow {
 
   private grant(): void {
     const limit = this.consumed + this.windowBytes;
-    if (this.stream === undefined || limit <= this.granted) return;
+    if (limit > this.granted) this.say(limit);
+  }
+
+  private say(limit: number): void {
     const bytes = new Uint8Array(GRANT_BYTES);
     new DataView(bytes.buffer).setBigUint64(0, BigInt(limit), true);
     // A peer that does not read its grants gets no further ones until it does.
-    if (this.stream.writer.writeSync(bytes)) this.granted = limit;
+    if (this.stream?.writer.writeSync(bytes)) this.granted = limit;
   }
 
   private async read(stream: QuicStream): Promise<void> {

@@ -44,6 +44,8 @@
  *   `maxConnectionsTotal` and `busy` refuse after the handshake, when the client believes itself connected.
  * - Units: `maxIdleTimeout` counts seconds, `keepAlive` milliseconds. An idle timeout is no error: the stream ends as
  *   if the peer had ended it, and the session a few turns later.
+ * - A server ends a connection after 60 s without a byte on any stream, whatever signs of life pass. So both sides repeat
+ *   their grant (`flow_window.ts`).
  * - Two endpoints answer each other's stateless resets with stateless resets, ten thousand a second, so they are
  *   switched off. A process that is gone without a word is therefore noticed by the idle time only. An ICMP
  *   "unreachable" ends nothing either.

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { CellError, KIB, MINUTE } from "../../base/mod.ts";
+import { CellError, KIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { inSoak, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { EchoClient, LossyRelay, QuicWorld, send, until, type Weather } from "./testing/mod.ts";
 
 /** A client behind a relay, and the relay. */
@@ -56,6 +57,16 @@ test("a network that carries nothing any more is noticed by both sides within th
   expect(client.end).toBeInstanceOf(CellError);
   expect(client.end).toMatchObject({ code: "UNAVAILABLE", message: expect.stringContaining("silent for too long") });
 });
+
+inSoak("a connection on which nobody speaks outlives the runtime's patience", async () => {
+  await using world = await QuicWorld.create();
+  const client = new EchoClient(await world.dial((await world.listen()).port));
+  // The runtime's timer is native: no fake clock reaches it.
+  const untilMs = performance.now() + 70 * SECOND;
+  await until(() => client.end !== undefined || performance.now() > untilMs);
+  await client.ask(1);
+  expect(client.answers).toEqual([1]);
+}, SOAK_LIMIT_MS);
 
 test("peers that die without a word hold nobody else up", async () => {
   await using world = await QuicWorld.create();
