@@ -12,13 +12,16 @@ const UNNOTICED_MS = 30 * SECOND;
 /** Each live node runs exactly its share of the release that the records name, and all nodes have the same plan. */
 function expectAsPlanned(world: FleetWorld): void {
   const [first] = world.keepers;
+  // A status shows the end of a roll-out a moment before the record has it.
+  const isConcluded = ({ core }: SimulatedAgent) =>
+    core.names().every((name) => core.plan(name)!.code.phase !== "rolling");
+  world.until(() => world.keepers.every(isConcluded), "the records conclude each roll-out", 10 * SECOND);
   for (const service of first!.core.names()) {
-    const { shares, releases: [release], size, code } = first!.core.plan(service)!;
+    const { shares, releases: [release], size } = first!.core.plan(service)!;
     const planned = [...size.isStopped ? [] : shares].flatMap(([id, count]) =>
       Array(count).fill(`${world.byId(id).name} ${wordOf(release!.package)}`)
     );
     expect(world.running(service)).toEqual(planned.sort());
-    expect(code.phase).not.toBe("rolling");
     for (const { core, host, id } of world.keepers) {
       expect([...core.plan(service)!.shares]).toEqual([...shares]);
       expect(host.deployed.has(service)).toBe(shares.has(id));
@@ -107,7 +110,7 @@ function storm(seed: number): void {
   for (const { core } of world.nodes) expect(Object.values(core.records.refused)).toEqual([0, 0, 0, 0, 0, 0]);
 }
 
-test.each([1, 2, 3, 4])("after storm %d of commands and faults, all nodes run exactly the plan", storm);
+test.each([1, 2, 3, 4, 859237221])("after storm %d of commands and faults, all nodes run exactly the plan", storm);
 
 // A failure names the seed that replays it, also outside of `make soak`.
 test.if(IS_SOAK || process.env["CELL_SEED"] !== undefined)(
