@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { MIB, MINUTE } from "../../base/mod.ts";
+import { SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { createTrust, type Credentials, type Trust } from "../../net/identity/mod.ts";
 import { dialQuic, listenQuic } from "../../net/quic/mod.ts";
 import { cluster, instanceOn } from "../../net/identity/testing/mod.ts";
@@ -14,8 +15,6 @@ import type { LinkPair, Transport } from "./link_conformance.ts";
 
 /** Connections that are ready for a test that cannot wait for one; more than any test takes. */
 const PAIRS_READY = 12;
-/** Some tests make hundreds of connections, and a handshake takes milliseconds on a machine with other work. */
-const TEST_TIMEOUT_MS = 2 * MINUTE;
 /** Both ends are this process: however long a machine keeps it from going on, they get to know each other. */
 const HANDSHAKE_MS_MAX = 1 * MINUTE;
 /** The kernel's buffers of a TCP connection, as large as Linux makes them by itself (tcp_wmem), and some for the reader. */
@@ -153,7 +152,7 @@ export function testOverTransports(name: string, body: (transport: Transport) =>
           await dispose();
         }
       }
-    }, TEST_TIMEOUT_MS);
+    }, SOAK_LIMIT_MS);
   }
 }
 
