@@ -166,6 +166,8 @@ test.if(IS_SOAK)("what a crash takes and rest costs among 10, 100 and 1000 nodes
   for (const [nodes, runs] of [[10, 100], [100, 50], [1_000, 3]] as const) {
     for (const loss of LOSSES) {
       const results = Array.from({ length: runs }, (_, index) => {
+        // A thousand nodes leave gigabytes behind, and the runtime would let those of several runs pile up.
+        if (nodes === 1_000) Bun.gc(true);
         return runCrash({ seed: index + 1, nodes, recordPadding: 300, link: { loss } }, 20 * SECOND);
       });
       const spread = (read: (result: CrashResult) => number) => {
