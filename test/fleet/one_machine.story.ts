@@ -125,7 +125,8 @@ test("a renamed node says who it was, and the removal of that node ends the wait
   await using pair = await TestCluster.start({ dan: { network: PATIENT }, eve: { network: PATIENT } });
   const [dan, eve] = [pair.node("dan"), pair.node("eve")];
   await untilOffered(pair.nodes);
-  await dan.deploy("hello", helloSource("one"), ["--keep", "2", "--replace-after", "never"]);
+  // With fewer replicas, the random ids of the three nodes would decide whether the earlier one is chosen.
+  await dan.deploy("hello", helloSource("one"), ["--keep", "3", "--replace-after", "never"]);
   await eve.ok(["leave"]);
   await eve.ok(["down"]);
   const settings = join(eve.home, "node.toml");
@@ -136,5 +137,5 @@ test("a renamed node says who it was, and the removal of that node ends the wait
   expect(earlier).toBeDefined();
   await untilKept(dan, ({ problems }) => problems.join().includes("eve is missing"), "the earlier node");
   expect((await dan.ok(["members", "remove", earlier!])).stderr).not.toContain("warning");
-  await untilKept(dan, ({ problems, up }) => problems.length === 0 && up === 2, "nothing missing");
+  await untilKept(dan, ({ problems, up }) => problems.length === 0 && up === 3, "nothing missing");
 });
