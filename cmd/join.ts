@@ -74,7 +74,7 @@ async function read(words: readonly string[]): Promise<Invitation> {
   return readInvitation(words[0] === "-" ? [await tokenFromStdin(), ...words.slice(1)] : words);
 }
 
-/** What this node is now, and what it was `before`. */
+/** Joins, and gives the status of this node from before and after. */
 async function join(invitation: Invitation | undefined): Promise<Joined> {
   await using nucleus = await connectNucleus({ timeoutMs: JOIN_MS_MAX });
   const line = new ProgressLine();

@@ -38,6 +38,7 @@ export class FlowWindow {
     this.grant();
     const repeating = setInterval(() => this.say(this.granted), REPEAT_MS);
     repeating.unref();
+    // The stream fails only with its connection, whose end the stream of frames reports.
     void this.read(stream).catch(() => {}).then(() => clearInterval(repeating));
   }
 
