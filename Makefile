@@ -2,7 +2,7 @@
 #   make demo    build the binary, run a service, call it
 #   make test    every check, and every test but the long ones; the last line is "N passed, N failed"
 #
-# While you work on a part: make test TESTS="lib/home test/names.test.ts" runs only the tests of these folders and files.
+# While you work on a part: make test TESTS="lib/host/home test/service/names.test.ts" runs only the tests of these folders and files.
 
 BUN  := node_modules/.bin/bun
 DENO := node_modules/.bin/deno
@@ -12,10 +12,10 @@ DEPTH ?= 1
 
 SOURCES := main.ts $(shell find cmd sdk lib \( -name '*.ts' -o -name '*schema.json' \) -not -name '*.test.ts' 2>/dev/null)
 # The runtimes of generated clients are embedded as text.
-SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
+SOURCES += $(shell find lib/project/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
 
-ARM64_TESTS := ./test/arm64/emulated_binary.ts ./test/arm64/emulated_rings.ts ./test/arm64/emulated_placement.ts
+ARM64_TESTS := ./test/release/arm64/emulated_binary.ts ./test/release/arm64/emulated_rings.ts ./test/release/arm64/emulated_placement.ts
 SOAK_TESTS = $(shell grep -rlE 'IS_SOAK|inSoak|soakSize|propertySeeds' ./lib ./test --exclude-dir=testing --exclude-dir=harness)
 
 .PHONY: demo test test-projects test-arm64 test-fleet test-agent test-store test-crowds test-gateway test-sandbox test-registry test-events test-macros clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture bytecode-order
@@ -31,7 +31,7 @@ test: build
 
 # Packing, services on real packages from npm, and the npm package of Cell. Takes minutes; `.ci/run` runs it before `make test`.
 test-projects: build
-	@$(BUN) scripts/test.ts ./test/projects/real_packages.ts ./test/projects/installed_from_npm.ts ./test/projects/packing.story.ts
+	@$(BUN) scripts/test.ts ./test/project/real_packages.ts ./test/project/installed_from_npm.ts ./test/project/packing.story.ts
 
 # The arm64 binary under emulation; `.ci/run` runs it, too.
 test-arm64: build
@@ -41,16 +41,16 @@ test-arm64: build
 # Clusters of real agents: joining, calls, kept and scaled services; `.ci/run` runs it, too. TESTS names some files.
 test-fleet: build
 	@scripts/debian-packages.sh
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/*.story.ts ./test/cluster/*.story.ts ./test/fleet/*.story.ts))
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/service/*.story.ts ./test/cluster/*.story.ts ./test/cluster/fleet/*.story.ts))
 
 # One agent's deploys, crashes and adoptions, and the released binary beside this one; `.ci/run` runs it, too.
 test-agent: build
 	@scripts/debian-packages.sh
-	@$(BUN) scripts/test.ts $(wildcard ./test/nucleus/*.story.ts ./test/released/*.story.ts)
+	@$(BUN) scripts/test.ts $(wildcard ./test/agent/*.story.ts ./test/release/previous/*.story.ts)
 
 # The store with real members, some of them killed or frozen; `.ci/run` runs it, too.
 test-store: build
-	@$(BUN) scripts/test.ts $(wildcard ./test/consensus/*.story.ts)
+	@$(BUN) scripts/test.ts $(wildcard ./test/cluster/store/*.story.ts)
 
 # Dozens of processes, hundreds of clients, and shared memory under strain; `.ci/run` runs it, too.
 test-crowds: build
@@ -73,7 +73,7 @@ test-registry: build
 # Services in their sandboxes, under bubblewrap and Landlock. `.ci/run` runs it. TESTS names some files.
 test-sandbox: build
 	@scripts/debian-packages.sh
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(addprefix ./,$(wildcard test/sandbox/*.story.ts)))
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(addprefix ./,$(wildcard test/agent/sandbox/*.story.ts)))
 
 # Events with real agents, some of them killed; `.ci/run` runs it. TESTS names some files.
 test-events: build
@@ -81,12 +81,12 @@ test-events: build
 
 # Macros with real services, type checkers and Python; `.ci/run` runs it. TESTS names some files.
 test-macros: build
-	@$(BUN) test/macros/models/install.ts
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/macros/*.story.ts))
+	@$(BUN) test/project/macros/models/install.ts
+	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/project/macros/*.story.ts))
 
 # The generated clients of all languages, or of LANGUAGES="go c", against one suite. Takes minutes; `.ci/run` runs it.
 clients: build
-	@$(BUN) test/clients/suite/run_suite.ts $(LANGUAGES)
+	@$(BUN) test/project/clients/suite/run_suite.ts $(LANGUAGES)
 
 build: $(OUT)
 

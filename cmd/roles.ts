@@ -1,4 +1,4 @@
-import type { RoleEntry } from "../lib/role/mod.ts";
+import type { RoleEntry } from "../lib/service/role/mod.ts";
 
 /**
  * The roles that cell has beside the agent, in the order of the help: each is a command, can be deployed, and is loaded only
@@ -24,12 +24,12 @@ export const ROLES: readonly RoleEntry[] = [{
     "test_removal",
     "identify",
   ],
-  admit: async (service) => (await import("../lib/consensus/mod.ts")).admitStore(service),
-  settle: async (service, instances) => (await import("../lib/consensus/mod.ts")).settleStore(service, instances),
+  admit: async (service) => (await import("../lib/cluster/store/mod.ts")).admitStore(service),
+  settle: async (service, instances) => (await import("../lib/cluster/store/mod.ts")).settleStore(service, instances),
   dismiss: async (nodeId, staying) =>
-    (await import("./consensus/dismiss_members.ts")).dismissMembers({ roles: ROLES }, nodeId, staying),
-  schema: async () => (await import("../lib/consensus/role_schema.json")).default as never,
-  load: async () => new (await import("../lib/consensus/mod.ts")).ConsensusRole(),
+    (await import("./store/consensus/dismiss_members.ts")).dismissMembers({ roles: ROLES }, nodeId, staying),
+  schema: async () => (await import("../lib/cluster/store/role_schema.json")).default as never,
+  load: async () => new (await import("../lib/cluster/store/mod.ts")).ConsensusRole(),
 }, {
   name: "dht",
   summary: "signed values and services, across the internet",
@@ -71,8 +71,8 @@ export const ROLES: readonly RoleEntry[] = [{
   summary: "round trips, and the nearest instances",
   example: "cell call vivaldi stats",
   idempotent: ["get", "route", "distance", "stats"],
-  schema: async () => (await import("../lib/vivaldi_role/role_schema.json")).default as never,
-  load: async () => (await import("../lib/vivaldi_role/mod.ts")).vivaldiRole(),
+  schema: async () => (await import("../lib/cluster/vivaldi_role/role_schema.json")).default as never,
+  load: async () => (await import("../lib/cluster/vivaldi_role/mod.ts")).vivaldiRole(),
 }, {
   name: "gateway",
   summary: "HTTP, dashboard, metrics, Consul API and DNS",
@@ -100,6 +100,6 @@ export const ROLES: readonly RoleEntry[] = [{
   summary: "reads and sets how services scale",
   example: "cell call autoscaler policy hello",
   idempotent: ["registerPolicy", "policy", "status"],
-  schema: async () => (await import("../lib/autoscaler_role/role_schema.json")).default as never,
-  load: async () => (await import("../lib/autoscaler_role/mod.ts")).autoscalerRole(),
+  schema: async () => (await import("../lib/agent/autoscaler/role/role_schema.json")).default as never,
+  load: async () => (await import("../lib/agent/autoscaler/role/mod.ts")).autoscalerRole(),
 }];

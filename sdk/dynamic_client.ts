@@ -1,6 +1,6 @@
 import type { CallOptions, Client, ClientOf, Route } from "cell";
 import { CellError } from "../lib/base/mod.ts";
-import type { RemoteService } from "../lib/routing/mod.ts";
+import type { RemoteService } from "../lib/rpc/routing/mod.ts";
 
 /** What a client needs of a service, or of the mock of one. */
 export interface Callee

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { GitServer } from "../../lib/git/testing/mod.ts";
+import { GitServer } from "../../lib/registry/git/testing/mod.ts";
 import {
   AgentHome,
   bulkyCode,

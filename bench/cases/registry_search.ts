@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
-import { git, GitServer, PLAIN_GIT } from "../../lib/git/testing/mod.ts";
+import { git, GitServer, PLAIN_GIT } from "../../lib/registry/git/testing/mod.ts";
 import { authorPath } from "../../lib/registry/core/mod.ts";
 import { signedLine, TestAuthor } from "../../lib/registry/core/testing/test_author.ts";
 import { type Case, type CaseContext, compare, interleave, type Measurement } from "../harness/mod.ts";

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { InstanceSandbox } from "../../lib/agent_api/mod.ts";
+import type { InstanceSandbox } from "../../lib/service/agent_api/mod.ts";
 import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
-import { processEntry } from "../../lib/sys/mod.ts";
+import { processEntry } from "../../lib/host/sys/mod.ts";
 import {
   AgentHome,
   type Case,

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, SECOND } from "../../lib/base/mod.ts";
-import type { InstanceStatus } from "../../lib/agent_api/mod.ts";
+import type { InstanceStatus } from "../../lib/service/agent_api/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import type { CaseContext } from "./case.ts";

@@ -6,7 +6,7 @@
  */
 import { assert } from "../../lib/base/mod.ts";
 import { RECORDS_PER_POLL, RING_BYTES_MAX, RingConsumer, RingProducer, Segment } from "../../lib/shm/mod.ts";
-import { effectiveUserId } from "../../lib/sys/mod.ts";
+import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 
 const RECORD_BYTES = 64;
 const RECORD_NUMBERS = RECORD_BYTES / 8;

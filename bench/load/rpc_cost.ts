@@ -11,7 +11,7 @@ import { CellError } from "../../lib/base/mod.ts";
 import { createClient, createServer, type RpcClient } from "../../lib/rpc/mod.ts";
 import { type PumpedLink, pumpedLinks } from "../../lib/rpc/testing/pumped_links.ts";
 import { finishSchema } from "../../lib/schema/mod.ts";
-import { drainMicrotasks } from "../../lib/sys/mod.ts";
+import { drainMicrotasks } from "../../lib/host/sys/mod.ts";
 
 const ROUNDS = 60;
 const CALLS = 16_384;

@@ -7,8 +7,8 @@ import {
   subsetFor,
   subsetOf,
   TICK_MS,
-} from "../../lib/routing/core/mod.ts";
-import type { Chance, Timeline } from "../../lib/sim/mod.ts";
+} from "../../lib/rpc/routing/core/mod.ts";
+import type { Chance, Timeline } from "../../lib/base/sim/mod.ts";
 import type { SimulatedServer } from "./server.ts";
 
 /** By distance, the way there and back. */

@@ -1,5 +1,5 @@
 import { SECOND } from "../../lib/base/mod.ts";
-import type { Chance, Timeline } from "../../lib/sim/mod.ts";
+import type { Chance, Timeline } from "../../lib/base/sim/mod.ts";
 import { ALLOCATED_CORES, type SimulatedServer } from "./server.ts";
 
 /** The settings that a scenario can change. */

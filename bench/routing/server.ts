@@ -1,5 +1,5 @@
-import type { Distance } from "../../lib/routing/core/mod.ts";
-import type { Timeline } from "../../lib/sim/mod.ts";
+import type { Distance } from "../../lib/rpc/routing/core/mod.ts";
+import type { Timeline } from "../../lib/base/sim/mod.ts";
 
 /** The cores that a server is allocated. Load is stated as a share of them. */
 export const ALLOCATED_CORES = 6;

@@ -1,5 +1,5 @@
 import { SECOND } from "../../lib/base/mod.ts";
-import { Chance, Timeline } from "../../lib/sim/mod.ts";
+import { Chance, Timeline } from "../../lib/base/sim/mod.ts";
 import { type Caller, ROUND_TRIP_MS, type Surroundings } from "./callers.ts";
 import type { Scenario } from "./scenarios.ts";
 import { ALLOCATED_CORES, type Job, SimulatedServer } from "./server.ts";

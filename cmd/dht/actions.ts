@@ -1,6 +1,6 @@
-import type { AnyCommand } from "../command.ts";
-import type { Program } from "../commands.ts";
-import { UsageError } from "../usage_error.ts";
+import type { AnyCommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { UsageError } from "../cli/usage_error.ts";
 import { announceCommand, peersCommand } from "./announce.ts";
 import { getCommand, watchCommand } from "./get.ts";
 import { joinCommand } from "./join.ts";

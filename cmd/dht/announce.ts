@@ -1,14 +1,14 @@
 import { Option } from "@commander-js/extra-typings";
 import { counted, SECOND } from "../../lib/base/mod.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import type { Program } from "../commands.ts";
-import { parseCount } from "../count.ts";
-import { EXIT } from "../exit_code.ts";
-import { parseName } from "../kv/store_options.ts";
-import { OutcomeError } from "../outcome_error.ts";
-import { say } from "../stderr.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { UsageError } from "../usage_error.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { parseCount } from "../options/count.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { parseName } from "../store/kv/store_options.ts";
+import { OutcomeError } from "../cli/outcome_error.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { UsageError } from "../cli/usage_error.ts";
 import { bootstrapOption, given, parseTtl, withDht } from "./open_dht.ts";
 
 const INFO_HASH = "an info-hash of 40 hexadecimal digits; any other text stands for its SHA-1";

@@ -1,13 +1,13 @@
 import { Option } from "@commander-js/extra-typings";
 import { CellError, jsonText, MINUTE, SECOND } from "../../lib/base/mod.ts";
 import type { Found, Wanted } from "../../lib/dht/role_api.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import type { Program } from "../commands.ts";
-import { durationWithin } from "../duration_text.ts";
-import { valueText } from "../kv/item_text.ts";
-import { noKey, parseName } from "../kv/store_options.ts";
-import { printData, printJson, StreamOutput } from "../stdout.ts";
-import { untilUnwanted } from "../until_unwanted.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { durationWithin } from "../options/duration_text.ts";
+import { valueText } from "../store/kv/item_text.ts";
+import { noKey, parseName } from "../store/kv/store_options.ts";
+import { printData, printJson, StreamOutput } from "../terminal/stdout.ts";
+import { untilUnwanted } from "../terminal/until_unwanted.ts";
 import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
 
 /** A watch whose role has gone looks for it again so often, a second apart: it may be restarting. */

@@ -1,7 +1,7 @@
 import { counted } from "../../lib/base/mod.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import type { Program } from "../commands.ts";
-import { say } from "../stderr.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { say } from "../terminal/stderr.ts";
 import { withDht } from "./open_dht.ts";
 
 /** `cell dht join` */

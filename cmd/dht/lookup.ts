@@ -1,11 +1,11 @@
 import { jsonText } from "../../lib/base/mod.ts";
 import type { Step } from "../../lib/dht/role_api.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import type { Program } from "../commands.ts";
-import { parseName } from "../kv/store_options.ts";
-import { say } from "../stderr.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { type Column, table } from "../table.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { parseName } from "../store/kv/store_options.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, table } from "../terminal/table.ts";
 import { isHash } from "./get.ts";
 import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
 

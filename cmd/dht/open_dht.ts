@@ -10,13 +10,13 @@ import {
   SECOND,
 } from "../../lib/base/mod.ts";
 import type * as Api from "../../lib/dht/role_api.ts";
-import { findRole, roleSchema } from "../../lib/role/mod.ts";
+import { findRole, roleSchema } from "../../lib/service/role/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
-import type { Program } from "../commands.ts";
-import { durationWithin } from "../duration_text.ts";
-import { markAnswered } from "../exit_code.ts";
-import { say } from "../stderr.ts";
-import { UsageError } from "../usage_error.ts";
+import type { Program } from "../cli/commands.ts";
+import { durationWithin } from "../options/duration_text.ts";
+import { markAnswered } from "../cli/exit_code.ts";
+import { say } from "../terminal/stderr.ts";
+import { UsageError } from "../cli/usage_error.ts";
 
 const DHT = "dht";
 /** A value of many chunks in a small network is paced by the rate limits of its few nodes. */

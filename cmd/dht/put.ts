@@ -1,12 +1,12 @@
 import { Option } from "@commander-js/extra-typings";
 import { CellError, counted, SECOND } from "../../lib/base/mod.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import type { Program } from "../commands.ts";
-import { valueOf } from "../kv/item_text.ts";
-import { conditionFailed, noKey, parseName, parseRevision } from "../kv/store_options.ts";
-import { say } from "../stderr.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { UsageError } from "../usage_error.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { valueOf } from "../store/kv/item_text.ts";
+import { conditionFailed, noKey, parseName, parseRevision } from "../store/kv/store_options.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { UsageError } from "../cli/usage_error.ts";
 import { isHash } from "./get.ts";
 import { bootstrapOption, given, keyOption, parseTtl, withDht } from "./open_dht.ts";
 

@@ -1,7 +1,7 @@
 import type { Bar, SocketStats, Stats } from "../../lib/dht/role_api.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import type { Program } from "../commands.ts";
-import { printJson, printLines } from "../stdout.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
 import { bootstrapOption, withDht } from "./open_dht.ts";
 
 const BAR_WIDTH = 30;
@@ -21,7 +21,7 @@ export function statsCommand(program: Program): AnyCommand {
       const stats = await withDht(program, bootstrap, (dht) => dht.stats());
       if (json) return await printJson(stats);
       // It comes with all of `cell backup`, which the other actions need not load.
-      const { formatSize } = await import("../backup.ts");
+      const { formatSize } = await import("../node/backup.ts");
       await printLines(statsLines(stats, formatSize));
     });
 }

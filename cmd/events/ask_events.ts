@@ -1,4 +1,4 @@
-import { connectNucleus, type NucleusClient } from "../../lib/agent_client/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
 import { withoutEvents } from "../../lib/service/mod.ts";
 
 /** Runs `ask` with this node's agent. Throws like `connectNucleus`, and FAILED_PRECONDITION for an agent without events. */

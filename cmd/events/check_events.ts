@@ -1,11 +1,11 @@
-import type { Capacity, Member } from "../../lib/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/agent_client/mod.ts";
+import type { Capacity, Member } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
-import type { BuiltPackage } from "../../lib/package/mod.ts";
+import type { BuiltPackage } from "../../lib/project/package/mod.ts";
 import { type Handling, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { type Problem, problemLines, SchemaErrors } from "../../lib/schema/typescript/mod.ts";
 import { type DeclaredEvents, eventBreaks, readParties } from "../../lib/service/mod.ts";
-import { warn } from "../warn.ts";
+import { warn } from "../terminal/warn.ts";
 import { askEvents } from "./ask_events.ts";
 import { needsAboveLimits } from "./needs_above_limits.ts";
 import { backlogWarnings, knownParties } from "./release_warnings.ts";

@@ -1,11 +1,11 @@
-import type { DeadLetter } from "../../lib/agent_api/mod.ts";
+import type { DeadLetter } from "../../lib/service/agent_api/mod.ts";
 import { jsonText } from "../../lib/base/mod.ts";
-import { toJson } from "../../lib/json/mod.ts";
+import { toJson } from "../../lib/schema/json/mod.ts";
 import { unknownCodec } from "../../lib/schema/mod.ts";
-import type { Style } from "../color.ts";
-import { formatDuration } from "../duration_text.ts";
-import { type Column, table, titledTable } from "../table.ts";
-import { onOneLine } from "../without_controls.ts";
+import type { Style } from "../terminal/color.ts";
+import { formatDuration } from "../options/duration_text.ts";
+import { type Column, table, titledTable } from "../terminal/table.ts";
+import { onOneLine } from "../terminal/without_controls.ts";
 import type { ExplainedStatus } from "./wait_reasons.ts";
 
 /** An error in a table is cut here; `cell events dead ID` shows all of it. */

@@ -1,5 +1,5 @@
 import { CellError, Writer } from "../../lib/base/mod.ts";
-import { FROM_PROGRAM, fromJson, readArguments } from "../../lib/json/mod.ts";
+import { FROM_PROGRAM, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
 import { type EventType, resolve, unknownCodec } from "../../lib/schema/mod.ts";
 import type { KnownEvent } from "../../lib/service/mod.ts";
 

@@ -1,11 +1,11 @@
 import { CellError, didYouMean } from "../../lib/base/mod.ts";
 import { readParties } from "../../lib/service/mod.ts";
-import { stdoutStyle } from "../color.ts";
-import { type AnyCommand, createCommand, createSubcommand } from "../command.ts";
-import { say } from "../stderr.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { UsageError } from "../usage_error.ts";
-import { warn } from "../warn.ts";
+import { stdoutStyle } from "../terminal/color.ts";
+import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
 import { askEvents } from "./ask_events.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./event_lines.ts";
 import { withReasons } from "./wait_reasons.ts";

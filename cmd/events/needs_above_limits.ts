@@ -1,5 +1,5 @@
 import { MIB } from "../../lib/base/mod.ts";
-import type { ServiceConfig } from "../../lib/package/mod.ts";
+import type { ServiceConfig } from "../../lib/project/package/mod.ts";
 import type { Problem } from "../../lib/schema/typescript/mod.ts";
 import type { DeclaredEvents } from "../../lib/service/mod.ts";
 

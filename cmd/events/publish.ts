@@ -1,14 +1,14 @@
-import type { Published } from "../../lib/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/agent_client/mod.ts";
+import type { Published } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
 import { CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
-import { NUCLEUS } from "../../lib/home/mod.ts";
+import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { assertEventName, EventPublisher, openService, PUBLISHING, readParties } from "../../lib/service/mod.ts";
-import { type AnyCommand, createCommand } from "../command.ts";
-import { say } from "../stderr.ts";
-import { stdinJson } from "../stdin_json.ts";
-import { printLines } from "../stdout.ts";
-import { UsageError } from "../usage_error.ts";
-import { warn } from "../warn.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { say } from "../terminal/stderr.ts";
+import { stdinJson } from "../terminal/stdin_json.ts";
+import { printLines } from "../terminal/stdout.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
 import { eventOfJson, eventOfWords } from "./event_words.ts";
 
 /** `cell publish` */

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import type { NucleusClient } from "../../lib/agent_client/mod.ts";
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
-import { eventsFolder } from "../../lib/home/mod.ts";
-import { packageManifest } from "../../lib/package/mod.ts";
+import { eventsFolder } from "../../lib/host/home/mod.ts";
+import { packageManifest } from "../../lib/project/package/mod.ts";
 import { keyRuleOf, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { breaksOfArrivals, type Party, readParties, withoutEvents } from "../../lib/service/mod.ts";
 

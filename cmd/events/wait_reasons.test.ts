@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { ServiceStatus } from "../../lib/agent_api/mod.ts";
+import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
 import { handlingOf } from "../../lib/schema/mod.ts";
 import { waitReason } from "./wait_reasons.ts";
 

@@ -1,7 +1,7 @@
-import type { EventParty, HandlerStatus, ServiceStatus } from "../../lib/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/agent_client/mod.ts";
+import type { EventParty, HandlerStatus, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
 import { readParties } from "../../lib/service/mod.ts";
-import { answeringMembers, askNodes } from "../ask_nodes.ts";
+import { answeringMembers, askNodes } from "../observe/ask_nodes.ts";
 
 /** Why a handler takes no events. "removed": no release has it any more, or it handles another event now. */
 export type WaitReason = "removed" | "stopped" | "failing" | "node away";

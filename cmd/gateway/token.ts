@@ -1,17 +1,17 @@
 import { Argument } from "@commander-js/extra-typings";
 import { SECOND } from "../../lib/base/mod.ts";
 import type { TokenRecord } from "../../lib/gateway/mod.ts";
-import { NUCLEUS } from "../../lib/home/mod.ts";
-import { stderrStyle, stdoutStyle } from "../color.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import { parseCount } from "../count.ts";
-import { durationWithin, formatDuration } from "../duration_text.ts";
-import { parseServiceName } from "../service_name.ts";
-import { say } from "../stderr.ts";
-import { stdinLines } from "../stdin_lines.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { type Column, titledTable } from "../table.ts";
-import { UsageError } from "../usage_error.ts";
+import { NUCLEUS } from "../../lib/host/home/mod.ts";
+import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { parseCount } from "../options/count.ts";
+import { durationWithin, formatDuration } from "../options/duration_text.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { stdinLines } from "../terminal/stdin_lines.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { UsageError } from "../cli/usage_error.ts";
 
 const ACTIONS = ["create", "add", "ls", "revoke"] as const;
 const RATE_DEFAULT = 1000;

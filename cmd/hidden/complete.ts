@@ -1,9 +1,9 @@
-import { type ShellQuote, shellText } from "../../lib/json/mod.ts";
-import type { Program } from "../commands.ts";
-import { type Candidate, complete } from "../completion.ts";
-import { printData } from "../stdout.ts";
-import { readTypedLine } from "../typed_line.ts";
-import { onOneLine } from "../without_controls.ts";
+import { type ShellQuote, shellText } from "../../lib/schema/json/mod.ts";
+import type { Program } from "../cli/commands.ts";
+import { type Candidate, complete } from "../cli/completion.ts";
+import { printData } from "../terminal/stdout.ts";
+import { readTypedLine } from "../cli/typed_line.ts";
+import { onOneLine } from "../terminal/without_controls.ts";
 
 /**
  * What the shells' scripts ask. Prints `files` or `words` (whether file names fit, too), then what fits. Users save these

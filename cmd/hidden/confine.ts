@@ -1,2 +1,2 @@
 /** `cell __confine HOW COMMAND...`: becomes a worker under Landlock. */
-export { launchConfined as main } from "../../lib/capsid/mod.ts";
+export { launchConfined as main } from "../../lib/host/sandbox/mod.ts";

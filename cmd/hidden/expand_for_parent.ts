@@ -1,7 +1,7 @@
 import { type Code, toCellError } from "../../lib/base/mod.ts";
-import { expand, type ExpandReport } from "../../lib/macros/mod.ts";
-import { EXIT } from "../exit_code.ts";
-import { printJson } from "../stdout.ts";
+import { expand, type ExpandReport } from "../../lib/project/macros/mod.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { printJson } from "../terminal/stdout.ts";
 
 /** The output of `cell __expand`. */
 export type ExpandOutcome = { report: ExpandReport } | { code: Code; message: string };

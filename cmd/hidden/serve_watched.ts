@@ -1,5 +1,5 @@
-import { inheritClaim } from "../../lib/home/mod.ts";
-import { serveFile } from "../serve_file.ts";
+import { inheritClaim } from "../../lib/host/home/mod.ts";
+import { serveFile } from "../run/serve_file.ts";
 
 /**
  * `cell __serve FILE NAME LOCK_FD PARENT_FD ARG...`: what `cell run --watch` starts after every change. The parent holds

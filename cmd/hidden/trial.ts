@@ -1,4 +1,4 @@
-import { runTrial } from "../../lib/package/mod.ts";
+import { runTrial } from "../../lib/project/package/mod.ts";
 
 /** `cell __trial FOLDER`: loads the npm packages of a service that is being packed, and records what they open. */
 export async function main([folder = ""]: string[]): Promise<void> {

@@ -1,5 +1,5 @@
-import { runWorker } from "../../lib/worker/mod.ts";
-import type { Program } from "../commands.ts";
+import { runWorker } from "../../lib/agent/worker/mod.ts";
+import type { Program } from "../cli/commands.ts";
 
 /** `cell __worker SERVICE NUMBER RELEASE PACKAGE`: one instance of a deployed service, as the nucleus starts it. */
 export async function main(args: string[], { roles }: Program): Promise<void> {

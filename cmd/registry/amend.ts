@@ -9,11 +9,11 @@ import {
   recordText,
   SignaturesMissing,
 } from "../../lib/registry/mod.ts";
-import { EXIT } from "../exit_code.ts";
-import { OutcomeError } from "../outcome_error.ts";
-import { say } from "../stderr.ts";
-import { printJson } from "../stdout.ts";
-import { warn } from "../warn.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { OutcomeError } from "../cli/outcome_error.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
 
 /** The options of every command that changes the own history. */
 export interface AmendOptions {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { CellError, tolerating } from "../../lib/base/mod.ts";
-import { serviceNameOf } from "../../lib/home/mod.ts";
+import { serviceNameOf } from "../../lib/host/home/mod.ts";
 import {
   CONFIG_FILE,
   configIn,
@@ -9,12 +9,12 @@ import {
   readServiceConfig,
   type ServiceConfig,
   sourceEntry,
-} from "../../lib/package/mod.ts";
+} from "../../lib/project/package/mod.ts";
 import type { DependencyOptions, InstallOutcome } from "../../lib/registry/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
-import { say } from "../stderr.ts";
-import { UsageError } from "../usage_error.ts";
-import { warn } from "../warn.ts";
+import { say } from "../terminal/stderr.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
 
 type Options = Omit<DependencyOptions, "warn">;
 

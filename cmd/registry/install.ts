@@ -1,9 +1,9 @@
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import { ON_NODE } from "../on_node.ts";
-import { parseServiceName } from "../service_name.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { UsageError } from "../usage_error.ts";
-import { warn } from "../warn.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { ON_NODE } from "../options/on_node.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
 import { mirrorOption } from "./mirror_option.ts";
 import { parsePublishedName } from "./published_name.ts";
 
@@ -50,7 +50,7 @@ export function installCommand(): AnyCommand {
       const installed = await installByName(service, {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
-        env: hasVariables ? (await import("../release_steps.ts")).environmentFor(given) : undefined,
+        env: hasVariables ? (await import("../deploy/release_steps.ts")).environmentFor(given) : undefined,
         node: on,
         isForced: force,
         warn: (line) => warn([line]),

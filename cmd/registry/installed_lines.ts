@@ -1,5 +1,5 @@
 import { authorTitle, type InstallOutcome } from "../../lib/registry/mod.ts";
-import { onOption } from "../on_node.ts";
+import { onOption } from "../options/on_node.ts";
 
 /** The report of an installation: a line for each service that was asked for or was not simply added, and the others behind the roots. */
 export function installedLines(installed: readonly InstallOutcome[], node: string | undefined): string[] {

@@ -1,5 +1,5 @@
-import { type AnyCommand, createSubcommand, type HelpParts } from "../command.ts";
-import { parseCount } from "../count.ts";
+import { type AnyCommand, createSubcommand, type HelpParts } from "../cli/command.ts";
+import { parseCount } from "../options/count.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
 const PUSH_HERE = "push here, beside the mirrors of earlier releases";

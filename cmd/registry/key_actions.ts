@@ -1,11 +1,11 @@
 import { CellError } from "../../lib/base/mod.ts";
 import * as registry from "../../lib/registry/mod.ts";
-import { stdoutStyle } from "../color.ts";
-import { say } from "../stderr.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { type Column, titledTable } from "../table.ts";
-import { UsageError } from "../usage_error.ts";
-import { warn } from "../warn.ts";
+import { stdoutStyle } from "../terminal/color.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
 import { amend, type AmendOptions } from "./amend.ts";
 import { usableKey } from "./usable_key.ts";
 

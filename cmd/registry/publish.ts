@@ -1,14 +1,14 @@
 import { counted } from "../../lib/base/mod.ts";
-import { verifyPins } from "../../lib/macros/mod.ts";
-import { sourceEntry } from "../../lib/package/mod.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import { EXIT } from "../exit_code.ts";
-import { OutcomeError } from "../outcome_error.ts";
-import { selfCommand } from "../self.ts";
-import { parseDeployedName } from "../service_name.ts";
-import { say } from "../stderr.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { warn } from "../warn.ts";
+import { verifyPins } from "../../lib/project/macros/mod.ts";
+import { sourceEntry } from "../../lib/project/package/mod.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { OutcomeError } from "../cli/outcome_error.ts";
+import { selfCommand } from "../cli/self.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
 /** `cell registry publish` */

@@ -1,5 +1,5 @@
-import { parseServiceName } from "../service_name.ts";
-import { UsageError } from "../usage_error.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { UsageError } from "../cli/usage_error.ts";
 
 /** Gives NAME, AUTHOR/NAME or KEY/NAME back. Throws UsageError for a path, a version or an invalid name. */
 export function parsePublishedName(text: string): string {

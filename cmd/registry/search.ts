@@ -1,12 +1,12 @@
 import { CellError } from "../../lib/base/mod.ts";
 import type { SearchHit } from "../../lib/registry/mod.ts";
-import { stdoutStyle } from "../color.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import { parseCount } from "../count.ts";
-import { say } from "../stderr.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { type Column, titledTable } from "../table.ts";
-import { warn } from "../warn.ts";
+import { stdoutStyle } from "../terminal/color.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { parseCount } from "../options/count.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { warn } from "../terminal/warn.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left" },

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { PORT_MAX } from "../../lib/base/mod.ts";
-import { home, isHost, NETWORK_DEFAULTS, readNodeFile } from "../../lib/home/mod.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import { parseCount } from "../count.ts";
-import { say } from "../stderr.ts";
-import { UsageError } from "../usage_error.ts";
+import { home, isHost, NETWORK_DEFAULTS, readNodeFile } from "../../lib/host/home/mod.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { parseCount } from "../options/count.ts";
+import { say } from "../terminal/stderr.ts";
+import { UsageError } from "../cli/usage_error.ts";
 
 const PORT = 9046;
 

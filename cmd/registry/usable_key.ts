@@ -1,6 +1,6 @@
 import { toCellError } from "../../lib/base/mod.ts";
 import { authorityOf, isUsableKey, type PublicKey } from "../../lib/registry/mod.ts";
-import { UsageError } from "../usage_error.ts";
+import { UsageError } from "../cli/usage_error.ts";
 
 /** A key from the command line as records have it. Throws `UsageError` unless it can verify signatures. */
 export function usableKey(text: string): PublicKey {

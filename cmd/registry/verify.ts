@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { CellError } from "../../lib/base/mod.ts";
 import type { GitMirror } from "../../lib/registry/mod.ts";
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import { selfCommand } from "../self.ts";
-import { printJson, printLines } from "../stdout.ts";
-import { UsageError } from "../usage_error.ts";
-import { warn } from "../warn.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { selfCommand } from "../cli/self.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
 import { mirrorOption } from "./mirror_option.ts";
 import { parsePublishedName } from "./published_name.ts";
 

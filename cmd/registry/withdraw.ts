@@ -1,6 +1,6 @@
-import { type AnyCommand, createSubcommand } from "../command.ts";
-import { parseCount } from "../count.ts";
-import { parseServiceName } from "../service_name.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { parseCount } from "../options/count.ts";
+import { parseServiceName } from "../options/service_name.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
 /** `cell registry withdraw` */

@@ -12,7 +12,7 @@ import {
   type NucleusApi,
   type Progress,
   type ServiceStatus,
-} from "../../lib/agent_api/mod.ts";
+} from "../../lib/service/agent_api/mod.ts";
 import type { Handler } from "../../lib/rpc/mod.ts";
 
 /** What a command has asked of an agent. */

@@ -1,7 +1,7 @@
-import { type CatalogInstance, findMember, type Member, NUCLEUS_SCHEMA } from "../../lib/agent_api/mod.ts";
-import { tunnelLink } from "../../lib/agent_api/tunnel_link.ts";
+import { type CatalogInstance, findMember, type Member, NUCLEUS_SCHEMA } from "../../lib/service/agent_api/mod.ts";
+import { tunnelLink } from "../../lib/service/agent_api/tunnel_link.ts";
 import { CellError } from "../../lib/base/mod.ts";
-import { claimName, NUCLEUS } from "../../lib/home/mod.ts";
+import { claimName, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { createServer, type RpcServer } from "../../lib/rpc/mod.ts";
 import { type RunningService, serve } from "../../lib/service/mod.ts";
 import { CommandMachine } from "../../test/harness/mod.ts";

@@ -1,5 +1,5 @@
 import { toCellError } from "../base/mod.ts";
-import { NUCLEUS } from "../home/mod.ts";
+import { NUCLEUS } from "../host/home/mod.ts";
 import { createCredentials, createInstanceKey, type Credentials, type NodeIdentity } from "../net/identity/mod.ts";
 import { RENEW_AFTER_MS } from "./issue_credentials.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
+import type { ClusterMember, NodeRecord } from "./gossip/mod.ts";
 import { isBehindRouter, rankCarriers } from "./carriers.ts";
 
 function member(nodeId: string, address: string, facts: Partial<NodeRecord> = {}, state = "alive"): ClusterMember {

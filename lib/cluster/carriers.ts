@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
+import type { ClusterMember, NodeRecord } from "./gossip/mod.ts";
 
 /** How many members carry connections to a node behind a router. With two, one may fail. */
 export const CARRIERS = 2;

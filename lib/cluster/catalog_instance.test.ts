@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import type { CatalogEntry } from "../gossip/catalog/mod.ts";
-import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
+import type { CatalogEntry } from "./gossip/catalog/mod.ts";
+import type { ClusterMember, NodeRecord } from "./gossip/mod.ts";
 import { catalogInstance } from "./catalog_instance.ts";
 
 const entry = {

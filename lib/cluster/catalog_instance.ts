@@ -1,8 +1,8 @@
 import { compareText, formatAddress } from "../base/mod.ts";
-import type { CatalogEntry } from "../gossip/catalog/mod.ts";
-import { LOAD_MAX } from "../gossip/catalog/mod.ts";
-import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
-import type { CatalogInstance } from "../agent_api/mod.ts";
+import type { CatalogEntry } from "./gossip/catalog/mod.ts";
+import { LOAD_MAX } from "./gossip/catalog/mod.ts";
+import type { ClusterMember, NodeRecord } from "./gossip/mod.ts";
+import type { CatalogInstance } from "../service/agent_api/mod.ts";
 
 /** Addresses of one carrier that callers are told. */
 const CARRIER_HOSTS_MAX = 2;

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { IssuedToken, NetworkCondition, TokenRequest } from "../agent_api/mod.ts";
+import type { IssuedToken, NetworkCondition, TokenRequest } from "../service/agent_api/mod.ts";
 import { type Bell, CellError, toCellError } from "../base/mod.ts";
-import { seekKeyOf } from "../gossip/discovery/mod.ts";
-import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../home/mod.ts";
+import { seekKeyOf } from "./gossip/discovery/mod.ts";
+import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../host/home/mod.ts";
 import {
   createTrust,
   fingerprintOf,

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { CellError, errorCode, SECOND, toCellError } from "../base/mod.ts";
-import { replaceFile } from "../sys/mod.ts";
+import { replaceFile } from "../host/sys/mod.ts";
 
 /** More is no file of ours. */
 const FILE_BYTES_MAX = 1024 * 1024;

@@ -10,8 +10,8 @@ import type {
   LogQuery,
   Member,
   RemoteLogLine,
-} from "../agent_api/mod.ts";
-import { findMember } from "../agent_api/mod.ts";
+} from "../service/agent_api/mod.ts";
+import { findMember } from "../service/agent_api/mod.ts";
 import { NO_COORDINATES } from "./coordinates/mod.ts";
 import { storeReceived } from "./received_package.ts";
 import { logLines } from "./remote_logs.ts";

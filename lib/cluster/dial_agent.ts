@@ -1,5 +1,5 @@
-import type { NodeRecord, StreamTarget } from "../gossip/mod.ts";
-import { NUCLEUS } from "../home/mod.ts";
+import type { NodeRecord, StreamTarget } from "./gossip/mod.ts";
+import { NUCLEUS } from "../host/home/mod.ts";
 import { shortId, type Trust } from "../net/identity/mod.ts";
 import { type Dial, type DialCandidate, dialFirst, type Link, tlsFirst } from "../net/mod.ts";
 import { dialQuic } from "../net/quic/mod.ts";

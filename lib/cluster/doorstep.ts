@@ -1,5 +1,5 @@
 import { type CellError, KIB, SECOND } from "../base/mod.ts";
-import { NUCLEUS } from "../home/mod.ts";
+import { NUCLEUS } from "../host/home/mod.ts";
 import type { Trust } from "../net/identity/mod.ts";
 import type { Link } from "../net/mod.ts";
 import type { CredentialsSource } from "../net/tls/mod.ts";

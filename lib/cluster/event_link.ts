@@ -1,5 +1,5 @@
 import { CellError, MIB, SECOND } from "../base/mod.ts";
-import type { GossipNode } from "../gossip/mod.ts";
+import type { GossipNode } from "./gossip/mod.ts";
 import { shortId } from "../net/identity/mod.ts";
 import type { Method, Type } from "../schema/mod.ts";
 import type { KnownMembers } from "./known_members.ts";

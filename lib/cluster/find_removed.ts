@@ -1,4 +1,4 @@
-import { findMember, isIdOf, type Member } from "../agent_api/mod.ts";
+import { findMember, isIdOf, type Member } from "../service/agent_api/mod.ts";
 import { CellError, toCellError } from "../base/mod.ts";
 import { isNodeId, shortId } from "../net/identity/mod.ts";
 

@@ -1,5 +1,5 @@
 import { MIB, SECOND } from "../base/mod.ts";
-import type { GossipNode } from "../gossip/mod.ts";
+import type { GossipNode } from "./gossip/mod.ts";
 import { type NodeIdentity, readCertificate, type Trust, verifyNode } from "../net/identity/mod.ts";
 import type { Method, Type } from "../schema/mod.ts";
 import type { Neighbours } from "./neighbours.ts";

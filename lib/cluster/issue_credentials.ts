@@ -1,6 +1,6 @@
 import { type Bell, CellError, MINUTE } from "../base/mod.ts";
 import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "../net/identity/mod.ts";
-import type { CredentialsRequest, IssuedCredentials } from "../agent_api/mod.ts";
+import type { CredentialsRequest, IssuedCredentials } from "../service/agent_api/mod.ts";
 import type { LocalProcess } from "./local_process.ts";
 
 /** A certificate is made anew after this: the other half of its life is for an agent that is away, and for clocks. */

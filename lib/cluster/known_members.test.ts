@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Member } from "../agent_api/mod.ts";
+import type { Member } from "../service/agent_api/mod.ts";
 import { eachInFolder } from "../base/testing/mod.ts";
 import { KnownMembers } from "./known_members.ts";
 

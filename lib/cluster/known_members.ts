@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
-import type { Member } from "../agent_api/mod.ts";
+import type { Member } from "../service/agent_api/mod.ts";
 import { errorCode, SECOND, setBounded, toCellError } from "../base/mod.ts";
-import { GOSSIP_PORT, parseHostPort } from "../home/mod.ts";
+import { GOSSIP_PORT, parseHostPort } from "../host/home/mod.ts";
 import { NODE_LIFETIME_MS } from "../net/identity/mod.ts";
-import { replaceFile } from "../sys/mod.ts";
+import { replaceFile } from "../host/sys/mod.ts";
 
 const FORMAT = 1;
 /** News of several members is written at once. */

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { NODE_PORT } from "../home/mod.ts";
+import { NODE_PORT } from "../host/home/mod.ts";
 import { portsToTry } from "./listen.ts";
 
 test("a node listens where its settings say, and nowhere else", () => {

@@ -1,7 +1,7 @@
 import { Bell } from "../base/mod.ts";
 import { expect, test } from "bun:test";
 import { eachInHome } from "../base/testing/mod.ts";
-import type { Holder } from "../home/mod.ts";
+import type { Holder } from "../host/home/mod.ts";
 import { type LocalFacts, localInstances, LocalLook, UNTOLD } from "./local_instances.ts";
 import { Presences } from "./presences.ts";
 

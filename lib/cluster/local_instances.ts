@@ -1,6 +1,6 @@
 import { type Bell, formatAddress } from "../base/mod.ts";
-import type { CatalogInstance, Member } from "../agent_api/mod.ts";
-import { type Holder, holders, NUCLEUS } from "../home/mod.ts";
+import type { CatalogInstance, Member } from "../service/agent_api/mod.ts";
+import { type Holder, holders, NUCLEUS } from "../host/home/mod.ts";
 import type { Condition, LocalNode } from "./local_node.ts";
 import type { Presences } from "./presences.ts";
 

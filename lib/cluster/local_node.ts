@@ -1,4 +1,4 @@
-import type { Health } from "../gossip/catalog/mod.ts";
+import type { Health } from "./gossip/catalog/mod.ts";
 import type { Link } from "../net/mod.ts";
 import type { CargoHost } from "./cargo_peer.ts";
 import type { EventListener } from "./event_link.ts";

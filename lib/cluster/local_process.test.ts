@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { memoryLinks } from "../net/testing/memory_links.ts";
-import { claimInstance, claimName } from "../home/mod.ts";
+import { claimInstance, claimName } from "../host/home/mod.ts";
 import type { Peer } from "../net/mod.ts";
 import { createClient, createServer } from "../rpc/mod.ts";
 import { finishSchema } from "../schema/mod.ts";

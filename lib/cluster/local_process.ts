@@ -1,8 +1,8 @@
 import { CellError, COMMAND_SERVICE } from "../base/mod.ts";
-import { formatInstanceId, holdersOf, instanceOfProcess, NUCLEUS, serviceOfProcess } from "../home/mod.ts";
+import { formatInstanceId, holdersOf, instanceOfProcess, NUCLEUS, serviceOfProcess } from "../host/home/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import { isSandboxed } from "../service/mod.ts";
-import { processEntry } from "../sys/mod.ts";
+import { processEntry } from "../host/sys/mod.ts";
 
 /** What a certificate says of a process. */
 export interface Certified {

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../base/mod.ts";
-import type { CatalogInstance } from "../agent_api/mod.ts";
+import type { CatalogInstance } from "../service/agent_api/mod.ts";
 import { Changes } from "./changes.ts";
 import { Lookup } from "./lookup.ts";
 import type { PeerCalls } from "./peers.ts";

@@ -1,6 +1,6 @@
-import type { CatalogInstance } from "../agent_api/mod.ts";
+import type { CatalogInstance } from "../service/agent_api/mod.ts";
 import { CellError, SECOND, toCellError } from "../base/mod.ts";
-import { assertServiceName } from "../home/mod.ts";
+import { assertServiceName } from "../host/home/mod.ts";
 import type { Changes } from "./changes.ts";
 import type { LocalNode } from "./local_node.ts";
 import { NameSearch } from "./name_search.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../base/mod.ts";
 import { eachAtTime } from "../base/testing/mod.ts";
-import { Stage } from "../gossip/testing/stage.ts";
-import { TestCluster } from "../gossip/testing/test_cluster.ts";
+import { Stage } from "./gossip/testing/stage.ts";
+import { TestCluster } from "./gossip/testing/test_cluster.ts";
 import { memberOf } from "./member_of.ts";
 
 const timeOfDay = eachAtTime(Date.now());

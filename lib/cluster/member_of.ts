@@ -1,6 +1,6 @@
 import { formatAddress } from "../base/mod.ts";
-import type { ClusterMember } from "../gossip/mod.ts";
-import type { Member } from "../agent_api/mod.ts";
+import type { ClusterMember } from "./gossip/mod.ts";
+import type { Member } from "../service/agent_api/mod.ts";
 
 /** Another node as callers of the agent see it, with so many `instances` in the catalog. */
 export function memberOf({ id, state, record, forMs }: ClusterMember, instances: number): Member {

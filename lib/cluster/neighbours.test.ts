@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { Member } from "../agent_api/mod.ts";
+import type { Member } from "../service/agent_api/mod.ts";
 import { Neighbours } from "./neighbours.ts";
 
 test("a member that was off since the agent began is not said to be none", () => {

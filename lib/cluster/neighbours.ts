@@ -1,7 +1,7 @@
 import { CellError } from "../base/mod.ts";
-import { type ClusterMember, type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
+import { type ClusterMember, type GossipNode, type NodeRecord, targetOf } from "./gossip/mod.ts";
 import { shortId } from "../net/identity/mod.ts";
-import type { CatalogInstance, Member } from "../agent_api/mod.ts";
+import type { CatalogInstance, Member } from "../service/agent_api/mod.ts";
 import { CARRIERS, rankCarriers } from "./carriers.ts";
 import { catalogInstance } from "./catalog_instance.ts";
 import { memberOf } from "./member_of.ts";

@@ -1,7 +1,7 @@
-import { findMember } from "../agent_api/mod.ts";
+import { findMember } from "../service/agent_api/mod.ts";
 import { Bell, CellError, formatAddress, MS, SECOND, toCellError } from "../base/mod.ts";
-import type { ClusterMember, GossipNode } from "../gossip/mod.ts";
-import { NODE_PORT, type NodeSettings } from "../home/mod.ts";
+import type { ClusterMember, GossipNode } from "./gossip/mod.ts";
+import { NODE_PORT, type NodeSettings } from "../host/home/mod.ts";
 import {
   type AdoptedIdentity,
   canRecertify,
@@ -15,7 +15,7 @@ import {
 } from "../net/identity/mod.ts";
 import { closeQuicLinksOf } from "../net/quic/mod.ts";
 import { LinkRegistry } from "../net/tls/mod.ts";
-import { canAbandonConnect } from "../sys/mod.ts";
+import { canAbandonConnect } from "../host/sys/mod.ts";
 import { isBehindRouter } from "./carriers.ts";
 import type { Changes } from "./changes.ts";
 import type { ClusterFile } from "./cluster_file.ts";

@@ -1,6 +1,6 @@
 import { MINUTE } from "../base/mod.ts";
 import { CLOCK_TOLERANCE_MS } from "../net/identity/mod.ts";
-import { COPIED_KEY, type NetworkCondition, type NetworkState } from "../agent_api/mod.ts";
+import { COPIED_KEY, type NetworkCondition, type NetworkState } from "../service/agent_api/mod.ts";
 import type { Departure } from "./cluster_file.ts";
 
 /** A node that does not hear this one, and is not heard, for their clocks. */

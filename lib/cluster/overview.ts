@@ -1,6 +1,6 @@
-import type { CatalogInstance, ClusterStatus, Member, NetworkCondition } from "../agent_api/mod.ts";
+import type { CatalogInstance, ClusterStatus, Member, NetworkCondition } from "../service/agent_api/mod.ts";
 import { CellError, compareText } from "../base/mod.ts";
-import type { NodeSettings } from "../home/mod.ts";
+import type { NodeSettings } from "../host/home/mod.ts";
 import type { StoredIdentity } from "../net/identity/mod.ts";
 import { compareInstances } from "./catalog_instance.ts";
 import type { Changes } from "./changes.ts";

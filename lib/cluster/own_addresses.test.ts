@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { formatAddress } from "../base/mod.ts";
-import { NETWORK_DEFAULTS } from "../home/mod.ts";
+import { NETWORK_DEFAULTS } from "../host/home/mod.ts";
 import { ADDRESSES_MAX, type InterfaceAddress, ownAddresses } from "./own_addresses.ts";
 import { eachWithInterfaces, four } from "./testing/interfaces.ts";
 

@@ -1,4 +1,4 @@
-import { EXCHANGE_BYTES_MAX } from "../gossip/mod.ts";
+import { EXCHANGE_BYTES_MAX } from "./gossip/mod.ts";
 import { NODE_REQUEST_BYTES_MAX } from "../net/identity/mod.ts";
 import { finishSchema, type Schema, type Type } from "../schema/mod.ts";
 import { CARGO_METHODS, type CargoPeer } from "./cargo_peer.ts";

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { memoryLinks } from "../net/testing/memory_links.ts";
 import type { Link, Peer } from "../net/mod.ts";
 import { createClient, createServer, type Handler, type RpcClient } from "../rpc/mod.ts";
-import type { Advertisement } from "../agent_api/mod.ts";
+import type { Advertisement } from "../service/agent_api/mod.ts";
 import { until } from "../../test/harness/until.ts";
 import { PEER_SCHEMA, type PeerApi } from "./peer_schema.ts";
 import { NODE_RELAYS_MAX, NODE_TUNNELS_MAX, PeerService, type PeerServiceOptions } from "./peer_service.ts";

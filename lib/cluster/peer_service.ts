@@ -1,6 +1,6 @@
-import { tunnelLink } from "../agent_api/mod.ts";
+import { tunnelLink } from "../service/agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
-import { NUCLEUS } from "../home/mod.ts";
+import { NUCLEUS } from "../host/home/mod.ts";
 import { shortId } from "../net/identity/mod.ts";
 import type { Link, RemotePeer } from "../net/mod.ts";
 import { pipeToTcp } from "../net/tls/mod.ts";

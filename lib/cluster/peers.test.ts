@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError, MINUTE } from "../base/mod.ts";
 import { eachOnSteadyClock } from "../base/testing/mod.ts";
-import { EXCHANGE_BYTES_MAX, type StreamTarget } from "../gossip/mod.ts";
+import { EXCHANGE_BYTES_MAX, type StreamTarget } from "./gossip/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { createServer, type Handler, type RpcServer } from "../rpc/mod.ts";
 import { PEER_SCHEMA, type PeerApi } from "./peer_schema.ts";

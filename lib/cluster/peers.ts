@@ -1,5 +1,5 @@
 import { CellError, MS, SECOND } from "../base/mod.ts";
-import { EXCHANGE_TIMEOUT_MS, type StreamTarget } from "../gossip/mod.ts";
+import { EXCHANGE_TIMEOUT_MS, type StreamTarget } from "./gossip/mod.ts";
 import { shortId } from "../net/identity/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { createClient, type RpcClient } from "../rpc/mod.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { Advertisement } from "../agent_api/mod.ts";
+import type { Advertisement } from "../service/agent_api/mod.ts";
 import { Presences, PRESENCES_MAX } from "./presences.ts";
 
 const ad = (instance: string, quicPort = 1): Advertisement => ({

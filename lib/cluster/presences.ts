@@ -1,5 +1,5 @@
 import { CellError } from "../base/mod.ts";
-import type { Advertisement } from "../agent_api/mod.ts";
+import type { Advertisement } from "../service/agent_api/mod.ts";
 
 /** Instances of one node that can be offered to others. */
 export const PRESENCES_MAX = 1024;

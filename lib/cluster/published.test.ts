@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../base/mod.ts";
-import type { Advertisement } from "../agent_api/mod.ts";
+import type { Advertisement } from "../service/agent_api/mod.ts";
 import type { LocalNode } from "./local_node.ts";
 import { Presences } from "./presences.ts";
 import { Published } from "./published.ts";

@@ -1,7 +1,7 @@
 import { CellError, toCellError } from "../base/mod.ts";
-import { LOAD_MAX } from "../gossip/catalog/mod.ts";
-import type { GossipNode } from "../gossip/mod.ts";
-import type { Advertisement } from "../agent_api/mod.ts";
+import { LOAD_MAX } from "./gossip/catalog/mod.ts";
+import type { GossipNode } from "./gossip/mod.ts";
+import type { Advertisement } from "../service/agent_api/mod.ts";
 import { UNTOLD } from "./local_instances.ts";
 import type { Condition, LocalNode } from "./local_node.ts";
 import type { Presences } from "./presences.ts";

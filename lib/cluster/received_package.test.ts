@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { TemporaryHome } from "../logs/testing/temporary_home.ts";
+import { TemporaryHome } from "../host/logs/testing/temporary_home.ts";
 import { storeReceived } from "./received_package.ts";
 
 const NAME = "0".repeat(64);

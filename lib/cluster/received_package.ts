@@ -1,5 +1,5 @@
 import { CellError } from "../base/mod.ts";
-import { storeArchive } from "../package/mod.ts";
+import { storeArchive } from "../project/package/mod.ts";
 
 /** Each may take a package's room on the disk before it is known whether it is one. */
 const RECEIVING_MAX = 8;

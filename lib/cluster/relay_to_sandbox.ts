@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, openSync } from "node:fs";
 import { CellError } from "../base/mod.ts";
-import { storedSandboxes } from "../capsid/mod.ts";
-import { holderOf, parseInstanceId, relaySocket } from "../home/mod.ts";
+import { storedSandboxes } from "../host/sandbox/mod.ts";
+import { holderOf, parseInstanceId, relaySocket } from "../host/home/mod.ts";
 import { pipeToTcp } from "../net/tls/mod.ts";
 
 /** Of open(2) on Linux: names a file of any kind without opening it. */

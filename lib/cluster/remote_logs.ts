@@ -1,7 +1,7 @@
-import type { LogQuery, RemoteLogLine } from "../agent_api/mod.ts";
+import type { LogQuery, RemoteLogLine } from "../service/agent_api/mod.ts";
 import { CellError, didYouMean } from "../base/mod.ts";
-import { assertServiceName, INSTANCE_NUMBER_MAX } from "../home/mod.ts";
-import { assertInstanceLogged, followLogs, LINES_MAX, loggedServices, readLogs } from "../logs/mod.ts";
+import { assertServiceName, INSTANCE_NUMBER_MAX } from "../host/home/mod.ts";
+import { assertInstanceLogged, followLogs, LINES_MAX, loggedServices, readLogs } from "../host/logs/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 
 /** Each looks at the files of a service ten times a second. */

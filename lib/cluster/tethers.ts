@@ -1,6 +1,6 @@
-import { tunnelLink } from "../agent_api/mod.ts";
+import { tunnelLink } from "../service/agent_api/mod.ts";
 import { type CellError, MS, SECOND, toCellError } from "../base/mod.ts";
-import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
+import type { ClusterMember, NodeRecord } from "./gossip/mod.ts";
 import type { Link, RemotePeer } from "../net/mod.ts";
 import { CARRIERS, rankCarriers } from "./carriers.ts";
 import type { PeerApi } from "./peer_schema.ts";

@@ -1,5 +1,5 @@
 import { SECOND, toCellError } from "../base/mod.ts";
-import type { NetworkSettings } from "../home/mod.ts";
+import type { NetworkSettings } from "../host/home/mod.ts";
 import { ClockWatch } from "./clock_watch.ts";
 import { isNowhere, ownAddresses } from "./own_addresses.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { CatalogInstance } from "../agent_api/mod.ts";
+import type { CatalogInstance } from "../service/agent_api/mod.ts";
 import { Changes } from "./changes.ts";
 import { Watchers, WATCHERS_MAX } from "./watchers.ts";
 

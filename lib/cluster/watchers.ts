@@ -1,5 +1,5 @@
 import { CellError, MS, SECOND } from "../base/mod.ts";
-import type { CatalogInstance } from "../agent_api/mod.ts";
+import type { CatalogInstance } from "../service/agent_api/mod.ts";
 import type { Changes } from "./changes.ts";
 
 /** Who follows instances at the same time. */

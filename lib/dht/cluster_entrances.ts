@@ -1,6 +1,6 @@
 import { answerWithin, SECOND } from "../base/mod.ts";
-import { parseHostPort } from "../home/mod.ts";
-import type { Endpoint } from "../routing/mod.ts";
+import { parseHostPort } from "../host/home/mod.ts";
+import type { Endpoint } from "../rpc/routing/mod.ts";
 import { createClient } from "../rpc/mod.ts";
 import { directoryFor } from "../service/mod.ts";
 import type { Who } from "../service/network/mod.ts";

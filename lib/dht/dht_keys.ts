@@ -1,6 +1,6 @@
 import { createPublicKey, type KeyObject, verify } from "node:crypto";
 import { assert, CellError, KIB } from "../base/mod.ts";
-import { dhtKeyFile, keysDirectory } from "../home/mod.ts";
+import { dhtKeyFile, keysDirectory } from "../host/home/mod.ts";
 import {
   createKeyPair,
   type KeyPair,
@@ -10,7 +10,7 @@ import {
   readPrivateKey,
   signRaw,
 } from "../net/identity/mod.ts";
-import { createFile } from "../sys/mod.ts";
+import { createFile } from "../host/sys/mod.ts";
 import { type Binary, type Cryptography, type MutableItem, signedBytes, toBinary, toBytes } from "./core/mod.ts";
 
 const KEY_FILE_BYTES_MAX = 4 * KIB;

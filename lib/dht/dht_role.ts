@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { Bell, CellError, MINUTE, toCellError } from "../base/mod.ts";
-import { dataDirectory, HERE_SUFFIX, home, NETWORK_DEFAULTS, readNodeFile } from "../home/mod.ts";
-import type { Role, RoleHost } from "../role/mod.ts";
+import { dataDirectory, HERE_SUFFIX, home, NETWORK_DEFAULTS, readNodeFile } from "../host/home/mod.ts";
+import type { Role, RoleHost } from "../service/role/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import { clusterEntrances } from "./cluster_entrances.ts";
 import { openKeyFile } from "./dht_keys.ts";

@@ -6,7 +6,7 @@ import { formatPublicKey } from "../base/mod.ts";
 import { eachInFolder, rejection } from "../base/testing/mod.ts";
 import { createKeyPair, keyPairOfSeed, privateKeyPem } from "../net/identity/mod.ts";
 import { openDatagramSocket } from "../net/udp/mod.ts";
-import { Chance } from "../sim/mod.ts";
+import { Chance } from "../base/sim/mod.ts";
 import {
   decodeKrpc,
   encodeQuery,

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { optionError, PORT_MAX, truthOf } from "../base/mod.ts";
-import { meaningsOf } from "../home/mod.ts";
+import { meaningsOf } from "../host/home/mod.ts";
 import type { Limited } from "./core/mod.ts";
 
 /** Where a node listens unless it is told otherwise, if the port is free. */

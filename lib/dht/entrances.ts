@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { answerWithin, MINUTE, SECOND } from "../base/mod.ts";
-import { parseHostPort } from "../home/mod.ts";
+import { parseHostPort } from "../host/home/mod.ts";
 import { type Address, packAddress } from "./core/mod.ts";
 import type { DhtNetwork } from "./dht_network.ts";
 

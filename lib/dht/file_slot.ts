@@ -1,7 +1,7 @@
 import { closeSync, openSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { HERE_SUFFIX } from "../home/mod.ts";
-import { tryLockExclusive } from "../sys/mod.ts";
+import { HERE_SUFFIX } from "../host/home/mod.ts";
+import { tryLockExclusive } from "../host/sys/mod.ts";
 
 const PUBLISHED_SUFFIX = ".published.json";
 const OWNER_READS_AND_WRITES = 0o600;

@@ -1,6 +1,6 @@
 import { readFileSync, renameSync, rmSync } from "node:fs";
 import { Alarm, Bell, CellError, errorCode, MINUTE, SECOND, toCellError } from "../base/mod.ts";
-import { replaceFile } from "../sys/mod.ts";
+import { replaceFile } from "../host/sys/mod.ts";
 import { isNewer, type Item, type Kept, type MutableItem, targetOf } from "./core/mod.ts";
 import { CRYPTOGRAPHY } from "./dht_keys.ts";
 import type { DhtNetwork } from "./dht_network.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { replaceFile } from "../sys/mod.ts";
+import { replaceFile } from "../host/sys/mod.ts";
 import type { Binary } from "./core/mod.ts";
 import type { DhtNetwork } from "./dht_network.ts";
 

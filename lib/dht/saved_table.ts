@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { replaceFile } from "../sys/mod.ts";
+import { replaceFile } from "../host/sys/mod.ts";
 import { addressText, toHex } from "./core/mod.ts";
 import type { DhtNetwork, FormerSockets } from "./dht_network.ts";
 import { hashIn } from "./value_reader.ts";

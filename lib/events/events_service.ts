@@ -7,10 +7,10 @@ import type {
   OutgoingEvent,
   Published,
   PublishOutcome,
-} from "../agent_api/mod.ts";
+} from "../service/agent_api/mod.ts";
 import { Bell, CellError, toCellError } from "../base/mod.ts";
 import type { EventAsker, EventListener } from "../cluster/mod.ts";
-import { parseInstanceId } from "../home/mod.ts";
+import { parseInstanceId } from "../host/home/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import { type ServiceEvents, unknownCodec } from "../schema/mod.ts";
 import { handlerParts, jobsFor, LOCAL, PAYLOAD_BYTES_MAX } from "./core/mod.ts";

@@ -1,6 +1,6 @@
 import { availableParallelism, cpus } from "node:os";
 import { SECOND } from "../base/mod.ts";
-import { machineMemory, memoryLimits, tightestMemory } from "../sys/mod.ts";
+import { machineMemory, memoryLimits, tightestMemory } from "../host/sys/mod.ts";
 import type { Room } from "./core/mod.ts";
 
 /** A measurement is good for this long. */

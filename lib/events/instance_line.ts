@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type CellError, toCellError } from "../base/mod.ts";
-import { NUCLEUS, runDirectory } from "../home/mod.ts";
+import { NUCLEUS, runDirectory } from "../host/home/mod.ts";
 import { dialUnix } from "../net/mod.ts";
 import { createClient, type RpcClient } from "../rpc/mod.ts";
 import { type Codec, compileCodec, type EventHandler, type ServiceEvents } from "../schema/mod.ts";

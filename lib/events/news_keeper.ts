@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { Bell, CellError, errorCode, SECOND, toCellError } from "../base/mod.ts";
 import type { EventLink } from "../cluster/mod.ts";
 import { readPeerEvents, type ServiceEvents } from "../schema/mod.ts";
-import { replaceFile } from "../sys/mod.ts";
+import { replaceFile } from "../host/sys/mod.ts";
 import { type Declaration, HandlerBook, type HandlerNews, type Party } from "./core/mod.ts";
 import { NEWS } from "./peer_forms.ts";
 

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { syncPath } from "../sys/mod.ts";
+import { syncPath } from "../host/sys/mod.ts";
 import type { EventTables } from "./event_tables.ts";
 import type { TablesAnswer, TablesRequest } from "./tables_thread.ts";
 

@@ -1,4 +1,4 @@
-import { exampleArguments, fieldsParam, isList, isObjectLike } from "../json/mod.ts";
+import { exampleArguments, fieldsParam, isList, isObjectLike } from "../schema/json/mod.ts";
 import { type Definitions, type Method, type Param, resolve, unionPlan } from "../schema/mod.ts";
 
 /** The ways in which a JSON body may hold a method's arguments. No JSON value has two meanings. */

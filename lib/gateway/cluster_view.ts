@@ -1,7 +1,7 @@
-import type { CatalogInstance, Member } from "../agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../agent_client/mod.ts";
+import type { CatalogInstance, Member } from "../service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../service/agent_client/mod.ts";
 import { Bell, SECOND } from "../base/mod.ts";
-import { holderOf, holders, type NodeSettings, NUCLEUS } from "../home/mod.ts";
+import { holderOf, holders, type NodeSettings, NUCLEUS } from "../host/home/mod.ts";
 
 /** Members have no stream of changes, and neither has a node without an agent: both are looked at this often. */
 const LOOK_MS = 1 * SECOND;

@@ -1,5 +1,5 @@
 import { CellError, type Code, jsonText, SECOND, toCellError } from "../base/mod.ts";
-import { toJson } from "../json/mod.ts";
+import { toJson } from "../schema/json/mod.ts";
 
 /** The HTTP status of each code, as in google/rpc/code.proto. */
 export const HTTP_STATUS: { readonly [code in Code]: number } = {

@@ -1,6 +1,6 @@
 import type { Hono } from "hono";
-import type { ListenAddress } from "../home/mod.ts";
-import type { RoleHost } from "../role/mod.ts";
+import type { ListenAddress } from "../host/home/mod.ts";
+import type { RoleHost } from "../service/role/mod.ts";
 import type { Gate } from "./access/mod.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import type { Grant } from "./grant.ts";

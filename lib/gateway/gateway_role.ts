@@ -1,7 +1,7 @@
 import { Hono } from "hono";
 import { formatAddress } from "../base/mod.ts";
-import { initHome } from "../home/mod.ts";
-import type { Role, RoleEntry, RoleHost } from "../role/mod.ts";
+import { initHome } from "../host/home/mod.ts";
+import type { Role, RoleEntry, RoleHost } from "../service/role/mod.ts";
 import { outsideCalls } from "../rpc/mod.ts";
 import { setOwnService } from "../service/mod.ts";
 import { Gate, KnownHosts, TokenGrants } from "./access/mod.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { GATEWAY_DEFAULTS, type GatewaySettings, initHome } from "../home/mod.ts";
+import { GATEWAY_DEFAULTS, type GatewaySettings, initHome } from "../host/home/mod.ts";
 import { TestHome } from "../service/testing/mod.ts";
 import { gatewaySettings } from "./gateway_settings.ts";
 import { Listeners } from "./listeners.ts";

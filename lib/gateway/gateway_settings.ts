@@ -1,6 +1,6 @@
 import { optionError, truthOf } from "../base/mod.ts";
-import { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings } from "../home/mod.ts";
-import type { RoleHost } from "../role/mod.ts";
+import { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings } from "../host/home/mod.ts";
+import type { RoleHost } from "../service/role/mod.ts";
 
 /** The settings of `node.toml`, overridden by the variables `GATEWAY_*` that options set. Throws INVALID_ARGUMENT. */
 export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = GATEWAY_DEFAULTS): GatewaySettings {

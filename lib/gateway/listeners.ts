@@ -1,5 +1,5 @@
 import { CellError, errorCode, formatAddress, toCellError } from "../base/mod.ts";
-import type { GatewaySettings, ListenAddress } from "../home/mod.ts";
+import type { GatewaySettings, ListenAddress } from "../host/home/mod.ts";
 
 /** The listeners of a gateway, by their keys in `[gateway]`. */
 export type ListenerName = "http" | "consul" | "dns";

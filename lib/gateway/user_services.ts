@@ -1,5 +1,5 @@
-import { NUCLEUS } from "../home/mod.ts";
-import type { RoleEntry } from "../role/mod.ts";
+import { NUCLEUS } from "../host/home/mod.ts";
+import type { RoleEntry } from "../service/role/mod.ts";
 import type { ClusterState, ClusterView } from "./cluster_view.ts";
 
 /**

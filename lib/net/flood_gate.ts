@@ -1,5 +1,5 @@
 import { MS } from "../base/mod.ts";
-import { type Dispensable, dropDatagrams } from "../sys/mod.ts";
+import { type Dispensable, dropDatagrams } from "../host/sys/mod.ts";
 
 /** For so long one socket's datagrams may keep everything else waiting. Shorter takes bursts for floods. */
 export const HELD_MS_MAX = 50 * MS;

@@ -1,5 +1,5 @@
 import type { CellError, Writer } from "../base/mod.ts";
-import type { FrameSink } from "../wire/mod.ts";
+import type { FrameSink } from "./wire/mod.ts";
 
 /** A process of this machine, as the kernel vouches for it. */
 export interface LocalPeer {

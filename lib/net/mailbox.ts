@@ -1,5 +1,5 @@
 import { chmodSync, closeSync, lstatSync, rmSync } from "node:fs";
-import { bindForLetters, knock, type Letter, receiveLetter, sendLetter, unlessReadOnly } from "../sys/mod.ts";
+import { bindForLetters, knock, type Letter, receiveLetter, sendLetter, unlessReadOnly } from "../host/sys/mod.ts";
 import { socketPath } from "./socket_path.ts";
 
 /** A sender that keeps a mailbox full cannot keep its owner reading. The kernel queues 10 letters, under systemd 512. */

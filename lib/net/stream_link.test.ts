@@ -1,7 +1,7 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { memoryLinks } from "./testing/memory_links.ts";
 import { type CellError, KIB, MIB, Writer } from "../base/mod.ts";
-import { beginFrame, endFrame, type Frame, HEADER_BYTES, Kind } from "../wire/mod.ts";
+import { beginFrame, endFrame, type Frame, HEADER_BYTES, Kind } from "./wire/mod.ts";
 import { CLOSE_LINGER_MS, type Link, STALL_MS, StreamLink, type StreamLinkOptions } from "./mod.ts";
 import type { ByteStream } from "./stream_link.ts";
 import { turnsUntil } from "./testing/turns_until.ts";

@@ -1,6 +1,6 @@
 import { assert, CellError, KIB, MIB, SECOND, Writer } from "../base/mod.ts";
-import { isHungUp } from "../sys/mod.ts";
-import { type Frame, FrameReader, type FrameSink } from "../wire/mod.ts";
+import { isHungUp } from "../host/sys/mod.ts";
+import { type Frame, FrameReader, type FrameSink } from "./wire/mod.ts";
 import type { LineState, Link, LinkReceiver, LinkTransport, Peer } from "./link.ts";
 import { lost, StallWatch } from "./stall_watch.ts";
 

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { rejection } from "../base/testing/mod.ts";
-import { effectiveUserId } from "../sys/mod.ts";
-import { beginFrame, endFrame, type Frame, Kind } from "../wire/mod.ts";
+import { effectiveUserId } from "../host/sys/mod.ts";
+import { beginFrame, endFrame, type Frame, Kind } from "./wire/mod.ts";
 import { dialUnix, type Link, type Listener, listenUnix, type ListenUnixOptions } from "./mod.ts";
 import { isTrusted } from "./socket_errors.ts";
 

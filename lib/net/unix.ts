@@ -1,8 +1,8 @@
 import { chmodSync, lstatSync, renameSync, rmSync, unlinkSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type CellError, Writer } from "../base/mod.ts";
-import { effectiveUserId, peerCredentials, unlessReadOnly } from "../sys/mod.ts";
-import { writeGoaway } from "../wire/mod.ts";
+import { effectiveUserId, peerCredentials, unlessReadOnly } from "../host/sys/mod.ts";
+import { writeGoaway } from "./wire/mod.ts";
 import type { LocalPeer } from "./link.ts";
 import { attempt, isTrusted, refused } from "./socket_errors.ts";
 import { type Shortening, socketPath } from "./socket_path.ts";

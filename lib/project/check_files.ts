@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { CellError, orElse, SECOND } from "../base/mod.ts";
-import { cacheDirectory, serviceNameOf } from "../home/mod.ts";
+import { cacheDirectory, serviceNameOf } from "../host/home/mod.ts";
 import { declareModule, type Schema } from "../schema/mod.ts";
 import { configFileOf, loadService, problemLines, SchemaErrors } from "../schema/typescript/mod.ts";
 import { connectService, ourImports, sourceFile } from "../service/mod.ts";
-import { textIfReadable } from "../sys/mod.ts";
+import { textIfReadable } from "../host/sys/mod.ts";
 import {
   readServiceSchema,
   writeFileDeclaration,

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { textIfReadable } from "../sys/mod.ts";
+import { textIfReadable } from "../host/sys/mod.ts";
 import { installedPackages } from "./declarations.ts";
 import type { Problem } from "./problem.ts";
 import type { ProjectConfig } from "./project_config.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import npmPackage from "../../package.json" with { type: "json" };
-import { textIfReadable } from "../sys/mod.ts";
+import { textIfReadable } from "../host/sys/mod.ts";
 import { installedPackages } from "./declarations.ts";
 import { writeIfChanged } from "./write.ts";
 

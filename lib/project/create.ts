@@ -1,9 +1,9 @@
 import { closeSync, existsSync, lstatSync, mkdirSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { CellError, toCellError } from "../base/mod.ts";
-import { assertServiceName } from "../home/mod.ts";
+import { assertServiceName } from "../host/home/mod.ts";
 import { configFileOf } from "../schema/typescript/mod.ts";
-import { canOthersAddTo, describeUser, usersThatCount } from "../file_trust/mod.ts";
+import { canOthersAddTo, describeUser, usersThatCount } from "../host/file_trust/mod.ts";
 import { provideClient } from "./client_package.ts";
 import {
   hasInstalledRuntimeTypes,

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { textIfReadable } from "../sys/mod.ts";
+import { textIfReadable } from "../host/sys/mod.ts";
 import { typesFolder } from "./folder.ts";
 import { type ProjectConfig, readProjectConfig } from "./project_config.ts";
 import { writeIfChanged } from "./write.ts";

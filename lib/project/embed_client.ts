@@ -1,7 +1,7 @@
 /** Runs while Cell is built, never in a built Cell: it is imported `with { type: "macro" }`, and by `scripts/npm.ts`. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bundledForNode } from "../codegen/node_bundle/mod.ts";
+import { bundledForNode } from "./codegen/node_bundle/mod.ts";
 
 const root = join(import.meta.dir, "../..");
 

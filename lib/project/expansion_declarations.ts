@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expansionFileOf, isExpansionFile, mayHaveTags } from "../schema/typescript/mod.ts";
-import { textIfReadable } from "../sys/mod.ts";
+import { textIfReadable } from "../host/sys/mod.ts";
 import { typesFolder } from "./folder.ts";
 
 /**

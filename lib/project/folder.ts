@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { cacheDirectory } from "../home/mod.ts";
-import { foldersAbove, projectRootOf } from "../file_trust/mod.ts";
+import { cacheDirectory } from "../host/home/mod.ts";
+import { foldersAbove, projectRootOf } from "../host/file_trust/mod.ts";
 
 /**
  * The root of the project that a file belongs to; the file's own folder when nothing marks one that counts. A folder that

@@ -9,7 +9,7 @@
  *     .cell/types/cell.mocks.d.ts     the module "cell/test"
  *     .cell/types/NAME.d.ts           the module "cell:NAME" as it was at the last check
  *     .cell/types/NAME.schema.json    the schema that the declaration was made from
- *     .cell/types/FILE.expand.d.ts    the properties that macros add to the types of a file (lib/macros)
+ *     .cell/types/FILE.expand.d.ts    the properties that macros add to the types of a file (lib/project/macros)
  *     .cell/types/node_modules/       types of the runtime (console, Bun, node:*), where the project has none of its own
  *
  * They are plain files with ambient modules, which every editor reads without a plugin. Turned down: a language-service

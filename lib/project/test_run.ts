@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { cacheDirectory } from "../home/mod.ts";
+import { cacheDirectory } from "../host/home/mod.ts";
 import { configFileOf, type RuntimeOptions, runtimeOptionsOf } from "../schema/typescript/mod.ts";
 import { tsconfigText } from "../service/mod.ts";
 import { writeClientPackage } from "./client_package.ts";

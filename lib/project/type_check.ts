@@ -1,8 +1,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { cacheDirectory } from "../home/mod.ts";
-import { textIfReadable } from "../sys/mod.ts";
+import { cacheDirectory } from "../host/home/mod.ts";
+import { textIfReadable } from "../host/sys/mod.ts";
 import { checkerOptions, isOutdatedOption, usesTypeScript5 } from "./checker_options.ts";
 import { hasInstalledRuntimeTypes, installedPackages, writeRuntimeTypes } from "./declarations.ts";
 import { POINTER_FILE } from "./editor_types.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { textIfReadable } from "../sys/mod.ts";
+import { textIfReadable } from "../host/sys/mod.ts";
 import { writeIfChanged } from "./write.ts";
 
 test("a file is only touched when its content changes, and nothing else is left beside it", () => {

@@ -8,7 +8,7 @@ import {
   parseLine,
   releasesByService,
 } from "./core/mod.ts";
-import { type PushedHistory, pushHistory } from "./git/push_history.ts";
+import { type PushedHistory, pushHistory } from "./mirror/push_history.ts";
 import { noteOwnAuthor, type OwnSigner, requireHistory, signRecord } from "./own_signer.ts";
 
 /** Half a day short of a week, so that a gap stays within a week although the agent looks only now and then. */

@@ -1,8 +1,8 @@
 import { closeSync, fsyncSync, openSync, readSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { CellError, decodeText, errorCode, toCellError } from "../base/mod.ts";
-import { home, keysDirectory } from "../home/mod.ts";
-import { syncPath } from "../sys/mod.ts";
+import { home, keysDirectory } from "../host/home/mod.ts";
+import { syncPath } from "../host/sys/mod.ts";
 import { LINE_BYTES_MAX, shortKey, type SigningKey } from "./core/mod.ts";
 import { AUTHORITY_FILE, type OwnSigner, signingKeyIn, signingKeyPem } from "./own_signer.ts";
 

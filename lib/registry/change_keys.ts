@@ -11,7 +11,7 @@ import {
   shortKey,
   type SigningKey,
 } from "./core/mod.ts";
-import type { PushedHistory } from "./git/push_history.ts";
+import type { PushedHistory } from "./mirror/push_history.ts";
 import { adoptNextReleaseKey, newSigningKey, nextReleaseKey } from "./own_signer.ts";
 
 /** A change that the authority signs. */

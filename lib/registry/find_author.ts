@@ -1,5 +1,5 @@
 import { AmbiguousName, CellError, didYouMean, publicKeyIn } from "../base/mod.ts";
-import { assertServiceName } from "../home/mod.ts";
+import { assertServiceName } from "../host/home/mod.ts";
 import { type CurrentHistory, currentHistory, type HistorySource } from "./ask_sources.ts";
 import { type History, type PublicKey, releasesByService, shortKey } from "./core/mod.ts";
 import { ownAuthor } from "./own_signer.ts";

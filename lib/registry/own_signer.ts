@@ -1,9 +1,9 @@
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, jsonText, KIB } from "../base/mod.ts";
-import { keysDirectory, ownAuthorFile } from "../home/mod.ts";
+import { keysDirectory, ownAuthorFile } from "../host/home/mod.ts";
 import { keyPairOfSeed, privateKeyPem, readKeyFile, readPrivateKey } from "../net/identity/mod.ts";
-import { createFile, replaceFile, syncPath } from "../sys/mod.ts";
+import { createFile, replaceFile, syncPath } from "../host/sys/mod.ts";
 import {
   appendRecord,
   type History,

@@ -1,14 +1,14 @@
 import { version } from "../../package.json" with { type: "json" };
 import { type CellError, MIB } from "../base/mod.ts";
-import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
-import { holdPackage, holdSource, packageSchema, type SourceEntry, storeFiles } from "../package/mod.ts";
+import { GIT_FILES_BYTES_MAX, type GitFiles } from "./git/mod.ts";
+import { holdPackage, holdSource, packageSchema, type SourceEntry, storeFiles } from "../project/package/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { type ApartBuild, buildApart } from "./build/build_apart.ts";
 import type { WorkingSource } from "./build/collect_source.ts";
 import { sourceBytes, sourceTree } from "./build/package_source.ts";
 import { MIRRORS_MAX, type PublishedRelease, type ReleaseBody, releasesOf } from "./core/mod.ts";
-import { mirrorText, packageRef } from "./git/git_mirror.ts";
-import { type HistoryChange, pushHistory } from "./git/push_history.ts";
+import { mirrorText, packageRef } from "./mirror/git_mirror.ts";
+import { type HistoryChange, pushHistory } from "./mirror/push_history.ts";
 import { provideDependencies } from "./install/project_dependencies.ts";
 import { noteOwnAuthor, ownSigner, requireHistory, signRecord } from "./own_signer.ts";
 import { peerSources } from "./peers/peer_sources.ts";

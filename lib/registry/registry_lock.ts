@@ -1,7 +1,7 @@
 import { closeSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, MS, SECOND } from "../base/mod.ts";
-import { openLocked, registryDirectory } from "../home/mod.ts";
+import { openLocked, registryDirectory } from "../host/home/mod.ts";
 
 /** A holder only reads and writes a file or two. One that takes longer was stopped. */
 const WAIT_MS_MAX = 60 * SECOND;

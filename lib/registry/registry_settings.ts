@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { home, readNodeFile, REGISTRY_DEFAULTS, type RegistrySettings } from "../home/mod.ts";
+import { home, readNodeFile, REGISTRY_DEFAULTS, type RegistrySettings } from "../host/home/mod.ts";
 
 /** `[registry]` as `node.toml` has it now: a change needs no restart. Throws as `readNodeFile`. */
 export function registrySettings(): RegistrySettings {

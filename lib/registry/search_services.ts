@@ -17,7 +17,7 @@ import {
   warningsOf,
 } from "./core/mod.ts";
 import { knownAuthors, type SourcesOf } from "./find_author.ts";
-import { GitMirror } from "./git/git_mirror.ts";
+import { GitMirror } from "./mirror/git_mirror.ts";
 import { ownAuthor } from "./own_signer.ts";
 import { clusterAuthors, clusterSources } from "./peers/peer_sources.ts";
 import { registrySettings } from "./registry_settings.ts";

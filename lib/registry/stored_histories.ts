@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { home, registryDirectory } from "../home/mod.ts";
-import { replaceFile } from "../sys/mod.ts";
+import { home, registryDirectory } from "../host/home/mod.ts";
+import { replaceFile } from "../host/sys/mod.ts";
 import {
   authorPath,
   compareHistories,

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { CellError, didYouMean, formatPublicKey, jsonText, parsePublicKey } from "../base/mod.ts";
-import { home, registryDirectory } from "../home/mod.ts";
-import { replaceFile } from "../sys/mod.ts";
+import { home, registryDirectory } from "../host/home/mod.ts";
+import { replaceFile } from "../host/sys/mod.ts";
 import { MIRRORS_MAX, type PublicKey } from "./core/mod.ts";
 import { readJsonFile } from "./registry_file.ts";
 import { underRegistryLock } from "./registry_lock.ts";

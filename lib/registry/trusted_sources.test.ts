@@ -1,10 +1,10 @@
 import { expect, jest, test } from "bun:test";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { restoreBackup, writeBackup } from "../backup/mod.ts";
+import { restoreBackup, writeBackup } from "../agent/backup/mod.ts";
 import { AmbiguousName } from "../base/mod.ts";
 import { eachInHome, settled } from "../base/testing/mod.ts";
-import { home, initHome } from "../home/mod.ts";
+import { home, initHome } from "../host/home/mod.ts";
 import { currentHistory, type HistorySource, PATIENCE_MS } from "./ask_sources.ts";
 import { authorPath } from "./core/mod.ts";
 import { TestAuthor } from "./core/testing/test_author.ts";

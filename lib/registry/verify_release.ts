@@ -1,6 +1,6 @@
 import { version } from "../../package.json" with { type: "json" };
 import { CellError, toCellError } from "../base/mod.ts";
-import { heldSourceFile, holdSource, isOffered } from "../package/mod.ts";
+import { heldSourceFile, holdSource, isOffered } from "../project/package/mod.ts";
 import { buildApart } from "./build/build_apart.ts";
 import { type PackageSource, sourceBytes, sourceOfBytes } from "./build/package_source.ts";
 import type { PublishedRelease } from "./core/mod.ts";

@@ -1,6 +1,6 @@
 import { CellError, type Code, CODES, toCellError } from "../base/mod.ts";
 import type { Link, Peer } from "../net/mod.ts";
-import type { EventStamp, Priority } from "../wire/mod.ts";
+import type { EventStamp, Priority } from "../net/wire/mod.ts";
 import { LATE } from "./call_observer.ts";
 import { callerOf } from "./caller.ts";
 import type { QueueEntry } from "./deadline_queue.ts";

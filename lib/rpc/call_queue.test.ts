@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { PRIORITIES } from "../wire/mod.ts";
+import { PRIORITIES } from "../net/wire/mod.ts";
 import { CallQueue, GROWTH_PERIOD_MS, STANDING_MS } from "./call_queue.ts";
 import { WaitingCall } from "./testing/waiting_call.ts";
 

@@ -1,5 +1,5 @@
 import { CellError, MS, SECOND } from "../base/mod.ts";
-import { PRIORITIES, type Priority } from "../wire/mod.ts";
+import { PRIORITIES, type Priority } from "../net/wire/mod.ts";
 
 /** A queue in which a call has waited this long stands: it does not only absorb a burst. */
 export const STANDING_MS = 1 * SECOND;

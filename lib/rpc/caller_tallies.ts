@@ -1,4 +1,4 @@
-import type { CallerTotals } from "../wire/mod.ts";
+import type { CallerTotals } from "../net/wire/mod.ts";
 import { LatencyHistogram } from "./latency_histogram.ts";
 
 /** A client chooses its own name, and each tally takes 2 KB. */

@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { AsyncLocalStorage } from "node:async_hooks";
 import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
-import { Flag, Kind, writeGoaway } from "../wire/mod.ts";
+import { Flag, Kind, writeGoaway } from "../net/wire/mod.ts";
 import { HeldTimers } from "./testing/held_timers.ts";
 import { KeepAlive } from "./keep_alive.ts";
 import { type ClientOptions, createClient, createServer, DEFAULT_LIMITS, type RpcClient } from "./mod.ts";

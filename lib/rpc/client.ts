@@ -1,7 +1,7 @@
 import { CellError, SECOND } from "../base/mod.ts";
 import type { Link, LinkTransport } from "../net/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import { MetadataWriter } from "../wire/mod.ts";
+import { MetadataWriter } from "../net/wire/mod.ts";
 import type { CallObserver, RunningCall } from "./call_observer.ts";
 import { ClientConnection, type ClientConnectionOwner } from "./client_connection.ts";
 import { reservedMethod } from "./client_method.ts";

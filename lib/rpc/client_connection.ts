@@ -1,6 +1,15 @@
 import { CellError, type Code } from "../base/mod.ts";
 import type { Link, LinkReceiver } from "../net/mod.ts";
-import { Cursor, Flag, type Frame, type Goaway, type GoawayReason, Kind, readGoaway, readUint } from "../wire/mod.ts";
+import {
+  Cursor,
+  Flag,
+  type Frame,
+  type Goaway,
+  type GoawayReason,
+  Kind,
+  readGoaway,
+  readUint,
+} from "../net/wire/mod.ts";
 import { CallTable } from "./call_table.ts";
 import { ClientFrames, type ClientFramesOwner } from "./client_frames.ts";
 import type { ClientMethod } from "./client_method.ts";

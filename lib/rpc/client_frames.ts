@@ -10,7 +10,7 @@ import {
   type MetadataWriter,
   writeGoaway,
   writeUint,
-} from "../wire/mod.ts";
+} from "../net/wire/mod.ts";
 import type { ClientMethod } from "./client_method.ts";
 import { itemCost } from "./incoming_stream.ts";
 import type { PendingCall } from "./pending_call.ts";

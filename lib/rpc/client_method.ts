@@ -1,5 +1,5 @@
 import { compileMethod, type MethodCodec, type Schema, unknownCodec } from "../schema/mod.ts";
-import { type Gene, geneOf } from "../wire/mod.ts";
+import { type Gene, geneOf } from "../net/wire/mod.ts";
 import { DEFAULT_TIMEOUT_MS } from "./call_limits.ts";
 
 /** What a client knows of a method in order to call it. */

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { Timeline } from "../sim/mod.ts";
+import { Timeline } from "../base/sim/mod.ts";
 import { ConcurrencyLimit, ENGAGED_FROM } from "./concurrency_limit.ts";
 
 /** A method behind a limit, in virtual time. Its callers ask again as soon as they are answered. */

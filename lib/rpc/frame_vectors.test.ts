@@ -2,7 +2,7 @@ import { decodeMulti } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Frame, FrameReader, Kind } from "../wire/mod.ts";
+import { type Frame, FrameReader, Kind } from "../net/wire/mod.ts";
 import { framesDocument, type FrameVector, type RefusedVector } from "./testing/frame_vectors.ts";
 
 const text = readFileSync(join(import.meta.dir, "../../docs/vectors/frames.json"), "utf8");

@@ -3,7 +3,7 @@ import { afterAll, expect } from "bun:test";
 import fc from "fast-check";
 import { memoryLinks } from "../net/testing/memory_links.ts";
 import { IS_SOAK } from "../base/testing/mod.ts";
-import { HEADER_BYTES, Kind } from "../wire/mod.ts";
+import { HEADER_BYTES, Kind } from "../net/wire/mod.ts";
 import { createClient, createServer, type RpcClient } from "./mod.ts";
 import type { Transport } from "./testing/link_conformance.ts";
 import { RawPeer } from "./testing/raw_peer.ts";

@@ -1,5 +1,5 @@
 import { CellError } from "../base/mod.ts";
-import { HEADER_BYTES } from "../wire/mod.ts";
+import { HEADER_BYTES } from "../net/wire/mod.ts";
 import { STREAM_WINDOW_BYTES } from "./call_limits.ts";
 
 /** Credit goes back in portions of this size, so that a small item costs no frame of its own. */

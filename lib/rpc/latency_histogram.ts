@@ -1,4 +1,4 @@
-import type { Durations } from "../wire/mod.ts";
+import type { Durations } from "../net/wire/mod.ts";
 
 /** Each power of two is cut into this many buckets of equal width, so a percentile is at most 1/8 too high. */
 const BUCKETS_PER_POWER = 8;

@@ -33,7 +33,7 @@
  * passes on such an error of a nested call does not (`active_call.ts`). So every layer above may retry on it without
  * knowing the method.
  *
- * **Peers are not trusted.** `lib/wire` checks frames, compiled codecs check payloads, and every table has a limit with
+ * **Peers are not trusted.** `lib/net/wire` checks frames, compiled codecs check payloads, and every table has a limit with
  * a name (`call_limits.ts`). A broken rule ends the connection on which it was broken, and no other, with a goaway that
  * names the rule.
  *

@@ -1,6 +1,6 @@
 import { CellError } from "../base/mod.ts";
 import type { Link } from "../net/mod.ts";
-import { CANCEL_LATE, CANCEL_OVERTAKEN, type EventStamp, type Priority } from "../wire/mod.ts";
+import { CANCEL_LATE, CANCEL_OVERTAKEN, type EventStamp, type Priority } from "../net/wire/mod.ts";
 import type { ActiveCall, Child } from "./active_call.ts";
 import { type CallObserver, LATE, OVERTAKEN, type RunningCall, UNOBSERVED } from "./call_observer.ts";
 import type { ClientConnection } from "./client_connection.ts";

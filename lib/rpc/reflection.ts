@@ -1,4 +1,4 @@
-import type { CallTotals } from "../wire/mod.ts";
+import type { CallTotals } from "../net/wire/mod.ts";
 
 /** Version of the protocol that this code speaks; `docs/protocol.md` says what may change within one. */
 export const PROTOCOL_VERSION = 1;
@@ -28,7 +28,7 @@ export interface Hello {
   messageBytesMax: number;
   /** Calls that one connection may have in flight. */
   connectionCallsMax: number;
-  /** For callers that choose between instances; `lib/routing` checks it. Older servers have none, strangers get none. */
+  /** For callers that choose between instances; `lib/rpc/routing` checks it. Older servers have none, strangers get none. */
   routing?: unknown;
   /** The access list lacks this caller, a process of the same machine: it is told the schema, and its calls are refused. */
   isRefused?: true;

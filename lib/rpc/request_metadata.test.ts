@@ -1,7 +1,7 @@
 import { encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { Flag, type Frame, Kind } from "../wire/mod.ts";
+import { Flag, type Frame, Kind } from "../net/wire/mod.ts";
 import { RequestMetadata } from "./request_metadata.ts";
 
 type Fields = { deadline?: number; service?: string; trace?: string };

@@ -1,4 +1,4 @@
-import { type EventStamp, Flag, type Frame, type Metadata, type Priority, readMetadata } from "../wire/mod.ts";
+import { type EventStamp, Flag, type Frame, type Metadata, type Priority, readMetadata } from "../net/wire/mod.ts";
 
 /** Longer maps are read every time. */
 const REMEMBERED_BYTES_MAX = 64;

@@ -1,6 +1,6 @@
 import { CellError, type Code } from "../base/mod.ts";
 import { compileMethod, type Method, type MethodCodec, type Schema } from "../schema/mod.ts";
-import { type Gene, geneOf, type OutcomeTotals } from "../wire/mod.ts";
+import { type Gene, geneOf, type OutcomeTotals } from "../net/wire/mod.ts";
 import { EventTurns } from "./event_turns.ts";
 import { LatencyHistogram } from "./latency_histogram.ts";
 import { LatencySampler } from "./latency_sampler.ts";

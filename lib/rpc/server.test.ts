@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
 import { STALL_MS } from "../net/mod.ts";
-import { Flag, Kind } from "../wire/mod.ts";
+import { Flag, Kind } from "../net/wire/mod.ts";
 import { HeldTimers } from "./testing/held_timers.ts";
 import { createServer, DEFAULT_LIMITS, type RpcServer, type ServerLogEntry, type ServerOptions } from "./mod.ts";
 import { RawPeer } from "./testing/raw_peer.ts";

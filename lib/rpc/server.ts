@@ -1,8 +1,8 @@
 import { CellError, type Code, SECOND } from "../base/mod.ts";
-import { NUCLEUS } from "../home/mod.ts";
+import { NUCLEUS } from "../host/home/mod.ts";
 import type { Link, LocalPeer, Peer } from "../net/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import type { CallTotals } from "../wire/mod.ts";
+import type { CallTotals } from "../net/wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import { callerOf, type ProcessOrigin } from "./caller.ts";
 import { CallerTallies } from "./caller_tallies.ts";

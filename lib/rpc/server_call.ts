@@ -1,6 +1,6 @@
 import type { AsyncLocalStorage } from "node:async_hooks";
 import type { Peer } from "../net/mod.ts";
-import type { EventStamp, Priority } from "../wire/mod.ts";
+import type { EventStamp, Priority } from "../net/wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import type { Caller } from "./caller.ts";
 

@@ -10,7 +10,7 @@ import {
   type GoawayReason,
   Kind,
   readUint,
-} from "../wire/mod.ts";
+} from "../net/wire/mod.ts";
 import { ActiveCall, deliveryError, handlerError } from "./active_call.ts";
 import { LATE } from "./call_observer.ts";
 import { CallTable } from "./call_table.ts";

@@ -9,7 +9,7 @@ import {
   Kind,
   writeGoaway,
   writeUint,
-} from "../wire/mod.ts";
+} from "../net/wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import { writeError } from "./error_payload.ts";
 import { itemCost } from "./incoming_stream.ts";

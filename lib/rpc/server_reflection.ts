@@ -9,7 +9,7 @@ import {
   schemaForEarlier,
   unknownCodec,
 } from "../schema/mod.ts";
-import { type Gene, geneOf } from "../wire/mod.ts";
+import { type Gene, geneOf } from "../net/wire/mod.ts";
 import { UsageMeter } from "./usage_meter.ts";
 import { type Hello, PROTOCOL_VERSION, Reflection, REFLECTION_FIRST } from "./reflection.ts";
 import type { Server } from "./server.ts";

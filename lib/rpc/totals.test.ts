@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { memoryLinks } from "../net/testing/memory_links.ts";
 import { CellError } from "../base/mod.ts";
-import type { CallTotals } from "../wire/mod.ts";
+import type { CallTotals } from "../net/wire/mod.ts";
 import { CALLERS_MAX, CallerTallies } from "./caller_tallies.ts";
 import { createClient, createServer, type RpcClient, type ServerOptions } from "./mod.ts";
 import { NUMBER, serviceOf, unary, VOID } from "./testing/test_service.ts";

@@ -24,7 +24,7 @@ export interface Span {
   end(code: Code | undefined): void;
 }
 
-/** Decides which calls of a server are sampled, and records them (`lib/tracing`). */
+/** Decides which calls of a server are sampled, and records them (`lib/rpc/tracing`). */
 export interface Tracer {
   /** Starts the span of a call that has arrived; undefined if the call is not sampled. */
   serve(service: string, method: string, received: string | undefined): Span | undefined;

@@ -1,5 +1,5 @@
 import { CellError, formatPublicKey, parsePublicKey } from "../base/mod.ts";
-import { isServiceName } from "../home/mod.ts";
+import { isServiceName } from "../host/home/mod.ts";
 import { parseForeignName } from "./federation/mod.ts";
 
 /** A list names no more. */

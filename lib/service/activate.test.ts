@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { until } from "../../test/harness/until.ts";
-import { PROCESS_SCHEMA } from "../agent_api/mod.ts";
+import { PROCESS_SCHEMA } from "./agent_api/mod.ts";
 import { CellError } from "../base/mod.ts";
 import { rejection } from "../base/testing/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
-import { type Claim, claimInstance, claimName } from "../home/mod.ts";
+import { type Claim, claimInstance, claimName } from "../host/home/mod.ts";
 import { LocalDirectory } from "./local_directory.ts";
 import { connectService, openService } from "./remote.ts";
 import { serveHandlers, serveInstance, TestHome } from "./testing/mod.ts";

@@ -1,9 +1,9 @@
-import { type NucleusApi, PROCESS_SCHEMA } from "../agent_api/mod.ts";
+import { type NucleusApi, PROCESS_SCHEMA } from "./agent_api/mod.ts";
 import { CellError, MINUTE, toCellError } from "../base/mod.ts";
 import { notStarted, outsideCalls } from "../rpc/mod.ts";
 import { type MachineAccess, MachineDirectory, NATIVE_ACCESS } from "./local_directory.ts";
-import { NUCLEUS } from "../home/mod.ts";
-import { ServiceClient } from "../routing/mod.ts";
+import { NUCLEUS } from "../host/home/mod.ts";
+import { ServiceClient } from "../rpc/routing/mod.ts";
 
 /** The agent gives up an instance that does not start long before. */
 const ACTIVATION_MS_MAX = 1 * MINUTE;

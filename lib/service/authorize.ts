@@ -1,5 +1,5 @@
 import { CellError, COMMAND_SERVICE } from "../base/mod.ts";
-import { NUCLEUS } from "../home/mod.ts";
+import { NUCLEUS } from "../host/home/mod.ts";
 import { describePeer, type Peer } from "../net/mod.ts";
 import { isAllowed, parseAccessList } from "./access_list.ts";
 import { originOf } from "./peer_origin.ts";

@@ -1,8 +1,8 @@
 import { basename, join } from "node:path";
 import { type CellError, toCellError } from "../base/mod.ts";
-import { NUCLEUS } from "../home/mod.ts";
+import { NUCLEUS } from "../host/home/mod.ts";
 import { dialNodeSocket } from "../net/mod.ts";
-import type { Directory, Endpoint } from "../routing/mod.ts";
+import type { Directory, Endpoint } from "../rpc/routing/mod.ts";
 import { activateOn, askNucleus } from "./activate.ts";
 import { type MachineAccess, MachineDirectory } from "./local_directory.ts";
 

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { createServer } from "../rpc/mod.ts";
 import { type PumpedLink, pumpedLinks } from "../rpc/testing/pumped_links.ts";
 import { serviceOf, STRING, unary } from "../rpc/testing/test_service.ts";
-import { type Directory, type Endpoint, ServiceClient, TRANSPORT_VARIABLE } from "../routing/mod.ts";
+import { type Directory, type Endpoint, ServiceClient, TRANSPORT_VARIABLE } from "../rpc/routing/mod.ts";
 import { thrownBy } from "../base/testing/mod.ts";
 
 /** A service whose instances work whenever somebody waits for them, with a connection to each over what `transports` says. */

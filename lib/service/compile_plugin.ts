@@ -1,6 +1,6 @@
 import { closeSync, readFileSync } from "node:fs";
 import type { BunPlugin } from "bun";
-import { anonymousFile } from "../sys/mod.ts";
+import { anonymousFile } from "../host/sys/mod.ts";
 import { withLooseMetadata } from "./metadata_imports.ts";
 
 /** The user's TypeScript and JSX; installed packages are compiled already. */

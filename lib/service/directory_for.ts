@@ -1,7 +1,7 @@
-import { NUCLEUS, ownNetwork } from "../home/mod.ts";
+import { NUCLEUS, ownNetwork } from "../host/home/mod.ts";
 import { activateThroughNucleus } from "./activate.ts";
 import { BridgedDirectory } from "./bridged_directory.ts";
-import { type Directory, ServiceClient, type TransportChoice } from "../routing/mod.ts";
+import { type Directory, ServiceClient, type TransportChoice } from "../rpc/routing/mod.ts";
 import { DHT_SERVICE, FederatedDirectory, parseForeignName } from "./federation/mod.ts";
 import { LocalDirectory, NATIVE_ACCESS } from "./local_directory.ts";
 import { ClusterDirectory, localAgent, NetworkDialer, OwnMachine, type Who } from "./network/mod.ts";

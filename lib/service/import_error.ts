@@ -1,5 +1,5 @@
 import { CellError, didYouMean } from "../base/mod.ts";
-import { textIfReadable } from "../sys/mod.ts";
+import { textIfReadable } from "../host/sys/mod.ts";
 import { thrownText } from "./error_text.ts";
 import { portHolder } from "./port_holder.ts";
 import { userFrames } from "./user_frames.ts";

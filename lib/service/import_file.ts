@@ -1,5 +1,5 @@
 import { SECOND } from "../base/mod.ts";
-import { refuseForeignCode } from "../file_trust/mod.ts";
+import { refuseForeignCode } from "../host/file_trust/mod.ts";
 import { importError } from "./import_error.ts";
 import { compileByOptions } from "./runtime_tsconfig.ts";
 

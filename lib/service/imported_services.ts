@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { textIfReadable } from "../sys/mod.ts";
+import { textIfReadable } from "../host/sys/mod.ts";
 import { isCalledName } from "./federation/mod.ts";
 
 /** A service with more files of its own than this has the rest looked at by the compiler only. */

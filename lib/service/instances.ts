@@ -1,5 +1,5 @@
 import { answerWithin, SECOND } from "../base/mod.ts";
-import { type Holder, holders } from "../home/mod.ts";
+import { type Holder, holders } from "../host/home/mod.ts";
 import { dialUnix } from "../net/mod.ts";
 import { createClient, type Hello, type ServerStats } from "../rpc/mod.ts";
 

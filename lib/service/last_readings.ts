@@ -17,9 +17,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import type { ProcessCounters, ProcessReading } from "../agent_api/mod.ts";
+import type { ProcessCounters, ProcessReading } from "./agent_api/mod.ts";
 import { MIB, MINUTE } from "../base/mod.ts";
-import { cacheDirectory, type Claim, home, ownFolder } from "../home/mod.ts";
+import { cacheDirectory, type Claim, home, ownFolder } from "../host/home/mod.ts";
 import type { RpcServer, ServerStats } from "../rpc/mod.ts";
 
 const FOLDER = "last-readings";

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { type Claim, home, localSecret, NUCLEUS } from "../home/mod.ts";
+import { type Claim, home, localSecret, NUCLEUS } from "../host/home/mod.ts";
 import type { Listener } from "../net/mod.ts";
 import type { RpcServer } from "../rpc/mod.ts";
 import { listenLocal } from "../shm/mod.ts";
-import { canPassDescriptors } from "../sys/mod.ts";
+import { canPassDescriptors } from "../host/sys/mod.ts";
 import { PeerDesk } from "./peer_desk.ts";
 import { noteOrigin, originOf } from "./peer_origin.ts";
 

@@ -1,7 +1,7 @@
 import { answerWithin, SECOND } from "../base/mod.ts";
 import { createClient } from "../rpc/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import type { Directory, Endpoint } from "../routing/mod.ts";
+import type { Directory, Endpoint } from "../rpc/routing/mod.ts";
 import { directoryFor } from "./directory_for.ts";
 
 /** A running service that does not say what it offers within this time is treated like one that is not running. */

@@ -13,10 +13,10 @@ import {
   NUCLEUS,
   servedNames,
   stateFile,
-} from "../home/mod.ts";
+} from "../host/home/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { dialLocal, type LocalTransport } from "../shm/mod.ts";
-import { brokenFile, type Directory, type Endpoint, type TransportChoice } from "../routing/mod.ts";
+import { brokenFile, type Directory, type Endpoint, type TransportChoice } from "../rpc/routing/mod.ts";
 import { DirectoryMemory } from "./directory_memory.ts";
 
 /** How many running services an error lists when none has a near name. */

@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { rejection } from "../base/testing/mod.ts";
 import { until } from "../../test/harness/until.ts";
 import { connectService, openService } from "./remote.ts";
-import type { RemoteService } from "../routing/mod.ts";
+import type { RemoteService } from "../rpc/routing/mod.ts";
 import {
   type InstanceProcess,
   InstanceProcesses,

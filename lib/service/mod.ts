@@ -1,8 +1,8 @@
 /**
  * Both ends of a service. `serve.ts` makes a loaded file a service that answers, and the client leads from a name to an
- * instance. `lib/home` says how a name is held, and how a process is known.
+ * instance. `lib/host/home` says how a name is held, and how a process is known.
  *
- * **Finding a service.** A client lists the instances of a name through a `Directory`, chooses one of them (`lib/routing`)
+ * **Finding a service.** A client lists the instances of a name through a `Directory`, chooses one of them (`lib/rpc/routing`)
  * and calls it directly. `network/` adds the instances of other nodes.
  * - A name that is held but accepts no connections belongs to a service that is starting. The client waits, within its
  *   deadline.
@@ -10,9 +10,9 @@
  *   (`activate.ts`).
  * - Without an agent, or for a name that the agent does not know, the call fails with NOT_FOUND at once. A client that
  *   has reached the service before gives a restart two seconds.
- * - When no node has the service, the error names the nodes that could not be asked (`lib/routing/nowhere.ts`).
+ * - When no node has the service, the error names the nodes that could not be asked (`lib/rpc/routing/nowhere.ts`).
  *
- * **The caller chooses the transport** (`lib/routing/transport.ts`), once for each client: by its option, by the environment, else
+ * **The caller chooses the transport** (`lib/rpc/routing/transport.ts`), once for each client: by its option, by the environment, else
  * the fastest that works. A server says in its lock file that it takes shared memory, because an older server would end
  * the connection if it were asked. Commands that look into a service or speak with the agent keep to the socket,
  * whatever the environment says.

@@ -6,10 +6,10 @@
 import { closeSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { MS, SECOND, toCellError } from "../base/mod.ts";
-import { home, NUCLEUS } from "../home/mod.ts";
+import { home, NUCLEUS } from "../host/home/mod.ts";
 import { knockAt, type LocalPeer, Mailbox, postLetter } from "../net/mod.ts";
 import type { ProcessOrigin } from "../rpc/mod.ts";
-import { isReadableWithin, peerCredentials, sendNow, socketPair } from "../sys/mod.ts";
+import { isReadableWithin, peerCredentials, sendNow, socketPair } from "../host/sys/mod.ts";
 
 /** The worker does nothing else meanwhile. An agent that is well answers within a millisecond. */
 const ANSWER_MS_MAX = 3 * SECOND;

@@ -1,7 +1,7 @@
-import { sandboxOfProcess, serviceOfProcess } from "../home/mod.ts";
+import { sandboxOfProcess, serviceOfProcess } from "../host/home/mod.ts";
 import type { LocalPeer, Peer } from "../net/mod.ts";
 import type { ProcessOrigin } from "../rpc/mod.ts";
-import { effectiveUserId, hasPeerEnded, isMarkedAsSandboxed } from "../sys/mod.ts";
+import { effectiveUserId, hasPeerEnded, isMarkedAsSandboxed } from "../host/sys/mod.ts";
 import { askAgentAbout } from "./peer_desk.ts";
 
 const origins = new WeakMap<LocalPeer, ProcessOrigin>();

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, errorCode, toCellError } from "../base/mod.ts";
 import { parseSchema, type Schema } from "../schema/mod.ts";
-import { findAbove } from "../file_trust/mod.ts";
+import { findAbove } from "../host/file_trust/mod.ts";
 
 /** Where a project keeps the schemas of the services that it calls, below its root. */
 const TYPES_FOLDER = join(".cell", "types");

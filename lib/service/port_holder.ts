@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { CONTROLS, orElse } from "../base/mod.ts";
-import { formatInstanceId, instanceOfProcess } from "../home/mod.ts";
-import { allPids, mentionsPort, openPorts, socketsOf } from "../sys/mod.ts";
+import { formatInstanceId, instanceOfProcess } from "../host/home/mod.ts";
+import { allPids, mentionsPort, openPorts, socketsOf } from "../host/sys/mod.ts";
 import { listenFailureOf } from "./listen_failure.ts";
 
 const UNSEEN = new RegExp(`[${CONTROLS}]`, "gu");

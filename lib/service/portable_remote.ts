@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { home as ownHome, UnlockedHolders } from "../home/mod.ts";
+import { home as ownHome, UnlockedHolders } from "../host/home/mod.ts";
 import { dialNodeSocket } from "../net/mod.ts";
 import {
   checkedRouting,
@@ -8,7 +8,7 @@ import {
   type Directory,
   parseTransport,
   ServiceClient,
-} from "../routing/mod.ts";
+} from "../rpc/routing/mod.ts";
 import { activateOn } from "./activate.ts";
 import { BridgedDirectory } from "./bridged_directory.ts";
 import { ownNameOf } from "./federation/mod.ts";
@@ -44,7 +44,7 @@ function outOfReach(name: string): Directory {
 
 /**
  * Like `openService` for any JavaScript runtime, with the same balancing and retries: a client over Unix sockets, which
- * reaches other nodes through a bridge (`lib/reach`) unless the transport is "uds". Throws FAILED_PRECONDITION for any other
+ * reaches other nodes through a bridge (`lib/agent/bridge`) unless the transport is "uds". Throws FAILED_PRECONDITION for any other
  * transport. `home` replaces $CELL_HOME.
  */
 export function openPortably(name: string, options: ConnectServiceOptions = {}, home?: string): ServiceClient {

@@ -1,5 +1,5 @@
 import { CellError, type Code, toCellError } from "../base/mod.ts";
-import { cacheDirectory } from "../home/mod.ts";
+import { cacheDirectory } from "../host/home/mod.ts";
 import { declareModule } from "../schema/mod.ts";
 import {
   loadCachedService,

@@ -4,7 +4,7 @@ import {
   type ConnectServiceOptions,
   type RemoteService,
   ServiceClient,
-} from "../routing/mod.ts";
+} from "../rpc/routing/mod.ts";
 import { directoryFor } from "./directory_for.ts";
 import { ownNameOf } from "./federation/mod.ts";
 import { callerRoutingOf } from "./service_routing.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { memoryLinks } from "../net/testing/memory_links.ts";
 import { createClient, createServer } from "../rpc/mod.ts";
 import { NUMBER, numbers, serviceOf, streamOf, unary, until, VOID } from "../rpc/testing/test_service.ts";
-import { type Directory, type Endpoint, ServiceClient } from "../routing/mod.ts";
+import { type Directory, type Endpoint, ServiceClient } from "../rpc/routing/mod.ts";
 
 const { schema, handlers } = serviceOf({
   hold: unary([], VOID, () => new Promise(() => {})),

@@ -1,5 +1,5 @@
 import { orElse } from "../base/mod.ts";
-import { assertUserServiceName, type Claim, claimName, markDescendants, serviceNameOf } from "../home/mod.ts";
+import { assertUserServiceName, type Claim, claimName, markDescendants, serviceNameOf } from "../host/home/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { problemLines, type ReadResult, SchemaErrors } from "../schema/typescript/mod.ts";
 import { guardStart } from "./failed_start.ts";

@@ -1,7 +1,7 @@
 import { closeSync } from "node:fs";
 import { CellError } from "../base/mod.ts";
 import type { RuntimeOptions } from "../schema/typescript/mod.ts";
-import { anonymousFile, redirect } from "../sys/mod.ts";
+import { anonymousFile, redirect } from "../host/sys/mod.ts";
 import { compilePlugin } from "./compile_plugin.ts";
 
 /**

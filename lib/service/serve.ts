@@ -1,11 +1,11 @@
 import { type CellError, SECOND } from "../base/mod.ts";
-import { type Claim, markProcess, NameKeeper, NUCLEUS } from "../home/mod.ts";
+import { type Claim, markProcess, NameKeeper, NUCLEUS } from "../host/home/mod.ts";
 import type { Listener } from "../net/mod.ts";
 import { createServer, type Handler, type RpcServer, type ServerStats } from "../rpc/mod.ts";
-import type { Canary } from "../routing/mod.ts";
+import type { Canary } from "../rpc/routing/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import { openTracer, type OtlpTracer } from "../tracing/mod.ts";
-import type { CallTotals } from "../wire/mod.ts";
+import { openTracer, type OtlpTracer } from "../rpc/tracing/mod.ts";
+import type { CallTotals } from "../net/wire/mod.ts";
 import { parseAccessList } from "./access_list.ts";
 import { assertDeliverer, authorizer } from "./authorize.ts";
 import { directoryFor } from "./directory_for.ts";

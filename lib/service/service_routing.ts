@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { SECOND } from "../base/mod.ts";
-import { home, readNodeFile } from "../home/mod.ts";
-import { type Canary, type InstanceAdvice, type RoutingOptions, usableRouting } from "../routing/mod.ts";
+import { home, readNodeFile } from "../host/home/mod.ts";
+import { type Canary, type InstanceAdvice, type RoutingOptions, usableRouting } from "../rpc/routing/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 
 /** An instance reads its node's weight again after this time. */

@@ -1,8 +1,8 @@
 import { accessSync, constants, statSync } from "node:fs";
 import { basename, dirname, extname, resolve } from "node:path";
 import { CellError, didYouMean, errorCode } from "../base/mod.ts";
-import { effectiveUserId, namesIfReadable, whyUnloadable } from "../sys/mod.ts";
-import { describeUser } from "../file_trust/mod.ts";
+import { effectiveUserId, namesIfReadable, whyUnloadable } from "../host/sys/mod.ts";
+import { describeUser } from "../host/file_trust/mod.ts";
 
 /** What the runtime can load as a module and the schema reader can read. */
 const EXTENSIONS: readonly string[] = [".ts", ".tsx", ".mts", ".cts", ".js", ".jsx", ".mjs", ".cjs"];

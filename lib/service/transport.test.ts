@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { listenUnix } from "../net/mod.ts";
 import { createServer } from "../rpc/mod.ts";
-import { Kind } from "../wire/mod.ts";
-import { claimName } from "../home/claim.ts";
-import { runDirectory } from "../home/home.ts";
+import { Kind } from "../net/wire/mod.ts";
+import { claimName } from "../host/home/claim.ts";
+import { runDirectory } from "../host/home/home.ts";
 import { connectService, openService } from "./remote.ts";
 import { schemaOf, serveHandlers, TestHome } from "./testing/mod.ts";
-import { chooseTransport, TRANSPORT_VARIABLE } from "../routing/mod.ts";
+import { chooseTransport, TRANSPORT_VARIABLE } from "../rpc/routing/mod.ts";
 
 const saved = process.env[TRANSPORT_VARIABLE];
 afterEach(() => choose(saved));

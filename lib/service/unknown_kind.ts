@@ -1,5 +1,5 @@
 import { CellError } from "../base/mod.ts";
-import type { RemoteService } from "../routing/mod.ts";
+import type { RemoteService } from "../rpc/routing/mod.ts";
 
 /** What the functions of a module "cell:NAME" need of a service. */
 export type CalledService = Pick<RemoteService, "service" | "call" | "stream" | "isStream">;

@@ -1,6 +1,6 @@
 import { MS } from "../base/mod.ts";
 import { FLUSH_BYTES, type StreamLink } from "../net/mod.ts";
-import { beginFrame, endFrame, HEADER_BYTES, Kind } from "../wire/mod.ts";
+import { beginFrame, endFrame, HEADER_BYTES, Kind } from "../net/wire/mod.ts";
 import type { RingProducer } from "./ring_producer.ts";
 
 /** Items of streams that follow each other within this time share a doorbell. */

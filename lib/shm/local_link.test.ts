@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CellError, MIB } from "../base/mod.ts";
 import { dialUnix, type Link, type LinkReceiver, listenUnix, type LocalPeer, type StreamLink } from "../net/mod.ts";
-import { beginFrame, endFrame, type Frame, Kind, writeGoaway } from "../wire/mod.ts";
+import { beginFrame, endFrame, type Frame, Kind, writeGoaway } from "../net/wire/mod.ts";
 import { RING_BYTES_INITIAL, RING_BYTES_MAX, segmentBytes, Word } from "./layout.ts";
 import { LocalLink } from "./local_link.ts";
 import { MemoryBudget } from "./memory_budget.ts";

@@ -12,7 +12,7 @@ import {
   StallWatch,
   type StreamLink,
 } from "../net/mod.ts";
-import { type Frame, Kind } from "../wire/mod.ts";
+import { type Frame, Kind } from "../net/wire/mod.ts";
 import { Doorbell, ring } from "./doorbell.ts";
 import { Move, type MoveOptions, type Moving } from "./move.ts";
 import { Polled, type Poller } from "./poller.ts";

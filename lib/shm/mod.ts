@@ -5,7 +5,7 @@
  * **A connection moves while it is used.** It begins on the service's Unix socket. After a few frames client and server
  * agree to move it: `upgrade/` is that conversation, `move.ts` carries it out. The protocol above (`lib/rpc`) sees one
  * `Link` all the time, `LocalLink`. The socket stays as the doorbell that wakes a sleeping side, and as the kernel's
- * word that the peer is gone. A connection that cannot move stays on its socket. `lib/sys` says how two processes share
+ * word that the peer is gone. A connection that cannot move stays on its socket. `lib/host/sys` says how two processes share
  * memory without a name that could be guessed or left behind; `segment_mailbox.ts` gets it into a sandbox.
  *
  * **Waiting** decides the latency. `Poller` looks after all connections of a process, and `Pace` decides for each

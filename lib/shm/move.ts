@@ -1,6 +1,6 @@
 import { CellError, type Code, SECOND } from "../base/mod.ts";
 import type { LocalPeer, StreamLink } from "../net/mod.ts";
-import { canOpenMemfdOf, canPassDescriptors, effectiveUserId } from "../sys/mod.ts";
+import { canOpenMemfdOf, canPassDescriptors, effectiveUserId } from "../host/sys/mod.ts";
 import { postSegment, SegmentMailbox } from "./segment_mailbox.ts";
 import type { MemoryBudget } from "./memory_budget.ts";
 import { type RingIndex, Segment } from "./segment.ts";

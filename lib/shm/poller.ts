@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { MS } from "../base/mod.ts";
-import { drainMicrotasks, leaveProcessor, runnableThreads, yieldProcessor } from "../sys/mod.ts";
+import { drainMicrotasks, leaveProcessor, runnableThreads, yieldProcessor } from "../host/sys/mod.ts";
 import { type CoreHost, CoreSharing } from "./core_sharing.ts";
 import { Pace } from "./pace.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError, KIB, seededRandom } from "../base/mod.ts";
 import { soakSize } from "../base/testing/mod.ts";
-import { chooseSeeds } from "../sim/mod.ts";
+import { chooseSeeds } from "../base/sim/mod.ts";
 import { Marker, RECORD_ALIGNMENT, RING_BYTES_INITIAL, Word } from "./layout.ts";
 import { RingConsumer } from "./ring_consumer.ts";
 import { COPY_BYTES_MAX } from "./ring_copy.ts";

@@ -1,5 +1,5 @@
 import type { LinkReceiver } from "../net/mod.ts";
-import { FrameReader } from "../wire/mod.ts";
+import { FrameReader } from "../net/wire/mod.ts";
 import { RECORD_ALIGNMENT, RING_BYTES_MAX } from "./layout.ts";
 import type { RingConsumer } from "./ring_consumer.ts";
 import type { RecordSink } from "./ring_memory.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MIB } from "../base/mod.ts";
 import { compileCodec } from "../schema/mod.ts";
-import { beginFrame, endFrame, HEADER_BYTES, Kind } from "../wire/mod.ts";
+import { beginFrame, endFrame, HEADER_BYTES, Kind } from "../net/wire/mod.ts";
 import { RECORD_HEADER_BYTES, RING_BYTES_INITIAL, Word } from "./layout.ts";
 import { IN_PLACE_BYTES_MIN } from "./ring_producer.ts";
 import { HEAP_BYTES_KEPT } from "./ring_writer.ts";

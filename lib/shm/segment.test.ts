@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from "bun:test";
 import { fstatSync } from "node:fs";
 import { CellError, KIB } from "../base/mod.ts";
-import { effectiveUserId, type SharedMemory, type SharedMemoryKind } from "../sys/mod.ts";
+import { effectiveUserId, type SharedMemory, type SharedMemoryKind } from "../host/sys/mod.ts";
 import { CONTROL_BYTES, RING_BYTES_INITIAL, RING_BYTES_MAX, RING_WORDS, segmentBytes } from "./layout.ts";
 import { Segment } from "./segment.ts";
 

@@ -7,7 +7,7 @@ import {
   type SharedMemory,
   type SharedMemoryHandle,
   type SharedMemoryKind,
-} from "../sys/mod.ts";
+} from "../host/sys/mod.ts";
 import { CONTROL_BYTES, RING_BYTES_INITIAL, RING_BYTES_MAX, RING_WORDS, segmentBytes } from "./layout.ts";
 import type { RingMemory } from "./ring_memory.ts";
 

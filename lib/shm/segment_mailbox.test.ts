@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Writer } from "../base/mod.ts";
 import { type Link, listenUnix, postLetter } from "../net/mod.ts";
-import { HEADER_BYTES } from "../wire/mod.ts";
+import { HEADER_BYTES } from "../net/wire/mod.ts";
 import { RING_BYTES_INITIAL } from "./layout.ts";
 import { dialLocal } from "./local.ts";
 import { LocalLink } from "./local_link.ts";

@@ -1,6 +1,6 @@
 import type { Mock } from "cell/test";
 import { CellError, didYouMean, toCellError, Writer } from "../../lib/base/mod.ts";
-import type { RemoteCallOptions } from "../../lib/routing/mod.ts";
+import type { RemoteCallOptions } from "../../lib/rpc/routing/mod.ts";
 import { type Codec, compileMethod, type MethodCodec, type Schema } from "../../lib/schema/mod.ts";
 import { assertCalledName, findPinnedSchema } from "../../lib/service/mod.ts";
 import { withContext } from "./test_context.ts";

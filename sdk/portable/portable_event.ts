@@ -1,6 +1,6 @@
 import type { Publisher } from "cell";
 import type { EventMock } from "cell/test";
-import { NUCLEUS } from "../../lib/home/mod.ts";
+import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { assertEventName, EventPublisher, newEventId, openPortably, PUBLISHING } from "../../lib/service/mod.ts";
 import { publisherOf } from "../publisher.ts";
 

@@ -6,7 +6,7 @@ import {
   openPortably,
   remoteFunctions,
 } from "../../lib/service/mod.ts";
-import { foreignCodePlugins } from "../../lib/file_trust/mod.ts";
+import { foreignCodePlugins } from "../../lib/host/file_trust/mod.ts";
 import { findSchemasFrom } from "./mock.ts";
 import { mockable } from "./portable_connect.ts";
 

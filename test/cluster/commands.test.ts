@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import type { Member } from "../../lib/agent_api/mod.ts";
+import type { Member } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, CommandMachine, TestCluster, until } from "../harness/mod.ts";
 
 const HELLO = `export function greet(name: string): string {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import type { CatalogInstance } from "../../lib/agent_api/mod.ts";
+import type { CatalogInstance } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, Lan, TestCluster, until, whyNoRouter } from "../harness/mod.ts";
 
 const COUNTER = `

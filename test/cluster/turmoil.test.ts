@@ -1,9 +1,9 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { seededRandom } from "../../lib/base/mod.ts";
-import type { InstanceStatus } from "../../lib/agent_api/mod.ts";
+import type { InstanceStatus } from "../../lib/service/agent_api/mod.ts";
 import { soakSize } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, type Running, TestCluster, until } from "../harness/mod.ts";
-import { SEED } from "../nucleus/harness/mod.ts";
+import { SEED } from "../agent/harness/mod.ts";
 
 setDefaultTimeout(3_600_000);
 

@@ -1,7 +1,7 @@
 /** Three agents publish and handle events while instances and agents are killed. `make soak` sends 100,000 events. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
-import type { EventsStatus } from "../../lib/agent_api/mod.ts";
+import type { EventsStatus } from "../../lib/service/agent_api/mod.ts";
 import { soakSize } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 

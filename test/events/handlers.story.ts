@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { DeadLetter, HandlerStatus } from "../../lib/agent_api/mod.ts";
+import type { DeadLetter, HandlerStatus } from "../../lib/service/agent_api/mod.ts";
 import { rejection } from "../../lib/base/testing/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { writeClientPackage } from "../../lib/project/client_package.ts";

@@ -7,7 +7,7 @@ import {
   NUCLEUS_SCHEMA,
   type Published,
   type PublishOutcome,
-} from "../../lib/agent_api/mod.ts";
+} from "../../lib/service/agent_api/mod.ts";
 import { Writer } from "../../lib/base/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import grafana from "../../grafana/cell.json";
 import type { LiveLine, Overview } from "../../lib/gateway/dashboard/overview_types.ts";
 import { TestCluster, until } from "../harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../released/released_binary.ts";
+import { releasedBinary, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
 import { runTool, startTool, testWith } from "./clients/tools.ts";
 import { TestGateway } from "./test_gateway.ts";
 

@@ -1,4 +1,4 @@
-import type { MemberState } from "../../lib/agent_api/mod.ts";
+import type { MemberState } from "../../lib/service/agent_api/mod.ts";
 import { ClusterNode, type ClusterNodeOptions } from "./cluster_node.ts";
 import { until } from "./until.ts";
 

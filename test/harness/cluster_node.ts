@@ -7,7 +7,7 @@ import {
   type Member,
   type NodeStatus,
   NUCLEUS_SCHEMA,
-} from "../../lib/agent_api/mod.ts";
+} from "../../lib/service/agent_api/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { COMMAND, CommandMachine } from "./command_machine.ts";
 import { processesOf } from "./end_home.ts";

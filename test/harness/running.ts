@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, readSync } from "node:fs";
-import { anonymousFile } from "../../lib/sys/mod.ts";
+import { anonymousFile } from "../../lib/host/sys/mod.ts";
 import { until, WAIT_MS_MAX } from "./until.ts";
 
 /** Where and with what a process of a test runs. */

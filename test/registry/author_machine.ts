@@ -1,7 +1,7 @@
 import { expect } from "bun:test";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { git } from "../../lib/git/testing/mod.ts";
+import { git } from "../../lib/registry/git/testing/mod.ts";
 import { authorPath } from "../../lib/registry/mod.ts";
 import { type CommandOptions, Machine } from "../harness/mod.ts";
 

@@ -2,9 +2,9 @@ import { afterAll, afterEach, describe, expect, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rejection } from "../../lib/base/testing/mod.ts";
-import { ANONYMOUS_JOBS_MAX } from "../../lib/git/git_limits.ts";
-import { GitRepository, parseGitAddress } from "../../lib/git/mod.ts";
-import { git, GitServer } from "../../lib/git/testing/mod.ts";
+import { ANONYMOUS_JOBS_MAX } from "../../lib/registry/git/git_limits.ts";
+import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
+import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 
 const MAIN = "refs/heads/main";
 const server = new GitServer();

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { GitServer } from "../../lib/git/testing/mod.ts";
+import { GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { type ClusterNode, TestCluster } from "../harness/mod.ts";
 import { publish, type Published, writeService } from "./publishing_node.ts";
 

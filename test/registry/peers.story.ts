@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
-import { git, GitServer } from "../../lib/git/testing/mod.ts";
+import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { type ClusterNode, TestCluster } from "../harness/mod.ts";
 import { publish, type Published } from "./publishing_node.ts";
 

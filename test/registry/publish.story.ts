@@ -2,8 +2,8 @@ import { afterAll, afterEach, expect, test } from "bun:test";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MIB } from "../../lib/base/mod.ts";
-import { GitRepository, parseGitAddress } from "../../lib/git/mod.ts";
-import { git, GitServer } from "../../lib/git/testing/mod.ts";
+import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
+import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { authorPath } from "../../lib/registry/mod.ts";
 import { AuthorMachine, releasesIn } from "./author_machine.ts";
 

@@ -1,8 +1,8 @@
 import { afterAll, expect, test } from "bun:test";
 import { chmodSync, existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { GitRepository, parseGitAddress } from "../../lib/git/mod.ts";
-import { git, GitServer } from "../../lib/git/testing/mod.ts";
+import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
+import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { AuthorMachine } from "./author_machine.ts";
 
 type Files = Record<string, string>;

@@ -2,8 +2,8 @@ import { afterAll, expect, test } from "bun:test";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { GitRepository, parseGitAddress } from "../../lib/git/mod.ts";
-import { git, GitServer } from "../../lib/git/testing/mod.ts";
+import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
+import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { AuthorMachine, releasesIn } from "./author_machine.ts";
 
 const SSHD = "/usr/sbin/sshd";

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { git, GitServer } from "../../lib/git/testing/mod.ts";
+import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { authorPath, readHistory, releasesOf } from "../../lib/registry/core/mod.ts";
 import { TestAuthor } from "../../lib/registry/core/testing/test_author.ts";
 import { signingKeyPem } from "../../lib/registry/own_signer.ts";

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { join } from "node:path";
-import type { RemoteService } from "../../lib/routing/mod.ts";
+import type { RemoteService } from "../../lib/rpc/routing/mod.ts";
 import { type Running, until } from "../harness/mod.ts";
-import { privateBytesOf } from "../nucleus/harness/mod.ts";
+import { privateBytesOf } from "../agent/harness/mod.ts";
 import { MOVING_TRANSPORTS, sharedMappingsOf, ShmMachine } from "./harness/mod.ts";
 
 /** What calls can do they can do between two processes, whatever moves their bytes, and while it changes. */

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { until } from "../harness/mod.ts";
-import { factsOf } from "../nucleus/harness/mod.ts";
+import { factsOf } from "../agent/harness/mod.ts";
 import { sharedMappingsOf, ShmMachine, TRANSPORTS, untilAtRest } from "./harness/mod.ts";
 import type { LoadReport } from "./processes/load.ts";
 

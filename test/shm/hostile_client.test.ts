@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test
 import { closeSync, ftruncateSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { RING_BYTES_MAX } from "../../lib/shm/mod.ts";
-import { createSharedMemory, type SharedMemory } from "../../lib/sys/mod.ts";
+import { createSharedMemory, type SharedMemory } from "../../lib/host/sys/mod.ts";
 import { until } from "../harness/mod.ts";
 import { AttackedServer, type HostileClient, oddMemfd, Seal, segmentBytes, TRANSPORTS } from "./harness/mod.ts";
 

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { seededRandom } from "../../lib/base/mod.ts";
 import { soakSize } from "../../lib/base/testing/mod.ts";
-import type { RemoteService } from "../../lib/routing/mod.ts";
+import type { RemoteService } from "../../lib/rpc/routing/mod.ts";
 import { type Running, until } from "../harness/mod.ts";
-import { SEED } from "../nucleus/harness/mod.ts";
+import { SEED } from "../agent/harness/mod.ts";
 import {
   descriptorsOf,
   HostileServer,

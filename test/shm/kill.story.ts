@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import { seededRandom } from "../../lib/base/mod.ts";
 import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
-import type { RemoteService } from "../../lib/routing/mod.ts";
+import type { RemoteService } from "../../lib/rpc/routing/mod.ts";
 import { type Running, until } from "../harness/mod.ts";
-import { privateBytesOf, SEED } from "../nucleus/harness/mod.ts";
+import { privateBytesOf, SEED } from "../agent/harness/mod.ts";
 import {
   descriptorsOf,
   MOVING_TRANSPORTS,

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { isAlive, Load, NodeMachine } from "../nucleus/harness/mod.ts";
+import { isAlive, Load, NodeMachine } from "../agent/harness/mod.ts";
 import { until } from "../harness/mod.ts";
 import { sharedMappingsOf, type Transport, TRANSPORTS } from "./harness/mod.ts";
 

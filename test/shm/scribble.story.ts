@@ -2,9 +2,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test
 import { statSync } from "node:fs";
 import { seededRandom } from "../../lib/base/mod.ts";
 import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
-import { openSharedMemory } from "../../lib/sys/mod.ts";
+import { openSharedMemory } from "../../lib/host/sys/mod.ts";
 import { until } from "../harness/mod.ts";
-import { SEED } from "../nucleus/harness/mod.ts";
+import { SEED } from "../agent/harness/mod.ts";
 import {
   AttackedServer,
   Scribble,

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
-import type { RemoteService } from "../../lib/routing/mod.ts";
+import type { RemoteService } from "../../lib/rpc/routing/mod.ts";
 import { until } from "../harness/mod.ts";
 import { ShmMachine, TRANSPORTS } from "./harness/mod.ts";
 import type { Lateness } from "./processes/probe.ts";

@@ -1,6 +1,6 @@
 import { KIB, SECOND } from "../../../lib/base/mod.ts";
-import { LAN } from "../../../lib/gossip/core/mod.ts";
-import { runCrash } from "../../../lib/gossip/core/testing/crash.ts";
+import { LAN } from "../../../lib/cluster/gossip/core/mod.ts";
+import { runCrash } from "../../../lib/cluster/gossip/core/testing/crash.ts";
 import { type Case, compare, type Comparison, interleave } from "../../harness/mod.ts";
 
 const ROUNDS = { warmUps: 0, rounds: 9 };

@@ -1,4 +1,4 @@
-import type { FleetStatus } from "../../../lib/agent_api/mod.ts";
+import type { FleetStatus } from "../../../lib/service/agent_api/mod.ts";
 import { CellError, SECOND } from "../../../lib/base/mod.ts";
 import { type CaseContext, ClusterHome } from "../../harness/mod.ts";
 

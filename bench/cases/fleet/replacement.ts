@@ -1,4 +1,4 @@
-import type { CatalogInstance, Member } from "../../../lib/agent_api/mod.ts";
+import type { CatalogInstance, Member } from "../../../lib/service/agent_api/mod.ts";
 import type { Case, ClusterHome } from "../../harness/mod.ts";
 import { KeptCluster, secondsOf, waitFor } from "./kept_cluster.ts";
 

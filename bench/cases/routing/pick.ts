@@ -1,5 +1,5 @@
 import { heapStats } from "bun:jsc";
-import { Balancer, KnownInstance, STRATEGIES, type StrategyName } from "../../../lib/routing/core/mod.ts";
+import { Balancer, KnownInstance, STRATEGIES, type StrategyName } from "../../../lib/rpc/routing/core/mod.ts";
 import { type Case, compare, type Measurement } from "../../harness/mod.ts";
 
 const PICKS = 100_000;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { SECOND } from "../../../lib/base/mod.ts";
-import type { RoutingOptions } from "../../../lib/routing/mod.ts";
+import type { RoutingOptions } from "../../../lib/rpc/routing/mod.ts";
 import { AgentHome, type Case, type CaseContext, compare, type Measurement, type Target } from "../../harness/mod.ts";
 import { type PacedAnswer, SLOW_MS } from "../../load/paced.ts";
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { ScalingReport } from "../../../lib/agent_api/mod.ts";
-import { turnsOf } from "../../../lib/autoscaler/testing/run_figures.ts";
+import type { ScalingReport } from "../../../lib/service/agent_api/mod.ts";
+import { turnsOf } from "../../../lib/agent/autoscaler/core/testing/run_figures.ts";
 import { SECOND } from "../../../lib/base/mod.ts";
 import { type Case, ClusterHome, type Measurement } from "../../harness/mod.ts";
 

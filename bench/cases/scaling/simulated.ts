@@ -1,8 +1,13 @@
-import { peakOfGapRule } from "../../../lib/autoscaler/testing/gap_rules.ts";
-import { knativeRule, knowingRule, kubernetesRule, runPeer } from "../../../lib/autoscaler/testing/peer_rules.ts";
-import { instanceSeconds, type Run, turnsOf } from "../../../lib/autoscaler/testing/run_figures.ts";
-import { callsOf, STEPS, type Trace, TRACES } from "../../../lib/autoscaler/testing/traces.ts";
-import { runWorld } from "../../../lib/autoscaler/testing/world.ts";
+import { peakOfGapRule } from "../../../lib/agent/autoscaler/core/testing/gap_rules.ts";
+import {
+  knativeRule,
+  knowingRule,
+  kubernetesRule,
+  runPeer,
+} from "../../../lib/agent/autoscaler/core/testing/peer_rules.ts";
+import { instanceSeconds, type Run, turnsOf } from "../../../lib/agent/autoscaler/core/testing/run_figures.ts";
+import { callsOf, STEPS, type Trace, TRACES } from "../../../lib/agent/autoscaler/core/testing/traces.ts";
+import { runWorld } from "../../../lib/agent/autoscaler/core/testing/world.ts";
 import type { Case, Measurement } from "../../harness/mod.ts";
 
 const SEEDS = [1, 2, 3, 4, 5];

@@ -1,6 +1,6 @@
-import type { CatalogInstance, Member } from "../../../lib/agent_api/mod.ts";
+import type { CatalogInstance, Member } from "../../../lib/service/agent_api/mod.ts";
 import { NO_COORDINATES } from "../../../lib/cluster/coordinates/mod.ts";
-import { Atlas } from "../../../lib/vivaldi_role/mod.ts";
+import { Atlas } from "../../../lib/cluster/vivaldi_role/mod.ts";
 import {
   type Coordinate,
   decodeCoordinate,

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { errorCode, toCellError } from "../../base/mod.ts";
-import { replaceFile } from "../../sys/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
 import { type Coordinate, flawOf } from "../../vivaldi/mod.ts";
 
 const FORMAT = 1;

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, jest, spyOn, test } from "bun:test";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CatalogInstance } from "../../agent_api/mod.ts";
+import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { MINUTE, SECOND, seededRandom } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
-import type { ClusterMember } from "../../gossip/mod.ts";
+import type { ClusterMember } from "../gossip/mod.ts";
 import { type Coordinate, distanceMs } from "../../vivaldi/mod.ts";
 import { CoordinateKeeper, SAMPLES_MIN, SAVE } from "./coordinate_keeper.ts";
 import { ExtraPings, HURRY_MS, PINGS_OWED_MAX } from "./extra_pings.ts";

@@ -1,6 +1,6 @@
-import type { CatalogInstance, Coordinates } from "../../agent_api/mod.ts";
+import type { CatalogInstance, Coordinates } from "../../service/agent_api/mod.ts";
 import { MINUTE, MS, SECOND } from "../../base/mod.ts";
-import type { ClusterMember, GossipNode } from "../../gossip/mod.ts";
+import type { ClusterMember, GossipNode } from "../gossip/mod.ts";
 import { type Coordinate, movementMs, Vivaldi } from "../../vivaldi/mod.ts";
 import { CoordinateBook } from "./coordinate_book.ts";
 import { CoordinateFile } from "./coordinate_file.ts";

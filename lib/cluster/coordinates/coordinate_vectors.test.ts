@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { readPayload } from "../../gossip/broadcast_payload.ts";
+import { readPayload } from "../gossip/broadcast_payload.ts";
 import { verifyNodeSignature } from "../../net/identity/mod.ts";
 import { distanceMs, flawOf } from "../../vivaldi/mod.ts";
 import { coordinatesDocument } from "../testing/coordinate_vectors.ts";

@@ -1,5 +1,5 @@
 import { MS } from "../../base/mod.ts";
-import type { GossipNode } from "../../gossip/mod.ts";
+import type { GossipNode } from "../gossip/mod.ts";
 import { SAMPLES_PER_NEAR, SPRINGS_MAX } from "../../vivaldi/mod.ts";
 
 /** A hurried node sends a ping so often. */

@@ -1,4 +1,4 @@
-import type { CatalogInstance } from "../../agent_api/mod.ts";
+import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { MS } from "../../base/mod.ts";
 
 /** A shorter round trip within a region is not told to callers: they measure such differences themselves. */

@@ -1,5 +1,5 @@
 import type { Authority, RevocationSet, RootBook } from "../../net/identity/mod.ts";
-import { draftDemotion } from "../../roots/mod.ts";
+import { draftDemotion } from "../../net/roots/mod.ts";
 
 /**
  * The removals that demoted holders have signed, signed anew. A node that did not hear of one in time takes it from a holder

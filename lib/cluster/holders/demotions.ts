@@ -1,6 +1,6 @@
 import { CellError, toCellError } from "../../base/mod.ts";
 import type { Authority, Holding, RootBook } from "../../net/identity/mod.ts";
-import { ballotOf, draftDemotion, LINEAGE_MAX, type Refusal, type RootId, ROOTS_MAX } from "../../roots/mod.ts";
+import { ballotOf, draftDemotion, LINEAGE_MAX, type Refusal, type RootId, ROOTS_MAX } from "../../net/roots/mod.ts";
 import type { HolderNames } from "./holder_names.ts";
 
 /** A demotion that was asked for. */

@@ -9,7 +9,7 @@ import {
   type OpenToken,
   type Promotion,
   type TokenRequest,
-} from "../../agent_api/mod.ts";
+} from "../../service/agent_api/mod.ts";
 import { assert, CellError } from "../../base/mod.ts";
 import {
   type Authority,
@@ -20,7 +20,7 @@ import {
   RECOVERY_SEED_BYTES,
   shortId,
 } from "../../net/identity/mod.ts";
-import type { RootId } from "../../roots/mod.ts";
+import type { RootId } from "../../net/roots/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Network } from "../network.ts";

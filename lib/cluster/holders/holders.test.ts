@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeF
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
-import { NUCLEUS_SCHEMA } from "../../agent_api/mod.ts";
+import { NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { issuerOf, keyPairOfSeed } from "../../net/identity/mod.ts";
 import { createServer, type Handler } from "../../rpc/mod.ts";

@@ -1,6 +1,6 @@
-import type { Member } from "../../agent_api/mod.ts";
+import type { Member } from "../../service/agent_api/mod.ts";
 import { toCellError } from "../../base/mod.ts";
-import type { GossipNode } from "../../gossip/mod.ts";
+import type { GossipNode } from "../gossip/mod.ts";
 import {
   type Authority,
   type Holding,

@@ -1,6 +1,6 @@
 /**
  * The agent's part in having several roots: nodes and recovery keys that admit, remove and renew as the founder does.
- * `lib/roots` has the rules, `lib/net/identity` the signatures.
+ * `lib/net/roots` has the rules, `lib/net/identity` the signatures.
  *
  * **Promoting** (`promotions.ts`). The node makes a key of its own and shows the public half. A holder signs the grant. A
  * copy of the founder's key was turned down: it could never be taken back. The first grant waits until all agents and workers

@@ -1,6 +1,6 @@
-import { agentCalls, type Member, NUCLEUS_SCHEMA, type NucleusApi, tunnelLink } from "../../agent_api/mod.ts";
+import { agentCalls, type Member, NUCLEUS_SCHEMA, type NucleusApi, tunnelLink } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
-import { NUCLEUS } from "../../home/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import type { Network } from "../network.ts";
 import { agentPeer } from "../peer_service.ts";

@@ -1,6 +1,6 @@
 import { CellError, SECOND } from "../../base/mod.ts";
-import { seekCluster } from "../../gossip/mod.ts";
-import { type NetworkSettings, NUCLEUS, parseHostPort } from "../../home/mod.ts";
+import { seekCluster } from "../gossip/mod.ts";
+import { type NetworkSettings, NUCLEUS, parseHostPort } from "../../host/home/mod.ts";
 import { dialTls } from "../../net/tls/mod.ts";
 import type { Doors } from "./ask_to_join.ts";
 

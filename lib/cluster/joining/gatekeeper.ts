@@ -1,5 +1,5 @@
 import { CellError, SECOND, setBounded } from "../../base/mod.ts";
-import { EVERY_NODE } from "../../home/mod.ts";
+import { EVERY_NODE } from "../../host/home/mod.ts";
 import { type Authority, isNodeId } from "../../net/identity/mod.ts";
 import { admit, type Door } from "./admit_node.ts";
 import type { JoinAnswer, JoinRequest } from "../peer_schema.ts";

@@ -7,7 +7,7 @@ import {
   tokenIdOf,
   type TokenRecord,
 } from "../../net/identity/mod.ts";
-import type { IssuedToken, OpenToken, TokenRequest } from "../../agent_api/mod.ts";
+import type { IssuedToken, OpenToken, TokenRequest } from "../../service/agent_api/mod.ts";
 import type { ClusterFile, StoredToken } from "../cluster_file.ts";
 
 /** Tokens that can be used at the same time. */

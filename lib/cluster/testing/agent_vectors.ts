@@ -1,4 +1,4 @@
-import { PROCESS_SCHEMA } from "../../agent_api/mod.ts";
+import { PROCESS_SCHEMA } from "../../service/agent_api/mod.ts";
 import { Writer } from "../../base/mod.ts";
 import { createNodeRequest, formatPem } from "../../net/identity/mod.ts";
 import { keyOf, type VectorWorld, vectorWorld } from "../../net/identity/testing/mod.ts";

@@ -1,4 +1,4 @@
-import { coordinatePayload, samplePayload } from "../../gossip/broadcast_payload.ts";
+import { coordinatePayload, samplePayload } from "../gossip/broadcast_payload.ts";
 import { vectorWorld } from "../../net/identity/testing/mod.ts";
 import { type Coordinate, distanceMs } from "../../vivaldi/mod.ts";
 import { encodeSample, signStatement } from "../coordinates/statement.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import { inSoak, IS_DEEP_SOAK, soakSize } from "../../base/testing/mod.ts";
-import { forEachSeed } from "../../sim/mod.ts";
+import { forEachSeed } from "../../base/sim/mod.ts";
 import { packAddress, portOf, withPort } from "./compact_address.ts";
 import { ALPHA, K } from "./dht_options.ts";
 import { findItem, findPeers, type ItemResult } from "./item_search.ts";

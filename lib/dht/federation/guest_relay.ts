@@ -1,6 +1,6 @@
 import { CellError, SECOND } from "../../base/mod.ts";
 import { Seats } from "../../cluster/mod.ts";
-import { parseInstanceId } from "../../home/mod.ts";
+import { parseInstanceId } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { dialFirst } from "../../net/mod.ts";
 import { listenTls, type TlsListener } from "../../net/tls/mod.ts";

@@ -1,5 +1,5 @@
 /** The agent describes the instances of its own node for callers on this machine: on loopback, and without a relay. */
-import type { CatalogInstance, Member } from "../../agent_api/mod.ts";
+import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
 import { routesOf } from "../../service/network/mod.ts";
 
 type Routes = ReturnType<typeof routesOf>;

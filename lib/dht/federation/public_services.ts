@@ -1,5 +1,5 @@
 import { Bell, CellError, formatAddress, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
-import { keysDirectory, parseHostPort, serviceOfProcess } from "../../home/mod.ts";
+import { keysDirectory, parseHostPort, serviceOfProcess } from "../../host/home/mod.ts";
 import { loadIdentity, privateKeyPem } from "../../net/identity/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import { formatRecord } from "../../service/federation/mod.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
 import { soakSize } from "../../base/testing/mod.ts";
-import { forEachSeed } from "../../sim/mod.ts";
+import { forEachSeed } from "../../base/sim/mod.ts";
 import { EVENT, EventWorld } from "./testing/event_world.ts";
 
 const NODES = ["a", "b", "c"];

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { hostname } from "node:os";
-import { isServiceName } from "../../home/mod.ts";
+import { isServiceName } from "../../host/home/mod.ts";
 import type { ClusterView } from "../cluster_view.ts";
 import { quoted, refusal } from "../error_response.ts";
 import type { UserServices } from "../user_services.ts";

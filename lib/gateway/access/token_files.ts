@@ -2,8 +2,8 @@ import { hash, randomBytes } from "node:crypto";
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { home, keysDirectory } from "../../home/mod.ts";
-import { createFile, syncPath } from "../../sys/mod.ts";
+import { home, keysDirectory } from "../../host/home/mod.ts";
+import { createFile, syncPath } from "../../host/sys/mod.ts";
 
 /** The prefix lets scanners for secrets find a token. The id follows, then 256 random bits. */
 const TOKEN = /^cellgw_([0-9a-f]{8})_[0-9a-f]{64}$/;

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { answerWithin, CellError, KIB, SECOND, toCellError } from "../../base/mod.ts";
-import type { ListenAddress } from "../../home/mod.ts";
+import type { ListenAddress } from "../../host/home/mod.ts";
 import { HTTP_STATUS } from "../error_response.ts";
 import type { Gateway } from "../gateway.ts";
 import { assertObserves, type Grant } from "../grant.ts";

@@ -1,6 +1,6 @@
 import { errorCode, KIB, SECOND } from "../../base/mod.ts";
-import type { ListenAddress } from "../../home/mod.ts";
-import { ignoreDatagramErrors } from "../../sys/mod.ts";
+import type { ListenAddress } from "../../host/home/mod.ts";
+import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
 import { isLoopback, type Listener } from "../listeners.ts";
 import {
   PLAIN_BYTES_MAX,

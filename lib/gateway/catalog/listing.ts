@@ -1,6 +1,6 @@
 /** The cluster as tools see it that speak HTTP: each service at the gateways that lead to it. No I/O. */
-import type { CatalogInstance, InstanceHealth, Member } from "../../agent_api/mod.ts";
-import { type ListenAddress, parseHostPort } from "../../home/mod.ts";
+import type { CatalogInstance, InstanceHealth, Member } from "../../service/agent_api/mod.ts";
+import { type ListenAddress, parseHostPort } from "../../host/home/mod.ts";
 import type { ClusterState } from "../cluster_view.ts";
 import { isLoopback } from "../listeners.ts";
 

@@ -1,8 +1,8 @@
-import type { CatalogInstance } from "../../agent_api/mod.ts";
+import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
-import { type ListenAddress, parseHostPort } from "../../home/mod.ts";
+import { type ListenAddress, parseHostPort } from "../../host/home/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
-import type { Directory } from "../../routing/mod.ts";
+import type { Directory } from "../../rpc/routing/mod.ts";
 import { directoryFor } from "../../service/mod.ts";
 import type { ClusterState } from "../cluster_view.ts";
 import type { Gateway } from "../gateway.ts";

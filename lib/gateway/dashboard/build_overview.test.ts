@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import type { KeptService, MemberState } from "../../agent_api/mod.ts";
+import type { KeptService, MemberState } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import { type FakeCalls, fakeReading, withoutBuckets } from "../../machine/testing/fake_reading.ts";
+import { type FakeCalls, fakeReading, withoutBuckets } from "../../service/inspect/testing/fake_reading.ts";
 import type { NodeReport } from "../survey/mod.ts";
 import { NodeSurvey } from "../survey/node_survey.ts";
 import { fakeKept, fakeMember, fakeReport } from "../survey/testing/fake_node.ts";

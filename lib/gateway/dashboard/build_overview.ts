@@ -1,6 +1,6 @@
-import type { CatalogInstance, KeptService } from "../../agent_api/mod.ts";
-import { NUCLEUS } from "../../home/mod.ts";
-import type { Work } from "../../machine/mod.ts";
+import type { CatalogInstance, KeptService } from "../../service/agent_api/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import type { Work } from "../../service/inspect/mod.ts";
 import type { NodeFacts } from "../survey/mod.ts";
 import { callRows, methodRows, ratesOf } from "./call_rows.ts";
 import { callTroubles, type InstanceWork } from "./call_troubles.ts";

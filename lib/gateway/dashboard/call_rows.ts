@@ -1,5 +1,5 @@
-import { DurationSum, figuresOf, type Work } from "../../machine/mod.ts";
-import type { Durations } from "../../wire/mod.ts";
+import { DurationSum, figuresOf, type Work } from "../../service/inspect/mod.ts";
+import type { Durations } from "../../net/wire/mod.ts";
 import type { Call } from "../survey/mod.ts";
 import { FAULT_SHARE_WARN } from "./call_troubles.ts";
 import type { CallRow, Level, MethodRow, Rates } from "./overview_types.ts";

@@ -1,4 +1,4 @@
-import { figuresOf, RECENT_MS_MAX, type Work } from "../../machine/mod.ts";
+import { figuresOf, RECENT_MS_MAX, type Work } from "../../service/inspect/mod.ts";
 import type { Trouble } from "./overview_types.ts";
 import { durationText, microsText, percentText } from "./page/figure_text.ts";
 

@@ -1,4 +1,4 @@
-import type { KeptService } from "../../agent_api/mod.ts";
+import type { KeptService } from "../../service/agent_api/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
 import type { NodeFacts } from "../survey/mod.ts";
 import type { Place, PlacedInstance } from "./instance_rows.ts";

@@ -1,5 +1,5 @@
-import type { CatalogInstance } from "../../agent_api/mod.ts";
-import { figuresOf } from "../../machine/mod.ts";
+import type { CatalogInstance } from "../../service/agent_api/mod.ts";
+import { figuresOf } from "../../service/inspect/mod.ts";
 import type { NodeFacts, NodeReport } from "../survey/mod.ts";
 import type { InstanceRow, Level, PlaceRow } from "./overview_types.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import type { LogQuery, RemoteLogLine } from "../../agent_api/mod.ts";
+import type { LogQuery, RemoteLogLine } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import { fakeReading } from "../../machine/testing/fake_reading.ts";
+import { fakeReading } from "../../service/inspect/testing/fake_reading.ts";
 import { fakeMember, fakeReport } from "../survey/testing/fake_node.ts";
 import { lineStream } from "./line_stream.ts";
 import { BATCH_ROWS_MAX, FOLLOWED_MAX, LogFeed, type LogFilter, type LogSource } from "./log_feed.ts";

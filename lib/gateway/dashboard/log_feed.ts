@@ -1,6 +1,6 @@
-import type { LogQuery, Member, RemoteLogLine } from "../../agent_api/mod.ts";
+import type { LogQuery, Member, RemoteLogLine } from "../../service/agent_api/mod.ts";
 import { CONTROLS, escapeControl, MS, SECOND, toCellError } from "../../base/mod.ts";
-import { NUCLEUS } from "../../home/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
 import type { NodeFacts } from "../survey/mod.ts";
 import type { LogBatch, LogRow } from "./overview_types.ts";
 

@@ -1,7 +1,7 @@
 import { extname } from "node:path";
 import { CellError, SECOND } from "../../base/mod.ts";
-import { assertServiceName } from "../../home/mod.ts";
-import { RECENT_MS_MAX } from "../../machine/mod.ts";
+import { assertServiceName } from "../../host/home/mod.ts";
+import { RECENT_MS_MAX } from "../../service/inspect/mod.ts";
 import type { Gateway } from "../gateway.ts";
 import { assertObserves, type Grant } from "../grant.ts";
 import type { Survey } from "../survey/mod.ts";

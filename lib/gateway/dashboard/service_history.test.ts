@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { Work } from "../../machine/mod.ts";
+import type { Work } from "../../service/inspect/mod.ts";
 import { type Graphs, withHistory } from "./page/graph_points.ts";
 import { POINTS_MAX, ServiceHistory } from "./service_history.ts";
 

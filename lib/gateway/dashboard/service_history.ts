@@ -1,5 +1,5 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { figuresOf, type Work } from "../../machine/mod.ts";
+import { figuresOf, type Work } from "../../service/inspect/mod.ts";
 import type { HistoryPart, Point } from "./overview_types.ts";
 
 /** The time that one point stands for. */

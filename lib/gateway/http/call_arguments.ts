@@ -8,7 +8,7 @@ import {
   jsonOfText,
   namesWithin,
   wholeType,
-} from "../../json/mod.ts";
+} from "../../schema/json/mod.ts";
 import type { Definitions, Method, Type } from "../../schema/mod.ts";
 import { bodyForms } from "../argument_forms.ts";
 import { quoted, refusal } from "../error_response.ts";

@@ -1,5 +1,5 @@
 import { durationMs, SECOND } from "../../base/mod.ts";
-import type { RemoteCallOptions } from "../../routing/mod.ts";
+import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
 import { continueTrace, readTraceparent, type Span, type Tracer, writeTraceparent } from "../../rpc/mod.ts";
 import type { Method } from "../../schema/mod.ts";
 import { takesStream } from "../argument_forms.ts";

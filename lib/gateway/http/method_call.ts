@@ -1,5 +1,5 @@
 import { CellError, type Code, jsonText, toCellError, Writer } from "../../base/mod.ts";
-import { toJson } from "../../json/mod.ts";
+import { toJson } from "../../schema/json/mod.ts";
 import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
 import { exampleBody } from "../argument_forms.ts";
 import { HttpError } from "../error_response.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { parseJson } from "../../json/mod.ts";
+import { parseJson } from "../../schema/json/mod.ts";
 import { parseBody } from "./parse_body.ts";
 
 test.each([

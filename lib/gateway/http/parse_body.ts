@@ -1,4 +1,4 @@
-import { parseJson } from "../../json/mod.ts";
+import { parseJson } from "../../schema/json/mod.ts";
 
 /** Shorter integers are exact as numbers, and longer ones fit no 64 bits. */
 const LONG_INTEGER = /(?<![\d.eE+-])-?\d{16,20}(?![\d.eE])/g;

@@ -1,5 +1,5 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
-import { openTracer } from "../../tracing/mod.ts";
+import { openTracer } from "../../rpc/tracing/mod.ts";
 import type { Gate } from "../access/mod.ts";
 import { errorResponse, HttpError, quoted, refusal } from "../error_response.ts";
 import type { Gateway, StartedPart } from "../gateway.ts";

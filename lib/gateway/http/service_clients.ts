@@ -1,6 +1,6 @@
 import { type CellError, didYouMean, toCellError } from "../../base/mod.ts";
-import { isServiceName, NUCLEUS } from "../../home/mod.ts";
-import type { RemoteService } from "../../routing/mod.ts";
+import { isServiceName, NUCLEUS } from "../../host/home/mod.ts";
+import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { openService } from "../../service/mod.ts";
 import { quoted, refusal } from "../error_response.ts";

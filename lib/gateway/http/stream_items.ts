@@ -1,5 +1,5 @@
 import { CellError, Writer } from "../../base/mod.ts";
-import { FROM_PROGRAM, fromJson, isList } from "../../json/mod.ts";
+import { FROM_PROGRAM, fromJson, isList } from "../../schema/json/mod.ts";
 import { type Codec, compileCodec, type Definitions, type Param, resolve } from "../../schema/mod.ts";
 import { parseBody } from "./parse_body.ts";
 

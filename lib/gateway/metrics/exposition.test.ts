@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { fakeReading } from "../../machine/testing/fake_reading.ts";
+import { fakeReading } from "../../service/inspect/testing/fake_reading.ts";
 import { fakeKept, fakeMember, fakeReport } from "../survey/testing/fake_node.ts";
 import { exposition, type Family, formatFor } from "./exposition.ts";
 import { TotalsLedger } from "./totals_ledger.ts";

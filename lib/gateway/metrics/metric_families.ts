@@ -1,7 +1,7 @@
-import type { KeptService, MemberState } from "../../agent_api/mod.ts";
+import type { KeptService, MemberState } from "../../service/agent_api/mod.ts";
 import { SECOND } from "../../base/mod.ts";
-import { NUCLEUS } from "../../home/mod.ts";
-import type { ProcessState } from "../../machine/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import type { ProcessState } from "../../service/inspect/mod.ts";
 import type { ClusterState } from "../cluster_view.ts";
 import type { RequestCount } from "../request_tally.ts";
 import type { NodeReport } from "../survey/mod.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { toCellError } from "../../base/mod.ts";
-import { cacheDirectory } from "../../home/mod.ts";
+import { cacheDirectory } from "../../host/home/mod.ts";
 import type { Gateway, StartedPart } from "../gateway.ts";
 import { assertObserves } from "../grant.ts";
 import type { Survey } from "../survey/mod.ts";

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fakeReading, withoutBuckets } from "../../machine/testing/fake_reading.ts";
+import { fakeReading, withoutBuckets } from "../../service/inspect/testing/fake_reading.ts";
 import { LatencyHistogram } from "../../rpc/mod.ts";
 import { fakeReport } from "../survey/testing/fake_node.ts";
 import { BOUNDS_MICROS, FORGET_MS, TotalsLedger } from "./totals_ledger.ts";

@@ -1,6 +1,6 @@
-import type { ProcessReading } from "../../agent_api/mod.ts";
+import type { ProcessReading } from "../../service/agent_api/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
-import { type Increase, Increases } from "../../machine/mod.ts";
+import { type Increase, Increases } from "../../service/inspect/mod.ts";
 import type { NodeReport } from "../survey/mod.ts";
 
 /** The upper bounds of the buckets: from 1 µs to 67 s. One more bucket has the rest. */

@@ -1,7 +1,7 @@
 import { CODES } from "../../base/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { HTTP_STATUS } from "../error_response.ts";
-import { JsonSchemas } from "../../codegen/json_schema/mod.ts";
+import { JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
 import { pathItem } from "./operations.ts";
 
 const ERROR_SCHEMA = {

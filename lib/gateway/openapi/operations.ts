@@ -1,7 +1,7 @@
-import { fieldsParam, isList, isObjectLike, wholeType } from "../../json/mod.ts";
+import { fieldsParam, isList, isObjectLike, wholeType } from "../../schema/json/mod.ts";
 import { type Method, type Param, resolve, type Type, unionMembers } from "../../schema/mod.ts";
 import { bodyForms, exampleBody, takesStream } from "../argument_forms.ts";
-import type { JsonSchema, JsonSchemas } from "../../codegen/json_schema/mod.ts";
+import type { JsonSchema, JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
 
 /** The operations at the path of one method: POST, and GET if it is idempotent. */
 export function pathItem(service: string, name: string, method: Method, schemas: JsonSchemas, errors: object): object {

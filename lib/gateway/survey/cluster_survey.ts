@@ -1,6 +1,6 @@
-import type { KeptService, LogQuery, Member, ProcessReading, RemoteLogLine } from "../../agent_api/mod.ts";
+import type { KeptService, LogQuery, Member, ProcessReading, RemoteLogLine } from "../../service/agent_api/mod.ts";
 import { answerWithin, Bell, CellError, SECOND, toCellError } from "../../base/mod.ts";
-import { followLogs } from "../../logs/mod.ts";
+import { followLogs } from "../../host/logs/mod.ts";
 import { distanceMs } from "../../vivaldi/mod.ts";
 import type { ClusterView } from "../cluster_view.ts";
 import { askDeployed, type Deployed, type NodeReport, NOTHING_DEPLOYED, readHere } from "./node_report.ts";

@@ -1,6 +1,6 @@
-import type { InstanceStatus, NucleusApi, ProcessReading, ServiceStatus } from "../../agent_api/mod.ts";
+import type { InstanceStatus, NucleusApi, ProcessReading, ServiceStatus } from "../../service/agent_api/mod.ts";
 import { toCellError } from "../../base/mod.ts";
-import { readProcesses } from "../../machine/mod.ts";
+import { readProcesses } from "../../service/inspect/mod.ts";
 import { takeLastReadings } from "../../service/mod.ts";
 
 /** The part of a report that a node's agent gives. */

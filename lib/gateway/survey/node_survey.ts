@@ -1,6 +1,6 @@
-import type { Member, ProcessReading } from "../../agent_api/mod.ts";
+import type { Member, ProcessReading } from "../../service/agent_api/mod.ts";
 import { type CellError, MINUTE, SECOND } from "../../base/mod.ts";
-import { RecentWork, type Work } from "../../machine/mod.ts";
+import { RecentWork, type Work } from "../../service/inspect/mod.ts";
 import type { NodeReport } from "./node_report.ts";
 
 /** A caller stays in the picture for this long after its last call, so that the picture stands still. */

@@ -1,5 +1,5 @@
-import type { LogQuery, RemoteLogLine } from "../../agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../agent_client/mod.ts";
+import type { LogQuery, RemoteLogLine } from "../../service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats } from "./node_report.ts";
 

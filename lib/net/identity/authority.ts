@@ -1,5 +1,5 @@
 import { assert, CellError, DAY } from "../../base/mod.ts";
-import type { DemotionDraft, RootId } from "../../roots/mod.ts";
+import type { DemotionDraft, RootId } from "../roots/mod.ts";
 import { type Certificate, readCertificate } from "./certificate.ts";
 import { type GrantContent, issueGrant } from "./grant_certificate.ts";
 import { formatNodeUri } from "./identity_uri.ts";

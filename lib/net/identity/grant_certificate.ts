@@ -1,5 +1,5 @@
 import { assert, MalformedError } from "../../base/mod.ts";
-import type { RootId } from "../../roots/mod.ts";
+import type { RootId } from "../roots/mod.ts";
 import { type Certificate, readCertificate } from "./certificate.ts";
 import { KeyUse } from "./certificate_extensions.ts";
 import { issueCertificate } from "./issue_certificate.ts";

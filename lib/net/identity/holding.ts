@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, toCellError } from "../../base/mod.ts";
-import { replaceFile } from "../../sys/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
 import { Authority } from "./authority.ts";
 import type { StoredIdentity } from "./identity_file.ts";
 import { createKeyPair, type KeyPair, privateKeyPem, readPrivateKey } from "./key_pair.ts";

@@ -2,7 +2,7 @@ import { beforeAll, expect, test } from "bun:test";
 import { chmodSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { diskWithPowerFor } from "../../sys/testing/failing_disk.ts";
+import { diskWithPowerFor } from "../../host/sys/testing/failing_disk.ts";
 import { type Authority, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
 import { type AdoptedIdentity, adoptIdentity, initIdentity, loadIdentity } from "./identity_file.ts";
 import { createKeyPair } from "./key_pair.ts";

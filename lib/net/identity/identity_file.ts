@@ -1,7 +1,7 @@
 import { linkSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, errorCode } from "../../base/mod.ts";
-import { createFile, replaceFile } from "../../sys/mod.ts";
+import { createFile, replaceFile } from "../../host/sys/mod.ts";
 import { Authority, createAuthority } from "./authority.ts";
 import { createKeyPair, type KeyPair, privateKeyPem, readPrivateKey } from "./key_pair.ts";
 import { NodeIdentity } from "./node_identity.ts";

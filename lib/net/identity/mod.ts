@@ -20,7 +20,7 @@
  * instance's URI must be the one whose key signed it. X.509 has no such rule (name constraints are not defined for
  * these URIs). So `verifyIdentity` checks the whole chain itself and relies on no stack below.
  *
- * **Several roots.** The founder's key can make other keys roots, and they can make more (`root_book.ts`; `lib/roots` has
+ * **Several roots.** The founder's key can make other keys roots, and they can make more (`root_book.ts`; `lib/net/roots` has
  * the rules). Each holder certifies nodes as the founder does. A node's chain then has the root's grants behind it, its
  * lineage (`grant_certificate.ts`). The lineage satisfies the QUIC stack, and over TLS it tells a peer of roots that it
  * has not heard of. Only the list says which roots still count.

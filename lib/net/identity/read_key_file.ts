@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import { CellError, errorCode } from "../../base/mod.ts";
-import { effectiveUserId } from "../../sys/mod.ts";
+import { effectiveUserId } from "../../host/sys/mod.ts";
 
 const FILE_MODE = 0o600;
 /** Nobody else may read a key, or put another one in its place. */

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { ByteWriter, MINUTE, seededRandom } from "../../base/mod.ts";
-import { MEMBERS_GRACE_MS } from "../../roots/mod.ts";
+import { MEMBERS_GRACE_MS } from "../roots/mod.ts";
 import { Authority, createAuthority } from "./authority.ts";
 import { createKeyPair } from "./key_pair.ts";
 import { NodeIdentity } from "./node_identity.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { ByteReader, ByteWriter, CellError, KIB } from "../../base/mod.ts";
-import { type Grant, LIST_BYTES_MAX, type Refusal, type RootId, RootList, STATEMENTS_MAX } from "../../roots/mod.ts";
+import { type Grant, LIST_BYTES_MAX, type Refusal, type RootId, RootList, STATEMENTS_MAX } from "../roots/mod.ts";
 import { type Certificate, readCertificate } from "./certificate.ts";
 import { type NodeId, nodeIdOf, nodeIdOfKeyId } from "./node_id.ts";
 import { type KnownRoots, memberTagOf, readStatement, statementIdOf } from "./root_statement.ts";
@@ -25,7 +25,7 @@ export interface Merged {
 
 /**
  * The list of roots with its signatures: every process that checks certificates has one. It takes only what is signed, so
- * its input may come from anybody. The rules are in `lib/roots`.
+ * its input may come from anybody. The rules are in `lib/net/roots`.
  */
 export class RootBook implements KnownRoots {
   /** Called after the list has changed. */

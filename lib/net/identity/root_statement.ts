@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
-import { type DemotionDraft, type RootId, ROOTS_MAX, type Statement, STATEMENTS_MAX } from "../../roots/mod.ts";
+import { type DemotionDraft, type RootId, ROOTS_MAX, type Statement, STATEMENTS_MAX } from "../roots/mod.ts";
 import type { Certificate } from "./certificate.ts";
 import { readGrant } from "./grant_certificate.ts";
 import { type KeyPair, SIGNATURE_BYTES, signRaw, verifyRaw } from "./key_pair.ts";

@@ -1,4 +1,4 @@
-import { ignoreDatagramErrors } from "../../sys/mod.ts";
+import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
 import type { QuicEndpoint, QuicRuntime, QuicSession } from "./runtime.ts";
 import { SOCKET_OPTIONS } from "./session_options.ts";
 

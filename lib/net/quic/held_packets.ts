@@ -1,5 +1,5 @@
 import { formatAddress } from "../../base/mod.ts";
-import { loseNextDatagram } from "../../sys/mod.ts";
+import { loseNextDatagram } from "../../host/sys/mod.ts";
 import type { CredentialsSource } from "../tls/mod.ts";
 import type { QuicOptions } from "./quic_options.ts";
 import { loadQuic, type QuicEndpoint } from "./runtime.ts";

@@ -1,7 +1,7 @@
 import { constants } from "node:os";
 import { CellError, type Code, formatAddress } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
-import { ignoreDatagramErrors } from "../../sys/mod.ts";
+import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
 import { FloodGate } from "../flood_gate.ts";
 import { type CredentialsSource, type ListenTlsOptions, portsOf, type TlsListener } from "../tls/mod.ts";
 import { Arrival } from "./arrival.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError, Writer } from "../../base/mod.ts";
-import { beginFrame, endFrame, GOAWAY_BYTES_MAX, Kind } from "../../wire/mod.ts";
+import { beginFrame, endFrame, GOAWAY_BYTES_MAX, Kind } from "../wire/mod.ts";
 import { AdmissionReader, ADMITTED, refusalFrame } from "./admission.ts";
 
 /** What a reader makes of an answer that arrives in pieces of `size` bytes. */

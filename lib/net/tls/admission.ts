@@ -1,5 +1,5 @@
 import { CellError, Writer } from "../../base/mod.ts";
-import { beginFrame, endFrame, GOAWAY_BYTES_MAX, HEADER_BYTES, Kind, readGoaway, writeGoaway } from "../../wire/mod.ts";
+import { beginFrame, endFrame, GOAWAY_BYTES_MAX, HEADER_BYTES, Kind, readGoaway, writeGoaway } from "../wire/mod.ts";
 
 /**
  * What a server sends first to whom it lets in: a pong. In TLS 1.3 a client is done with its handshake before the server

@@ -1,5 +1,5 @@
 import { formatAddress } from "../../base/mod.ts";
-import { abandonConnect, nextDescriptor } from "../../sys/mod.ts";
+import { abandonConnect, nextDescriptor } from "../../host/sys/mod.ts";
 import type { Outgoing } from "./outgoing.ts";
 import { shownTo } from "./peer_certificate.ts";
 import type { SecureOptions } from "./secure_options.ts";

@@ -1,5 +1,5 @@
 import { CellError, errorCode, MS, PORT_MAX, SECOND } from "../../base/mod.ts";
-import { RawDatagramSocket, resendSooner, tcpBacklog } from "../../sys/mod.ts";
+import { RawDatagramSocket, resendSooner, tcpBacklog } from "../../host/sys/mod.ts";
 import type { LineState } from "../link.ts";
 import type { ByteStream, StreamLink } from "../stream_link.ts";
 

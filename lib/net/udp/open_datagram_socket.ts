@@ -1,5 +1,5 @@
 import { optionError } from "../../base/mod.ts";
-import { enlargeReceiveBuffer } from "../../sys/mod.ts";
+import { enlargeReceiveBuffer } from "../../host/sys/mod.ts";
 import type { DatagramOptions, DatagramSocket, UdpKind } from "./datagram_socket.ts";
 import { bindRingSocket } from "./ring_socket.ts";
 import { bindRuntimeSocket } from "./runtime_socket.ts";

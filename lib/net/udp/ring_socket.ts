@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { DatagramRing, RawDatagramSocket } from "../../sys/mod.ts";
+import { DatagramRing, RawDatagramSocket } from "../../host/sys/mod.ts";
 import { type BoundSocket, DATAGRAM_BYTES_MAX, type DatagramOptions } from "./datagram_socket.ts";
 
 /** Binds a socket that io_uring reads. Undefined where there can be no ring. */

@@ -1,4 +1,4 @@
-import { datagramDescriptors, ignoreDatagramErrors } from "../../sys/mod.ts";
+import { datagramDescriptors, ignoreDatagramErrors } from "../../host/sys/mod.ts";
 import { FloodGate } from "../flood_gate.ts";
 import { type BoundSocket, DATAGRAM_BYTES_MAX, type DatagramOptions } from "./datagram_socket.ts";
 

@@ -1,4 +1,4 @@
-import { setSegmentBytes } from "../../sys/mod.ts";
+import { setSegmentBytes } from "../../host/sys/mod.ts";
 import type { Addressed, BoundSocket, DatagramSocket, UdpKind } from "./datagram_socket.ts";
 
 /** The kernel splits one send into at most so many datagrams. So many also leave without waiting for the end of the turn. */

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
-import { forEachSeed } from "../../sim/mod.ts";
+import { forEachSeed } from "../../base/sim/mod.ts";
 import { LEDGER } from "./testing/ledger_machine.ts";
 import { Storm } from "./testing/storm.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { Chance } from "../../sim/mod.ts";
+import { Chance } from "../../base/sim/mod.ts";
 import { isLinearizable, type Operation, REGISTER, type RegisterInput } from "./linearizability.ts";
 
 type Step = Operation<RegisterInput, number | "none" | "done">;

@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileS
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { CellError, type Code, MINUTE, toCellError } from "../../base/mod.ts";
-import type { GitFiles } from "../../git/mod.ts";
-import { packageFiles } from "../../package/mod.ts";
+import type { GitFiles } from "../git/mod.ts";
+import { packageFiles } from "../../project/package/mod.ts";
 import { type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
-import { foldersAbove } from "../../file_trust/mod.ts";
+import { foldersAbove } from "../../host/file_trust/mod.ts";
 import type { WorkingSource } from "./collect_source.ts";
 import { type PackageSource, sourceBytes, sourceOfBytes } from "./package_source.ts";
 

@@ -1,8 +1,8 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { CellError, decodeText, MIB } from "../../base/mod.ts";
-import { isGitPath } from "../../git/mod.ts";
-import { CONFIG_FILE, type SourceEntry, sourceEntry, surveySource } from "../../package/mod.ts";
+import { isGitPath } from "../git/mod.ts";
+import { CONFIG_FILE, type SourceEntry, sourceEntry, surveySource } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import { ownFiles } from "./outside_influence.ts";

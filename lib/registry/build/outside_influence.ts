@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { CONFIG_FILE, type SourceEntry, type SourceSurvey } from "../../package/mod.ts";
+import { CONFIG_FILE, type SourceEntry, type SourceSurvey } from "../../project/package/mod.ts";
 import { isExpansionFile, locate, type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
 
 /**

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError, MIB, toCellError } from "../../base/mod.ts";
-import { type GitFiles, isGitPath } from "../../git/mod.ts";
-import { isServiceName } from "../../home/mod.ts";
+import { type GitFiles, isGitPath } from "../git/mod.ts";
+import { isServiceName } from "../../host/home/mod.ts";
 
 /** A source holds the declarations of npm packages too, so it may be larger than the largest package. */
 export const SOURCE_BYTES_MAX = 384 * MIB;

@@ -1,6 +1,12 @@
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { buildPackage, type BuiltPackage, packageManifest, sourceEntry, surveySource } from "../../package/mod.ts";
+import {
+  buildPackage,
+  type BuiltPackage,
+  packageManifest,
+  sourceEntry,
+  surveySource,
+} from "../../project/package/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import { ownFiles } from "./outside_influence.ts";
 import { layOut, type PackageSource } from "./package_source.ts";

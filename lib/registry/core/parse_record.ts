@@ -1,5 +1,5 @@
 import { jsonText } from "../../base/mod.ts";
-import { isServiceName } from "../../home/mod.ts";
+import { isServiceName } from "../../host/home/mod.ts";
 import { HistoryError } from "./history_error.ts";
 import { DEPENDENCIES_MAX, KEYS_MAX, MIRRORS_MAX } from "./record_limits.ts";
 import type {

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { packageManifest } from "../../package/mod.ts";
+import { packageManifest } from "../../project/package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
 import { breaksOfArrivals, type Party, readParties } from "../../service/mod.ts";
 import { type Installation, type InstalledService, installReleases, stepsFor } from "./install_releases.ts";

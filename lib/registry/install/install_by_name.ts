@@ -1,5 +1,5 @@
-import type { NamedRelease } from "../../agent_api/mod.ts";
-import { connectNucleus } from "../../agent_client/mod.ts";
+import type { NamedRelease } from "../../service/agent_api/mod.ts";
+import { connectNucleus } from "../../service/agent_client/mod.ts";
 import { tolerating } from "../../base/mod.ts";
 import { askSources } from "../ask_sources.ts";
 import {

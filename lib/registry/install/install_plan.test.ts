@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { NamedRelease } from "../../agent_api/mod.ts";
+import type { NamedRelease } from "../../service/agent_api/mod.ts";
 import { finishSchema, type Schema } from "../../schema/mod.ts";
 import type { PublishedRelease, ReleaseDependency } from "../core/mod.ts";
 import { type PlanInput, planInstall } from "./install_plan.ts";

@@ -1,4 +1,4 @@
-import type { InstallRequest, NamedRelease, Origin } from "../../agent_api/mod.ts";
+import type { InstallRequest, NamedRelease, Origin } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { compareSchemas, type Schema } from "../../schema/mod.ts";
 import type { PublishedRelease, ReleaseDependency } from "../core/mod.ts";

@@ -1,7 +1,7 @@
-import type { NamedRelease, Origin } from "../../agent_api/mod.ts";
-import type { NucleusClient } from "../../agent_client/mod.ts";
+import type { NamedRelease, Origin } from "../../service/agent_api/mod.ts";
+import type { NucleusClient } from "../../service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
-import { isOffered, packageSchema, readArchive } from "../../package/mod.ts";
+import { isOffered, packageSchema, readArchive } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type PublishedRelease, releasesOf } from "../core/mod.ts";
 import { storedHistory } from "../stored_histories.ts";

@@ -1,5 +1,5 @@
-import type { NamedRelease } from "../../agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../agent_client/mod.ts";
+import type { NamedRelease } from "../../service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
 import { toCellError } from "../../base/mod.ts";
 import { hasAgent } from "../peers/cluster_lenders.ts";
 

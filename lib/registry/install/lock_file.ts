@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, decodeText, formatPublicKey, MIB, publicKeyIn, tolerating } from "../../base/mod.ts";
-import { isServiceName } from "../../home/mod.ts";
-import { replaceFile } from "../../sys/mod.ts";
+import { isServiceName } from "../../host/home/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
 import type { LockedRelease } from "../core/mod.ts";
 
 /** The file beside `cell.toml` that says which releases its dependencies mean. */

@@ -1,7 +1,7 @@
-import { connectNucleus, type NucleusClient } from "../../agent_client/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
-import { holderOf } from "../../home/mod.ts";
-import { type DependencyConfig, isOffered, packageSchema } from "../../package/mod.ts";
+import { holderOf } from "../../host/home/mod.ts";
+import { type DependencyConfig, isOffered, packageSchema } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import {
@@ -12,7 +12,7 @@ import {
   releasesByService,
   resolveReleases,
 } from "../core/mod.ts";
-import { mirrorText } from "../git/git_mirror.ts";
+import { mirrorText } from "../mirror/git_mirror.ts";
 import { ownAuthor } from "../own_signer.ts";
 import { hasAgent } from "../peers/cluster_lenders.ts";
 import { registrySettings } from "../registry_settings.ts";

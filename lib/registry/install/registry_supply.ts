@@ -1,4 +1,4 @@
-import { packageSchema } from "../../package/mod.ts";
+import { packageSchema } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { currentHistory, type HistorySource } from "../ask_sources.ts";
 import {
@@ -10,7 +10,7 @@ import {
   type Want,
 } from "../core/mod.ts";
 import { authorTitle, knownAuthors } from "../find_author.ts";
-import { GitMirror } from "../git/git_mirror.ts";
+import { GitMirror } from "../mirror/git_mirror.ts";
 import { fetchPackage } from "../peers/fetch_package.ts";
 import { peerSources } from "../peers/peer_sources.ts";
 

@@ -1,5 +1,5 @@
 import { Bell, counted, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
-import { offeredPackages } from "../../package/mod.ts";
+import { offeredPackages } from "../../project/package/mod.ts";
 import { storedAuthorities } from "../stored_histories.ts";
 import { callDht } from "./stranger_lenders.ts";
 

@@ -1,5 +1,5 @@
-import { connectNucleus, type NucleusClient } from "../../agent_client/mod.ts";
-import { holderOf, NUCLEUS } from "../../home/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
+import { holderOf, NUCLEUS } from "../../host/home/mod.ts";
 import type { Lender } from "./lender.ts";
 
 /** The connection to this node's agent, while anything is borrowed through it. */

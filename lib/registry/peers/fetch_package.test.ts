@@ -12,8 +12,8 @@ import {
   readArchive,
   storedState,
   trimOffered,
-} from "../../package/mod.ts";
-import { writePackage } from "../../package/write_package.ts";
+} from "../../project/package/mod.ts";
+import { writePackage } from "../../project/package/write_package.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { PublishedRelease } from "../core/mod.ts";
 import { sealOf } from "../signed_sources.ts";

@@ -8,10 +8,10 @@ import {
   packageManifest,
   storeArchive,
   storedState,
-} from "../../package/mod.ts";
+} from "../../project/package/mod.ts";
 import { sourceBytes } from "../build/package_source.ts";
 import type { PublishedRelease, SourceSeal } from "../core/mod.ts";
-import type { GitMirror } from "../git/git_mirror.ts";
+import type { GitMirror } from "../mirror/git_mirror.ts";
 import { assertSigned, signedSources } from "../signed_sources.ts";
 import { type Holder, raceHolders, type Setback } from "./download_race.ts";
 import { borrowInto, borrowItem, type Lender } from "./lender.ts";

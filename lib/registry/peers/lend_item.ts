@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KIB } from "../../base/mod.ts";
-import { home } from "../../home/mod.ts";
-import { heldSourceFile, isOffered, MANIFEST_FILE, packagePath, readArchive } from "../../package/mod.ts";
+import { home } from "../../host/home/mod.ts";
+import { heldSourceFile, isOffered, MANIFEST_FILE, packagePath, readArchive } from "../../project/package/mod.ts";
 import { authorPath } from "../core/mod.ts";
 import { storedAuthorities } from "../stored_histories.ts";
 

@@ -10,7 +10,7 @@ import {
   MetadataWriter,
   writeGoaway,
   writeUint,
-} from "../../wire/mod.ts";
+} from "../../net/wire/mod.ts";
 import { writeError } from "../error_payload.ts";
 import { type Hello, PROTOCOL_VERSION, Reflection } from "../reflection.ts";
 import { UPGRADE_SECRET, UPGRADE_VECTORS } from "./upgrade_vectors.ts";

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "bun:test";
 import { type CellError, KIB } from "../../base/mod.ts";
 import { type Link, type LinkReceiver, QUEUE_HIGH_BYTES } from "../../net/mod.ts";
-import { beginFrame, endFrame, type Frame, Kind } from "../../wire/mod.ts";
+import { beginFrame, endFrame, type Frame, Kind } from "../../net/wire/mod.ts";
 import { until } from "./test_service.ts";
 
 /** Makes two connected links that were not started. */

@@ -1,6 +1,6 @@
 import { type CellError, Writer } from "../../base/mod.ts";
 import type { Link, LinkReceiver, LinkTransport } from "../../net/mod.ts";
-import { FrameReader } from "../../wire/mod.ts";
+import { FrameReader } from "../../net/wire/mod.ts";
 
 /**
  * One end of a connection within this process whose frames arrive when somebody looks (`receiveNow`), and not otherwise:

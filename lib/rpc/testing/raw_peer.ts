@@ -1,7 +1,7 @@
 import { decode, encode } from "@msgpack/msgpack";
 import type { CellError } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import { beginFrame, endFrame, Flag, type Frame, type Gene, geneOf, Kind } from "../../wire/mod.ts";
+import { beginFrame, endFrame, Flag, type Frame, type Gene, geneOf, Kind } from "../../net/wire/mod.ts";
 import { until } from "./test_service.ts";
 
 /** One frame as a raw peer got it. */

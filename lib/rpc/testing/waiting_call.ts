@@ -1,5 +1,5 @@
 import type { CellError } from "../../base/mod.ts";
-import type { Priority } from "../../wire/mod.ts";
+import type { Priority } from "../../net/wire/mod.ts";
 import type { Gated } from "../method_gate.ts";
 
 /** A call that only writes down what becomes of it. */

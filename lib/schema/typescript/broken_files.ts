@@ -1,4 +1,4 @@
-import { findAbove, FOREIGN_SOURCE, objectionToPackage } from "../../file_trust/mod.ts";
+import { findAbove, FOREIGN_SOURCE, objectionToPackage } from "../../host/file_trust/mod.ts";
 import { isOwnFile, type ReadContext } from "./context.ts";
 import { macroImports } from "./macro_imports.ts";
 

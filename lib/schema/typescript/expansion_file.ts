@@ -1,5 +1,5 @@
 import { dirname, join, relative } from "node:path";
-import { projectRootOf } from "../../file_trust/mod.ts";
+import { projectRootOf } from "../../host/file_trust/mod.ts";
 
 /** How the name of a declaration ends that `cell expand` has written. */
 const EXPANSION_SUFFIX = ".expand.d.ts";

@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import { builtinModules } from "node:module";
 import type ts from "typescript";
-import { ForeignSources } from "../../file_trust/mod.ts";
+import { ForeignSources } from "../../host/file_trust/mod.ts";
 import {
   assetFile,
   isVirtual,

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { shownPath } from "../../sys/mod.ts";
+import { shownPath } from "../../host/sys/mod.ts";
 
 /** More problems than this are counted, not listed. */
 const PROBLEMS_SHOWN_MAX = 100;

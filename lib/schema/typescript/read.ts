@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { HiddenPackages } from "../../file_trust/mod.ts";
+import { HiddenPackages } from "../../host/file_trust/mod.ts";
 import type { ServiceEvents } from "../events/mod.ts";
 import { finishSchema } from "../fingerprint.ts";
 import { parseSchema } from "../parse.ts";

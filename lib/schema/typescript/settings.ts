@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import type ts from "typescript";
 import { CellError } from "../../base/mod.ts";
-import { FOREIGN_SOURCE, ForeignSources } from "../../file_trust/mod.ts";
+import { FOREIGN_SOURCE, ForeignSources } from "../../host/file_trust/mod.ts";
 import { configFileOf } from "./config_file.ts";
 import { isExpansionFile } from "./expansion_file.ts";
 import type { WatchedFileSystem } from "./file_system.ts";

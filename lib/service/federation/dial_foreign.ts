@@ -2,7 +2,7 @@ import { CellError, parsePublicKey, toCellError } from "../../base/mod.ts";
 import { fingerprintOf, shortId } from "../../net/identity/mod.ts";
 import { type Dial, type DialCandidate, dialFirst, type Link } from "../../net/mod.ts";
 import { dialTls } from "../../net/tls/mod.ts";
-import type { TransportChoice } from "../../routing/mod.ts";
+import type { TransportChoice } from "../../rpc/routing/mod.ts";
 import { loadRelay, localAgent, type NetworkDialer, notOnline, routesOf } from "../network/mod.ts";
 import type { ForeignName } from "./foreign_name.ts";
 import type { RecordedInstance } from "./service_record.ts";

@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import type { Directory, Endpoint } from "../../routing/mod.ts";
+import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { DHT_SERVICE } from "./federated_directory.ts";
 

@@ -1,5 +1,5 @@
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
-import type { Directory, Endpoint, RemoteService, TransportChoice } from "../../routing/mod.ts";
+import type { Directory, Endpoint, RemoteService, TransportChoice } from "../../rpc/routing/mod.ts";
 import { notStarted } from "../../rpc/mod.ts";
 import type { NetworkDialer } from "../network/mod.ts";
 import type { ForeignName } from "./foreign_name.ts";

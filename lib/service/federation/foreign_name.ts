@@ -1,5 +1,5 @@
 import { formatPublicKey, parsePublicKey, succeeds } from "../../base/mod.ts";
-import { assertServiceName } from "../../home/mod.ts";
+import { assertServiceName } from "../../host/home/mod.ts";
 
 /** A service of another cluster. */
 export interface ForeignName {

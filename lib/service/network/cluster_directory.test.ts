@@ -2,7 +2,7 @@ import { afterEach, expect, jest, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import { rejection, settled } from "../../base/testing/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import { type Endpoint, isNowhere } from "../../routing/mod.ts";
+import { type Endpoint, isNowhere } from "../../rpc/routing/mod.ts";
 import type { AgentState } from "./node_agent.ts";
 import {
   ClusterDirectory,

@@ -1,7 +1,7 @@
-import type { CatalogInstance } from "../../agent_api/mod.ts";
+import type { CatalogInstance } from "../agent_api/mod.ts";
 import { answerWithin, CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted } from "../../rpc/mod.ts";
-import { type Directory, type Endpoint, nowhere, type Reach } from "../../routing/mod.ts";
+import { type Directory, type Endpoint, nowhere, type Reach } from "../../rpc/routing/mod.ts";
 import type { NodeAgent, OwnNode } from "./node_agent.ts";
 import { notOnline } from "./not_online.ts";
 import { type InstanceDialer, remoteEndpoint } from "./remote_endpoint.ts";

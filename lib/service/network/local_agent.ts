@@ -1,4 +1,4 @@
-import { home } from "../../home/mod.ts";
+import { home } from "../../host/home/mod.ts";
 import { LocalAgent, type NodeAgent } from "./node_agent.ts";
 
 let current: { readonly home: string; readonly agent: NodeAgent } | undefined;

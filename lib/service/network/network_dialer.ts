@@ -1,9 +1,9 @@
-import type { CatalogInstance } from "../../agent_api/mod.ts";
+import type { CatalogInstance } from "../agent_api/mod.ts";
 import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
 import { dialFirst, type Link, tlsFirst } from "../../net/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { ownInstance, ownService } from "../identity.ts";
-import type { TransportChoice } from "../../routing/mod.ts";
+import type { TransportChoice } from "../../rpc/routing/mod.ts";
 import type { NodeAgent } from "./node_agent.ts";
 import { type CredentialsHold, holdCredentials } from "./held_credentials.ts";
 import type { OwnCredentials, Who } from "./own_credentials.ts";

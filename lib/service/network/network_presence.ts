@@ -1,4 +1,4 @@
-import type { Advertisement } from "../../agent_api/mod.ts";
+import type { Advertisement } from "../agent_api/mod.ts";
 import { type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import type { NodeAgent } from "./node_agent.ts";

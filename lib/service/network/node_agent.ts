@@ -7,9 +7,9 @@ import {
   type Member,
   type NucleusApi,
   PROCESS_SCHEMA,
-} from "../../agent_api/mod.ts";
+} from "../agent_api/mod.ts";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
-import { holderOf, isListening, NUCLEUS } from "../../home/mod.ts";
+import { holderOf, isListening, NUCLEUS } from "../../host/home/mod.ts";
 import { dialUnix, type Link } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { ownService } from "../identity.ts";

@@ -1,4 +1,4 @@
-import type { IssuedCredentials } from "../../agent_api/mod.ts";
+import type { IssuedCredentials } from "../agent_api/mod.ts";
 import { answerWithin, CellError, type Code, SECOND } from "../../base/mod.ts";
 import type { Credentials, Trust } from "../../net/identity/mod.ts";
 import type { NodeAgent } from "./node_agent.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
-import type { Directory } from "../../routing/mod.ts";
+import type { Directory } from "../../rpc/routing/mod.ts";
 import { OwnMachine } from "./own_machine.ts";
 import { FakeAgent, knownOn, ownNode } from "./testing/fake_agent.ts";
 

@@ -1,5 +1,5 @@
 import { CellError, toCellError } from "../../base/mod.ts";
-import { type Directory, type Endpoint, someOf } from "../../routing/mod.ts";
+import { type Directory, type Endpoint, someOf } from "../../rpc/routing/mod.ts";
 import type { NodeAgent } from "./node_agent.ts";
 
 /** What a directory of this machine only is made of. */

@@ -1,5 +1,5 @@
 import { type CellError, KIB } from "../../base/mod.ts";
-import { NUCLEUS } from "../../home/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { bytePipe } from "../../net/tls/mod.ts";
 import { createClient } from "../../rpc/mod.ts";

@@ -1,7 +1,7 @@
-import type { CatalogInstance } from "../../agent_api/mod.ts";
+import type { CatalogInstance } from "../agent_api/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import type { Endpoint, TransportChoice } from "../../routing/mod.ts";
+import type { Endpoint, TransportChoice } from "../../rpc/routing/mod.ts";
 import type { OwnNode } from "./node_agent.ts";
 
 /** Connects to instances on whatever node. */

@@ -1,6 +1,6 @@
-import type { CatalogInstance } from "../../agent_api/mod.ts";
+import type { CatalogInstance } from "../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import { NUCLEUS, ownFolder, ownNetwork, relaySocket } from "../../home/mod.ts";
+import { NUCLEUS, ownFolder, ownNetwork, relaySocket } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { dialFirst, type Link, type RemotePeer } from "../../net/mod.ts";
 import { closeQuicLinks, dialQuic, listenQuic } from "../../net/quic/mod.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { PublishOutcome } from "../../agent_api/mod.ts";
+import type { PublishOutcome } from "../agent_api/mod.ts";
 import { CellError, MIB } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { BATCH_EVENTS_MAX, EventOutbox, UNSENT_EVENTS_MAX } from "./event_outbox.ts";

@@ -1,4 +1,4 @@
-import type { OutgoingEvent, Published, PublishOutcome } from "../../agent_api/mod.ts";
+import type { OutgoingEvent, Published, PublishOutcome } from "../agent_api/mod.ts";
 import { CellError, CODES, MIB } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 

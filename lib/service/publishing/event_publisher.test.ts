@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { OutgoingEvent } from "../../agent_api/mod.ts";
+import type { OutgoingEvent } from "../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { handlingOf, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";

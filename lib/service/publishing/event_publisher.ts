@@ -1,6 +1,6 @@
-import { type EventParty, PROCESS_SCHEMA, type Published, type PublishOutcome } from "../../agent_api/mod.ts";
+import { type EventParty, PROCESS_SCHEMA, type Published, type PublishOutcome } from "../agent_api/mod.ts";
 import { CellError, jsonText, SECOND, toCellError, Writer } from "../../base/mod.ts";
-import type { RemoteService } from "../../routing/mod.ts";
+import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Codec, EVENT_NAME, EVENT_NAME_RULE, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
 import { EventOutbox } from "./event_outbox.ts";

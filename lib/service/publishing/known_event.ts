@@ -1,4 +1,4 @@
-import type { EventParty } from "../../agent_api/mod.ts";
+import type { EventParty } from "../agent_api/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
 import {
   type Codec,

@@ -1,6 +1,6 @@
-import type { EventParty } from "../../agent_api/mod.ts";
+import type { EventParty } from "../agent_api/mod.ts";
 import { answerWithin, SECOND, toCellError } from "../../base/mod.ts";
-import { NUCLEUS } from "../../home/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
 import { problemLines } from "../../schema/typescript/mod.ts";
 import { ConnectedStream, localAgent, StandingStream } from "../network/mod.ts";

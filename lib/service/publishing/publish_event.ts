@@ -1,5 +1,5 @@
-import type { Published } from "../../agent_api/mod.ts";
-import { NUCLEUS } from "../../home/mod.ts";
+import type { Published } from "../agent_api/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
 import { ownService } from "../identity.ts";
 import { installedModules } from "../modules.ts";
 import { openService } from "../remote.ts";

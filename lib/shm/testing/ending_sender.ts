@@ -1,5 +1,5 @@
 /** A process that sends a burst of frames through shared memory and ends in the same turn. Arguments: SOCKET FRAMES ENDING. */
-import { beginFrame, endFrame, Kind } from "../../wire/mod.ts";
+import { beginFrame, endFrame, Kind } from "../../net/wire/mod.ts";
 import { dialLocal } from "../local.ts";
 
 const [socket = "", frames, ending] = process.argv.slice(2);

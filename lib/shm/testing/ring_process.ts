@@ -5,7 +5,7 @@
  */
 import { writeSync } from "node:fs";
 import { assert, KIB, seededRandom } from "../../base/mod.ts";
-import { effectiveUserId } from "../../sys/mod.ts";
+import { effectiveUserId } from "../../host/sys/mod.ts";
 import { RING_BYTES_MAX } from "../layout.ts";
 import { RingConsumer } from "../ring_consumer.ts";
 import { RingProducer } from "../ring_producer.ts";

@@ -1,10 +1,10 @@
 import { CellError, shortened } from "../../base/mod.ts";
-import type { SharedMemoryHandle } from "../../sys/mod.ts";
+import type { SharedMemoryHandle } from "../../host/sys/mod.ts";
 import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../layout.ts";
 
 /** The version of what a hello begins, and of the segment's layout. */
 export const UPGRADE_VERSION = 1;
-/** What memory with a name is called; `lib/sys` looks closer. */
+/** What memory with a name is called; `lib/host/sys` looks closer. */
 const MEMORY_NAME = /^\/cell-[A-Za-z0-9_-]{1,24}$/;
 /** A path that stays in the folder of the server's socket, or below it. */
 const MAILBOX_NAME = /^(?:\.?[\w@-][\w@.-]*\/){0,4}[0-9a-f]{16}\.mailbox$/;

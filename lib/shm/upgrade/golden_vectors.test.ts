@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Writer } from "../../base/mod.ts";
-import { HEADER_BYTES } from "../../wire/mod.ts";
+import { HEADER_BYTES } from "../../net/wire/mod.ts";
 import { ClientUpgrade, ServerUpgrade, type UpgradeAction, writeUpgrade } from "./mod.ts";
 
 const document = JSON.parse(readFileSync(join(import.meta.dir, "../../../docs/vectors/frames.json"), "utf8")) as {

@@ -1,7 +1,7 @@
 import { assert, type Writer } from "../../base/mod.ts";
 import { type Codec, unknownCodec } from "../../schema/mod.ts";
-import type { SharedMemoryHandle } from "../../sys/mod.ts";
-import { beginFrame, endFrame, HEADER_BYTES, Kind, UPGRADE_BYTES_MAX } from "../../wire/mod.ts";
+import type { SharedMemoryHandle } from "../../host/sys/mod.ts";
+import { beginFrame, endFrame, HEADER_BYTES, Kind, UPGRADE_BYTES_MAX } from "../../net/wire/mod.ts";
 import { Fields } from "./fields.ts";
 import { NONCE_BYTES, PROOF_BYTES } from "./secret_proof.ts";
 

@@ -1,8 +1,8 @@
 import { expect } from "bun:test";
-import type { RemoteService } from "../../../lib/routing/mod.ts";
-import { createSharedMemory, type SharedMemory } from "../../../lib/sys/mod.ts";
+import type { RemoteService } from "../../../lib/rpc/routing/mod.ts";
+import { createSharedMemory, type SharedMemory } from "../../../lib/host/sys/mod.ts";
 import { type Running, until } from "../../harness/mod.ts";
-import { privateBytesOf } from "../../nucleus/harness/mod.ts";
+import { privateBytesOf } from "../../agent/harness/mod.ts";
 import { untilAtRest } from "./at_rest.ts";
 import { HostileClient } from "./hostile_client.ts";
 import { descriptorsOf, sharedDescriptorsOf, sharedMappingsOf } from "./process_memory.ts";

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { dialUnix, type Link } from "../../../lib/net/mod.ts";
 import { readUpgrade, type UpgradeMessage } from "../../../lib/shm/upgrade/mod.ts";
-import { beginFrame, endFrame, Kind } from "../../../lib/wire/mod.ts";
+import { beginFrame, endFrame, Kind } from "../../../lib/net/wire/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { proofOf } from "./proof.ts";
 

@@ -1,12 +1,12 @@
 import { encode } from "@msgpack/msgpack";
 import { randomBytes } from "node:crypto";
-import { type Claim, claimName } from "../../../lib/home/mod.ts";
+import { type Claim, claimName } from "../../../lib/host/home/mod.ts";
 import { type Link, type LinkReceiver, type Listener, listenUnix, type LocalPeer } from "../../../lib/net/mod.ts";
 import { createServer, type RpcServer } from "../../../lib/rpc/mod.ts";
 import { finishSchema, type Type } from "../../../lib/schema/mod.ts";
 import { readUpgrade, type UpgradeMessage } from "../../../lib/shm/upgrade/mod.ts";
-import { openSharedMemory, type SharedMemory } from "../../../lib/sys/mod.ts";
-import { beginFrame, endFrame, Kind } from "../../../lib/wire/mod.ts";
+import { openSharedMemory, type SharedMemory } from "../../../lib/host/sys/mod.ts";
+import { beginFrame, endFrame, Kind } from "../../../lib/net/wire/mod.ts";
 import { proofOf } from "./proof.ts";
 import { segmentBytes } from "./scribble.ts";
 

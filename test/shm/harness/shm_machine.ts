@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { connectService } from "../../../lib/service/mod.ts";
-import type { RemoteService } from "../../../lib/routing/mod.ts";
+import type { RemoteService } from "../../../lib/rpc/routing/mod.ts";
 import { type CommandOptions, Machine, type Running } from "../../harness/mod.ts";
 import { fillCache, keepCache } from "./schema_cache.ts";
 import type { Transport } from "./transports.ts";

@@ -1,4 +1,4 @@
-import type { Chance } from "../../../sim/mod.ts";
+import type { Chance } from "../../../base/sim/mod.ts";
 import type { Binary } from "../binary.ts";
 
 /** Pieces that change the structure of a packet, or the type of a field. */

@@ -1,5 +1,5 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { Chance, longTailedLatency, Timeline } from "../../../sim/mod.ts";
+import { Chance, longTailedLatency, Timeline } from "../../../base/sim/mod.ts";
 import { type Binary, randomBinary } from "../binary.ts";
 import { type Address, packAddress, portOf, scopeOf, subnetOf } from "../compact_address.ts";
 import { type Cryptography, type Item, type MutableItem, saltOf, signedBytes, targetOf } from "../dht_item.ts";
@@ -64,7 +64,7 @@ export interface SimulatedHost {
 }
 
 /**
- * Nodes on a simulated internet. It has a network of its own beside that of `lib/sim`: latencies go by site, packets stay strings,
+ * Nodes on a simulated internet. It has a network of its own beside that of `lib/base/sim`: latencies go by site, packets stay strings,
  * and a host costs little enough for ten thousand of them to come and go.
  */
 export class SimulatedDht {

@@ -1,6 +1,6 @@
 import { assert, MIB, MINUTE, SECOND } from "../../../base/mod.ts";
 import type { Handling } from "../../../schema/mod.ts";
-import { Chance, Timeline } from "../../../sim/mod.ts";
+import { Chance, Timeline } from "../../../base/sim/mod.ts";
 import { type Declaration, type Delivery, handlerId, type Outcome, plainOutcome, type Room, WINDOW } from "../mod.ts";
 import { SimulatedAgent } from "./simulated_agent.ts";
 import { SimulatedDisk } from "./simulated_disk.ts";

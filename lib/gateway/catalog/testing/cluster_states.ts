@@ -1,6 +1,6 @@
 /** Clusters on paper, for the tests of the catalogue. Their addresses are those reserved for documentation. */
-import type { CatalogInstance, Member } from "../../../agent_api/mod.ts";
-import type { ListenAddress } from "../../../home/mod.ts";
+import type { CatalogInstance, Member } from "../../../service/agent_api/mod.ts";
+import type { ListenAddress } from "../../../host/home/mod.ts";
 import type { ClusterState } from "../../cluster_view.ts";
 import { type Listing, listingOf } from "../listing.ts";
 

@@ -5,7 +5,7 @@ import type {
   Member,
   MemberState,
   ProcessReading,
-} from "../../../agent_api/mod.ts";
+} from "../../../service/agent_api/mod.ts";
 import type { NodeReport } from "../node_report.ts";
 
 /** A member whose id is its name. The one named pi is this node. */

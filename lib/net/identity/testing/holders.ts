@@ -1,5 +1,5 @@
 import { assert } from "../../../base/mod.ts";
-import { draftDemotion } from "../../../roots/mod.ts";
+import { draftDemotion } from "../../roots/mod.ts";
 import { Authority } from "../authority.ts";
 import { createKeyPair } from "../key_pair.ts";
 import type { NodeIdentity } from "../node_identity.ts";

@@ -1,4 +1,4 @@
-import { beginFrame, endFrame, type Frame, Kind } from "../../../wire/mod.ts";
+import { beginFrame, endFrame, type Frame, Kind } from "../../wire/mod.ts";
 import { type CellError, MINUTE } from "../../../base/mod.ts";
 import { TwoNodes } from "../../identity/testing/two_nodes.ts";
 import type { Link } from "../../mod.ts";

@@ -1,5 +1,5 @@
 import type { CellError } from "../../../base/mod.ts";
-import { beginFrame, endFrame, Kind } from "../../../wire/mod.ts";
+import { beginFrame, endFrame, Kind } from "../../wire/mod.ts";
 import type { Link } from "../../mod.ts";
 
 const PAYLOAD_BYTES_MAX = 1024;

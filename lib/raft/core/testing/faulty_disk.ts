@@ -1,4 +1,4 @@
-import type { Chance } from "../../../sim/mod.ts";
+import type { Chance } from "../../../base/sim/mod.ts";
 import type { Entry } from "../log_entry.ts";
 import type { SnapshotChunk } from "../snapshot.ts";
 import { NOTHING_STORED, type StoredState } from "../stored_state.ts";

@@ -1,5 +1,12 @@
 import { SECOND } from "../../../base/mod.ts";
-import { Chance, type LinkOptions, SimulatedNetwork, type Skew, Timeline, uniformLatency } from "../../../sim/mod.ts";
+import {
+  Chance,
+  type LinkOptions,
+  SimulatedNetwork,
+  type Skew,
+  Timeline,
+  uniformLatency,
+} from "../../../base/sim/mod.ts";
 import { isJoint, type MemberId } from "../../membership/mod.ts";
 import type { RaftOptions } from "../options.ts";
 import { foundingState, NOTHING_STORED, type StoredState } from "../stored_state.ts";

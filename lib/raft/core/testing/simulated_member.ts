@@ -1,4 +1,4 @@
-import type { Chance, Program, SimulatedMachine, Timeline } from "../../../sim/mod.ts";
+import type { Chance, Program, SimulatedMachine, Timeline } from "../../../base/sim/mod.ts";
 import type { MemberId } from "../../membership/mod.ts";
 import { WRITES_IN_FLIGHT_MAX } from "../raft_limits.ts";
 import { decodeMessage, encodeMessage } from "../message_codec.ts";

@@ -1,5 +1,5 @@
 import { CellError, SECOND } from "../../../base/mod.ts";
-import { Chance, longTailedLatency, uniformLatency } from "../../../sim/mod.ts";
+import { Chance, longTailedLatency, uniformLatency } from "../../../base/sim/mod.ts";
 import type { Change, MemberId } from "../../membership/mod.ts";
 import type { RaftOptions } from "../options.ts";
 import { Clients } from "./clients.ts";

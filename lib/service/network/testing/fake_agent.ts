@@ -4,7 +4,7 @@ import type {
   CredentialsRequest,
   IssuedCredentials,
   Member,
-} from "../../../agent_api/mod.ts";
+} from "../../agent_api/mod.ts";
 import { CellError } from "../../../base/mod.ts";
 import type { NodeIdentity } from "../../../net/identity/mod.ts";
 import type { AgentState, AgentStream, NodeAgent, OwnNode } from "../node_agent.ts";

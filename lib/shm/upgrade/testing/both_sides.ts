@@ -1,6 +1,6 @@
 import { Writer } from "../../../base/mod.ts";
 import { unknownCodec } from "../../../schema/mod.ts";
-import { HEADER_BYTES } from "../../../wire/mod.ts";
+import { HEADER_BYTES } from "../../../net/wire/mod.ts";
 import { RING_BYTES_INITIAL } from "../../layout.ts";
 import type { UpgradeAction } from "../action.ts";
 import { ClientUpgrade } from "../client_upgrade.ts";

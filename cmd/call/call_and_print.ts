@@ -1,0 +1,70 @@
+import { CellError, jsonText } from "../../lib/base/mod.ts";
+import { toJson } from "../../lib/schema/json/mod.ts";
+import type { AttemptReport, RemoteCallOptions, RemoteService, RoutingOptions } from "../../lib/rpc/routing/mod.ts";
+import { connectService } from "../../lib/service/mod.ts";
+import { Deadline } from "../options/deadline.ts";
+import { exitCodeOf, isAnswered } from "../cli/exit_code.ts";
+import { Invocation } from "./invocation.ts";
+import { compileAsUsual } from "../cli/jit_policy.ts";
+import { parseCalledName } from "../options/service_name.ts";
+import { printData, StreamOutput } from "../terminal/stdout.ts";
+
+/** The options of `cell call`. */
+export interface CallFlags {
+  readonly timeoutMs?: number | undefined;
+  readonly raw?: true | undefined;
+  /** Makes the function that is told of each attempt. */
+  readonly tellerOf?: ((service: RemoteService) => (report: AttemptReport) => void) | undefined;
+  readonly routing?: RoutingOptions;
+}
+
+/** `cell call SERVICE METHOD [ARG...]` without any option. */
+export function runPlain([serviceName = "", methodName = "", ...words]: readonly string[]): Promise<void> {
+  return callAndPrint(parseCalledName(serviceName), methodName, words, {});
+}
+
+/** Calls a method with the arguments that `words` give, and prints its results. */
+export async function callAndPrint(
+  serviceName: string,
+  methodName: string,
+  words: readonly string[],
+  { timeoutMs, raw, tellerOf, routing = {} }: CallFlags,
+): Promise<void> {
+  const deadline = new Deadline(timeoutMs);
+  const service = await deadline.within(
+    connectService(serviceName, { ...deadline.options, routing }),
+    `connecting to ${serviceName}`,
+  );
+  try {
+    const prepared = Invocation.prepare(service, methodName, words);
+    const invocation = await deadline.within(prepared, `asking ${serviceName} for its types`);
+    await call(invocation, raw === true, { ...deadline.options, ...(tellerOf && { onAttempt: tellerOf(service) }) });
+  } catch (error) {
+    // A refusal by the method itself, or by a service that it calls, is not about its signature.
+    if (!(error instanceof CellError) || error.code !== "INVALID_ARGUMENT" || isAnswered(error)) throw error;
+    await (await import("./explain_refusal.ts")).explainRefusal(error, service, methodName);
+    process.exitCode = exitCodeOf(error);
+  } finally {
+    await service.close();
+  }
+}
+
+async function call(invocation: Invocation, raw: boolean, options: RemoteCallOptions): Promise<void> {
+  const { method, schema } = invocation;
+  const isVoid = method.result.kind === "undefined" && !method.resultStream;
+  const encode = (value: unknown): string | Uint8Array => {
+    if (raw && typeof value === "string") return `${value}\n`;
+    if (raw && value instanceof Uint8Array) return value;
+    return jsonText(toJson(value, method.result, schema.types)) + "\n";
+  };
+  const goesOn = method.resultStream === true || invocation.stdin === "calls";
+  if (goesOn || invocation.stdin === "stream") compileAsUsual();
+  const output = goesOn ? new StreamOutput() : undefined;
+  const take = (value: unknown): Promise<void> | void => {
+    if (isVoid) return;
+    return output === undefined ? printData(encode(value)) : output.writeData(encode(value));
+  };
+  if (invocation.stdin === "calls") await invocation.forEachInput(take, options);
+  else await invocation.once(take, options);
+  await output?.end();
+}

@@ -1,0 +1,30 @@
+import { COMMAND_SERVICE } from "../../lib/base/mod.ts";
+import { exampleWords } from "../../lib/schema/json/mod.ts";
+import type { RoleEntry } from "../../lib/service/role/mod.ts";
+import type { Schema } from "../../lib/schema/mod.ts";
+import { isAllowed, parseAccessList } from "../../lib/service/mod.ts";
+
+/** The facts about a service that its first example depends on. */
+export interface ExampleFacts {
+  readonly role?: RoleEntry;
+  /** Its `[cell.access] allow`. */
+  readonly allow?: readonly string[] | undefined;
+}
+
+/** A command line that calls a method with everything it requires. */
+export function exampleCall(service: string, method: string, schema: Schema): string {
+  return ["cell call", service, method, ...exampleWords(schema.methods[method]!, schema.types)].join(" ");
+}
+
+/**
+ * A hint for a service that has just started: the example of its role, else a call of its first method, else the tag
+ * of its first macro. Undefined where it has no methods, or commands may not call it.
+ */
+export function firstExample(service: string, schema: Schema, { role, allow }: ExampleFacts): string | undefined {
+  if (allow !== undefined && !isAllowed(parseAccessList(allow), COMMAND_SERVICE)) return undefined;
+  if (role?.example !== undefined && role.name === service) return role.example;
+  const names = Object.keys(schema.methods);
+  const first = names.find((name) => !schema.methods[name]!.macro);
+  if (first !== undefined) return exampleCall(service, first, schema);
+  return names.length === 0 ? undefined : `/** @expand ${service}.${names[0]} */ on an interface, then: cell expand`;
+}

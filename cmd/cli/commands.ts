@@ -1,0 +1,494 @@
+import type { CommandUnknownOpts } from "@commander-js/extra-typings";
+import type { RoleEntry } from "../../lib/service/role/mod.ts";
+import type { AnyCommand } from "./command.ts";
+
+/**
+ * What one operand of a command names, so that tab completion knows what to offer. "supervised" is a deployed service or
+ * the agent itself, "placed" one of these here or NODE/SERVICE, "discovered" a service anywhere in the cluster; nothing is
+ * known of a "word". A "source" is a file or a role, an "action" a command below this one, such as `put` of `cell kv`, and a
+ * "key" or "member" one of the store.
+ */
+export type Operand =
+  | "file"
+  | "source"
+  | "service"
+  | "deployed"
+  | "kept"
+  | "supervised"
+  | "count"
+  | "method"
+  | "argument"
+  | "reference"
+  | "shell"
+  | "new"
+  | "placed"
+  | "discovered"
+  | "token action"
+  | "token"
+  | "members action"
+  | "members operand"
+  | "node"
+  | "action"
+  | "key"
+  | "member"
+  | "event"
+  | "word";
+
+/** What a program is made of beside its commands. */
+export interface Program {
+  readonly version: string;
+  readonly roles: readonly RoleEntry[];
+}
+
+/** A file of cmd/: how the command is parsed and what it does. */
+export interface CommandModule {
+  command(program: Program): CommandUnknownOpts;
+}
+
+/** What is known of a command before its code is loaded. */
+export interface CommandEntry {
+  readonly name: string;
+  readonly group: "Services" | "Node" | "Cluster" | "Development" | "Roles";
+  /** What a newcomer needs has a line in `cell --help`; the others are named there and listed by `cell help commands`. */
+  readonly isEssential?: true;
+  /** As the help shows them. */
+  readonly usage: string;
+  readonly summary: string;
+  /** In order; the last one repeats when `operandsRepeat`. */
+  readonly operands: readonly Operand[];
+  readonly operandsRepeat?: true;
+  /** The process goes on when the action has returned, until nothing is left to do. */
+  readonly lingers?: true;
+  load(): Promise<CommandModule>;
+}
+
+/** Every command but those of roles, in the order of the help. This table is all that is loaded before a command is known. */
+export const COMMANDS: readonly CommandEntry[] = [
+  {
+    name: "run",
+    group: "Services",
+    isEssential: true,
+    usage: "run FILE",
+    summary: "serve what a file exports, or run a script",
+    operands: ["file"],
+    lingers: true,
+    load: () => import("../run/run.ts"),
+  },
+  {
+    name: "call",
+    group: "Services",
+    isEssential: true,
+    usage: "call SERVICE METHOD [ARG...]",
+    summary: "call a method",
+    operands: ["service", "method", "argument"],
+    operandsRepeat: true,
+    load: () => import("../call/call.ts"),
+  },
+  {
+    name: "deploy",
+    group: "Services",
+    isEssential: true,
+    usage: "deploy FILE|FOLDER",
+    summary: "keep instances of a service running",
+    operands: ["source"],
+    load: () => import("../deploy/deploy.ts"),
+  },
+  {
+    name: "ps",
+    group: "Services",
+    isEssential: true,
+    usage: "ps [SERVICE]",
+    summary: "list instances: state, calls, latency, memory",
+    operands: ["service"],
+    load: () => import("../observe/ps.ts"),
+  },
+  {
+    name: "logs",
+    group: "Services",
+    isEssential: true,
+    usage: "logs SERVICE",
+    summary: "show what a service prints",
+    operands: ["placed"],
+    load: () => import("../observe/logs.ts"),
+  },
+  {
+    name: "scale",
+    group: "Services",
+    usage: "scale SERVICE COUNT",
+    summary: "change how many instances run",
+    operands: ["deployed", "count"],
+    load: () => import("../deploy/scale.ts"),
+  },
+  {
+    name: "swap",
+    group: "Services",
+    usage: "swap SERVICE FILE|FOLDER",
+    summary: "replace a version without losing a call",
+    operands: ["deployed", "file"],
+    load: () => import("../deploy/swap.ts"),
+  },
+  {
+    name: "stop",
+    group: "Services",
+    usage: "stop SERVICE",
+    summary: "stop all instances, keep the service deployed",
+    operands: ["deployed"],
+    load: () => import("../deploy/stop.ts"),
+  },
+  {
+    name: "restart",
+    group: "Services",
+    usage: "restart SERVICE",
+    summary: "start every instance afresh, without a gap",
+    operands: ["supervised"],
+    load: () => import("../deploy/restart.ts"),
+  },
+  {
+    name: "rm",
+    group: "Services",
+    usage: "rm SERVICE",
+    summary: "stop a service and forget it",
+    operands: ["deployed"],
+    load: () => import("../deploy/rm.ts"),
+  },
+  {
+    name: "rollback",
+    group: "Services",
+    usage: "rollback SERVICE",
+    summary: "bring back an earlier release of a kept service",
+    operands: ["kept"],
+    load: () => import("../deploy/kept/rollback.ts"),
+  },
+  {
+    name: "move",
+    group: "Services",
+    usage: "move SERVICE FROM TO",
+    summary: "move a kept service to another node",
+    operands: ["kept", "node", "node"],
+    load: () => import("../deploy/kept/move.ts"),
+  },
+  {
+    name: "top",
+    group: "Services",
+    usage: "top [SERVICE]",
+    summary: "watch the instances live",
+    operands: ["service"],
+    load: () => import("../observe/top.ts"),
+  },
+  {
+    name: "publish",
+    group: "Services",
+    isEssential: true,
+    usage: "publish EVENT [FIELD...]",
+    summary: "publish an event to its handlers",
+    operands: ["event", "word"],
+    operandsRepeat: true,
+    load: () => import("../events/publish.ts"),
+  },
+  {
+    name: "events",
+    group: "Services",
+    usage: "events [dead|retry|drop]",
+    summary: "show events, their handlers and dead letters",
+    operands: ["action"],
+    load: () => import("../events/events.ts"),
+  },
+  {
+    name: "up",
+    group: "Node",
+    isEssential: true,
+    usage: "up",
+    summary: "start the agent that keeps services running",
+    operands: [],
+    load: () => import("../node/up.ts"),
+  },
+  {
+    name: "down",
+    group: "Node",
+    isEssential: true,
+    usage: "down",
+    summary: "stop the deployed services and the agent",
+    operands: [],
+    load: () => import("../node/down.ts"),
+  },
+  {
+    name: "status",
+    group: "Node",
+    usage: "status",
+    summary: "show the agent and the deployed services",
+    operands: [],
+    load: () => import("../observe/status.ts"),
+  },
+  {
+    name: "health",
+    group: "Node",
+    usage: "health",
+    summary: "say whether all is well, and if not why",
+    operands: [],
+    load: () => import("../observe/health.ts"),
+  },
+  {
+    name: "init",
+    group: "Node",
+    usage: "init",
+    summary: "lay out the home directory",
+    operands: [],
+    load: () => import("../node/init.ts"),
+  },
+  {
+    name: "nucleus",
+    group: "Node",
+    usage: "nucleus",
+    summary: "run the agent in the foreground",
+    operands: [],
+    load: () => import("../node/nucleus.ts"),
+  },
+  {
+    name: "worker",
+    group: "Node",
+    usage: "worker",
+    summary: "run an agent that has no other role",
+    operands: [],
+    load: async () => {
+      const { workerCommand } = await import("../node/nucleus.ts");
+      return { command: workerCommand };
+    },
+  },
+  {
+    name: "doctor",
+    group: "Node",
+    usage: "doctor",
+    summary: "check what this machine and home lack",
+    operands: [],
+    load: () => import("../node/doctor.ts"),
+  },
+  {
+    name: "backup",
+    group: "Node",
+    usage: "backup FILE",
+    summary: "save this node and its services in one file",
+    operands: ["file"],
+    load: () => import("../node/backup.ts"),
+  },
+  {
+    name: "restore",
+    group: "Node",
+    usage: "restore FILE",
+    summary: "bring back what a backup has",
+    operands: ["file"],
+    load: () => import("../node/restore.ts"),
+  },
+  {
+    name: "token",
+    group: "Cluster",
+    isEssential: true,
+    usage: "token create|ls|revoke",
+    summary: "let other machines join this one",
+    operands: ["token action", "token"],
+    load: () => import("../cluster/token.ts"),
+  },
+  {
+    name: "join",
+    group: "Cluster",
+    isEssential: true,
+    usage: "join TOKEN [HOST:PORT]",
+    summary: "make this machine a node of their cluster",
+    operands: ["word", "word"],
+    load: () => import("../cluster/join.ts"),
+  },
+  {
+    name: "members",
+    group: "Cluster",
+    usage: "members [ACTION NODE]",
+    summary: "list the nodes; remove, promote or demote one",
+    operands: ["members action", "members operand"],
+    load: () => import("../cluster/members.ts"),
+  },
+  {
+    name: "topology",
+    group: "Cluster",
+    usage: "topology",
+    summary: "show regions, nodes and instances as a tree",
+    operands: [],
+    load: () => import("../cluster/topology.ts"),
+  },
+  {
+    name: "discover",
+    group: "Cluster",
+    usage: "discover [SERVICE]",
+    summary: "list the instances in the cluster",
+    operands: ["discovered"],
+    load: () => import("../cluster/discover.ts"),
+  },
+  {
+    name: "rtt",
+    group: "Cluster",
+    usage: "rtt [NODE] [NODE]",
+    summary: "estimate the round trip between nodes",
+    operands: ["node", "node"],
+    load: () => import("../cluster/rtt.ts"),
+  },
+  {
+    name: "drain",
+    group: "Cluster",
+    usage: "drain NODE",
+    summary: "move all kept services off a node",
+    operands: ["node"],
+    load: () => import("../deploy/kept/drain.ts"),
+  },
+  {
+    name: "leave",
+    group: "Cluster",
+    usage: "leave",
+    summary: "say goodbye to the other nodes",
+    operands: [],
+    load: () => import("../cluster/leave.ts"),
+  },
+  {
+    name: "secret",
+    group: "Cluster",
+    usage: "secret set|ls|rm SERVICE",
+    summary: "give a kept service passwords and keys",
+    operands: ["action"],
+    load: () => import("../deploy/secret/secret.ts"),
+  },
+  {
+    name: "kv",
+    group: "Cluster",
+    usage: "kv put|get|del|ls|watch|txn",
+    summary: "keep keys that several machines agree on",
+    operands: ["action"],
+    load: () => import("../store/kv/kv.ts"),
+  },
+  {
+    name: "lock",
+    group: "Cluster",
+    usage: "lock NAME -- COMMAND...",
+    summary: "run a command that runs only once at a time",
+    operands: ["word", "file"],
+    operandsRepeat: true,
+    load: () => import("../store/lock.ts"),
+  },
+  {
+    name: "describe",
+    group: "Development",
+    isEssential: true,
+    usage: "describe SERVICE|FILE",
+    summary: "show methods, types and docs",
+    operands: ["reference"],
+    load: () => import("../project/describe.ts"),
+  },
+  {
+    name: "check",
+    group: "Development",
+    isEssential: true,
+    usage: "check FILE...",
+    summary: "check types, and calls of services as they run",
+    operands: ["file"],
+    operandsRepeat: true,
+    load: () => import("../project/check.ts"),
+  },
+  {
+    name: "expand",
+    group: "Development",
+    usage: "expand [FILE...]",
+    summary: "apply the macros that types name with @expand",
+    operands: ["file"],
+    operandsRepeat: true,
+    load: () => import("../project/expand.ts"),
+  },
+  {
+    name: "diff",
+    group: "Development",
+    usage: "diff OLD NEW",
+    summary: "show what a change of types breaks",
+    operands: ["reference", "reference"],
+    load: () => import("../project/diff.ts"),
+  },
+  {
+    name: "generate",
+    group: "Development",
+    isEssential: true,
+    usage: "generate SERVICE",
+    summary: "write a client in Python, Go, Rust and more",
+    operands: ["reference"],
+    load: () => import("../project/generate.ts"),
+  },
+  {
+    name: "test",
+    group: "Development",
+    usage: "test [FILE...]",
+    summary: "run tests, with mocks of other services",
+    operands: ["file"],
+    operandsRepeat: true,
+    load: () => import("../project/run_tests.ts"),
+  },
+  {
+    name: "new",
+    group: "Development",
+    usage: "new NAME",
+    summary: "start a service that every editor type-checks",
+    operands: ["new"],
+    load: () => import("../project/new.ts"),
+  },
+  {
+    name: "bench",
+    group: "Development",
+    usage: "bench SERVICE METHOD [ARG...]",
+    summary: "measure latency and throughput of a method",
+    operands: ["service", "method", "argument"],
+    operandsRepeat: true,
+    load: () => import("../call/bench.ts"),
+  },
+  {
+    name: "route",
+    group: "Development",
+    usage: "route SERVICE [METHOD ARG...]",
+    summary: "show which instances get the calls, and why",
+    operands: ["service", "method", "argument"],
+    operandsRepeat: true,
+    load: () => import("../call/route.ts"),
+  },
+  {
+    name: "registry",
+    group: "Development",
+    usage: "registry ACTION",
+    summary: "publish, find and install signed services",
+    operands: ["action"],
+    load: () => import("../registry/registry.ts"),
+  },
+  {
+    name: "completions",
+    group: "Development",
+    usage: "completions bash|zsh|fish",
+    summary: "print tab completion for a shell",
+    operands: ["shell"],
+    load: () => import("./completions.ts"),
+  },
+];
+
+/** Commands below that of a role, by its name. */
+const ROLE_ACTIONS: { readonly [role: string]: () => Promise<(program: Program) => AnyCommand[]> } = {
+  consensus: async () => (await import("../store/consensus/actions.ts")).actions,
+  dht: async () => (await import("../dht/actions.ts")).actions,
+  gateway: async () => (await import("../gateway/actions.ts")).actions,
+};
+
+/** Every command of a program. */
+export function commandsOf({ roles }: Pick<Program, "roles">): readonly CommandEntry[] {
+  return [
+    ...COMMANDS,
+    ...roles.map((role): CommandEntry => ({
+      name: role.name,
+      group: "Roles",
+      usage: role.name,
+      summary: role.summary,
+      operands: ["action"],
+      load: async () => {
+        const { roleCommand } = await import("./role_command.ts");
+        const actions = await ROLE_ACTIONS[role.name]?.();
+        return { command: (program) => roleCommand(role, actions?.(program) ?? []) };
+      },
+    })),
+  ];
+}

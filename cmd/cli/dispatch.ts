@@ -1,0 +1,61 @@
+import type { Program } from "./commands.ts";
+import { postponeCompiling } from "./jit_policy.ts";
+import { noteHome } from "./note_home.ts";
+
+/** What the binary starts itself with; not for people, and in no help. */
+const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {
+  __bridge: () => import("../hidden/bridge.ts"),
+  __build: () => import("../hidden/build_apart.ts"),
+  __complete: () => import("../hidden/complete.ts"),
+  __confine: () => import("../hidden/confine.ts"),
+  __expand: () => import("../hidden/expand_for_parent.ts"),
+  __macros: () => import("../hidden/bundle_macros.ts"),
+  __schema: () => import("../hidden/cache_schema.ts"),
+  __serve: () => import("../hidden/serve_watched.ts"),
+  __trial: () => import("../hidden/trial.ts"),
+  __worker: () => import("../hidden/worker.ts"),
+};
+
+/** Those of them that go on when their own part is done. */
+const LINGERING: ReadonlySet<string> = new Set(["__serve", "__worker"]);
+
+/**
+ * Runs the command that the first argument names, and ends the process with its exit code. The list of commands, the parser
+ * and the reports of errors are loaded when they are needed: a service begins here, too, and keeps what it has loaded.
+ */
+export async function dispatch(program: Program, name: string | undefined, args: string[]): Promise<void> {
+  try {
+    const lingers = await run(program, name, args);
+    if (lingers) return;
+  } catch (thrown) {
+    (await import("./exit_with_error.ts")).exitWithError(thrown, program, name);
+  }
+  process.exit();
+}
+
+/** True when the process goes on after the command's own part is done. */
+async function run(program: Program, name: string | undefined, args: string[]): Promise<boolean> {
+  if (name !== undefined && Object.hasOwn(HIDDEN, name)) {
+    await (await HIDDEN[name]!()).main(args, program);
+    return LINGERING.has(name);
+  }
+  // A script gets its arguments as under any other runtime.
+  if (name !== "run" && args.some((word) => word.includes("\uFFFD"))) {
+    (await import("./lost_letters.ts")).refuseLostLetters(args.length + 1);
+  }
+  if (name === "call") postponeCompiling();
+  // A command without options needs no parser. Loading it takes a tenth of a call's time, and a tenth of a service's memory.
+  const isPlain = !args.some((word) => word.startsWith("-"));
+  if (isPlain && name === "call" && args.length >= 2) {
+    await noteHome();
+    await (await import("../call/call_and_print.ts")).runPlain(args);
+    return false;
+  }
+  const [file, ...scriptArgs] = args;
+  if (isPlain && name === "run" && file !== undefined) {
+    await noteHome();
+    await (await import("../run/serve_file.ts")).serveFile(file, { args: scriptArgs });
+    return true;
+  }
+  return await (await import("./run_listed.ts")).runListed(program, name, args);
+}

@@ -1,0 +1,70 @@
+import { CommanderError } from "@commander-js/extra-typings";
+import type { AnyCommand } from "./command.ts";
+import { EXIT } from "./exit_code.ts";
+import { didYouMeanWord } from "./meant_word.ts";
+import { printLines } from "../terminal/stdout.ts";
+import { UsageError } from "./usage_error.ts";
+
+/** Parses the arguments and runs the command's action. Throws UsageError when they do not fit the command. */
+export async function parse(command: AnyCommand, args: readonly string[]): Promise<void> {
+  const names = command.commands.map((action) => action.name());
+  const [first = ""] = args;
+  const action = names.includes(first) ? first : undefined;
+  if (names.length > 0 && action === undefined && isWord(first)) {
+    throw new UsageError(`expected ${names.join(", ")}; found "${first}".${didYouMeanWord(first, names)}`);
+  }
+  const help: string[] = [];
+  for (const one of withActions(command)) {
+    one.options.forEach(nameInErrors);
+    one.configureOutput({ writeOut: (text) => help.push(text.trimEnd()) });
+  }
+  try {
+    await command.parseAsync(args, { from: "user" });
+  } catch (error) {
+    if (error instanceof UsageError && action !== undefined) throw new UsageError(error.message, action);
+    if (!(error instanceof CommanderError)) throw error;
+    if (error.exitCode === EXIT.ok) return await printLines(help);
+    if (error.code === "commander.help") throw new UsageError(`what shall it do? ${names.join(", ")}`);
+    const about = command.commands.find((one) => one.name() === action) ?? command;
+    throw new UsageError(inOurWords(error, about), action);
+  }
+}
+
+/** A command and all commands below it. */
+function withActions(command: AnyCommand): AnyCommand[] {
+  return [command, ...command.commands.flatMap(withActions)];
+}
+
+/** What the parser says, with what was likely meant, or with the arguments that the command takes. */
+function inOurWords({ code, message }: CommanderError, command: AnyCommand): string {
+  const text = message.replace(/^error: /, "").replace(/\n\(Did you mean (.*)\?\)$/, ". Did you mean $1?");
+  const [, word, choices] = /^command-argument value '(.*)' is invalid .*Allowed choices are (.*)\.$/s.exec(text) ?? [];
+  if (word !== undefined && choices !== undefined) {
+    return `there is no "${word}" here. Allowed choices are ${choices}.${didYouMeanWord(word, choices.split(", "))}`;
+  }
+  const isCount = code === "commander.missingArgument" || code === "commander.excessArguments";
+  if (!isCount) return text;
+  const usage = command.registeredArguments.reduce(
+    (line, argument) => line.replace(`<${argument.name()}>`, argument.argChoices?.join("|") ?? "$&"),
+    command.createHelp().commandUsage(command).replace(" [options]", ""),
+  );
+  return `${text.replace(/\.$/, "")}. Write \`${usage}\``;
+}
+
+/** Lets what an option says of its value begin with the option's name. */
+function nameInErrors(option: AnyCommand["options"][number]): void {
+  const { parseArg, long } = option;
+  if (parseArg === undefined || long == null) return;
+  option.parseArg = <T>(value: string, previous: T): T => {
+    try {
+      return parseArg(value, previous);
+    } catch (error) {
+      if (!(error instanceof UsageError) || error.message.startsWith(long)) throw error;
+      throw new UsageError(`${long}: ${error.message}`);
+    }
+  };
+}
+
+function isWord(text: string): boolean {
+  return text !== "" && !text.startsWith("-");
+}

@@ -1,0 +1,52 @@
+import { CellError, errorCode, jsonText } from "../../lib/base/mod.ts";
+import { toJson } from "../../lib/schema/json/mod.ts";
+import { effectiveUserId } from "../../lib/host/sys/mod.ts";
+import { describeUser } from "../../lib/host/file_trust/mod.ts";
+import { stderrStyle } from "../terminal/color.ts";
+import { isAnswered } from "./exit_code.ts";
+import { OutcomeError } from "./outcome_error.ts";
+import { say } from "../terminal/stderr.ts";
+import { UsageError } from "./usage_error.ts";
+
+/** More of an error's data than this is cut off on the terminal. */
+const DATA_CHARACTERS_MAX = 2000;
+/** What an error looks like whose message needs no code in front to be understood. */
+const PLAIN_CODES = new Set(["UNKNOWN", "INVALID_ARGUMENT", "NOT_FOUND", "ALREADY_EXISTS"]);
+
+/** Says on stderr what went wrong. A defect of ours comes with its stack. */
+export function reportError(error: unknown, command?: string): void {
+  const style = stderrStyle();
+  for (const line of describeError(error, command)) {
+    say(line.startsWith("error: ") ? style.red("error:") + line.slice("error:".length) : style.dim(line));
+  }
+}
+
+/** The lines that `reportError` prints, without colours. */
+export function describeError(error: unknown, command?: string): string[] {
+  if (error instanceof UsageError) {
+    const words = ["cell", command, error.action].filter((word) => word !== undefined);
+    return [`error: ${error.message}`, `See \`${words.join(" ")} --help\`.`];
+  }
+  if (error instanceof OutcomeError) return [`error: ${error.message}`];
+  if (error instanceof CellError) {
+    const code = PLAIN_CODES.has(error.code) ? "" : `${error.code}: `;
+    return [`error: ${code}${error.message}`, ...(isAnswered(error) ? dataLines(error.data) : [])];
+  }
+  if (error instanceof Error && "syscall" in error) {
+    if (error.syscall === "uv_cwd" && errorCode(error) === "ENOENT") {
+      return ['error: the working folder was removed. Change to another one, or to its successor: cd "$PWD"'];
+    }
+    const user = errorCode(error) === "EACCES" ? `; this command runs as ${describeUser(effectiveUserId())}` : "";
+    return [`error: ${error.message}${user}`];
+  }
+  return [`error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`];
+}
+
+/** What a method attached to its error, as one line of JSON. The data of our own errors is for programs. */
+function dataLines(data: unknown): string[] {
+  if (data === undefined || data === null) return [];
+  const text = jsonText(toJson(data, { kind: "unknown" }, {}));
+  if (text === "{}") return [];
+  const cut = text.length > DATA_CHARACTERS_MAX ? `${text.slice(0, DATA_CHARACTERS_MAX)}...` : text;
+  return [`data: ${cut}`];
+}

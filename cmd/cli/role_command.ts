@@ -1,0 +1,51 @@
+import { CellError } from "../../lib/base/mod.ts";
+import { hostRole, type RoleEntry, roleSchema } from "../../lib/service/role/mod.ts";
+import { drainOnSignals } from "../../lib/service/mod.ts";
+import { type AnyCommand, createCommand } from "./command.ts";
+import { addRoleOptions, roleVariables } from "../options/role_options.ts";
+import { announce, endWith } from "../run/served.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { UsageError } from "./usage_error.ts";
+
+/** `cell ROLE`. `actions` are commands below it, such as `cell consensus status`. */
+export function roleCommand(entry: RoleEntry, actions: readonly AnyCommand[]): AnyCommand {
+  const { name: role, summary } = entry;
+  const command = createCommand(role, {
+    description: `Run the role ${role} in the foreground: ${summary}.`,
+    examples: entry.helpExamples ?? [
+      [`cell ${role}`, "until SIGTERM or Ctrl-C"],
+      [`cell deploy ${role}`, "the agent keeps it running"],
+      [`cell deploy ${role} -i 3`, "three of them"],
+      [`cell describe ${role}`, "its methods, while it runs"],
+    ],
+  })
+    .helpCommand(false)
+    .option("-n, --name <name>", `the service's name (default: ${role})`, parseServiceName)
+    .enablePositionalOptions()
+    .action(async ({ name = role, ...given }) => {
+      const log = (line: string): void => say(line);
+      const schema = await roleSchema(entry, name);
+      const env = { ...process.env, ...roleVariables(entry, given) };
+      const service = await hostRole(await entry.load(), { schema, log, env }).catch((error: unknown) => {
+        throw forCommand(error, entry);
+      });
+      drainOnSignals(service, log);
+      announce(service, { role: entry });
+      await endWith(service, log);
+    });
+  addRoleOptions(command, entry);
+  for (const action of actions) command.addCommand(action);
+  return command;
+}
+
+/** A wrong value of an option is wrong usage. And a role has no file that `cell swap` could take. */
+function forCommand(error: unknown, { name: role, options = [] }: RoleEntry): unknown {
+  if (!(error instanceof CellError)) return error;
+  const { code, message, data } = error;
+  if (code === "INVALID_ARGUMENT" && options.some(({ variable }) => message.includes(variable))) {
+    return new UsageError(message);
+  }
+  const swap = `cell swap ${role} FILE`;
+  return message.includes(swap) ? new CellError(code, message.replace(swap, `cell deploy ${role}`), { data }) : error;
+}

@@ -1,0 +1,28 @@
+import type { Program } from "./commands.ts";
+
+/**
+ * Picks the command from the arguments and loads only that one: `cell --version` starts as fast as a program that does
+ * nothing, and a running service carries no code of the other commands.
+ */
+export async function runProgram(program: Program): Promise<void> {
+  const [first, ...rest] = process.argv.slice(2);
+  try {
+    if (first === "--version" || first === "-V" || first === "-v") {
+      const line = `cell ${program.version}\n`;
+      // Only after a failure is the writer loaded that tells a full disk from a reader that has gone.
+      await Bun.write(Bun.stdout, line).catch(async () => (await import("../terminal/stdout.ts")).print(line));
+    } else if (first === "--help" || first === "-h" || (first === "help" && rest.length === 0)) {
+      const [{ helpText }, { stdoutStyle }, { printLines }] = await Promise.all([
+        import("./help.ts"),
+        import("../terminal/color.ts"),
+        import("../terminal/stdout.ts"),
+      ]);
+      await printLines([helpText(program.version, stdoutStyle())]);
+    } else {
+      const { dispatch } = await import("./dispatch.ts");
+      await dispatch(program, first, rest);
+    }
+  } catch (thrown) {
+    (await import("./exit_with_error.ts")).exitWithError(thrown, program, first);
+  }
+}

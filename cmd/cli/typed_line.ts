@@ -1,0 +1,77 @@
+import type { ShellQuote } from "../../lib/schema/json/mod.ts";
+
+/** What stands between quotes, up to the closing one; `$'` and `"` know backslashes. */
+const INSIDE: Record<Exclude<ShellQuote, "">, RegExp> = {
+  "'": /[^']*/y,
+  '"': /(?:[^"\\]|\\[^]?)*/y,
+  "$'": /(?:[^'\\]|\\[^]?)*/y,
+};
+const OPENING = /\$?["']/y;
+const ESCAPES: Record<string, string> = { n: "\n", t: "\t", r: "\r", a: "\x07", b: "\b", e: "\x1b", f: "\f", v: "\v" };
+
+/** A command line up to the cursor, as bash reads it. */
+export interface TypedLine {
+  /** As the program would get them; the last one, which is being typed, may be empty. */
+  words: string[];
+  /** So many characters of the last word stay: bash replaces what stands behind them. */
+  kept: number;
+  /** The quote that is open at the cursor. What bash replaces begins behind it. */
+  quote: ShellQuote;
+}
+
+/**
+ * Reads a line of which bash completes the last word. `breaks` are its COMP_WORDBREAKS: of a word without an open quote it
+ * replaces what stands behind the last of them that is not quoted.
+ */
+export function readTypedLine(line: string, breaks = ""): TypedLine {
+  const words: string[] = [];
+  let word: string | undefined;
+  let kept = 0;
+  for (let index = 0; index < line.length;) {
+    const opening = matchAt(OPENING, line, index);
+    const character = line[index]!;
+    if (opening !== "") {
+      const quote = (opening === '$"' ? '"' : opening) as Exclude<ShellQuote, "">;
+      const start = index + opening.length;
+      const inside = matchAt(INSIDE[quote], line, start);
+      index = start + inside.length + 1;
+      if (index > line.length) {
+        return { words: [...words, (word ?? "") + unquoted(inside, quote)], kept: word?.length ?? 0, quote };
+      }
+      word = (word ?? "") + unquoted(inside, quote);
+    } else if (character === "\\") {
+      word = (word ?? "") + (line[index + 1] ?? "");
+      index += 2;
+    } else if (" \t\n".includes(character)) {
+      if (word !== undefined) words.push(word);
+      word = undefined;
+      kept = 0;
+      index++;
+    } else {
+      word = (word ?? "") + character;
+      if (breaks.includes(character)) kept = word.length;
+      index++;
+    }
+  }
+  return { words: [...words, word ?? ""], kept, quote: "" };
+}
+
+function matchAt(pattern: RegExp, text: string, index: number): string {
+  pattern.lastIndex = index;
+  return pattern.exec(text)?.[0] ?? "";
+}
+
+function unquoted(text: string, quote: Exclude<ShellQuote, "">): string {
+  if (quote === "'") return text;
+  if (quote === '"') {
+    return text.replace(/\\([$`"\\]|\n|$)/g, (_, escaped: string) => (escaped === "\n" ? "" : escaped));
+  }
+  // Where several names fit, bash inserts what they have in common, which may end in the middle of an escape.
+  return text.replace(
+    /((?:\\x[\da-fA-F]{2})+)|\\x[\da-fA-F]?$|\\([^]?)/g,
+    (_, bytes?: string, escaped = "") =>
+      bytes === undefined
+        ? ESCAPES[escaped] ?? escaped
+        : new TextDecoder().decode(Uint8Array.fromHex(bytes.replaceAll("\\x", "")), { stream: true }),
+  );
+}

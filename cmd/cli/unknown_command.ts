@@ -1,0 +1,35 @@
+import { servedNames } from "../../lib/host/home/mod.ts";
+import type { CommandEntry } from "./commands.ts";
+import { didYouMeanWord } from "./meant_word.ts";
+import { UsageError } from "./usage_error.ts";
+
+/** What may stand in a command's place. */
+const OPTIONS = ["--help", "--version"];
+
+/** The error for a first word that is no command, with what was likely meant. `args` are the words behind it. */
+export function unknownCommand(
+  name: string,
+  args: readonly string[],
+  commands: readonly CommandEntry[],
+  topics: readonly string[] = [],
+): UsageError {
+  if (/\.[cm]?[jt]sx?$/.test(name)) return new UsageError(`"${name}" is a file. Did you mean \`cell run ${name}\`?`);
+  if (name.startsWith("-")) {
+    return new UsageError(`there is no option "${name}".${didYouMeanWord(name, OPTIONS)}`);
+  }
+  const [next = "METHOD"] = args;
+  const owner = commands.find((entry) => entry.name === next && actionsOf(entry).includes(name));
+  const line = owner !== undefined
+    ? `cell ${next} ${name}`
+    : servedNames().includes(name)
+    ? `cell call ${name} ${next}`
+    : undefined;
+  const names = [...commands.map((entry) => entry.name), "help", ...OPTIONS, ...topics];
+  const advice = line === undefined ? didYouMeanWord(name, names) : ` Did you mean \`${line}\`?`;
+  return new UsageError(`there is no command "${name}".${advice}`);
+}
+
+/** `create`, `ls` and `revoke` of `token create|ls|revoke`. */
+function actionsOf({ name, usage }: CommandEntry): string[] {
+  return usage.slice(name.length).match(/\b[a-z]+\b/g) ?? [];
+}

@@ -1,0 +1,154 @@
+import { Option } from "@commander-js/extra-typings";
+import type { CatalogInstance } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { CellError, didYouMean } from "../../lib/base/mod.ts";
+import { stdoutStyle, type Style } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { parseKeyText } from "../dht/open_dht.ts";
+import { formatRtt } from "./estimate_text.ts";
+import { formatLoad, styleHealth } from "./instance_health.ts";
+import { placeText } from "./members.ts";
+import { pollValues, watchValues } from "./poll_values.ts";
+import { traceHome, traceSearch } from "./search_trace.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { stdoutWidth } from "../terminal/terminal.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { watchFrames } from "../terminal/watch_frames.ts";
+
+const COLUMNS: readonly Column[] = [
+  { title: "SERVICE", align: "left", leftOut: 1 },
+  { title: "INSTANCE", align: "left" },
+  { title: "NODE", align: "left" },
+  { title: "REGION", align: "left", leftOut: 3 },
+  { title: "SPECIES", align: "left", leftOut: 2 },
+  { title: "HEALTH", align: "left" },
+  { title: "LOAD", align: "right", leftOut: 4 },
+];
+const RTT_COLUMN: Column = { title: "RTT", align: "right" };
+const ENDPOINTS_COLUMN: Column = { title: "ENDPOINTS", align: "left" };
+
+/** An instance as it is printed. With `--near` it has an estimate, which is null without coordinates. */
+export interface Discovered extends Omit<CatalogInstance, "rttMs"> {
+  estimatedMs?: number | null;
+  error?: number | null;
+}
+
+/** `cell discover` */
+export function command(): AnyCommand {
+  return createCommand("discover", {
+    description: "List the instances in the cluster that can be called, where and how they are.",
+    examples: [
+      ["cell discover", "all of them, of every node"],
+      ["cell discover hello --watch", "those of one service, live"],
+      ["cell discover hello --near paris", "the nearest to a node first"],
+      ["cell discover --cluster KEY hello", "a public one of another cluster"],
+    ],
+    notes: "A call goes to the nearest that has room; `cell route` shows which that is.\n" +
+      "What sleeps is not listed, and woken by a call. A restricted service answers\n" +
+      "only to those in its [cell.access].",
+  })
+    .argument("[name]", "only this service", parseServiceName)
+    .option("--wide", "also show where they listen, in the order of trying")
+    .option("--near <node>", "sort by the estimated round trip from this node")
+    .option("-w, --watch", "go on showing them as they change")
+    .addOption(
+      new Option("--cluster <key>", "look in the DHT for a service of this cluster: ed25519:...")
+        .argParser(parseKeyText).conflicts(["watch", "near"]),
+    )
+    .option("--json", "print an array; with --watch a line for each change")
+    .action(async (service, { wide, near, watch, cluster, json }) => {
+      if (cluster !== undefined) {
+        if (service === undefined) throw new UsageError("--cluster: which service? The DHT cannot list them");
+        const { discoverForeign } = await import("./discover_foreign.ts");
+        return await discoverForeign({ service, cluster }, json === true);
+      }
+      traceHome();
+      await using nucleus = await connectNucleus();
+      await traceSearch(nucleus);
+      const lines = (found: readonly Discovered[], width: number | undefined, style: Style): string[] =>
+        discoverLines(found, wide === true, width, style);
+      if (watch) {
+        // Estimates change while the catalog does not.
+        const values = near === undefined
+          ? watchValues(async function* () {
+            for await (const found of nucleus.watch(service)) yield withoutRtt(found);
+          })
+          : pollValues(async () => await sortedNear(nucleus, await nucleus.discover(service), near, "member"));
+        const changeKey = (found: readonly Discovered[]): string => JSON.stringify(found);
+        return await watchFrames({ values, lines, changeKey, asJson: json === true });
+      }
+      const found = await nucleus.discover(service);
+      if (found.length === 0 && service !== undefined) found.push(...await sleepingOrNew(nucleus, service));
+      const shown = near === undefined ? withoutRtt(found) : await sortedNear(nucleus, found, near, "source");
+      if (json) return await printJson(shown);
+      if (found.length === 0) {
+        return say("no instance in the cluster can be called; `cell deploy FILE` starts a service");
+      }
+      await printLines(lines(shown, stdoutWidth(), stdoutStyle()));
+      if (shown.some(({ estimatedMs }) => estimatedMs === null)) say("-: no estimate; `cell rtt NODE NODE` says why");
+    });
+}
+
+/** What `cell discover` prints. */
+export function discoverLines(
+  found: readonly Discovered[],
+  isWide: boolean,
+  width: number | undefined,
+  style: Style,
+): string[] {
+  const isNear = found.some(({ estimatedMs }) => estimatedMs !== undefined);
+  const columns = [...COLUMNS, ...(isNear ? [RTT_COLUMN] : []), ...(isWide ? [ENDPOINTS_COLUMN] : [])];
+  const rows = found.map((instance) => row(instance, style));
+  return titledTable(columns, rows, style, isWide ? undefined : width);
+}
+
+/** The agent's own estimates are for callers. */
+function withoutRtt(found: readonly CatalogInstance[]): Discovered[] {
+  return found.map(({ rttMs: _, ...instance }) => instance);
+}
+
+/** Sorted by nearness to a node. A watch takes any `member`, since it goes on while that node has no coordinate. */
+async function sortedNear(
+  nucleus: NucleusClient,
+  found: readonly CatalogInstance[],
+  node: string,
+  find: "member" | "source",
+): Promise<Discovered[]> {
+  const atlas = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).Atlas.of(nucleus);
+  return atlas.nearest(withoutRtt(found), atlas[find](node)).map(({ instance, estimate }) => ({
+    ...instance,
+    estimatedMs: estimate?.rttMs ?? null,
+    error: estimate?.error ?? null,
+  }));
+}
+
+function row(found: Discovered, style: Style): string[] {
+  const { service, instance, node, species, load, endpoints, estimatedMs } = found;
+  return [
+    service,
+    instance,
+    node,
+    placeText(found),
+    species,
+    styleHealth(found, style),
+    formatLoad(load),
+    ...(estimatedMs === undefined ? [] : [formatRtt(estimatedMs)]),
+    endpoints.join(" "),
+  ];
+}
+
+/**
+ * Of a service without instances: none when it is deployed here and sleeps or is stopped, and those that have come
+ * since. Throws NOT_FOUND, with near names, where it is neither.
+ */
+async function sleepingOrNew(nucleus: NucleusClient, service: string): Promise<CatalogInstance[]> {
+  const [{ services }, all] = await Promise.all([nucleus.status(), nucleus.discover()]);
+  const come = all.filter((instance) => instance.service === service);
+  if (come.length > 0 || services.some(({ name }) => name === service)) return come;
+  const names = new Set([...services.map(({ name }) => name), ...all.map((instance) => instance.service)]);
+  const message = `no instance of a service named ${service} is known in the cluster.${didYouMean(service, names)}`;
+  throw new CellError("NOT_FOUND", message);
+}

@@ -1,0 +1,13 @@
+import type { CatalogInstance } from "../../lib/service/agent_api/mod.ts";
+import type { Style } from "../terminal/color.ts";
+import { styleState } from "../terminal/state_color.ts";
+
+/** How an instance does, in the colour of how much it wants attention. */
+export function styleHealth({ health, isSilent }: Pick<CatalogInstance, "health" | "isSilent">, style: Style): string {
+  return styleState(isSilent ? "silent" : health, style);
+}
+
+/** How busy an instance is: `0%`, `37%`, `100%`. */
+export function formatLoad(load: number): string {
+  return `${Math.round(Math.min(1, Math.max(0, load)) * 100)}%`;
+}

@@ -1,0 +1,180 @@
+import { Argument } from "@commander-js/extra-typings";
+import { type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { SECOND } from "../../lib/base/mod.ts";
+import { stdoutStyle, type Style } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { formatDuration, parseDuration } from "../options/duration_text.ts";
+import { MEMBERS_ACTIONS } from "./members_actions.ts";
+import { networkNotes } from "../node/network_notes.ts";
+import { pollValues } from "./poll_values.ts";
+import { styleState } from "../terminal/state_color.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { stdoutWidth } from "../terminal/terminal.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
+import { watchFrames } from "../terminal/watch_frames.ts";
+
+const COLUMNS: readonly Column[] = [
+  { title: "NAME", align: "left" },
+  { title: "ID", align: "left", leftOut: 2 },
+  { title: "STATE", align: "left" },
+  { title: "ADDRESS", align: "left", leftOut: 5 },
+  { title: "REGION", align: "left", leftOut: 4 },
+  { title: "VERSION", align: "left", leftOut: 1 },
+  { title: "INSTANCES", align: "right", leftOut: 6 },
+  { title: "SINCE", align: "right", leftOut: 3 },
+];
+
+/** Workers that are restarted meanwhile are waited for. */
+const WAIT_MS = 30 * SECOND;
+
+const WHICH_NODE = "which node? `cell members` lists them";
+const MISSING = {
+  remove: WHICH_NODE,
+  promote: WHICH_NODE,
+  demote: "which holder? `cell members holders` lists them",
+  recovery: "which file is the key to be written to? - prints it",
+};
+
+type Action = typeof MEMBERS_ACTIONS[number]["value"];
+
+interface MembersOptions {
+  watch?: true | undefined;
+  json?: true | undefined;
+  recovery?: string | undefined;
+  wait?: number | undefined;
+}
+
+/** `cell members` */
+export function command(program: Program): AnyCommand {
+  return createCommand("members", {
+    description: "List the nodes of the cluster as this node sees them, take a node's right to be one away, " +
+      "or choose the holders: the keys that admit, remove and renew nodes.",
+    examples: [
+      ["cell members", "* is this node, + is a holder"],
+      ["cell members --watch", "live"],
+      ["cell members --json | jq -r '.[].name'", "only the names"],
+      ["cell members remove pi-kitchen", "lost or stolen: cut it off"],
+      ["cell members promote vps", "vps admits nodes, too"],
+      ["cell members demote vps", "take its key back"],
+      ["cell members recovery key", "a holder on paper; - prints it"],
+      ["cell members remove pi --recovery key", "outvote a stolen holder"],
+      ["cell members holders", "who promoted whom; open votes"],
+    ],
+    notes: "A suspect node does not answer and is asked through others; then it has failed.\n" +
+      "SINCE: how long in its state. REGION has the zone after a slash. A node that\n" +
+      "was removed can join again only with a new token.\n\n" +
+      "A holder is demoted by itself, by one that promoted it, directly or not, or by\n" +
+      "more than half of all holders: each runs the same command within a day. A node\n" +
+      "that is no holder asks one that has it among its managers.",
+  })
+    .addArgument(new Argument("[action]", "what to do").choices(MEMBERS_ACTIONS.map(({ value }) => value)))
+    .argument("[node]", "its name or id; for recovery, the new file")
+    .option("-w, --watch", "go on showing them as they change")
+    .option("--json", "print an array of objects; with --watch one line for each change")
+    .option("--recovery <file>", "sign with this recovery key; - reads it from stdin")
+    .option("--wait <duration>", "promote, recovery: for outdated agents and workers (default: 30s)", parseDuration)
+    .action(async (action, node, options) => {
+      const { watch, json } = options;
+      assertFits(action, node, options);
+      if (action === "remove") return await remove(program, node!, options.recovery);
+      if (action !== undefined) return await act(action, node!, options);
+      if (!watch) {
+        await using nucleus = await connectNucleus();
+        const members = await nucleus.members();
+        if (json) return await printJson(members);
+        await printLines(memberLines(members, stdoutWidth(), stdoutStyle()));
+        const notes = networkNotes(await nucleus.status());
+        if (notes.length === 0 && members.length === 1) notes.push(aloneAdvice(members[0]!));
+        for (const note of notes) say(note);
+        return;
+      }
+      await using nucleus = await connectNucleus();
+      const values = pollValues(() => nucleus.members());
+      await watchFrames({ values, lines: memberLines, changeKey, asJson: json === true });
+    });
+}
+
+function aloneAdvice({ isAuthority }: Member): string {
+  return isAuthority
+    ? "no other node; `cell token create` lets one join"
+    : "no other node is seen from here; `cell join` comes back to the cluster, `cell join TOKEN` goes into another";
+}
+
+/** Throws UsageError for an operand or an option that the action has no use for, or lacks. */
+function assertFits(action: Action | undefined, node: string | undefined, options: MembersOptions): void {
+  const { watch, json, recovery, wait } = options;
+  if (wait !== undefined && action !== "promote" && action !== "recovery") {
+    throw new UsageError("--wait belongs to cell members promote and recovery");
+  }
+  if (action === undefined || action === "holders") {
+    if (recovery !== undefined) throw new UsageError("--recovery belongs to remove, promote, demote and recovery");
+    if (action === "holders" && (node ?? watch) !== undefined) {
+      throw new UsageError("cell members holders takes neither a node nor --watch");
+    }
+  } else if (node === undefined || node === "") throw new UsageError(MISSING[action]);
+  else if (watch ?? json) {
+    throw new UsageError(`cell members ${action} prints no list: it has neither --watch nor --json`);
+  }
+}
+
+async function act(
+  action: Exclude<Action, "remove">,
+  operand: string,
+  { json, recovery, wait }: MembersOptions,
+): Promise<void> {
+  const { demote, listHolders, makeRecoveryKey, promote } = await import("./holders.ts");
+  if (action === "holders") return await listHolders(json === true);
+  await { promote, demote, recovery: makeRecoveryKey }[action](operand, { recovery, waitMs: wait ?? WAIT_MS });
+}
+
+async function remove(program: Program, node: string, recovery: string | undefined): Promise<void> {
+  const key = recovery === undefined
+    ? undefined
+    : await (await import("./recovery_file.ts")).readRecoveryFile(recovery);
+  await using nucleus = await connectNucleus();
+  const warningsFor = await (await import("../store/consensus/member_loss.ts")).lossWarnings(program);
+  const { name, id, isAuthority } =
+    await (key === undefined ? nucleus.removeMember(node) : nucleus.removeWithKey(node, key));
+  say(
+    `node ${name} (${shortNodeId(id)}) is removed: the others end its connections and take none again`,
+  );
+  say("what runs on it goes on there; it can join again with a new token");
+  if (isAuthority) say("its key is no holder any more. The holders that it promoted stay: check cell members holders");
+  warn(warningsFor({ id }));
+}
+
+/** What `cell members` prints. */
+export function memberLines(members: readonly Member[], width: number | undefined, style: Style): string[] {
+  const rows = members.map((member) => row(member, style));
+  return titledTable(COLUMNS, rows, style, width);
+}
+
+/** A place as it is shown: the zone only where somebody has given it a name. */
+export function placeText({ region, zone }: { region: string; zone: string }): string {
+  return zone === "default" ? region : `${region}/${zone}`;
+}
+
+function row(member: Member, style: Style): string[] {
+  const { name, id, state, address, version, instances, sinceMs, isSelf, isAuthority } = member;
+  const shown = isSelf ? `${style.bold(name)} *` : name;
+  return [
+    isAuthority ? `${shown} +` : shown,
+    shortNodeId(id),
+    styleState(state, style),
+    address === "" ? "-" : address,
+    placeText(member),
+    version,
+    String(instances),
+    formatDuration(sinceMs),
+  ];
+}
+
+/** The same while nothing has changed but the time. */
+function changeKey(members: readonly Member[]): string {
+  return JSON.stringify(members.map((member) => ({ ...member, sinceMs: 0 })));
+}

@@ -1,0 +1,108 @@
+import type { Placed } from "../../lib/cluster/vivaldi_role/mod.ts";
+import { principalPlane } from "../../lib/vivaldi/mod.ts";
+import { formatRtt } from "./estimate_text.ts";
+
+/** The output of `cell topology --map --json`: the nodes by the first two principal components of their coordinates. */
+export interface NodeMap {
+  /** The share of the coordinates' variance that the map shows, from 0 to 1. */
+  shown: number;
+  nodes: { name: string; id: string; isSelf: boolean; xMs: number; yMs: number; heightMs: number; error: number }[];
+}
+
+/** A terminal's cell is about twice as high as wide. */
+const CELL_ASPECT = 2;
+const ROWS_MAX = 20;
+const COLUMNS = { min: 20, max: 100 };
+/** A map spans at least this much: nodes of one machine are not blown up to look far apart. */
+const SPAN_MS_MIN = 1;
+const SCALE_COLUMNS = 10;
+const SVG = { width: 800, heightMax: 600, margin: 90, scale: 100 };
+const SVG_LEGEND = "red: this node; ring: a node's height";
+
+/** The map of nodes. There is at least one. */
+export function nodeMapOf(placed: readonly Placed[]): NodeMap {
+  const { points, shown } = principalPlane(placed.map(({ coordinate }) => coordinate.vector));
+  const nodes = placed.map(({ name, id, isSelf, coordinate: { heightMs, error } }, index) => {
+    const [xMs, yMs] = points[index]!;
+    return { name, id, isSelf, xMs, yMs, heightMs, error };
+  });
+  return { shown, nodes };
+}
+
+/** The map for a terminal. Nodes in one cell share a mark; a name that finds no room is listed below. */
+export function mapLines(map: NodeMap, width: number): string[] {
+  const columns = Math.max(COLUMNS.min, Math.min(COLUMNS.max, width)) - 2;
+  const { msPerUnit, height, points } = fitted(map, columns - 1, (ROWS_MAX - 1) * CELL_ASPECT);
+  const grid = Array.from({ length: Math.round(height / CELL_ASPECT) + 1 }, () => Array<string>(columns).fill(" "));
+  const marks = points.map(({ x, y, node }) => ({ node, column: Math.round(x), row: Math.round(y / CELL_ASPECT) }));
+  const cells = [...Map.groupBy(marks, ({ row, column }) => row * columns + column).values()];
+  for (const cell of cells) {
+    const { row, column } = cell[0]!;
+    grid[row]![column] = cell.some(({ node }) => node.isSelf) ? "*" : cell.length > 1 ? "#" : "o";
+  }
+  const unnamed = cells.flatMap((cell) => {
+    const names = cell.map(({ node }) => node.name);
+    return writeBeside(grid[cell[0]!.row]!, cell[0]!.column, names.join(",")) ? [] : names;
+  });
+  return [
+    `┌${"─".repeat(columns)}┐`,
+    ...grid.map((row) => `│${row.join("")}│`),
+    `└${"─".repeat(columns)}┘`,
+    `├${"─".repeat(SCALE_COLUMNS - 1)}┤ ${formatRtt(SCALE_COLUMNS * msPerUnit)}`,
+    "* this node   # several",
+    shownText(map),
+    ...(unnamed.length === 0 ? [] : [`no room for the names of: ${unnamed.join(", ")}`]),
+  ];
+}
+
+/** The map as an SVG document. A ring around a node is its height. */
+export function mapSvg(map: NodeMap): string {
+  const { width, heightMax, margin, scale } = SVG;
+  const ringMsMax = Math.max(...map.nodes.map(({ heightMs }) => heightMs));
+  const { msPerUnit, height, points } = fitted(map, width - 2 * margin, heightMax - 2 * margin, ringMsMax / margin);
+  const bottom = Math.ceil(height) + 2 * margin;
+  const marks = points.map(({ x, y, node: { name, isSelf, heightMs } }) => {
+    const ring = (heightMs / msPerUnit).toFixed(1);
+    // A name runs toward the middle, where there is room for a long one.
+    const anchor = margin + x < width / 2 ? "start" : "end";
+    return `<g transform="translate(${(margin + x).toFixed(1)} ${(margin + y).toFixed(1)})">` +
+      `<circle r="${ring}" fill="none" stroke="#bbb"/><circle r="4" fill="${isSelf ? "#d00000" : "#0072b2"}"/>` +
+      `<text y="-8" text-anchor="${anchor}">${
+        name.replace(/[^\w.-]/gu, (mark) => `&#${mark.codePointAt(0)};`)
+      }</text></g>`;
+  });
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${bottom}" font-family="sans-serif" font-size="12">`,
+    `<rect width="${width}" height="${bottom}" fill="#fff"/>`,
+    ...marks,
+    `<path d="M20 ${bottom - 20}h${scale}" stroke="#000"/>`,
+    `<text x="${scale + 30}" y="${bottom - 16}">${formatRtt(scale * msPerUnit)}; ${
+      shownText(map)
+    }; ${SVG_LEGEND}</text>`,
+    "</svg>\n",
+  ].join("\n");
+}
+
+/** The nodes within a box, at one scale for both axes. */
+function fitted({ nodes }: NodeMap, width: number, heightMax: number, msPerUnitMin = 0) {
+  const [xs, ys] = [nodes.map(({ xMs }) => xMs), nodes.map(({ yMs }) => yMs)];
+  const [left, top] = [Math.min(...xs), Math.min(...ys)];
+  const [widthMs, heightMs] = [Math.max(...xs) - left, Math.max(...ys) - top];
+  const msPerUnit = Math.max(Math.max(widthMs, SPAN_MS_MIN) / width, heightMs / heightMax, msPerUnitMin);
+  const points = nodes.map((node) => ({ node, x: (node.xMs - left) / msPerUnit, y: (node.yMs - top) / msPerUnit }));
+  return { msPerUnit, height: heightMs / msPerUnit, points };
+}
+
+/** Writes a name to the right of a mark, else to its left. False if both sides are taken. */
+function writeBeside(row: string[], column: number, name: string): boolean {
+  const isFree = (from: number): boolean =>
+    from >= 0 && from + name.length <= row.length &&
+    row.slice(Math.max(0, from - 1), from + name.length + 1).every((cell) => cell === " ");
+  const start = [column + 2, column - name.length - 1].find(isFree);
+  if (start !== undefined) row.splice(start, name.length, ...name.split(""));
+  return start !== undefined;
+}
+
+function shownText({ shown }: NodeMap): string {
+  return `shows ${Math.round(100 * shown)} % of the variance`;
+}

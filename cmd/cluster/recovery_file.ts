@@ -1,0 +1,56 @@
+import { resolve } from "node:path";
+import { CellError, decodeText, errorCode, KIB } from "../../lib/base/mod.ts";
+import {
+  formatRecoveryKey,
+  keyPairOfSeed,
+  nodeIdOf,
+  parseRecoveryKey,
+  RECOVERY_SEED_BYTES,
+  shortId,
+} from "../../lib/net/identity/mod.ts";
+import { createFile } from "../../lib/host/sys/mod.ts";
+
+/** Far more than a key with its comments. */
+const FILE_BYTES_MAX = 16 * KIB;
+
+/** A new recovery key: the text of its file, and its public half. */
+export function newRecoveryKey(cluster: string): { readonly text: string; readonly publicKey: Uint8Array } {
+  const seed = crypto.getRandomValues(new Uint8Array(RECOVERY_SEED_BYTES));
+  const { publicKey } = keyPairOfSeed(seed);
+  const lines = [
+    `# recovery-${shortId(nodeIdOf(publicKey))}: a recovery key of the Cell cluster ${shortId(cluster)}.`,
+    "# It admits and removes nodes. Keep it as you would keep a root password.",
+    "# All holders are gone:  cell members promote NODE --recovery FILE",
+    "# A holder was stolen:   cell members remove NODE --recovery FILE",
+    formatRecoveryKey(seed),
+  ];
+  return { text: `${lines.join("\n")}\n`, publicKey };
+}
+
+/** Makes a file that only this user may read. Throws ALREADY_EXISTS: the file may be another key. */
+export function createRecoveryFile(file: string, text: string): void {
+  if (createFile(resolve(file), text)) return;
+  throw new CellError("ALREADY_EXISTS", `writing the recovery key: ${file} exists. Name a new file.`);
+}
+
+/** The seed in a file, or on stdin for "-"; undefined without a file. Throws INVALID_ARGUMENT. */
+export async function readRecoveryFile(file: string | undefined): Promise<Uint8Array | undefined> {
+  if (file === undefined) return undefined;
+  // A key that was given in the place of its file must not come back in an error, which may go to a log.
+  if (/^cell-recovery(?:-\w{4}){10}/i.test(file)) {
+    throw new CellError("INVALID_ARGUMENT", "--recovery takes a file, not the key itself; - reads the key from stdin");
+  }
+  const what = file === "-" ? "stdin" : file;
+  const unreadable = (why: string) => new CellError("INVALID_ARGUMENT", `reading the recovery key in ${what}: ${why}`);
+  let bytes = Buffer.alloc(0);
+  try {
+    for await (const chunk of (file === "-" ? Bun.stdin : Bun.file(file)).stream()) {
+      bytes = Buffer.concat([bytes, chunk]);
+      if (bytes.length > FILE_BYTES_MAX) break;
+    }
+  } catch (error) {
+    throw unreadable(errorCode(error) === "ENOENT" ? "there is no such file" : (error as Error).message);
+  }
+  if (bytes.length > FILE_BYTES_MAX) throw unreadable(`expected at most ${FILE_BYTES_MAX} bytes`);
+  return parseRecoveryKey(decodeText(bytes, what), what);
+}

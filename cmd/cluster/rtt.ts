@@ -1,0 +1,120 @@
+import type { Coordinates, Member } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { CellError, toCellError } from "../../lib/base/mod.ts";
+import { Atlas, type Estimate } from "../../lib/cluster/vivaldi_role/mod.ts";
+import { nearestOf } from "../../lib/vivaldi/mod.ts";
+import { stdoutStyle } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { formatError, formatRtt } from "./estimate_text.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { stdoutWidth } from "../terminal/terminal.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** The output of `cell rtt --json` for two nodes. */
+export interface RoundTrip {
+  from: string;
+  to: string;
+  /** Null if one of them has no coordinate. */
+  estimatedMs: number | null;
+  error: number | null;
+  /** Null without `--probe`. */
+  measuredMs: number | null;
+}
+
+const COLUMNS: readonly Column[] = [
+  { title: "FROM", align: "left", leftOut: 1 },
+  { title: "TO", align: "left" },
+  { title: "ESTIMATED", align: "right" },
+  { title: "ERROR", align: "right", leftOut: 2 },
+];
+
+/** `cell rtt` */
+export function command(): AnyCommand {
+  return createCommand("rtt", {
+    description: "Estimate the round trip between two nodes from their network coordinates.",
+    examples: [
+      ["cell rtt", "from here to every node, the nearest first"],
+      ["cell rtt tokyo", "from here to one node"],
+      ["cell rtt paris tokyo", "between two others"],
+      ["cell rtt tokyo --probe", "measure it, too"],
+    ],
+    notes: "An estimate sends nothing: nodes learn their coordinates from gossip, within\n" +
+      "seconds. ERROR is by how much the estimates of the two nodes are usually off.\n" +
+      "--probe takes the fastest of five calls between the two agents. Estimates below\n" +
+      "a few milliseconds are rough. `cell call nucleus coordinates` has the counters.",
+  })
+    .argument("[node]", "its name or id")
+    .argument("[other]", "a second node (default: this one)")
+    .option("--probe", "also measure the round trip")
+    .option("--json", "print an object; without a node an array")
+    .action(async (node, other, { probe, json }) => {
+      if (probe && node === undefined) throw new UsageError("--probe: which node? `cell members` lists them");
+      await using nucleus = await connectNucleus();
+      const atlas = await Atlas.of(nucleus);
+      if (node === undefined) return await printAll(atlas, json === true);
+      const [from, to] = [atlas.member(other === undefined ? undefined : node), atlas.member(other ?? node)];
+      const trip = probe
+        ? { ...tripOf(from, to, atlas.between(from, to)), measuredMs: await measure(nucleus, from, to) }
+        : tripOf(from, to, atlas.estimate(from, to));
+      await (json ? printJson(trip) : printTable([trip]));
+    });
+}
+
+async function printAll(atlas: Atlas, asJson: boolean): Promise<void> {
+  const self = atlas.member();
+  const others = atlas.members.filter(({ isSelf, state }) => !isSelf && state !== "left");
+  const all = others.map((member) => tripOf(self, member, atlas.between(self, member)));
+  const trips = nearestOf(all, Infinity, ({ estimatedMs }) => estimatedMs ?? Infinity);
+  if (asJson) return await printJson(trips);
+  if (trips.length === 0) return say("this node knows no other one yet; `cell token create` lets one join");
+  await printTable(trips);
+  const failed = others.filter(({ state }) => state === "failed").map(({ name }) => name);
+  if (failed.length > 0) say(`failed: ${failed.join(", ")}`);
+  say(countersLine(atlas.coordinates));
+}
+
+function printTable(trips: readonly RoundTrip[]): Promise<void> {
+  const isMeasured = trips.some(({ measuredMs }) => measuredMs !== null);
+  const columns: readonly Column[] = isMeasured ? [...COLUMNS, { title: "MEASURED", align: "right" }] : COLUMNS;
+  const rows = trips.map(({ from, to, estimatedMs, error, measuredMs }) => [
+    from,
+    to,
+    formatRtt(estimatedMs),
+    formatError(error),
+    ...(measuredMs === null ? [] : [formatRtt(measuredMs)]),
+  ]);
+  return printLines(titledTable(columns, rows, stdoutStyle(), stdoutWidth()));
+}
+
+function countersLine({ samples, rejected }: Coordinates): string {
+  const reasons = Object.entries(rejected).filter(([, count]) => count > 0).map(([why, count]) => `${why} ${count}`);
+  return `samples of this node: ${samples}; rejected: ${reasons.length === 0 ? "none" : reasons.join(", ")}`;
+}
+
+function tripOf(from: Member, to: Member, estimate: Estimate | undefined): RoundTrip {
+  const { rttMs = null, error = null } = estimate ?? {};
+  return { from: from.name, to: to.name, estimatedMs: rttMs, error, measuredMs: null };
+}
+
+/** This node measures if it is one of the two: the other may run an older version, or not let this one manage it. */
+async function measure(own: NucleusClient, from: Member, to: Member): Promise<number> {
+  const gone = [from, to].find(({ state }) => state === "failed" || state === "left");
+  if (gone !== undefined) {
+    throw new CellError("UNAVAILABLE", `measuring the round trip: node ${gone.name} has ${gone.state}`);
+  }
+  if (from.isSelf || to.isSelf) return await own.measureRtt(from.isSelf ? to.id : from.id);
+  try {
+    return await measureOn(from, to);
+  } catch (error) {
+    // An agent of an older version cannot measure, but it answers one that does.
+    if (toCellError(error).code !== "NOT_FOUND") throw error;
+    return await measureOn(to, from);
+  }
+}
+
+async function measureOn(from: Member, to: Member): Promise<number> {
+  await using remote = await connectNucleus({ node: from.id });
+  return await remote.measureRtt(to.id);
+}

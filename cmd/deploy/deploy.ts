@@ -1,0 +1,93 @@
+import { Option } from "@commander-js/extra-typings";
+import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { parseCount } from "../options/count.ts";
+import type { Program } from "../cli/commands.ts";
+import { addReleaseOptions, type ReleaseOptions } from "./deploy_options.ts";
+import { deploySource } from "./deploy_source.ts";
+import { addKeepOptions, assertKeepable, assertNoKeepOptions, type KeepOptions } from "./kept/keep_options.ts";
+import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { SPREADS } from "./spread.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+interface DeployOptions extends ReleaseOptions, KeepOptions {
+  name?: string;
+  replicas?: number;
+  leaveData?: true;
+}
+
+/** `cell deploy` */
+export function command({ roles }: Program): AnyCommand {
+  const deploy = createCommand("deploy", {
+    description: "Keep instances of a service running, of a copy of a FILE or FOLDER (cell.toml). " +
+      "A name that is deployed gets a new release, which takes over as by `cell swap`.",
+    examples: [
+      ["cell deploy hello.ts -i 3", "returns when three answer"],
+      ["cell deploy shop/ --min 0 --idle 5m", "a folder; sleeps when nobody calls"],
+      ["cell deploy hello.ts --on pi-kitchen", "built here, runs there"],
+      ["cell deploy hello.ts --keep 3 --where disk=ssd", "three, whichever node is lost"],
+      ["cell deploy probe.ts --keep every-node", "also on nodes that join later"],
+      ["cell deploy hello.ts --spread zone --replicas 6", "placed once, in every zone"],
+    ],
+    notes: "With --keep the cluster places the replicas, replaces lost ones, and rolls each\n" +
+      "release out node by node; later commands for the name mean the cluster, on any\n" +
+      "node (docs/fleet.md). Without it, --spread gives every node that is alive its\n" +
+      "share, once. --min and --max are shared out like the replicas.",
+  })
+    .argument("<path>")
+    .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);
+  for (const role of roles) addRoleOptions(deploy, role, "hidden");
+  return addKeepOptions(addReleaseOptions(deploy))
+    .option("--leave-data", "let --where take it off a node with its files in data/")
+    .addOption(
+      new Option("--spread <by>", "over the region, zone or node of the whole cluster").choices(SPREADS),
+    )
+    .option("--replicas <count>", "with --spread: how many on all nodes together", parseReplicas)
+    .action(async (path: string, { replicas, name, ...given }: DeployOptions) => {
+      const options: DeployOptions = withRoleVariables(given, path, roles);
+      const { spread } = options;
+      const forCluster = { ...options, ...(replicas === undefined ? {} : { instances: replicas }) };
+      assertKeepable(forCluster);
+      const source = deploySource(path, roles);
+      const { isForCluster, keepRelease } = await import("./kept/keep_release.ts");
+      const release = { mode: "deploy", source, name } as const;
+      if (await isForCluster(release, options)) return await keepRelease(release, forCluster);
+      assertNoKeepOptions(options);
+      if (options.leaveData) throw new UsageError("--leave-data is for a service that the cluster keeps");
+      if (spread === undefined) {
+        if (replicas !== undefined) {
+          throw new UsageError("--replicas belongs to --spread; on one node it is --instances");
+        }
+        const { admitRole, isSpreadByItself } = await import("./settle_role.ts");
+        await admitRole(source, name, options);
+        if (options.on === undefined && await isSpreadByItself(source, options.instances)) {
+          const { spreadRelease } = await import("./spread_release.ts");
+          return await spreadRelease({ source, name, by: "node", replicas: options.instances! }, options);
+        }
+        const { releaseFile } = await import("./release_file.ts");
+        return await releaseFile(release, options);
+      }
+      const count = replicasOf(replicas, options);
+      const { admitRole } = await import("./settle_role.ts");
+      await admitRole(source, name, options);
+      const { spreadRelease } = await import("./spread_release.ts");
+      await spreadRelease({ source, name, by: spread, replicas: count }, options);
+    });
+}
+
+/** How many to spread. Throws UsageError where that is not said, or said twice, or of one node. */
+function replicasOf(replicas: number | undefined, { instances, on }: ReleaseOptions): number {
+  if (on !== undefined) throw new UsageError("--spread is over all nodes, --on is one: give one of them");
+  if (replicas !== undefined && instances !== undefined) {
+    throw new UsageError("--replicas and --instances say the same with --spread: give one of them");
+  }
+  const count = replicas ?? instances;
+  if (count === undefined) throw new UsageError("--spread: how many? --replicas 6 makes it six on all nodes together");
+  if (count === 0) throw new UsageError("--spread: expected at least 1 replica");
+  return count;
+}
+
+function parseReplicas(text: string): number {
+  return parseCount(text, 1, INSTANCES_MAX);
+}

@@ -1,0 +1,79 @@
+import { Option } from "@commander-js/extra-typings";
+import { IDLE_MS_MIN } from "../../lib/service/agent_api/mod.ts";
+import { MINUTE, shareOf, TIMER_MS_MAX } from "../../lib/base/mod.ts";
+import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
+import type { AnyCommand } from "../cli/command.ts";
+import { parseCount, parseInstances } from "../options/count.ts";
+import { durationWithin } from "../options/duration_text.ts";
+import { ON_NODE } from "../options/on_node.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** What `cell deploy` and `cell swap` are told beside the file. */
+export interface ReleaseOptions {
+  instances?: number;
+  min?: number;
+  max?: number;
+  idle?: number;
+  env?: string[];
+  envFile?: string;
+  parallel?: true;
+  force?: true;
+  observe?: number;
+  canary?: number;
+  detach?: true;
+  on?: string;
+  json?: true;
+}
+
+/** Longer than this nobody watches two releases side by side with a command. */
+const OBSERVE_MS_MAX = 10 * MINUTE;
+
+const parseIdle = durationWithin(IDLE_MS_MIN, TIMER_MS_MAX);
+
+/** Adds the options that `cell deploy` and `cell swap` share. */
+export function addReleaseOptions<Command extends AnyCommand>(command: Command): Command {
+  command
+    .option("-i, --instances <count>", "how many shall run (default: as before, else 1)", parseInstances)
+    .addOption(
+      new Option("-e, --env <name=value>", "its environment, instead of the one before; repeatable").argParser(collect),
+    )
+    .option("--env-file <file>", "the same, NAME=VALUE lines of a file; --env wins")
+    .option("--min <count>", "keep this many when nobody calls (HTTP requests are no calls); 0 lets it sleep", parseMin)
+    .option("--max <count>", "never run more than this many", parseMax)
+    .option("--idle <duration>", "end what is above the minimum after so long unused", parseIdle)
+    .option("--parallel", "keep the old species running beside the new one")
+    .option("--force", "replace it although callers of the old types break")
+    .option("--observe <duration>", "watch both releases so long before the old goes", parseObserve)
+    .option(
+      "--canary <share>",
+      "give the new release only this share of calls, such as 5%, for 1m or --observe",
+      parseCanary,
+    )
+    .option("-d, --detach", "do not wait until it is done")
+    .option("--on <node>", ON_NODE)
+    .option("--json", "print { service, release, action, species, ... }");
+  return command;
+}
+
+function collect(value: string, before: string[] | undefined): string[] {
+  return [...(before ?? []), value];
+}
+
+function parseMin(text: string): number {
+  return parseCount(text, 0, INSTANCES_MAX);
+}
+
+function parseMax(text: string): number {
+  return parseCount(text, 1, INSTANCES_MAX);
+}
+
+function parseCanary(text: string): number {
+  const share = shareOf(text);
+  // "1" could be 1 % or all.
+  if (share !== undefined && share > 0 && (text.includes("%") ? share <= 1 : share < 1)) return share;
+  throw new UsageError(`--canary: expected a share of the calls such as 5% or 0.05, found "${text}"`);
+}
+
+function parseObserve(text: string): number {
+  return /^0\s*[a-z]*$/i.test(text) ? 0 : durationWithin(0, OBSERVE_MS_MAX)(text);
+}

@@ -1,0 +1,32 @@
+import { existsSync } from "node:fs";
+import { orElse } from "../../lib/base/mod.ts";
+import { isServiceName, NUCLEUS } from "../../lib/host/home/mod.ts";
+import { sourceEntry } from "../../lib/project/package/mod.ts";
+import type { RoleEntry } from "../../lib/service/role/mod.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** Parts of cell that look like roles and cannot be deployed, each with the command to type instead. */
+const BUILT_IN: ReadonlyMap<string, string> = new Map([
+  [NUCLEUS, "is the agent, which keeps the others running: cell up starts it"],
+  ["worker", "is an agent without other roles: cell worker runs it"],
+  ["registry", "needs no deploy: every agent shares its packages. See cell registry --help"],
+  ["codegen", "needs no deploy: cell generate writes clients, and cell expand models"],
+]);
+
+/** What `cell deploy` makes a package of: the path of a file or folder, or a role. */
+export type DeploySource = string | RoleEntry;
+
+/**
+ * What `text` stands for: a path that exists, else the file NAME.ts, else the service of this folder if it has that name,
+ * else a role. Anything else is taken for a path, so that the error says what is missing there.
+ */
+export function deploySource(text: string, roles: readonly RoleEntry[]): DeploySource {
+  if (existsSync(text) || !isServiceName(text)) return text;
+  if (existsSync(`${text}.ts`)) return `${text}.ts`;
+  if (orElse(() => sourceEntry(".", undefined).name, undefined) === text) return ".";
+  const role = roles.find(({ name }) => name === text);
+  if (role !== undefined) return role;
+  const instead = BUILT_IN.get(text);
+  if (instead !== undefined) throw new UsageError(`${text} ${instead}`);
+  return text;
+}

@@ -1,0 +1,90 @@
+import type { Keep, KeepRequest, Spread } from "../../../lib/service/agent_api/mod.ts";
+import { parseConditions, toCellError } from "../../../lib/base/mod.ts";
+import { type ClusterConfig, parseKeep, parseReplaceAfter } from "../../../lib/project/package/mod.ts";
+import type { AnyCommand } from "../../cli/command.ts";
+import type { ReleaseOptions } from "../deploy_options.ts";
+import { UsageError } from "../../cli/usage_error.ts";
+
+/** The options of `cell deploy` that say how the cluster keeps a service. */
+export interface KeepOptions {
+  keep?: Keep;
+  spread?: Spread;
+  where?: string[];
+  /** Milliseconds; Infinity for "never". */
+  replaceAfter?: number;
+}
+
+/** `--where any` takes the conditions of an earlier deploy away. */
+const NO_CONDITION = "any";
+
+/** Adds `--keep`, `--where` and `--replace-after`. */
+export function addKeepOptions<Command extends AnyCommand>(command: Command): Command {
+  command
+    .option(
+      "--keep <count|mode>",
+      "the cluster keeps this many running; or every-node, exactly-one",
+      asUsage(parseKeep),
+    )
+    .option("--where <label=value>", "keep it only on such nodes; also !=, or any; repeatable", asUsage(addConditions))
+    .option(
+      "--replace-after <duration>",
+      "wait so long for a missing node (default: 30s), or never",
+      asUsage(parseReplaceAfter),
+    );
+  return command;
+}
+
+/** Throws UsageError for options that contradict `--keep`. */
+export function assertKeepable({ keep, on, instances }: KeepOptions & ReleaseOptions): void {
+  if (keep === undefined) return;
+  if (on !== undefined) {
+    throw new UsageError(
+      `--keep lets the cluster choose the nodes, --on names one. To keep it there: --where node=${on}`,
+    );
+  }
+  if (instances !== undefined) {
+    throw new UsageError("--keep says how many run in the cluster: leave out --instances and --replicas");
+  }
+}
+
+/** Throws UsageError for options that mean nothing to a service which is not kept. */
+export function assertNoKeepOptions({ where, replaceAfter }: KeepOptions): void {
+  const stray = where !== undefined ? "--where" : replaceAfter !== undefined ? "--replace-after" : undefined;
+  if (stray !== undefined) throw new UsageError(`${stray} is for a service that the cluster keeps: add --keep COUNT`);
+}
+
+/** The size and place that are asked for. The command line wins over cell.toml; a setting that neither gives stays. */
+export function sizeOf(
+  options: KeepOptions & ReleaseOptions,
+  config: ClusterConfig = {},
+): Pick<KeepRequest, "keep" | "replicas" | "spread" | "where" | "replaceAfterMs"> {
+  if (options.instances === 0) {
+    throw new UsageError(
+      "--instances 0: a kept service has at least 1 replica. To run none for now: cell stop SERVICE",
+    );
+  }
+  const replaceAfterMs = options.replaceAfter ?? config.replaceAfterMs;
+  const size = {
+    // The agent knows whether a number of instances would end the promise of exactly-one.
+    keep: options.keep ?? (options.instances === undefined || config.keep === "exactly-one" ? config.keep : undefined),
+    replicas: options.instances,
+    spread: options.spread ?? config.spread,
+    where: options.where ?? config.where,
+    replaceAfterMs: replaceAfterMs === Infinity ? null : replaceAfterMs,
+  };
+  return Object.fromEntries(Object.entries(size).filter(([, value]) => value !== undefined));
+}
+
+function addConditions(text: string, before: string[] | undefined): string[] {
+  return text.trim().toLowerCase() === NO_CONDITION ? [] : parseConditions([...before ?? [], text]);
+}
+
+function asUsage<T>(parse: (text: string, before: T | undefined) => T): (text: string, before: T | undefined) => T {
+  return (text, before) => {
+    try {
+      return parse(text, before);
+    } catch (error) {
+      throw new UsageError(toCellError(error).message);
+    }
+  };
+}

@@ -1,0 +1,212 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import type { DeployAnswer, DeployRequest, ScaledDeployRequest } from "../../lib/service/agent_api/mod.ts";
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { CellError, decodeText, MINUTE } from "../../lib/base/mod.ts";
+import { verifyPins } from "../../lib/project/macros/mod.ts";
+import {
+  buildPackage,
+  type BuiltPackage,
+  CONFIG_FILE,
+  packRole,
+  parseEnvironment,
+  readArchive,
+  sourceEntry,
+} from "../../lib/project/package/mod.ts";
+import { type RoleEntry, roleSchema } from "../../lib/service/role/mod.ts";
+import type { Change } from "../../lib/schema/mod.ts";
+import { findAbove } from "../../lib/host/file_trust/mod.ts";
+import { changeLine } from "../terminal/change_line.ts";
+import { stderrStyle } from "../terminal/color.ts";
+import type { ReleaseOptions } from "./deploy_options.ts";
+import type { DeploySource } from "./deploy_source.ts";
+import { assertKnowsEvents } from "../events/ask_events.ts";
+import { ProgressLine } from "../terminal/progress_line.ts";
+import { dependenciesOfSource } from "../registry/dependencies.ts";
+import { scalingCall } from "./scaling_call.ts";
+import { selfCommand } from "../cli/self.ts";
+import { say } from "../terminal/stderr.ts";
+import { unreadConfig } from "./unread_config.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
+import { warnOfOthers } from "../terminal/warn_of_others.ts";
+
+/** A canary gets few calls, so it is watched for longer than other releases. */
+const CANARY_OBSERVE_MS = 1 * MINUTE;
+
+/** A package as it was built here, and what the command line says of its environment. */
+export interface BuiltRelease {
+  readonly built: BuiltPackage;
+  readonly env: Record<string, string> | undefined;
+}
+
+/** Checks the options, and reads what they say of the environment; undefined when they say nothing. Throws UsageError. */
+export function environmentFor(options: ReleaseOptions): Record<string, string> | undefined {
+  assertBounds(options);
+  return environmentOf(options);
+}
+
+/** Installs missing dependencies on `node` or this one, and builds the package; says what it warns of. Throws what is wrong in the source. */
+export async function buildRelease(
+  source: DeploySource,
+  name: string | undefined,
+  env: Record<string, string> | undefined,
+  node?: string,
+): Promise<BuiltRelease> {
+  const built = typeof source === "string" ? await build(source, name, node) : await pack(source, name);
+  warn([...built.warnings, ...(env === undefined ? unreadEnvFiles(built) : [])]);
+  if (typeof source === "string" && built.folder !== undefined) warn(unreadConfig(source, built.folder));
+  for (const note of built.notes) say(stderrStyle().dim(note));
+  return { built, env };
+}
+
+/** Sends the package to the agent of another node. Throws FAILED_PRECONDITION if that is too old for its events. */
+export async function sendPackage(nucleus: NucleusClient, { sha256, service, events }: BuiltPackage): Promise<void> {
+  if (events !== undefined) await assertKnowsEvents(nucleus, service);
+  await nucleus.storePackage(sha256, readArchive(sha256));
+}
+
+/** The command line wins over cell.toml; what neither says stays as it is. A cell.toml replaces all scaling rules. */
+export function requestOf(
+  mode: DeployRequest["mode"],
+  { built: { service, sha256, config, folder }, env }: BuiltRelease,
+  options: ReleaseOptions,
+): ScaledDeployRequest {
+  const given = {
+    replicas: options.instances,
+    minReplicas: options.min ?? config.minReplicas,
+    maxReplicas: options.max ?? config.maxReplicas,
+    idleMs: options.idle ?? config.idleMs,
+    cpuTarget: config.cpuTarget,
+    scaling: config.scaling ?? (folder !== undefined && existsSync(join(folder, CONFIG_FILE)) ? {} : undefined),
+    env: env === undefined ? config.env : { ...config.env, ...env },
+    parallel: options.parallel,
+    force: options.force,
+    observeMs: options.observe ?? (options.canary === undefined ? undefined : CANARY_OBSERVE_MS),
+  };
+  const settings = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+  return { service, package: sha256, mode, ...settings };
+}
+
+/** Deploys on one node. Throws like `namingBreaks`. */
+export function deployPackage(
+  nucleus: NucleusClient,
+  request: ScaledDeployRequest,
+  { canary }: Pick<ReleaseOptions, "canary">,
+  tell?: (lines: readonly string[]) => void,
+): Promise<DeployAnswer> {
+  const { scaling, ...plain } = request;
+  const deployPlain = () => canary === undefined ? nucleus.deploy(plain) : nucleus.deployCanary(plain, canary);
+  const deploy = () =>
+    scaling === undefined ? deployPlain() : scalingCall(
+      `deploying ${request.service} with its scaling rules`,
+      () => nucleus.deployScaled(request, canary),
+      // An agent that cannot scale has no rules to remove.
+      Object.keys(scaling).length === 0 ? deployPlain : undefined,
+    );
+  const advice = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
+  return namingBreaks(request.service, deploy, advice, tell);
+}
+
+/** Runs `deploy`. A refusal because of breaking changes gives their list to `tell`, and is thrown again with `advice`. */
+export async function namingBreaks<Answer>(
+  service: string,
+  deploy: () => Promise<Answer>,
+  advice: string,
+  tell: (lines: readonly string[]) => void = (lines) => lines.forEach(say),
+): Promise<Answer> {
+  try {
+    return await deploy();
+  } catch (error) {
+    const refusal = refusalOf(error);
+    if (refusal === undefined) throw error;
+    const { changes, release } = refusal;
+    const style = stderrStyle();
+    tell(changes.map((change) => changeLine(change, style)));
+    const breaking = changes.filter(({ compatible }) => !compatible).length;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `${release === undefined ? "" : `release ${release} of `}${service} has callers that ${breaking} ${
+        breaking === 1 ? "change breaks" : "changes break"
+      }. ${advice}`,
+      { cause: error },
+    );
+  }
+}
+
+/** What a release would break, and of which one that runs; an agent of an earlier version does not say the latter. */
+function refusalOf(error: unknown): { changes: Change[]; release: number | undefined } | undefined {
+  if (!(error instanceof CellError) || error.code !== "FAILED_PRECONDITION") return undefined;
+  const data = error.data as { changes?: unknown; release?: unknown } | null | undefined;
+  if (!Array.isArray(data?.changes)) return undefined;
+  return { changes: data.changes as Change[], release: typeof data.release === "number" ? data.release : undefined };
+}
+
+/** A warning for the `.env` beside the source, or at the root of its project: people expect it to be read. */
+function unreadEnvFiles({ folder, config }: BuiltPackage): string[] {
+  if (folder === undefined || config.files?.includes(".env")) return [];
+  const project = dirname(findAbove(folder, "package.json").path ?? join(folder, "package.json"));
+  const found = [folder, project].map((place) => join(place, ".env")).find((path) =>
+    statSync(path, { throwIfNoEntry: false })?.isFile()
+  );
+  if (found === undefined) return [];
+  const shown = relative(process.cwd(), found);
+  return [
+    `${shown} is neither packed nor read. To give its variables to the service: --env-file ${shown} (later releases keep them)`,
+  ];
+}
+
+async function pack(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> {
+  return packRole({ role: entry.name, schema: await roleSchema(entry, name), swap: entry.swap, env: entry.env });
+}
+
+async function build(path: string, name: string | undefined, node: string | undefined): Promise<BuiltPackage> {
+  warnOfOthers([path]);
+  await dependenciesOfSource(path, name, { install: "yes", node });
+  const { file } = sourceEntry(path, name);
+  warn(await verifyPins([file]));
+  const line = new ProgressLine();
+  line.update(`building ${path}`);
+  try {
+    const built = await buildPackage(path, {
+      schemaCommand: selfCommand("__schema"),
+      macroCommand: selfCommand("__macros"),
+      trialCommand: selfCommand("__trial"),
+      ...(name === undefined ? {} : { name }),
+    });
+    // A type may have been edited meanwhile.
+    await verifyPins([file]);
+    return built;
+  } finally {
+    line.clear();
+  }
+}
+
+/** What the command line says of the environment; undefined when it says nothing. */
+function environmentOf({ env, envFile }: ReleaseOptions): Record<string, string> | undefined {
+  if (env === undefined && envFile === undefined) return undefined;
+  const text = envFile === undefined ? undefined : readEnvironmentFile(envFile);
+  try {
+    return parseEnvironment(env ?? [], text, envFile, (line) => warn([line]));
+  } catch (error) {
+    throw error instanceof CellError ? new UsageError(error.message) : error;
+  }
+}
+
+function readEnvironmentFile(path: string): string {
+  try {
+    return decodeText(readFileSync(path), path);
+  } catch (error) {
+    if (error instanceof CellError) throw new UsageError(`--env-file: ${error.message}`);
+    throw new UsageError(`--env-file: reading ${path}: ${(error as Error).message}`);
+  }
+}
+
+function assertBounds({ instances, min, max }: ReleaseOptions): void {
+  if (min !== undefined && max !== undefined && min > max) {
+    throw new UsageError(`--min ${min} is more than --max ${max}`);
+  }
+  if (instances !== undefined && max !== undefined && instances > max) {
+    throw new UsageError(`--instances ${instances} is more than --max ${max}`);
+  }
+}

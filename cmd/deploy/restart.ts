@@ -1,0 +1,81 @@
+import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
+import { holderOf, NUCLEUS } from "../../lib/host/home/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { meansCluster } from "./kept/ask_fleet.ts";
+import { restartKept } from "./kept/change_kept.ts";
+import { followService } from "./follow_service.ts";
+import { gapNote, gapOf } from "./gap_note.ts";
+import { warnOfNetwork, withNetwork } from "../node/network_notes.ts";
+import { ON_NODE, onNode } from "../options/on_node.ts";
+import { warnOfPorts } from "./port_news.ts";
+import { runningNucleus } from "../node/running_nucleus.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { sayingWhere } from "../node/where_else.ts";
+
+/** How long the agent may take to execute its binary anew and to adopt what runs. */
+const EXECUTE_MS_MAX = 30 * SECOND;
+const POLL_MS = 20 * MS;
+
+/** `cell restart` */
+export function command(): AnyCommand {
+  return createCommand("restart", {
+    description: "Replace every instance of a deployed service by a fresh one, without a gap: each old one " +
+      "finishes its calls after a new one has taken its place. When a fresh one fails, the old ones stay.",
+    examples: [
+      ["cell restart hello", "also starts what was stopped or crash-loops"],
+      ["cell restart nucleus", "the agent executes its binary anew"],
+    ],
+    notes: "The agent keeps its pid and its workers: this is how a new binary is put to use\n" +
+      "(docs/operations.md). A service that the cluster keeps restarts on all nodes.",
+  })
+    .argument("<service>", "a deployed service, or nucleus", parseServiceName)
+    .option("-d, --detach", "do not wait until it is done")
+    .option("--on <node>", ON_NODE)
+    .action(async (service, { detach, on }) => {
+      await using nucleus = await connectNucleus({ node: on });
+      if (service === NUCLEUS) return await restartNucleus(nucleus, on, detach === true);
+      if (await meansCluster(nucleus, service, on)) return await restartKept(nucleus, service, detach);
+      await sayingWhere(service, on, () => nucleus.restart(service));
+      if (detach) return say(`${service}: restarting${onNode(on)}`);
+      const last = await followService(nucleus, service);
+      const gap = await gapNote(nucleus, service, await gapOf(nucleus, service));
+      say(`${service}: restarted, ${counted(last?.up ?? 0, "instance")} up${onNode(on)}${gap}`);
+      await warnOfPorts(nucleus, service);
+    });
+}
+
+async function restartNucleus(nucleus: NucleusClient, node: string | undefined, detach: boolean): Promise<void> {
+  const before = await nucleus.status();
+  await nucleus.restart(NUCLEUS);
+  if (detach) return say(`nucleus: restarting${onNode(node)}`);
+  const status = await withNetwork(await successorOf(before, node), node);
+  const { pid, version, services } = status;
+  const count = counted(services.length, "service");
+  say(`nucleus: restarted, pid ${pid}, version ${version}, ${count} as before${onNode(node)}`);
+  warnOfNetwork(status);
+}
+
+/** The status of the agent after it has started anew. */
+async function successorOf(before: NodeStatus, node: string | undefined): Promise<NodeStatus> {
+  for (const startedAt = performance.now(); performance.now() - startedAt < EXECUTE_MS_MAX;) {
+    const status = await runningNucleus(node).catch(notYet);
+    if (status !== undefined && status.startedAt.getTime() !== before.startedAt.getTime()) return status;
+    // The lock stays held while the binary is executed anew.
+    if (node === undefined && holderOf({ service: NUCLEUS, number: undefined }) === undefined) {
+      throw new CellError("UNAVAILABLE", "restarting the nucleus: it has ended. See why: cell logs nucleus");
+    }
+    await Bun.sleep(POLL_MS);
+  }
+  throw new CellError(
+    "DEADLINE_EXCEEDED",
+    `restarting the nucleus: the one of before goes on after ${EXECUTE_MS_MAX / SECOND} s. See: cell logs nucleus`,
+  );
+}
+
+/** Between the old program and the new one nobody accepts connections. */
+function notYet(error: unknown): undefined {
+  if (!(error instanceof CellError) || error.code !== "UNAVAILABLE") throw error;
+}

@@ -1,0 +1,41 @@
+import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { SPECIES_PATTERN } from "../../lib/base/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { dismissRole } from "./dismiss_role.ts";
+import { meansCluster } from "./kept/ask_fleet.ts";
+import { removeKept } from "./kept/change_kept.ts";
+import { ON_NODE, onNode } from "../options/on_node.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { sayingWhere } from "../node/where_else.ts";
+
+/** `cell rm` */
+export function command(program: Program): AnyCommand {
+  return createCommand("rm", {
+    description: "Let all instances of a deployed service finish their calls and end, and forget it with " +
+      "its settings, releases and logs. What it wrote into data/ stays.",
+    examples: [
+      ["cell rm hello", "all of it"],
+      ["cell rm hello --species a7474d0577529b8c", "one of several"],
+      ["cell stop hello", "stop it, but keep it deployed"],
+    ],
+    notes: "A service that the cluster keeps is removed from all nodes.",
+  })
+    .argument("<service>", "a deployed service", parseDeployedName)
+    .option("--species <species>", "only the releases of this species, see `cell status`", parseSpecies)
+    .option("--on <node>", ON_NODE)
+    .action(async (service, { species, on }) => {
+      await using nucleus = await connectNucleus({ node: on });
+      if (await meansCluster(nucleus, service, on)) return await removeKept(nucleus, service, species);
+      if (species === undefined) await dismissRole(program, nucleus, service, on);
+      await sayingWhere(service, on, () => nucleus.remove(service, species));
+      say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);
+    });
+}
+
+function parseSpecies(text: string): string {
+  if (SPECIES_PATTERN.test(text)) return text;
+  throw new UsageError(`expected a species, 16 hexadecimal digits as \`cell status\` shows them, found "${text}"`);
+}

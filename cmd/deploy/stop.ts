@@ -1,0 +1,34 @@
+import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { meansCluster } from "./kept/ask_fleet.ts";
+import { stopKept } from "./kept/change_kept.ts";
+import { followService } from "./follow_service.ts";
+import { ON_NODE, onNode } from "../options/on_node.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { sayingWhere } from "../node/where_else.ts";
+
+/** `cell stop` */
+export function command(): AnyCommand {
+  return createCommand("stop", {
+    description: "Let all instances of a deployed service finish their calls and end. It stays deployed, " +
+      "but calls do not start it until `cell restart`, `cell scale` or `cell deploy`.",
+    examples: [
+      ["cell stop hello", "returns when the last instance has ended"],
+      ["cell restart hello", "start it again"],
+      ["cell scale hello 0", "none either, but a call starts one"],
+      ["cell rm hello", "stop it and forget it"],
+    ],
+    notes: "A service that the cluster keeps stops on all nodes.",
+  })
+    .argument("<service>", "a deployed service", parseDeployedName)
+    .option("-d, --detach", "do not wait until it is done")
+    .option("--on <node>", ON_NODE)
+    .action(async (service, { detach, on }) => {
+      await using nucleus = await connectNucleus({ node: on });
+      if (await meansCluster(nucleus, service, on)) return await stopKept(nucleus, service, detach);
+      await sayingWhere(service, on, () => nucleus.stop(service));
+      if (!detach) await followService(nucleus, service);
+      say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}`);
+    });
+}

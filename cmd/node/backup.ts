@@ -1,0 +1,38 @@
+import { counted, KIB, MIB } from "../../lib/base/mod.ts";
+import { writeBackup } from "../../lib/agent/backup/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { formatMemory } from "../observe/process_table.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+
+/** `cell backup` */
+export function command(): AnyCommand {
+  return createCommand("backup", {
+    description: "Save this node in one file that only you can read: its settings, the deployed services " +
+      "with code, environment and what they wrote into data/, and the events that wait. Services go on meanwhile.",
+    examples: [
+      ["cell backup /mnt/usb/pi.backup", "every night, over the one before"],
+      ["cell backup --keys pi.backup", "also what others know the node by"],
+      ["cell restore pi.backup", "bring it back, here or on another machine"],
+    ],
+    notes: "With --keys, a reader of the file can take the node's place in its cluster.\n" +
+      "Databases of SQLite are copied whole while services write, unless a service\n" +
+      "keeps one locked. Such a copy that is damaged, and other files that change at\n" +
+      "that moment, are named; the exit code is 0.",
+  })
+    .argument("<file>", "a new file, or a backup that is to be replaced")
+    .option("--keys", "with the node's keys, and the authority's where it holds that")
+    .option("--no-data", "without the folders of services, and without events")
+    .option("--json", "print { file, bytes, services, warnings }")
+    .action(async (file, { json, ...options }) => {
+      const written = await writeBackup(file, options);
+      for (const warning of written.warnings) say(`warn: ${warning}`);
+      if (json) return await printJson(written);
+      say(`${written.file}: ${counted(written.services.length, "service")}, ${formatSize(written.bytes)}`);
+    });
+}
+
+/** `45 KiB`, `3.2 MiB` */
+export function formatSize(bytes: number): string {
+  return bytes < MIB ? `${Math.ceil(bytes / KIB)} KiB` : formatMemory(bytes);
+}

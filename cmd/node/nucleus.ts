@@ -1,0 +1,77 @@
+import { Option } from "@commander-js/extra-typings";
+import { totalmem } from "node:os";
+import { takeTitle } from "../../lib/service/agent_client/mod.ts";
+import { NUCLEUS } from "../../lib/host/home/mod.ts";
+import { LogFile } from "../../lib/host/logs/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { selfCommand } from "../cli/self.ts";
+import { say } from "../terminal/stderr.ts";
+
+/** What `cell up` adds. */
+export const DETACHED = "--detached";
+/**
+ * `cell worker` sets it to "off" and goes on as `cell nucleus`: other programs, earlier versions too, know an agent by that
+ * command, and the environment stays when the binary is executed anew.
+ */
+const ROLES_VARIABLE = "CELL_AGENT_ROLES";
+
+/** `cell nucleus` */
+export function command({ version, roles }: Program): AnyCommand {
+  return createCommand("nucleus", {
+    description: "Run the agent in the foreground, for systemd, a container or a look at what it does. " +
+      "There is one for each home: a second one says who holds it.",
+    examples: [
+      ["cell nucleus", "until SIGTERM or Ctrl-C"],
+      ["cell up", "the same in the background"],
+      ["cell call nucleus status", "it is a service itself"],
+    ],
+    notes: "SIGTERM and Ctrl-C drain and stop the deployed services, then the agent; SIGHUP\n" +
+      "executes the binary anew and keeps them. After a crash they go on, and the next\n" +
+      "agent takes them over.",
+  })
+    .addOption(new Option(DETACHED, "write into the log only").hideHelp())
+    .action(({ detached }) => runAgent(selfCommand(...process.argv.slice(2)), { version, roles }, detached === true));
+}
+
+/** `cell worker` */
+export function workerCommand(program: Program): AnyCommand {
+  return createCommand("worker", {
+    description: "Run an agent in the foreground that runs users' services and plays no other role. A role " +
+      "that is deployed on this node stays deployed and off.",
+    examples: [
+      ["cell worker", "until SIGTERM or Ctrl-C"],
+      ["cell nucleus", "an agent that plays the deployed roles, too"],
+    ],
+  })
+    .action(() => {
+      process.env[ROLES_VARIABLE] = "off";
+      return runAgent(selfCommand(NUCLEUS), program, false);
+    });
+}
+
+/** `command` is what the process is executed as when the binary was replaced. */
+async function runAgent(command: string[], { version, roles }: Program, detached: boolean): Promise<void> {
+  takeTitle(command);
+  const { runNucleus } = await import("../../lib/agent/mod.ts");
+  // In the background, standard output and error are this file, too.
+  const file = new LogFile(NUCLEUS, { takesOutput: detached });
+  await runNucleus({
+    version,
+    roles: process.env[ROLES_VARIABLE] === "off" ? undefined : roles,
+    // A container may have less than its machine; 0 says that it has no limit of its own.
+    memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+    log: (line) => {
+      // The file may have been removed or renamed since the last line.
+      file.checkSize();
+      file.line("system", line);
+      if (!detached) say(line);
+    },
+    workerCommand: selfCommand("__worker"),
+    confineCommand: selfCommand("__confine"),
+    aliveCommand: selfCommand("registry", "alive", "--if-due"),
+    bridgeCommand: selfCommand("__bridge"),
+    command,
+    versionCommand: selfCommand("--version"),
+  });
+}

@@ -1,0 +1,48 @@
+import { restoreBackup } from "../../lib/agent/backup/mod.ts";
+import { counted } from "../../lib/base/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
+
+/** `cell restore` */
+export function command(): AnyCommand {
+  return createCommand("restore", {
+    description: "Put what `cell backup` has saved in the place of what this home has. The agent and its " +
+      "services have to be down; `cell up` starts what was restored.",
+    examples: [
+      ["cell restore pi.backup && cell up", "on a new machine"],
+      ["cell down && cell restore pi.backup && cell up", "where services run"],
+      ["CELL_HOME=/tmp/look cell restore pi.backup", "only to look into it"],
+    ],
+    notes: "The files that it replaces are kept in a folder of the home, which is named.\n" +
+      "Keys are replaced only by a backup that has some. A file that is not whole, and\n" +
+      "an interruption, leave the home as it was.",
+  })
+    .argument("<file>", "a backup")
+    .option("--json", "print { home, node, createdAt, services, replaced }")
+    .action(async (file, { json }) => {
+      const { kept, eventsSetAside, ...restored } = await restoreBackup(file);
+      if (eventsSetAside > 0) {
+        warn([
+          `the backup lacks ${eventsSetAside} of the events that were kept here, so they are not delivered. To have this ` +
+          `home's events instead of the backup's, put ${restored.replaced}/events in the place of ${restored.home}/events ` +
+          "before cell up",
+        ]);
+      }
+      if (kept.length > 0) {
+        say(
+          `Kept: ${nameList(kept)}. If other nodes know of later changes, those win; cell rollback undoes a release.`,
+        );
+      }
+      if (json) return await printJson({ ...restored, replaced: restored.replaced ?? null });
+      const { home, node, createdAt, services, replaced } = restored;
+      const when = createdAt.toISOString().slice(0, 16).replace("T", " ");
+      say(`${home} is node ${node} as of ${when} UTC, with ${counted(services.length, "service")}`);
+      if (replaced !== undefined) {
+        say(`The files from before are in ${replaced}: remove them when nothing is missed.`);
+      }
+      say("Start it: cell up");
+    });
+}

@@ -1,0 +1,62 @@
+import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { counted } from "../../lib/base/mod.ts";
+import { stderrStyle } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { formatDuration } from "../options/duration_text.ts";
+import { keptNames } from "../deploy/kept/ask_fleet.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { warnOfNetwork, withNetwork } from "./network_notes.ts";
+import { placeOf, REGION, ZONE } from "../options/place_options.ts";
+import { startNucleus } from "./start_nucleus.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+
+/** `cell up` */
+export function command(): AnyCommand {
+  return createCommand("up", {
+    description: "Start the agent of this home in the background and return when it answers. Services " +
+      "that were deployed are started; those that run already are taken over as they are.",
+    examples: [
+      ["cell up", "says node and pid; runs already: exit 0, too"],
+      ["cell up --json", "{ node, pid, version, services, ... }"],
+      ["cell logs nucleus -f", "what the agent does"],
+    ],
+    notes: "Nobody starts it again after a reboot: docs/operations.md has a systemd unit.",
+  })
+    .option("--region <region>", REGION)
+    .option("--zone <zone>", ZONE)
+    .option("--json", "print the agent's status")
+    .action(async ({ json, ...place }) => {
+      const { status, isNew } = await startNucleus(placeOf(place));
+      await report(await withNetwork(status), isNew, json);
+    });
+}
+
+async function report(status: NodeStatus, isNew: boolean, json: true | undefined): Promise<void> {
+  if (json) await printJson(status);
+  else sayUp(status, isNew);
+  if (!json && isNew && status.services.length === 0) await sayWhatComes();
+  warnOfNetwork(status);
+}
+
+function sayUp(status: NodeStatus, isNew: boolean): void {
+  const { node, pid, version, uptimeMs, services } = status;
+  const style = stderrStyle();
+  const count = counted(services.length, "service");
+  say(
+    isNew
+      ? `${style.bold(style.green("nucleus"))} is up: node ${node}, pid ${pid}, version ${version}, ${count}`
+      : `nucleus is up already: node ${node}, pid ${pid}, version ${version}, for ${
+        formatDuration(uptimeMs)
+      }, ${count}`,
+  );
+}
+
+/** An agent that has just started lists no kept service before it has heard the other nodes. */
+async function sayWhatComes(): Promise<void> {
+  await using nucleus = await connectNucleus();
+  const kept = await keptNames(nucleus);
+  if (kept.length > 0) say(`the cluster keeps ${nameList(kept)}; this node starts its share: cell status --all`);
+  else say(stderrStyle().dim("Try: cell deploy hello.ts --instances 3"));
+}

@@ -1,0 +1,141 @@
+import type {
+  CatalogInstance,
+  InstanceSandbox,
+  InstanceStatus,
+  ServiceStatus,
+} from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
+import { compareInstances, NUCLEUS } from "../../lib/host/home/mod.ts";
+import { mergeProcesses, type ServiceProcess, takeSnapshot } from "../../lib/service/inspect/mod.ts";
+import { answeringMembers, askNodes, type NodeAnswer } from "./ask_nodes.ts";
+import { withSandboxes } from "./sandbox_columns.ts";
+
+/** A process and the node that it runs on. */
+export interface PlacedProcess extends ServiceProcess {
+  /** The node's name. */
+  node: string;
+  nodeId: string;
+}
+
+/** What runs in the cluster, as far as its nodes have answered. */
+export interface ClusterProcesses {
+  /** By node, service and number. */
+  processes: PlacedProcess[];
+  answers: NodeAnswer<unknown>[];
+  /** What is deployed, by node: also what has no instance. */
+  services: (ServiceStatus & { node: string })[];
+  /** Names of nodes that have failed: nobody knows what runs on them. */
+  failed: string[];
+}
+
+interface NodeProcesses {
+  processes: ServiceProcess[];
+  services: ServiceStatus[];
+}
+
+/**
+ * Asks every node that is there what runs on it. With `near`, the processes are sorted by nearness to that node. Throws
+ * UNAVAILABLE without an agent here, NOT_FOUND for an unknown node. `isWide` adds the sandboxes.
+ */
+export async function clusterProcesses(near?: string, isWide = false): Promise<ClusterProcesses> {
+  await using nucleus = await connectNucleus();
+  const [members, catalog] = await Promise.all([nucleus.members(), nucleus.discover()]);
+  const sorted = near === undefined ? undefined : await sorterNear(nucleus, near);
+  const answers = await askNodes<NodeProcesses>(
+    answeringMembers(members),
+    async (remote, { isSelf, id }) => {
+      const [{ services }, processes] = await Promise.all([
+        remote.status(),
+        isSelf
+          ? takeSnapshot().then((snapshot) => snapshot.processes)
+          : remote.instances().then((all) => remoteProcesses(all, catalog.filter(({ nodeId }) => nodeId === id))),
+      ]);
+      return { processes: withSandboxes(processes, isWide ? await sandboxesOn(remote) : undefined), services };
+    },
+  );
+  const answered = answers.flatMap(({ member, value }) => (value === undefined ? [] : [{ member, ...value }]));
+  const placed = answered.flatMap(({ member: { name, id }, processes }) =>
+    processes.map((process) => ({ node: name, nodeId: id, ...process }))
+  );
+  return {
+    processes: sorted?.(placed) ?? placed,
+    services: answered.flatMap(({ member, services }) =>
+      services.map((service) => ({ node: member.name, ...service }))
+    ),
+    answers,
+    failed: members.filter(({ state }) => state === "failed").map(({ name }) => name),
+  };
+}
+
+async function sorterNear(
+  nucleus: NucleusClient,
+  node: string,
+): Promise<(processes: PlacedProcess[]) => PlacedProcess[]> {
+  const atlas = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).Atlas.of(nucleus);
+  const member = atlas.source(node);
+  return (processes) => atlas.nearest(processes, member).map(({ instance }) => instance);
+}
+
+/** What runs on one other node: what was deployed there, and from the catalog what `cell run` serves. */
+export async function nodeProcesses(node: string, isWide = false): Promise<ServiceProcess[]> {
+  await using nucleus = await connectNucleus({ node });
+  const [statuses, { nodeId }, catalog] = await Promise.all([
+    nucleus.instances(),
+    nucleus.cluster(),
+    nucleus.discover(),
+  ]);
+  const processes = remoteProcesses(statuses, catalog.filter((instance) => instance.nodeId === nodeId));
+  return withSandboxes(processes, isWide ? await sandboxesOn(nucleus) : undefined);
+}
+
+/** An agent of an older version has neither the method nor sandboxes. */
+async function sandboxesOn(nucleus: NucleusClient): Promise<InstanceSandbox[]> {
+  try {
+    return await nucleus.sandboxes();
+  } catch (error) {
+    if (error instanceof CellError && error.code === "UNIMPLEMENTED") return [];
+    throw error;
+  }
+}
+
+/** Processes of another machine: what this one's kernel says of pids is not about them. */
+export function remoteProcesses(
+  statuses: readonly InstanceStatus[],
+  catalog: readonly CatalogInstance[],
+): ServiceProcess[] {
+  const deployed = mergeProcesses([], statuses, () => ({ memoryBytes: undefined, cpuMs: undefined }));
+  // What was deployed the agent knows, and the catalog later than it; what was not only the catalog knows.
+  const others = catalog.filter(({ release, service }) => release === null && service !== NUCLEUS);
+  return [...deployed, ...others.map(processOf)].sort(compareInstances);
+}
+
+/** What the catalog says of an instance; nobody is asked for more. */
+function processOf({ service, instance, species, release, health, isSilent }: CatalogInstance): ServiceProcess {
+  return {
+    service,
+    instance,
+    number: null,
+    release,
+    pid: null,
+    state: isSilent ? "silent" : health,
+    reason: null,
+    species,
+    methods: null,
+    uptimeMs: null,
+    restarts: 0,
+    connections: null,
+    inFlight: null,
+    calls: null,
+    errors: null,
+    callsPerSecond: null,
+    p50Micros: null,
+    p99Micros: null,
+    memoryBytes: null,
+    cpuShare: null,
+    cpuMs: null,
+    eventLoopLagMs: null,
+    socket: null,
+    stats: null,
+  };
+}

@@ -1,0 +1,94 @@
+import type { Health } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { Deadline } from "../options/deadline.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { isAbsent } from "../node/running_nucleus.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** An agent that takes longer for this hangs. */
+const ANSWER_MS_MAX = 5 * SECOND;
+const UNANSWERED: ReadonlySet<string> = new Set(["DEADLINE_EXCEEDED", "UNAVAILABLE"]);
+
+/** `cell health` */
+export function command({ roles }: Program): AnyCommand {
+  return createCommand("health", {
+    description: "Say whether the agent runs and every deployed service is as it was asked for; if not, " +
+      "what is wrong and why.",
+    examples: [
+      ["cell health", "exit code 0: healthy, 1: degraded or down"],
+      ["cell health --all", "the same for the whole cluster"],
+      ["cell health --json", "{ healthy, problems }"],
+      ["cell health >/dev/null || reboot", "in a watchdog's script"],
+    ],
+    notes: "A full disk is a warning: what runs goes on, and a reboot makes no room.\n" +
+      "Give a watchdog no --all: a reboot here mends nothing on another node.",
+  })
+    .option("-a, --all", "of every node and every kept service")
+    .option("--on <node>", "ask another node of the cluster: its name or id")
+    .option("--json", "print one object")
+    .action(async ({ all, on, json }) => {
+      if (all && on !== undefined) throw new UsageError("--all is every node, --on is one: give one of them");
+      const { warnings, ...health } = await (all ? askCluster(roles.map(({ name }) => name)) : askHealth(on));
+      if (json) await printJson(all ? { ...health, warnings } : health);
+      else await printLines(healthLines(health));
+      for (const warning of warnings) say(`${stderrStyle().yellow("warn:")} ${warning}`);
+      if (!health.healthy) process.exitCode = EXIT.failed;
+    });
+}
+
+/** The cluster cannot be judged without the agent of this node: its silence is the verdict then. */
+async function askCluster(roles: readonly string[]): Promise<Health & { warnings: string[] }> {
+  const { clusterHealth } = await import("../deploy/kept/cluster_health.ts");
+  try {
+    await using nucleus = await new Deadline(ANSWER_MS_MAX)
+      .within(connectNucleus({ timeoutMs: ANSWER_MS_MAX }), "connecting to the nucleus");
+    return await clusterHealth(nucleus, roles);
+  } catch (error) {
+    return unanswered(error);
+  }
+}
+
+/** No answer is one, too: whoever watches a node has to hear of an agent that hangs. */
+async function askHealth(node: string | undefined): Promise<Health & { warnings: string[] }> {
+  const deadline = new Deadline(ANSWER_MS_MAX);
+  try {
+    const nucleus = await deadline.within(
+      connectNucleus({ timeoutMs: ANSWER_MS_MAX, node }),
+      "connecting to the nucleus",
+    );
+    try {
+      const asking = Promise.all([nucleus.health(), nucleus.status()]);
+      const [health, { network: { warning } }] = await deadline.within(asking, "asking the nucleus");
+      return {
+        ...health,
+        warnings: [...(health.healthy ? health.problems : []), ...(warning === null ? [] : [warning])],
+      };
+    } finally {
+      void nucleus.close();
+    }
+  } catch (error) {
+    return unanswered(error);
+  }
+}
+
+/** The verdict on an agent that is absent or hangs. Any other error is thrown again. */
+function unanswered(error: unknown): Health & { warnings: string[] } {
+  if (!(error instanceof CellError) || !UNANSWERED.has(error.code)) throw error;
+  return {
+    healthy: false,
+    problems: [isAbsent(error) ? error.message : `the nucleus does not answer: ${error.message}`],
+    warnings: [],
+  };
+}
+
+function healthLines({ healthy, problems }: Health): string[] {
+  const style = stdoutStyle();
+  if (healthy) return [style.green("healthy")];
+  return [style.red("not healthy"), ...problems.map((problem) => `  ${problem}`)];
+}

@@ -1,0 +1,40 @@
+import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
+import type { NodeAnswer } from "./ask_nodes.ts";
+import { nameList } from "../terminal/name_list.ts";
+
+/** A service that was deployed by hand and runs other code on some nodes, as after a roll-out that they slept through. */
+export interface MixedRelease {
+  readonly service: string;
+  /** Nodes that run the package which was deployed last. */
+  readonly current: readonly string[];
+  /** Nodes that run an earlier one. */
+  readonly behind: readonly string[];
+}
+
+/** Compares the active packages of each service across the nodes that answered. `ignored` names are left out. */
+export function mixedReleases(
+  answers: readonly NodeAnswer<NodeStatus>[],
+  ignored: ReadonlySet<string>,
+): MixedRelease[] {
+  const running = answers.flatMap(({ member, value }) =>
+    (value?.services ?? []).flatMap(({ name, state, releases }) => {
+      const active = releases.findLast(({ role }) => role === "active");
+      const isSettled = state !== "stopped" && releases.every(({ role }) => role === "active");
+      return active === undefined || !isSettled || ignored.has(name) ? [] : [{ name, node: member.name, active }];
+    })
+  );
+  return [...Map.groupBy(running, ({ name }) => name)].flatMap(([service, places]) => {
+    const latest = places.reduce((a, b) => b.active.createdAt > a.active.createdAt ? b : a).active.package;
+    const current = places.filter(({ active }) => active.package === latest).map(({ node }) => node);
+    const behind = places.filter(({ active }) => active.package !== latest).map(({ node }) => node);
+    return behind.length === 0 ? [] : [{ service, current, behind }];
+  });
+}
+
+/** One sentence about it. */
+export function mixedText({ service, current, behind }: MixedRelease): string {
+  return `${service} runs an older release on ${nameList(behind)} than on ${nameList(current)}`;
+}
+
+/** The remedy for mixed releases. */
+export const MIXED_ADVICE = "deploy it again; with --keep, nodes that return catch up by themselves";

@@ -1,0 +1,176 @@
+import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
+import { CellError, didYouMean } from "../../lib/base/mod.ts";
+import { NUCLEUS } from "../../lib/host/home/mod.ts";
+import {
+  instanceSandboxes,
+  type ServiceProcess,
+  type Snapshot,
+  takeSnapshot,
+  withMeasuredRates,
+} from "../../lib/service/inspect/mod.ts";
+import { sayUnanswered } from "./ask_nodes.ts";
+import { stdoutStyle, type Style } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { clusterTable, processTable } from "./process_table.ts";
+import { gapNotes, withSandboxes } from "./sandbox_columns.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { stdoutWidth } from "../terminal/terminal.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { withoutNumbers } from "../terminal/without_numbers.ts";
+
+/** `cell ps` */
+export function command(): AnyCommand {
+  return createCommand("ps", {
+    description: "List the instances that run, or should run, on this machine under this user.",
+    examples: [
+      ["cell ps", "one line per instance"],
+      ["cell ps hello", "those of one service"],
+      ["cell ps nucleus", "the agent itself, else left out"],
+      ["cell ps --json", "with the counters of every method"],
+    ],
+    notes: "NOW: calls in flight. P50: median of the method that is called most; P99: 99th\n" +
+      "percentile of the slowest. MEMORY: what the process has for itself. CALLS/S and\n" +
+      "CPU: of the last heartbeat interval; with `cell run`, of half a second.",
+  })
+    .argument("[service]", "only this service", parseServiceName)
+    .option("-a, --all", "of every node; exit code 1 if one does not answer or has failed")
+    .option("--on <node>", "of another node of the cluster: its name or id")
+    .option("--near <node>", "as --all, the nearest to this node first")
+    .option("-w, --wide", "add the sandbox and the limits that each instance got")
+    .option("--json", "print an array of objects")
+    .action(async (service, { all, on, near, wide = false, json }) => {
+      if (all && on !== undefined) throw new UsageError("--all is every node, --on is one: give one of them");
+      if (near !== undefined && on !== undefined) {
+        throw new UsageError("--near sorts every node, --on is one: give one of them");
+      }
+      if (all || near !== undefined) return await listCluster(service, near, wide, json);
+      if (on !== undefined) return await listNode(on, service, wide, json);
+      const snapshot = await takeSnapshot();
+      const measured = await withMeasuredRates(wanted(snapshot.processes, service));
+      const shown = withSandboxes(measured, wide ? instanceSandboxes() : undefined);
+      if (service !== undefined && shown.length === 0) await assertKnown(service, snapshot);
+      if (json) return await printJson(shown);
+      if (shown.length > 0) {
+        const style = stdoutStyle();
+        await printLines([...processTable(shown, stdoutWidth(), style), ...await complaints(shown, style)]);
+      }
+      for (const note of [...gapNotes(shown), ...notes(shown, snapshot, service)]) say(note);
+    });
+}
+
+function wanted<T extends ServiceProcess>(processes: readonly T[], service: string | undefined): T[] {
+  return processes.filter((process) =>
+    service === undefined ? process.service !== NUCLEUS : process.service === service
+  );
+}
+
+/** What runs on every node; says who has not answered, and that its part is missing by the exit code. */
+async function listCluster(
+  service: string | undefined,
+  nearNode: string | undefined,
+  isWide: boolean,
+  json: true | undefined,
+): Promise<void> {
+  const { clusterProcesses } = await import("./cluster_processes.ts");
+  const { processes, services, answers, failed } = await clusterProcesses(nearNode, isWide);
+  const shown = await withMeasuredRates(wanted(processes, service));
+  const idle = services.filter(({ node, name }) =>
+    (service === undefined || name === service) &&
+    !shown.some((process) => process.node === node && process.service === name)
+  );
+  const isComplete = sayUnanswered(answers);
+  if (!isComplete || failed.length > 0) process.exitCode = EXIT.failed;
+  if (service !== undefined && shown.length === 0 && idle.length === 0 && isComplete) {
+    const names = [...services.map(({ name }) => name), ...processes.map((process) => process.service)];
+    const near = didYouMean(service, new Set(names));
+    throw new CellError("NOT_FOUND", `no service named ${service} runs or is deployed in the cluster.${near}`);
+  }
+  if (json) await printJson(shown);
+  else if (shown.length > 0) await printLines(clusterTable(shown, stdoutWidth(), stdoutStyle()));
+  if (!json) { for (const note of gapNotes(shown)) say(note); }
+  if (idle.length > 0) {
+    const named = idle.map(({ node, name, state }) => `${node}/${name} (${state}${idleAdvice(state)})`);
+    say(`without instances: ${named.join(", ")}`);
+  } else if (shown.length === 0) say("nothing is running on any node that answers");
+  if (failed.length > 0) say(`failed, nobody knows what runs there: ${failed.join(", ")}`);
+}
+
+async function listNode(
+  node: string,
+  service: string | undefined,
+  isWide: boolean,
+  json: true | undefined,
+): Promise<void> {
+  const { nodeProcesses } = await import("./cluster_processes.ts");
+  const processes = await nodeProcesses(node, isWide);
+  const shown = wanted(processes, service);
+  if (json) return await printJson(shown);
+  if (shown.length > 0) await printLines(processTable(shown, stdoutWidth(), stdoutStyle()));
+  else say(service === undefined ? `nothing is running on ${node}` : `no instance of ${service} runs on ${node}`);
+  for (const note of gapNotes(shown)) say(note);
+}
+
+/** Throws NOT_FOUND unless the service is deployed: then it may well have no instance. */
+async function assertKnown(service: string, { processes, node }: Snapshot): Promise<void> {
+  const deployed = node?.services.map(({ name }) => name) ?? [];
+  if (deployed.includes(service)) return;
+  const near = didYouMean(service, new Set([...deployed, ...processes.map((process) => process.service)]));
+  const { otherNodesWith, runsOn } = await import("../node/where_else.ts");
+  const elsewhere = node === null ? [] : await otherNodesWith(service);
+  const advice = elsewhere.length === 0 ? near : runsOn(elsewhere, "--all");
+  throw new CellError("NOT_FOUND", `no service named ${service} runs or is deployed here.${advice}`);
+}
+
+/** Why instances do not run: the errors that they ended with, or else what they said last. */
+async function complaints(processes: readonly ServiceProcess[], style: Style): Promise<string[]> {
+  const lines: string[] = [];
+  const troubled = processes.filter(({ reason, state }) => reason !== null || state === "crash-looping");
+  const alike = Map.groupBy(troubled, (process) => troubleOf(process));
+  for (const group of alike.values()) {
+    const { instance, service, state, reason } = group[0]!;
+    const are = group.length === 1 ? "is" : `(and ${group.length - 1} more like it) is`;
+    lines.push("", `${style.bold(instance)} ${are} ${state}${reason === null ? "" : `: ${reason}`}`);
+    if (state !== "crash-looping" && state !== "down") continue;
+    const { isSpawnFailure, lastError, lastWords, LINES_SHOWN_MAX } = await import("../../lib/agent/last_words/mod.ts");
+    const error = lastError(instance, reason ?? "").slice(0, LINES_SHOWN_MAX);
+    const said = error.length > 0 || isSpawnFailure(reason ?? "") ? error : lastWords(instance, LINES_SHOWN_MAX);
+    lines.push(...said.map((line) => style.dim(`  ${line}`)));
+    if (state === "crash-looping") lines.push(`  try again: cell restart ${service}`);
+  }
+  return lines;
+}
+
+/** The same for instances of a service that do not run for the same reason: one of them is shown for all. */
+function troubleOf({ service, state, reason }: ServiceProcess): string {
+  return `${service} ${state} ${withoutNumbers(reason ?? "")}`;
+}
+
+function idleAdvice(state: ServiceStatus["state"]): string {
+  return state === "idle" ? ", a call starts it" : "";
+}
+
+/** What the table cannot show: services without instances, and an agent that is not there. */
+function notes(
+  shown: readonly ServiceProcess[],
+  { agent, refusal, node }: Snapshot,
+  service: string | undefined,
+): string[] {
+  const withoutInstances = (node?.services ?? [])
+    .filter(({ name }) => service === undefined || name === service)
+    .filter(({ name }) => !shown.some((process) => process.service === name))
+    .map(({ name, state }) => `${name} (${state}${idleAdvice(state)})`);
+  const silence = refusal === undefined ? "the nucleus does not answer" : `the nucleus refuses (${refusal})`;
+  return [
+    ...(withoutInstances.length === 0 ? [] : [`without instances: ${withoutInstances.join(", ")}`]),
+    ...(agent === "silent" ? [`${silence}: states are what the instances say themselves`] : []),
+    ...(agent === "absent" && shown.some(({ number }) => number !== null)
+      ? ["the nucleus is not running, nobody looks after these: cell up"]
+      : []),
+    ...(shown.length === 0 && withoutInstances.length === 0
+      ? ["nothing is running; `cell run FILE` starts a service, `cell deploy FILE` keeps it running"]
+      : []),
+  ];
+}

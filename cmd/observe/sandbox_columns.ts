@@ -1,0 +1,53 @@
+import type { InstanceLimit, InstanceSandbox } from "../../lib/service/agent_api/mod.ts";
+import { counted, MIB } from "../../lib/base/mod.ts";
+import type { Column } from "../terminal/table.ts";
+
+/** A process in `cell ps --wide`. Its sandbox is null if it has none: it is a role, or `cell run` serves it, or it is down. */
+export interface WithSandbox {
+  readonly instance: string;
+  readonly pid: number | null;
+  readonly sandbox?: InstanceSandbox | null;
+}
+
+/** The columns that `--wide` adds. */
+export const SANDBOX_COLUMNS: readonly Column[] = ["SANDBOX", "FILES", "NETWORK", "LIMITS"]
+  .map((title) => ({ title, align: "left" }));
+
+const KEEPERS: { readonly [keeper in InstanceLimit["keeper"]]: string } = {
+  cgroup: "cgroup",
+  agent: "watched",
+  nobody: "not kept",
+};
+
+/** Each process with its sandbox; unchanged if `sandboxes` were not asked for. */
+export function withSandboxes<T extends { readonly instance: string }>(
+  processes: T[],
+  sandboxes: readonly InstanceSandbox[] | undefined,
+): (T & Pick<WithSandbox, "sandbox">)[] {
+  if (sandboxes === undefined) return processes;
+  const byInstance = new Map(sandboxes.map((sandbox) => [sandbox.instance, sandbox]));
+  return processes.map((process) => ({ ...process, sandbox: byInstance.get(process.instance) ?? null }));
+}
+
+/** A process's cells under `SANDBOX_COLUMNS`. */
+export function sandboxCells({ pid, sandbox }: WithSandbox): string[] {
+  if (!sandbox) return pid === null ? ["-", "-", "-", "-"] : ["none", "machine", "all", "-"];
+  const limit = (found: InstanceLimit | null, format: (value: number) => string): string[] =>
+    found === null ? [] : [`${format(found.value)} (${KEEPERS[found.keeper]})`];
+  const limits = [
+    ...limit(sandbox.memoryBytes, (bytes) => `${Math.round(bytes / MIB)} MiB`),
+    ...limit(sandbox.cpuShare, (share) => `${Number((share * 100).toFixed(1))}% CPU`),
+    ...limit(sandbox.processes, (count) => counted(count, "process", "processes")),
+  ];
+  return [sandbox.level, sandbox.view, sandbox.network, limits.join(", ") || "-"];
+}
+
+/** A line for each thing that sandboxes lack, with the instances that lack it. */
+export function gapNotes(processes: readonly (WithSandbox & { readonly node?: string })[]): string[] {
+  const gaps = processes.flatMap(({ node, instance, sandbox }) =>
+    (sandbox?.gaps ?? []).map((gap) => ({ gap, name: node === undefined ? instance : `${node}/${instance}` }))
+  );
+  return [...Map.groupBy(gaps, ({ gap }) => gap)].map(([gap, all]) =>
+    `${all.map(({ name }) => name).join(", ")}: ${gap}`
+  );
+}

@@ -1,0 +1,96 @@
+import type { NodeStatus, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { stdoutStyle, type Style } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { formatDuration } from "../options/duration_text.ts";
+import { askFleet, keptNames } from "../deploy/kept/ask_fleet.ts";
+import { fleetLines } from "../deploy/kept/fleet_lines.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { networkNotes } from "../node/network_notes.ts";
+import { styleState } from "../terminal/state_color.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { stdoutWidth } from "../terminal/terminal.ts";
+
+const COLUMNS: readonly Column[] = [
+  { title: "SERVICE", align: "left" },
+  { title: "STATE", align: "left" },
+  { title: "UP", align: "right" },
+  { title: "WANTED", align: "right" },
+  { title: "MIN", align: "right", leftOut: 3 },
+  { title: "MAX", align: "right", leftOut: 2 },
+  { title: "IDLE AFTER", align: "right", leftOut: 1 },
+  { title: "RELEASE", align: "right", leftOut: 5 },
+  { title: "SPECIES", align: "left", leftOut: 4 },
+];
+
+/** `cell status` */
+export function command(): AnyCommand {
+  return createCommand("status", {
+    description: "Show the agent of this home and the services that are deployed.",
+    examples: [
+      ["cell status", "the node, then its services"],
+      ["cell status --all", "the services that the cluster keeps"],
+      ["cell status --json", "one object with all of it"],
+      [`cell status --json | jq -r '.services[].name'`, "only the names"],
+    ],
+    notes: "UP counts the instances that answer, WANTED those that `cell scale` asked for.\n" +
+      "An idle service has no instance now; a call starts one. A release in parentheses\n" +
+      "is being started and becomes active when it has proved healthy.\n" +
+      "Exit code 3 when no agent runs. For the instances: `cell ps`.",
+  })
+    .option("-a, --all", "the kept services and the nodes of the whole cluster")
+    .option("--on <node>", "the agent of another node of the cluster: its name or id")
+    .option("--json", "print one object")
+    .action(async ({ all, on, json }) => {
+      await using nucleus = await connectNucleus({ node: on });
+      if (all) return await showFleet(nucleus, json);
+      const status = await nucleus.status();
+      if (json) return await printJson(status);
+      const style = stdoutStyle();
+      await printLines(statusLines(status, stdoutWidth(), style));
+      if (status.services.length > 0) return;
+      const kept = await keptNames(nucleus);
+      if (kept.length > 0) say(`nothing is deployed here; the cluster keeps ${nameList(kept)}: cell status --all`);
+      else say("nothing is deployed; `cell deploy FILE` deploys a service");
+    });
+}
+
+async function showFleet(nucleus: NucleusClient, json: true | undefined): Promise<void> {
+  const fleet = await askFleet(nucleus);
+  if (json) return await printJson(fleet);
+  await printLines(fleetLines(fleet, stdoutStyle()));
+  if (fleet.services.length === 0) say("no service is kept; `cell deploy FILE --keep 2` keeps one");
+}
+
+/** What `cell status` prints. */
+export function statusLines(status: NodeStatus, width: number | undefined, style: Style): string[] {
+  const { node, pid, version, uptimeMs, home, services } = status;
+  const about = [
+    `node ${style.bold(node)}  pid ${pid}  version ${version}  up ${formatDuration(uptimeMs)}  ${home}`,
+    ...networkNotes(status).map((note) => `${style.yellow("network")}: ${note}`),
+  ];
+  if (services.length === 0) return about;
+  const rows = services.map((service) => row(service, style));
+  const reasons = services.flatMap(({ name, state, reason }) =>
+    reason === null ? [] : [`${style.bold(name)} is ${state}: ${reason}`]
+  );
+  return [...about, "", ...titledTable(COLUMNS, rows, style, width), ...(reasons.length === 0 ? [] : ["", ...reasons])];
+}
+
+function row(service: ServiceStatus, style: Style): string[] {
+  const { name, state, up, replicas, minReplicas, maxReplicas, idleMs, releases } = service;
+  const active = releases.filter(({ role }) => role === "active");
+  return [
+    name,
+    styleState(state, style),
+    String(up),
+    String(replicas),
+    String(minReplicas),
+    maxReplicas === null ? "-" : String(maxReplicas),
+    formatDuration(idleMs),
+    releases.map(({ number, role }) => (role === "candidate" ? `(${number})` : String(number))).join(" "),
+    (active.length === 0 ? releases : active).map(({ species }) => species).join(" "),
+  ];
+}

@@ -1,0 +1,123 @@
+import { SECOND } from "../../lib/base/mod.ts";
+import { NUCLEUS } from "../../lib/host/home/mod.ts";
+import {
+  readProcesses,
+  RecentWork,
+  type Snapshot,
+  takeSnapshot,
+  withMeasuredRates,
+  withRecentFigures,
+} from "../../lib/service/inspect/mod.ts";
+import { stdoutStyle } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { EventInbox } from "../terminal/event_inbox.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { printLines } from "../terminal/stdout.ts";
+import { hasCursor, isTerminal, STDOUT, stdoutWidth } from "../terminal/terminal.ts";
+import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "../terminal/terminal_events.ts";
+import { topFrame } from "./top_frame.ts";
+import { keysIn, startState, type TopState, withKey, withSnapshot } from "../terminal/top_state.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+const REFRESH_MS = 1 * SECOND;
+
+type Event = TerminalEvent | { kind: "snapshot"; snapshot: Snapshot };
+
+/** `cell top` */
+export function command(): AnyCommand {
+  return createCommand("top", {
+    description: "Watch the instances on this machine: state, calls, latency, memory, CPU, every second.",
+    examples: [
+      ["cell top", "all instances"],
+      ["cell top hello", "those of one service"],
+      ["cell top --once", "one frame, also into a file or a pipe"],
+    ],
+    notes: "Keys: q or Ctrl-C quits; c sorts by CPU, m by memory, s by calls per second, n\n" +
+      "by name; arrows scroll. The terminal must be able to move its cursor, which one\n" +
+      "with TERM=dumb is not. Rates and latencies are those of the last five seconds,\n" +
+      "as on the dashboard of `cell gateway`; --once shows the figures of `cell ps`.",
+  })
+    .argument("[service]", "only this service", parseServiceName)
+    .option("--once", "print one frame and end")
+    .action(async (service, { once }) => {
+      if (once) {
+        const snapshot = await snapshotOf(service);
+        const state = startState({ ...snapshot, processes: await withMeasuredRates(snapshot.processes) });
+        return await printLines(topFrame(state, stdoutWidth(), undefined, stdoutStyle()));
+      }
+      if (!isTerminal(STDOUT) || !process.stdout.isTTY) {
+        throw new UsageError("stdout is no terminal: `--once` prints one frame, `cell ps --json` is for programs");
+      }
+      if (!hasCursor()) throw new UsageError("TERM says that this terminal has no cursor: `--once` prints one frame");
+      await watch(service);
+    });
+}
+
+async function snapshotOf(service: string | undefined): Promise<Snapshot> {
+  const snapshot = await takeSnapshot();
+  const isShown = (name: string): boolean => (service === undefined ? name !== NUCLEUS : name === service);
+  return { ...snapshot, processes: snapshot.processes.filter((process) => isShown(process.service)) };
+}
+
+async function watch(service: string | undefined): Promise<void> {
+  const inbox = new EventInbox<Event>();
+  using screen = openScreen(inbox);
+  const work = new RecentWork();
+  const look = async (): Promise<void> => {
+    try {
+      const [snapshot] = await Promise.all([
+        snapshotOf(service),
+        readProcesses().then((readings) => work.add(readings, performance.now())),
+      ]);
+      inbox.push({
+        kind: "snapshot",
+        snapshot: { ...snapshot, processes: withRecentFigures(snapshot.processes, work.last()) },
+      });
+    } catch (error) {
+      inbox.push({ kind: "failure", error });
+    }
+  };
+  void look();
+  let state: TopState | undefined;
+  const draw = (): void => {
+    const { width, height } = screen.size;
+    if (state !== undefined) screen.draw(topFrame(state, width, height, stdoutStyle()));
+  };
+  for (;;) {
+    const event = await inbox.next();
+    switch (event.kind) {
+      case "snapshot":
+        state = state === undefined ? startState(event.snapshot) : withSnapshot(state, event.snapshot);
+        draw();
+        setTimeout(() => void look(), REFRESH_MS);
+        break;
+      case "keys": {
+        const next = pressed(state, event.text);
+        if (next === "quit") return;
+        state = next;
+        draw();
+        break;
+      }
+      case "redraw":
+        screen.clear();
+        draw();
+        break;
+      case "signal":
+        process.exitCode = SIGNAL_EXIT_CODES[event.name];
+        return;
+      case "failure":
+        throw event.error;
+    }
+  }
+}
+
+/** Before the first snapshot there is nothing to sort, but there is something to leave. */
+function pressed(state: TopState | undefined, text: string): TopState | undefined | "quit" {
+  let next = state;
+  for (const key of keysIn(text)) {
+    const after = withKey(next ?? startState({ agent: "absent", node: null, processes: [] }), key);
+    if (after === "quit") return "quit";
+    if (next !== undefined) next = after;
+  }
+  return next;
+}

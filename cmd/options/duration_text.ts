@@ -1,0 +1,36 @@
+import { DAY, durationMs, HOUR, MINUTE, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** Milliseconds of a duration that a timer can wait for: `500ms`, `2s`, `1h30m`. */
+export const parseDuration = durationWithin(0, TIMER_MS_MAX);
+
+/** What reads a duration between two bounds, and names the one that it breaks. */
+export function durationWithin(minMs: number, maxMs: number): (text: string) => number {
+  return (text) => {
+    const found = durationMs(text);
+    if (found === undefined) throw new UsageError(`expected a duration such as 500ms, 2s or 1h30m, found "${text}"`);
+    if (found < minMs) throw new UsageError(`expected at least ${formatDuration(minMs)}, found "${text}"`);
+    if (found > maxMs) throw new UsageError(`expected at most ${formatDuration(maxMs)}, found "${text}"`);
+    return found;
+  };
+}
+
+/** A span of time as people say it: `850 ms`, `12 s`, `3 m 20 s`, `5 h 10 m`, `12 d 4 h`. */
+export function formatDuration(durationMs: number): string {
+  if (durationMs < SECOND) return `${Math.round(durationMs)} ms`;
+  if (durationMs < MINUTE) return `${Math.floor(durationMs / SECOND)} s`;
+  if (durationMs < HOUR) return `${Math.floor(durationMs / MINUTE)} m ${Math.floor((durationMs % MINUTE) / SECOND)} s`;
+  if (durationMs < DAY) return `${Math.floor(durationMs / HOUR)} h ${Math.floor((durationMs % HOUR) / MINUTE)} m`;
+  return `${Math.floor(durationMs / DAY)} d ${Math.floor((durationMs % DAY) / HOUR)} h`;
+}
+
+/** A latency with three digits: `0.84 us`, `8.31 us`, `120 us`, `4.20 ms`, `1.50 s`. */
+export function formatMicros(micros: number): string {
+  if (micros < 1000) return `${threeDigits(micros)} us`;
+  if (micros < 1_000_000) return `${threeDigits(micros / 1000)} ms`;
+  return `${threeDigits(micros / 1_000_000)} s`;
+}
+
+function threeDigits(value: number): string {
+  return value >= 100 ? value.toFixed(0) : value >= 10 ? value.toFixed(1) : value.toFixed(2);
+}

@@ -1,0 +1,28 @@
+import { Option } from "@commander-js/extra-typings";
+import { type RoutingOptions, routingProblem, strategyNamed } from "../../lib/rpc/routing/mod.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** `--strategy`, for commands that call a service. */
+export function strategyOption(): Option<"--strategy <name>", undefined, undefined, RoutingOptions["strategy"]> {
+  return new Option("--strategy <name>", "choose instances so, such as round-robin")
+    .argParser((text) => checked("strategy", strategyNamed(text) ?? text));
+}
+
+/** `--priority`, for commands that call a service. */
+export function priorityOption(): Option<"--priority <level>", undefined, undefined, RoutingOptions["priority"]> {
+  return new Option("--priority <level>", "low, medium, high or critical; low is shed first")
+    .argParser((text) => checked("priority", text.toLowerCase()));
+}
+
+/** The options of a client for what these flags say. */
+export function routingOf(
+  { strategy, priority }: { strategy?: RoutingOptions["strategy"]; priority?: RoutingOptions["priority"] },
+): { routing: RoutingOptions } {
+  return { routing: { ...(strategy && { strategy }), ...(priority && { priority }) } };
+}
+
+function checked<Name extends keyof RoutingOptions>(name: Name, value: string): RoutingOptions[Name] {
+  const problem = routingProblem(name, value);
+  if (problem !== undefined) throw new UsageError(`--${name}: ${problem}`);
+  return value as RoutingOptions[Name];
+}

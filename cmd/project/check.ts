@@ -1,0 +1,70 @@
+import { counted } from "../../lib/base/mod.ts";
+import { expand, pinsFit, reportLines, verifyPins } from "../../lib/project/macros/mod.ts";
+import { checkFiles, type Problem } from "../../lib/project/mod.ts";
+import { shownPath } from "../../lib/host/sys/mod.ts";
+import { stderrStyle, stdoutStyle, type Style } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { dependenciesToCheck } from "../registry/dependencies.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
+import { warnOfOthers } from "../terminal/warn_of_others.ts";
+
+/** `cell check` */
+export function command(): AnyCommand {
+  return createCommand("check", {
+    description: "Check that what files export can cross the wire, that their types are right, and that " +
+      'their calls fit the services they import from "cell:NAME" as these run now.',
+    examples: [
+      ["cell check hello.ts", "one file, and what it imports"],
+      ["cell check *.ts --offline", "against .cell/types as it is"],
+      ["cell check shop.ts --json", "problems for a program"],
+    ],
+    notes: "Problems go to stdout as FILE:LINE:COLUMN, and exit with 1. The declarations of\n" +
+      "the services are written to .cell/types, for editors and --offline.\n" +
+      "Types with @expand that have changed are expanded anew, except with --offline.",
+  })
+    .argument("<files...>", "TypeScript files")
+    .option("--offline", "do not ask running services; use what .cell/types has")
+    .option("--json", "print { files, services, problems, warnings }")
+    .action(async (files, { offline, json }) => {
+      warnOfOthers(files);
+      const report = await checkFiles(
+        files,
+        offline ? { offline, expand: verifyPins } : { dependenciesOf: dependenciesToCheck, expand: expandStale },
+      );
+      if (json) await printJson(report);
+      else {
+        warn(report.warnings);
+        await printLines(report.problems.flatMap((problem) => problemLines(problem, stdoutStyle())));
+        say(summary(report.problems.length, files, report.services.map(({ name }) => name), stderrStyle()));
+      }
+      if (report.problems.length > 0) process.exitCode = EXIT.failed;
+    });
+}
+
+async function expandStale(files: readonly string[]): Promise<string[]> {
+  if (pinsFit(files)) return [];
+  const report = await expand(files, { isImplied: true });
+  for (const line of reportLines(report)) say(line);
+  return report.warnings;
+}
+
+function problemLines(problem: Problem, style: Style): string[] {
+  const { file, line, column, code, message, hint, excerpt } = problem;
+  const place = file === undefined ? "" : `${shownPath(file)}:${line}:${column}: `;
+  return [
+    `${style.bold(place)}${message}${code === undefined ? "" : style.dim(` (${code})`)}`,
+    ...(hint === undefined ? [] : [style.cyan(`    ${hint}`)]),
+    ...(excerpt === undefined ? [] : excerpt.split("\n").map((text) => style.dim(`    ${text}`))),
+    "",
+  ];
+}
+
+function summary(problems: number, files: readonly string[], services: readonly string[], style: Style): string {
+  const what = files.length === 1 ? files[0]! : `${files.length} files`;
+  const against = services.length === 0 ? "" : `, checked against ${services.join(", ")}`;
+  if (problems === 0) return `${style.green("ok")}: ${what}${against}`;
+  return `${style.red(counted(problems, "problem"))} in ${what}${against}`;
+}

@@ -1,0 +1,25 @@
+import { CellError } from "../../lib/base/mod.ts";
+import { pinsFit, reportLines } from "../../lib/project/macros/mod.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import type { ExpandOutcome } from "../hidden/expand_for_parent.ts";
+import { selfCommand } from "../cli/self.ts";
+import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+
+/**
+ * Expands a file unless its pins fit, and tells whether it did. A child does it, so that the compiler's memory goes with
+ * that. Throws the child's error.
+ */
+export async function expandInChild(file: string): Promise<boolean> {
+  if (pinsFit([file])) return false;
+  const child = Bun.spawn(selfCommand("__expand", file), { stdio: ["pipe", "pipe", "inherit"] });
+  const [output, exitCode] = await Promise.all([child.stdout.text(), child.exited]);
+  if (exitCode !== EXIT.ok) {
+    throw new CellError("INTERNAL", `expanding ${file}: the process ended with ${child.signalCode ?? exitCode}`);
+  }
+  const outcome: ExpandOutcome = JSON.parse(output);
+  if (!("report" in outcome)) throw new CellError(outcome.code, outcome.message);
+  warn(outcome.report.warnings);
+  for (const line of reportLines(outcome.report)) say(line);
+  return true;
+}

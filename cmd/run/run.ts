@@ -1,0 +1,55 @@
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { serviceNameOf } from "../../lib/host/home/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { reportError } from "../cli/report_error.ts";
+import { selfCommand } from "../cli/self.ts";
+import { parseServiceName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { warnOfOthers } from "../terminal/warn_of_others.ts";
+
+/** `cell run` */
+export function command(): AnyCommand {
+  return createCommand("run", {
+    description: "Serve the functions that a TypeScript file exports. A file that exports none " +
+      "is run as a script, or as the server that it starts.",
+    examples: [
+      ["cell run hello.ts", "serve hello.ts as hello"],
+      ["cell run hello.ts --name greeter", "serve it as greeter"],
+      ["cell run hello.ts --watch", "start again on every change"],
+      ["cell run report.ts -- --month 7", "run a script with arguments"],
+    ],
+    notes: "SIGTERM and Ctrl-C let the calls in flight finish; a second signal ends at once.\n" +
+      "With --watch the name is kept: callers wait while the new code starts. A mistake\n" +
+      "in the code or its types is reported, and the old code goes on serving; code\n" +
+      "that throws on import ends the service until the next change.",
+  })
+    .argument("<file>", "a TypeScript file")
+    .argument("[args...]", "arguments of a script, after --")
+    .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName)
+    .option("-w, --watch", "start again when the file, or one that it imports, changes")
+    .action(async (file, args, { name, watch }) => {
+      if (!watch) {
+        const { serveFile } = await import("./serve_file.ts");
+        return await serveFile(file, { args, ...(name === undefined ? {} : { name }) });
+      }
+      // Their types are needed before the file is read.
+      if (existsSync(file) && existsSync(join(dirname(file), "cell.toml"))) {
+        await (await import("../registry/dependencies.ts")).dependenciesToCheck(resolve(file), name);
+      }
+      const { superviseFile } = await import("../../lib/service/watch/mod.ts");
+      process.exitCode = await superviseFile(file, {
+        name: name ?? serviceNameOf(file),
+        serveCommand: selfCommand("__serve"),
+        schemaCommand: selfCommand("__schema"),
+        expand: async (path) => (await import("./expand_in_child.ts")).expandInChild(path),
+        args,
+        log: (line) => say(line),
+        report: (error) => {
+          // What is served has said it itself.
+          warnOfOthers([file]);
+          reportError(error);
+        },
+      });
+    });
+}

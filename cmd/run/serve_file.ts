@@ -1,0 +1,91 @@
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { SECOND } from "../../lib/base/mod.ts";
+import type { Claim } from "../../lib/host/home/mod.ts";
+import type { ServiceConfig } from "../../lib/project/package/mod.ts";
+import {
+  callHandlersAfter,
+  drainOnSignals,
+  onEndingSignal,
+  runFile,
+  type RunningService,
+} from "../../lib/service/mod.ts";
+import { selfCommand } from "../cli/self.ts";
+import { announce, endWith } from "./served.ts";
+import { say } from "../terminal/stderr.ts";
+import { warnOfOthers } from "../terminal/warn_of_others.ts";
+
+/** The start is over by then. It leaves half a megabyte of garbage, which an idle service would keep for hours. */
+const TIDY_AFTER_MS = 2 * SECOND;
+
+/** How `serveFile` differs from serving under the file's own name. */
+export interface ServeOptions {
+  name?: string;
+  /** The process that holds the name and decides when to stop. */
+  parent?: Parent;
+  /** What a script finds in `process.argv` behind its own path. */
+  args?: readonly string[];
+}
+
+/** What a process that was started by `cell run --watch` got from it. */
+export interface Parent {
+  claim: Claim;
+  /** A pipe that ends with the parent. */
+  fd: number;
+}
+
+/** Runs a file: a service until it is told to stop, then the process ends; a script until nothing is left to do. */
+export async function serveFile(file: string, { name, parent, args = [] }: ServeOptions): Promise<void> {
+  process.argv.splice(1, Infinity, resolve(file), ...args);
+  const log = (line: string): void => say(line);
+  warnOfOthers([file]);
+  const { allow, isPublic, routing, env = {}, dependencies } = await configBeside(resolve(file));
+  if (dependencies !== undefined) {
+    await (await import("../registry/dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
+  }
+  // What the caller sets is as `--env` of a deploy, which wins as well.
+  for (const [name, value] of Object.entries(env)) process.env[name] ??= value;
+  const outcome = await runFile(file, {
+    ...(name === undefined ? {} : { name }),
+    ...(parent === undefined ? {} : { claim: parent.claim }),
+    allow,
+    isPublic,
+    routing,
+    sdk: await import("../../sdk/mod.ts"),
+    threadPreload: (await import("../hidden/thread_modules.ts")).url,
+    schemaCommand: selfCommand("__schema"),
+    // A parent has expanded the file already.
+    expand: async (path) => parent === undefined && (await import("./expand_in_child.ts")).expandInChild(path),
+    log,
+    onReady: (service) => {
+      // Before anybody hears that it is ready: whoever does may stop it at once.
+      if (parent === undefined) drainOnSignals(service, log);
+      else drainWithParent(service, parent);
+      announce(service, { allow });
+      setTimeout(() => {
+        if (service.inFlight === 0) Bun.gc(true);
+      }, TIDY_AFTER_MS).unref();
+    },
+  }).catch(async (error) => (await import("./explain_macro.ts")).failWith(error, resolve(file)));
+  if (outcome.kind === "script") return;
+  await endWith(outcome.service, log);
+}
+
+/** What the cell.toml beside the file says; reading one is not loaded for the many files that have none. */
+async function configBeside(file: string): Promise<ServiceConfig> {
+  if (!existsSync(join(dirname(file), "cell.toml"))) return {};
+  const { configOf } = await import("./file_config.ts");
+  return configOf(file);
+}
+
+/** The parent says when to stop, with SIGTERM or by its end. Ctrl-C reaches both, and the parent decides what it means. */
+function drainWithParent(service: RunningService, parent: Parent): void {
+  callHandlersAfter(service.stopped);
+  onEndingSignal("SIGINT", () => {});
+  onEndingSignal("SIGTERM", () => void service.drain());
+  const ended = async (): Promise<void> => {
+    for await (const _ of Bun.file(parent.fd).stream());
+    await service.drain();
+  };
+  void ended();
+}

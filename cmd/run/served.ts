@@ -1,0 +1,34 @@
+import { counted } from "../../lib/base/mod.ts";
+import { describeMethod } from "../../lib/schema/mod.ts";
+import { DRAIN_GRACE_MS, endProcess, type RunningService } from "../../lib/service/mod.ts";
+import { stderrStyle } from "../terminal/color.ts";
+import { type ExampleFacts, firstExample } from "../call/example_call.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { say } from "../terminal/stderr.ts";
+
+/** More methods than this are counted, not listed. */
+const METHODS_SHOWN_MAX = 10;
+
+/** Says what is served, as which role if it is one, and how to call it. */
+export function announce({ name, schema }: RunningService, facts: ExampleFacts): void {
+  const style = stderrStyle();
+  const names = Object.keys(schema.methods);
+  const count = counted(names.length, "method");
+  say(`${style.bold(style.green(name))} is ready: ${count}, species ${schema.species}, pid ${process.pid}`);
+  for (const method of names.slice(0, METHODS_SHOWN_MAX)) {
+    const found = schema.methods[method]!;
+    say(`  ${found.macro ? `@expand ${name}.${method}` : describeMethod(method, found, schema.types)}`);
+  }
+  if (names.length > METHODS_SHOWN_MAX) {
+    say(style.dim(`  and ${names.length - METHODS_SHOWN_MAX} more: cell describe ${name}`));
+  }
+  const example = firstExample(name, schema, facts);
+  if (example !== undefined) say(style.dim(`Try: ${example}`));
+}
+
+/** Ends this process when the service has stopped: as failed when nobody could find it any more. */
+export async function endWith(service: RunningService, log: (line: string) => void): Promise<void> {
+  await service.stopped;
+  if (service.lost !== undefined) process.exit(EXIT.failed);
+  await endProcess(DRAIN_GRACE_MS, log);
+}

@@ -1,0 +1,26 @@
+import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
+import type { Program } from "../../cli/commands.ts";
+import { withStore } from "../kv/open_store.ts";
+import { say } from "../../terminal/stderr.ts";
+import { memberNamed } from "./member_named.ts";
+import { removeMember } from "./remove_member.ts";
+
+/** `cell consensus remove` */
+export function removeCommand(program: Program): AnyCommand {
+  return createSubcommand("remove", "forget a member that is gone for good", {
+    description: "Remove a member whose machine will not come back, so that a majority needs one member less.",
+    examples: [
+      ["cell consensus remove 7848c1de.2.90", "its name is in cell consensus members"],
+      ["cell consensus remove pi", "the only one on the node pi"],
+      ["cell scale consensus 2", "ends and removes one that runs here"],
+    ],
+  })
+    .argument("<member>", "its name, or that of its node")
+    .action(async (name) => {
+      await withStore(program, async (store) => {
+        const member = await memberNamed(store, name);
+        await removeMember(store, member);
+        say(`${member} is removed`);
+      });
+    });
+}

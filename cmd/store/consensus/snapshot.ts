@@ -1,0 +1,50 @@
+import { Argument } from "@commander-js/extra-typings";
+import { toCellError } from "../../../lib/base/mod.ts";
+import { restoreSnapshot, saveSnapshot } from "../../../lib/cluster/store/client/mod.ts";
+import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
+import type { Program } from "../../cli/commands.ts";
+import { STORE, withStore } from "../kv/open_store.ts";
+import { formatSize } from "../../node/backup.ts";
+import { consistencyOption } from "../kv/store_options.ts";
+import { say } from "../../terminal/stderr.ts";
+
+/** `cell consensus snapshot` */
+export function snapshotCommand(program: Program): AnyCommand {
+  return createSubcommand("snapshot", "save the store in a file, or restore it", {
+    description: "Save the whole store in one file while it serves, or fill a new store from one.",
+    examples: [
+      ["cell consensus snapshot save store.snapshot", "every night, over the one before"],
+      ["cell consensus snapshot save old.snapshot --consistency stale", "what one member has, without a majority"],
+      ["cell consensus snapshot restore store.snapshot", "a new store, before cell deploy consensus"],
+    ],
+    notes: "Only its owner can read the file. It has all keys with their revisions, and the\n" +
+      "access rules.\n\n" +
+      "To replace a store that has lost its majority: save with --consistency stale,\n" +
+      "cell stop consensus, cell rm consensus, move ~/.cell/data/consensus away,\n" +
+      "restore, cell deploy consensus.",
+  })
+    .addArgument(new Argument("<action>", "what to do").choices(["save", "restore"] as const))
+    .argument("<file>", "a new file, or a snapshot")
+    .addOption(consistencyOption())
+    .action(async (action, file, { consistency }) => {
+      if (action === "restore") return await restore(program, file);
+      say(`${file}: ${formatSize(await withStore(program, (store) => saveSnapshot(store, file, consistency)))}`);
+    });
+}
+
+/** Fills the store that runs. Without one, it writes a store for the next deploy. */
+async function restore(program: Program, file: string): Promise<void> {
+  const tell = (revision: number) => say(`the store has the keys of ${file}, and goes on from revision ${revision}`);
+  try {
+    await withStore(program, async ({ service }) => {
+      const fill = async (snapshot: AsyncIterable<Uint8Array>) =>
+        (await service.call("restore", [snapshot]) as { revision: number }).revision;
+      tell(await restoreSnapshot(file, fill));
+    });
+  } catch (error) {
+    if (toCellError(error).code !== "NOT_FOUND") throw error;
+    const { foundFromSnapshot } = await import("../../../lib/cluster/store/mod.ts");
+    tell(await restoreSnapshot(file, (snapshot) => foundFromSnapshot(STORE, snapshot)));
+    say("start it with: cell deploy consensus");
+  }
+}

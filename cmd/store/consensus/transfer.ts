@@ -1,0 +1,32 @@
+import { CellError } from "../../../lib/base/mod.ts";
+import type { MemberStatus } from "../../../lib/cluster/store/client/mod.ts";
+import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
+import type { Program } from "../../cli/commands.ts";
+import { withStore } from "../kv/open_store.ts";
+import { say } from "../../terminal/stderr.ts";
+import { memberNamed } from "./member_named.ts";
+
+/** `cell consensus transfer` */
+export function transferCommand(program: Program): AnyCommand {
+  return createSubcommand("transfer", "have another member lead", {
+    description: "Hand leadership to another member, without waiting for an election.",
+    examples: [
+      ["cell consensus transfer", "to one that answers, before its machine restarts"],
+      ["cell consensus transfer 7848c1de.2.90", "to this one: see cell consensus members"],
+    ],
+  })
+    .argument("[member]", "who shall lead: its name, or that of its node")
+    .action(async (name) => {
+      await withStore(program, async (store) => {
+        const to = name === undefined ? anotherVoter(await store.ask("members")) : await memberNamed(store, name);
+        await store.ask("transfer", { to });
+        say(`${to} leads`);
+      });
+    });
+}
+
+function anotherVoter(members: readonly MemberStatus[]): string {
+  const next = members.find(({ role, is_reachable }) => role === "voter" && is_reachable);
+  if (next !== undefined) return next.member;
+  throw new CellError("FAILED_PRECONDITION", "handing over leadership: no other member with a vote answers");
+}

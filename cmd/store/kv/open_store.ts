@@ -1,0 +1,51 @@
+import { CellError, MS } from "../../../lib/base/mod.ts";
+import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
+import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/cluster/store/client/mod.ts";
+import type { Program } from "../../cli/commands.ts";
+import { markAnswered } from "../../cli/exit_code.ts";
+import { runningNucleus } from "../../node/running_nucleus.ts";
+
+/** The store's service. */
+export const STORE = "consensus";
+/** How often it is looked whether a member is there. */
+const LOOK_MS = 200 * MS;
+
+/**
+ * A client of the cluster's store. Throws NOT_FOUND, with the command that makes a store, if there is none. One that is
+ * deployed here is waited for: all of its members may be starting.
+ */
+export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = STORE_TIMEOUT_MS): Promise<StoreClient> {
+  const schema = await roleSchema(findRole(roles, STORE), STORE);
+  const untilMs = performance.now() + timeoutMs;
+  for (;;) {
+    try {
+      return await StoreClient.connect({ schema, timeoutMs });
+    } catch (error) {
+      if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
+      if (!await isDeployedHere()) {
+        const advice = "`cell deploy consensus` makes one, with --instances 3 one of three members";
+        throw new CellError("NOT_FOUND", `there is no store for keys: ${advice}`, { cause: error });
+      }
+      if (performance.now() > untilMs) throw error;
+    }
+    await Bun.sleep(LOOK_MS);
+  }
+}
+
+async function isDeployedHere(): Promise<boolean> {
+  return (await runningNucleus())?.services.some(({ name }) => name === STORE) === true;
+}
+
+/** Does something with the cluster's store. What the store refuses has the exit code of an answer. */
+export async function withStore<T>(
+  program: Pick<Program, "roles">,
+  act: (store: StoreClient) => Promise<T>,
+  { timeout }: { timeout?: number | undefined } = {},
+): Promise<T> {
+  await using store = await openStore(program, timeout);
+  try {
+    return await act(store);
+  } catch (error) {
+    throw markAnswered(error);
+  }
+}

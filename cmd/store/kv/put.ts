@@ -1,0 +1,91 @@
+import { Option } from "@commander-js/extra-typings";
+import { MINUTE, SECOND } from "../../../lib/base/mod.ts";
+import type { Condition, StoreClient, Value } from "../../../lib/cluster/store/client/mod.ts";
+import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
+import type { Program } from "../../cli/commands.ts";
+import { parseCount } from "../../options/count.ts";
+import { durationWithin } from "../../options/duration_text.ts";
+import { printJson } from "../../terminal/stdout.ts";
+import { valueOf } from "./item_text.ts";
+import { withStore } from "./open_store.ts";
+import { conditionFailed, parseName, parseRevision, timeoutOption } from "./store_options.ts";
+
+/** How long a lease of the store can last: from a second to a year. */
+const parseTtl = durationWithin(SECOND, 365 * 24 * 60 * MINUTE);
+
+interface PutOptions {
+  lease?: number;
+  ttl?: number;
+  ifAbsent?: true;
+  ifRevision?: number;
+}
+
+/** `cell kv put` */
+export function putCommand(program: Program): AnyCommand {
+  return createSubcommand("put", "give a key a value", {
+    description: "Give a key a value. Exit code 7 if a condition did not hold: then nothing was written.",
+    examples: [
+      ["cell kv put color blue", "text stays text"],
+      ["cell kv put logo - < logo.png", "bytes from stdin, unchanged"],
+      ["cell kv put leader $HOSTNAME --if-absent --ttl 30s", "the first one wins, for 30 s"],
+      ["cell kv put color red --if-revision 12", "only if nobody has changed it"],
+    ],
+  })
+    .argument("<key>", "up to 4 KiB", parseName)
+    .argument("<value>", "up to 1 MiB; - reads stdin")
+    .addOption(new Option("--if-absent", "only if the key does not exist").conflicts("ifRevision"))
+    .option("--if-revision <number>", "only if its value is of this revision (mod_revision)", parseRevision)
+    .addOption(
+      new Option("--ttl <duration>", "the key goes after this long, such as 30s").argParser(parseTtl)
+        .conflicts("lease"),
+    )
+    .option("--lease <id>", "the key goes with this lease", parseLease)
+    .addOption(timeoutOption())
+    .option("--json", "print { revision, lease }")
+    .action(async (key, text, { timeout, json, ...options }) => {
+      const value = text === "-" ? valueOf(await Bun.stdin.bytes()) : text;
+      await withStore(program, async (store) => {
+        const lease = await leaseFor(store, options);
+        const written = await put(
+          store,
+          { key, value, ...(lease === undefined ? {} : { lease }) },
+          conditionsOn(key, options),
+        );
+        if (written === undefined) {
+          if (options.ttl !== undefined) await store.ask("revoke", { lease: lease! });
+          throw conditionFailed(
+            `"${key}" ${options.ifAbsent ? "exists" : "has another revision"}: nothing was written`,
+          );
+        }
+        if (json) await printJson({ revision: written, lease: lease ?? null });
+      }, { timeout });
+    });
+}
+
+/** Gives the revision; undefined if a condition did not hold. */
+async function put(
+  store: StoreClient,
+  item: { key: string; value: Value; lease?: number },
+  conditions: readonly Condition[],
+): Promise<number | undefined> {
+  if (conditions.length === 0) return (await store.write(item)).revision;
+  const { succeeded, revision } = await store.txn({ if: [...conditions], then: [{ op: "write", ...item }] });
+  return succeeded ? revision : undefined;
+}
+
+function conditionsOn(key: string, { ifAbsent, ifRevision }: PutOptions): Condition[] {
+  return [
+    ...(ifAbsent ? [{ key, exists: false }] : []),
+    ...(ifRevision === undefined ? [] : [{ key, mod_revision: ifRevision }]),
+  ];
+}
+
+async function leaseFor(store: StoreClient, { lease, ttl }: PutOptions): Promise<number | undefined> {
+  if (ttl === undefined) return lease;
+  const [granted] = await Promise.all([store.ask("lease", { ttl_secs: ttl / SECOND }), store.openSession()]);
+  return granted.lease;
+}
+
+function parseLease(text: string): number {
+  return parseCount(text, 1, Number.MAX_SAFE_INTEGER);
+}

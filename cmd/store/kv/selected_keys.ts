@@ -1,0 +1,12 @@
+import { UsageError } from "../../cli/usage_error.ts";
+
+/** What a command is about: one key, or all with a prefix. Throws UsageError unless it is one of them. */
+export function selectedKeys(
+  key: string | undefined,
+  prefix: string | undefined,
+): { key: string } | { prefix: string } {
+  if (key !== undefined && prefix !== undefined) throw new UsageError("a key or --prefix: give one of them");
+  if (key !== undefined) return { key };
+  if (prefix !== undefined) return { prefix };
+  throw new UsageError("which key? --prefix P is about all that begin with P, `cell kv ls` lists them");
+}

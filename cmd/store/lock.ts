@@ -1,0 +1,91 @@
+import { hostname } from "node:os";
+import { SECOND } from "../../lib/base/mod.ts";
+import { KeptLease, type StoreClient, takeLock } from "../../lib/cluster/store/client/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import type { Program } from "../cli/commands.ts";
+import { formatDuration, parseDuration } from "../options/duration_text.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { withStore } from "./kv/open_store.ts";
+import { parseName } from "./kv/store_options.ts";
+import { OutcomeError } from "../cli/outcome_error.ts";
+import { runLocked } from "./run_locked.ts";
+import { signalExitCode, SignalRelay } from "../cli/signal_relay.ts";
+import { say } from "../terminal/stderr.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+const TTL_MS = 15 * SECOND;
+/** A change of the leader has to fit into three fifths of it. */
+const TTL_MS_MIN = 3 * SECOND;
+
+/** `cell lock` */
+export function command(program: Program): AnyCommand {
+  return createCommand("lock", {
+    description: "Run a command while holding a lock. Of all in the cluster that want it one has it, " +
+      "the others wait in the order of arrival.",
+    examples: [
+      ["cell lock deploy -- ./deploy.sh", "runs when nobody else deploys"],
+      ["cell lock backup --no-wait -- ./backup.sh", "exit code 124 if one runs"],
+      ["cell lock db -- sh -c 'echo $CELL_FENCE'", "grows with each holder"],
+    ],
+    notes: "The exit code is the command's. When the lock is lost, the command gets SIGTERM,\n" +
+      "then SIGKILL, and the exit code is 125.",
+  })
+    .usage("<name> [options] -- <command...>")
+    .argument("<name>", "the lock's name", parseName)
+    .argument("<command...>", "what to run, with its arguments")
+    .option("--ttl <duration>", "after a crash, others get it this much later (default: 15s)", parseTtl)
+    .option("--wait <duration>", "wait no longer than this", parseDuration)
+    .option("--no-wait", "do not wait at all")
+    .action(async (name, words, { ttl = TTL_MS, wait }) => {
+      const signals = new SignalRelay();
+      await withStore(program, async (store) => {
+        const lease = await KeptLease.get(store, ttl);
+        try {
+          const fence = await waitForLock(store, name, lease, wait === false ? 0 : wait, signals);
+          process.exitCode = await runLocked(words, fence, lease, signals);
+        } finally {
+          await lease.release();
+        }
+      });
+    });
+}
+
+/** Gives the fence. Throws OutcomeError if somebody else has the lock for longer than `waitMs`, or a signal comes. */
+async function waitForLock(
+  store: StoreClient,
+  name: string,
+  lease: KeptLease,
+  waitMs: number | undefined,
+  signals: SignalRelay,
+): Promise<number> {
+  const given = new AbortController();
+  const giveUp = (why: string, exitCode: number) => given.abort(new OutcomeError(`lock ${name}: ${why}`, exitCode));
+  signals.onSignal = (signal) => giveUp(`${signal} has ended the waiting`, signalExitCode(signal));
+  let timer: Timer | undefined;
+  let first = "";
+  try {
+    return await takeLock(store, name, {
+      lease,
+      holder: `pid ${process.pid} on ${hostname()}`,
+      signal: AbortSignal.any([given.signal, lease.lost]),
+      onWait: (holder) => {
+        first = holder;
+        if (waitMs === 0) return giveUp(`taken by ${first}`, EXIT.lockTaken);
+        say(`lock ${name}: waiting for ${first}`);
+        // A lock that is free is taken, however short the time.
+        if (waitMs === undefined) return;
+        timer ??= setTimeout(() => giveUp(`taken for ${formatDuration(waitMs)}, by ${first}`, EXIT.lockTaken), waitMs);
+      },
+    });
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+function parseTtl(text: string): number {
+  const ttlMs = parseDuration(text);
+  if (ttlMs >= TTL_MS_MIN) return ttlMs;
+  throw new UsageError(
+    `--ttl: expected at least ${TTL_MS_MIN / SECOND}s, so that the lock outlives a change of leader`,
+  );
+}

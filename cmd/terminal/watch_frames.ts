@@ -1,0 +1,105 @@
+import { jsonText } from "../../lib/base/mod.ts";
+import { stdoutStyle, type Style } from "./color.ts";
+import { EventInbox } from "./event_inbox.ts";
+import { StreamOutput } from "./stdout.ts";
+import { hasCursor, isTerminal, STDOUT } from "./terminal.ts";
+import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "./terminal_events.ts";
+import { keysIn } from "./top_state.ts";
+import { untilUnwanted } from "./until_unwanted.ts";
+import { cutToWidth } from "./without_controls.ts";
+
+const CTRL_C = "\x03";
+
+/** Something that is shown as it changes. */
+export interface WatchedFrames<T> {
+  /** Each replaces the one before. */
+  readonly values: AsyncGenerator<T, void, void>;
+  /** The lines for a value. Nothing is left out where `width` is undefined. */
+  lines(value: T, width: number | undefined, style: Style): string[];
+  /** Where nothing can be written over, a value is printed only if its key differs from the last one's. */
+  changeKey(value: T): string;
+  /** One line of JSON for each change. */
+  readonly asJson: boolean;
+}
+
+type Event<T> = TerminalEvent | { kind: "value"; value: T } | { kind: "end" };
+
+/**
+ * Shows values as they come until somebody has seen enough: on a terminal in its place, elsewhere anew whenever something
+ * has changed. Throws what the values throw.
+ */
+export async function watchFrames<T>(frames: WatchedFrames<T>): Promise<void> {
+  if (frames.asJson || !isTerminal(STDOUT) || !process.stdout.isTTY || !hasCursor()) await print(frames);
+  else await draw(frames);
+}
+
+async function print<T>({ values, lines, changeKey, asJson }: WatchedFrames<T>): Promise<void> {
+  const output = new StreamOutput();
+  let shown: string | undefined;
+  const unwanted = untilUnwanted();
+  const ended = new Promise<undefined>((resolve) => unwanted.addEventListener("abort", () => resolve(undefined)));
+  for (;;) {
+    const next = await Promise.race([values.next(), ended]);
+    if (next === undefined || next.done === true) break;
+    const key = changeKey(next.value);
+    if (key === shown) continue;
+    const gap = shown === undefined || asJson ? "" : "\n";
+    shown = key;
+    const text = asJson ? jsonText(next.value) : lines(next.value, undefined, stdoutStyle()).join("\n");
+    await output.write(`${gap}${text}\n`);
+  }
+  await output.end();
+}
+
+async function draw<T>(frames: WatchedFrames<T>): Promise<void> {
+  const inbox = new EventInbox<Event<T>>();
+  using screen = openScreen(inbox);
+  void pump(frames.values, inbox);
+  let last: { value: T } | undefined;
+  const redraw = (): void => {
+    if (last !== undefined) screen.draw(frame(frames.lines(last.value, screen.size.width, stdoutStyle()), screen.size));
+  };
+  for (;;) {
+    const event = await inbox.next();
+    switch (event.kind) {
+      case "value":
+        last = event;
+        redraw();
+        break;
+      case "keys":
+        if (keysIn(event.text).some((key) => key.toLowerCase() === "q" || key === CTRL_C)) return;
+        break;
+      case "redraw":
+        screen.clear();
+        redraw();
+        break;
+      case "signal":
+        process.exitCode = SIGNAL_EXIT_CODES[event.name];
+        return;
+      case "end":
+        return;
+      case "failure":
+        throw event.error;
+    }
+  }
+}
+
+/** As many of the lines as fit, and how to leave. */
+function frame(lines: readonly string[], { width, height }: { width: number; height: number }): string[] {
+  const room = Math.max(1, height - 1);
+  const hidden = lines.length - room;
+  const fitting = lines.slice(0, hidden > 0 ? room - 1 : room).map((line) => cutToWidth(line, width));
+  const style = stdoutStyle();
+  const more = hidden > 0 ? [style.dim(`... ${hidden + 1} more lines`)] : [];
+  const blank = new Array<string>(Math.max(0, room - fitting.length - more.length)).fill("");
+  return [...fitting, ...more, ...blank, style.dim("q quit")];
+}
+
+async function pump<T>(values: AsyncIterable<T>, inbox: EventInbox<Event<T>>): Promise<void> {
+  try {
+    for await (const value of values) inbox.push({ kind: "value", value });
+    inbox.push({ kind: "end" });
+  } catch (error) {
+    inbox.push({ kind: "failure", error });
+  }
+}

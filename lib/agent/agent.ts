@@ -1,0 +1,233 @@
+import { type NodeStatus, SANDBOX_METHODS } from "../service/agent_api/mod.ts";
+import { answerWithin, CellError, counted, SECOND, toCellError } from "../base/mod.ts";
+import { Cluster, ClusterService, HolderService } from "../cluster/mod.ts";
+import {
+  closeSecrets,
+  home,
+  initHome,
+  type InitResult,
+  keysDirectory,
+  scalingFile,
+  stateFile,
+  swapsFile,
+} from "../host/home/mod.ts";
+import { BridgeProcesses, ReachService } from "./bridge/mod.ts";
+import type { Role, RoleHost } from "../service/role/mod.ts";
+import { findWorkers } from "./adoption.ts";
+import { AgentEvents } from "./agent_events.ts";
+import { AgentFleet, heldBackOf } from "./agent_fleet.ts";
+import { AgentNode } from "./agent_node.ts";
+import { settleHome } from "./backup/mod.ts";
+import { START_TIMEOUT_MS } from "./core/mod.ts";
+import { InstallService } from "./install_service.ts";
+import { keepGateway } from "./keep_gateway.ts";
+import { LocalRoles } from "./local_roles.ts";
+import { LocalServices } from "./local_services.ts";
+import type { RunNucleusOptions } from "./run_nucleus_options.ts";
+import { reapPassedOn, replaceFormerAgents, Sandboxes, sweepSandboxes } from "./process/mod.ts";
+import { NucleusService } from "./nucleus_service.ts";
+import { RuleStore } from "./autoscaler/mod.ts";
+import { StateStore } from "./state/mod.ts";
+import { Supervisor } from "./supervisor.ts";
+import { SwapModes } from "./swap_modes.ts";
+import { assertAtHome, checkBinary, executeAgain, isResumed } from "./upgrade.ts";
+
+/** Container runtimes and service managers lose patience at some time; a drain of 12 s fits in. */
+const SHUTDOWN_MS_MAX = 15 * SECOND;
+/** The answer to whoever asked for it leaves before the program that sends it is replaced. */
+const EXECUTE_DELAY_MS = 50;
+
+/** The node's agent: keeps what was deployed running. */
+export class Agent implements Role {
+  readonly forSandboxes = SANDBOX_METHODS;
+  readonly startedAt = new Date();
+  readonly #startedAtMs = performance.now();
+  #leaving: readonly Promise<void>[] = [];
+  #host: RoleHost | undefined;
+  #home: InitResult | undefined;
+  #services: LocalServices | undefined;
+  #service: NucleusService | undefined;
+  #cluster: Cluster | undefined;
+  #kept: AgentFleet | undefined;
+  #events: AgentEvents | undefined;
+  readonly #bridges: BridgeProcesses;
+  #isServing = false;
+  readonly #stopped = Promise.withResolvers<void>();
+
+  constructor(private readonly options: RunNucleusOptions) {
+    this.#bridges = new BridgeProcesses(options.bridgeCommand, options.log);
+  }
+
+  get needs(): readonly string[] {
+    return [stateFile()];
+  }
+
+  get heartbeatMs(): number {
+    return this.#home!.heartbeatMs;
+  }
+
+  /** What this agent looks after; there from its start on. */
+  get services(): LocalServices {
+    return this.#services!;
+  }
+
+  async start(host: RoleHost): Promise<readonly object[]> {
+    this.#host = host;
+    const { workerCommand, confineCommand, log } = this.options;
+    await replaceFormerAgents(home());
+    const settled = settleHome();
+    if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
+    this.#home = initHome();
+    const store = StateStore.open(stateFile());
+    for (const path of closeSecrets()) {
+      log(`warn: other users could read ${path}, now closed: renew its secrets if one may have`);
+    }
+    const swapModes = new SwapModes(swapsFile(), log);
+    const { heartbeatMs } = this;
+    const roles = new LocalRoles(this.options);
+    const sandboxes = sweepSandboxes();
+    const { workers, leaving } = findWorkers(home(), START_TIMEOUT_MS);
+    const heldBack = heldBackOf(store.services(), workers.map(({ id }) => id.service));
+    const supervisor = new Supervisor({
+      store,
+      swapModes,
+      rules: new RuleStore(scalingFile(), log),
+      rolesInside: roles.inside,
+      isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
+      environmentOf: (service, stored) => this.#kept!.environmentOf(service, stored),
+      onEvent: (service) => this.#kept?.fleet.look(service),
+      onApplied: () => this.#events?.look(),
+      workerCommand,
+      sandboxes: confineCommand && new Sandboxes(confineCommand, log),
+      heartbeatMs,
+      log,
+    });
+    this.#services = new LocalServices(store, supervisor, roles, log);
+    for (const worker of workers) supervisor.adopt(worker, sandboxes);
+    this.#leaving = leaving;
+    if (isResumed(host.claim)) void reapPassedOn(supervisor.processes.launcherPids());
+    return this.#parts(heldBack);
+  }
+
+  /** What answers calls: about this node, and about the others. */
+  #parts(heldBack: Set<string>): readonly object[] {
+    const { log, version } = this.options;
+    this.#service = new NucleusService(this.services, this);
+    const parts: object[] = [this.#service];
+    const node = new AgentNode(this.services, parts, log);
+    this.#cluster = new Cluster({
+      keys: keysDirectory(),
+      settings: this.#home!,
+      version,
+      node,
+      tell: (isOnline) => this.#host!.claim.setOnline(isOnline),
+      log,
+    });
+    const around = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
+    node.kept = this.#kept = new AgentFleet({ ...around, heldBack, log });
+    parts.push(new InstallService({ ...around, isKept: (service) => this.#kept!.fleet.isKept(service) }));
+    const events = node.events = this.#events = new AgentEvents(this.services, this.#cluster, log);
+    this.services.announce = () => events.announce();
+    parts.unshift(...this.#kept.parts, events);
+    parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new ReachService(this.#bridges));
+    return parts;
+  }
+
+  /** Workers can register from now on, so what is missing is started. */
+  serving(): void {
+    this.#isServing = true;
+    const { supervisor, roles } = this.services;
+    this.#kept!.tenures.begin();
+    supervisor.begin();
+    this.#events!.begin();
+    void roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log)
+      .then(() => keepGateway(this.#home!.gateway, supervisor.catalog, this.#service!, this.options));
+    this.services.prune();
+    const { size } = supervisor.catalog;
+    this.options.log(
+      `nucleus is up: node ${this.#home!.id}, pid ${process.pid}, version ${this.options.version}, ` +
+        `${counted(size, "service")}, home ${home()}`,
+    );
+    void this.#cluster!.begin().then(() => this.#kept!.begin());
+  }
+
+  async stop(lost?: CellError): Promise<void> {
+    const { store, supervisor } = this.services;
+    this.services.close();
+    // An agent that cannot serve ends as if it had never been: the workers go on.
+    if (!this.#isServing) return store.close();
+    if (lost?.code === "ALREADY_EXISTS") return await this.#giveWay(lost);
+    this.options.log(`${lost === undefined ? "" : `error: ${lost.message}. `}nucleus is going down: services drain`);
+    try {
+      await Promise.all([
+        this.#kept!.end(),
+        this.#kept!.tenures.end((service) => supervisor.endEarly(service), () => supervisor.end(SHUTDOWN_MS_MAX)),
+        answerWithin(Promise.all(this.#leaving), SHUTDOWN_MS_MAX),
+      ]);
+      if (this.#leaving.length > 0) sweepSandboxes();
+      // After the workers, whose last calls may cross a bridge.
+      await this.#bridges.end();
+      await this.#events!.end();
+      await this.#cluster!.end();
+      store.close();
+    } finally {
+      this.#stopped.resolve();
+    }
+    this.options.log("nucleus is down");
+  }
+
+  /** The agent that has this one's place looks after the workers, as after a crash. */
+  async #giveWay({ message }: CellError): Promise<void> {
+    this.options.log(`error: ${message}. This agent ends and leaves the services to that one`);
+    this.#kept!.tenures.close();
+    await this.#events!.end();
+    await Promise.all([this.#kept!.end(), this.#cluster!.pause(), this.services.supervisor.processes.guests.pause()]);
+    this.services.store.close();
+  }
+
+  /** Ends the agent and all workers; resolves when the workers have ended. */
+  async shutdown(): Promise<void> {
+    this.#host!.end();
+    await this.#stopped.promise;
+  }
+
+  /** Executes the binary anew when it runs. Resolves before it does, so that whoever asked hears of it. */
+  async upgrade(): Promise<void> {
+    const what = "executing the binary anew";
+    this.services.assertOpen(what);
+    assertAtHome(what, this.#host!.claim);
+    // The next program reads it, too, and could not say so to anybody.
+    initHome();
+    const version = await checkBinary(this.options);
+    this.services.assertOpen(what);
+    this.options.log(`executing ${this.options.command[0]} anew: version ${version} after ${this.options.version}`);
+    setTimeout(async () => {
+      await this.services.changesDone();
+      try {
+        this.services.assertOpen(what);
+        await this.services.supervisor.processes.guests.pause();
+        await this.#cluster!.pause();
+        await this.#events!.flushed();
+        executeAgain(this.options, this.#host!.claim);
+      } catch (error) {
+        this.options.log(`error: ${toCellError(error).message}; this program goes on`);
+        await this.#cluster!.resume();
+        this.services.supervisor.processes.guests.resume();
+      }
+    }, EXECUTE_DELAY_MS);
+  }
+
+  status(): NodeStatus {
+    return {
+      node: this.#cluster!.name,
+      pid: process.pid,
+      version: this.options.version,
+      home: home(),
+      startedAt: this.startedAt,
+      uptimeMs: performance.now() - this.#startedAtMs,
+      heartbeatMs: this.heartbeatMs,
+      network: this.#cluster!.condition,
+      services: this.services.statuses(),
+    };
+  }
+}

@@ -1,0 +1,205 @@
+import { counted } from "../../../base/mod.ts";
+import { type Demand, nextRecord } from "./demand.ts";
+import { DemandMeter, type MeteredInstance } from "./demand_meter.ts";
+import type { Decision, Explanation } from "./explanation.ts";
+import { burstOf, Governor, TOLERANCE } from "./governor.ts";
+import { CALM_MS, LISTEN_MS } from "./scaling_pace.ts";
+import { type Reading, readingOf } from "./reading.ts";
+import { Repeats } from "./repeats.ts";
+import { type Policy, sumOf } from "./scaling_policy.ts";
+import { type Member, runningOn, sharesOf } from "./shares.ts";
+
+/** So many decisions are remembered. */
+export const DECISIONS_MAX = 10;
+
+const STARVED = "calls wait, and the machine has no CPU left to measure them by: add an in_flight_target";
+
+/** The facts of one service that a look needs. */
+export interface Situation extends Pick<Demand, "extra" | "weight" | "room" | "isChanging" | "isCrashLooping"> {
+  readonly policy: Policy;
+  /** This node's instances that answer calls. */
+  readonly instances: readonly MeteredInstance[];
+  /** The live nodes that may run the service. This node's own `demand` is not read. */
+  readonly members: readonly Member[];
+  /** Whether a node that is no member any more still lives, as a drained one does. @default none does */
+  isLive?(node: string): boolean;
+  /** The reason if instances have ended since the last look. @default they were idle */
+  readonly whyEnded?: string | undefined;
+}
+
+/** The result of a look. */
+export interface Outcome {
+  /** The instances that this node shall run, and how many of them are beyond its base. */
+  readonly share: number;
+  readonly extra: number;
+  /** The service has work, so instances without calls must not end as idle. */
+  readonly isBusy: boolean;
+  /** The instances that serve are too few for the load. */
+  readonly isShort: boolean;
+  /** The record to send now, if any. */
+  readonly record: Demand | undefined;
+  /** The change of the cluster's number, if there is one. */
+  readonly decision: Decision | undefined;
+}
+
+/** Scales one service on one node. */
+export class Autoscaler {
+  readonly meter = new DemandMeter();
+  readonly #governor: Governor;
+  /** The cluster's number. */
+  #wanted = 0;
+  /** This node's instances beyond its base after the last look. */
+  #extra: number | undefined;
+  readonly #repeats = new Repeats();
+  #record: Demand | undefined;
+  /** The instances of each node that had a record at the last look. */
+  #heard = new Map<string, number>();
+  #decisions: Decision[] = [];
+  #last: Omit<Explanation, "wanted" | "decisions"> = { gauges: [], shares: [], notes: [] };
+  /** The instances that the last look left although this node's own number is lower. */
+  #tolerated = 0;
+
+  constructor(private readonly node: string, private readonly startedAt: number) {
+    this.#governor = new Governor(startedAt);
+  }
+
+  /** To be called every `LOOK_MS`. */
+  look(situation: Situation, now: number): Outcome {
+    const { policy } = situation;
+    const own = this.#measure(situation);
+    const members = situation.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
+    // A node that was out of reach has missed records.
+    const isMeeting = members.some(({ node, demand }) => demand !== undefined && !this.#heard.has(node));
+    this.#follow(members, situation, now);
+    const demands = members.flatMap(({ demand }) => demand ?? []);
+    const reading = readingOf(demands, policy);
+    const min = Math.min(policy.max, Math.max(policy.min, sumOf(members, ({ base }) => base)));
+    const { count, reason } = this.#governor.rule(this.#wanted, reading, { ...policy, min }, now);
+    const decision = this.#decide(count, reason ?? "", now);
+    // Without the others' records every node would take the whole gap for its own.
+    const isDeaf = own.isAsking && now < this.startedAt + LISTEN_MS;
+    const total = isDeaf ? sumOf(members, runningOn) : this.#total(members, reading, policy, now);
+    const shares = sharesOf(members, total, policy.max);
+    const place = members.findIndex(({ node }) => node === this.node);
+    const share = shares[place] ?? 0;
+    const extra = this.#extra = share - (members[place]?.base ?? 0);
+    const record = nextRecord(this.#record, { ...own, extra, wanted: share === 0 ? 0 : count }, policy);
+    const isDue = this.#repeats.isDue(
+      isMeeting || record !== this.#record,
+      demands.some(({ isAsking }) => isAsking),
+      now,
+    );
+    this.#record = record;
+    this.#tolerated = Math.max(0, total - count);
+    const unplaced = total - sumOf(shares, (one) => one);
+    this.#last = {
+      gauges: reading.gauges,
+      shares: members.map(({ node, demand }, index) => (
+        { node, share: shares[index]!, serving: demand?.serving ?? 0, weight: demand?.weight, room: demand?.room }
+      )),
+      notes: [
+        ...decision === undefined && reason !== undefined ? [reason] : [],
+        ...notesOf(reading, unplaced),
+        ...isStarved(own, policy) ? [STARVED] : [],
+      ],
+    };
+    return {
+      share,
+      extra,
+      isBusy: reading.isBusy || reading.isUnknown,
+      isShort: reading.alarm > (1 + TOLERANCE) * sumOf(demands, ({ serving }) => serving),
+      record: isDue ? record : undefined,
+      decision,
+    };
+  }
+
+  /** Callers wait for a sleeping service that this node scales alone: the number to start, at least `extra`. */
+  wake(waiting: number, { policy, extra, room }: Pick<Situation, "policy" | "extra" | "room">, now: number): number {
+    const count = this.#extra = Math.max(extra, Math.min(burstOf(waiting, policy), extra + room));
+    this.#governor.follow(this.#wanted, count, now);
+    this.#decide(count, counted(waiting, "caller waits", "callers wait"), now);
+    return count;
+  }
+
+  explain(): Explanation {
+    const kept = this.#tolerated === 0
+      ? []
+      : [`this node alone would run ${this.#wanted}; the others have started more`];
+    const notes = [...this.#last.notes, ...kept];
+    return { ...this.#last, notes, wanted: this.#wanted + this.#tolerated, decisions: this.#decisions };
+  }
+
+  /** This node's demand as the others will read it. */
+  #measure({ policy, instances, members, isLive: _, whyEnded: _why, ...facts }: Situation): Demand {
+    if (facts.extra < (this.#extra ?? 0)) this.meter.forget();
+    const isAsking = members.some(({ node, demand }) => node !== this.node && demand === undefined);
+    const fresh = { ...this.meter.look(instances, policy), ...facts, isAsking, wanted: this.#record?.wanted ?? 0 };
+    return nextRecord(this.#record, fresh, policy);
+  }
+
+  /** Takes in the changes that this autoscaler has not made: lost and found nodes, calls, idleness, commands. */
+  #follow(members: readonly Member[], { policy, extra, isLive, whyEnded }: Situation, now: number): void {
+    const before = this.#heard;
+    const heard = this.#heard = new Map(
+      members.filter(({ demand }) => demand !== undefined).map((member) => [member.node, runningOn(member)]),
+    );
+    const all = sumOf(members, runningOn);
+    if (this.#extra === undefined) return void (this.#wanted = all);
+    if (policy.isFixed === true) return;
+    const lost = sumOf([...before], ([node, count]) => heard.has(node) || isLive?.(node) ? 0 : count);
+    if (lost > 0) {
+      // Their callers may be lost with them. If they come here instead, the demand shows it.
+      this.#governor.forgetCounts();
+      this.#decide(Math.max(this.#wanted - lost, Math.min(this.#wanted, all)), "nodes were lost", now);
+    }
+    if ([...heard].some(([node, count]) => count > 0 && !before.has(node))) {
+      this.#governor.hold("nodes have joined", now);
+      this.#decide(Math.max(this.#wanted, all), "nodes have joined", now);
+    }
+    if (extra < this.#extra || (all === 0 && lost === 0)) {
+      this.#decide(all, whyEnded ?? "no calls for the time of idle_after", now);
+    } else if (extra > this.#extra || this.#wanted === 0) {
+      const reason = all === policy.min ? `the minimum is ${all}` : "a call or a deploy has started instances";
+      this.#decide(Math.max(this.#wanted, all), reason, now);
+    }
+  }
+
+  /**
+   * The number to share out: what runs, but at least this node's number and at most the greatest of all nodes'. Two nodes may
+   * both take one step while they disagree about a weight. Undoing that at once would make the number shake.
+   */
+  #total(members: readonly Member[], { load }: Reading, { min, max }: Policy, now: number): number {
+    const all = sumOf(members, runningOn);
+    const others = members.map(({ node, demand }) => node === this.node ? 0 : demand?.wanted ?? 0);
+    let [least, most] = [this.#wanted, Math.max(this.#wanted, ...others)];
+    const { from = 0, to = 0, at = now } = this.#decisions.at(-1) ?? {};
+    if (to < from) least = Math.min(least, Math.max(min, 1, Math.ceil(load / (1 + TOLERANCE))));
+    if (to > from) most = now - at < CALM_MS ? max : Math.floor(most * (1 + TOLERANCE));
+    return Math.min(max, Math.max(least, Math.min(all, most)));
+  }
+
+  #decide(to: number, reason: string, at: number): Decision | undefined {
+    if (to === this.#wanted) return undefined;
+    const decision = { at, from: this.#wanted, to, reason };
+    this.#decisions = [...this.#decisions, decision].slice(-DECISIONS_MAX);
+    this.#wanted = to;
+    return decision;
+  }
+}
+
+/** Calls queue at instances that stay below their CPU target, and the node has less than that target to give each. */
+function isStarved({ alarm, serving, weight }: Demand, { targets: { cpu, inFlight } }: Policy): boolean {
+  if (cpu === undefined || inFlight !== undefined || serving === 0) return false;
+  return alarm.inFlight > 2 * serving && Math.max(alarm.cpu, weight) < cpu * serving;
+}
+
+function notesOf({ latency, gauges, isUnknown, isCrashLooping }: Reading, unplaced: number): string[] {
+  return [
+    ...latency === "waiting"
+      ? [`${gauges.at(-1)!.text}, but the instances are not busy: they wait for something, and more would not help`]
+      : [],
+    ...isUnknown ? ["a metric is unknown, so the number does not shrink"] : [],
+    ...isCrashLooping ? ["instances keep crashing, so the number does not grow"] : [],
+    ...unplaced > 0 ? [`no node has room for ${unplaced} more`] : [],
+  ];
+}

@@ -1,0 +1,153 @@
+import { MINUTE, SECOND } from "../../../base/mod.ts";
+import { CALM_MS, HALVING_MS, STEP_MS } from "./scaling_pace.ts";
+import { MemorySteps } from "./memory_steps.ts";
+import type { Reading } from "./reading.ts";
+import { RecentValues } from "./recent_values.ts";
+import type { Policy } from "./scaling_policy.ts";
+
+/** The number stays while the demand is within this share of it. */
+export const TOLERANCE = 0.1;
+/** The alarm begins when its window wants this many times the instances that run. */
+const ALARM_FACTOR = 2;
+/** A step doubles the number, or adds this many if that is more. */
+const STEP_INSTANCES = 4;
+/** Latency adds this share of the instances per step, and at least one. */
+const LATENCY_STEP_SHARE = 0.25;
+/** A number that has proved too small is avoided for this long, unless the demand falls. */
+const LESSON_MS = 30 * MINUTE;
+/** A number that latency has proved too small is tried again when the calls have fallen to this share. */
+const LESSON_RPS_SHARE = 0.5;
+/** Sums of floats end a little above a whole number. */
+const ROUNDING = 1e-6;
+
+/** The number that a look arrives at. */
+export interface Ruling {
+  readonly count: number;
+  /** The reason for the change, or for leaving the number although the demand differs from it. */
+  readonly reason: string | undefined;
+}
+
+/** Moves the number of instances after the demand: fast upwards, slowly downwards. */
+export class Governor {
+  readonly #loads = new RecentValues();
+  readonly #stepCounts = new RecentValues();
+  readonly #minuteCounts = new RecentValues();
+  readonly #memory = new MemorySteps();
+  #hold: { readonly until: number; readonly why: string };
+  #grownAt = -Infinity;
+  #shrunkTo: number | undefined;
+  /** This count was too small for this load. Without it a load at the tolerance's edge would flap once per cooldown. */
+  #lesson: { readonly count: number; readonly load: number; readonly rps: number; readonly until: number } | undefined;
+
+  constructor(now: number) {
+    this.#hold = { until: now + CALM_MS, why: "measuring has just begun" };
+  }
+
+  /** The windows no longer describe the service: nothing shrinks until they have filled again. */
+  hold(why: string, now: number): void {
+    this.#hold = { until: now + CALM_MS, why };
+  }
+
+  /** Nodes were lost with their instances: the counts of before are no measure for the rest. */
+  forgetCounts(): void {
+    this.#stepCounts.clear();
+    this.#minuteCounts.clear();
+  }
+
+  /** The number after `count`, within the policy's bounds. */
+  rule(count: number, measured: Reading, policy: Policy, now: number): Ruling {
+    const { serving } = measured;
+    const memory = measured.gauges.find(({ metric }) => metric === "memory");
+    const isOver = isAbove(memory?.instances ?? 0, count);
+    const load = memory === undefined ? 0 : this.#memory.loadOf(memory, { count, serving, isOver }, now);
+    const isByMemory = memory !== undefined && load > measured.load;
+    const reading = isByMemory ? { ...measured, load, cause: memory.text } : measured;
+    this.#loads.add(reading.load, now, policy.cooldownMs);
+    this.#note(count, now);
+    if (count > 0 && reading.alarm >= ALARM_FACTOR * count) this.hold("an alarm", now);
+    if (reading.isChanging) this.hold("a swap or restart", now);
+    const ruling = this.#bounded(count, policy) ?? this.#grown(count, reading, policy, now) ??
+      this.#shrunk(count, reading, policy, now);
+    this.follow(count, ruling.count, now);
+    if (isByMemory && isOver && ruling.count > count) this.#memory.onGrown(memory, serving, now);
+    if (ruling.reason !== undefined || !isOver || !this.#memory.isFutile) return ruling;
+    return { count, reason: `${memory!.text}, but more instances have not lowered that: each needs it for itself` };
+  }
+
+  /** Notes a change of the number: growth starts the cooldown, and both kinds count against the limits on speed. */
+  follow(from: number, to: number, now: number): void {
+    if (to > from) this.#grownAt = now;
+    if (to !== from) this.#shrunkTo = to < from ? to : undefined;
+    this.#note(to, now);
+  }
+
+  #bounded(count: number, { min, max, isFixed }: Policy): Ruling | undefined {
+    if (isFixed === true) return { count: max, reason: "fixed by cell scale" };
+    if (count < min) return { count: min, reason: `the minimum is ${min}` };
+    if (count > max) return { count: max, reason: `the maximum is ${max}` };
+    return count === 0 ? { count, reason: undefined } : undefined;
+  }
+
+  /** Undefined if nothing asks for more instances. */
+  #grown(count: number, reading: Reading, { max }: Policy, now: number): Ruling | undefined {
+    const isShort = isAbove(reading.load, count);
+    if (!isShort && reading.latency !== "slow") return undefined;
+    const cause = isShort ? reading.cause : reading.gauges.at(-1)!.text;
+    const stay = (why: string): Ruling => ({ count, reason: `${cause}, but ${why}` });
+    if (reading.isCrashLooping) return stay("the service is crash-looping");
+    if (count >= max) return stay(`the maximum is ${max}`);
+    const base = this.#stepCounts.lowest;
+    const wanted = isShort ? Math.ceil(reading.load - ROUNDING) : count + latencyStep(count);
+    const next = Math.min(wanted, max, Math.max(2 * base, base + STEP_INSTANCES));
+    if (next <= count || (!isShort && now - this.#grownAt < STEP_MS)) return stay("it has just grown");
+    if (!isShort || count === this.#shrunkTo) {
+      this.#lesson = { count, load: reading.load, rps: isShort ? 0 : reading.rps, until: now + LESSON_MS };
+    }
+    const limit = next === wanted ? "" : `, which asks for ${wanted}`;
+    return { count: next, reason: `${cause}${limit}${reading.alarm >= ALARM_FACTOR * count ? " (alarm)" : ""}` };
+  }
+
+  #shrunk(count: number, reading: Reading, { min, cooldownMs }: Policy, now: number): Ruling {
+    const least = Math.max(1, min);
+    const fitting = (load: number): number =>
+      load < (1 - TOLERANCE) * count ? Math.max(least, Math.ceil(load / (1 + TOLERANCE) - ROUNDING)) : count;
+    const stay = (why: string): Ruling => ({ count, reason: `${reading.cause}, but ${why}` });
+    if (reading.isUnknown) this.#loads.add(Infinity, now, cooldownMs);
+    if (reading.isUnknown || fitting(reading.load) >= count) return { count, reason: undefined };
+    if (now < this.#hold.until) {
+      return stay(`nothing shrinks for ${seconds(this.#hold.until - now)}: ${this.#hold.why}`);
+    }
+    const { highest } = this.#loads;
+    if (fitting(highest) >= count || now - this.#grownAt < cooldownMs) {
+      return stay(`the cooldown of ${seconds(cooldownMs)} is not over`);
+    }
+    const lesson = this.#lesson;
+    const isLearnt = lesson !== undefined && now < lesson.until && highest >= (1 - TOLERANCE) * lesson.load &&
+      reading.rps >= LESSON_RPS_SHARE * lesson.rps;
+    if (isLearnt && lesson.count + 1 >= count) return stay(`${lesson.count} were too few for such a load`);
+    const next = Math.max(fitting(highest), isLearnt ? lesson.count + 1 : 0, Math.ceil(this.#minuteCounts.highest / 2));
+    return next >= count ? stay("at most half end per minute") : { count: next, reason: reading.cause };
+  }
+
+  #note(count: number, now: number): void {
+    this.#stepCounts.add(count, now, STEP_MS);
+    this.#minuteCounts.add(count, now, HALVING_MS);
+  }
+}
+
+/** The instances to start for callers that wait for a sleeping service: one step of growth at most. */
+export function burstOf(waiting: number, { targets, max }: Policy): number {
+  return Math.min(Math.ceil(waiting / (targets.inFlight ?? Infinity)), max, STEP_INSTANCES);
+}
+
+function isAbove(load: number, count: number): boolean {
+  return load > (1 + TOLERANCE) * count + ROUNDING;
+}
+
+function latencyStep(count: number): number {
+  return Math.max(1, Math.floor(count * LATENCY_STEP_SHARE));
+}
+
+function seconds(durationMs: number): string {
+  return `${Math.ceil(durationMs / SECOND)} s`;
+}

@@ -1,0 +1,48 @@
+import { availableParallelism, cpus } from "node:os";
+import { MIB } from "../../base/mod.ts";
+import { roomIn, tightestMemory } from "../../host/sys/mod.ts";
+
+/** Memory that is left to the agent, to commands, and to the growth of running instances. */
+const SPARE_BYTES = 64 * MIB;
+/** A new instance needs at least this much. */
+const INSTANCE_BYTES_MIN = 24 * MIB;
+/** The weight of the newest look in the mean of the idle cores: the mean covers about half a minute. */
+const LOOK_WEIGHT = 1 / 15;
+
+/** The free cores and memory of this machine. */
+export class NodeRoom {
+  #times = cpuTimes();
+  #idleShare: number | undefined;
+  #freeBytes = 0;
+
+  /** To be called before each round of looks. */
+  measure(): void {
+    const [before, now] = [this.#times, cpuTimes()];
+    this.#times = now;
+    this.#freeBytes = Math.max(0, roomIn(tightestMemory()) - SPARE_BYTES);
+    if (now.all <= before.all) return;
+    const share = Math.max(0, Math.min(1, (now.idle - before.idle) / (now.all - before.all)));
+    this.#idleShare = this.#idleShare === undefined ? share : this.#idleShare + (share - this.#idleShare) * LOOK_WEIGHT;
+  }
+
+  /** The room for a service. Its own use counts as free in the weight, or a node would weigh less for each instance it took. */
+  roomFor(
+    own: { readonly cpu: number; readonly memory: number; readonly count: number },
+  ): { weight: number; room: number } {
+    const cores = availableParallelism();
+    const freeCores = Math.min(cores, cores * (this.#idleShare ?? 1) + own.cpu);
+    const instanceBytes = Math.max(INSTANCE_BYTES_MIN, own.memory / Math.max(1, own.count));
+    return {
+      weight: Math.min(freeCores, (this.#freeBytes + own.memory) / (1024 * MIB)),
+      room: Math.floor(this.#freeBytes / instanceBytes),
+    };
+  }
+}
+
+function cpuTimes(): { idle: number; all: number } {
+  const times = cpus().map((cpu) => cpu.times);
+  return {
+    idle: times.reduce((sum, { idle }) => sum + idle, 0),
+    all: times.reduce((sum, { user, nice, sys, irq, idle }) => sum + user + nice + sys + irq + idle, 0),
+  };
+}

@@ -1,0 +1,85 @@
+import type { InstanceLoad, LoadSample, Sampling } from "../../service/agent_api/mod.ts";
+import type { Sample } from "./core/mod.ts";
+
+interface Worker {
+  /** The request that it got at its last registration. */
+  sampling: Sampling | undefined;
+  release: number;
+  idleMemoryBytes: number | undefined;
+  last: LoadSample | undefined;
+  /** Since its registration: whether it has sent a report, and its heartbeats until then. */
+  isSampling: boolean;
+  beats: number;
+}
+
+/** The workers of one service as far as scaling goes, by pid. */
+export class SampledWorkers {
+  readonly #workers = new Map<number, Worker>();
+
+  register(pid: number, worker: Omit<Worker, "last" | "isSampling" | "beats">): void {
+    const { idleMemoryBytes } = this.#workers.get(pid) ?? worker;
+    this.#workers.set(pid, { ...worker, idleMemoryBytes, last: undefined, isSampling: false, beats: 0 });
+  }
+
+  forget(pid: number): void {
+    this.#workers.delete(pid);
+  }
+
+  get isEmpty(): boolean {
+    return this.#workers.size === 0;
+  }
+
+  /** Whether a worker has to register again to learn that other reports are wanted. */
+  isOutdated(pid: number, sampling: Sampling | undefined): boolean {
+    return this.#workers.get(pid)?.sampling?.metric !== sampling?.metric;
+  }
+
+  /** The report for the autoscaler; undefined for an unknown worker, and for figures that cannot be. */
+  take(pid: number, report: LoadSample): Sample | undefined {
+    const worker = this.#workers.get(pid);
+    const { spanMs, cpu, inFlight, rps, memory, custom, latencies } = report;
+    const figures = [
+      spanMs - 1,
+      cpu,
+      inFlight,
+      rps,
+      memory,
+      typeof custom === "number" ? custom : 0,
+      ...latencies.flat(),
+    ];
+    if (worker === undefined || !figures.every((figure) => figure >= 0 && figure < Infinity)) return undefined;
+    worker.last = report;
+    worker.isSampling = true;
+    return { ...report, custom: typeof custom === "number" ? custom : undefined };
+  }
+
+  /** A heartbeat stands in for the reports of a worker that sends none: one of an earlier version, or one not yet asked. */
+  standIn(pid: number, load: InstanceLoad, spanMs: number): Sample | undefined {
+    const worker = this.#workers.get(pid);
+    if (worker === undefined || worker.isSampling) return undefined;
+    // A worker sends a heartbeat as soon as it has registered, and its first report a second later.
+    if (worker.sampling !== undefined && worker.beats++ === 0) return undefined;
+    const { cpuShare: cpu, inFlight, callsPerSecond: rps, memoryBytes: memory } = load;
+    const sample = this.take(pid, { spanMs, cpu, inFlight, rps, memory, custom: null, latencies: [] });
+    worker.isSampling = false;
+    return sample;
+  }
+
+  /** The cores and the memory that the workers use. */
+  get usage(): { cpu: number; memory: number; count: number } {
+    const reports = [...this.#workers.values()].flatMap(({ last }) => last ?? []);
+    const sum = (figure: "cpu" | "memory") => reports.reduce((total, report) => total + report[figure], 0);
+    return { cpu: sum("cpu"), memory: sum("memory"), count: reports.length };
+  }
+
+  /** The least memory that a fresh worker of a release has used. */
+  idleMemoryBytes(release: number | undefined): number | undefined {
+    const all = [...this.#workers.values()].flatMap((one) => one.release === release ? one.idleMemoryBytes ?? [] : []);
+    return all.length === 0 ? undefined : Math.min(...all);
+  }
+
+  /** The reason why a worker has no value of the custom metric. */
+  get metricFailure(): string | undefined {
+    return [...this.#workers.values()].map(({ last }) => last?.custom).find((custom) => typeof custom === "string");
+  }
+}

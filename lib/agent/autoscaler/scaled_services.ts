@@ -1,0 +1,242 @@
+import type { InstanceLoad, LoadSample, Registration, Sampling, ScalingReport } from "../../service/agent_api/mod.ts";
+import { Autoscaler, burstOf, type Decision, LOOK_MS, type Policy } from "./core/mod.ts";
+import { type CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { privateMemoryBytesOf } from "../../host/sys/mod.ts";
+import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
+import type { DeployedCatalog } from "../deployed_catalog.ts";
+import { numbersOf } from "./advised_numbers.ts";
+import { NodeRoom } from "./node_room.ts";
+import { policyAt, type ScalingSettings } from "./policy_at.ts";
+import { memoryRefusal } from "./rule_checks.ts";
+import type { RuleStore } from "./rule_store.ts";
+import { SampledWorkers } from "./sampled_workers.ts";
+import { reportOf } from "./scaling_report.ts";
+import { NodeScope, type Scope } from "./scaling_scope.ts";
+
+/** The supervisor as far as scaling needs it. */
+export interface ScalingHost {
+  readonly core: SupervisorCore;
+  readonly catalog: DeployedCatalog;
+  readonly pages: { recall(service?: string): void };
+  apply(effects: readonly Effect[]): void;
+  now(): number;
+}
+
+/** A worker that has served for longer when it registers was started by the agent before this one. */
+const FRESH_MS = 10 * SECOND;
+
+/** The view of a kept service that this node does not hold. */
+const ABSENT: ScalingView = { target: 0, ceiling: Infinity, isChanging: false, isCrashLooping: false, serving: [] };
+
+/** The autoscalers of this node, one for each service with a target, and their common timer. */
+export class ScaledServices {
+  readonly #node: Scope;
+  #cluster: Scope | undefined;
+  readonly #autoscalers = new Map<string, { readonly scope: Scope; readonly autoscaler: Autoscaler }>();
+  readonly #workers = new Map<string, SampledWorkers>();
+  #room: NodeRoom | undefined;
+  #timer: Timer | undefined;
+  #isEnded = false;
+
+  constructor(
+    private readonly host: ScalingHost,
+    readonly rules: RuleStore,
+    private readonly heartbeatMs: number,
+    private readonly log: (line: string) => void,
+  ) {
+    this.#node = new NodeScope(host.catalog, rules);
+  }
+
+  /** Kept services are scaled in this scope from now on. */
+  join(cluster: Scope): void {
+    this.#cluster = cluster;
+  }
+
+  /** To be called when the settings of a service may have changed, or of all: starts and ends autoscalers. */
+  review(service?: string): void {
+    const all = () => new Set([...this.#autoscalers.keys(), ...this.#node.names(), ...this.#cluster?.names() ?? []]);
+    for (const name of service === undefined ? all() : [service]) this.#review(name);
+    this.host.pages.recall(service);
+    if (this.#autoscalers.size > 0) {
+      this.#room ??= new NodeRoom();
+      this.#timer ??= setInterval(() => this.#lookAtAll(), LOOK_MS).unref();
+    } else {
+      clearInterval(this.#timer);
+      this.#timer = undefined;
+    }
+  }
+
+  end(): void {
+    this.#isEnded = true;
+    this.review();
+  }
+
+  /** A worker has registered: returns the reports that are wanted of it. */
+  onRegistered({ service, pid, release, startedAt }: Registration): Sampling | undefined {
+    const sampling = this.#samplingOf(service);
+    if (!this.#workers.has(service)) this.#workers.set(service, new SampledWorkers());
+    const idleMemoryBytes = Date.now() - startedAt.getTime() < FRESH_MS ? privateMemoryBytesOf(pid) : undefined;
+    this.#workers.get(service)!.register(pid, { sampling, release, idleMemoryBytes });
+    return sampling;
+  }
+
+  /** Says whether the worker has to register again, to learn that other reports are wanted. */
+  onHeartbeat(service: string, pid: number, load: InstanceLoad): "known" | "outdated" {
+    const workers = this.#workers.get(service);
+    const meter = this.#autoscalers.get(service)?.autoscaler.meter;
+    const sample = meter === undefined ? undefined : workers?.standIn(pid, load, this.heartbeatMs);
+    if (sample !== undefined) meter!.report(String(pid), sample);
+    return workers?.isOutdated(pid, this.#samplingOf(service)) === true ? "outdated" : "known";
+  }
+
+  onReport(service: string, pid: number, report: LoadSample): void {
+    const sample = this.#workers.get(service)?.take(pid, report);
+    if (sample !== undefined) this.#autoscalers.get(service)?.autoscaler.meter.report(String(pid), sample);
+  }
+
+  onExit(service: string, pid: number): void {
+    this.#workers.get(service)?.forget(pid);
+    if (this.#workers.get(service)?.isEmpty === true) this.#workers.delete(service);
+  }
+
+  /** Callers wait for a service without instances: a burst starts several at once. */
+  onWaiting(service: string, waiting: number): void {
+    const { scope, autoscaler } = this.#autoscalers.get(service) ?? {};
+    const settings = scope?.settingsOf(service);
+    const view = this.host.core.scaling(service, this.host.now());
+    if (autoscaler === undefined || settings?.mode !== "auto" || view === undefined) return;
+    if (view.serving.length > 0 || view.isCrashLooping) return;
+    this.#room!.measure();
+    const policy = policyAt(settings, new Date());
+    // A kept service wakes within this node's share: the other nodes have their own callers.
+    const count = scope === this.#node
+      ? autoscaler.wake(waiting, { policy, extra: view.target, ...this.#roomFor(service, view) }, this.host.now())
+      : burstOf(waiting, policy);
+    if (count <= view.target) return;
+    this.host.apply(this.host.core.advise(service, { count, least: 0, latenciesMs: new Map() }, this.host.now()));
+  }
+
+  /** Whether the cluster scales a service, so that its last instance here may end as one too many. */
+  isScaledByCluster(service: string): boolean {
+    return this.#autoscalers.has(service) && this.#scopeOf(service) !== this.#node;
+  }
+
+  /** The memory of a fresh instance of a service's newest release, if one runs. */
+  idleMemoryBytes(service: string): number | undefined {
+    return this.#workers.get(service)?.idleMemoryBytes(this.host.catalog.get(service)?.releases.at(-1)?.number);
+  }
+
+  /** The error that fails a deploy whose fresh instances exceed its memory target. */
+  failureOf(service: string): CellError | undefined {
+    return this.#scopeOf(service).isOnTrial(service) ? this.#memoryRefusal(service) : undefined;
+  }
+
+  /** A target that fresh instances exceed is ignored. */
+  #memoryRefusal(service: string): CellError | undefined {
+    const rules = this.#scopeOf(service).settingsOf(service)?.rules;
+    return rules === undefined ? undefined : memoryRefusal(rules, this.idleMemoryBytes(service));
+  }
+
+  /** Undefined for an unknown service. */
+  report(service: string, ownName: string): ScalingReport | undefined {
+    const scope = this.#scopeOf(service);
+    const settings = scope.settingsOf(service);
+    if (settings === undefined) return undefined;
+    const now = this.host.now();
+    const { metricFailure } = this.#workers.get(service) ?? {};
+    const refusal = this.#memoryRefusal(service);
+    return reportOf({
+      service,
+      settings,
+      isKept: scope !== this.#node,
+      view: this.host.core.scaling(service, now) ?? ABSENT,
+      explanation: this.#autoscalers.get(service)?.autoscaler.explain(),
+      notes: [
+        ...metricFailure === undefined ? [] : [`${settings.rules.metric} is unknown: ${metricFailure}`],
+        ...refusal === undefined ? [] : [`the memory target is ignored: ${refusal.message}`],
+      ],
+      nameOf: (node) => node === scope.self() ? ownName : scope.nameOf(node),
+      now,
+    });
+  }
+
+  #review(service: string): void {
+    const scope = this.#scopeOf(service);
+    const isMeasured = !this.#isEnded && scope.isMeasured(service);
+    const before = this.#autoscalers.get(service);
+    if (before !== undefined && (!isMeasured || before.scope !== scope)) {
+      this.#autoscalers.delete(service);
+      before.scope.withdraw(service);
+    }
+    if (!isMeasured) return;
+    if (!this.#autoscalers.has(service)) {
+      this.#autoscalers.set(service, { scope, autoscaler: new Autoscaler(scope.self(), this.host.now()) });
+    }
+    scope.settle(service);
+  }
+
+  #lookAtAll(): void {
+    this.#room!.measure();
+    for (const [service, { scope, autoscaler }] of [...this.#autoscalers]) {
+      try {
+        this.#look(service, scope, autoscaler);
+      } catch (error) {
+        this.log(`error: scaling ${service}: ${toCellError(error).message}`);
+      }
+    }
+  }
+
+  #look(service: string, scope: Scope, autoscaler: Autoscaler): void {
+    const { core } = this.host;
+    const now = this.host.now();
+    const settings = scope.settingsOf(service);
+    if (settings === undefined) return;
+    const view = core.scaling(service, now) ?? ABSENT;
+    const { serving, isChanging, isCrashLooping } = view;
+    const policy = this.#policyOf(service, settings);
+    const { isBlocked, ...place } = scope.placeOf(service, view.target);
+    const outcome = autoscaler.look({
+      policy,
+      instances: serving.map(({ pid, release, isStale, upMs }) => (
+        { key: String(pid), group: `${release}${isStale ? " stale" : ""}`, upMs }
+      )),
+      ...place,
+      whyEnded: isBlocked || view.target >= view.ceiling ? "a node cannot run more instances" : undefined,
+      ...this.#roomFor(service, view),
+      ...isBlocked && { room: 0 },
+      isChanging,
+      isCrashLooping,
+    }, now);
+    scope.publish(service, outcome);
+    if (settings.mode === "auto" && outcome.decision !== undefined) this.#tell(service, outcome.decision);
+    const latenciesMs = new Map(serving.map(({ number, pid }) => [number, autoscaler.meter.latencyMsOf(String(pid))]));
+    const numbers = numbersOf(outcome, settings, policy, scope !== this.#node);
+    this.host.apply(core.advise(service, { ...numbers, latenciesMs }, now));
+  }
+
+  /** A fixed number is measured, too: `cell scale --why` shows its load. */
+  #policyOf(service: string, settings: ScalingSettings): Policy {
+    const policy = policyAt(settings, new Date());
+    if (settings.mode === "fixed") return { ...policy, isFixed: true, min: settings.replicas, max: settings.replicas };
+    const { memory: _, ...targets } = policy.targets;
+    return this.#memoryRefusal(service) === undefined ? policy : { ...policy, targets };
+  }
+
+  #roomFor(service: string, { target, ceiling }: ScalingView): { weight: number; room: number } {
+    const { weight, room } = this.#room!.roomFor(this.#workers.get(service)?.usage ?? { cpu: 0, memory: 0, count: 0 });
+    return { weight, room: Math.max(0, Math.min(room, ceiling - target)) };
+  }
+
+  #samplingOf(service: string): Sampling | undefined {
+    const rules = this.#autoscalers.get(service)?.scope.settingsOf(service)?.rules;
+    return rules === undefined ? undefined : { metric: rules.metric ?? null };
+  }
+
+  #scopeOf(service: string): Scope {
+    return this.#cluster?.settingsOf(service) === undefined ? this.#node : this.#cluster;
+  }
+
+  #tell(service: string, { from, to, reason }: Decision): void {
+    this.log(`${service}: scaling from ${from} to ${to}: ${reason}`);
+  }
+}

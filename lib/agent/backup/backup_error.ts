@@ -1,0 +1,21 @@
+import { CellError, isDiskFull, toCellError } from "../../base/mod.ts";
+
+const UNCHANGED = "Nothing was changed.";
+
+/** Any failure of `attempt`, which left everything as it was, as an error that says so. */
+export function failedAttempt(attempt: string, error: unknown): CellError {
+  if (isDiskFull(error)) {
+    return new CellError("RESOURCE_EXHAUSTED", `${attempt}: the disk is full. ${UNCHANGED} Make room and try again.`, {
+      cause: error,
+    });
+  }
+  const { code, message } = toCellError(error);
+  const isOurs = error instanceof CellError;
+  const sentences = message.replace(/\.$/, "") + (/nothing was changed/i.test(message) ? "." : `. ${UNCHANGED}`);
+  return new CellError(isOurs ? code : "FAILED_PRECONDITION", `${attempt}: ${sentences}`, { cause: error });
+}
+
+/** The error for a file that is no backup, or not the one that was written. */
+export function unusableBackup(why: string): CellError {
+  return new CellError("DATA_LOSS", why);
+}

@@ -1,0 +1,87 @@
+import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
+import { tolerating } from "../../base/mod.ts";
+import { PREFIX_BYTES } from "../../project/package/mod.ts";
+import { type BackupHead, CONTENT_BYTES_MAX, type EntryHead, FIRST_LINE } from "./backup_format.ts";
+import type { BackupEntry } from "./backup_store.ts";
+import { type FilePath, GONE } from "./file_path.ts";
+import { openWithin } from "./open_within.ts";
+
+const FILE_MODE = 0o600;
+const OWNER_BITS = 0o700;
+const NOTHING = new Uint8Array(0);
+
+/** Writes a new backup, a file that only its owner can read. Its errors are those of the system. */
+export class BackupWriter implements Disposable {
+  readonly #fd: number;
+  readonly #hash = new Bun.CryptoHasher("sha256");
+  #isEmpty = true;
+  readonly #buffer = new Uint8Array(CONTENT_BYTES_MAX);
+
+  constructor(path: string, head: BackupHead) {
+    this.#fd = openSync(path, "wx", FILE_MODE);
+    this.#write(new TextEncoder().encode(FIRST_LINE));
+    this.#writeHead(head);
+  }
+
+  /** Whether nothing was saved yet. */
+  get isEmpty(): boolean {
+    return this.#isEmpty;
+  }
+
+  /** Saves a file, or a folder without what is in it, as it is now. */
+  add({ path, source, mayGo = false, within }: BackupEntry): void {
+    const file = tolerating(mayGo ? GONE : [], () => openWithin(source, within));
+    if (file === undefined) return;
+    const { fd } = file;
+    try {
+      this.#isEmpty = false;
+      const found = fstatSync(fd);
+      const kind = found.isDirectory() ? "folder" : "file";
+      this.#writeHead({ ...written(path), kind, mode: found.mode & OWNER_BITS, modifiedAt: found.mtimeMs });
+      if (kind === "folder") return;
+      for (let at = 0;;) {
+        const count = readSync(fd, this.#buffer, 0, CONTENT_BYTES_MAX, at);
+        this.#writePart(this.#buffer.subarray(0, count));
+        if (count === 0) return;
+        at += count;
+      }
+    } finally {
+      file[Symbol.dispose]();
+    }
+  }
+
+  /** Completes the file and makes it durable. */
+  end(): void {
+    this.#writePart(NOTHING);
+    this.#put(this.#hash.digest());
+    fsyncSync(this.#fd);
+  }
+
+  [Symbol.dispose](): void {
+    closeSync(this.#fd);
+  }
+
+  #writeHead(head: BackupHead | EntryHead): void {
+    this.#writePart(new TextEncoder().encode(JSON.stringify(head)));
+  }
+
+  #writePart(bytes: Uint8Array): void {
+    const prefix = new Uint8Array(PREFIX_BYTES);
+    new DataView(prefix.buffer).setUint32(0, bytes.length);
+    this.#write(prefix);
+    this.#write(bytes);
+  }
+
+  #write(bytes: Uint8Array): void {
+    this.#hash.update(bytes);
+    this.#put(bytes);
+  }
+
+  #put(bytes: Uint8Array): void {
+    for (let written = 0; written < bytes.length;) written += writeSync(this.#fd, bytes, written);
+  }
+}
+
+function written(path: FilePath): Pick<EntryHead, "path" | "encoding"> {
+  return typeof path === "string" ? { path } : { path: path.toString("latin1"), encoding: "latin1" };
+}

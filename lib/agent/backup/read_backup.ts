@@ -1,0 +1,119 @@
+import { closeSync, fchmodSync, fsyncSync, futimesSync, mkdirSync, openSync, writeSync } from "node:fs";
+import { CellError } from "../../base/mod.ts";
+import { ArchiveReader } from "../../project/package/mod.ts";
+import { unusableBackup } from "./backup_error.ts";
+import {
+  type BackupHead,
+  CONTENT_BYTES_MAX,
+  DIGEST_BYTES,
+  type EntryHead,
+  FIRST_LINE,
+  FIRST_LINE_PATTERN,
+  HEAD_BYTES_MAX,
+} from "./backup_format.ts";
+import { STORES } from "./stores.ts";
+
+const OWNER_BITS = 0o700;
+const FILE_MODE = 0o600;
+const FOLDER_MODE = 0o700;
+/** More than this is no date. */
+const TIME_MAX = 8.64e15;
+
+/** Throws unless the file at `path` is a backup, of a version that is known, and as it was written. */
+export async function checkBackup(path: string): Promise<void> {
+  const file = Bun.file(path);
+  const beginning = await file.slice(0, 2 * FIRST_LINE.length).text();
+  const [line, version] = FIRST_LINE_PATTERN.exec(beginning) ?? [];
+  if (line === undefined) throw unusableBackup("it is no backup of cell");
+  if (line !== FIRST_LINE) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `the format of the backup is ${version}, which this version of cell does not know: use a newer one`,
+    );
+  }
+  const end = file.size - DIGEST_BYTES;
+  const hash = new Bun.CryptoHasher("sha256");
+  for await (const chunk of file.slice(0, end).stream()) hash.update(chunk);
+  const digest = await file.slice(end).bytes();
+  if (Buffer.compare(hash.digest(), digest) !== 0) throw unusableBackup("it was cut off, or changed since");
+}
+
+/** Lays out in `folder`, which is empty, what a backup that was checked has. */
+export async function unpackBackup(path: string, folder: string): Promise<BackupHead> {
+  const file = Bun.file(path);
+  const content = file.slice(FIRST_LINE.length, file.size - DIGEST_BYTES).stream();
+  await using reader = new ArchiveReader(content, undefined, {
+    attempt: "reading the backup",
+    advice: "Nothing was changed.",
+  });
+  const head = headOf(await reader.whole("its head", HEAD_BYTES_MAX));
+  for (;;) {
+    const bytes = await reader.whole("the head of a file", HEAD_BYTES_MAX);
+    if (bytes.length === 0) break;
+    const entry = entryOf(bytes);
+    const target = Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(entry.path, entry.encoding)]);
+    const needed = entry.kind === "folder" ? target : target.subarray(0, target.lastIndexOf("/"));
+    mkdirSync(needed, { recursive: true, mode: FOLDER_MODE });
+    if (entry.kind === "file") await writeFile(reader, entry, target);
+  }
+  await reader.end();
+  return head;
+}
+
+/** Nothing that is there is written over, and no link is followed: there are none. */
+async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: EntryHead, target: Buffer): Promise<void> {
+  const fd = openSync(target, "wx", FILE_MODE);
+  try {
+    for (;;) {
+      const byteCount = await reader.length(path, CONTENT_BYTES_MAX);
+      if (byteCount === 0) break;
+      for await (const chunk of reader.chunks(path, byteCount)) {
+        for (let written = 0; written < chunk.length;) written += writeSync(fd, chunk, written);
+      }
+    }
+    futimesSync(fd, modifiedAt / 1000, modifiedAt / 1000);
+    fchmodSync(fd, mode);
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function headOf(bytes: Uint8Array): BackupHead {
+  const { node, createdAt } = parse(bytes);
+  if (typeof node === "string" && isTime(createdAt)) return { node, createdAt };
+  throw unusableBackup("its head is none");
+}
+
+function entryOf(bytes: Uint8Array): EntryHead {
+  const head = parse(bytes);
+  const { path: place, encoding, kind, mode, modifiedAt } = head;
+  const isKnown = (kind === "file" || kind === "folder") && typeof mode === "number" && isTime(modifiedAt);
+  // A character that is no byte would be cut down to one, and may become a slash.
+  const isEncoded = encoding === undefined || (encoding === "latin1" && /^[\0-\xff]*$/.test(String(place)));
+  if (typeof place === "string" && isPlace(place) && isEncoded && isKnown) {
+    return { path: place, ...(encoding && { encoding }), kind, mode: mode & OWNER_BITS, modifiedAt };
+  }
+  throw unusableBackup(`it has what belongs into no home: ${JSON.stringify(head).slice(0, 200)}`);
+}
+
+/** Whether a path leads to something of a store, and nowhere else. */
+function isPlace(path: string): boolean {
+  const [first = "", ...others] = path.split("/");
+  const isName = (name: string) => !["", ".", ".."].includes(name) && !name.includes("\0");
+  return STORES.some(({ names }) => names.includes(first)) && others.every(isName);
+}
+
+function isTime(value: unknown): value is number {
+  return typeof value === "number" && Math.abs(value) <= TIME_MAX;
+}
+
+function parse(bytes: Uint8Array): { readonly [key: string]: unknown } {
+  try {
+    const value: unknown = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
+    if (typeof value === "object" && value !== null) return value as { [key: string]: unknown };
+  } catch {
+    // As below.
+  }
+  throw unusableBackup("a part of it is no JSON");
+}

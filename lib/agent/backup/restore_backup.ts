@@ -1,0 +1,87 @@
+import { readdirSync, rmSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { type Claim, claimName, holders, home, NUCLEUS } from "../../host/home/mod.ts";
+import { failedAttempt } from "./backup_error.ts";
+import { eventsOnlyIn } from "./events_store.ts";
+import { placeHome, settleHome, stageIn } from "./place_home.ts";
+import { checkBackup, unpackBackup } from "./read_backup.ts";
+import { keptServicesIn, servicesIn } from "./services_store.ts";
+import { storesIn } from "./stores.ts";
+import { TemporaryFolder } from "./temporary_folder.ts";
+
+/** A home that was restored. */
+export interface RestoredBackup {
+  readonly home: string;
+  /** The node that the backup is of. */
+  readonly node: string;
+  readonly createdAt: Date;
+  /** Names of the services that are deployed now. */
+  readonly services: readonly string[];
+  /** The kept ones among them: other nodes of a cluster may have newer records. */
+  readonly kept: readonly string[];
+  /** Where the replaced files are; undefined where there were none. */
+  readonly replaced: string | undefined;
+  /** So many waiting events and dead letters are only among the replaced files now. */
+  readonly eventsSetAside: number;
+}
+
+const STAGE_PREFIX = ".restoring-";
+
+/**
+ * Replaces this home by a backup, and keeps what it had in a folder of the home. Stores that the backup lacks stay. After an
+ * interruption, the next start of the agent finds the old home or the new one. Throws FAILED_PRECONDITION while the agent or a
+ * deployed service runs, DATA_LOSS for a file that is no whole backup; then nothing has changed.
+ */
+export async function restoreBackup(path: string): Promise<RestoredBackup> {
+  const file = resolve(path);
+  try {
+    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) {
+      throw new CellError("INVALID_ARGUMENT", "there is no file of this name");
+    }
+    await checkBackup(file);
+    const claim = await claimIdleHome();
+    try {
+      return await restore(file);
+    } finally {
+      claim.release();
+    }
+  } catch (error) {
+    throw failedAttempt(`restoring ${file} in ${home()}`, error);
+  }
+}
+
+async function restore(file: string): Promise<RestoredBackup> {
+  settleHome();
+  for (const name of readdirSync(home()).filter((one) => one.startsWith(STAGE_PREFIX))) {
+    rmSync(join(home(), name), { recursive: true, force: true });
+  }
+  // Once it is needed for good it has another name.
+  await using folder = new TemporaryFolder(join(home(), STAGE_PREFIX));
+  const stage = stageIn(folder.path);
+  const { node, createdAt } = await unpackBackup(file, stage);
+  for (const store of storesIn(readdirSync(stage))) store.check(stage);
+  const [services, kept] = [servicesIn(stage), keptServicesIn(stage)];
+  const steps = placeHome(folder.path);
+  for (;;) {
+    const { done, value } = steps.next();
+    if (!done) continue;
+    const { replaced } = value;
+    const eventsSetAside = replaced === undefined ? 0 : eventsOnlyIn(replaced);
+    return { home: home(), node, createdAt: new Date(createdAt), services, kept, replaced, eventsSetAside };
+  }
+}
+
+/** Takes the agent's name, so that none starts meanwhile. */
+async function claimIdleHome(): Promise<Claim> {
+  const running = holders().filter(({ service, number }) => service === NUCLEUS || number !== undefined);
+  if (running.length === 0) return await claimName(NUCLEUS);
+  const names = running.slice(0, 5).map(({ instance }) => instance).join(", ");
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${names}${
+      running.length > 5 ? " and others run" : running.length === 1 ? " runs" : " run"
+    } there. End them with ` +
+      "cell down, restore, then start what was restored with cell up",
+  );
+}

@@ -1,0 +1,104 @@
+import { existsSync, renameSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { home, readNodeFile } from "../../host/home/mod.ts";
+import { syncPath } from "../../host/sys/mod.ts";
+import { failedAttempt } from "./backup_error.ts";
+import { FIRST_LINE_PATTERN } from "./backup_format.ts";
+import { BackupWriter } from "./backup_writer.ts";
+import { DATA } from "./data_store.ts";
+import { EVENTS } from "./events_store.ts";
+import { unreadable } from "./file_path.ts";
+import { KEYS, signingKeysAtStake } from "./keys_store.ts";
+import { PartialFolder } from "./partial_folder.ts";
+import { assertSettled } from "./place_home.ts";
+import { checkBackup } from "./read_backup.ts";
+import { sealedServicesIn, servicesIn } from "./services_store.ts";
+import { STORES } from "./stores.ts";
+
+/** The parts of a home that a backup has. */
+export interface BackupOptions {
+  /** Whether it has the node's keys: its reader can then take the node's place. @default false */
+  readonly keys?: boolean;
+  /** Whether it has the folders that services write into, and the events that wait. @default true */
+  readonly data?: boolean;
+}
+
+/** A backup that was written. */
+export interface WrittenBackup {
+  /** Absolute. */
+  readonly file: string;
+  readonly bytes: number;
+  /** Names of the services that it has. */
+  readonly services: readonly string[];
+  /** One line for each file that it lacks, or has from more than one moment. */
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Saves this home in one file that only its owner can read, while the agent and services go on. An older backup of this name is
+ * replaced when the new one is complete and was read again. Throws FAILED_PRECONDITION, RESOURCE_EXHAUSTED, or DATA_LOSS when
+ * the state or a package is damaged; then nothing has changed.
+ */
+export async function writeBackup(
+  path: string,
+  { keys = false, data = true }: BackupOptions = {},
+): Promise<WrittenBackup> {
+  const file = resolve(path);
+  try {
+    assertSettled();
+    await assertReplaceable(file);
+    const left = [...(keys ? [] : [KEYS]), ...(data ? [] : [DATA, EVENTS])];
+    await using partial = await PartialFolder.beside(file);
+    const folder = partial.path;
+    const complete = join(folder, "backup");
+    const warnings: string[] = [];
+    {
+      using writer = new BackupWriter(complete, { node: nodeName(), createdAt: Date.now() });
+      for (const store of STORES.filter((one) => !left.includes(one))) {
+        for (const entry of store.entries(folder, (problem) => warnings.push(problem))) {
+          try {
+            writer.add(entry);
+          } catch (error) {
+            if (entry.mayGo !== true) throw error;
+            warnings.push(unreadable(entry.path, error));
+          }
+        }
+      }
+      if (writer.isEmpty) throw new CellError("FAILED_PRECONDITION", "there is nothing to save. Is CELL_HOME right?");
+      writer.end();
+    }
+    const services = servicesIn(folder);
+    const sealed = keys ? [] : sealedServicesIn(folder);
+    if (sealed.length > 0) {
+      warnings.push(`without --keys it cannot open the variables and secrets of ${sealed.join(", ")}`);
+    }
+    if (!keys) warnings.push(...signingKeysAtStake());
+    await checkBackup(complete);
+    renameSync(complete, file);
+    syncPath(dirname(file));
+    return { file, bytes: statSync(file).size, services, warnings };
+  } catch (error) {
+    throw failedAttempt(`backing ${home()} up to ${file}`, error);
+  }
+}
+
+function nodeName(): string {
+  return readNodeFile(join(home(), "node.toml"))?.id ?? "";
+}
+
+/** A typing error must not cost a file that is something else. */
+async function assertReplaceable(file: string): Promise<void> {
+  if (file.startsWith(join(home(), "data/"))) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      "the file would be a part of the next backup: choose a place outside of data/",
+    );
+  }
+  if (!existsSync(dirname(file))) throw new CellError("INVALID_ARGUMENT", `there is no folder ${dirname(file)}`);
+  if (!existsSync(file)) return;
+  const isBackup = statSync(file).isFile() && FIRST_LINE_PATTERN.test(await Bun.file(file).slice(0, 32).text());
+  if (!isBackup) {
+    throw new CellError("ALREADY_EXISTS", "there is something else of this name: move it away, or take another");
+  }
+}

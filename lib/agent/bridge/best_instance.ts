@@ -1,0 +1,37 @@
+import type { Link } from "../../net/mod.ts";
+import { DIALS_MAX, type Endpoint, firstReached, REACH_PATIENCE_MS, speciesInOrder } from "../../rpc/routing/mod.ts";
+
+/** A connection, and the instance at its other end. */
+export interface Reached {
+  readonly endpoint: Endpoint;
+  readonly link: Link;
+}
+
+/**
+ * Instances in the order in which they are tried: by species (`species`, then the newest release's), well ones before unwell
+ * or silent ones, near ones first. Equal ones are shuffled, so that clients spread over them.
+ */
+export function bestFirst(endpoints: readonly Endpoint[], species: string | undefined): Endpoint[] {
+  const order = speciesInOrder(endpoints, species);
+  const isUnwell = ({ isSilent, health = "up" }: Endpoint): number => Number(isSilent === true || health !== "up");
+  return endpoints
+    .map((endpoint) => ({ endpoint, lot: Math.random() }))
+    .sort(({ endpoint: a, lot: lotA }, { endpoint: b, lot: lotB }) =>
+      order.indexOf(a.species) - order.indexOf(b.species) || isUnwell(a) - isUnwell(b) || a.distance - b.distance ||
+      lotA - lotB
+    )
+    .map(({ endpoint }) => endpoint);
+}
+
+/** Connects to the best instance that answers soon. There is at least one. Throws the best one's error when none is reached. */
+export function dialBest(endpoints: readonly Endpoint[], species: string | undefined): Promise<Reached> {
+  let isDecided = false;
+  const dial = async (endpoint: Endpoint): Promise<Reached> => {
+    // Shared memory would gain nothing behind the client's socket.
+    const link = await endpoint.dial(endpoint.distance === 0 ? "uds" : "auto");
+    if (isDecided) link.destroy();
+    isDecided = true;
+    return { endpoint, link };
+  };
+  return firstReached(bestFirst(endpoints, species).slice(0, DIALS_MAX), dial, REACH_PATIENCE_MS);
+}

@@ -1,0 +1,92 @@
+import { CellError, toCellError } from "../../base/mod.ts";
+import type { Link } from "../../net/mod.ts";
+import { type Directory, DOUBT_MS, type Endpoint } from "../../rpc/routing/mod.ts";
+import { DEFAULT_LIMITS } from "../../rpc/mod.ts";
+import { isSandboxed } from "../../service/mod.ts";
+import { type GoawayReason, writeGoaway } from "../../net/wire/mod.ts";
+import { dialBest } from "./best_instance.ts";
+import type { BridgeTarget } from "./bridge_target.ts";
+import { BridgedConnection } from "./bridged_connection.ts";
+
+const GOING_DOWN = "the node agent of this machine is going down";
+
+/** Connects each of its clients to the best instance of one service, and watches over those instances. */
+export class Bridge {
+  #clients = 0;
+  #isDraining = false;
+  readonly #connections = new Map<BridgedConnection, Endpoint>();
+
+  constructor(private readonly target: BridgeTarget, private readonly directory: Directory) {
+    directory.onChange?.(() => void this.#doubtMissing());
+  }
+
+  /** Clients that are connected, or wait to be. */
+  get clients(): number {
+    return this.#clients;
+  }
+
+  /** Serves a client that speaks for the service `caller`. Resolves when the client is gone or was turned away. */
+  async serve(client: Link, caller: string | undefined): Promise<void> {
+    const { connectionsMax } = DEFAULT_LIMITS;
+    if (caller !== this.target.caller) {
+      return turnAway(client, "permission", `this bridge is for ${this.target.caller}: ask the node agent for another`);
+    }
+    if (this.#clients >= connectionsMax) return turnAway(client, "limit", `the bridge has ${connectionsMax} clients`);
+    this.#clients++;
+    try {
+      await this.#carry(client);
+    } catch (thrown) {
+      const { code, message } = toCellError(thrown);
+      turnAway(client, code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED" ? "permission" : "draining", message);
+    } finally {
+      this.#clients--;
+    }
+  }
+
+  /** Lets the calls in flight finish, and closes each connection after its last one. */
+  drain(): void {
+    this.#isDraining = true;
+    for (const connection of this.#connections.keys()) connection.drain(GOING_DOWN);
+  }
+
+  async #carry(client: Link): Promise<void> {
+    const { service, species } = this.target;
+    // A directory that has listed once hears of changes.
+    await this.directory.list(service);
+    // An instance of this machine would take the bridge for the caller, and believe the name that a request gives.
+    const found = (await this.directory.find(service)).filter(({ distance }) =>
+      distance > 0 || !isSandboxed(client.peer)
+    );
+    if (found.length === 0) {
+      throw new CellError("UNAVAILABLE", `${service} runs on this machine now: connect to it there`);
+    }
+    const { endpoint, link } = await dialBest(found, species);
+    const connection = new BridgedConnection(client, link);
+    this.#connections.set(connection, endpoint);
+    if (this.#isDraining) connection.drain(GOING_DOWN);
+    await connection.closed;
+    this.#connections.delete(connection);
+  }
+
+  /** A machine that has lost its power closes no connection. The cluster notices it long before the transport does. */
+  async #doubtMissing(): Promise<void> {
+    const listed = await this.directory.list(this.target.service).catch((): Endpoint[] => []);
+    for (const [connection, { id, place, distance }] of this.#connections) {
+      const isWell = listed.some((now) => now.id === id && now.place === place && now.isSilent !== true);
+      if (distance > 0 && !isWell) connection.doubt(DOUBT_MS);
+    }
+  }
+}
+
+/**
+ * The call id 0 tells the client that none of its calls has started. The link stays open until the client's first frame: a
+ * client whose connect fails would never read the reason.
+ */
+function turnAway(client: Link, reason: GoawayReason, message: string): void {
+  writeGoaway(client.writer, 0, reason, message);
+  client.commit();
+  const close = (): void => client.close();
+  const timer = setTimeout(close, DEFAULT_LIMITS.handshakeMs).unref();
+  const onClose = (): void => clearTimeout(timer);
+  client.start({ onFrame: close, onOversized: close, onViolation: close, onWritable: () => {}, onClose }, 0);
+}

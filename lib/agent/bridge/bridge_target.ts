@@ -1,0 +1,31 @@
+import { readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { runDirectory } from "../../host/home/mod.ts";
+
+/** No service has a dot in its name, so no client takes these sockets for instances. */
+const SOCKET_PATTERN = /^bridge\.\d+\.sock$/;
+
+/** Whom a bridge connects to whom. */
+export interface BridgeTarget {
+  /** The service that its clients speak for; "cell" for commands and scripts. */
+  readonly caller: string;
+  readonly service: string;
+  /** Instances of this species are preferred. */
+  readonly species: string | undefined;
+}
+
+/** The arguments of a bridge's process: CALLER SERVICE [SPECIES]. An agent may start a bridge of a later version with them. */
+export function bridgeArguments({ caller, service, species }: BridgeTarget): string[] {
+  return species === undefined ? [caller, service] : [caller, service, species];
+}
+
+/** Where the bridge with this pid listens. */
+export function bridgeSocket(pid: number): string {
+  return join(runDirectory(), `bridge.${pid}.sock`);
+}
+
+/** Removes the sockets of all bridges. Those of a former agent take no new connections, or were killed together with it. */
+export function removeBridgeSockets(): void {
+  const run = runDirectory();
+  for (const name of readdirSync(run)) if (SOCKET_PATTERN.test(name)) rmSync(join(run, name), { force: true });
+}

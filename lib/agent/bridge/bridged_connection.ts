@@ -1,0 +1,190 @@
+import { CellError } from "../../base/mod.ts";
+import type { Link } from "../../net/mod.ts";
+import { DEFAULT_LIMITS, isNewerCall, LineWatch, writeError } from "../../rpc/mod.ts";
+import { beginFrame, endFrame, type Frame, type GoawayReason, Kind, writeGoaway } from "../../net/wire/mod.ts";
+
+/** In bytes 12 to 19 of the bridge's own pings, whose pongs the client does not get: "cellping". */
+const OWN_PING = { low: 0x6c6c6563, high: 0x676e6970 };
+
+/** How long the bridge answers pings for a client that does not: as long as an instance waits for a caller over QUIC. */
+const STAND_IN_MS = DEFAULT_LIMITS.keepAliveIntervalMs + DEFAULT_LIMITS.keepAliveTimeoutMs;
+
+/** The frames with which an instance ends a call. */
+const LAST_KINDS: ReadonlySet<number> = new Set([Kind.response, Kind.error, Kind.end]);
+
+/**
+ * Copies frames between a client and an instance until one of them closes. A side that reads slowly stops the other one, so
+ * the bridge holds little. The bridge speaks itself only where the instance cannot.
+ */
+export class BridgedConnection {
+  /** Resolves when the client is gone. */
+  readonly closed: Promise<void>;
+  /** The newest request that went to the instance; 0 before the first. */
+  #newestCallId = 0;
+  /** Why no further request is passed on. */
+  #refusal: string | undefined;
+  #hasSentGoaway = false;
+  /** The ids of the calls in flight. */
+  readonly #calls = new Set<number>();
+  #isDraining = false;
+  #doubt: ReturnType<typeof setTimeout> | undefined;
+  readonly #lineWatch: LineWatch | undefined;
+  /** When the first ping came since the client's last frame. */
+  #pingedAtMs: number | undefined;
+
+  constructor(private readonly client: Link, private readonly instance: Link) {
+    this.#lineWatch = instance.lookAtLine && new LineWatch(this, instance);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.closed = promise;
+    const { messageBytesMax } = DEFAULT_LIMITS;
+    instance.start({
+      onFrame: (frame) => this.#fromInstance(frame),
+      onOversized: (frame) => this.#onOversized(frame),
+      onViolation: (error) => this.#onViolation(error),
+      onWritable: () => client.resume(),
+      onClose: (error) => this.#onInstanceGone(error),
+    }, messageBytesMax);
+    client.start({
+      onFrame: (frame) => this.#fromClient(frame),
+      onOversized: (frame) => this.#onOversized(frame),
+      onViolation: (error) => this.#onViolation(error),
+      onWritable: () => instance.resume(),
+      onClose: () => {
+        instance.close();
+        resolve();
+      },
+    }, messageBytesMax);
+    void instance.stopping?.then(({ message }) => this.#refuse(message));
+  }
+
+  /** Refuses further calls, and closes after the last one in flight: an idle client may not read its goaway for long. */
+  drain(message: string): void {
+    this.#isDraining = true;
+    this.#refuse(message);
+    this.#closeIfDrained();
+  }
+
+  /** The instance may be dead. It is pinged, and given up when nothing at all comes for `timeoutMs`. */
+  doubt(timeoutMs: number): void {
+    if (this.#doubt !== undefined) return;
+    const giveUp = (): void => {
+      this.#doubt = undefined;
+      if (this.client.writable) this.onSilence(timeoutMs);
+      else this.doubt(timeoutMs);
+    };
+    this.#doubt = setTimeout(giveUp, timeoutMs).unref();
+    this.sendPing();
+  }
+
+  get isBusy(): boolean {
+    return this.#calls.size > 0;
+  }
+
+  sendPing(): void {
+    beginFrame(this.instance.writer, Kind.ping, 0, 0, 0, OWN_PING.low, OWN_PING.high);
+    this.instance.commit();
+  }
+
+  onSilence(silentMs: number): void {
+    // While the client does not read, the bridge does not either, and cannot hear the pong.
+    if (!this.client.writable) return;
+    this.instance.destroy(new CellError("UNAVAILABLE", `no sign of life for ${silentMs} ms`));
+  }
+
+  /** Over TLS an instance waits 10 s for a pong. A client that computes or reads slowly must not lose its calls to that. */
+  #standIn({ callId, low, high }: Frame): void {
+    this.#pingedAtMs ??= performance.now();
+    if (performance.now() - this.#pingedAtMs > STAND_IN_MS) return;
+    beginFrame(this.instance.writer, Kind.pong, 0, 0, callId, low, high);
+    this.instance.commit();
+  }
+
+  #refuse(message: string): void {
+    this.#refusal = message;
+    this.#goaway("draining", message);
+  }
+
+  #onCallEnded(callId: number): void {
+    this.#calls.delete(callId);
+    this.#closeIfDrained();
+  }
+
+  #closeIfDrained(): void {
+    if (this.#isDraining && this.#calls.size === 0) this.client.close();
+  }
+
+  #fromClient(frame: Frame): void {
+    if (frame.kind === Kind.request) {
+      if (this.#refusal !== undefined) {
+        return this.#fail(frame.callId, new CellError("UNAVAILABLE", this.#refusal, { data: { started: false } }));
+      }
+      if (this.#newestCallId === 0 || isNewerCall(frame.callId, this.#newestCallId)) this.#newestCallId = frame.callId;
+      this.#calls.add(frame.callId);
+      this.#lineWatch?.onCall();
+    }
+    this.#pingedAtMs = undefined;
+    copy(frame, this.client, this.instance);
+    if (frame.kind === Kind.cancel) this.#onCallEnded(frame.callId);
+  }
+
+  #fromInstance(frame: Frame): void {
+    if (this.#doubt !== undefined) {
+      clearTimeout(this.#doubt);
+      this.#doubt = undefined;
+    }
+    if (frame.kind === Kind.pong && frame.low === OWN_PING.low && frame.high === OWN_PING.high) return;
+    if (frame.kind === Kind.ping && this.#lineWatch !== undefined) this.#standIn(frame);
+    if (frame.kind === Kind.goaway) this.#hasSentGoaway = true;
+    copy(frame, this.instance, this.client);
+    if (LAST_KINDS.has(frame.kind)) this.#onCallEnded(frame.callId);
+  }
+
+  /** The payload was dropped, so the call ends on both sides. */
+  #onOversized({ kind, callId }: Frame): void {
+    const { messageBytesMax } = DEFAULT_LIMITS;
+    const isRequest = kind === Kind.request;
+    const message = `a message to or from another node has more than ${messageBytesMax} bytes, the limit of the bridge`;
+    const data = { limit: "messageBytesMax", messageBytesMax, ...(isRequest && { started: false }) };
+    this.#fail(callId, new CellError("RESOURCE_EXHAUSTED", message, { data }));
+    if (isRequest) return;
+    beginFrame(this.instance.writer, Kind.cancel, 0, 0, callId, 0, 0);
+    this.instance.commit();
+    this.#onCallEnded(callId);
+  }
+
+  #onViolation({ message }: CellError): void {
+    this.#goaway("protocol", message);
+    this.client.close();
+  }
+
+  /** The goaway tells the client why, and which of its requests never left this machine. */
+  #onInstanceGone(error: CellError | undefined): void {
+    clearTimeout(this.#doubt);
+    this.#lineWatch?.stop();
+    this.#goaway("draining", `the connection to its node was lost${error === undefined ? "" : `: ${error.message}`}`);
+    this.client.close();
+  }
+
+  #goaway(reason: GoawayReason, message: string): void {
+    if (this.#hasSentGoaway) return;
+    this.#hasSentGoaway = true;
+    writeGoaway(this.client.writer, this.#newestCallId, reason, message);
+    this.client.commit();
+  }
+
+  #fail(callId: number, error: CellError): void {
+    const { writer } = this.client;
+    const start = beginFrame(writer, Kind.error, 0, 0, callId, 0, 0);
+    writeError(writer, error);
+    endFrame(writer, start);
+    this.client.commit();
+  }
+}
+
+function copy({ kind, flags, method, callId, low, high, bytes, start, end }: Frame, from: Link, to: Link): void {
+  const header = beginFrame(to.writer, kind, flags, method, callId, low, high);
+  to.writer.append(bytes.subarray(start, end));
+  endFrame(to.writer, header);
+  to.commit();
+  if (!to.writable) from.pause();
+}

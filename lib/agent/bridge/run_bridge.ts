@@ -1,0 +1,54 @@
+import { answerWithin, Bell, CellError, COMMAND_SERVICE, MINUTE } from "../../base/mod.ts";
+import { assertServiceName, markDescendants, serviceOfProcess } from "../../host/home/mod.ts";
+import { listenUnix } from "../../net/mod.ts";
+import { directoryFor, DRAIN_GRACE_MS, originOf } from "../../service/mod.ts";
+import { Bridge } from "./bridge.ts";
+import { bridgeSocket } from "./bridge_target.ts";
+
+/** A script that runs again and again finds its bridge still there; one that ran once does not keep the memory for long. */
+const IDLE_MS = 1 * MINUTE;
+
+/**
+ * Runs a bridge in this process, with the arguments of `bridgeArguments`. Resolves when its last client is gone and either
+ * the agent has ended or no new client came; after an orderly end of the agent, within DRAIN_GRACE_MS. Throws
+ * FAILED_PRECONDITION where it cannot speak for the caller.
+ */
+export async function runBridge([caller = "", service = "", species]: readonly string[]): Promise<void> {
+  assertServiceName(service);
+  speakFor(caller);
+  const bridge = new Bridge({ caller, service, species }, directoryFor(service, "auto"));
+  const clientLeft = new Bell();
+  const listener = await listenUnix(bridgeSocket(process.pid), {
+    onLink: (link) => void bridge.serve(link, originOf(link.peer)?.service()).then(() => clientLeft.ring()),
+  });
+  console.log("listening");
+  const agentEnded = new AbortController();
+  // Only an agent that goes down writes something before the pipe closes.
+  const lastWords = Bun.stdin.text().finally(() => agentEnded.abort());
+  const drained = lastWords.then((words) => {
+    if (words === "") return new Promise<never>(() => {});
+    bridge.drain();
+    return answerWithin(allLeft(bridge, clientLeft), DRAIN_GRACE_MS);
+  });
+  for (let isIdle = false; !isIdle && !agentEnded.signal.aborted;) {
+    const seen = clientLeft.count;
+    await clientLeft.after(seen, agentEnded.signal, IDLE_MS);
+    isIdle = clientLeft.count === seen && bridge.clients === 0;
+  }
+  await listener.close();
+  await Promise.race([allLeft(bridge, clientLeft), drained]);
+}
+
+async function allLeft(bridge: Bridge, clientLeft: Bell): Promise<void> {
+  while (bridge.clients > 0) await clientLeft.after(clientLeft.count);
+}
+
+/** The agent certifies a process as the service whose mark it carries. */
+function speakFor(caller: string): void {
+  if (caller !== COMMAND_SERVICE) markDescendants(caller);
+  if (serviceOfProcess(process.pid) === caller) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `calling as ${caller}: this system cannot mark a process as that service's`,
+  );
+}

@@ -1,0 +1,104 @@
+import { existsSync, readFileSync } from "node:fs";
+import { landlockGaps, tryBubblewrap } from "../../../host/sandbox/mod.ts";
+import { landlockAbi } from "../../../host/sys/mod.ts";
+import { type Check, type Finding, ok, warn } from "../finding.ts";
+
+/** The facts that decide which sandbox a machine has. */
+export interface SandboxFacts {
+  readonly platform: string;
+  /** `ID` and `ID_LIKE` of os-release(5). */
+  readonly distributions: readonly string[];
+  /** The path of bwrap; null if it is not installed. */
+  readonly bwrap: string | null;
+  /** Why a trial start has failed; undefined if it has worked. */
+  readonly problem: string | undefined;
+  /** AppArmor takes the capabilities in a user namespace from programs without a profile, as on Ubuntu 24.04. */
+  readonly isAppArmorStrict: boolean;
+  /** The sysctl that has switched user namespaces off, with a value that switches them on. */
+  readonly closingSysctl: string | undefined;
+  readonly isContainer: boolean;
+  readonly landlockAbi: number;
+}
+
+const INSTALLERS: { readonly [distribution: string]: string } = {
+  alpine: "apk add bubblewrap",
+  debian: "sudo apt install bubblewrap",
+  fedora: "sudo dnf install bubblewrap",
+  arch: "sudo pacman -S bubblewrap",
+  suse: "sudo zypper install bubblewrap",
+};
+/** An agent tries bubblewrap once. */
+const THEN = "then `cell down` and `cell up`";
+const USER_NAMESPACE_SYSCTLS = ["kernel.unprivileged_userns_clone=1", "user.max_user_namespaces=10000"];
+
+/** The sandbox that deployed services get, and how to get a better one. */
+export const SANDBOX: Check = { name: "sandbox", run: () => examineSandbox(sandboxFacts()) };
+
+/** The things that this kernel's Landlock can restrict. */
+export const LANDLOCK: Check = { name: "Landlock", run: () => examineLandlock(sandboxFacts()) };
+
+/** The finding for the best level of a machine. */
+export function examineSandbox(facts: SandboxFacts): Finding {
+  if (facts.platform !== "linux") {
+    return warn("none: macOS has no sandbox that Cell can use", "run services that you do not trust on Linux");
+  }
+  if (facts.problem === undefined) return ok(`bubblewrap (${facts.bwrap}) and seccomp`);
+  const level = facts.landlockAbi > 0 ? "only Landlock and seccomp" : "none: services can read the node's keys";
+  return warn(`${level}; ${facts.problem}`, bubblewrapAdvice(facts));
+}
+
+/** The finding for Landlock. Its gaps are a warning only where it is the sandbox. */
+export function examineLandlock({ platform, problem, isContainer, landlockAbi }: SandboxFacts): Finding {
+  if (platform !== "linux") return ok("only Linux has it");
+  const gaps = landlockGaps(landlockAbi);
+  if (gaps.length === 0) return ok(`ABI ${landlockAbi}: files, TCP ports, signals and abstract sockets`);
+  const found = landlockAbi === 0 ? "not available" : `ABI ${landlockAbi}: does not restrict ${gaps.join(", ")}`;
+  if (problem === undefined) return ok(`${found}; a service without [cell.capsid] can signal other processes`);
+  if (landlockAbi > 0) return warn(found, "a newer kernel restricts them, and so does bubblewrap");
+  const kernel = "Linux 5.13 or later with `landlock` in the boot option `lsm=`";
+  return warn(found, `it needs ${kernel}${isContainer ? ", and a container that allows the landlock calls" : ""}`);
+}
+
+function bubblewrapAdvice(
+  { bwrap, distributions, isAppArmorStrict, closingSysctl, isContainer }: SandboxFacts,
+): string {
+  if (bwrap === null) {
+    const command = distributions.map((name) => INSTALLERS[name]).find((found) => found !== undefined);
+    return `${command === undefined ? "install the package bubblewrap" : `\`${command}\``}, ${THEN}`;
+  }
+  if (isContainer) return "containers mostly refuse user namespaces: rely on Landlock, or run Cell on the host";
+  if (isAppArmorStrict) return appArmorAdvice(bwrap);
+  if (closingSysctl !== undefined) return `user namespaces are switched off: \`sudo sysctl ${closingSysctl}\`, ${THEN}`;
+  return "it needs bubblewrap 0.8 or later, and user namespaces (no `RestrictNamespaces=` in the unit)";
+}
+
+/** The profile opens user namespaces to bwrap alone. The sysctl would open them to every program. */
+function appArmorAdvice(bwrap: string): string {
+  return [
+    "AppArmor forbids user namespaces. Allow them for bwrap alone with this /etc/apparmor.d/bwrap:",
+    "  abi <abi/4.0>,",
+    "  include <tunables/global>",
+    `  profile bwrap "${bwrap}" flags=(unconfined) {`,
+    "    userns,",
+    "  }",
+    `Load it by \`sudo apparmor_parser -r /etc/apparmor.d/bwrap\`, ${THEN}`,
+  ].join("\n");
+}
+
+function sandboxFacts(): SandboxFacts {
+  const textOf = (path: string): string => existsSync(path) ? readFileSync(path, "utf8").trim() : "";
+  const sysctl = (name: string): string => textOf(`/proc/sys/${name.replace(".", "/")}`);
+  const ids = [...textOf("/etc/os-release").matchAll(/^ID(?:_LIKE)?=["']?([\w .-]*)/gm)];
+  return {
+    platform: process.platform,
+    distributions: ids.flatMap(([, names = ""]) => names.split(" ")),
+    bwrap: Bun.which("bwrap"),
+    problem: tryBubblewrap("own"),
+    isAppArmorStrict: sysctl("kernel.apparmor_restrict_unprivileged_userns") === "1",
+    closingSysctl: USER_NAMESPACE_SYSCTLS.find((setting) => sysctl(setting.split("=")[0]!) === "0"),
+    isContainer: ["/.dockerenv", "/run/.containerenv", "/run/systemd/container", "/run/secrets/kubernetes.io"].some(
+      existsSync,
+    ),
+    landlockAbi: landlockAbi(),
+  };
+}

@@ -1,0 +1,91 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { answerWithin, SECOND, toCellError } from "../../../base/mod.ts";
+import { holders, localSecret, runDirectory } from "../../../host/home/mod.ts";
+import type { Link } from "../../../net/mod.ts";
+import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "../../../rpc/routing/mod.ts";
+import { dialLocal, listenLocal } from "../../../shm/mod.ts";
+import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
+
+/** What clients make of a transport that the environment chooses. */
+const CHOSEN: { readonly [choice in TransportChoice]: string } = {
+  auto: "",
+  uds: `; ${TRANSPORT_VARIABLE}=uds keeps connections on the socket`,
+  shm: `; ${TRANSPORT_VARIABLE}=shm insists on it`,
+  quic: `; ${TRANSPORT_VARIABLE}=quic keeps connections off it`,
+  tls: `; ${TRANSPORT_VARIABLE}=tls keeps connections off it`,
+};
+
+/** A running service that takes longer has another problem, and the check of the services says so. */
+const DIAL_MS_MAX = 2 * SECOND;
+/** More of them tell nothing new. */
+const DIALED_MAX = 32;
+
+/**
+ * Whether two processes here can call each other through shared memory, and what keeps them from it: this one and
+ * itself, then this one and each service that runs, which may have other rights or be in another container.
+ */
+export const SHARED_MEMORY: Check = {
+  name: "shared memory",
+  run: async () => {
+    let choice: TransportChoice;
+    try {
+      choice = chooseTransport();
+    } catch (error) {
+      return fail(
+        toCellError(error).message,
+        `no client connects: unset ${TRANSPORT_VARIABLE}, or set it to one of these`,
+      );
+    }
+    const path = join(runDirectory(), `.doctor-${process.pid}.shm.sock`);
+    const accepted: Link[] = [];
+    const listener = await listenLocal(path, { secret: localSecret, onLink: (link) => accepted.push(link) });
+    try {
+      const started = performance.now();
+      const link = await dialLocal(path, { secret: localSecret, transport: "shm" });
+      const micros = (performance.now() - started) * 1000;
+      link.destroy();
+      const refusals = await refusalsOfServices();
+      if (refusals.length > 0) return examineRefusal(refusals.join("; "), choice);
+      return ok(`a connection moved within ${micros.toFixed(0)} us${CHOSEN[choice]}`);
+    } catch (error) {
+      return examineRefusal(toCellError(error).message, choice);
+    } finally {
+      for (const link of accepted) link.destroy();
+      await listener.close();
+    }
+  },
+};
+
+/** The finding for a machine on which a connection stayed on its socket for this reason. */
+export function examineRefusal(why: string, choice: TransportChoice): Finding {
+  if (choice === "shm") {
+    return fail(why, `${TRANSPORT_VARIABLE}=shm lets every connection fail: unset it, or set it to uds`);
+  }
+  return warn(
+    why,
+    "calls go over Unix sockets, at their speed, and nothing else is missing. Sharing takes one user and one keys/local.key",
+  );
+}
+
+/** Of the services that run and share memory: why a connection from here does not move. */
+async function refusalsOfServices(): Promise<string[]> {
+  const sharing = holders().filter(({ sharesMemory, socket }) => sharesMemory && existsSync(socket)).slice(
+    0,
+    DIALED_MAX,
+  );
+  const refusals = await Promise.all(sharing.map(async ({ instance, pid, socket }) => {
+    const why = await refusalOf(socket);
+    return why === undefined ? [] : [`${instance} (pid ${pid ?? "unknown"}): ${why}`];
+  }));
+  return refusals.flat();
+}
+
+/** Why a connection to a service does not move into shared memory; undefined as well when it does not answer in time. */
+async function refusalOf(socket: string): Promise<string | undefined> {
+  const dialing = dialLocal(socket, { secret: localSecret, transport: "shm" }).then(
+    (link) => void link.destroy(),
+    (error: unknown) => toCellError(error).message,
+  );
+  return await answerWithin(dialing, DIAL_MS_MAX);
+}

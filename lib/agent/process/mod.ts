@@ -1,0 +1,35 @@
+/**
+ * The operating system's side of supervision: starting a worker, signalling it, hearing of its end, and finding what a
+ * former agent left behind. It decides nothing.
+ *
+ * **A worker leads a session.** Its pid is the number of its process group. So everything that it starts can be ended
+ * with it, and a terminal's signals do not reach it. A child that has made a session of its own has left on purpose,
+ * and is left alone. Control groups would hold everything, but need a machine that delegates them.
+ *
+ * **A worker runs in a sandbox** (`sandboxes.ts`). Under bubblewrap the agent's child is only a launcher, which passes on
+ * the worker's exit status. The kernel names the worker when it asks for its name, and it leads a session from then on.
+ * Signals go to the worker (`worker_processes.ts`).
+ *
+ * **Two kinds of workers.** The runtime reports the end of a child. An adopted worker is usually no child of this
+ * agent: the agent notices its end by the end of a connection to it, and then looks at its pid together with its start
+ * time, because pids are used again. After the agent has executed its new binary, the workers are still its children,
+ * but the runtime does not know them. They are reaped by pid, or they would stay as zombies. Turned down: polling all
+ * pids, and pidfds through libc. A connection costs nothing while nothing happens.
+ *
+ * **Nothing is killed on a guess.** A process is ours if its environment has this home and an instance's name, and if
+ * it is a worker by its command line or is in the session of a worker that is gone. Before a process is signalled, its
+ * start time must be that of the worker.
+ *
+ * **Invariants.** `onExit` comes once for every worker, after its group was killed. A worker gets nothing of the agent
+ * but its standard files, and no environment but what is listed.
+ */
+export { replaceFormerAgents } from "./former_agents.ts";
+export { countProcesses, type HeldPort, heldPorts } from "./held_ports.ts";
+export { findLeftovers, killOrphans, seeOff } from "./leftovers.ts";
+export { reapPassedOn } from "./passed_on_children.ts";
+export { ping, type Pong } from "./ping.ts";
+export { Processes } from "./processes.ts";
+export { isRunning, mayBeWorkerOf } from "./instance_processes.ts";
+export { processEntry } from "../../host/sys/mod.ts";
+export { Sandboxes } from "./sandboxes.ts";
+export { sweepSandboxes } from "./worker_processes.ts";

@@ -1,0 +1,164 @@
+import { dirname, isAbsolute } from "node:path";
+import { INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
+import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  bubblewrapConfiner,
+  chooseSandbox,
+  type ChosenSandbox,
+  type Confiner,
+  landlockConfiner,
+  landlockGaps,
+  type Launch,
+  Limiter,
+  localPathProblem,
+  makeOwnFolder,
+  planSandbox,
+  renewResolverCopies,
+  replacedFiles,
+  type SandboxPlan,
+  type SandboxView,
+  shelvePackage,
+  viewOf,
+} from "../../host/sandbox/mod.ts";
+import {
+  dataDirectory,
+  formatInstanceId,
+  home,
+  localSecret,
+  NETWORK_VARIABLE,
+  OWN_FOLDER_VARIABLE,
+  SANDBOX_VARIABLE,
+} from "../../host/home/mod.ts";
+import { makeLogFiles } from "../../host/logs/mod.ts";
+import { completePackage, packageManifest, packagePath, roleOf } from "../../project/package/mod.ts";
+import type { InstanceId } from "../core/mod.ts";
+import type { WorkerCode } from "./processes.ts";
+
+/** All sandboxes share the copies of the resolver's files, so heartbeats renew them at most this often. */
+const RESOLVER_RENEWAL_MS = 1 * SECOND;
+
+/** The part of a release that decides its sandbox. */
+export type ReleaseCode = Pick<WorkerCode, "package" | "env">;
+
+/** Gives the releases of this node their sandboxes. */
+export class Sandboxes {
+  readonly limiter: Limiter;
+  readonly #bubblewrap: { readonly [view in SandboxView]: Confiner };
+  readonly #landlock: Confiner;
+  #resolverRenewedAtMs = -Infinity;
+  /** By service: its warnings as they were logged last. */
+  readonly #told = new Map<string, string>();
+  /** The sandboxes whose trouble with the resolver's files is in the log. */
+  readonly #toldOfResolver = new WeakSet<SandboxPlan>();
+
+  /** `launcher` is the command that calls `launchConfined`: this program, and one word. */
+  constructor(private readonly launcher: readonly string[], private readonly log: (line: string) => void) {
+    this.#bubblewrap = { machine: bubblewrapConfiner("machine", launcher), own: bubblewrapConfiner("own", launcher) };
+    this.#landlock = landlockConfiner(launcher);
+    this.limiter = new Limiter({ home: home(), log });
+  }
+
+  /**
+   * The sandbox that a release gets here. Undefined for a role, which is cell's own code and needs the node's keys. Throws
+   * FAILED_PRECONDITION for settings that this machine cannot keep, and like `packageManifest`.
+   */
+  choose({ package: sha256, env }: ReleaseCode): ChosenSandbox | undefined {
+    const isInstalled = env[INSTALLED_VARIABLE] !== undefined;
+    if (!isInstalled && roleOf(sha256) !== undefined) return undefined;
+    const wish = { settings: packageManifest(sha256).capsid, isInstalled };
+    const chosen = chooseSandbox(wish, (level) => this.#confiner(level, viewOf(wish)).problem());
+    const problem = chosen.level === "none" ? undefined : localPathProblem(chosen.settings);
+    if (problem !== undefined) throw new CellError("FAILED_PRECONDITION", problem.message);
+    const gaps = chosen.level === "landlock" ? landlockGaps() : [];
+    const open = gaps.length === 0 ? [] : [`Landlock leaves open on this kernel: ${gaps.join(", ")}`];
+    const unkept = this.limiter.check({
+      limits: chosen.settings.limits,
+      isRequired: chosen.settings.sandbox === "required",
+    });
+    return { ...chosen, warnings: [...chosen.warnings, ...open, ...unkept] };
+  }
+
+  /** Makes the files that a worker cannot make in its sandbox, and plans it. The caller removes the plan's own folder. */
+  prepare(id: InstanceId, code: ReleaseCode, chosen: ChosenSandbox): SandboxPlan {
+    const instance = formatInstanceId(id);
+    const [executable, script] = this.launcher.filter((word) => isAbsolute(word));
+    const isConfined = chosen.level !== "none";
+    const warnings = chosen.warnings.join("; ");
+    if (warnings !== (this.#told.get(id.service) ?? "")) this.#tell(id.service, warnings);
+    dataDirectory(id.service);
+    if (isConfined) {
+      localSecret();
+      completePackage(code.package);
+    }
+    const showsFiles = Object.keys(packageManifest(code.package).tree?.shown ?? {}).length > 0;
+    const plan = planSandbox(chosen, {
+      service: id.service,
+      instance,
+      program: script === undefined ? [executable!] : [executable!, dirname(script)],
+      package: packagePath(code.package),
+      showsFiles,
+      logs: isConfined ? makeLogFiles(instance) : [],
+      copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
+      ownFolder: makeOwnFolder(),
+    });
+    if (showsFiles) shelvePackage(id.service, code.package, plan);
+    return plan;
+  }
+
+  /** The launch that runs `worker` under `plan`. */
+  wrap(plan: SandboxPlan, worker: Launch): Launch {
+    if (plan.level === "none") return worker;
+    const told = {
+      [SANDBOX_VARIABLE]: plan.level,
+      [OWN_FOLDER_VARIABLE]: plan.ownFolder,
+      ...plan.network !== "all" && { [NETWORK_VARIABLE]: plan.network },
+    };
+    return this.#confiner(plan.level, plan.view).wrap(plan, { ...worker, env: { ...worker.env, ...told } });
+  }
+
+  /** Passes changes of the resolver's files on to a running sandbox, or logs once that it cannot have them. */
+  followResolver(plan: SandboxPlan | undefined): void {
+    if (plan === undefined) return;
+    const problem = this.#resolverProblem(plan);
+    if (problem === undefined || this.#toldOfResolver.has(plan)) return;
+    this.#toldOfResolver.add(plan);
+    this.log(`warn: ${plan.instance} may fail to resolve names: ${problem}`);
+  }
+
+  #resolverProblem({ copies, resolverInodes = {} }: SandboxPlan): string | undefined {
+    try {
+      if (copies !== undefined && performance.now() - this.#resolverRenewedAtMs >= RESOLVER_RENEWAL_MS) {
+        this.#resolverRenewedAtMs = performance.now();
+        renewResolverCopies();
+      }
+      const [replaced] = replacedFiles(resolverInodes);
+      return replaced && `${replaced} was replaced, and Landlock opens the new file only after \`cell restart\``;
+    } catch (error) {
+      return toCellError(error).message;
+    }
+  }
+
+  /** A full disk must not keep a service from starting: it then gets the files themselves. */
+  #resolverCopies(): SandboxPlan["copies"] {
+    try {
+      return renewResolverCopies();
+    } catch (error) {
+      this.log(`warn: copying the resolver's files: ${toCellError(error).message}`);
+      return undefined;
+    }
+  }
+
+  #tell(service: string, warnings: string): void {
+    this.#told.set(service, warnings);
+    if (warnings !== "") this.log(`warn: ${service}: ${warnings}`);
+  }
+
+  #confiner(level: "bubblewrap" | "landlock", view: SandboxView): Confiner {
+    return level === "bubblewrap" ? this.#bubblewrap[view] : this.#landlock;
+  }
+}
+
+/** The variables that differ for a worker that sees only its own files: the owner's folders are not there. */
+export function ownPlaces(service: string, plan: SandboxPlan | undefined): Record<string, string> {
+  return plan?.view === "own" && plan.level !== "none" ? { HOME: dataDirectory(service), TMPDIR: "/tmp" } : {};
+}

@@ -1,0 +1,33 @@
+import { existsSync } from "node:fs";
+import { home } from "../../host/home/mod.ts";
+import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
+
+/** What a worker gets of the agent's environment: where it is, who it is, how it speaks. No secrets of whoever started it. */
+const PASSED_ON = new Set(["PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "TZ", "TMPDIR", TRANSPORT_VARIABLE]);
+
+/** Where traces go, and which ones. Headers hold keys, and each service has a name of its own. */
+const TRACE_SETTING =
+  /^OTEL_(?:EXPORTER_OTLP_(?:TRACES_)?(?:ENDPOINT|PROTOCOL|COMPRESSION|TIMEOUT)|TRACES_\w+|BSP_SCHEDULE_DELAY|RESOURCE_ATTRIBUTES|SDK_DISABLED)$/;
+
+/** Tells a worker which instance it is; by it and CELL_HOME its children are known, too. */
+export const INSTANCE_VARIABLE = "CELL_INSTANCE";
+
+/** The whole environment of a worker: what everybody gets, what the service was deployed with, who it is, what it is told. */
+export function workerEnvironment(
+  instance: string,
+  own: { readonly [name: string]: string },
+  told: { readonly [name: string]: string } = {},
+): Record<string, string> {
+  const passedOn = Object.entries(process.env).filter(([name]) =>
+    PASSED_ON.has(name) || name.startsWith("LC_") || TRACE_SETTING.test(name)
+  );
+  // The temporary folder of the session that started the agent may have gone with that session.
+  const usable = passedOn.filter(([name, value = ""]) => name !== "TMPDIR" || existsSync(value));
+  return {
+    ...Object.fromEntries(usable) as Record<string, string>,
+    ...own,
+    CELL_HOME: home(),
+    [INSTANCE_VARIABLE]: instance,
+    ...told,
+  };
+}

@@ -1,0 +1,193 @@
+import { constants } from "node:os";
+import { MS } from "../../base/mod.ts";
+import {
+  InstanceTree,
+  removeSandbox,
+  removeSandboxesBut,
+  type SandboxPlan,
+  type StoredSandbox,
+  storedSandboxes,
+  storeSandbox,
+} from "../../host/sandbox/mod.ts";
+import {
+  formatInstanceId,
+  hideSocket,
+  type InstanceOrigin,
+  lendName,
+  markProcess,
+  showSocket,
+  takeNameBack,
+} from "../../host/home/mod.ts";
+import { WatchedLog } from "../../host/logs/mod.ts";
+import { passLastReading } from "../../service/mod.ts";
+import { processEntry } from "../../host/sys/mod.ts";
+import type { ExitStatus, InstanceId } from "../core/mod.ts";
+import { isRunning } from "./instance_processes.ts";
+import { askToEnd, identityOf, isPassedOn, killGroup, type ProcessIdentity, send } from "./signal.ts";
+
+/** bubblewrap exits with this plus the number of the signal that has ended the worker. */
+const SIGNALLED = 128;
+/** A worker handles these, so their exit codes are its own. */
+const HANDLED: readonly string[] = ["SIGTERM", "SIGINT"];
+const POLL_MS = 10 * MS;
+
+/**
+ * The processes of one instance. Without bubblewrap the launcher is the worker. With it the worker is a child of the
+ * launcher, or a grandchild behind the first process of a pid namespace, and is not known until it asks for its name.
+ */
+export class WorkerProcesses {
+  #worker: ProcessIdentity | undefined;
+  #init: ProcessIdentity | undefined;
+  #unmark: (() => void) | undefined;
+  #log: WatchedLog | undefined;
+  /** Landlock has no pid namespace that would end the daemons of a service that sees only its own files. */
+  readonly #tree: InstanceTree | undefined;
+
+  private constructor(
+    readonly id: InstanceId,
+    readonly launcher: ProcessIdentity,
+    /** Undefined for a role, and for a worker of a version without sandboxes. */
+    readonly plan: SandboxPlan | undefined,
+  ) {
+    if (plan?.level === "landlock" && plan.view === "own") this.#tree = new InstanceTree(launcher.pid);
+  }
+
+  /** A process that this agent has just started. */
+  static started(id: InstanceId, pid: number, plan: SandboxPlan | undefined): WorkerProcesses {
+    const started = new WorkerProcesses(id, identityOf(pid), plan);
+    if (plan?.level !== "bubblewrap") started.#worker = started.launcher;
+    started.watchLog();
+    return started;
+  }
+
+  /** A worker that another agent has started. `stored` are the sandboxes that may have it. */
+  static found(id: InstanceId, pid: number, stored: readonly StoredSandbox[]): WorkerProcesses {
+    const worker = identityOf(pid);
+    const sandbox = stored.find((one) => one.worker?.pid === pid && one.worker.startTicks === worker.startTicks);
+    const found = new WorkerProcesses(id, sandbox?.launcher ?? worker, sandbox?.plan);
+    found.#worker = worker;
+    found.#init = sandbox?.init;
+    found.watchLog();
+    return found;
+  }
+
+  /** The worker's pid; the launcher's while the worker is not known. */
+  get pid(): number {
+    return (this.#worker ?? this.launcher).pid;
+  }
+
+  /** Whether the worker depends on the agent for its files in `run/` and for the bound of its log. */
+  get isConfined(): boolean {
+    return this.plan !== undefined && this.plan.level !== "none";
+  }
+
+  /** Records the sandbox for a later agent. */
+  store(): void {
+    const { plan, launcher } = this;
+    if (plan === undefined) return;
+    storeSandbox({
+      plan,
+      launcher,
+      ...this.#worker && { worker: this.#worker },
+      ...this.#init && { init: this.#init },
+    });
+  }
+
+  /** Whether `pid`, which the kernel has named, is the worker. The first time it is known by its place below the launcher. */
+  meet(pid: number): boolean {
+    if (this.#worker !== undefined) return this.#worker.pid === pid;
+    const parent = processEntry(pid)?.parent;
+    const hasInit = this.plan?.view === "own";
+    if (parent === undefined || (hasInit ? processEntry(parent)?.parent : parent) !== this.launcher.pid) return false;
+    this.#worker = identityOf(pid);
+    if (hasInit) this.#init = identityOf(parent);
+    this.store();
+    return true;
+  }
+
+  /** Makes the worker's lock that of the instance. Throws ALREADY_EXISTS like `claimInstance`. */
+  async lendName(origin: InstanceOrigin): Promise<void> {
+    await lendName(this.id.service, this.id.number, origin, this.pid, this.plan!.ownFolder);
+  }
+
+  /** The worker listens: callers may find it. */
+  showSocket(): void {
+    if (this.isConfined) showSocket(this.plan!.instance, this.pid, this.plan!.ownFolder);
+  }
+
+  /** Keeps the log of a sandboxed worker within its bound, and in its place. */
+  watchLog(): void {
+    if (!this.isConfined) return;
+    try {
+      (this.#log ??= new WatchedLog(this.plan!.instance)).look();
+    } catch {
+      // A disk that takes no file loses lines, as for every worker. The next heartbeat tries again.
+    }
+  }
+
+  /** The signal goes to the worker: bubblewrap would end at once. A worker that is not known yet has run no service code. */
+  drain(): void {
+    if (this.#worker === undefined) return this.kill();
+    if (this.isConfined) this.#unmark ??= markProcess(this.plan!.instance, this.pid);
+    askToEnd(this.#worker);
+    if (this.isConfined) hideSocket(this.plan!.instance, this.pid);
+  }
+
+  /** Ends the worker and its process group. The launcher then ends by itself, and tells how. */
+  kill(): void {
+    const worker = this.#worker;
+    // It leaves the launcher's group only after it has got its name.
+    if (worker !== undefined && !isPassedOn(worker)) send(worker.pid, "SIGKILL");
+    killGroup(worker ?? this.launcher);
+  }
+
+  /** The launcher has ended. Ends the rest, and says whether the worker is gone: somebody may have killed the launcher alone. */
+  endRest(): boolean {
+    killGroup(this.launcher);
+    this.#tree?.kill();
+    const worker = this.#worker;
+    if (worker === undefined || worker === this.launcher) return true;
+    this.kill();
+    return !isRunning(worker.pid, worker.startTicks);
+  }
+
+  /** Resolves when `endRest` says that the worker is gone. */
+  async untilGone(): Promise<void> {
+    while (!this.endRest()) await Bun.sleep(POLL_MS);
+  }
+
+  /** How the worker has ended, by the status of the launcher. */
+  statusOf(status: ExitStatus): ExitStatus {
+    if (this.plan?.level !== "bubblewrap" || status.code === null) return status;
+    const [signal] = Object.entries(constants.signals).find(([, number]) => SIGNALLED + number === status.code) ?? [];
+    return signal === undefined || HANDLED.includes(signal) ? status : { code: null, signal };
+  }
+
+  /** Removes the files of an instance that has ended. */
+  removeFiles(): void {
+    this.#unmark?.();
+    takeNameBack(formatInstanceId(this.id), this.pid);
+    this.watchLog();
+    this.#log?.close();
+    if (this.isConfined) {
+      passLastReading(this.plan!.ownFolder, { service: this.id.service, instance: this.plan!.instance, pid: this.pid });
+    }
+    if (this.plan !== undefined) removeSandbox(this.plan.ownFolder);
+  }
+}
+
+/**
+ * Ends and removes the sandboxes of a former agent that have no worker, and returns the others. A worker that never asked for
+ * its name has run no service code, so nothing is lost with it.
+ */
+export function sweepSandboxes(): StoredSandbox[] {
+  const lives = (one: ProcessIdentity | undefined): boolean => one !== undefined && isRunning(one.pid, one.startTicks);
+  const stored = storedSandboxes();
+  const kept = stored.filter(({ worker }) => lives(worker));
+  for (const { worker, launcher, init } of stored) {
+    if (worker === undefined && lives(launcher)) killGroup(launcher);
+    if (!lives(worker) && lives(init)) send(init!.pid, "SIGKILL");
+  }
+  removeSandboxesBut(kept);
+  return kept;
+}

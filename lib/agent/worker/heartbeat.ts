@@ -1,0 +1,103 @@
+import { toCellError } from "../../base/mod.ts";
+import type { LogFile } from "../../host/logs/mod.ts";
+import type { Handler } from "../../rpc/mod.ts";
+import type { RunningService } from "../../service/mod.ts";
+import { AgentLink } from "./agent_link.ts";
+import { LoadMeter } from "./load_meter.ts";
+import type { LoadSampler } from "./load_sampler.ts";
+import { isTidyTime } from "./tidy_time.ts";
+import type { WorkerArguments } from "./worker_arguments.ts";
+
+/** The reports of an instance to the agent. */
+export interface Heartbeat {
+  stop(): void;
+}
+
+/**
+ * Registers with the agent and reports the load in every interval that it asks for. Without an agent it looks for one as
+ * often. The timer keeps no process alive. `handlers` has the method of a custom metric.
+ */
+export function startHeartbeat(
+  service: RunningService,
+  worker: WorkerArguments,
+  log: LogFile,
+  handlers: Record<string, Handler> = {},
+): Heartbeat {
+  const beat = new Beat(service, worker, log, handlers);
+  beat.start();
+  return beat;
+}
+
+class Beat implements Heartbeat {
+  readonly #meter = new LoadMeter();
+  readonly #agent: AgentLink;
+  #timer: Timer | undefined;
+  #dueAt = 0;
+  /** The latest beat since the last one that was told: one that finds a report under way tells nothing itself. */
+  #lateMsMax = 0;
+  #isStopped = false;
+  /** The problem that was logged last: it is told once, not in every interval. */
+  #told = "";
+  #beats = 0;
+  #sampler: LoadSampler | undefined;
+  /** The metric that the sampler reads; undefined without a sampler. */
+  #metric: string | null | undefined;
+
+  constructor(
+    private readonly service: RunningService,
+    worker: WorkerArguments,
+    private readonly log: LogFile,
+    private readonly handlers: Record<string, Handler>,
+  ) {
+    this.#agent = new AgentLink(worker, service.schema.species);
+  }
+
+  start(): void {
+    void this.#report(0);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+    this.#sampler?.stop();
+    this.#agent.end();
+  }
+
+  async #report(lateMs: number): Promise<void> {
+    // What children print goes past the log's own count.
+    this.log.checkSize();
+    // The next one does not wait for an answer that may never come.
+    this.#schedule();
+    this.#lateMsMax = Math.max(this.#lateMsMax, lateMs);
+    if (this.#agent.isReporting) return;
+    const load = this.#meter.measure(this.service.stats(), this.#lateMsMax);
+    this.#lateMsMax = 0;
+    if (isTidyTime(++this.#beats, load)) Bun.gc(true);
+    const { heartbeatMs } = this.#agent;
+    const problem = await this.#agent.report(load).then(() => undefined, toCellError);
+    if (this.#agent.heartbeatMs !== heartbeatMs) this.#schedule();
+    if (this.#agent.sampling?.metric !== this.#metric) await this.#sample();
+    if (problem === undefined || this.#isStopped || problem.message === this.#told) return;
+    this.#told = problem.message;
+    this.log.line("system", `reporting to the nucleus: ${problem.message}`);
+  }
+
+  /** Starts, changes or ends the reports for the autoscaler, as the agent has asked. */
+  async #sample(): Promise<void> {
+    const metric = this.#metric = this.#agent.sampling?.metric;
+    const { LoadSampler } = await import("./load_sampler.ts");
+    this.#sampler?.stop();
+    if (metric === undefined || this.#isStopped) return;
+    const handler = metric !== null && Object.hasOwn(this.handlers, metric) ? this.handlers[metric] : undefined;
+    this.#sampler = new LoadSampler(this.service, handler, (sample) => void this.#agent.send(sample));
+  }
+
+  #schedule(): void {
+    if (this.#isStopped) return;
+    clearTimeout(this.#timer);
+    const { heartbeatMs } = this.#agent;
+    this.#dueAt = performance.now() + heartbeatMs;
+    this.#timer = setTimeout(() => void this.#report(performance.now() - this.#dueAt), heartbeatMs);
+    this.#timer.unref();
+  }
+}

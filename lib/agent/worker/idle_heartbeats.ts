@@ -1,0 +1,63 @@
+import { HEARTBEAT_PAGE_BYTES, HeartbeatPage, type InstanceLoad } from "../../service/agent_api/mod.ts";
+import { CellError, MS } from "../../base/mod.ts";
+import { createMemfd, type SharedMemory } from "../../host/sys/mod.ts";
+
+/** The page's name in `/proc`. */
+const LABEL = "cell-heartbeats";
+/** A heartbeat that is later than this is news. */
+const IDLE_LAG_MS_MAX = 100 * MS;
+
+/** Leaves the heartbeats that have no news in a `HeartbeatPage`, for one agent after the other. */
+export class IdleHeartbeats {
+  #memory: SharedMemory | undefined;
+  #page: HeartbeatPage | undefined;
+  /** The load of the last call that this agent has answered. */
+  #told: InstanceLoad | undefined;
+  #isRefused = false;
+
+  /** Writes a heartbeat into the page. False if it has to be a call: it has news, or no agent reads the page. */
+  write(load: InstanceLoad): boolean {
+    if (this.#page?.isRead !== true || !this.#isAsTold(load)) return false;
+    this.#page.write({ load, writtenAtMs: Date.now() });
+    return true;
+  }
+
+  /** The agent has answered a heartbeat. If that had no news, `offer` asks it to read the page, which is a descriptor. */
+  async onAnswered(load: InstanceLoad, offer: (fd: number) => Promise<unknown>): Promise<void> {
+    const isAsTold = this.#isAsTold(load);
+    this.#told = load;
+    if (!isAsTold || this.#isRefused || process.platform !== "linux") return;
+    try {
+      const { handle } = this.#memory ??= createMemfd(HEARTBEAT_PAGE_BYTES, LABEL);
+      this.#memory.allocate(0, HEARTBEAT_PAGE_BYTES);
+      this.#page ??= new HeartbeatPage(this.#memory.buffer);
+      if ("fd" in handle) await offer(handle.fd);
+    } catch (error) {
+      if (!(error instanceof CellError)) throw error;
+      // The agent is of an earlier version, or the kernel refuses the page: heartbeats stay calls.
+      this.#isRefused = true;
+    }
+  }
+
+  /** The agent is another one, or has forgotten this worker. */
+  reset(): void {
+    if (this.#page !== undefined) this.#page.isRead = false;
+    this.#told = undefined;
+    this.#isRefused = false;
+  }
+
+  /** No further heartbeat comes. */
+  release(): void {
+    this.#memory?.release();
+  }
+
+  #isAsTold(load: InstanceLoad): boolean {
+    const told = this.#told;
+    return told !== undefined && isIdle(told) && isIdle(load) && load.calls === told.calls &&
+      load.errors === told.errors;
+  }
+}
+
+function isIdle({ inFlight, callsPerSecond, eventLoopLagMs }: InstanceLoad): boolean {
+  return inFlight === 0 && callsPerSecond === 0 && eventLoopLagMs <= IDLE_LAG_MS_MAX;
+}

@@ -1,0 +1,158 @@
+import { join } from "node:path";
+import { CANARY_VARIABLE, FENCE_VARIABLE, HELD_VARIABLE, originIn } from "../../service/agent_api/mod.ts";
+import { answerWithin } from "../../base/mod.ts";
+import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
+import { LogFile } from "../../host/logs/mod.ts";
+import { assertRunsHere, openPackage, type Package, roleOf, showFiles, withPaths } from "../../project/package/mod.ts";
+import type { RoleEntry } from "../../service/role/mod.ts";
+import type { Handler } from "../../rpc/mod.ts";
+import {
+  endProcess,
+  guardStart,
+  handlersOf,
+  importFile,
+  installModules,
+  passModulesToThreads,
+  type RunningService,
+  serve,
+  serveDefaultExport,
+  setCallerRouting,
+  setOwnService,
+  setRuntimeOptions,
+  watchSignalHandlers,
+  WONDER_MS,
+} from "../../service/mod.ts";
+import { scopeOwnSignals } from "../../host/sys/mod.ts";
+import { mayFinish, untilTurn } from "./agent_link.ts";
+import { asInstalled } from "./as_installed.ts";
+import { captureOutput } from "./capture_output.ts";
+import { startHeartbeat } from "./heartbeat.ts";
+import { withSandboxAdvice } from "./sandbox_advice.ts";
+import { claimThroughAgent } from "./sandboxed_claim.ts";
+import { DRAIN_MS_MAX, handleSignals } from "./worker_signals.ts";
+import { parseWorkerArguments, type WorkerArguments } from "./worker_arguments.ts";
+
+/** What a worker is started with. */
+export interface WorkerOptions {
+  /** SERVICE NUMBER RELEASE PACKAGE. */
+  readonly args: readonly string[];
+  /** The SDK's module namespace: what user code gets for `import ... from "cell"`. */
+  readonly sdk: object;
+  /** See `passModulesToThreads`. */
+  readonly threadPreload: string;
+  /** The roles that this program has. */
+  readonly roles: readonly RoleEntry[];
+}
+
+/**
+ * Serves one instance of a deployed service until it is told to stop, then ends the process. Throws only what is wrong with
+ * the arguments: everything later is told in the log.
+ */
+export async function runWorker(options: WorkerOptions): Promise<void> {
+  const worker = parseWorkerArguments(options.args);
+  const isHeld = process.env[HELD_VARIABLE] !== undefined;
+  delete process.env[HELD_VARIABLE];
+  const log = new LogFile(worker.instance, { takesOutput: true, staysInPlace: ownFolder() !== undefined });
+  captureOutput(log);
+  process.on("exit", () => log.flush());
+  const note = withSandboxAdvice(worker, (line) => log.line("system", line));
+  const signals = handleSignals(note, () => mayFinish(worker));
+  watchSignalHandlers(note);
+  const guard = guardStart(worker.instance, note, "ends the process");
+  const fence = process.env[FENCE_VARIABLE];
+  const untilAllowed = async (species: string): Promise<void> => {
+    if (isHeld) await untilTurn(worker, species);
+    if (fence === undefined) return;
+    const { obeyPermit } = await import("./obey_permit.ts");
+    const noteNow = (line: string): void => (note(line), log.flush());
+    await obeyPermit({ service: worker.service, fence: Number(fence), isEnding: signals.isDraining, note: noteNow });
+  };
+  const { service, handlers } = await start(worker, { isHeld, untilAllowed }, options, note, guard.fail).catch(
+    guard.fail,
+  );
+  guard.onServing();
+  signals.onServing(service);
+  const heartbeat = startHeartbeat(service, worker, log, handlers);
+  await service.stopped;
+  heartbeat.stop();
+  await endProcess(DRAIN_MS_MAX, note);
+}
+
+/** When the code of the service may run. */
+interface Turn {
+  readonly isHeld: boolean;
+  untilAllowed(species: string): Promise<void>;
+}
+
+async function start(
+  worker: WorkerArguments,
+  { isHeld, untilAllowed }: Turn,
+  { sdk, threadPreload, roles }: WorkerOptions,
+  note: (line: string) => void,
+  fail: (error: unknown) => never,
+): Promise<{ service: RunningService; handlers?: Record<string, Handler> }> {
+  const { service, number, release } = worker;
+  const installed = originIn(process.env);
+  const opened = asInstalled(await openPackage(worker.package), service, installed);
+  const { entry, manifest, schema } = opened;
+  assertRunsHere(manifest);
+  if (ownFolder() === undefined) markDescendants(service);
+  else markSandboxed(service);
+  const role = roleOf(worker.package);
+  if (role !== undefined) {
+    setOwnService(service, worker.instance);
+    const { playRole } = await import("./play_role.ts");
+    return { service: await playRole(worker, role, { roles, env: process.env, isHeld, log: note }) };
+  }
+  const origin = { species: schema.species, release };
+  const folder = ownFolder();
+  const claim = folder === undefined
+    ? await claimInstance(service, number, origin)
+    : await claimThroughAgent(worker, origin, folder, note);
+  // The level Landlock scopes signals already, and a second layer would forbid moving files between folders.
+  if (folder !== undefined && process.env[SANDBOX_VARIABLE] === "bubblewrap") scopeOwnSignals();
+  // Whoever ends this process, user code included, leaves nothing behind.
+  process.on("exit", () => claim.release());
+  process.argv.splice(1, Infinity, entry);
+  setOwnService(service, claim.instance);
+  setCallerRouting(manifest.routing);
+  const [share, ...replaces] = process.env[CANARY_VARIABLE]?.split(" ").map(Number) ?? [];
+  const canary = share === undefined ? undefined : { share, replaces };
+  delete process.env[CANARY_VARIABLE];
+  const schemas = new Map([...Object.entries(manifest.imports), [installed?.service ?? service, schema] as const]);
+  installModules({
+    sdk,
+    schemas,
+    importedNames: manifest.remoteImports,
+    aliases: installed?.aliases,
+    publishes: manifest.events?.publishes,
+  });
+  await untilAllowed(schema.species);
+  prepareTree(opened, threadPreload);
+  showFiles(opened, release, note);
+  const serving = {
+    allow: manifest.allow,
+    isPublic: manifest.isPublic,
+    routing: manifest.routing,
+    shedsLoad: true,
+    isTraced: true,
+    canary,
+  };
+  if (Object.keys(schema.methods).length === 0) {
+    // A program may await at its top level for as long as it runs.
+    const loaded = importFile(entry, { log: () => {}, name: manifest.entry });
+    await answerWithin(loaded.then((exports) => serveDefaultExport(exports, note)).catch(fail), WONDER_MS, () => {});
+    return { service: await serve(schema, {}, claim, note, serving) };
+  }
+  const exports = await importFile(entry, { log: note, name: manifest.entry });
+  const handlers = handlersOf(manifest.entry, exports, { ...manifest, schema });
+  return { service: await serve(schema, handlers, claim, note, serving), handlers };
+}
+
+/** Has the runtime treat the files of a tree as `cell run` treats a project. A bundle is compiled, and starts no threads. */
+function prepareTree({ path, manifest }: Package, threadPreload: string): void {
+  if (manifest.tree === undefined) return;
+  setRuntimeOptions(withPaths(manifest.tree.options, (name) => join(path, name)));
+  const own = Object.keys(manifest.files).filter((name) => /(?<!\/node_modules\/.*)\.[cm]?[jt]sx?$/.test(name));
+  passModulesToThreads(threadPreload, own.map((name) => join(path, name)));
+}

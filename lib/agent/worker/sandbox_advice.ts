@@ -1,0 +1,51 @@
+import { INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
+import { home, NETWORK_VARIABLE, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
+import { packageManifest } from "../../project/package/mod.ts";
+import type { WorkerArguments } from "./worker_arguments.ts";
+
+const REFUSED = /\b(?:EROFS|EPERM|EACCES)\b/;
+/** SQLite hides the system's error. It makes its journal beside the database. */
+const DATABASE = /\bSQLITE_(?:CANTOPEN|READONLY)|unable to open database file|attempt to write a readonly database/;
+/** The codes of sockets and of the resolver, and the words of `fetch`. */
+const UNREACHED =
+  /\b(?:ECONNREFUSED|ENETUNREACH|ENOTFOUND|EAI_AGAIN|ESERVFAIL|connect EACCES|Unable to connect|Failed to connect)\b|typo in the url/;
+const MISSING = /\bENOENT\b[^\n']*'(\/[^\n']*)'/;
+
+/**
+ * `note`, with advice behind the first error that the sandbox may have caused. The system's own words, such as "no such file",
+ * would send people looking in the wrong place.
+ */
+export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) => void): (line: string) => void {
+  const level = process.env[SANDBOX_VARIABLE];
+  if (level === undefined) return note;
+  const isInstalled = process.env[INSTALLED_VARIABLE] !== undefined;
+  const network = process.env[NETWORK_VARIABLE];
+  let isTold = false;
+  let isToldOfNetwork = false;
+  return (line) => {
+    note(line);
+    if (network !== undefined && UNREACHED.test(line)) {
+      if (!isToldOfNetwork) {
+        note(
+          `the sandbox (${level}) may be the cause. With network = "${network}" it reaches services, but no address`,
+        );
+      }
+      isToldOfNetwork = true;
+      return;
+    }
+    const isDatabase = DATABASE.test(line);
+    const missing = MISSING.exec(line)?.[1];
+    if (isTold || (missing === undefined && !isDatabase && !REFUSED.test(line))) return;
+    if (missing?.startsWith(`${home()}/data/${worker.service}/`) || missing?.startsWith(`${home()}/packages/`)) return;
+    const seesMachine = !isInstalled && packageManifest(worker.package).capsid === undefined;
+    if (seesMachine && missing?.startsWith(`${home()}/`) === false) return;
+    isTold = true;
+    const remedy = isInstalled
+      ? "A service that was installed from elsewhere sees only its own files"
+      : `Below [cell.capsid] in cell.toml, ${
+        seesMachine ? "" : "read and write open paths, and "
+      }sandbox = "off" lifts it`;
+    const journal = isDatabase ? " A database needs its whole folder, for its journal." : "";
+    note(`the sandbox (${level}) may be the cause.${journal} ${remedy}`);
+  };
+}

@@ -1,0 +1,123 @@
+import { closeSync, existsSync, statSync } from "node:fs";
+import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  type Claim,
+  dataDirectory,
+  holdOwnLock,
+  home,
+  type InstanceOrigin,
+  isNameShown,
+  ownSocket,
+  type Standing,
+} from "../../host/home/mod.ts";
+import { leadSession } from "../../host/sys/mod.ts";
+import { AgentLink } from "./agent_link.ts";
+import type { WorkerArguments } from "./worker_arguments.ts";
+
+/** A worker whose agent has died before it gave the name waits so long for another one. */
+const AGENT_MS_MAX = 30 * SECOND;
+
+/**
+ * Has the agent take the instance's name for this sandboxed worker, which then leads a session as every worker does. `folder`
+ * is its own folder. Throws like `claimInstance`, and UNAVAILABLE when no agent answers.
+ */
+export async function claimThroughAgent(
+  worker: WorkerArguments,
+  origin: InstanceOrigin,
+  folder: string,
+  note: (line: string) => void,
+): Promise<Claim> {
+  const agent = new AgentLink(worker, origin.species);
+  const lockFd = holdOwnLock(folder);
+  const pid = await agent.takeName(AGENT_MS_MAX);
+  agent.close();
+  // Not sooner: until the agent knows the worker, it ends it by the launcher's process group.
+  leadSession();
+  goByPid(pid);
+  return new SandboxedClaim(worker, origin, ownSocket(folder), lockFd, note);
+}
+
+/**
+ * In a pid namespace every worker is pid 2. Logs, traces and the names of temporary files need the pid that the machine
+ * knows, so `process.pid` becomes that one, and `process.kill` understands it.
+ */
+function goByPid(pid: number): void {
+  const inner = process.pid;
+  if (pid === inner) return;
+  const kill = process.kill.bind(process);
+  Object.defineProperty(process, "pid", { value: pid });
+  process.kill = (target, signal) => kill(Math.abs(target) === pid ? Math.sign(target) * inner : target, signal);
+}
+
+/** A name whose files the agent makes (`lib/host/home/lent_name.ts`). The agent shows the socket when the worker registers. */
+class SandboxedClaim implements Claim {
+  readonly name: string;
+  readonly instance: string;
+  readonly number: number;
+  readonly #data: string;
+  #isHeld = true;
+  #isTaken = false;
+  #isAsking = false;
+
+  constructor(
+    private readonly worker: WorkerArguments,
+    readonly origin: InstanceOrigin,
+    readonly socket: string,
+    readonly lockFd: number,
+    private readonly note: (line: string) => void,
+  ) {
+    this.name = worker.service;
+    this.instance = worker.instance;
+    this.number = worker.number;
+    this.#data = dataDirectory(worker.service);
+  }
+
+  setOnline(): never {
+    throw new CellError("INTERNAL", "only the agent's lock says whether the node is online");
+  }
+
+  setBroken(): never {
+    throw new CellError("INTERNAL", "only the lock of cell run says that a file is broken");
+  }
+
+  /** Files that were removed from `run/` are asked for again here, because the answer takes longer than `retake` may. */
+  standing(): Standing {
+    if (this.#isTaken) return "taken";
+    // A sandbox sees the folders that it was started with, never new ones in their place.
+    if (!existsSync(this.socket)) return isRemoved(this.#data) ? "gone" : "cut off";
+    if (!isNameShown(this.instance, this.lockFd)) void this.#askAgain();
+    return "held";
+  }
+
+  retake(): boolean {
+    return false;
+  }
+
+  release(): void {
+    if (this.#isHeld) closeSync(this.lockFd);
+    this.#isHeld = false;
+  }
+
+  async #askAgain(): Promise<void> {
+    if (this.#isAsking) return;
+    this.#isAsking = true;
+    const agent = new AgentLink(this.worker, this.origin.species);
+    try {
+      await agent.takeName(0);
+      if (!this.#isHeld) return;
+      await agent.register();
+      this.note(`warn: the files of ${this.instance} were removed from ${home()}/run; they are back`);
+    } catch (error) {
+      // Any other failure is the agent's absence, and the next look asks again.
+      this.#isTaken = ["ALREADY_EXISTS", "FAILED_PRECONDITION"].includes(toCellError(error).code);
+    } finally {
+      agent.close();
+      this.#isAsking = false;
+    }
+  }
+}
+
+/** A mount keeps showing a folder that was removed, but without links to it. */
+function isRemoved(folder: string): boolean {
+  return !statSync(folder, { throwIfNoEntry: false })?.nlink;
+}

@@ -1,0 +1,144 @@
+import { randomBytes } from "node:crypto";
+import { ByteReader, ByteWriter, MalformedError } from "../../../base/mod.ts";
+import { SEALED_FILE_BYTES_MAX } from "../../mod.ts";
+import { decrypt, encrypt, KEY_BYTES } from "./cipher.ts";
+import { hashOf } from "./content_id.ts";
+import { SealKey, WRAPPED_BYTES } from "./seal_key.ts";
+
+/** Readers of one box. With the longest names and the longest text they fit into `SEALED_FILE_BYTES_MAX`. */
+export const READERS_MAX = 2048;
+
+const FORMAT = 1;
+const NAME_LENGTH_MAX = 128;
+/** Texts are filled up to a multiple of this, so that a box does not tell the length of a password. */
+const PADDING_BYTES = 64;
+const LENGTH_BYTES = 4;
+
+/** A node for which something can be sealed. */
+export interface Reader {
+  readonly id: string;
+  readonly name: string;
+  /** Its X25519 key, from its signed record. */
+  readonly sealKey: Uint8Array;
+}
+
+/** The key of a box, wrapped for one reader. */
+interface Grant extends Reader {
+  readonly wrapped: Uint8Array;
+}
+
+/**
+ * One encrypted text of a service, and its key for each node that may read it. The id covers the service, the ciphertext and a
+ * hash of the random key, and not the readers: they grow, and each reader can tell whether the key that it got is the right one.
+ */
+export class Box {
+  readonly id: string;
+  readonly #grants = new Map<string, Grant>();
+
+  private constructor(readonly service: string, private readonly keyHash: string, readonly ciphertext: Uint8Array) {
+    this.id = hashOf(this.#head().finish());
+  }
+
+  /** Encrypts a text under a fresh key. Other work gets its turn between two readers. */
+  static async seal(service: string, text: string, readers: readonly Reader[]): Promise<Box> {
+    const key = randomBytes(KEY_BYTES);
+    const bytes = new TextEncoder().encode(text);
+    const padded = new Uint8Array(Math.ceil((LENGTH_BYTES + bytes.length) / PADDING_BYTES) * PADDING_BYTES);
+    padded.set(new ByteWriter().block(bytes).finish());
+    const box = new Box(service, hashOf(key), encrypt(key, padded));
+    for (const reader of readers) {
+      box.#grant(key, reader);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    return box;
+  }
+
+  /** Throws `MalformedError`. */
+  static decode(bytes: Uint8Array): Box {
+    const reader = new ByteReader(bytes);
+    const format = reader.uint8("the format");
+    if (format !== FORMAT) throw new MalformedError(`a box has format ${format}, expected ${FORMAT}`);
+    const box = new Box(
+      reader.ascii(NAME_LENGTH_MAX, "the service"),
+      reader.hex(KEY_BYTES, "the hash of the key"),
+      reader.blockCopy(SEALED_FILE_BYTES_MAX, "the ciphertext"),
+    );
+    for (let count = reader.uint16("the number of readers"); count > 0; count--) {
+      box.#add({
+        id: reader.ascii(NAME_LENGTH_MAX, "a reader's id"),
+        name: reader.ascii(NAME_LENGTH_MAX, "a reader's name"),
+        sealKey: reader.fill(new Uint8Array(KEY_BYTES), "a reader's key"),
+        wrapped: reader.fill(new Uint8Array(WRAPPED_BYTES), "a wrapped key"),
+      });
+    }
+    reader.finish("a box");
+    return box;
+  }
+
+  /** Every node that has been given the key. */
+  get readers(): readonly Reader[] {
+    return [...this.#grants.values()];
+  }
+
+  encode(): Uint8Array {
+    const writer = this.#head().uint16(this.#grants.size);
+    for (const { id, name, sealKey, wrapped } of this.#grants.values()) {
+      writer.ascii(id).ascii(name).raw(sealKey).raw(wrapped);
+    }
+    return writer.finish();
+  }
+
+  /** The text; undefined unless it was sealed for this key. */
+  open(own: SealKey): string | undefined {
+    const key = this.#keyFor(own);
+    const padded = key && decrypt(key, this.ciphertext);
+    return padded &&
+      new TextDecoder("utf-8", { ignoreBOM: true }).decode(
+        new ByteReader(padded).block(SEALED_FILE_BYTES_MAX, "a text"),
+      );
+  }
+
+  /** Lets another node read, if `own` can. Returns whether it did. */
+  shareWith(reader: Reader, own: SealKey): boolean {
+    const key = this.#keyFor(own);
+    return key !== undefined && this.#grant(key, reader);
+  }
+
+  /** Takes the readers of another copy of this box; returns whether that changed anything. A grant that opens for `own` wins. */
+  merge(other: Box, own: SealKey): boolean {
+    const isOpenedByOther = this.#keyFor(own) === undefined && other.#keyFor(own) !== undefined;
+    let isChanged = false;
+    for (const grant of other.#grants.values()) {
+      const isWanted = !this.#grants.has(grant.id) || (isOpenedByOther && isFor(grant, own));
+      if (isWanted && this.#add(grant)) isChanged = true;
+    }
+    return isChanged;
+  }
+
+  #keyFor(own: SealKey): Uint8Array | undefined {
+    for (const grant of this.#grants.values()) {
+      const key = isFor(grant, own) ? own.unwrap(grant.wrapped) : undefined;
+      if (key !== undefined && hashOf(key) === this.keyHash) return key;
+    }
+    return undefined;
+  }
+
+  #grant(key: Uint8Array, { id, name, sealKey }: Reader): boolean {
+    const wrapped = SealKey.wrap(key, sealKey);
+    return wrapped !== undefined && this.#add({ id, name, sealKey, wrapped });
+  }
+
+  #add(grant: Grant): boolean {
+    if (this.#grants.size >= READERS_MAX && !this.#grants.has(grant.id)) return false;
+    this.#grants.set(grant.id, grant);
+    return true;
+  }
+
+  #head(): ByteWriter {
+    return new ByteWriter().uint8(FORMAT).ascii(this.service).hex(this.keyHash).block(this.ciphertext);
+  }
+}
+
+function isFor(grant: Grant, own: SealKey): boolean {
+  return Buffer.compare(grant.sealKey, own.publicKey) === 0;
+}

@@ -1,0 +1,125 @@
+import { CellError, toCellError } from "../../../base/mod.ts";
+import { outsideCalls } from "../../../rpc/mod.ts";
+import type { Box, Reader } from "./box.ts";
+import type { BoxList } from "./box_list.ts";
+import { holderOrder } from "./holder_order.ts";
+import type { SealKey } from "./seal_key.ts";
+import { asBox, asList, type Shelf } from "./shelf.ts";
+import type { CargoCluster, Load, PackageStore } from "./cargo_cluster.ts";
+
+/** An error names so many of the nodes that did not answer. */
+const NAMED_MAX = 3;
+
+/** Gets packages, lists and boxes by their hashes: from this node's disk, else from one node after the other. */
+export class Fetcher {
+  readonly #arriving = new Map<string, Promise<void>>();
+
+  constructor(
+    private readonly around: CargoCluster,
+    private readonly packages: PackageStore,
+    private readonly shelf: Shelf,
+    private readonly key: SealKey,
+  ) {}
+
+  /** The nodes that are asked for the parts of a load: `first`, then its holders, then all the rest. */
+  sourcesOf(load: Load, first?: string): Reader[] {
+    return holderOrder(load.package, this.around.others()).sort((a, b) =>
+      Number(b.id === first) - Number(a.id === first)
+    );
+  }
+
+  /** Resolves when the package is whole on this node. Throws UNAVAILABLE, and RESOURCE_EXHAUSTED when the disk is full. */
+  async package(sha256: string, sources: readonly Reader[]): Promise<void> {
+    let arriving = this.#arriving.get(sha256);
+    if (arriving === undefined) {
+      if (this.packages.isWhole(sha256)) return;
+      arriving = outsideCalls(() => this.#download(sha256, sources)).finally(() => this.#arriving.delete(sha256));
+      this.#arriving.set(sha256, arriving);
+    }
+    await arriving;
+  }
+
+  /** Throws as `package`, and INVALID_ARGUMENT for a list of another service. */
+  async list(service: string, id: string, sources: readonly Reader[]): Promise<BoxList> {
+    let list = this.shelf.list(id);
+    if (list !== undefined) this.shelf.touch(id);
+    else {
+      list = await this.#fromAny(
+        `the settings of ${service}`,
+        sources,
+        async (node) => asList(await this.#file(node, id), id),
+      );
+      this.shelf.putList(list);
+    }
+    if (list.service === service) return list;
+    throw new CellError("INVALID_ARGUMENT", `fetching the settings of ${service}: they are those of ${list.service}`);
+  }
+
+  /** A box, whether or not this node can open it. Throws as `package`. */
+  async box(service: string, id: string, sources: readonly Reader[]): Promise<Box> {
+    const box = this.shelf.box(id);
+    if (box === undefined) {
+      return await this.#fromAny(`the settings of ${service}`, sources, (node) => this.copyOf(node, id));
+    }
+    this.shelf.touch(id);
+    return box;
+  }
+
+  /** Asks the nodes until one has sealed a box for this one. Returns false if none did. */
+  async opensBox(box: Box, sources: readonly Reader[]): Promise<boolean> {
+    if (box.open(this.key) !== undefined) return true;
+    const readers = new Set(box.readers.map(({ id }) => id));
+    for (const { id } of sources.toSorted((a, b) => Number(readers.has(b.id)) - Number(readers.has(a.id)))) {
+      const copy = await this.copyOf(id, box.id).catch(unlessDiskIsFull);
+      if (copy?.open(this.key) !== undefined) return true;
+    }
+    return false;
+  }
+
+  /** Adds the readers of another node's copy of a box to this node's, and returns that; undefined if the node has none. */
+  async copyOf(node: string, id: string): Promise<Box | undefined> {
+    const copy = asBox(await this.#file(node, id), id);
+    if (copy === undefined) return undefined;
+    const own = this.shelf.box(id);
+    if (own === undefined || own.merge(copy, this.key)) this.shelf.putBox(own ?? copy);
+    return own ?? copy;
+  }
+
+  async #download(sha256: string, sources: readonly Reader[]): Promise<void> {
+    await this.#fromAny(`the package ${sha256.slice(0, 12)}`, sources, async (node) => {
+      await this.packages.store(sha256, this.around.peer(node).keptPackage(sha256));
+      return true;
+    });
+  }
+
+  #file(node: string, id: string): Promise<Uint8Array> {
+    return this.around.peer(node).sealedFile(id);
+  }
+
+  async #fromAny<T>(
+    what: string,
+    sources: readonly Reader[],
+    ask: (node: string) => Promise<T | undefined>,
+  ): Promise<T> {
+    const failures: string[] = [];
+    for (const { id, name } of sources) {
+      try {
+        const found = await ask(id);
+        if (found !== undefined) return found;
+      } catch (thrown) {
+        unlessDiskIsFull(thrown);
+        const { code, message } = toCellError(thrown);
+        if (code !== "NOT_FOUND") failures.push(`${name}: ${message}`);
+      }
+    }
+    const why = failures.length === 0 ? "" : ` (${failures.slice(0, NAMED_MAX).join("; ")})`;
+    throw new CellError("UNAVAILABLE", `fetching ${what}: no node that answers has a copy${why}`, { retryable: true });
+  }
+}
+
+/** Rethrows the one failure that the next node would not cure. A node that is only busy says that a retry may help. */
+function unlessDiskIsFull(thrown: unknown): undefined {
+  const error = toCellError(thrown);
+  if (error.code === "RESOURCE_EXHAUSTED" && !error.retryable) throw error;
+  return undefined;
+}

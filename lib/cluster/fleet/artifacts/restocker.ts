@@ -1,0 +1,107 @@
+import { MINUTE, SECOND, toCellError } from "../../../base/mod.ts";
+import { outsideCalls } from "../../../rpc/mod.ts";
+import { holderOrder, HOLDERS } from "./holder_order.ts";
+import type { CargoCluster, KeptLoad } from "./cargo_cluster.ts";
+
+/** A round that has failed is repeated after this time, which doubles up to the second one. */
+const RETRY_MS_MIN = 1 * SECOND;
+const RETRY_MS_MAX = 1 * MINUTE;
+const PRUNE_MS = 10 * MINUTE;
+
+/** The work of a round. */
+export interface Stock {
+  kept(): readonly KeptLoad[];
+  hold(load: KeptLoad): Promise<void>;
+  makeReadable(load: KeptLoad): Promise<void>;
+  prune(): void;
+}
+
+/**
+ * Fetches ahead of need, one load at a time. This node holds every load for which it is among the first three that are alive,
+ * so a lost holder is replaced. And it gets the keys of every service that it may run while a node that has them is alive.
+ */
+export class Restocker {
+  /** The tasks of the last round that need no repetition. */
+  #done = new Set<string>();
+  #told = new Set<string>();
+  #running: Promise<void> | undefined;
+  #isDue = false;
+  #isStopped = false;
+  #retryMs = RETRY_MS_MIN;
+  #retry: Timer | undefined;
+  #prunedAtMs = performance.now();
+
+  constructor(private readonly around: CargoCluster, private readonly stock: Stock) {}
+
+  /** The releases or the nodes have changed. */
+  wake(): void {
+    this.#isDue = true;
+    this.#running ??= outsideCalls(() => this.#run());
+  }
+
+  async settled(): Promise<void> {
+    await this.#running;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#retry);
+  }
+
+  async #run(): Promise<void> {
+    let isComplete = true;
+    do {
+      await pause();
+      this.#isDue = false;
+      isComplete = await this.#round();
+    } while (this.#isDue && !this.#isStopped);
+    this.#running = undefined;
+    clearTimeout(this.#retry);
+    if (isComplete || this.#isStopped) return void (this.#retryMs = RETRY_MS_MIN);
+    this.#retry = setTimeout(() => this.wake(), this.#retryMs).unref();
+    this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+  }
+
+  /** Returns whether nothing is missing. */
+  async #round(): Promise<boolean> {
+    const done = new Set<string>();
+    const failed = new Set<string>();
+    const attempt = async (task: string, work: () => Promise<void> | void): Promise<void> => {
+      try {
+        if (!this.#done.has(task)) await work();
+        done.add(task);
+      } catch (error) {
+        // The first failure is usual: the other nodes may not have the record yet.
+        const isNews = this.#retryMs > RETRY_MS_MIN && !this.#told.has(task);
+        if (isNews) this.around.log(`warn: ${toCellError(error).message}; trying again`);
+        if (isNews) this.#told.add(task);
+        failed.add(task);
+      }
+    };
+    const self = this.around.self();
+    const nodes = [self, ...this.around.others()];
+    for (const load of this.stock.kept()) {
+      if (this.#isStopped) return true;
+      const name = `${load.package} ${load.settings}`;
+      const willing = nodes.filter((node) => node === self || this.around.isObeyedBy(load.service, node.id));
+      const isHolder = holderOrder(load.package, willing).indexOf(self) < HOLDERS;
+      if (isHolder) await attempt(`hold ${name}`, () => this.stock.hold(load));
+      const isReader = load.isCurrent && load.settings !== undefined &&
+        this.around.readersOf(load.service).some(({ id }) => id === self.id);
+      if (isReader) await attempt(`read ${name}`, () => this.stock.makeReadable(load));
+      await pause();
+    }
+    if (performance.now() - this.#prunedAtMs >= PRUNE_MS) {
+      this.#prunedAtMs = performance.now();
+      await attempt(`prune ${this.#prunedAtMs}`, () => this.stock.prune());
+    }
+    this.#done = done;
+    this.#told = this.#told.intersection(failed);
+    return failed.size === 0;
+  }
+}
+
+/** Gives the agent's other work its turn. */
+function pause(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
+}

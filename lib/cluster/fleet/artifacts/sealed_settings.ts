@@ -1,0 +1,216 @@
+import { CellError, didYouMean, KIB } from "../../../base/mod.ts";
+import { checkEnvironment } from "../../../project/package/mod.ts";
+import { Box, type Reader } from "./box.ts";
+import { boxesOf, type BoxList, type ListedSecret, SECRET_NAME_LENGTH_MAX, SECRETS_MAX } from "./box_list.ts";
+import type { Fetcher } from "./fetcher.ts";
+import type { SealKey } from "./seal_key.ts";
+import type { Shelf } from "./shelf.ts";
+import type { CargoCluster, Load } from "./cargo_cluster.ts";
+
+/** All secrets of a service together, as they are sealed. Every instance has them in its environment. */
+export const SECRETS_BYTES_MAX = 256 * KIB;
+
+/** Variables by name. */
+export type Variables = { readonly [name: string]: string };
+
+/** How the settings of a new release differ from those of the release before. */
+export interface SettingsChange {
+  readonly service: string;
+  /** The current release; undefined for a new service, which gets the secrets that wait for it. */
+  readonly before: Load | undefined;
+  /** Without `before`: the release that runs on this node and is taken over. Its variables and secrets go on. */
+  readonly heirOf?: Load | undefined;
+  /** The nodes that new values are sealed for. */
+  readonly readers: readonly Reader[];
+  /** Replaces all variables. @default they stay */
+  readonly env?: Variables | undefined;
+  /** A rollback: the variables are those of this release again, and the secrets stay. */
+  readonly envOf?: Load | undefined;
+  /** Sets one secret, or removes it without a value. */
+  readonly secret?: { readonly name: string; readonly value: string | undefined } | undefined;
+}
+
+/** A secret, and every node that is known to have been given its key. */
+export interface SecretReaders extends Omit<ListedSecret, "box"> {
+  readonly readers: readonly Reader[];
+}
+
+/** Makes and opens the settings of releases. A writer need not be able to read the values that it leaves as they are. */
+export class SealedSettings {
+  constructor(
+    private readonly around: CargoCluster,
+    private readonly shelf: Shelf,
+    private readonly key: SealKey,
+    private readonly fetcher: Fetcher,
+  ) {}
+
+  /**
+   * Stores the settings of a new release; returns their hash, undefined for none. Values that this node can read and that are
+   * the same as before keep their box, so a deploy that changes nothing is recognised. Throws INVALID_ARGUMENT, NOT_FOUND for
+   * the removal of an unknown secret, and UNAVAILABLE when no node has the settings before.
+   */
+  async seal(change: SettingsChange): Promise<string | undefined> {
+    const { service, before, readers, env, envOf, secret } = change;
+    if (env !== undefined) checkEnvironment(env, `the environment of ${service}`);
+    let list = before === undefined ? await this.#firstList(change) : await this.#listOf(service, before);
+    if (envOf !== undefined) list = { ...list, env: (await this.#listOf(service, envOf)).env };
+    if (env !== undefined) {
+      const text = envText(env);
+      list = { ...list, env: text === "" ? undefined : await this.#boxFor(service, text, list.env, readers) };
+    }
+    if (secret !== undefined) list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
+    const sources = before === undefined ? [] : this.fetcher.sourcesOf(before);
+    const boxes = await Promise.all(boxesOf(list).map((id) => this.fetcher.box(service, id, sources)));
+    if (before !== undefined && secret !== undefined) this.dropWaiting(service);
+    assertRoom(service, boxes.filter(({ id }) => id !== list.env));
+    return boxes.length === 0 ? undefined : this.shelf.putList(list);
+  }
+
+  /**
+   * Sets or removes a secret of a service that has no release yet. It is sealed for this node alone, and waits an hour for a
+   * deploy from here. Calls for one service must not overlap. Throws as `seal`.
+   */
+  async setWaiting(service: string, secret: NonNullable<SettingsChange["secret"]>): Promise<void> {
+    const settings = await this.seal({ service, before: undefined, readers: [this.around.self()], secret });
+    this.shelf.setWaiting(service, settings === undefined ? undefined : { settings });
+  }
+
+  /** The waiting secrets have gone into a first release. They wait again only if that release fails. */
+  takeWaiting(service: string, release: string): void {
+    const settings = this.shelf.waiting(service)?.settings;
+    if (settings !== undefined) this.shelf.setWaiting(service, { settings, takenBy: release });
+  }
+
+  dropWaiting(service: string): void {
+    this.shelf.setWaiting(service, undefined);
+  }
+
+  /** Whether a release has other secrets than the one before it, if any. Throws UNAVAILABLE. */
+  async changesSecrets(load: Load, before: Load | undefined): Promise<boolean> {
+    const secretsOf = async (one: Load | undefined) =>
+      one && (await this.#listOf(one.service, one)).secrets.map(({ name, box }) => `${name} ${box}`).sort().join();
+    return load.settings !== before?.settings && await secretsOf(load) !== (await secretsOf(before) ?? "");
+  }
+
+  /** The variables and secrets of a release, from this node's disk. Throws FAILED_PRECONDITION unless it can open them all. */
+  open(service: string, settings: string): Variables {
+    const list = this.shelf.list(settings);
+    const opened = (id: string): string => {
+      const box = this.shelf.box(id);
+      const text = box?.service === service ? box.open(this.key) : undefined;
+      if (text === undefined) throw notSealedHere(service);
+      return text;
+    };
+    if (list?.service !== service) throw notSealedHere(service);
+    const env = list.env === undefined ? [] : parseEnvText(opened(list.env));
+    return Object.fromEntries([...env, ...list.secrets.map(({ name, box }) => [name, opened(box)])]);
+  }
+
+  /** The secrets of a release, or without one those that wait. All nodes that answer are asked, since each reader may have let others read. */
+  async secretsOf(service: string, load: Load | undefined): Promise<SecretReaders[]> {
+    const { secrets } = load === undefined ? this.#waitingFor(service) : await this.#listOf(service, load);
+    const found: SecretReaders[] = [];
+    for (const { box: id, ...secret } of secrets) {
+      await Promise.allSettled(this.around.others().map((node) => this.fetcher.copyOf(node.id, id)));
+      const { readers } = await this.fetcher.box(service, id, []);
+      found.push({ ...secret, readers });
+    }
+    return found;
+  }
+
+  #waitingFor(service: string): BoxList {
+    return this.shelf.list(this.#waitingSettings(service) ?? "") ?? { service, env: undefined, secrets: [] };
+  }
+
+  #waitingSettings(service: string): string | undefined {
+    const { settings, takenBy } = this.shelf.waiting(service) ?? {};
+    return takenBy === undefined || takenBy === this.around.failedFirstOf(service) ? settings : undefined;
+  }
+
+  /** The inherited and the waiting settings of a first release, sealed for its readers as well. */
+  async #firstList({ service, heirOf, readers, env }: SettingsChange): Promise<BoxList> {
+    if (this.#waitingSettings(service) === undefined) this.dropWaiting(service);
+    const inherited = heirOf && await this.#listOf(service, heirOf);
+    const secrets = [...inherited?.secrets ?? [], ...this.#waitingFor(service).secrets];
+    const list = {
+      service,
+      env: env === undefined ? inherited?.env : undefined,
+      secrets: [...new Map(secrets.map((secret) => [secret.name, secret])).values()],
+    };
+    for (const box of boxesOf(list).flatMap((id) => this.shelf.box(id) ?? [])) {
+      for (const reader of readers) box.shareWith(reader, this.key);
+      this.shelf.putBox(box);
+    }
+    return list;
+  }
+
+  async #listOf(service: string, load: Load): Promise<BoxList> {
+    if (load.settings === undefined) return { service, env: undefined, secrets: [] };
+    return await this.fetcher.list(service, load.settings, this.fetcher.sourcesOf(load));
+  }
+
+  async #withSecret(
+    { service, secrets }: BoxList,
+    { name, value }: NonNullable<SettingsChange["secret"]>,
+    readers: readonly Reader[],
+  ): Promise<readonly ListedSecret[]> {
+    const others = secrets.filter((secret) => secret.name !== name);
+    if (value === undefined) {
+      if (others.length < secrets.length) return others;
+      const near = didYouMean(name, secrets.map((secret) => secret.name));
+      throw new CellError("NOT_FOUND", `${service} has no secret ${JSON.stringify(name.slice(0, 80))}.${near}`);
+    }
+    checkSecret(service, name, value, others.length);
+    // The same value again keeps its box, and with it the list of nodes that could read this value.
+    const old = secrets.find((secret) => secret.name === name);
+    const box = await this.#boxFor(service, value, old?.box, readers);
+    return box === old?.box ? secrets : [...others, { name, box, setAtMs: Date.now(), setBy: this.around.self().name }];
+  }
+
+  async #boxFor(service: string, text: string, old: string | undefined, readers: readonly Reader[]): Promise<string> {
+    if (old !== undefined && this.shelf.box(old)?.open(this.key) === text) return old;
+    const box = await Box.seal(service, text, readers);
+    this.shelf.putBox(box);
+    return box.id;
+  }
+}
+
+/** The error of a node that should run a release and cannot open its settings. */
+export function notSealedHere(service: string): CellError {
+  return new CellError(
+    "FAILED_PRECONDITION",
+    `the settings of ${service} are not sealed for this node yet: a node that can read them has to answer. If none is ` +
+      `left, set them anew with cell secret set and cell deploy --env`,
+    { retryable: true },
+  );
+}
+
+function checkSecret(service: string, name: string, value: string, othersCount: number): void {
+  const what = `setting a secret of ${service}`;
+  checkEnvironment({ [name]: value }, what);
+  if (name.length > SECRET_NAME_LENGTH_MAX) {
+    throw invalid(`${what}: its name has ${name.length} characters, expected at most ${SECRET_NAME_LENGTH_MAX}`);
+  }
+  if (othersCount >= SECRETS_MAX) throw invalid(`${what}: it has ${SECRETS_MAX} secrets already, and can have no more`);
+}
+
+function assertRoom(service: string, secrets: readonly Box[]): void {
+  const bytes = secrets.reduce((sum, { ciphertext }) => sum + ciphertext.length, 0);
+  if (bytes <= SECRETS_BYTES_MAX) return;
+  throw invalid(
+    `setting a secret of ${service}: all together would have ${bytes} bytes, expected at most ${SECRETS_BYTES_MAX}`,
+  );
+}
+
+/** As the kernel holds an environment: no name has an equals sign, and no value a NUL. */
+function envText(env: Variables): string {
+  return Object.entries(env).map(([name, value]) => `${name}=${value}`).sort().join("\0");
+}
+
+function parseEnvText(text: string): [string, string][] {
+  return text.split("\0").map((line) => [line.slice(0, line.indexOf("=")), line.slice(line.indexOf("=") + 1)]);
+}
+
+function invalid(message: string): CellError {
+  return new CellError("INVALID_ARGUMENT", message);
+}

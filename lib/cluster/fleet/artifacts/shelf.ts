@@ -1,0 +1,109 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, type Stats, statSync, utimesSync } from "node:fs";
+import { join } from "node:path";
+import { ifWellFormed, MINUTE, tolerating } from "../../../base/mod.ts";
+import { replaceFile } from "../../../host/sys/mod.ts";
+import { Box } from "./box.ts";
+import { boxesOf, type BoxList, decodeBoxList, encodeBoxList } from "./box_list.ts";
+import { hashOf, isHash } from "./content_id.ts";
+
+/** Files arrive before the record that names them. A younger file may still be wanted. */
+const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
+const WAITING_SUFFIX = ".waiting";
+const FOLDER_MODE = 0o700;
+
+/** Settings that wait for the first release of a service. */
+export interface Waiting {
+  readonly settings: string;
+  /** The id of the release that has taken them. */
+  readonly takenBy?: string | undefined;
+}
+
+/** The folder `sealed/`: lists and boxes, each in a file with its hash as the name. A damaged file counts as missing. */
+export class Shelf {
+  /** `folder` is made by the first write. */
+  constructor(private readonly folder: string) {}
+
+  /** The bytes of a list or a box, unchecked. */
+  read(id: string): Uint8Array | undefined {
+    if (!isHash(id)) return undefined;
+    return tolerating(["ENOENT"], () => readFileSync(join(this.folder, id)));
+  }
+
+  list(id: string): BoxList | undefined {
+    return asList(this.read(id), id);
+  }
+
+  box(id: string): Box | undefined {
+    return asBox(this.read(id), id);
+  }
+
+  /** Stores a list durably; returns its id. Throws as `replaceFile`. */
+  putList(list: BoxList): string {
+    const bytes = encodeBoxList(list);
+    const id = hashOf(bytes);
+    this.#write(id, bytes);
+    return id;
+  }
+
+  /** Stores a box durably. Throws as `replaceFile`. */
+  putBox(box: Box): void {
+    this.#write(box.id, box.encode());
+  }
+
+  /** Undefined after an hour. */
+  waiting(service: string): Waiting | undefined {
+    const path = join(this.folder, service + WAITING_SUFFIX);
+    const found = statSync(path, { throwIfNoEntry: false });
+    if (found === undefined || isOld(found)) return undefined;
+    const [settings, takenBy] = readFileSync(path, "latin1").split(" ");
+    return { settings: settings!, takenBy };
+  }
+
+  /** Throws as `replaceFile`. */
+  setWaiting(service: string, waiting: Waiting | undefined): void {
+    if (waiting === undefined) rmSync(join(this.folder, service + WAITING_SUFFIX), { force: true });
+    else this.#write(service + WAITING_SUFFIX, `${waiting.settings} ${waiting.takenBy ?? ""}`.trim());
+  }
+
+  /** Keeps a file from being pruned for the next hour. */
+  touch(id: string): void {
+    const now = new Date();
+    utimesSync(join(this.folder, id), now, now);
+  }
+
+  /** Removes old files that belong to none of these lists. */
+  prune(lists: ReadonlySet<string>): void {
+    if (!existsSync(this.folder)) return;
+    const names = readdirSync(this.folder);
+    const needed = new Set(
+      names.filter((name) => lists.has(name)).flatMap((id) => {
+        const list = this.list(id);
+        return [id, ...(list === undefined ? [] : boxesOf(list))];
+      }),
+    );
+    for (const name of names) {
+      const path = join(this.folder, name);
+      if (!needed.has(name) && isOld(statSync(path))) rmSync(path);
+    }
+  }
+
+  #write(name: string, bytes: Uint8Array | string): void {
+    mkdirSync(this.folder, { recursive: true, mode: FOLDER_MODE });
+    replaceFile(join(this.folder, name), bytes);
+  }
+}
+
+function isOld({ mtimeMs }: Stats): boolean {
+  return Date.now() - mtimeMs >= FORGOTTEN_AGE_MS_MIN;
+}
+
+/** The list in these bytes, if it is the one with this id. */
+export function asList(bytes: Uint8Array | undefined, id: string): BoxList | undefined {
+  return bytes === undefined || hashOf(bytes) !== id ? undefined : ifWellFormed(() => decodeBoxList(bytes));
+}
+
+/** The box in these bytes, if it is the one with this id. */
+export function asBox(bytes: Uint8Array | undefined, id: string): Box | undefined {
+  const box = bytes && ifWellFormed(() => Box.decode(bytes));
+  return box?.id === id ? box : undefined;
+}

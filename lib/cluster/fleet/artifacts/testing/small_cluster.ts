@@ -1,0 +1,113 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { CellError } from "../../../../base/mod.ts";
+import type { CargoPeer } from "../../../mod.ts";
+import { hashOf } from "../content_id.ts";
+import { Cargo, type KeptLoad, type Reader, SealKey } from "../mod.ts";
+import type { PackageStore } from "../cargo_cluster.ts";
+
+/** A node whose packages are in memory, and whose boxes are in a folder. */
+export class SmallNode implements PackageStore {
+  readonly packages = new Map<string, Uint8Array>();
+  readonly lines: string[] = [];
+  readonly key = new SealKey();
+  readonly reader: Reader;
+  readonly folder: string;
+  readonly cargo: Cargo;
+  /** "silent": the others take it for alive, and it does not answer. */
+  state: "up" | "silent" | "dead" = "up";
+  isFull = false;
+  isObeying = true;
+  /** The settings of releases that are deployed here. */
+  readonly deployed: string[] = [];
+
+  constructor(readonly name: string, cluster: SmallCluster) {
+    this.reader = { id: `id-${name}`, name, sealKey: this.key.publicKey };
+    this.folder = join(cluster.folder, name);
+    const around = {
+      self: () => this.reader,
+      others: () => cluster.nodes.filter((node) => node !== this && node.state !== "dead").map(({ reader }) => reader),
+      readersOf: () => cluster.readers,
+      isObeyedBy: (_: string, id: string) => cluster.nodes.some((node) => node.reader.id === id && node.isObeying),
+      keeps: (sha256: string) => cluster.kept.some((load) => load.package === sha256),
+      failedFirstOf: () => cluster.failedFirst,
+      deployedSettings: () => this.deployed,
+      peer: (id: string) => cluster.nodes.find(({ reader }) => reader.id === id)!.#calledBy(this.reader.id),
+      log: (line: string) => void this.lines.push(line),
+    };
+    this.cargo = new Cargo({ around, packages: this, folder: this.folder, key: this.key });
+  }
+
+  /** Makes a package; returns its hash. */
+  build(code: string): string {
+    const bytes = new TextEncoder().encode(code);
+    this.packages.set(hashOf(bytes), bytes);
+    return hashOf(bytes);
+  }
+
+  has(sha256: string): boolean {
+    return this.packages.has(sha256);
+  }
+
+  isWhole(sha256: string): boolean {
+    return this.has(sha256) && hashOf(this.packages.get(sha256)!) === sha256;
+  }
+
+  async *read(sha256: string): AsyncGenerator<Uint8Array, void, void> {
+    yield this.packages.get(sha256)!;
+  }
+
+  async store(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
+    const bytes = Buffer.concat(await Array.fromAsync(archive));
+    if (this.isFull) throw new CellError("RESOURCE_EXHAUSTED", "the disk is full");
+    if (hashOf(bytes) !== sha256) throw new CellError("INVALID_ARGUMENT", "it differs from its name");
+    this.packages.set(sha256, bytes);
+  }
+
+  #calledBy(caller: string): CargoPeer {
+    const cargo = (): Cargo => {
+      if (this.state !== "up") throw new CellError("UNAVAILABLE", "it does not answer");
+      return this.cargo;
+    };
+    return {
+      holdLoad: async (service, sha256, settings) =>
+        await cargo().hold({ service, package: sha256, settings: settings || undefined }, caller),
+      keptPackage: (sha256) => cargo().lendPackage(sha256),
+      sealedFile: async (id) => cargo().lendFile(id, caller),
+    };
+  }
+}
+
+/** Nodes that call each other directly. */
+export class SmallCluster implements Disposable {
+  readonly folder = mkdtempSync(join(tmpdir(), "cell-cargo-"));
+  readonly nodes: SmallNode[] = [];
+  /** The names of the nodes that the conditions allow; undefined for all. */
+  allowed: readonly string[] | undefined;
+  kept: readonly KeptLoad[] = [];
+  failedFirst: string | undefined;
+
+  get readers(): Reader[] {
+    return this.nodes.filter(({ name }) => this.allowed?.includes(name) ?? true).map(({ reader }) => reader);
+  }
+
+  join(name: string): SmallNode {
+    const node = new SmallNode(name, this);
+    this.nodes.push(node);
+    return node;
+  }
+
+  /** All nodes that are up hear of these releases, of which the last one is current, and fetch what they should. */
+  async publish(...loads: Omit<KeptLoad, "isCurrent">[]): Promise<void> {
+    this.kept = loads.map((load) => ({ ...load, isCurrent: load === loads.at(-1) }));
+    const up = this.nodes.filter(({ state, isObeying }) => state === "up" && isObeying);
+    for (const { cargo } of up) cargo.retain(this.kept);
+    await Promise.all(up.map(({ cargo }) => cargo.settled()));
+  }
+
+  [Symbol.dispose](): void {
+    for (const { cargo } of this.nodes) cargo.close();
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}

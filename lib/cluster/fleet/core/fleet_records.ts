@@ -1,0 +1,197 @@
+import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
+
+/** 16 hexadecimal digits, chosen at random: names one version of a service's code or size, also where numbers collide. */
+export type VersionId = string;
+
+/** The place of a version among those before it. */
+export interface Lineage {
+  readonly id: VersionId;
+  /** The version that the writer replaced; `NO_VERSION` for the first. */
+  readonly parent: VersionId;
+  /** One more than the parent's. */
+  readonly generation: number;
+}
+
+/** Stands for no version. */
+export const NO_VERSION: VersionId = "0".repeat(16);
+
+/** One version of a service's code. */
+export interface Release {
+  /** That of the code record which brought it. */
+  readonly id: VersionId;
+  readonly number: number;
+  /** SHA-256 of the package. */
+  readonly package: string;
+  readonly species: string;
+  /** SHA-256 of the sealed environment and secrets, which travel beside the record; undefined for none. */
+  readonly settings: string | undefined;
+  /** The release whose code and variables a rollback or a change of secrets repeats; 0 for none. */
+  readonly again: number;
+  readonly createdAtMs: number;
+}
+
+/** The code that a service runs. The subject is the service. */
+export interface CodeRecord extends Lineage {
+  readonly kind: "code";
+  /** "rolling": `releases[0]` is on trial. "undone": it has failed and is gone from `releases`. */
+  readonly phase: "rolling" | "done" | "undone" | "removed";
+  /** Newest first. Empty for a removed service, and when the first release was undone. */
+  readonly releases: readonly Release[];
+  /** The highest number that was given out. */
+  readonly lastNumber: number;
+  /** How long each node watches the new release beside the old one. */
+  readonly observeMs: number;
+  /** Of "undone": the node where the release failed, and the beginning of its reason. */
+  readonly failure: { readonly node: string; readonly reason: string } | undefined;
+}
+
+/** The result of `cell move` for one node: it gets this many replicas first. With 0 it has the lowest score. */
+export interface Move {
+  readonly node: string;
+  readonly replicas: number;
+}
+
+/** How many replicas a service has, and where. The subject is the service. */
+export interface SizeRecord extends Lineage {
+  readonly kind: "size";
+  readonly keep: Keep;
+  readonly spread: Spread;
+  readonly where: readonly string[];
+  /** Infinity for never. */
+  readonly replaceAfterMs: number;
+  readonly moves: readonly Move[];
+  /** Of the whole cluster. */
+  readonly minReplicas: number | undefined;
+  readonly maxReplicas: number | undefined;
+  readonly idleMs: number | undefined;
+  /** A record with the id of a release is stopped only without that release: a deploy ends a stop unless it is undone. */
+  readonly isStopped: boolean;
+  /** Counts `cell restart`: a holder replaces its instances when it changes. */
+  readonly restarts: number;
+  /** Whether `cell scale` has fixed the number against the autoscaler. */
+  readonly isFixed: boolean;
+  /** The autoscaler's policy, in its own encoding; empty for none. */
+  readonly policy: Uint8Array;
+}
+
+/** A node's own word on which services it takes. The subject is empty. */
+export interface NodeOffer {
+  readonly kind: "node";
+  readonly region: string;
+  readonly zone: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly capacity: number;
+  /** Names or ids of the writers that it obeys, or "*". */
+  readonly managers: readonly string[];
+  readonly isDrained: boolean;
+  readonly preset: string;
+  /** Its X25519 public key, for which settings are sealed; empty for none. */
+  readonly sealKey: Uint8Array;
+}
+
+/** A node's try of a release that it does not run yet. */
+export interface Attempt {
+  readonly release: VersionId;
+  /** "skipped" is the node's trouble, "failed" the code's. "standby": all is ready but the lease. */
+  readonly state: "starting" | "standby" | "skipped" | "failed";
+  readonly reason: string;
+}
+
+/** A node's own word on what it has of a service. The subject is the service. */
+export interface Holding {
+  readonly kind: "holding";
+  /** False once the node has given the service up. */
+  readonly isHeld: boolean;
+  /** The release that is active there; `NO_VERSION` for none, and for one that was deployed by hand. */
+  readonly release: VersionId;
+  /** Its number; 0 for none. */
+  readonly number: number;
+  readonly attempt: Attempt | undefined;
+  /** The version of the size record that the node has carried out. */
+  readonly size: VersionId;
+  /** `restarts` of that record. */
+  readonly restarts: number;
+  /** The replicas that placement gives the node, without the autoscaler's and without stand-ins. */
+  readonly share: number;
+  readonly replicas: number;
+  readonly up: number;
+  /** Whether all its replicas answer, sleep or are stopped as asked, and nothing is being replaced. */
+  readonly isSettled: boolean;
+  /** Whether it takes itself for surplus. No node ends its instances for the sake of one that is leaving, too. */
+  readonly isLeaving: boolean;
+  readonly hasLease: boolean;
+  readonly hasData: boolean;
+  /** Whether the name was deployed here by hand. After an undone first release: whether it still is. */
+  readonly isTakenOver: boolean;
+  /** Whether placement has chosen the node although a move had emptied it. Its data counts again then. */
+  readonly isBack: boolean;
+  /** The node whose data this one started without; empty for none. */
+  readonly emptyAfter: string;
+  /** Since when the node has the service, by its own clock. */
+  readonly sinceMs: number;
+}
+
+/** The holding of a node that has nothing. */
+export const NOTHING: Holding = {
+  kind: "holding",
+  isHeld: false,
+  release: NO_VERSION,
+  number: 0,
+  attempt: undefined,
+  size: NO_VERSION,
+  restarts: 0,
+  share: 0,
+  replicas: 0,
+  up: 0,
+  isSettled: false,
+  isLeaving: false,
+  hasLease: false,
+  hasData: false,
+  isTakenOver: false,
+  isBack: false,
+  emptyAfter: "",
+  sinceMs: 0,
+};
+
+/** A version that lost against another one with the same past. The subject is the service. */
+export interface Conflict {
+  readonly kind: "code-conflict" | "size-conflict";
+  /** The conflict is shown while this version is the current one. */
+  readonly winner: VersionId;
+  /** The name of the node that wrote the loser. */
+  readonly node: string;
+  readonly change: string;
+  readonly atMs: number;
+}
+
+/** A node's own word on a service for another part of the agent, such as its demand. It is never stored on a disk. */
+export interface Note {
+  readonly kind: "note";
+  /** Empty takes the note back. */
+  readonly bytes: Uint8Array;
+}
+
+/** The content of a record. */
+export type RecordBody = CodeRecord | SizeRecord | NodeOffer | Holding | Conflict | Note;
+
+/** A node that has written or signed a record. */
+export interface Author {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** A record with its signature checked. */
+export interface Signed<Body extends RecordBody = RecordBody> {
+  readonly subject: string;
+  /** The hybrid clock: the writer's time in milliseconds since 1970, and above that of the record which it replaced. */
+  readonly clock: number;
+  /** Of code and size: the node of the command. It stays when another node signs the record anew. */
+  readonly author: Author | undefined;
+  readonly body: Body;
+  /** How often it was signed anew. */
+  readonly endorsements: number;
+  /** The id of the node that signed it. */
+  readonly writer: string;
+  /** The whole record as it travels. */
+  readonly bytes: Uint8Array;
+}

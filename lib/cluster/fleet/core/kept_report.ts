@@ -1,0 +1,202 @@
+import type {
+  HolderState,
+  KeptHolder,
+  KeptService,
+  LostChange,
+  UndoneRelease,
+  UnfitNode,
+} from "../../../service/agent_api/mod.ts";
+import { SECOND, sum } from "../../../base/mod.ts";
+import { failsToRestart, type RolloutWatch } from "./rollout_watch.ts";
+import { obeys, type RosterNode, unfitness } from "./fleet_roster.ts";
+import { areChosenUp, attemptOf, hasPassed, type Plan, type PlanContext } from "./service_plan.ts";
+import { SILENCE_MS_MAX } from "./waves.ts";
+
+const SILENT = `it has said nothing for ${SILENCE_MS_MAX / SECOND} s`;
+
+/** A service as commands see it. */
+export interface KeptReport {
+  readonly service: KeptService;
+  /** Whether nothing more happens by itself soon. */
+  readonly isSettled: boolean;
+}
+
+type Standing = readonly [state: HolderState, reason?: string];
+
+/** Puts a plan and the nodes' reports into words. */
+export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext): KeptReport {
+  const { service: name, size, shares, reports, releases } = plan;
+  const involved = [...context.roster.values()].filter(({ id, isLive, offer }) =>
+    shares.has(id) || (isLive && offer !== undefined && reports.get(id)?.holding.isHeld)
+  );
+  const holders = involved.map((node) => holderOf(node, plan, watch, context.nowMs)).sort(byNode);
+  const isRollingOut = plan.trial !== undefined && watch.verdict(plan) === undefined;
+  const facts = {
+    name,
+    keep: size.keep,
+    spread: size.spread,
+    where: [...size.where],
+    replaceAfterMs: size.replaceAfterMs === Infinity ? null : size.replaceAfterMs,
+    minReplicas: size.minReplicas ?? null,
+    maxReplicas: size.maxReplicas ?? null,
+    isStopped: size.isStopped,
+    wanted: shares.size > 0 ? plan.wanted : typeof size.keep === "number" ? size.keep : 1,
+    up: sum(holders.map(({ up }) => up)),
+    release: releases[0]?.number ?? null,
+    isRollingOut,
+    releases: releases.map(({ id, number, species, package: sha256, createdAtMs, again }) => (
+      { id, number, species, package: sha256, createdAt: new Date(createdAtMs), again: again === 0 ? null : again }
+    )),
+    undone: undoneOf(plan),
+    holders,
+    byHand: takenOverOn(plan),
+    unfit: unfitOf(plan, context),
+    conflicts: conflictsOf(plan, context),
+  };
+  const isComing = holders.some(({ state }) => state === "waiting" || state === "starting");
+  const isGoing = (areChosenUp(plan) || releases.length === 0) && context.nowMs < watch.surplusEndsAtMs &&
+    holders.some(({ nodeId, state, wanted }) =>
+      state === "leaving" || (state === "up" && reports.get(nodeId)!.holding.replicas > wanted)
+    );
+  const service = {
+    ...facts,
+    problems: problemsOf(facts, plan),
+    notes: [...notesOf(facts, plan), ...orphanNotesOf(plan, context)],
+  };
+  return { service, isSettled: !isComing && !isGoing };
+}
+
+/** The nodes that get no replica of a service, and why. */
+export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, { roster }: PlanContext): UnfitNode[] {
+  return [...roster.values()].flatMap((node) => {
+    const reason = node.isLive ? unfitness(node, size.where, authors) : "is off";
+    return reason === undefined ? [] : [{ node: node.name, reason }];
+  }).sort(byNode);
+}
+
+function holderOf(node: RosterNode, plan: Plan, watch: RolloutWatch, nowMs: number): KeptHolder {
+  const { holding, isFresh = false } = plan.reports.get(node.id) ?? {};
+  const [state, reason] = standingOf(node, plan, watch, nowMs);
+  const replacedInMs = node.goneSinceMs + plan.size.replaceAfterMs - nowMs;
+  return {
+    node: node.name,
+    nodeId: node.id,
+    state,
+    reason: reason || null,
+    wanted: plan.shares.get(node.id) ?? 0,
+    up: isFresh ? holding!.up : 0,
+    release: holding?.number || null,
+    hasData: holding?.hasData ?? false,
+    isTakenOver: holding?.isTakenOver ?? false,
+    replacedInMs: state === "missing" && replacedInMs !== Infinity ? Math.max(replacedInMs, 0) : null,
+  };
+}
+
+function standingOf(node: RosterNode, plan: Plan, watch: RolloutWatch, nowMs: number): Standing {
+  const { size, releases: [release], authors } = plan;
+  if (!node.isLive) return ["missing"];
+  const stranger = authors.find((author) => !obeys(node, author));
+  if (stranger !== undefined) return ["skipped", `it does not have ${stranger.name} among its managers`];
+  const share = plan.shares.get(node.id);
+  if (share === undefined) return ["leaving"];
+  const report = plan.reports.get(node.id);
+  const isLate = nowMs >= watch.silenceEndsAtMs;
+  const attempt = attemptOf(report, release);
+  // A setback under an earlier size is being tried again.
+  if (attempt !== undefined && report!.holding.size === size.id) {
+    return attempt.state === "standby"
+      ? [isLate ? "skipped" : "waiting", attempt.reason]
+      : [attempt.state, attempt.reason];
+  }
+  if (!hasPassed(report, release) || report!.holding.size !== size.id) {
+    const isSilent = plan.silent?.has(node.id) ||
+      (plan.trial === undefined ? isLate : watch.release.silent.has(node.id));
+    return isSilent ? ["skipped", SILENT] : ["waiting"];
+  }
+  const { restarts, isSettled, replicas } = report!.holding;
+  if (restarts !== size.restarts && watch.restart.silent.has(node.id)) return ["skipped", SILENT];
+  if (restarts !== size.restarts && (isSettled || !watch.restart.hasBegun(node.id))) {
+    const failing = plan.live.flatMap((id) => plan.reports.get(id) ?? []).find((one) => failsToRestart(one, size));
+    return failing === undefined ? ["waiting"] : ["skipped", `its restart waits for that of ${failing.node.name}`];
+  }
+  return [!isSettled || replicas < share ? "starting" : size.isStopped ? "stopped" : "up"];
+}
+
+/** The failing node's own report has more of the reason than the code record. */
+function undoneOf({ code, failure, reports }: Plan): UndoneRelease | null {
+  const node = failure?.node.name ?? code.failure?.node;
+  if (node === undefined) return null;
+  const told = [...reports.values()].find((report) => report.node.name === node)?.holding.attempt;
+  return { release: code.lastNumber, node, reason: told?.release === code.id ? told.reason : code.failure!.reason };
+}
+
+function conflictsOf({ service, code, size }: Plan, { records }: PlanContext): LostChange[] {
+  return ([["code-conflict", code.id], ["size-conflict", size.id]] as const).flatMap(([kind, current]) => {
+    const conflict = records.table.get(kind, service)?.body;
+    return conflict?.winner === current
+      ? [{ node: conflict.node, change: conflict.change, at: new Date(conflict.atMs) }]
+      : [];
+  });
+}
+
+type Facts = Omit<KeptService, "problems" | "notes">;
+
+function problemsOf(
+  { keep, holders, unfit, release, isRollingOut, undone, byHand }: Facts,
+  { shares }: Plan,
+): string[] {
+  if (release === null) {
+    return undone === null || byHand.length > 0
+      ? []
+      : [`no release runs: release ${undone.release} failed on ${undone.node}`];
+  }
+  if (shares.size === 0) return [`no node fits: ${unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ")}`];
+  const lines = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }) => {
+    const because = reason === null ? "" : `: ${reason.split("\n")[0]}`;
+    const old = runs === null || runs === release || up === 0 ? "" : ` and runs release ${runs}`;
+    const then = keep === "every-node" ? "no longer waited for" : "replaced";
+    const replaced = replacedInMs === null ? "and is waited for" : `${then} in ${Math.ceil(replacedInMs / SECOND)} s`;
+    if (state === "missing") return [`${node} is missing, ${replaced}`];
+    if (state === "skipped") return [`${node} is skipped${old}${because}`];
+    if (state === "failed") return [`${node} fails on release ${release}${old}${because}`];
+    const isTold = (state === "waiting" || state === "starting") && (!isRollingOut || reason !== null);
+    return isTold ? [`${node} is ${state}${because}`] : [];
+  });
+  return isRollingOut ? [`release ${release} rolls out`, ...lines] : lines;
+}
+
+function notesOf({ undone, release, conflicts, holders, byHand }: Facts, plan: Plan): string[] {
+  const all = [...plan.reports.values()].sort((one, other) => (one.node.name < other.node.name ? -1 : 1));
+  const unused = all.filter(({ holding }) => !holding.isHeld && holding.hasData).map(({ node }) => node.name);
+  const byHandText = release === null ? "not kept, but still deployed by hand" : "taken over from a deployment by hand";
+  const empty = all.filter(({ node, holding }) => node.isLive && holding.emptyAfter !== "");
+  return [
+    ...(undone === null || (release === null && byHand.length === 0)
+      ? []
+      : [`release ${undone.release} was undone: it failed on ${undone.node}`]),
+    ...conflicts.map(({ node, change }) => `${change} of ${node} lost against a change made at the same time`),
+    ...empty.map(({ node, holding }) => `${node.name} started without the data on ${holding.emptyAfter}`),
+    ...holders.filter(({ state }) => state === "leaving").map(({ node }) => `${node} ends when the others are up`),
+    ...(unused.length === 0 ? [] : [`files in data/ on ${unused.join(", ")} are not in use`]),
+    ...(byHand.length === 0 ? [] : [`${byHandText} on ${byHand.join(", ")}`]),
+  ];
+}
+
+/** No node takes a record of a removed signer, and no deputy has signed it anew. */
+function orphanNotesOf({ service, code }: Plan, { records }: PlanContext): string[] {
+  const signers = (["code", "size"] as const).flatMap((kind) => records.table.get(kind, service)?.writer ?? []);
+  const removed = signers.find((id) => records.writers.get(id)?.isVouched !== true);
+  if (removed === undefined || code.releases.length === 0) return [];
+  return [
+    `${records.nameOf(removed)} has changed it and was removed: new nodes get it after a manager deploys it again`,
+  ];
+}
+
+/** The names of the nodes on which the service was deployed by hand. */
+function takenOverOn({ reports }: Plan): string[] {
+  return [...reports.values()].filter(({ holding }) => holding.isTakenOver).map(({ node }) => node.name).sort();
+}
+
+function byNode(one: { node: string }, other: { node: string }): number {
+  return one.node < other.node ? -1 : Number(one.node > other.node);
+}

@@ -1,0 +1,36 @@
+import { SECOND } from "../../../base/mod.ts";
+import type { Setback } from "./errand.ts";
+import type { Plan } from "./service_plan.ts";
+
+/** While no node runs the service, a node that has failed leaves the lease to the others for this long. */
+const PAUSE_MS = 30 * SECOND;
+
+/**
+ * Remembers that an `exactly-one` service has failed on this node after the node has given the lease up. Another try would
+ * interrupt the instance on another node, so it waits for a new release, a new size, or the end of that instance.
+ */
+export class LeasedFailure {
+  #setback: Setback | undefined;
+  #goal = "";
+  #untilMs = 0;
+
+  /** Notes how the service fares while this node may run it. */
+  note(plan: Plan, setback: Setback | undefined, nowMs: number): void {
+    this.#setback = setback?.state === "failed" ? setback : undefined;
+    [this.#goal, this.#untilMs] = [goalOf(plan), nowMs + PAUSE_MS];
+  }
+
+  /** The failure that a node without the lease still reports. */
+  recall(plan: Plan, nowMs: number): Setback | undefined {
+    const isServed = plan.reports.values().some(({ isFresh, holding }) =>
+      isFresh && holding.hasLease && holding.up > 0
+    );
+    if (isServed) this.#untilMs = nowMs + PAUSE_MS;
+    if (goalOf(plan) !== this.#goal || nowMs >= this.#untilMs) this.#setback = undefined;
+    return this.#setback;
+  }
+}
+
+function goalOf({ releases: [release], size }: Plan): string {
+  return `${release?.id} ${size.id}`;
+}

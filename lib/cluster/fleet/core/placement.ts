@@ -1,0 +1,109 @@
+import type { Spread } from "../../../service/agent_api/mod.ts";
+import type { Move } from "./fleet_records.ts";
+
+/** A node that may get replicas. */
+export interface Candidate {
+  readonly id: string;
+  readonly region: string;
+  readonly zone: string;
+  /** Above 0. */
+  readonly capacity: number;
+}
+
+/** SHA-256 of a text in UTF-8. The result is read at once, so it may be the same array each time. */
+export type Sha256 = (text: string) => Uint8Array;
+
+/** The inputs of placement beside the nodes. */
+export interface PlacementRules {
+  readonly service: string;
+  readonly spread: Spread;
+  /** Nodes that get replicas before all others, in this order. An entry with 0 gives its node the lowest score. */
+  readonly pins: readonly Move[];
+}
+
+interface Tally {
+  count: number;
+}
+
+interface Seat extends Tally {
+  readonly node: Candidate;
+  readonly score: number;
+  readonly region: Tally;
+  readonly zone: Tally;
+}
+
+/**
+ * The nodes of a service's first `count` replicas, one entry for each replica. A smaller count gives a prefix of the result.
+ * Each replica goes to the node with, in this order: the fewest replicas in its region, the fewest in its zone (as `spread`
+ * asks), none itself, the smallest (its replicas + 1) / capacity among nodes that have one, the highest score.
+ *
+ * Only replicas of this service count. A node that leaves therefore changes the place of no other node's first replica.
+ */
+export function place(rules: PlacementRules, nodes: readonly Candidate[], count: number, sha256: Sha256): string[] {
+  const avoided = new Set(rules.pins.filter(({ replicas }) => replicas === 0).map(({ node }) => node));
+  const seats = seatsOf(nodes, (node) => (avoided.has(node.id) ? 0 : scoreOf(rules.service, node, sha256)));
+  const chosen: string[] = [];
+  const give = (seat: Seat): void => {
+    chosen.push(seat.node.id);
+    seat.count++;
+    if (rules.spread === "region") seat.region.count++;
+    if (rules.spread !== "node") seat.zone.count++;
+  };
+  for (const { node, replicas } of rules.pins) {
+    const seat = seats.find((one) => one.node.id === node);
+    while (seat !== undefined && seat.count < replicas && chosen.length < count) give(seat);
+  }
+  while (chosen.length < count && seats.length > 0) {
+    give(seats.reduce((best, seat) => (compareSeats(seat, best) < 0 ? seat : best)));
+  }
+  return chosen;
+}
+
+/**
+ * A node's claim to a service: weighted rendezvous hashing (Schindelhauer and Schomaker, 2005). The chance of having the
+ * highest score is the node's share of all capacity.
+ */
+export function scoreOf(service: string, { id, capacity }: Candidate, sha256: Sha256): number {
+  const hash = sha256(`${service}/${id}`);
+  let bits = 0;
+  for (let index = 0; index < 6; index++) bits = bits * 256 + hash[index]!;
+  const u = Math.max(bits * 32 + (hash[6]! >> 3), 1) / 2 ** 53;
+  return -capacity / naturalLog(u);
+}
+
+/**
+ * ln(x) for 0 < x < 1 from additions, multiplications and divisions, which IEEE 754 defines to the last bit. `Math.log` differs
+ * between C libraries, and two nodes that round differently could choose different holders.
+ */
+export function naturalLog(x: number): number {
+  let [mantissa, halvings] = [x, 0];
+  for (; mantissa < Math.SQRT1_2; halvings++) mantissa *= 2;
+  // ln(m) = 2 (z + z^3/3 + z^5/5 + ...), and |z| < 0.172 makes the terms beyond z^23 vanish.
+  const z = (mantissa - 1) / (mantissa + 1);
+  let sum = 0;
+  for (let power = 23; power >= 1; power -= 2) sum = sum * z * z + 1 / power;
+  return 2 * z * sum - halvings * Math.LN2;
+}
+
+function seatsOf(nodes: readonly Candidate[], score: (node: Candidate) => number): Seat[] {
+  // Zones of one name in two regions are two zones.
+  const regions = new Map<string, Tally & { readonly zones: Map<string, Tally> }>();
+  return nodes.map((node) => {
+    let region = regions.get(node.region);
+    if (region === undefined) regions.set(node.region, region = { count: 0, zones: new Map() });
+    let zone = region.zones.get(node.zone);
+    if (zone === undefined) region.zones.set(node.zone, zone = { count: 0 });
+    return { node, count: 0, score: score(node), region, zone };
+  });
+}
+
+/** Below 0 if `one` gets the next replica before `other`. */
+function compareSeats(one: Seat, other: Seat): number {
+  return one.region.count - other.region.count || one.zone.count - other.zone.count || loadOf(one) - loadOf(other) ||
+    other.score - one.score || (one.node.id < other.node.id ? -1 : 1);
+}
+
+/** Nodes without a replica are all alike here. Else the largest node would get the first replica of every service. */
+function loadOf({ count, node }: Seat): number {
+  return count === 0 ? 0 : (count + 1) / node.capacity;
+}

@@ -1,0 +1,274 @@
+import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
+import { type ByteReader, type ByteWriter, CONTROLS, MalformedError } from "../../../base/mod.ts";
+import type {
+  Attempt,
+  CodeRecord,
+  Conflict,
+  Holding,
+  Lineage,
+  NodeOffer,
+  RecordBody,
+  Release,
+  SizeRecord,
+} from "./fleet_records.ts";
+
+/** Releases that a service remembers, beside one that is on trial. */
+export const RELEASES_KEPT = 5;
+/** The bounds below let the longest record of each kind fit into a broadcast. */
+export const MOVES_MAX = 9;
+export const POLICY_BYTES_MAX = 200;
+export const NOTE_BYTES_MAX = 200;
+export const FAILURE_BYTES_MAX = 95;
+export const REASON_BYTES_MAX = 560;
+export const MANAGERS_BYTES_MAX = 360;
+/** Replicas of one service in the whole cluster. */
+export const REPLICAS_MAX = 1000;
+
+const WORD_BYTES_MAX = 128;
+const LIST_MAX = 255;
+const NONE_16 = 0xffff;
+const NONE_32 = 0xffff_ffff;
+
+/**
+ * The position in each list is the number on the wire. A later phase of one version replaces an earlier one. "done" replaces
+ * "undone", because a node that was cut off may fail on a release long after the others have finished it.
+ */
+const PHASES = ["rolling", "undone", "done", "removed"] as const;
+const SPREADS: readonly Spread[] = ["node", "zone", "region"];
+const MODES = ["number", "every-node", "exactly-one"] as const;
+const ATTEMPTS = ["none", "starting", "standby", "skipped", "failed"] as const;
+
+const CONTROL_PATTERN = new RegExp(`[${CONTROLS}]`, "gu");
+const ENCODER = new TextEncoder();
+const DECODER = new TextDecoder();
+
+/** Writes the fields of a body. Texts that are too long are cut. */
+export function writeBody(writer: ByteWriter, body: RecordBody): void {
+  switch (body.kind) {
+    case "code":
+      return writeCode(writer, body);
+    case "size":
+      return writeSize(writer, body);
+    case "node":
+      return writeOffer(writer, body);
+    case "holding":
+      return writeHolding(writer, body);
+    case "note":
+      return writeBytes(writer, body.bytes);
+    case "code-conflict":
+    case "size-conflict":
+      writer.hex(body.winner).ascii(body.node).ascii(body.change).uint48(body.atMs);
+  }
+}
+
+/** Reads the fields of a body. A later version may append more, which are passed over. Throws `MalformedError`. */
+export function readBody(reader: ByteReader, kind: RecordBody["kind"]): RecordBody {
+  switch (kind) {
+    case "code":
+      return readCode(reader);
+    case "size":
+      return readSize(reader);
+    case "node":
+      return readOffer(reader);
+    case "holding":
+      return readHolding(reader);
+    case "note":
+      return { kind, bytes: readBytes(reader, NOTE_BYTES_MAX) };
+    case "code-conflict":
+    case "size-conflict":
+      return readConflict(reader, kind);
+  }
+}
+
+function writeCode(writer: ByteWriter, code: CodeRecord): void {
+  writeLineage(writer, code);
+  writer.uint8(PHASES.indexOf(code.phase)).uint32(code.lastNumber).uint32(code.observeMs).uint8(code.releases.length);
+  for (const release of code.releases) {
+    writer.hex(release.id).uint32(release.number).hex(release.package).hex(release.species).uint32(release.again);
+    writer.uint48(release.createdAtMs).uint8(Number(release.settings !== undefined)).hex(release.settings ?? "");
+  }
+  if (code.failure !== undefined) writeText(writer.ascii(code.failure.node), code.failure.reason, FAILURE_BYTES_MAX);
+}
+
+function readCode(reader: ByteReader): CodeRecord {
+  const lineage = readLineage(reader);
+  const phase = readChoice(reader, PHASES, "the phase");
+  const [lastNumber, observeMs] = [reader.uint32("the last number"), reader.uint32("the time of observation")];
+  const releases = readList(reader, RELEASES_KEPT + 1, (): Release => ({
+    id: reader.hex(8, "a release's id"),
+    number: reader.uint32("a release's number"),
+    package: reader.hex(32, "a package"),
+    species: reader.hex(8, "a species"),
+    again: reader.uint32("a release's origin"),
+    createdAtMs: reader.uint48("a release's time"),
+    settings: reader.uint8("whether there are settings") === 0 ? undefined : reader.hex(32, "the settings"),
+  }));
+  if (phase === "rolling" && releases.length === 0) throw new MalformedError("a roll-out has no release");
+  const failure = phase === "undone" ? { node: readWord(reader), reason: readText(reader) } : undefined;
+  return { kind: "code", ...lineage, phase, releases, lastNumber, observeMs, failure };
+}
+
+function writeSize(writer: ByteWriter, size: SizeRecord): void {
+  const { keep, replaceAfterMs } = size;
+  writeLineage(writer, size);
+  writer.uint8(typeof keep === "number" ? 0 : MODES.indexOf(keep)).uint16(typeof keep === "number" ? keep : 0);
+  writeWords(writer.uint8(SPREADS.indexOf(size.spread)), size.where);
+  writer.uint32(Math.min(replaceAfterMs, NONE_32)).uint8(size.moves.length);
+  for (const { node, replicas } of size.moves) writer.hex(node).uint16(replicas);
+  writer.uint16(size.minReplicas ?? NONE_16).uint16(size.maxReplicas ?? NONE_16).uint32(size.idleMs ?? NONE_32);
+  writeBytes(writer.uint8(bitsOf([size.isStopped, size.isFixed])).uint32(size.restarts), size.policy);
+}
+
+function readSize(reader: ByteReader): SizeRecord {
+  const lineage = readLineage(reader);
+  const [mode, count] = [readChoice(reader, MODES, "the mode"), readCount(reader) ?? 0];
+  const keep: Keep = mode === "number" ? count : mode;
+  const spread = readChoice(reader, SPREADS, "the spread");
+  const where = readList(reader, LIST_MAX, () => readWord(reader));
+  const replaceAfterMs = readDuration(reader) ?? Infinity;
+  const moves = readList(
+    reader,
+    MOVES_MAX,
+    () => ({ node: reader.hex(16, "a node"), replicas: readCount(reader) ?? 0 }),
+  );
+  const limits = { minReplicas: readCount(reader), maxReplicas: readCount(reader), idleMs: readDuration(reader) };
+  const flags = readFlags(reader, ["isStopped", "isFixed"]);
+  const rest = { restarts: reader.uint32("the restarts"), policy: readBytes(reader, POLICY_BYTES_MAX) };
+  return { kind: "size", ...lineage, keep, spread, where, replaceAfterMs, moves, ...limits, ...flags, ...rest };
+}
+
+/** The capacity travels in thousandths, so that every node computes with the same number. */
+function writeOffer(writer: ByteWriter, offer: NodeOffer): void {
+  const thousandths = Math.min(Math.max(Math.round(offer.capacity * 1000), Math.sign(offer.capacity)), NONE_32);
+  writer.ascii(offer.region).ascii(offer.zone).ascii(offer.preset).uint32(thousandths).uint8(bitsOf([offer.isDrained]));
+  writeWords(writer, Object.entries(offer.labels).map(([key, value]) => `${key}=${value}`).sort());
+  writeWords(writer, offer.managers);
+  writeBytes(writer, offer.sealKey);
+}
+
+function readOffer(reader: ByteReader): NodeOffer {
+  const place = { region: readWord(reader), zone: readWord(reader), preset: readWord(reader) };
+  const capacity = reader.uint32("the capacity") / 1000;
+  const flags = readFlags(reader, ["isDrained"]);
+  const pairs = readList(reader, LIST_MAX, () => readWord(reader).split("="));
+  const labels = Object.fromEntries(pairs.map(([key = "", value = ""]) => [key, value]));
+  const managers = readList(reader, LIST_MAX, () => readWord(reader));
+  return { kind: "node", ...place, capacity, ...flags, labels, managers, sealKey: readBytes(reader, 32) };
+}
+
+const HOLDING_FLAGS = ["isHeld", "isSettled", "isLeaving", "hasLease", "hasData", "isTakenOver", "isBack"] as const;
+
+function writeHolding(writer: ByteWriter, holding: Holding): void {
+  const { attempt } = holding;
+  writer.uint8(bitsOf(HOLDING_FLAGS.map((flag) => holding[flag]))).hex(holding.release).uint32(holding.number);
+  writer.hex(holding.size).uint32(holding.restarts).uint16(holding.share).uint16(holding.replicas).uint16(holding.up);
+  writer.uint48(holding.sinceMs).ascii(holding.emptyAfter).uint8(ATTEMPTS.indexOf(attempt?.state ?? "none"));
+  if (attempt !== undefined) writeText(writer.hex(attempt.release), attempt.reason, REASON_BYTES_MAX);
+}
+
+function readHolding(reader: ByteReader): Holding {
+  return {
+    kind: "holding",
+    ...readFlags(reader, HOLDING_FLAGS),
+    release: reader.hex(8, "the release"),
+    number: reader.uint32("its number"),
+    size: reader.hex(8, "the size"),
+    restarts: reader.uint32("the restarts"),
+    share: reader.uint16("the share"),
+    replicas: reader.uint16("the replicas"),
+    up: reader.uint16("the instances"),
+    sinceMs: reader.uint48("the beginning"),
+    emptyAfter: readWord(reader),
+    attempt: readAttempt(reader),
+  };
+}
+
+function readAttempt(reader: ByteReader): Attempt | undefined {
+  const state = readChoice(reader, ATTEMPTS, "the attempt");
+  return state === "none" ? undefined : { state, release: reader.hex(8, "a release"), reason: readText(reader) };
+}
+
+function readConflict(reader: ByteReader, kind: Conflict["kind"]): Conflict {
+  const winner = reader.hex(8, "the winner");
+  return { kind, winner, node: readWord(reader), change: readWord(reader), atMs: reader.uint48("the time") };
+}
+
+function writeLineage(writer: ByteWriter, { id, parent, generation }: Lineage): void {
+  writer.hex(id).hex(parent).uint32(generation);
+}
+
+function readLineage(reader: ByteReader): Lineage {
+  return {
+    id: reader.hex(8, "the id"),
+    parent: reader.hex(8, "the parent"),
+    generation: reader.uint32("the generation"),
+  };
+}
+
+function bitsOf(flags: readonly boolean[]): number {
+  return flags.reduce((bits, isSet, index) => bits | (Number(isSet) << index), 0);
+}
+
+function readFlags<Name extends string>(reader: ByteReader, names: readonly Name[]): Record<Name, boolean> {
+  const bits = reader.uint8("the flags");
+  return Object.fromEntries(names.map((name, index) => [name, (bits >> index & 1) === 1])) as Record<Name, boolean>;
+}
+
+function readChoice<T>(reader: ByteReader, choices: readonly T[], what: string): T {
+  const choice = choices[reader.uint8(what)];
+  if (choice === undefined) throw new MalformedError(`${what} is unknown`);
+  return choice;
+}
+
+function readCount(reader: ByteReader): number | undefined {
+  const count = reader.uint16("a number of replicas");
+  if (count === NONE_16) return undefined;
+  if (count > REPLICAS_MAX) throw new MalformedError(`${count} replicas, expected at most ${REPLICAS_MAX}`);
+  return count;
+}
+
+function readDuration(reader: ByteReader): number | undefined {
+  const durationMs = reader.uint32("a duration");
+  return durationMs === NONE_32 ? undefined : durationMs;
+}
+
+function readList<T>(reader: ByteReader, countMax: number, read: () => T): T[] {
+  const length = reader.uint8("the length of a list");
+  if (length > countMax) throw new MalformedError(`a list has ${length} items, expected at most ${countMax}`);
+  return Array.from({ length }, read);
+}
+
+function writeWords(writer: ByteWriter, words: readonly string[]): void {
+  writer.uint8(words.length);
+  for (const word of words) writer.ascii(word);
+}
+
+function readWord(reader: ByteReader): string {
+  return reader.ascii(WORD_BYTES_MAX, "a word");
+}
+
+function writeBytes(writer: ByteWriter, bytes: Uint8Array): void {
+  writer.uint8(bytes.length).raw(bytes);
+}
+
+function readBytes(reader: ByteReader, bytesMax: number): Uint8Array {
+  const length = reader.uint8("a length");
+  if (length > bytesMax) throw new MalformedError(`a field has ${length} bytes, expected at most ${bytesMax}`);
+  return reader.view(length, "a field");
+}
+
+/** Cuts between characters. Control characters become spaces first, so that the text reads back as it was written. */
+function writeText(writer: ByteWriter, text: string, bytesMax: number): void {
+  const bytes = new Uint8Array(bytesMax);
+  const { written } = ENCODER.encodeInto(printable(text), bytes);
+  writer.uint16(written).raw(bytes.subarray(0, written));
+}
+
+function readText(reader: ByteReader): string {
+  return printable(DECODER.decode(reader.view(reader.uint16("the length of a text"), "a text")));
+}
+
+/** A reason ends up in other nodes' terminals. */
+function printable(text: string): string {
+  return text.replace(CONTROL_PATTERN, (control) => (control === "\n" ? control : " "));
+}

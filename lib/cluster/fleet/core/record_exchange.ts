@@ -1,0 +1,134 @@
+/**
+ * Anti-entropy between two nodes. The caller sends the sums of its buckets, and gets the fingerprints of the buckets that
+ * differ. Then it trades in batches: it sends records that the other node lacks, and names those that it lacks itself.
+ */
+import { ByteReader, ByteWriter, KIB, MalformedError } from "../../../base/mod.ts";
+import type { Signed } from "./fleet_records.ts";
+import type { RecordKeeper } from "./record_keeper.ts";
+import { BUCKETS } from "./record_table.ts";
+import { SUBJECT_BYTES_MAX } from "./signed_record.ts";
+
+/** Records in one message: their signatures are checked within 5 ms. */
+export const BATCH_RECORDS_MAX = 64;
+/** Fingerprints in one answer, which has 2 MiB at most. The buckets beyond them are left to the next exchange. */
+const FINGERPRINTS_MAX = 250_000;
+/** A record that is longer than allowed is still read, to be counted. */
+const ITEM_BYTES_MAX = 16 * KIB;
+
+const Ask = { COMPARE: 1, TRADE: 2 } as const;
+
+/** Takes the records of one message. */
+export type TakeRecords = (records: readonly Uint8Array[]) => void;
+
+/** The node that answers. */
+export interface Answerer {
+  readonly records: RecordKeeper;
+  readonly take: TakeRecords;
+  /** Whether it has just started, and may know old records only. */
+  readonly isListening: boolean;
+  /** Brings its holding of a service up to date. */
+  lookAt(service: string): void;
+}
+
+/** Answers one request. Throws `MalformedError`. */
+export function answerExchange(request: Uint8Array, answerer: Answerer): Uint8Array {
+  const { records, take } = answerer;
+  const reader = new ByteReader(request);
+  const ask = reader.uint8("the kind of request");
+  if (ask === Ask.COMPARE) return differences(reader, answerer);
+  if (ask !== Ask.TRADE) throw new MalformedError("the kind of request is unknown");
+  // Looked up first: the caller's records may replace them, and the caller has to see a loser to name a conflict.
+  const wanted = readList(reader, BATCH_RECORDS_MAX, () => records.table.find(reader.uint48("a fingerprint")));
+  readBatch(reader, records, take);
+  return writeBatch(new ByteWriter(KIB), wanted.filter((record) => record !== undefined), records).finish();
+}
+
+/** The caller's side of one exchange. */
+export class RecordExchange {
+  /** Whether the other node may know old records only. */
+  isPeerListening = false;
+  #wanted: number[] | undefined;
+  #offered: Signed[] = [];
+
+  constructor(private readonly records: RecordKeeper, private readonly take: TakeRecords) {}
+
+  /** The first request. The other node looks at `service` before it compares. */
+  begin(service = ""): Uint8Array {
+    const writer = new ByteWriter(KIB).uint8(Ask.COMPARE);
+    for (const sum of this.records.table.sums) writer.uint48(sum);
+    return writer.ascii(service).finish();
+  }
+
+  /** Takes an answer. Returns the next request, or undefined when all is said. Throws `MalformedError`. */
+  next(answer: Uint8Array): Uint8Array | undefined {
+    const reader = new ByteReader(answer);
+    if (this.#wanted === undefined) this.#wanted = this.#compare(reader);
+    else readBatch(reader, this.records, this.take);
+    const wanted = this.#wanted.splice(0, BATCH_RECORDS_MAX);
+    const offered = this.#offered.splice(0, BATCH_RECORDS_MAX);
+    if (wanted.length + offered.length === 0) return undefined;
+    const writer = new ByteWriter(KIB).uint8(Ask.TRADE).uint32(wanted.length);
+    for (const fingerprint of wanted) writer.uint48(fingerprint);
+    return writeBatch(writer, offered, this.records).finish();
+  }
+
+  #compare(reader: ByteReader): number[] {
+    const { table } = this.records;
+    this.isPeerListening = reader.uint8("whether it listens") !== 0;
+    const buckets = new Set(readList(reader, BUCKETS, () => reader.uint8("a bucket")));
+    const theirs = new Set(readList(reader, FINGERPRINTS_MAX, () => reader.uint48("a fingerprint")));
+    for (const bucket of buckets) {
+      for (const [fingerprint, record] of table.bucket(bucket)) {
+        if (!theirs.has(fingerprint)) this.#offered.push(record);
+      }
+    }
+    return [...theirs].filter((fingerprint) => table.find(fingerprint) === undefined);
+  }
+}
+
+/** Holdings come last: a starting node with little time needs the releases most. */
+function differences(reader: ByteReader, { records: { table }, isListening, lookAt }: Answerer): Uint8Array {
+  const sums = Array.from({ length: BUCKETS }, () => reader.uint48("a sum"));
+  lookAt(reader.ascii(SUBJECT_BYTES_MAX, "a service"));
+  const buckets: number[] = [];
+  const [first, last]: [number[], number[]] = [[], []];
+  for (let index = 0; index < BUCKETS; index++) {
+    if (sums[index] === table.sums[index]) continue;
+    const bucket = table.bucket(index);
+    if (first.length + last.length + bucket.size > FINGERPRINTS_MAX) break;
+    buckets.push(index);
+    for (const [fingerprint, { body }] of bucket) (body.kind === "holding" ? last : first).push(fingerprint);
+  }
+  const writer = new ByteWriter(KIB).uint8(Number(isListening)).uint32(buckets.length).raw(Uint8Array.from(buckets));
+  writer.uint32(first.length + last.length);
+  for (const fingerprint of first.concat(last)) writer.uint48(fingerprint);
+  return writer.finish();
+}
+
+/** The certificates of the writers, then the records. The other node would refuse the rest in every exchange anew. */
+function writeBatch(writer: ByteWriter, asked: readonly Signed[], records: RecordKeeper): ByteWriter {
+  const batch = asked.filter((record) => records.canTravel(record));
+  const certificates = [...new Set(batch.map((record) => record.writer))]
+    .flatMap((node) => records.writers.get(node) ?? []);
+  writer.uint32(certificates.length);
+  for (const { id, certificate } of certificates) writer.hex(id).block(certificate);
+  writer.uint32(batch.length);
+  for (const { bytes } of batch) writer.block(bytes);
+  return writer;
+}
+
+function readBatch(reader: ByteReader, { writers }: RecordKeeper, take: TakeRecords): void {
+  readList(reader, BATCH_RECORDS_MAX, () => {
+    const [node, certificate] = [reader.hex(16, "a writer"), reader.block(ITEM_BYTES_MAX, "a certificate")];
+    const known = writers.get(node)?.certificate;
+    const isKnown = known?.length === certificate.length && known.every((byte, index) => byte === certificate[index]);
+    if (!isKnown) writers.offer(Uint8Array.from(certificate));
+  });
+  take(readList(reader, BATCH_RECORDS_MAX, () => reader.block(ITEM_BYTES_MAX, "a record")));
+}
+
+function readList<T>(reader: ByteReader, countMax: number, read: () => T): T[] {
+  const length = reader.uint32("the length of a list");
+  if (length > countMax) throw new MalformedError(`a list has ${length} items, expected at most ${countMax}`);
+  return Array.from({ length }, read);
+}

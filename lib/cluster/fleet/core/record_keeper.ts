@@ -1,0 +1,188 @@
+import type { RecordRefusals } from "../../../service/agent_api/mod.ts";
+import { assert, DAY, ifWellFormed, MINUTE } from "../../../base/mod.ts";
+import { conflictOf } from "./conflicts.ts";
+import type { RecordBody, Signed } from "./fleet_records.ts";
+import { RecordTable } from "./record_table.ts";
+import {
+  compareRecords,
+  type Draft,
+  hasAuthor,
+  isPersonal,
+  isSigned,
+  readRecord,
+  RECORD_BYTES_MAX,
+  signRecord,
+} from "./signed_record.ts";
+import { type FleetKeys, WriterBook } from "./writer_book.ts";
+
+/** Longer than a certificate lives: a node that has missed a deletion cannot come back after it is forgotten. */
+export const DELETION_KEPT_MS = 91 * DAY;
+/** A node writes its own records again after this time, so that only those of nodes that are gone expire. */
+export const REFRESH_MS = 30 * DAY;
+/** A node corrects an old holding of its own whenever that comes back, so its end need not be remembered for long. */
+const GIVEN_UP_KEPT_MS = 1 * DAY;
+/** As much as the clocks of two members may differ. A record from further ahead would win against every honest change. */
+export const FUTURE_MS_MAX = 10 * MINUTE;
+/** No member takes a record from this far ahead of another member's clock: it was written while a clock was wrong. */
+const MISDATED_MS = 2 * FUTURE_MS_MAX;
+/** Records of one writer: several for each of the most services that a cluster keeps. */
+export const WRITER_RECORDS_MAX = 10_000;
+
+/** One entry of the file in which a node keeps its records. */
+export interface StoredEntry {
+  readonly kind: "record" | "certificate";
+  readonly bytes: Uint8Array;
+}
+
+/** The surroundings of a `RecordKeeper`. */
+export interface RecordKeeperOptions {
+  readonly keys: FleetKeys;
+  wallMs(): number;
+  store(entry: StoredEntry): void;
+  /** A record has come or gone. `replaced` is the one that had its key. */
+  onChange(record: Signed, replaced?: Signed): void;
+  /** This node has written a record. */
+  onWritten(record: Signed): void;
+}
+
+/** The result of `take`: the record if it is news, "known" if it is not, else why it is refused. */
+export type Intake = Signed | "known" | keyof RecordRefusals;
+
+/** This node's copy of the cluster's records: checks those that come, signs its own, and forgets those that have expired. */
+export class RecordKeeper {
+  readonly table = new RecordTable();
+  readonly writers: WriterBook;
+  readonly refused: RecordRefusals = { malformed: 0, oversized: 0, forged: 0, future: 0, stranger: 0, surplus: 0 };
+
+  /** The signatures of `stored` were checked when they came. */
+  constructor(private readonly options: RecordKeeperOptions, stored: readonly StoredEntry[]) {
+    this.writers = new WriterBook(options.keys, (bytes) => options.store({ kind: "certificate", bytes }));
+    for (const { kind, bytes } of stored) {
+      if (kind === "certificate") this.writers.restore(bytes);
+      const record = kind === "record" ? ifWellFormed(() => readRecord(bytes)) : undefined;
+      if (record === undefined) continue;
+      // The clock steps back this far only where a record has replaced a misdated one.
+      const isRedated = (this.#held(record)?.clock ?? 0) - record.clock > MISDATED_MS - FUTURE_MS_MAX;
+      if (isRedated || this.#isNews(record)) this.table.put(record);
+    }
+  }
+
+  /** Everything that a new file has to hold. */
+  *entries(): Iterable<StoredEntry> {
+    for (const { certificate } of this.writers.all()) yield { kind: "certificate", bytes: certificate };
+    for (const { body, bytes } of this.table.all()) if (body.kind !== "note") yield { kind: "record", bytes };
+  }
+
+  nameOf(node: string): string {
+    return this.writers.get(node)?.name ?? node.slice(0, 8);
+  }
+
+  /** Whether a record is so far ahead that no member takes it. Any record with a sound clock replaces it. */
+  isMisdated({ clock }: Signed): boolean {
+    return clock > this.options.wallMs() + MISDATED_MS;
+  }
+
+  /** Whether a node that lacks a record would take it. */
+  canTravel(record: Signed): boolean {
+    return this.writers.get(record.writer)?.isVouched === true && !this.isMisdated(record);
+  }
+
+  /** Checks a record from another node, and keeps it if it is news. The caller counts a refusal. */
+  take(bytes: Uint8Array): Intake {
+    if (bytes.length > RECORD_BYTES_MAX) return "oversized";
+    const record = ifWellFormed(() => readRecord(Uint8Array.from(bytes)));
+    if (record === undefined) return "malformed";
+    if (!this.#isNews(record) || this.#hasExpired(record)) return "known";
+    if (record.clock > this.options.wallMs() + FUTURE_MS_MAX) return "future";
+    const writer = this.writers.get(record.writer);
+    if (writer?.isVouched !== true || record.clock > writer.notAfterMs + FUTURE_MS_MAX) return "stranger";
+    if (!isSigned(record, writer.verify)) return "forged";
+    const before = this.#held(record);
+    if (before === undefined && this.table.countOf(record.writer) >= WRITER_RECORDS_MAX) return "surplus";
+    this.#put(record);
+    const conflict = before && conflictOf(before, record, this.nameOf(before.writer));
+    if (conflict !== undefined && this.table.get(conflict.kind, record.subject)?.body.winner !== conflict.winner) {
+      this.write(record.subject, conflict);
+    }
+    return record;
+  }
+
+  /** Signs a record that replaces the one with its key. It has no effect before `publish`. */
+  draft<Body extends RecordBody>(subject: string, body: Body, clockMin = 0): Signed<Body> {
+    const { keys, wallMs } = this.options;
+    const before = this.table.get(body.kind, subject, keys.self);
+    const next = before === undefined || this.isMisdated(before) ? 0 : before.clock + 1;
+    const clock = Math.max(Math.floor(wallMs()), next, Math.ceil(clockMin));
+    const author = hasAuthor(body.kind) ? { id: keys.self, name: this.nameOf(keys.self) } : undefined;
+    return this.#sign({ subject, clock, author, body, endorsements: 0, writer: keys.self });
+  }
+
+  /** Makes a record of this node count, unless a later one has come since it was drafted. */
+  publish(record: Signed): void {
+    if (!this.#isNews(record)) return;
+    // The own certificate is stored with the first own record.
+    this.writers.get(record.writer);
+    this.#put(record);
+    this.options.onWritten(record);
+  }
+
+  write(subject: string, body: RecordBody, clockMin = 0): void {
+    this.publish(this.draft(subject, body, clockMin));
+  }
+
+  /** Signs a version anew, as it is or in a later phase. Its author and clock stay, so it wins against no other version. */
+  endorse(record: Signed, body: RecordBody = record.body): void {
+    const endorsements = Math.min(record.endorsements + 1, 255);
+    this.publish(this.#sign({ ...record, body, endorsements, writer: this.options.keys.self }));
+  }
+
+  /** Forgets records that have expired, the own records of removed nodes, and certificates that sign nothing. */
+  sweep(): void {
+    for (const record of [...this.table.all()]) {
+      const isDisowned = isPersonal(record.body.kind) && this.writers.get(record.writer)?.isVouched !== true;
+      if (isDisowned || this.#hasExpired(record) || this.#isOrphan(record)) this.drop(record);
+    }
+    for (const { id } of [...this.writers.all()]) if (this.table.countOf(id) === 0) this.writers.forget(id);
+  }
+
+  drop(record: Signed): void {
+    this.table.delete(record);
+    this.options.onChange(record);
+  }
+
+  #sign<Body extends RecordBody>(draft: Draft<Body>): Signed<Body> {
+    const bytes = signRecord(draft, (content) => this.options.keys.sign(content));
+    assert(bytes.length <= RECORD_BYTES_MAX, `a ${draft.body.kind} record fits into a broadcast`);
+    // This node goes by the same rounded numbers and cut texts as the others.
+    return readRecord(bytes) as Signed<Body>;
+  }
+
+  #put(record: Signed): void {
+    const replaced = this.#held(record);
+    this.table.put(record);
+    if (record.body.kind !== "note") this.options.store({ kind: "record", bytes: record.bytes });
+    this.options.onChange(record, replaced);
+  }
+
+  #held({ body, subject, writer }: Signed): Signed | undefined {
+    return this.table.get(body.kind, subject, writer);
+  }
+
+  #isNews(record: Signed): boolean {
+    const held = this.#held(record);
+    if (held === undefined || compareRecords(record, held) > 0) return true;
+    return this.isMisdated(held) && record.clock <= this.options.wallMs() + FUTURE_MS_MAX;
+  }
+
+  #hasExpired({ body, clock }: Signed): boolean {
+    const isLasting = body.kind === "size" || (body.kind === "code" && body.phase !== "removed");
+    const keptMs = body.kind === "holding" && !body.isHeld ? GIVEN_UP_KEPT_MS : DELETION_KEPT_MS;
+    return !isLasting && this.options.wallMs() - clock > keptMs;
+  }
+
+  /** A size ends with the deletion of its service. */
+  #isOrphan({ body, subject, clock }: Signed): boolean {
+    const isOld = this.options.wallMs() - clock > DELETION_KEPT_MS;
+    return body.kind === "size" && isOld && this.table.get("code", subject) === undefined;
+  }
+}

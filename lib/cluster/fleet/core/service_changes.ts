@@ -1,0 +1,275 @@
+import type { UnfitNode } from "../../../service/agent_api/mod.ts";
+import { CellError, didYouMean, unmetCondition } from "../../../base/mod.ts";
+import type { FleetCore } from "./fleet_core.ts";
+import type { CodeRecord, NodeOffer, Release, SizeRecord, VersionId } from "./fleet_records.ts";
+import { holdersOf } from "./authorship.ts";
+import { unfitOf } from "./kept_report.ts";
+import { MOVES_MAX } from "./record_bodies.ts";
+import { obeys, obeysAll, unfitness } from "./fleet_roster.ts";
+import {
+  DEFAULT_SIZING,
+  movesAfter,
+  nextCode,
+  nextSize,
+  removedCode,
+  type Sizing,
+  withoutRepeats,
+} from "./service_edits.ts";
+import { nodesWithData, type Plan, planOf, type Report, wishesOf } from "./service_plan.ts";
+import { isSameBody } from "./signed_record.ts";
+import { SILENCE_MS_MAX } from "./waves.ts";
+
+/** Services that one cluster keeps. */
+export const KEPT_SERVICES_MAX = 1000;
+
+/** The records that a command comes to. The size stands first: a release is never seen without the size that came with it. */
+export type Change = readonly (SizeRecord | CodeRecord)[];
+
+/** The code of a new release. */
+export type Wish = Pick<Release, "package" | "species" | "settings">;
+
+/** Turns commands into records, or refuses them with the reason of each node. It changes nothing itself. */
+export class ServiceChanges {
+  constructor(
+    private readonly core: FleetCore,
+    private readonly newId: () => VersionId,
+    private readonly wallMs: () => number,
+  ) {}
+
+  /**
+   * The plan of a kept service that this node may build on; undefined for any other name. Signing a change would vouch for the
+   * rest of the record, so the records of a writer that this node does not obey count as none.
+   */
+  current(service: string): Plan | undefined {
+    const plan = this.core.plan(service);
+    const isObeyed = plan?.authors.every((author) => obeys(this.core.self, author));
+    return isObeyed && plan!.code.phase !== "removed" ? plan : undefined;
+  }
+
+  /** As `current`. Throws NOT_FOUND with near names. */
+  require(service: string): Plan {
+    const plan = this.current(service);
+    if (plan !== undefined) return plan;
+    const others = this.#keptNames();
+    const why = others.includes(service)
+      ? `${service} was last changed on a node that is not among this node's managers. Change it there, or take it back with cell deploy FILE --keep COUNT.`
+      : `the cluster keeps no service named ${service}.${didYouMean(service, others)}`;
+    throw new CellError("NOT_FOUND", why, { data: { started: false } });
+  }
+
+  /** The settings of a service after a change. Other conditions or another spread end the moves. */
+  sizing(service: string, change: Partial<Sizing>): Sizing {
+    const before = this.current(service)?.size ?? DEFAULT_SIZING;
+    const after = { ...before, ...change };
+    const isPlacedAlike = after.spread === before.spread && after.where.join() === before.where.join();
+    return isPlacedAlike ? after : { ...after, moves: [] };
+  }
+
+  /**
+   * Throws FAILED_PRECONDITION unless a live node fits, and RESOURCE_EXHAUSTED for one service too many. A service that
+   * stays where it is may be changed while its nodes are off: they must not come back with a leaked secret.
+   */
+  assertRoom(service: string, sizing: Sizing): void {
+    const { context, self } = this.core;
+    if (this.current(service) === undefined && this.#keptNames().length >= KEPT_SERVICES_MAX) {
+      throw new CellError("RESOURCE_EXHAUSTED", `keeping ${service}: the cluster keeps ${KEPT_SERVICES_MAX} already`);
+    }
+    this.#assertObeyed(service);
+    const isAwaited = ({ node, holding }: Report): boolean =>
+      holding.isHeld && unfitness(node, sizing.where, [self]) === undefined;
+    if (this.current(service)?.reports.values().some(isAwaited)) return;
+    const unfit = unfitOf({ size: nextSize(undefined, sizing, this.newId()), authors: [self] }, context);
+    if (unfit.length === context.roster.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
+  }
+
+  /** Throws FAILED_PRECONDITION if new conditions take a service off a node with its data. `hasDataHere` counts for this node. */
+  assertDataStays(service: string, { where }: Sizing, hasDataHere: boolean): void {
+    const plan = this.current(service);
+    const isKept = plan !== undefined && plan.releases.length > 0;
+    const names = [...(plan === undefined ? [] : nodesWithData(plan)), ...(hasDataHere ? [this.core.self] : [])]
+      .filter(({ labels }) => !isKept || unmetCondition(plan.size.where, labels) === undefined)
+      .filter(({ labels }) => unmetCondition(where, labels) !== undefined).map(({ name }) => name);
+    if (names.length === 0) return;
+    throw refusal(`keeping ${service}: --where takes it off ${[...new Set(names)].sort().join(", ")}: ${DATA_STAYS}`);
+  }
+
+  /** No record if the settings are as they were, and their record reaches all nodes. */
+  resize(service: string, sizing: Sizing): Change {
+    this.#assertObeyed(service);
+    const { records } = this.core;
+    const before = records.table.get("size", service);
+    const size = this.current(service)?.size;
+    const isSame = size !== undefined && records.canTravel(before!) && isSameBody(size, { ...size, ...sizing });
+    return isSame ? [] : [nextSize(before?.body, sizing, this.newId())];
+  }
+
+  /**
+   * A release that rolls out in waves. It takes the place of one that is still on trial. `again` is the number of a release
+   * from which it differs in secrets only.
+   */
+  release(service: string, wish: Wish, observeMs: number, again = 0): CodeRecord {
+    return this.#code(service, wish, again, observeMs);
+  }
+
+  /** The records of a new release with these settings. A stopped service stays stopped if the release fails. */
+  publish(service: string, sizing: Sizing, code: CodeRecord): Change {
+    const plan = this.current(service);
+    if (plan === undefined || plan.releases.length === 0 || sizing.isStopped) {
+      return [...this.resize(service, sizing), code];
+    }
+    const { size, trial, releases } = plan;
+    if (code.phase === "rolling" && (size.isStopped || size.id === trial?.id)) {
+      return [nextSize(size, { ...sizing, isStopped: true }, code.id), code];
+    }
+    // The stop would count again once the release that has ended it is forgotten.
+    const hasEndedStop = releases.some(({ id }) => id === size.id);
+    return [...hasEndedStop ? [nextSize(size, sizing, this.newId())] : this.resize(service, sizing), code];
+  }
+
+  /** The release that a rollback brings back. Throws NOT_FOUND with the numbers that there are. */
+  earlier(service: string, to: number | undefined): Release {
+    const { releases } = this.require(service);
+    const found = to === undefined
+      ? withoutRepeats(releases)[1]
+      : releases.find(({ number }) => number === to) ?? releases.find(({ again }) => again === to);
+    if (found !== undefined) return found;
+    const numbers = releases.map(({ number }) => number).join(", ");
+    const which = releases.length === 1 ? "only release" : "the releases";
+    const known = releases.length === 0 ? "It has no release." : `The cluster remembers ${which} ${numbers}.`;
+    const missing = to === undefined
+      ? "no release before the one that runs, with other code or variables"
+      : `no release ${to}`;
+    throw new CellError("NOT_FOUND", `rolling ${service} back: there is ${missing}. ${known}`, {
+      data: { started: false },
+    });
+  }
+
+  /** An earlier release under a new number, for all nodes at once. */
+  rollback(service: string, earlier: Release, settings: string | undefined): CodeRecord {
+    return this.#code(service, { ...earlier, settings }, earlier.number, undefined);
+  }
+
+  remove(service: string): Change {
+    const { code } = this.require(service);
+    this.#assertObeyed(service);
+    return [removedCode(code, this.newId())];
+  }
+
+  /** Throws FAILED_PRECONDITION unless `from` has replicas, `to` fits, and no data stays behind unasked. */
+  move(service: string, from: string, to: string, leavesData: boolean): Change {
+    const plan = this.require(service);
+    const { context, self } = this.core;
+    const [source, target] = [context.roster.get(from), context.roster.get(to)];
+    const refuse = (why: string): never => {
+      throw refusal(`moving ${service} from ${source?.name ?? from} to ${target?.name ?? to}: ${why}`);
+    };
+    if (plan.size.keep === "every-node") refuse("it runs on every node. cell drain takes it off one");
+    if (from === to) refuse("these are the same node");
+    if (!plan.ownShares.has(from)) {
+      const names = [...plan.ownShares.keys()].map((id) => context.roster.get(id)!.name).sort();
+      refuse(`it has no replica there. ${names.length === 0 ? "It runs nowhere" : `It runs on ${names.join(", ")}`}`);
+    }
+    const reason = target?.isLive ? unfitness(target, plan.size.where, [...plan.authors, self]) : "is off";
+    if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
+    if (!leavesData && plan.reports.get(from)?.holding.hasData) refuse(DATA_STAYS);
+    const sharesWith = (moves: SizeRecord["moves"]) =>
+      planOf({ ...plan, size: { ...plan.size, moves } }, context).ownShares;
+    const moves = movesAfter(plan, from, to, sharesWith) ??
+      refuse(`its record has room for the places of ${MOVES_MAX} nodes. Choose nodes with --where instead`);
+    return this.resize(service, { ...plan.size, moves });
+  }
+
+  /**
+   * This node's offer once it is drained. Throws FAILED_PRECONDITION if a service that it holds has nowhere else to go, or
+   * would leave its data.
+   */
+  drain(hasData: (service: string) => boolean, leavesData: boolean): NodeOffer {
+    const { self } = this.core;
+    const held = this.held();
+    this.#assertDrainable(held);
+    const withData = leavesData ? [] : held.filter(hasData);
+    if (withData.length > 0) throw refusal(`draining ${self.name}: ${withData.join(", ")}: ${DATA_STAYS}`);
+    return { ...self.offer!, isDrained: true };
+  }
+
+  /** The kept services that this node has, sorted. */
+  held(): string[] {
+    const { records, self } = this.core;
+    return this.#keptNames().filter((service) => records.table.get("holding", service, self.id)?.body.isHeld).sort();
+  }
+
+  /** Throws FAILED_PRECONDITION if one of these services cannot leave this node, which is drained already. */
+  assertMoving(services: readonly string[]): void {
+    this.#assertDrainable(services);
+    for (const service of services) {
+      const { service: { holders, problems }, isSettled } = this.core.report(this.core.plan(service)!);
+      const isStuck = holders.some(({ state, replacedInMs }) =>
+        state === "missing" ? (replacedInMs ?? Infinity) > SILENCE_MS_MAX : state === "skipped" || state === "failed"
+      );
+      if (!isSettled || !isStuck) continue;
+      const advice = "It goes on here until the others are up. cell drain --undo ends the drain";
+      throw refusal(`draining ${this.core.self.name}: ${service}: ${problems.join("; ")}. ${advice}`);
+    }
+  }
+
+  /** Throws FAILED_PRECONDITION for the first of these services that no other node can take. */
+  #assertDrainable(services: readonly string[]): void {
+    const { context, self, records } = this.core;
+    for (const service of services) {
+      const wishes = wishesOf(service, records);
+      if (wishes === undefined || wishes.code.releases.length === 0) continue;
+      const stranger = wishes.authors.find((author) => !obeys(self, author));
+      if (stranger !== undefined) {
+        throw refusal(
+          `draining ${self.name}: ${service} was last changed on ${stranger.name}, which is no manager of it`,
+        );
+      }
+      const others = new Map([...context.roster].filter(([id]) => id !== self.id));
+      const unfit = unfitOf(wishes, { ...context, roster: others });
+      if (unfit.length === others.size) {
+        throw unfitError(`draining ${self.name}: no other node has room for ${service}`, unfit);
+      }
+    }
+  }
+
+  #code(service: string, wish: Wish, again: number, observeMs: number | undefined): CodeRecord {
+    this.#assertObeyed(service);
+    const plan = this.current(service);
+    const isOnTrial = plan !== undefined && this.core.report(plan).service.isRollingOut;
+    const history = withoutRepeats(plan?.releases.slice(Number(isOnTrial)) ?? []);
+    const release = { ...wish, id: this.newId(), again, createdAtMs: Math.floor(this.wallMs()) };
+    return nextCode(this.core.records.table.get("code", service)?.body, { ...release, observeMs, history });
+  }
+
+  /** A record of this node would make the holders that do not obey it stand still, also those that are cut off now. */
+  #assertObeyed(service: string): void {
+    const { context, records, self } = this.core;
+    const authors = wishesOf(service, records)?.authors ?? [];
+    const names = holdersOf(service, context).map(({ node }) => node)
+      .filter((node) => !obeys(node, self) && obeysAll(node, authors)).map(({ name }) => name);
+    if (names.length === 0) return;
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `changing ${service}: it runs on ${names.sort().join(", ")}, where ${self.name} is not among the managers in ` +
+        "node.toml. Make the change on a node that is.",
+      { data: { started: false } },
+    );
+  }
+
+  #keptNames(): string[] {
+    return this.core.names().filter((name) => this.core.records.table.get("code", name)!.body.phase !== "removed");
+  }
+}
+
+const DATA_STAYS = "it has files in data/, and data stays on its node. --leave-data starts it without them";
+
+function refusal(message: string): CellError {
+  return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+}
+
+function unfitError(headline: string, unfit: readonly UnfitNode[]): CellError {
+  const lines = unfit.map(({ node, reason }) => `\n  ${node} ${reason}`).join("");
+  return new CellError("FAILED_PRECONDITION", `${headline}${lines === "" ? ". It is the only node" : `:${lines}`}`, {
+    data: { started: false, unfit },
+  });
+}

@@ -1,0 +1,102 @@
+/** The next versions of a service's records. */
+import { SECOND } from "../../../base/mod.ts";
+import {
+  type CodeRecord,
+  type Lineage,
+  type Move,
+  NO_VERSION,
+  type Release,
+  type SizeRecord,
+  type VersionId,
+} from "./fleet_records.ts";
+import { MOVES_MAX, RELEASES_KEPT } from "./record_bodies.ts";
+import type { Plan } from "./service_plan.ts";
+
+/** The settings in a size record. */
+export type Sizing = Omit<SizeRecord, "kind" | keyof Lineage>;
+
+/** The size of a new service where its deploy says nothing. */
+export const DEFAULT_SIZING: Sizing = {
+  keep: 1,
+  spread: "node",
+  where: [],
+  replaceAfterMs: 30 * SECOND,
+  moves: [],
+  minReplicas: undefined,
+  maxReplicas: undefined,
+  idleMs: undefined,
+  isStopped: false,
+  restarts: 0,
+  isFixed: false,
+  policy: new Uint8Array(),
+};
+
+/** A new release. */
+export interface ReleaseEdit extends Omit<Release, "number"> {
+  /** Undefined sends it to all nodes at once, without a trial. */
+  readonly observeMs: number | undefined;
+  /** The releases that have proved themselves, newest first. */
+  readonly history: readonly Release[];
+}
+
+/** The size record that follows `before`. */
+export function nextSize(before: SizeRecord | undefined, sizing: Sizing, id: VersionId): SizeRecord {
+  return { ...sizing, kind: "size", ...lineageAfter(before, id) };
+}
+
+/** The code record with a new release. */
+export function nextCode(before: CodeRecord | undefined, { observeMs, history, ...release }: ReleaseEdit): CodeRecord {
+  const number = before === undefined || before.phase === "removed" ? 1 : before.lastNumber + 1;
+  const isTried = observeMs !== undefined;
+  return {
+    kind: "code",
+    ...lineageAfter(before, release.id),
+    phase: isTried ? "rolling" : "done",
+    releases: [{ ...release, number }, ...history].slice(0, RELEASES_KEPT + Number(isTried)),
+    lastNumber: number,
+    observeMs: observeMs ?? 0,
+    failure: undefined,
+  };
+}
+
+/** Leaves out each release whose successor has the same code and variables, such as after a change of secrets. */
+export function withoutRepeats(releases: readonly Release[]): Release[] {
+  return releases.filter(({ number }, index) => releases[index - 1]?.again !== number);
+}
+
+/** The code record that deletes a service. */
+export function removedCode(before: CodeRecord, id: VersionId): CodeRecord {
+  return { ...before, ...lineageAfter(before, id), phase: "removed", releases: [], failure: undefined };
+}
+
+/**
+ * The moves with which `to` gets the replicas of `from`, and all other nodes keep theirs. `sharesWith` places the service with
+ * other moves. Undefined if that takes more than `MOVES_MAX`.
+ */
+export function movesAfter(
+  { size, ownShares }: Plan,
+  from: string,
+  to: string,
+  sharesWith: (moves: readonly Move[]) => ReadonlyMap<string, number>,
+): Move[] | undefined {
+  const wanted = new Map(ownShares);
+  wanted.set(to, (wanted.get(to) ?? 0) + (wanted.get(from) ?? 0)).delete(from);
+  let moves: Move[] = [{ node: to, replicas: Math.max(wanted.get(to)!, 1) }, { node: from, replicas: 0 }];
+  const older = size.moves.filter(({ node }) => node !== from && node !== to);
+  for (;;) {
+    if (moves.length > MOVES_MAX) return undefined;
+    // The oldest moves make room, and come back below if they still matter.
+    const all = [...moves, ...older.filter(({ node }) => !moves.some((move) => move.node === node))].slice(
+      0,
+      MOVES_MAX,
+    );
+    const shares = sharesWith(all);
+    const short = [...wanted].find(([node, replicas]) => (shares.get(node) ?? 0) < replicas);
+    if (short === undefined) return all;
+    moves = [...moves, { node: short[0], replicas: short[1] }];
+  }
+}
+
+function lineageAfter(before: Lineage | undefined, id: VersionId): Lineage {
+  return { id, parent: before?.id ?? NO_VERSION, generation: (before?.generation ?? 0) + 1 };
+}

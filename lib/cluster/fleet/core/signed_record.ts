@@ -1,0 +1,99 @@
+import { ByteReader, ByteWriter, compareBytes, MalformedError } from "../../../base/mod.ts";
+import type { RecordBody, Signed } from "./fleet_records.ts";
+import { readBody, writeBody } from "./record_bodies.ts";
+
+/** With the byte that names its kind, a record is a broadcast of 900 bytes at most. */
+export const RECORD_BYTES_MAX = 899;
+
+const FORMAT = 1;
+const SIGNATURE_BYTES = 64;
+const WRITER_BYTES = 16;
+/** Endorsements, writer and signature. */
+const TAIL_BYTES = 1 + WRITER_BYTES + SIGNATURE_BYTES;
+/** The longest name of a service. */
+export const SUBJECT_BYTES_MAX = 63;
+const NAME_BYTES_MAX = 63;
+const SERVICE_PATTERN = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
+/** The position is the number on the wire. */
+const KINDS = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"] as const;
+/** Stands before the signed bytes, so that they are taken for nothing else that a node signs. */
+const LABEL = new TextEncoder().encode("cell fleet record 1\0");
+
+/** A record before it is signed. */
+export type Draft<Body extends RecordBody = RecordBody> = Omit<Signed<Body>, "bytes">;
+
+/**
+ * The bytes of a record: format (1), kind (1), subject (1 + n), clock (6), author (16, 1 + n), body, endorsements (1), writer
+ * (16), signature (64). The body stands before the writer, so that a later phase of one version sorts last whichever node
+ * signs it.
+ */
+export function signRecord(draft: Draft, sign: (bytes: Uint8Array) => Uint8Array): Uint8Array {
+  const writer = new ByteWriter(256).uint8(FORMAT).uint8(KINDS.indexOf(draft.body.kind));
+  writer.ascii(draft.subject).uint48(draft.clock);
+  if (draft.author !== undefined) writer.hex(draft.author.id).ascii(draft.author.name);
+  writeBody(writer, draft.body);
+  const content = writer.uint8(draft.endorsements).hex(draft.writer).finish();
+  return new ByteWriter(content.length + SIGNATURE_BYTES).raw(content).raw(sign(labelled(content))).finish();
+}
+
+/** Reads a record without checking its signature. The result holds `bytes`. Throws `MalformedError`. */
+export function readRecord(bytes: Uint8Array): Signed {
+  const reader = new ByteReader(bytes.subarray(0, Math.max(bytes.length - TAIL_BYTES, 0)));
+  if (reader.uint8("the format") !== FORMAT) throw new MalformedError("a record has an unknown format");
+  const kind = KINDS[reader.uint8("the kind")];
+  if (kind === undefined) throw new MalformedError("a record has an unknown kind");
+  const subject = reader.ascii(SUBJECT_BYTES_MAX, "the subject");
+  if (kind === "node" ? subject !== "" : !SERVICE_PATTERN.test(subject)) {
+    throw new MalformedError("the subject of a record is no name of a service");
+  }
+  const clock = reader.uint48("the clock");
+  const author = hasAuthor(kind)
+    ? { id: reader.hex(WRITER_BYTES, "the author"), name: reader.ascii(NAME_BYTES_MAX, "its name") }
+    : undefined;
+  const body = readBody(reader, kind);
+  const tail = new ByteReader(bytes.subarray(-TAIL_BYTES));
+  const endorsements = tail.uint8("the endorsements");
+  return { subject, clock, author, body, endorsements, writer: tail.hex(WRITER_BYTES, "the writer"), bytes };
+}
+
+/** Whether `verify`, which has the writer's key, accepts the signature. */
+export function isSigned({ bytes }: Signed, verify: (bytes: Uint8Array, signature: Uint8Array) => boolean): boolean {
+  return verify(labelled(bytes.subarray(0, -SIGNATURE_BYTES)), bytes.subarray(-SIGNATURE_BYTES));
+}
+
+/** Whether two bodies have the same bytes. */
+export function isSameBody(one: RecordBody, other: RecordBody): boolean {
+  const [first, second] = [new ByteWriter(128), new ByteWriter(128)];
+  writeBody(first, one);
+  writeBody(second, other);
+  return compareBytes(first.finish(), second.finish()) === 0;
+}
+
+/** Whether only the writer may replace a record of this kind: each node has its own. */
+export function isPersonal(kind: RecordBody["kind"]): boolean {
+  return kind === "node" || kind === "holding" || kind === "note";
+}
+
+/** Whether records of this kind come from commands, so that nodes obey or refuse them. */
+export function hasAuthor(kind: RecordBody["kind"]): kind is "code" | "size" {
+  return kind === "code" || kind === "size";
+}
+
+/** Records with one key replace each other. */
+export function keyOf(kind: RecordBody["kind"], subject: string, writer: string): string {
+  return isPersonal(kind) ? `${kind} ${subject} ${writer}` : `${kind} ${subject}`;
+}
+
+/** Above 0 if `one` replaces `other`: by the clock, then by the bytes. */
+export function compareRecords(one: Signed, other: Signed): number {
+  return one.clock - other.clock || compareBytes(one.bytes, other.bytes);
+}
+
+/** Names a record in an exchange: the first 48 bits of its signature. */
+export function fingerprintOf({ bytes }: Signed): number {
+  return new ByteReader(bytes.subarray(-SIGNATURE_BYTES)).uint48("the signature");
+}
+
+function labelled(content: Uint8Array): Uint8Array {
+  return new ByteWriter(LABEL.length + content.length).raw(LABEL).raw(content).finish();
+}

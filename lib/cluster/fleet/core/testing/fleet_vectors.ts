@@ -1,0 +1,51 @@
+import { recordPayload } from "../../../gossip/broadcast_payload.ts";
+import { vectorWorld } from "../../../../net/identity/testing/mod.ts";
+import type { RecordBody } from "../mod.ts";
+import { hasAuthor, signRecord } from "../signed_record.ts";
+import { placementVectors, scoresDigest } from "./placement_cases.ts";
+import {
+  SAMPLE_CODE,
+  SAMPLE_CONFLICT,
+  SAMPLE_HOLDING,
+  SAMPLE_OFFER,
+  SAMPLE_SIZE,
+  SAMPLE_TIME_MS,
+} from "./sample_records.ts";
+
+const UNDONE = {
+  phase: "undone",
+  releases: SAMPLE_CODE.releases.slice(1),
+  failure: { node: "bob", reason: "it crashed" },
+} as const;
+
+export const VECTOR_BODIES: readonly RecordBody[] = [
+  SAMPLE_CODE,
+  { ...SAMPLE_CODE, ...UNDONE },
+  SAMPLE_SIZE,
+  SAMPLE_OFFER,
+  SAMPLE_HOLDING,
+  SAMPLE_CONFLICT,
+  { kind: "note", bytes: Uint8Array.of(1, 2, 3) },
+];
+
+/** The text of docs/vectors/fleet.json. */
+export async function fleetDocument(): Promise<string> {
+  const { bob: identity } = await vectorWorld();
+  const records = VECTOR_BODIES.map((body) => {
+    const draft = {
+      subject: body.kind === "node" ? "" : "hello",
+      clock: SAMPLE_TIME_MS,
+      author: hasAuthor(body.kind) ? { id: identity.nodeId, name: "bob" } : undefined,
+      body,
+      endorsements: 0,
+      writer: identity.nodeId,
+    };
+    return { ...draft, broadcast: recordPayload(signRecord(draft, (bytes) => identity.sign(bytes))) };
+  });
+  const document = { ...placementVectors(), scoresDigest: scoresDigest(), publicKey: identity.publicKey, records };
+  const hex = function (this: Record<string, unknown>, key: string, value: unknown): unknown {
+    const raw = this[key];
+    return raw instanceof Uint8Array ? raw.toHex() : value;
+  };
+  return `${JSON.stringify(document, hex, 2)}\n`;
+}

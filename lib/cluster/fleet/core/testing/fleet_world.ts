@@ -1,0 +1,186 @@
+import { MINUTE, MS, SECOND } from "../../../../base/mod.ts";
+import { SimulatedCluster } from "../../../gossip/core/testing/simulated_cluster.ts";
+import type { LinkOptions, Skew } from "../../../../base/sim/mod.ts";
+import type { FleetLeases } from "../mod.ts";
+import type { FakeInstance } from "./fake_host.ts";
+import { FakeAuthority } from "./fake_keys.ts";
+import { type NodeTraits, SimulatedAgent, wordOf } from "./simulated_agent.ts";
+
+const NAMES = ["ann", "bob", "cid", "dan", "eve", "fay", "gus", "hal"];
+/** The clocks show a day in 2027. */
+const EPOCH_MS = 1_800_000_000_000;
+const LOOK_MS = 100 * MS;
+/** The lease of a node that has crashed ends after this time. */
+const LEASE_MS = 15 * SECOND;
+
+/** How a world is made. */
+export interface WorldOptions {
+  readonly seed?: number;
+  /** How many, or how each differs from the usual one. */
+  readonly nodes: number | readonly NodeTraits[];
+  /** So many of them, the last ones, are off at first and have never been members. */
+  readonly later?: number;
+  readonly link?: Partial<LinkOptions>;
+  readonly skew?: (node: number) => Skew;
+}
+
+/** A cluster of simulated agents with the LAN preset of gossip. */
+export class FleetWorld {
+  readonly gossip: SimulatedCluster;
+  readonly authority = new FakeAuthority();
+  readonly nodes: SimulatedAgent[];
+  /** Every instance that was started, in order. */
+  readonly starts: (FakeInstance & { readonly node: string; readonly atMs: number })[] = [];
+  /** Called before an order ends an instance. */
+  onEnd: (node: SimulatedAgent, instance: FakeInstance) => void = () => {};
+  isBroken: (sha256: string, node: SimulatedAgent) => boolean = (sha256) => wordOf(sha256).startsWith("bad");
+  crashedAtMs = -Infinity;
+  /** Of all fleet cores. */
+  ticks = 0;
+  readonly #byId: ReadonlyMap<string, SimulatedAgent>;
+  readonly #leases = new Map<string, { readonly node: SimulatedAgent; readonly run: number; untilMs: number }>();
+  #ids = 0;
+
+  /** The nodes run, know each other, and have listened. */
+  constructor({ seed = 1, nodes, later = 0, link = {}, skew = () => ({}) }: WorldOptions) {
+    const traits = typeof nodes === "number" ? Array.from({ length: nodes }, () => ({})) : nodes;
+    const clockOf = (node: number): Skew => ({ ...skew(node), offsetMs: EPOCH_MS + (skew(node).offsetMs ?? 0) });
+    this.gossip = new SimulatedCluster({ seed, nodes: traits.length, link, skew: clockOf });
+    this.nodes = this.gossip.nodes.map((node, index) =>
+      new SimulatedAgent(this, node, NAMES[index] ?? `node-${index + 1}`, traits[index]!)
+    );
+    this.#byId = new Map(this.nodes.map((node) => [node.id, node]));
+    const off = this.gossip.nodes.splice(traits.length - later);
+    this.gossip.startTogether().nodes.push(...off);
+    for (const node of this.up) node.board(0);
+    this.until(() => this.agrees() && this.keepers.every(({ core }) => !core.spreader.isListening), "the beginning");
+  }
+
+  get nowMs(): number {
+    return this.gossip.timeline.now;
+  }
+
+  get up(): SimulatedAgent[] {
+    return this.nodes.filter(({ isUp }) => isUp);
+  }
+
+  /** The nodes that are up and know kept services. */
+  get keepers(): SimulatedAgent[] {
+    return this.up.filter(({ traits, isMute }) => !traits.isOld && !isMute);
+  }
+
+  byId(id: string): SimulatedAgent {
+    return this.#byId.get(id)!;
+  }
+
+  newId(): string {
+    return (++this.#ids).toString(16).padStart(8, "0") +
+      Math.floor(this.gossip.random() * 2 ** 32).toString(16).padStart(8, "0");
+  }
+
+  run(durationMs: number): void {
+    this.gossip.run(durationMs);
+  }
+
+  /** Runs until something holds, and gives how long that took. Throws with a picture of the world when it does not. */
+  until(holds: () => boolean, what: string, withinMs = 5 * MINUTE): number {
+    const sinceMs = this.nowMs;
+    for (; !holds(); this.run(LOOK_MS)) {
+      if (this.nowMs - sinceMs >= withinMs) throw new Error(`after ${withinMs} ms not: ${what}\n${this.#picture()}`);
+    }
+    return this.nowMs - sinceMs;
+  }
+
+  /** Runs until a command on `node` would return, and gives how long that took. */
+  follow(node: SimulatedAgent, service: string): number {
+    return this.until(
+      () => node.core.plan(service) !== undefined && node.status(service).isSettled,
+      `${service} settles`,
+    );
+  }
+
+  /** Runs until all nodes that are up have the same members and records, and every service is as planned. */
+  settle(withinMs?: number): number {
+    const isDone = (node: SimulatedAgent, service: string): boolean => {
+      const { isSettled, isRollingOut, holders } = node.status(service);
+      return isSettled && !isRollingOut && holders.every(({ state }) => state === "up" || state === "stopped");
+    };
+    const isCalm = (): boolean => {
+      const [first] = this.keepers;
+      return this.agrees() && this.gossip.agrees() && this.keepers.every(({ core }) => !core.spreader.isListening) &&
+        first!.core.names().every((service) => this.keepers.every((node) => isDone(node, service)));
+    };
+    return this.until(isCalm, "all is as planned", withinMs);
+  }
+
+  /** Whether all nodes that are up have the same records. */
+  agrees(): boolean {
+    const [first, ...others] = this.keepers.map(({ core }) => core.records.table.sums);
+    return others.every((sums) => sums.every((sum, index) => sum === first![index]));
+  }
+
+  /** The instances that answer, sorted: "ann v1". */
+  running(service: string): string[] {
+    return this.up.flatMap(({ name, host }) =>
+      host.instances.filter((one) => one.service === service && one.isUp).map(({ code }) =>
+        `${name} ${wordOf(code.package)}`
+      )
+    ).sort();
+  }
+
+  /** The nodes on which a service answers. */
+  holders(service: string): SimulatedAgent[] {
+    return this.up.filter(({ host }) => host.instances.some((one) => one.service === service && one.isUp));
+  }
+
+  /** `cell members remove`. */
+  expel(gone: SimulatedAgent): void {
+    gone.crash();
+    this.authority.removed.add(gone.id);
+    for (const node of this.keepers) {
+      node.gossip.do((core, nowMs) => core.remove(gone.id, nowMs));
+      node.core.distrust([gone.id]);
+    }
+  }
+
+  /** A store that is always there: a lease passes on when its holder's instance has ended, or `LEASE_MS` after a crash. */
+  leasesOf(node: SimulatedAgent): FleetLeases {
+    const { run } = node.gossip.machine;
+    const wanted = new Set<string>();
+    const isOwn = (service: string) =>
+      this.#leases.get(service)?.node === node && this.#leases.get(service)!.run === run;
+    const renew = (service: string): void => {
+      if (node.gossip.machine.run !== run) return;
+      const isNeeded = wanted.has(service) ||
+        (isOwn(service) && node.host.instances.some((one) => one.service === service));
+      const isFree = (this.#leases.get(service)?.untilMs ?? 0) <= this.nowMs;
+      if (isNeeded && (isFree || isOwn(service))) {
+        this.#leases.set(service, { node, run, untilMs: this.nowMs + LEASE_MS });
+      }
+      if (!isNeeded && isOwn(service)) this.#leases.delete(service);
+      node.core.look(service);
+      if (isNeeded) this.gossip.timeline.after(500 * MS, () => renew(service));
+    };
+    return {
+      want: (service, isWanted) => {
+        if (!isWanted) return void wanted.delete(service);
+        wanted.add(service);
+        this.gossip.timeline.after(10 * MS, () => renew(service));
+      },
+      holds: (service) => wanted.has(service) && isOwn(service),
+      problem: () => undefined,
+    };
+  }
+
+  #picture(): string {
+    return this.keepers.slice(0, 8).flatMap((node) =>
+      node.core.names().filter((service) => node.core.plan(service) !== undefined).map((service) => {
+        const { release, holders, problems } = node.status(service);
+        const states = holders.slice(0, 8).map((one) =>
+          `${one.node} ${one.state} ${one.up}/${one.wanted} r${one.release}`
+        );
+        return `${node.name} sees ${service} r${release}: ${states.join(", ")} (${problems.slice(0, 4).join("; ")})`;
+      })
+    ).join("\n");
+  }
+}

@@ -1,0 +1,236 @@
+import type { KeptService } from "../../../../service/agent_api/mod.ts";
+import { assert, MS, SECOND } from "../../../../base/mod.ts";
+import { type Effect, isLive } from "../../../gossip/core/mod.ts";
+import type { SimulatedNode } from "../../../gossip/core/testing/simulated_cluster.ts";
+import { sha256OfText } from "../../sha256_of_text.ts";
+import {
+  type Change,
+  FleetCore,
+  type FleetMember,
+  type NodeOffer,
+  ServiceChanges,
+  type Sizing,
+  type StoredEntry,
+} from "../mod.ts";
+import { FakeHost } from "./fake_host.ts";
+import type { FleetWorld } from "./fleet_world.ts";
+
+/** As the agent's file: records from others are durable after this time. */
+const WRITE_AFTER_MS = 200 * MS;
+const OBSERVE_MS = 2 * SECOND;
+
+/** How a simulated node differs from the usual one. */
+export type NodeTraits = Partial<Pick<NodeOffer, "region" | "zone" | "labels" | "capacity" | "managers">> & {
+  /** It gossips and knows no kept services. */
+  readonly isOld?: boolean;
+};
+
+/** One simulated agent: real membership, a real fleet core, a fake supervisor and a disk that loses what is not flushed. */
+export class SimulatedAgent {
+  readonly host: FakeHost;
+  core!: FleetCore;
+  changes!: ServiceChanges;
+  /** The node crashes after so many more steps that reach its disk or the network. */
+  stepsUntilCrash = Infinity;
+  /** It gossips, and its fleet neither hears nor says anything. */
+  isMute = false;
+  /** When each life began, by the first incarnation of that life. */
+  readonly #lives: { readonly incarnation: number; readonly startedAtMs: number }[] = [];
+  readonly #disk: StoredEntry[] = [];
+  #unflushed: StoredEntry[] = [];
+  #alarmAtMs = Infinity;
+  #areMembersNew = false;
+
+  constructor(
+    readonly world: FleetWorld,
+    readonly gossip: SimulatedNode,
+    readonly name: string,
+    public traits: NodeTraits,
+  ) {
+    this.host = new FakeHost({
+      after: (delayMs, act) => this.#after(delayMs, act),
+      wallMs: () => this.#nowMs,
+      isBroken: (sha256) => world.isBroken(sha256, this),
+      beforeChange: () => (this.#flush(), this.#step()),
+      onStart: (instance) => world.starts.push({ node: name, ...instance, atMs: world.nowMs }),
+      onEnd: (instance) => world.onEnd(this, instance),
+      look: (service) => this.core?.look(service),
+    });
+  }
+
+  get id(): string {
+    return this.gossip.id;
+  }
+
+  get isUp(): boolean {
+    return this.gossip.machine.isUp;
+  }
+
+  get #nowMs(): number {
+    return this.gossip.machine.clock.nowMs;
+  }
+
+  /** Turns the machine on, and has it look for the others. */
+  start(): void {
+    const incarnation = (this.gossip.core?.incarnation ?? 0) + 1;
+    this.gossip.passenger = undefined;
+    this.gossip.start(incarnation);
+    this.board(incarnation);
+    this.gossip.join(() =>
+      this.world.nodes.filter((node) => node !== this).slice(0, 16).map(({ gossip }) => gossip.address)
+    );
+  }
+
+  /** Starts the fleet on a machine whose gossip runs. */
+  board(incarnation: number): void {
+    const { world, gossip, traits } = this;
+    this.#lives.push({ incarnation, startedAtMs: Math.floor(this.#nowMs) });
+    if (traits.isOld) return;
+    [this.#unflushed, this.#alarmAtMs, this.#areMembersNew] = [[], Infinity, false];
+    this.host.boot();
+    const offer = { region: "eu", zone: "a", labels: {}, capacity: 1, managers: ["*"], preset: "lan", ...traits };
+    this.core = new FleetCore({
+      keys: world.authority.keysOf(this.id, this.name, (node) => gossip.core.member(node) !== undefined),
+      wire: {
+        broadcast: (key, record) => {
+          if (!this.isMute) gossip.do((core, nowMs) => (core.broadcast(key, record, nowMs), []));
+          this.#step();
+        },
+        exchange: (node, request, done) =>
+          gossip.askPassenger(this.isMute ? "" : world.byId(node).gossip.address, request, (answer) => {
+            done(answer);
+            this.#wake();
+          }),
+      },
+      host: this.host,
+      leases: world.leasesOf(this),
+      sha256: sha256OfText,
+      stored: this.#disk,
+      offer: { ...offer, sealKey: new Uint8Array() },
+      members: this.#members(),
+      hasJoined: true,
+      heldBack: [...this.host.heldBack],
+      store: (entry) => this.#unflushed.push(entry) === 1 && this.#after(WRITE_AFTER_MS, () => this.#flush()),
+      onRecord: () => {},
+      wake: () => this.#wake(),
+      wallMs: () => this.#nowMs,
+      steadyMs: () => this.#nowMs,
+      random: world.gossip.random,
+    });
+    this.changes = new ServiceChanges(this.core, () => world.newId(), () => this.#nowMs);
+    gossip.passenger = {
+      onEffect: (effect) => this.#onEffect(effect),
+      answer: (request) => (this.isMute ? undefined : this.core.spreader.answer(request)),
+    };
+  }
+
+  /** The power goes. */
+  crash(): void {
+    this.gossip.machine.crash();
+    this.host.instances = [];
+    this.world.crashedAtMs = this.world.nowMs;
+  }
+
+  /** `cell deploy`. The package is named by a word; those that begin with "bad" crash. */
+  keep(service: string, word: string, sizing: Partial<Sizing> = {}, observeMs = OBSERVE_MS): void {
+    const { changes } = this;
+    const after = changes.sizing(service, { isStopped: false, ...sizing });
+    changes.assertRoom(service, after);
+    const wish = { package: packageOf(word), species: "0".repeat(16), settings: undefined };
+    this.commit(service, changes.publish(service, after, changes.release(service, wish, observeMs)));
+  }
+
+  resize(service: string, sizing: Partial<Sizing>): void {
+    this.commit(service, this.changes.resize(service, { ...this.changes.require(service).size, ...sizing }));
+  }
+
+  rollback(service: string, to?: number): void {
+    const { changes } = this;
+    const code = changes.rollback(service, changes.earlier(service, to), undefined);
+    this.commit(service, changes.publish(service, changes.require(service).size, code));
+  }
+
+  move(service: string, from: SimulatedAgent, to: SimulatedAgent, leavesData = false): void {
+    this.commit(service, this.changes.move(service, from.id, to.id, leavesData));
+  }
+
+  remove(service: string): void {
+    this.commit(service, this.changes.remove(service));
+  }
+
+  drain(leavesData = false): void {
+    this.commit("", [this.changes.drain((service) => this.host.data.has(service), leavesData)]);
+  }
+
+  undrain(): void {
+    this.commit("", [{ ...this.core.self.offer!, isDrained: false }]);
+  }
+
+  commit(subject: string, bodies: Change | readonly NodeOffer[]): void {
+    for (const body of bodies) this.core.records.write(subject, body);
+    this.#flush();
+  }
+
+  /** A service as `cell status --all` shows it here. */
+  status(service: string): KeptService & { readonly isSettled: boolean } {
+    const { service: kept, isSettled } = this.core.report(this.core.plan(service)!);
+    return { ...kept, isSettled };
+  }
+
+  #members(): FleetMember[] {
+    return this.gossip.core.members().map((view) => {
+      const node = this.world.byId(view.id);
+      const { startedAtMs } = node.#lives.findLast(({ incarnation }) => incarnation <= view.incarnation) ??
+        { startedAtMs: 0 };
+      return { id: view.id, name: node.name, isLive: isLive(view), goneSinceMs: view.sinceMs, startedAtMs };
+    });
+  }
+
+  #onEffect(effect: Effect): void {
+    if (effect.kind === "broadcast" && !this.isMute) this.core.spreader.onBroadcast(effect.payload);
+    if (effect.kind !== "change" || this.#areMembersNew) return;
+    this.#areMembersNew = true;
+    this.#after(0, () => {
+      this.#areMembersNew = false;
+      this.core.setMembers(this.#members());
+    });
+  }
+
+  #wake(atMs = this.#nowMs): void {
+    if (atMs >= this.#alarmAtMs) return;
+    this.#alarmAtMs = atMs;
+    // No tick is free, so a core that asks for ticks without end shows as a slow one and not as a frozen timeline.
+    this.#after(Math.max(this.gossip.machine.clock.untilMs(atMs), 1 * MS), () => {
+      if (this.#alarmAtMs !== atMs) return;
+      this.#alarmAtMs = Infinity;
+      this.world.ticks++;
+      this.core.tick();
+      assert(!Number.isNaN(this.core.nextAtMs), "the next tick has a time");
+      this.#wake(this.core.nextAtMs);
+    });
+  }
+
+  #flush(): void {
+    this.#disk.push(...this.#unflushed.splice(0));
+  }
+
+  #step(): void {
+    if (--this.stepsUntilCrash === 0) this.#after(0, () => this.crash());
+  }
+
+  #after(delayMs: number, act: () => void): void {
+    const { machine } = this.gossip;
+    const { run } = machine;
+    this.world.gossip.timeline.after(delayMs, () => machine.run === run && machine.handle(act));
+  }
+}
+
+/** The hash of the package that a word stands for. */
+export function packageOf(word: string): string {
+  return Buffer.from(word.padEnd(32)).toString("hex");
+}
+
+/** The word of `packageOf`. */
+export function wordOf(sha256: string): string {
+  return Buffer.from(sha256, "hex").toString().trim();
+}

@@ -1,0 +1,63 @@
+import { SECOND, toCellError } from "../../../base/mod.ts";
+import { NUCLEUS } from "../../../host/home/mod.ts";
+import type { Schema } from "../../../schema/mod.ts";
+import { isSilence, type Item, StoreClient } from "../../store/client/mod.ts";
+import { type HolderKey, LEASE_MS, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./tenure.ts";
+
+/** The keys of all `exactly-one` services begin so. */
+export const KEY_PREFIX = "cell/exactly-one/";
+
+/** A client of the cluster's store. Throws NOT_FOUND if nobody runs one. */
+export async function connectStore(): Promise<StoreClient> {
+  const schema = (await import("../../store/role_schema.json")).default as unknown as Schema;
+  return await StoreClient.connect({ schema: { ...schema, name: "consensus" }, callerService: NUCLEUS });
+}
+
+/**
+ * Sends a request of a `Tenure` to the store. Each call may be repeated without harm. A lease counts as this node's only with
+ * its name in the key: a store that was made anew gives the same numbers again. Throws as `StoreClient.ask`.
+ */
+export async function askStore(
+  client: StoreClient,
+  request: StoreRequest,
+  { service, node }: { readonly service: string; readonly node: string },
+): Promise<StoreReply> {
+  const key = KEY_PREFIX + service;
+  const look = async () => holderKeyOf(await client.ask("read", { key }, REQUEST_MS_MAX));
+  switch (request.kind) {
+    case "look":
+      return { key: await look() };
+    case "claim": {
+      const { lease } = await client.ask("lease", { ttl_secs: LEASE_MS / SECOND }, REQUEST_MS_MAX);
+      const range = { op: "range", key } as const;
+      const { results } = await client.ask("txn", {
+        if: [{ key, exists: false }],
+        then: [{ op: "write", key, value: node, lease }, range],
+        else: [range],
+      }, REQUEST_MS_MAX);
+      return { key: holderKeyOf(results.at(-1)?.items?.[0]), lease };
+    }
+    case "renew": {
+      const kept = await client.ask("keep_alive", { lease: request.lease }, REQUEST_MS_MAX).catch(unlessEnded);
+      const found = await look();
+      return { key: found, lease: found?.holder === node ? kept?.lease : undefined };
+    }
+    case "revoke": {
+      const found = await look();
+      if (found?.lease !== request.lease || found.holder !== node) return { key: found };
+      await client.ask("revoke", { lease: request.lease }, REQUEST_MS_MAX).catch(unlessEnded);
+      return { key: undefined };
+    }
+  }
+}
+
+function holderKeyOf(item: Item | null | undefined): HolderKey | undefined {
+  return item == null ? undefined : { lease: item.lease ?? 0, fence: item.create_revision, holder: String(item.value) };
+}
+
+/** Rethrows everything but the store's word that a lease has ended. */
+function unlessEnded(thrown: unknown): undefined {
+  const error = toCellError(thrown);
+  if (error.code !== "NOT_FOUND" || isSilence(error)) throw error;
+  return undefined;
+}

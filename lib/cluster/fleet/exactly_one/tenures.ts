@@ -1,0 +1,196 @@
+import { answerWithin, Bell, CellError, SECOND, toCellError } from "../../../base/mod.ts";
+import { PermitFile } from "../../../host/home/mod.ts";
+import { outsideCalls } from "../../../rpc/mod.ts";
+import { isSilence, type StoreClient } from "../../store/client/mod.ts";
+import { bootMs } from "../../../host/sys/mod.ts";
+import { PermitFileSlot } from "./permit_slot.ts";
+import { askStore, connectStore, KEY_PREFIX } from "./store_requests.ts";
+import { type StoreReply, type StoreRequest, Tenure } from "./tenure.ts";
+
+/** An agent that ends waits so long for the store to take its leases back. The next agent gives back the rest. */
+const RELEASE_MS_MAX = 2 * SECOND;
+const NO_STORE = "the cluster has no Raft store that runs. `cell deploy consensus --instances 3` makes one";
+
+/** The surroundings of `Tenures`. */
+export interface TenuresOptions {
+  /** This node's name. */
+  node(): string;
+  /** `holds` or `problem` has changed for a service. */
+  onChange(service: string): void;
+  log(line: string): void;
+}
+
+interface Entry {
+  readonly tenure: Tenure;
+  readonly slot: PermitFileSlot;
+  timer?: Timer;
+  /** As `onChange` has told them last. */
+  fence?: number | undefined;
+  problem?: string | undefined;
+}
+
+/** Drives a `Tenure` for each `exactly-one` service that this node is to run, or still runs. */
+export class Tenures {
+  readonly #entries = new Map<string, Entry>();
+  readonly #stepped = new Bell();
+  #client: Promise<StoreClient> | undefined;
+  #isEnding = false;
+
+  constructor(private readonly options: TenuresOptions) {}
+
+  /** Goes on renewing for the workers that the agent before this one has left. */
+  begin(): void {
+    for (const service of PermitFile.services()) {
+      if (!this.#entries.has(service)) this.#step(service, this.#add(service));
+    }
+  }
+
+  /** Throws FAILED_PRECONDITION unless the cluster has a store, and this agent may use it. A store without a majority passes. */
+  async assertPossible(service: string): Promise<void> {
+    try {
+      await askStore(await this.#connected(), { kind: "look" }, { service, node: this.options.node() });
+    } catch (thrown) {
+      const error = toCellError(thrown);
+      if (error.code !== "NOT_FOUND" && isSilence(error)) return;
+      throw new CellError("FAILED_PRECONDITION", `keeping exactly one instance of ${service}: ${reasonOf(error)}`);
+    }
+  }
+
+  /** Tells whether placement has chosen this node. */
+  want(service: string, isWanted: boolean): void {
+    const entry = this.#entries.get(service);
+    if (this.#isEnding || (entry?.tenure.isWanted ?? false) === isWanted) return;
+    const wanted = entry ?? this.#add(service);
+    wanted.tenure.isWanted = isWanted;
+    this.#schedule(service, wanted, 0);
+  }
+
+  holds(service: string): boolean {
+    return this.fenceOf(service) !== undefined;
+  }
+
+  /** The fence for a worker that starts now; undefined if none may. */
+  fenceOf(service: string): number | undefined {
+    return this.#entries.get(service)?.tenure.fenceAt(bootMs());
+  }
+
+  /** Why this node is chosen and has no lease. */
+  problem(service: string): string | undefined {
+    const tenure = this.#entries.get(service)?.tenure;
+    if (tenure === undefined || !tenure.isWanted || this.holds(service)) return undefined;
+    return tenure.failure ??
+      (tenure.rival === undefined ? undefined : `the lease of ${tenure.rival} has not ended yet`);
+  }
+
+  /**
+   * For an agent that ends. `drain` ends the worker of one service, and `drainAll` all the others. The leases are given back in
+   * between, because this node's member of the store is among the others.
+   */
+  async end(drain: (service: string) => void, drainAll: () => Promise<void>): Promise<void> {
+    const services = [...this.#entries.keys()];
+    for (const service of services) this.want(service, false);
+    this.#isEnding = true;
+    services.forEach(drain);
+    if (services.length > 0) await this.#released();
+    await drainAll();
+    await this.#released();
+    this.close();
+  }
+
+  /** Stops, and leaves the leases and their workers to the next agent. */
+  close(): void {
+    this.#isEnding = true;
+    for (const [service, entry] of this.#entries) this.#drop(service, entry);
+    this.#disconnect();
+  }
+
+  async #released(): Promise<void> {
+    const untilMs = performance.now() + RELEASE_MS_MAX;
+    while (this.#entries.size > 0 && performance.now() < untilMs) {
+      await answerWithin(this.#stepped.after(this.#stepped.count), untilMs - performance.now());
+    }
+  }
+
+  #add(service: string): Entry {
+    const slot = new PermitFileSlot(service);
+    const entry = { tenure: new Tenure(slot, slot.inherit()), slot };
+    this.#entries.set(service, entry);
+    return entry;
+  }
+
+  #drop(service: string, entry: Entry): void {
+    clearTimeout(entry.timer);
+    entry.slot.close();
+    this.#entries.delete(service);
+  }
+
+  #step(service: string, entry: Entry): void {
+    const { tenure } = entry;
+    const nowMs = bootMs();
+    const request = tenure.next(nowMs);
+    if (request !== undefined) void this.#send(service, entry, request);
+    if (tenure.isOver) this.#drop(service, entry);
+    else this.#schedule(service, entry, tenure.nextAtMs(nowMs) - nowMs);
+    if (this.#entries.size === 0) this.#disconnect();
+    this.#stepped.ring();
+    this.#tell(service, entry);
+  }
+
+  #schedule(service: string, entry: Entry, inMs: number): void {
+    clearTimeout(entry.timer);
+    if (inMs === Infinity) return;
+    entry.timer = outsideCalls(() =>
+      setTimeout(() => this.#guarded(service, entry), Math.max(0, Math.ceil(inMs))).unref()
+    );
+  }
+
+  /** A failure of the disk must not end the agent. */
+  #guarded(service: string, entry: Entry, reply?: StoreReply): void {
+    if (this.#entries.get(service) !== entry) return;
+    try {
+      if (reply !== undefined) entry.tenure.onReply(reply, bootMs());
+      this.#step(service, entry);
+    } catch (error) {
+      this.options.log(`error: ${service}: keeping its lease: ${toCellError(error).message}`);
+      this.#schedule(service, entry, SECOND);
+    }
+  }
+
+  async #send(service: string, entry: Entry, request: StoreRequest): Promise<void> {
+    const reply = await this.#connected()
+      .then((client) => askStore(client, request, { service, node: this.options.node() }))
+      .catch((error): StoreReply => ({ failure: reasonOf(toCellError(error)) }));
+    this.#guarded(service, entry, reply);
+  }
+
+  #tell(service: string, entry: Entry): void {
+    const [fence, problem] = [this.fenceOf(service), this.problem(service)];
+    if (fence === entry.fence && problem === entry.problem) return;
+    if (fence !== undefined) this.options.log(`${service}: this node has the lease, with fence ${fence}`);
+    else if (problem !== undefined) this.options.log(`${service}: no lease: ${problem}`);
+    [entry.fence, entry.problem] = [fence, problem];
+    this.options.onChange(service);
+  }
+
+  #connected(): Promise<StoreClient> {
+    return this.#client ??= outsideCalls(connectStore).catch((error) => {
+      this.#client = undefined;
+      throw error;
+    });
+  }
+
+  #disconnect(): void {
+    void this.#client?.then((client) => client.close()).catch(() => {});
+    this.#client = undefined;
+  }
+}
+
+function reasonOf(error: CellError): string {
+  if (error.code === "NOT_FOUND" && isSilence(error)) return NO_STORE;
+  if (isSilence(error)) {
+    return "no majority of the Raft store answers, so nothing takes over. See cell consensus members";
+  }
+  if (error.code !== "PERMISSION_DENIED") return error.message;
+  const advice = `cell call consensus set_rule prefix=${KEY_PREFIX} caller=nucleus access=write`;
+  return `the Raft store refuses: ${error.message}. If its rules keep the agents out: ${advice}`;
+}

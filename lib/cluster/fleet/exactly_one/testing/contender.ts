@@ -1,0 +1,142 @@
+import { SECOND } from "../../../../base/mod.ts";
+import type { Permit } from "../../../../host/home/mod.ts";
+import type { Chance, SimulatedClock, Timeline } from "../../../../base/sim/mod.ts";
+import { type PermitSlot, type StoreReply, type StoreRequest, Tenure } from "../tenure.ts";
+
+/** A worker gives its calls so long. */
+const DRAIN_MS_MAX = 8 * SECOND;
+const START_MS_MAX = 1 * SECOND;
+
+/** A fault that is built in on purpose, to show that the simulation finds it. */
+export type Mistake =
+  | "worker waits for its agent"
+  | "permit lasts the whole lease"
+  | "lease is given back before the worker ends";
+
+/** The world around a `Contender`. */
+export interface Arena {
+  readonly timeline: Timeline;
+  readonly chance: Chance;
+  readonly mistake: Mistake | undefined;
+  ask(node: string, request: StoreRequest, done: (reply: StoreReply) => void): void;
+  /** Throws if another worker lives, or the fence is too low. */
+  onWorker(contender: Contender, fence: number): void;
+}
+
+/**
+ * A node with an agent, a permit file and at most one worker. The worker is the worst that the real one can be: it hears
+ * nothing from a dead agent, and lives to the last moment of its permit.
+ */
+export class Contender implements PermitSlot {
+  #tenure: Tenure | undefined;
+  #isWanted = false;
+  #file: Permit | undefined;
+  #worker: { readonly fence: number; untilMs: number; endsAt: number } | undefined;
+  #stalledUntil = 0;
+  #armedAt = Infinity;
+
+  constructor(readonly name: string, private readonly clock: SimulatedClock, private readonly arena: Arena) {
+    this.startAgent();
+  }
+
+  get hasWorker(): boolean {
+    const worker = this.#worker;
+    if (worker === undefined || this.arena.timeline.now >= worker.endsAt) return false;
+    return this.clock.nowMs < worker.untilMs || this.arena.mistake === "worker waits for its agent";
+  }
+
+  want(isWanted: boolean): void {
+    this.#isWanted = isWanted;
+    this.#step();
+  }
+
+  startAgent(): void {
+    if (this.#tenure !== undefined) return;
+    if (!this.hasWorker && this.#file?.untilMs !== 0) this.#file = undefined;
+    this.#tenure = new Tenure(this, this.#file);
+    this.#step();
+  }
+
+  killAgent(): void {
+    this.#tenure = undefined;
+  }
+
+  killWorker(): void {
+    this.#worker = undefined;
+  }
+
+  stallAgent(durationMs: number): void {
+    this.#stalledUntil = this.arena.timeline.now + durationMs;
+  }
+
+  write(permit: Permit): void {
+    const isTooLong = this.arena.mistake === "permit lasts the whole lease" && permit.untilMs > 0;
+    this.#file = isTooLong ? { ...permit, untilMs: permit.untilMs + 3 * SECOND } : permit;
+    // A worker that is blocked does not see a withdrawal: its timer stays as it was.
+    if (this.hasWorker && this.#worker!.fence === permit.fence && permit.untilMs > 0) {
+      this.#worker!.untilMs = this.#file.untilMs;
+    }
+  }
+
+  vacate(): boolean {
+    if (this.hasWorker && this.arena.mistake !== "lease is given back before the worker ends") return false;
+    this.#file &&= { ...this.#file, untilMs: 0 };
+    return true;
+  }
+
+  clear(): void {
+    if (!this.hasWorker) this.#file = undefined;
+  }
+
+  #step(): void {
+    const tenure = this.#tenure;
+    const { timeline } = this.arena;
+    if (tenure === undefined) return;
+    if (timeline.now < this.#stalledUntil) return this.#arm(this.#stalledUntil - timeline.now);
+    tenure.isWanted = this.#isWanted;
+    const request = tenure.next(this.clock.nowMs);
+    if (request !== undefined) this.arena.ask(this.name, request, (reply) => this.#hear(tenure, reply));
+    this.#supervise(tenure.fenceAt(this.clock.nowMs));
+    const nextAtMs = tenure.nextAtMs(this.clock.nowMs);
+    if (nextAtMs !== Infinity) this.#arm(this.clock.untilMs(nextAtMs));
+  }
+
+  #hear(tenure: Tenure, reply: StoreReply): void {
+    const { timeline } = this.arena;
+    if (tenure !== this.#tenure) return;
+    if (timeline.now < this.#stalledUntil) {
+      return timeline.after(this.#stalledUntil - timeline.now, () => this.#hear(tenure, reply));
+    }
+    tenure.onReply(reply, this.clock.nowMs);
+    this.#step();
+  }
+
+  #supervise(fence: number | undefined): void {
+    const { timeline, chance } = this.arena;
+    if (!this.hasWorker) {
+      if (fence !== undefined) timeline.after(chance.next() * START_MS_MAX, () => this.#begin(fence));
+    } else if (fence !== this.#worker!.fence && this.#worker!.endsAt === Infinity) {
+      this.#worker!.endsAt = timeline.now + chance.next() * DRAIN_MS_MAX;
+    }
+  }
+
+  /** A process that was started a while ago takes the lock and reads the permit. */
+  #begin(fence: number): void {
+    const permit = this.#file;
+    if (this.hasWorker || permit?.fence !== fence || permit.untilMs <= this.clock.nowMs) return;
+    this.arena.onWorker(this, fence);
+    this.#worker = { fence, untilMs: permit.untilMs, endsAt: Infinity };
+  }
+
+  #arm(inMs: number): void {
+    const { timeline } = this.arena;
+    const at = timeline.now + inMs;
+    if (at >= this.#armedAt) return;
+    this.#armedAt = at;
+    timeline.after(inMs, () => {
+      if (this.#armedAt !== at) return;
+      this.#armedAt = Infinity;
+      this.#step();
+    });
+  }
+}

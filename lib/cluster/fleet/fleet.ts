@@ -1,0 +1,288 @@
+import { existsSync } from "node:fs";
+import { Bell, CellError, MS, toCellError } from "../../base/mod.ts";
+import type { Cluster, FleetListener } from "../mod.ts";
+import type { NodeSettings } from "../../host/home/mod.ts";
+import {
+  type FleetHost,
+  LISTEN_MS_MAX,
+  NOTE_BYTES_MAX,
+  obeys,
+  type Plan,
+  type RosterNode,
+  type Wishes,
+  wishesOf,
+} from "./core/mod.ts";
+import { FleetSession, type SessionOptions } from "./fleet_session.ts";
+import { offerOf } from "./own_offer.ts";
+import type { CargoSeam, LeaseSeam, Shipment } from "./seams.ts";
+
+/** Members and instances change in bursts, and are looked at once for each. */
+const BURST_MS = 20 * MS;
+
+/** The surroundings of a `Fleet`. */
+export interface FleetOptions {
+  /** Where the records are kept. */
+  readonly path: string;
+  readonly cluster: Cluster;
+  readonly settings: NodeSettings;
+  readonly host: FleetHost & { heldBack(): string[]; disown(): void };
+  readonly cargo: CargoSeam;
+  readonly leases: LeaseSeam;
+  /** This node's X25519 public key. */
+  sealKey(): Uint8Array;
+  /** The code or size of a service has changed; without a name, that of any service may have. */
+  onWishes(service?: string): void;
+  log(line: string): void;
+}
+
+/** A node's note on a service. */
+export interface HeardNote {
+  readonly node: string;
+  readonly bytes: Uint8Array;
+}
+
+/**
+ * This node's part of the fleet, through all states of its network. A single machine that keeps nothing pays for nothing. A
+ * node that has left its cluster keeps nothing: its services go on as if they were deployed by hand.
+ */
+export class Fleet implements FleetListener {
+  /** Rung after each step of the core. */
+  readonly stepped = new Bell();
+  readonly #ended = new AbortController();
+  readonly #begun = Promise.withResolvers<void>();
+  #session: FleetSession | undefined;
+  #turn: Promise<void> = Promise.resolve();
+  /** Whether a single machine has records, or is about to. */
+  #isUsed: boolean;
+  #failure: CellError | undefined;
+  #revoked = 0;
+  #isRetained = false;
+  /** The roster that `cargo` has heard of. */
+  #roster: unknown;
+  /** The services that `onWishes` has yet to hear of; undefined for all. */
+  #changed: Set<string> | undefined;
+
+  constructor(private readonly options: FleetOptions) {
+    this.#isUsed = existsSync(options.path);
+  }
+
+  /** Undefined while this node keeps nothing. */
+  get session(): FleetSession | undefined {
+    return this.#session;
+  }
+
+  /** Aborted when the agent ends. */
+  get ended(): AbortSignal {
+    return this.#ended.signal;
+  }
+
+  /** Follows the network from now on. Resolves when the records are read. */
+  async begin(): Promise<void> {
+    await this.#follow();
+    this.#begun.resolve();
+    void this.#watch();
+  }
+
+  async end(): Promise<void> {
+    this.#ended.abort();
+    this.#begun.resolve();
+    await this.#follow();
+  }
+
+  /** The session, once it knows the cluster's records; undefined where nothing is kept. */
+  async informed(): Promise<FleetSession | undefined> {
+    await this.#begun.promise;
+    await this.#follow();
+    while (this.#session?.core.spreader.isListening && !this.ended.aborted) {
+      await this.stepped.after(this.stepped.count, this.ended);
+    }
+    return this.#session;
+  }
+
+  /** Whether the cluster keeps a service. Every deploy asks this, so a name that this node has no record of does not wait. */
+  async isKept(service: string): Promise<boolean> {
+    if (!this.#isUsed) return false;
+    await this.#begun.promise;
+    await this.#turn;
+    if (!this.#session?.core.records.table.subjects.has(service)) return false;
+    await this.informed();
+    return this.plan(service) !== undefined;
+  }
+
+  /** Resolves when a condition holds, and at the latest when a starting node has had the time to listen and to act. */
+  async until(holds: () => boolean): Promise<void> {
+    const untilMs = performance.now() + 2 * LISTEN_MS_MAX;
+    while (!holds() && performance.now() < untilMs && !this.ended.aborted) {
+      await this.stepped.after(this.stepped.count, this.ended, untilMs - performance.now());
+    }
+  }
+
+  /** As `informed`, for a change. Throws FAILED_PRECONDITION where nothing can be kept. */
+  async opened(what: string): Promise<FleetSession> {
+    this.#isUsed = true;
+    const session = await this.informed();
+    if (session !== undefined) return session;
+    const why = this.ended.aborted ? "the nucleus is going down" : this.#failure?.message ??
+      "this node has left its cluster. cell join brings it back; cell token create founds a new one";
+    throw new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
+  }
+
+  onRecord(bytes: Uint8Array): void {
+    this.#session?.core.spreader.onBroadcast(bytes);
+  }
+
+  answer(request: Uint8Array): Uint8Array {
+    if (this.#session?.link !== undefined) return this.#session.core.spreader.answer(request);
+    throw new CellError("UNAVAILABLE", "comparing records: this node is not ready", { retryable: true });
+  }
+
+  /** Has a service looked at soon: something has changed of it on this node. */
+  look(service: string): void {
+    if (this.#session?.core.records.table.subjects.has(service)) this.#session.core.look(service);
+  }
+
+  /** All members, this node too. */
+  nodes(): RosterNode[] {
+    return [...this.#session?.core.roster.values() ?? []];
+  }
+
+  /** The plan of a kept service; undefined for any other name. A name whose first release was undone is not kept. */
+  plan(service: string): Plan | undefined {
+    const plan = this.#session?.changes.current(service);
+    return plan?.releases.length === 0 ? undefined : plan;
+  }
+
+  /** The records of a kept service, without the cost of placing it; undefined for any other name. */
+  wishes(service: string): Wishes | undefined {
+    const core = this.#session?.core;
+    const wishes = core && wishesOf(service, core.records);
+    const isObeyed = wishes?.authors.every((author) => obeys(core!.self, author));
+    return isObeyed && wishes!.code.releases.length > 0 ? wishes : undefined;
+  }
+
+  /** Whether a node obeys the records of a kept service. */
+  isObeyedBy(service: string, id: string): boolean {
+    const node = this.#session?.core.roster.get(id);
+    return node !== undefined && this.wishes(service)?.authors.every((author) => obeys(node, author)) === true;
+  }
+
+  /** The newest release of a service whose records this node obeys. */
+  current(service: string): Shipment | undefined {
+    return shipmentsOf(this.wishes(service))[0];
+  }
+
+  /** All remembered releases whose records this node obeys; undefined until the records are read. */
+  shipments(): Shipment[] | undefined {
+    if (this.#session === undefined) return existsSync(this.options.path) ? undefined : [];
+    return this.#session.core.names().flatMap((service) => shipmentsOf(this.wishes(service)));
+  }
+
+  /** Tells all nodes something about a service on this one, unreliably. Empty bytes take it back. */
+  note(service: string, bytes: Uint8Array): void {
+    if (bytes.length > NOTE_BYTES_MAX) throw new RangeError(`a note has ${NOTE_BYTES_MAX} bytes at most`);
+    this.#session?.core.records.write(service, { kind: "note", bytes });
+  }
+
+  /** The notes of live nodes on a service, this node's too. */
+  notes(service: string): HeardNote[] {
+    const core = this.#session?.core;
+    return (core?.records.table.group("note", service) ?? [])
+      .filter(({ writer, body }) => body.bytes.length > 0 && core!.roster.get(writer)?.isLive)
+      .map(({ writer, body }) => ({ node: writer, bytes: body.bytes }));
+  }
+
+  async #watch(): Promise<void> {
+    const { changed } = this.options.cluster;
+    while (!this.ended.aborted) {
+      const seen = changed.count;
+      await this.#follow();
+      await changed.after(seen, this.ended);
+      await Bun.sleep(BURST_MS);
+    }
+  }
+
+  /** Makes the session fit the network as it is now. */
+  #follow(): Promise<void> {
+    return this.#turn = this.#turn.then(() => this.#refit()).catch((error: unknown) => {
+      const failure = toCellError(error);
+      if (failure.message !== this.#failure?.message) this.options.log(`error: kept services: ${failure.message}`);
+      this.#failure = failure;
+      this.#resumeAll();
+    });
+  }
+
+  async #refit(): Promise<void> {
+    const { cluster } = this.options;
+    const { network, condition: { state } } = cluster;
+    const isWanted = !this.ended.aborted && state !== "left" && state !== "removed" &&
+      (state !== "off" || this.#isUsed);
+    if (isWanted && this.#session !== undefined && this.#session.link === network?.fleet) {
+      const revoked = network?.revoked() ?? [];
+      this.#session.lookAround();
+      if (revoked.length !== this.#revoked) this.#session.core.distrust(revoked);
+      this.#revoked = revoked.length;
+      return;
+    }
+    const before = this.#session;
+    this.#session = undefined;
+    this.#changed = undefined;
+    this.options.onWishes();
+    await before?.stop();
+    if (isWanted) {
+      const identity = await cluster.identity();
+      // The network may have changed meanwhile, and has rung for that.
+      const link = cluster.network?.fleet;
+      this.#session = new FleetSession({ ...this.#sessionOptions(), identity, link });
+      [this.#isUsed, this.#isRetained, this.#failure] = [true, false, undefined];
+    } else if (!this.ended.aborted) this.#resumeAll();
+    this.stepped.ring();
+  }
+
+  #resumeAll(): void {
+    for (const service of this.options.host.heldBack()) this.options.host.resume(service);
+    this.stepped.ring();
+  }
+
+  #sessionOptions(): Omit<SessionOptions, "identity" | "link"> {
+    const { path, cluster, settings, host, leases, log } = this.options;
+    return {
+      path,
+      name: cluster.name,
+      offer: offerOf(settings, this.options.sealKey(), log),
+      host,
+      leases,
+      heldBack: host.heldBack(),
+      onRecord: (record) => {
+        if (record.body.kind === "code" || record.body.kind === "size") {
+          this.#isRetained = false;
+          this.#changed?.add(record.subject);
+        }
+      },
+      onDropped: () => host.disown(),
+      onTick: () => this.#onTick(),
+      log,
+    };
+  }
+
+  #onTick(): void {
+    const core = this.#session?.core;
+    if (core !== undefined && !core.spreader.isListening && (!this.#isRetained || this.#roster !== core.roster)) {
+      [this.#isRetained, this.#roster] = [true, core.roster];
+      this.options.cargo.retain(this.shipments()!);
+    }
+    if (core?.spreader.isListening === false) {
+      const changed = this.#changed ?? [undefined];
+      this.#changed = new Set();
+      for (const service of changed) this.options.onWishes(service);
+    }
+    this.stepped.ring();
+  }
+}
+
+function shipmentsOf(wishes: Wishes | undefined): Shipment[] {
+  if (wishes === undefined) return [];
+  const { service, code: { releases, phase }, size: { where } } = wishes;
+  return releases.map(({ package: sha256, settings }, index) => (
+    { service, package: sha256, settings, where, isFallback: index === 1 && phase === "rolling" }
+  ));
+}

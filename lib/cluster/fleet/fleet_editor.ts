@@ -1,0 +1,213 @@
+import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
+import { CellError, SECOND } from "../../base/mod.ts";
+import type { Change, CodeRecord, Release, Sizing } from "./core/mod.ts";
+import type { Fleet } from "./fleet.ts";
+import type { FleetSession } from "./fleet_session.ts";
+import { assertReplicas, sizingOf, withinBounds } from "./keep_request.ts";
+import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./kept_scaling.ts";
+import { readRepair } from "./read_repair.ts";
+import type { CargoSeam, DeploySeam, LeaseSeam, Prepared, Shipment } from "./seams.ts";
+import { inheritedSettings, TRIAL_WAIT_MS_MAX, untilSecretsStand } from "./settings_at_stake.ts";
+
+/** How long old and new run side by side on each node where nobody says. */
+const OBSERVE_MS_DEFAULT = 2 * SECOND;
+
+/** The surroundings of a `FleetEditor`. */
+export interface EditorOptions {
+  readonly fleet: Fleet;
+  readonly deploys: DeploySeam;
+  readonly cargo: CargoSeam;
+  readonly leases: LeaseSeam;
+}
+
+/**
+ * Makes the changes that commands ask for. Changes of one service come one after the other. Each is checked, its package is
+ * brought to other nodes, and its records are on the disk before the caller or any node hears of it.
+ */
+export class FleetEditor {
+  readonly #turns = new Map<string, Promise<unknown>>();
+
+  constructor(private readonly options: EditorOptions) {}
+
+  /** See `FleetApi.keep`. */
+  async keep(request: KeepRequest): Promise<KeepAnswer> {
+    const { service, package: sha256 } = request;
+    const { fleet, deploys, cargo, leases } = this.options;
+    const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
+    const species = await deploys.inspect(request);
+    const check = await deploys.ruleCheck(service, sha256);
+    return await this.#inTurn(service, async (session) => {
+      const { changes, core } = session;
+      const warnings = await untilSecretsStand(fleet, cargo, service, untilMs);
+      const before = changes.current(service);
+      const asked = sizingOf(request, before?.size.keep);
+      const sizingNow = () =>
+        withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
+      const sizing = sizingNow();
+      changes.assertRoom(service, sizing);
+      if (!request.leaveData) {
+        changes.assertDataStays(service, sizing, deploys.hasData(service) && deploys.names().includes(service));
+      }
+      if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep) await leases.assertPossible(service);
+      const [current] = before?.releases ?? [];
+      // A release that runs nowhere and fails has no callers that another one could break.
+      const holders = before && core.report(before).service.holders;
+      const isDown = holders?.every(({ state, up }) => state === "failed" && up === 0) && holders.length > 0;
+      if (!request.force && !isDown) await deploys.assertCompatible(request, current);
+      const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
+      const continued = current === undefined ? inheritedSettings(session, deploys, request) : current.settings;
+      const shipment = { service, package: sha256, settings: continued, where: sizing.where };
+      const { settings, warnings: ofCargo } = await cargo.prepare(shipment, { env, current });
+      warnings.push(...ofCargo);
+      this.#assertStill(session, service, current);
+      const code = core.records.table.get("code", service);
+      if (current?.package === sha256 && current.settings === settings && core.records.canTravel(code!)) {
+        const resized = changes.resize(service, sizingNow());
+        await session.commit(service, resized);
+        return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
+      }
+      const next = changes.release(
+        service,
+        { package: sha256, species, settings },
+        request.observeMs ?? OBSERVE_MS_DEFAULT,
+      );
+      await session.commit(service, changes.publish(service, sizingNow(), next));
+      if (current === undefined) cargo.endWaiting(service, next.id);
+      return answerOf(service, next.releases[0]!, current === undefined ? "created" : "swapping", warnings);
+    });
+  }
+
+  /** See `FleetApi.rollback`. */
+  rollback(service: string, to: number | undefined): Promise<KeepAnswer> {
+    return this.#inTurn(service, async (session) => {
+      const { changes } = session;
+      const { releases: [current], size: { where }, trial } = changes.require(service);
+      const earlier = changes.earlier(service, to);
+      if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
+      const shipment = { service, package: earlier.package, settings: earlier.settings, where };
+      const { settings, warnings } = await this.options.cargo.prepare(shipment, { env: undefined, current });
+      this.#assertStill(session, service, current);
+      return await commitRelease(session, service, changes.rollback(service, earlier, settings), warnings);
+    });
+  }
+
+  /**
+   * Rolls the current code out with other settings, which `seal` makes of the current ones. For a service without a release it
+   * runs `setAside` instead, and returns null. Throws NOT_FOUND for records that this node does not obey.
+   */
+  amend(
+    service: string,
+    seal: (current: Shipment) => Promise<Prepared>,
+    setAside: () => Promise<void>,
+  ): Promise<KeepAnswer | null> {
+    const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
+    return this.#inTurn(service, async (session) => {
+      const { changes, core } = session;
+      const warnings = await untilSecretsStand(this.options.fleet, this.options.cargo, service, untilMs);
+      if (core.plan(service)?.releases[0] === undefined) return await setAside().then(() => null);
+      const { releases, size } = changes.require(service);
+      const current = releases[0]!;
+      changes.assertRoom(service, size);
+      const { settings, warnings: ofCargo } = await seal({ ...current, service, where: size.where });
+      warnings.push(...ofCargo);
+      this.#assertStill(session, service, current);
+      if (settings === current.settings) return answerOf(service, current, "unchanged", warnings);
+      const code = changes.release(service, { ...current, settings }, OBSERVE_MS_DEFAULT, current.number);
+      return await commitRelease(session, service, code, warnings);
+    });
+  }
+
+  /** Changes the size of a kept service. Throws NOT_FOUND. */
+  resize(service: string, change: (before: Sizing) => Partial<Sizing>): Promise<void> {
+    return this.#edit(service, ({ changes }) => {
+      const { size } = changes.require(service);
+      return changes.resize(service, { ...size, ...change(size) });
+    });
+  }
+
+  /** Fixes the number of replicas, and ends a stop. */
+  scale(service: string, count: number): Promise<void> {
+    assertReplicas(service, count, 0);
+    return this.resize(service, (before) => {
+      if (before.keep !== "exactly-one") {
+        return withinBounds(service, { ...withFixedNumber(before, count), isStopped: false }, true);
+      }
+      if (count === 1) return { isStopped: false };
+      const advice = `cell stop ${service} ends it; cell deploy FILE --keep COUNT gives the promise up`;
+      throw new CellError("FAILED_PRECONDITION", `scaling ${service}: it is kept as exactly-one. ${advice}`);
+    });
+  }
+
+  /** Lets the load decide the number again, with other bounds and rules. */
+  free(service: string, change: ScalingChange, check: RuleCheck): Promise<void> {
+    return this.resize(service, (before) => {
+      if (typeof before.keep === "number") return withinBounds(service, withFreeNumber(before, change, check), false);
+      throw new CellError("FAILED_PRECONDITION", `scaling ${service} by its load: it is kept as ${before.keep}`);
+    });
+  }
+
+  remove(service: string): Promise<void> {
+    return this.#inTurn(service, async (session) => {
+      await session.commit(service, session.changes.remove(service));
+      this.options.cargo.endWaiting(service);
+    });
+  }
+
+  /** `from` and `to` are ids. */
+  move(service: string, from: string, to: string, leavesData: boolean): Promise<void> {
+    const move = (session: FleetSession) =>
+      session.commit(service, session.changes.move(service, from, to, leavesData));
+    return this.#inTurn(service, move, from);
+  }
+
+  #edit(service: string, change: (session: FleetSession) => Change): Promise<void> {
+    return this.#inTurn(service, (session) => session.commit(service, change(session)));
+  }
+
+  #inTurn<T>(service: string, work: (session: FleetSession) => Promise<T>, source?: string): Promise<T> {
+    const open = () => this.options.fleet.opened(`changing ${service}`);
+    const begin = async () => {
+      await readRepair((await open()).core, service, source);
+      return await work(await open());
+    };
+    const turn = (this.#turns.get(service) ?? Promise.resolve()).then(begin);
+    const done: Promise<unknown> = turn.catch(() => {}).then(() =>
+      this.#turns.get(service) === done && this.#turns.delete(service)
+    );
+    this.#turns.set(service, done);
+    return turn;
+  }
+
+  /** The settings were sealed on top of `current`. A release that has come since may have a secret that they lack. */
+  #assertStill(session: FleetSession, service: string, current: Release | undefined): void {
+    const isSame = session.changes.current(service)?.releases[0]?.id === current?.id;
+    if (isSame && session === this.options.fleet.session) return;
+    throw new CellError(
+      "ABORTED",
+      `changing ${service}: it was changed elsewhere meanwhile. Nothing was done; try again`,
+      {
+        retryable: true,
+      },
+    );
+  }
+}
+
+async function commitRelease(
+  session: FleetSession,
+  service: string,
+  code: CodeRecord,
+  warnings: readonly string[],
+): Promise<KeepAnswer> {
+  const { changes } = session;
+  await session.commit(service, changes.publish(service, changes.require(service).size, code));
+  return answerOf(service, code.releases[0]!, "swapping", warnings);
+}
+
+function answerOf(
+  service: string,
+  { id, number, species, again }: Release,
+  action: KeepAnswer["action"],
+  warnings: readonly string[],
+): KeepAnswer {
+  return { service, release: number, id, species, action, again: again === 0 ? null : again, warnings: [...warnings] };
+}

@@ -1,0 +1,154 @@
+import {
+  type DrainProgress,
+  findMember,
+  type FleetApi,
+  type FleetNode,
+  type FleetStatus,
+  type KeepAnswer,
+  type KeepRequest,
+  type KeptProgress,
+  type KeptService,
+  type Member,
+} from "../../service/agent_api/mod.ts";
+import { CellError, MS } from "../../base/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import type { FleetCore, RosterNode } from "./core/mod.ts";
+import type { Fleet } from "./fleet.ts";
+import type { FleetEditor } from "./fleet_editor.ts";
+import type { DeploySeam } from "./seams.ts";
+
+/** A stream looks again after this time at the latest: silence and lost nodes are a matter of time. */
+const LOOK_MS_MAX = 500 * MS;
+/** Services that `fleet` describes before it lets the agent do something else. */
+const SERVICES_PER_SLICE = 20;
+
+/** The surroundings of a `FleetService`. */
+export interface FleetServiceOptions {
+  readonly fleet: Fleet;
+  readonly editor: FleetEditor;
+  readonly deploys: DeploySeam;
+  members(): Promise<Member[]>;
+  /** See `FleetApi.keptFailure`. */
+  failureText(service: string, reason: string): string | undefined;
+}
+
+/** Answers the agent's methods for kept services. */
+export class FleetService implements FleetApi {
+  constructor(private readonly options: FleetServiceOptions) {}
+
+  async fleet(): Promise<FleetStatus> {
+    const core = (await this.options.fleet.informed())?.core;
+    const services: KeptService[] = [];
+    for (const [index, name] of (core?.names().sort() ?? []).entries()) {
+      if (index % SERVICES_PER_SLICE === SERVICES_PER_SLICE - 1) await new Promise(setImmediate);
+      const { service } = progressOf(core, name);
+      if (service !== null) services.push(service);
+    }
+    const nodes = [...core?.roster.values() ?? []].map(fleetNodeOf).sort((
+      one,
+      other,
+    ) => (one.name < other.name ? -1 : 1));
+    const refused = {
+      malformed: 0,
+      oversized: 0,
+      forged: 0,
+      future: 0,
+      stranger: 0,
+      surplus: 0,
+      ...core?.records.refused,
+    };
+    return { services, nodes, refused };
+  }
+
+  async kept(service: string): Promise<KeptService | null> {
+    const { fleet } = this.options;
+    return await fleet.isKept(service) ? progressOf(fleet.session?.core, service).service : null;
+  }
+
+  keptFailure(service: string, reason: string): Promise<string | null> {
+    return Promise.resolve(this.options.failureText(service, reason) ?? null);
+  }
+
+  keep(request: KeepRequest): Promise<KeepAnswer> {
+    return this.options.editor.keep(request);
+  }
+
+  rollback(service: string, to?: number): Promise<KeepAnswer> {
+    return this.options.editor.rollback(service, to);
+  }
+
+  async move(service: string, from: string, to: string, leaveData: boolean): Promise<void> {
+    const members = await this.options.members();
+    await this.options.editor.move(service, findMember(members, from).id, findMember(members, to).id, leaveData);
+  }
+
+  async *followKept(service: string): AsyncGenerator<KeptProgress, void, void> {
+    const signal = currentCall()?.signal;
+    const { core, changes } = await this.options.fleet.opened(`following ${service}`);
+    if (core.plan(service) === undefined) changes.require(service);
+    yield* this.#steps(`following ${service}`, signal, ({ core }) => {
+      const step = progressOf(core, service);
+      return { step, isLast: step.isSettled };
+    });
+  }
+
+  async *drain(leaveData: boolean): AsyncGenerator<DrainProgress, void, void> {
+    const signal = currentCall()?.signal;
+    const { fleet, deploys } = this.options;
+    const session = await fleet.opened("draining this node");
+    await session.commit("", [session.changes.drain((service) => deploys.hasData(service), leaveData)]);
+    yield* this.#steps("draining this node", signal, ({ core, changes }) => {
+      if (!core.self.offer!.isDrained) throw new CellError("ABORTED", `draining ${core.self.name}: it was undone`);
+      const remaining = changes.held();
+      changes.assertMoving(remaining);
+      const byHand = deploys.names().filter((name) => fleet.plan(name) === undefined);
+      return { step: { remaining, byHand }, isLast: remaining.length === 0 };
+    });
+  }
+
+  async undrain(): Promise<void> {
+    const session = await this.options.fleet.opened("ending the drain of this node");
+    await session.commit("", [{ ...session.core.self.offer!, isDrained: false }]);
+  }
+
+  /** The results of `look` whenever they change, up to the last one. */
+  async *#steps<Step>(
+    what: string,
+    signal: AbortSignal | undefined,
+    look: (session: NonNullable<Fleet["session"]>) => { step: Step; isLast: boolean },
+  ): AsyncGenerator<Step, void, void> {
+    const { fleet } = this.options;
+    for (let told = ""; !signal?.aborted;) {
+      const session = await fleet.opened(what);
+      const seen = fleet.stepped.count;
+      const { step, isLast } = look(session);
+      const text = JSON.stringify(step, (key, value) => (key === "replacedInMs" ? undefined : value));
+      if (text !== told) yield step;
+      if (isLast) return;
+      told = text;
+      await fleet.stepped.after(seen, signal, LOOK_MS_MAX);
+    }
+  }
+}
+
+function progressOf(core: FleetCore | undefined, service: string): KeptProgress {
+  const plan = core?.plan(service);
+  if (plan === undefined) return { isSettled: true, service: null };
+  const report = core!.report(plan);
+  return plan.code.phase === "removed" ? { ...report, service: null } : report;
+}
+
+function fleetNodeOf({ name, id, isLive, offer }: RosterNode): FleetNode {
+  const { labels = {}, capacity = 0, managers = [], preset = "", isDrained = false } = offer ?? {};
+  return {
+    name,
+    id,
+    isLive,
+    canKeep: offer !== undefined,
+    labels,
+    capacity,
+    managers: [...managers],
+    preset,
+    isDrained,
+  };
+}

@@ -1,0 +1,134 @@
+import { Alarm, ifWellFormed, toCellError } from "../../base/mod.ts";
+import type { FleetLink } from "../mod.ts";
+import type { StoredIdentity } from "../../net/identity/mod.ts";
+import {
+  FleetCore,
+  type FleetCoreOptions,
+  type FleetMember,
+  isPersonal,
+  type NodeOffer,
+  readRecord,
+  type RecordBody,
+  ServiceChanges,
+  type StoredEntry,
+} from "./core/mod.ts";
+import { ownFleetKeys } from "./own_fleet_keys.ts";
+import { readRecordFile, RecordFile } from "./record_file.ts";
+import { sha256OfText } from "./sha256_of_text.ts";
+
+/** The inputs of a `FleetSession`. */
+export interface SessionOptions extends Pick<FleetCoreOptions, "host" | "leases" | "heldBack" | "onRecord"> {
+  readonly path: string;
+  readonly identity: StoredIdentity;
+  /** This node's name. */
+  readonly name: string;
+  /** Undefined while the network is off. */
+  readonly link: FleetLink | undefined;
+  readonly offer: Omit<NodeOffer, "kind" | "isDrained">;
+  /** The records of another cluster are about to be dropped. */
+  onDropped(): void;
+  /** The core has made a step. */
+  onTick(): void;
+  log(line: string): void;
+}
+
+/** Connects a core with the clock, the file and the network, for as long as the node's identity and network stay the same. */
+export class FleetSession {
+  readonly core: FleetCore;
+  readonly changes: ServiceChanges;
+  readonly file: RecordFile;
+  readonly #alarm = new Alarm(() => performance.now(), () => this.#tick());
+  readonly #startedAtMs = Date.now();
+  #isStopped = false;
+
+  /** Throws as `readRecordFile`. */
+  constructor(private readonly options: SessionOptions) {
+    const { path, identity: { node }, link, log } = options;
+    const stored = this.#stored();
+    this.file = new RecordFile(path, node.clusterId, () => this.core.records.entries(), log);
+    this.core = new FleetCore({
+      ...options,
+      keys: ownFleetKeys(node, link),
+      wire: {
+        broadcast: (key, record) => link?.broadcast(key, record),
+        exchange: (peer, request, done) => void this.#exchange(peer, request, done),
+      },
+      hasJoined: options.identity.authority === undefined,
+      sha256: sha256OfText,
+      stored,
+      members: this.#members(),
+      store: (entry) => this.#isStopped || this.file.add(entry),
+      wake: () => this.#alarm.setFor(performance.now()),
+      wallMs: Date.now,
+      steadyMs: () => performance.now(),
+      random: Math.random,
+    });
+    this.changes = new ServiceChanges(this.core, () => crypto.getRandomValues(new Uint8Array(8)).toHex(), Date.now);
+  }
+
+  get link(): FleetLink | undefined {
+    return this.options.link;
+  }
+
+  /** Members may have changed. */
+  lookAround(): void {
+    this.core.setMembers(this.#members());
+  }
+
+  /** Signs records, makes them durable, and only then lets them count. Throws as `RecordFile.commit`. */
+  async commit(subject: string, bodies: readonly RecordBody[]): Promise<void> {
+    const { records } = this.core;
+    const drafts = bodies.map((body) => records.draft(subject, body));
+    await this.file.commit(drafts.map(({ bytes }) => ({ kind: "record", bytes })), () => {
+      for (const draft of drafts) records.publish(draft);
+    });
+  }
+
+  /** Does nothing more. Resolves when the file is written. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#alarm.stop();
+    await this.file.flush();
+  }
+
+  /** A node that founds a new cluster takes its services along. One that joins another cluster must not change that one's. */
+  #stored(): readonly StoredEntry[] {
+    const { path, identity: { node, authority }, log } = this.options;
+    const stored = readRecordFile(path);
+    if (stored === undefined) return [];
+    if (stored.cluster === node.clusterId) return stored.entries;
+    // The nodes of the cluster before would count as missing, and be waited for.
+    const isOfFormerNode = ({ kind, bytes }: StoredEntry): boolean => {
+      const record = kind === "record" ? ifWellFormed(() => readRecord(bytes)) : undefined;
+      return record !== undefined && isPersonal(record.body.kind) && record.writer !== node.nodeId;
+    };
+    if (authority !== undefined) return stored.entries.filter((entry) => !isOfFormerNode(entry));
+    this.options.onDropped();
+    log("the records of the cluster before are dropped: its kept services go on here as if deployed by hand");
+    return [];
+  }
+
+  #members(): FleetMember[] {
+    const { identity: { node }, name, link } = this.options;
+    const alone = { id: node.nodeId, name, isLive: true, forMs: 0, startedAtMs: this.#startedAtMs };
+    const nowMs = performance.now();
+    return (link?.members() ?? [alone]).map((member) => ({ ...member, goneSinceMs: nowMs - member.forMs }));
+  }
+
+  async #exchange(peer: string, request: Uint8Array, done: (answer: Uint8Array | undefined) => void): Promise<void> {
+    const answer = await this.link?.exchange(peer, request).catch(() => undefined);
+    if (this.#isStopped) return;
+    done(answer);
+    this.#alarm.setFor(performance.now());
+  }
+
+  #tick(): void {
+    try {
+      this.core.tick();
+      this.options.onTick();
+    } catch (error) {
+      this.options.log(`error: looking after the kept services: ${toCellError(error).message}`);
+    }
+    this.#alarm.setFor(this.core.nextAtMs);
+  }
+}

@@ -1,0 +1,73 @@
+import type { Keep, KeepRequest } from "../../service/agent_api/mod.ts";
+import { CellError, parseConditions, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
+import { REPLICAS_MAX, type Sizing } from "./core/mod.ts";
+
+/** A shorter time would replace a node that only restarts its agent. */
+const REPLACE_AFTER_MS_MIN = 1 * SECOND;
+
+/** The settings that a request changes of a service that is `keptAs` now. Throws INVALID_ARGUMENT for one that cannot be. */
+export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
+  const keep = keepOf(request, keptAs);
+  const { service, spread, where, replaceAfterMs, minReplicas, maxReplicas, idleMs } = request;
+  if (request.parallel) {
+    throw invalid(service, "a kept service has one release. Deploy the new species under another name");
+  }
+  if (typeof keep === "number") assertReplicas(service, keep, 1);
+  if (
+    typeof replaceAfterMs === "number" && !(replaceAfterMs >= REPLACE_AFTER_MS_MIN && replaceAfterMs <= TIMER_MS_MAX)
+  ) {
+    throw invalid(
+      service,
+      `replaceAfterMs: expected ${REPLACE_AFTER_MS_MIN} to ${TIMER_MS_MAX}, found ${replaceAfterMs}`,
+    );
+  }
+  const given: { [Key in keyof Sizing]?: Sizing[Key] | undefined } = {
+    keep,
+    spread,
+    where: where && parseConditions(where),
+    replaceAfterMs: replaceAfterMs === null ? Infinity : replaceAfterMs,
+    minReplicas,
+    maxReplicas,
+    idleMs,
+    isStopped: false,
+  };
+  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+}
+
+/** A number of instances counts as `keep`. It never ends `exactly-one`, because an old deploy script may give one. */
+function keepOf({ service, keep, replicas }: KeepRequest, keptAs: Keep | undefined): Keep | undefined {
+  if (replicas === undefined || (keep ?? keptAs) !== "exactly-one") return keep ?? replicas;
+  if (replicas === 1) return "exactly-one";
+  throw invalid(
+    service,
+    `it is kept as exactly-one, and cannot have ${replicas} instances. --keep ${replicas} gives the promise up`,
+  );
+}
+
+/**
+ * Brings the number within the minimum and the maximum, as a deploy to one node does. Throws INVALID_ARGUMENT where the
+ * bounds contradict each other, or a number that `isAsked`.
+ */
+export function withinBounds(service: string, sizing: Sizing, isAsked: boolean): Sizing {
+  const { keep, minReplicas = 0, maxReplicas = REPLICAS_MAX } = sizing;
+  if (minReplicas > maxReplicas) {
+    throw invalid(service, `the minimum, ${minReplicas}, is above the maximum, ${maxReplicas}`);
+  }
+  if (typeof keep !== "number") return sizing;
+  if (!isAsked) return { ...sizing, keep: Math.min(Math.max(keep, minReplicas), maxReplicas) };
+  if (keep <= maxReplicas) return sizing;
+  throw invalid(
+    service,
+    `${keep} replicas are more than its maximum, ${maxReplicas}. Raise it with cell deploy FILE --max N`,
+  );
+}
+
+/** Throws INVALID_ARGUMENT unless so many replicas can be asked for. */
+export function assertReplicas(service: string, count: number, minimum: number): void {
+  if (Number.isInteger(count) && count >= minimum && count <= REPLICAS_MAX) return;
+  throw invalid(service, `expected a whole number of replicas from ${minimum} to ${REPLICAS_MAX}, found ${count}`);
+}
+
+function invalid(service: string, why: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `keeping ${service}: ${why}`, { data: { started: false } });
+}

@@ -1,0 +1,28 @@
+import type { FleetLink } from "../mod.ts";
+import { type NodeIdentity, nodeIdOf, readCertificate, verifyNodeSignature } from "../../net/identity/mod.ts";
+import type { FleetKeys, RecordWriter } from "./core/mod.ts";
+
+/**
+ * This node's key and its trust in other writers. Without a `link` the node cannot ask the cluster's trust. It hears no
+ * records then, and goes on trusting the writers in its own file.
+ */
+export function ownFleetKeys(identity: NodeIdentity, link: FleetLink | undefined): FleetKeys {
+  const identify = (certificate: Uint8Array): RecordWriter | undefined => {
+    try {
+      const { name, publicKey, notAfterMs } = readCertificate(certificate);
+      const id = nodeIdOf(publicKey);
+      const isVouched = id === identity.nodeId || (link?.vouchesFor(certificate) ?? true);
+      const verify = (bytes: Uint8Array, signature: Uint8Array) => verifyNodeSignature(publicKey, bytes, signature);
+      return { id, name, certificate, notAfterMs, isVouched, verify };
+    } catch {
+      return undefined;
+    }
+  };
+  return {
+    self: identity.nodeId,
+    sign: (bytes) => identity.sign(bytes),
+    certificateOf: (node) =>
+      link?.certificateOf(node) ?? (node === identity.nodeId ? identity.certificate.der : undefined),
+    identify,
+  };
+}

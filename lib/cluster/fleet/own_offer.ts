@@ -1,0 +1,24 @@
+import type { NodeSettings } from "../../host/home/mod.ts";
+import { type FleetCoreOptions, MANAGERS_BYTES_MAX } from "./core/mod.ts";
+
+/** The facts that this node publishes of itself. */
+export function offerOf(
+  settings: NodeSettings,
+  sealKey: Uint8Array,
+  log: (line: string) => void,
+): FleetCoreOptions["offer"] {
+  const { region, zone, labels, capacity, network: { preset, managers } } = settings;
+  return { region, zone, labels, capacity, preset, managers: fittingManagers(managers, log), sealKey };
+}
+
+/** The managers that fit into the node's record. Obeying fewer is safe, and all nodes have to know whom this one obeys. */
+function fittingManagers(managers: readonly string[], log: (line: string) => void): readonly string[] {
+  let bytes = 0;
+  const fitting = managers.filter((name) => (bytes += 1 + name.length) <= MANAGERS_BYTES_MAX);
+  if (fitting.length === managers.length) return managers;
+  if (managers.includes("*")) return ["*"];
+  log(
+    `warn: only the first ${fitting.length} managers of node.toml can change kept services here: the list is too long`,
+  );
+  return fitting;
+}

@@ -1,0 +1,158 @@
+import { existsSync, readFileSync } from "node:fs";
+import { open, rename, rm } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { ByteReader, ByteWriter, CellError, ifWellFormed, isDiskFull, KIB, MS, toCellError } from "../../base/mod.ts";
+import { syncPath } from "../../host/sys/mod.ts";
+import type { StoredEntry } from "./core/mod.ts";
+
+const MAGIC = "cell fleet records";
+const FORMAT = 1;
+const KINDS = ["record", "certificate"] as const;
+/** Checksum, kind and length. */
+const ENTRY_HEAD_BYTES = 7;
+/** Records from others are written together after this time. */
+const WRITE_AFTER_MS = 200 * MS;
+/** The file is written anew when it has grown to twice its size, and by this much at least. */
+const GROWTH_BYTES_MIN = 64 * KIB;
+
+/** The content of a file. */
+export interface StoredRecords {
+  readonly cluster: string;
+  readonly entries: readonly StoredEntry[];
+}
+
+/**
+ * Reads the file; undefined if there is none. Damaged entries are passed over: other nodes have them too. Throws
+ * FAILED_PRECONDITION for the file of a newer cell.
+ */
+export function readRecordFile(path: string): StoredRecords | undefined {
+  if (!existsSync(path)) return undefined;
+  const bytes = readFileSync(path);
+  const reader = new ByteReader(bytes);
+  const head = ifWellFormed(() => ({
+    magic: reader.ascii(MAGIC.length, "the magic"),
+    format: reader.uint8("the format"),
+    cluster: reader.hex(16, "the cluster"),
+  }));
+  if (head?.magic !== MAGIC) return undefined;
+  if (head.format !== FORMAT) {
+    const found = `it has format ${head.format}, and this cell reads ${FORMAT}. Install the newer cell again`;
+    throw new CellError("FAILED_PRECONDITION", `reading ${path}: ${found}`);
+  }
+  const entries: StoredEntry[] = [];
+  for (let at = reader.offset; at + ENTRY_HEAD_BYTES <= bytes.length;) {
+    const [kind, end] = [KINDS[bytes[at + 4]!], at + ENTRY_HEAD_BYTES + bytes.readUint16LE(at + 5)];
+    const isWhole = kind !== undefined && end <= bytes.length && end > at + ENTRY_HEAD_BYTES &&
+      Bun.hash.crc32(bytes.subarray(at + 4, end)) === bytes.readUint32LE(at);
+    if (isWhole) entries.push({ kind, bytes: Uint8Array.from(bytes.subarray(at + ENTRY_HEAD_BYTES, end)) });
+    at = isWhole ? end : at + 1;
+  }
+  return { cluster: head.cluster, entries };
+}
+
+/**
+ * A node's records on its disk: a head with the cluster's id, then entries of CRC-32 (4), kind (1), length (2) and bytes. New
+ * entries are appended off the event loop. It is a file of its own because released binaries refuse a `state.db` with
+ * another table.
+ */
+export class RecordFile {
+  #pending: StoredEntry[] = [];
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #turn: Promise<unknown> = Promise.resolve();
+  /** Bytes that may be appended before the file is written anew. The first write, and the one after a failure, are whole. */
+  #roomBytes = 0;
+  #hasFailed = false;
+
+  /** `all` gives every entry that counts now. */
+  constructor(
+    private readonly path: string,
+    private readonly cluster: string,
+    private readonly all: () => Iterable<StoredEntry>,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  /** Writes an entry soon. */
+  add(entry: StoredEntry): void {
+    this.#pending.push(entry);
+    this.#timer ??= setTimeout(() => void this.flush(), WRITE_AFTER_MS).unref();
+  }
+
+  /** Writes what waits. A failure is logged once: a node with a full disk still has to follow the others. */
+  async flush(): Promise<void> {
+    try {
+      await this.commit([], () => {});
+    } catch (error) {
+      if (!this.#hasFailed) this.log(`warn: ${toCellError(error).message}`);
+      this.#hasFailed = true;
+    }
+  }
+
+  /**
+   * Makes entries durable, and then calls `publish`, which makes them part of `all`. Throws RESOURCE_EXHAUSTED when the disk is
+   * full, else FAILED_PRECONDITION.
+   */
+  commit(entries: readonly StoredEntry[], publish: () => void): Promise<void> {
+    const turn = this.#turn.then(() => this.#write(entries)).then(publish);
+    this.#turn = turn.catch(() => {});
+    return turn;
+  }
+
+  async #write(entries: readonly StoredEntry[]): Promise<void> {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    const added = encode([...this.#pending.splice(0), ...entries], new ByteWriter(KIB));
+    if (added.length === 0) return;
+    try {
+      if (added.length <= this.#roomBytes) await this.#append(added);
+      else await this.#replace(entries);
+      this.#hasFailed = false;
+    } catch (error) {
+      this.#roomBytes = 0;
+      const isFull = isDiskFull(error);
+      const why = isFull ? "the disk is full. Make room and try again" : (error as Error).message;
+      throw new CellError(isFull ? "RESOURCE_EXHAUSTED" : "FAILED_PRECONDITION", `writing ${this.path}: ${why}`, {
+        cause: error,
+      });
+    }
+  }
+
+  async #append(bytes: Uint8Array): Promise<void> {
+    await using file = await open(this.path, "r+");
+    const { size } = await file.stat();
+    try {
+      const { bytesWritten } = await file.write(bytes, 0, bytes.length, size);
+      if (bytesWritten < bytes.length) throw Object.assign(new Error("a short write"), { code: "ENOSPC" });
+      await file.datasync();
+    } catch (error) {
+      // A change that was refused must not come back after a restart.
+      await file.truncate(size);
+      throw error;
+    }
+    this.#roomBytes -= bytes.length;
+  }
+
+  async #replace(entries: readonly StoredEntry[]): Promise<void> {
+    const head = new ByteWriter(GROWTH_BYTES_MIN).ascii(MAGIC).uint8(FORMAT).hex(this.cluster);
+    const bytes = encode([...this.all(), ...entries], head);
+    const temporary = join(dirname(this.path), `.${basename(this.path)}.new`);
+    try {
+      await using file = await open(temporary, "w", 0o600);
+      await file.writeFile(bytes);
+      await file.datasync();
+      await rename(temporary, this.path);
+    } finally {
+      await rm(temporary, { force: true });
+    }
+    syncPath(dirname(this.path));
+    this.#roomBytes = Math.max(bytes.length, GROWTH_BYTES_MIN);
+  }
+}
+
+function encode(entries: readonly StoredEntry[], writer: ByteWriter): Uint8Array {
+  for (const { kind, bytes } of entries) {
+    const at = writer.length;
+    writer.uint32(0).uint8(KINDS.indexOf(kind)).uint16(bytes.length).raw(bytes);
+    writer.view.setUint32(at, Bun.hash.crc32(writer.bytes.subarray(at + 4, writer.length)), true);
+  }
+  return writer.finish();
+}

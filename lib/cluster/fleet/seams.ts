@@ -1,0 +1,69 @@
+/** The parts of the agent that the fleet uses and does not contain. */
+import type { KeepRequest } from "../../service/agent_api/mod.ts";
+import type { FleetLeases, Release } from "./core/mod.ts";
+import type { RuleCheck } from "./kept_scaling.ts";
+
+/** A release, as far as its package and settings go. */
+export interface Shipment extends Pick<Release, "package" | "settings"> {
+  readonly service: string;
+  /** The conditions of the service: settings are sealed for nodes that meet them. */
+  readonly where: readonly string[];
+  /** Whether this release comes back if the one on trial fails. */
+  readonly isFallback?: boolean;
+}
+
+/** The settings of a release that is ready to be published. */
+export interface Prepared {
+  /** Their hash: the same one as before if nothing has changed. */
+  readonly settings: string | undefined;
+  /** For the user, such as that too few nodes hold the package. */
+  readonly warnings: readonly string[];
+}
+
+/** Brings packages and sealed settings to the nodes that need them. */
+export interface CargoSeam {
+  /**
+   * Runs on the writer before it publishes a release: stores the package on enough nodes, and seals the settings.
+   * `shipment.settings` are those that the release continues. `current` is the cluster's release: undefined for a first
+   * release, and with other settings in a rollback. `env` replaces the environment.
+   */
+  prepare(
+    shipment: Shipment,
+    change: { readonly env: Readonly<Record<string, string>> | undefined; readonly current: Release | undefined },
+  ): Promise<Prepared>;
+  /** Whether a release has other secrets than the one before it. */
+  changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean>;
+  /** Ends the wait of the secrets for a new service: its first release has this id, or without one the service was removed. */
+  endWaiting(service: string, release?: string): void;
+  /**
+   * Runs on a holder before it starts a release: fetches the package and the settings. Returns the variables to store with
+   * the local release. An error skips the node, which tries again later.
+   */
+  obtain(shipment: Shipment): Promise<Readonly<Record<string, string>>>;
+  /** Tells all releases that the cluster remembers, whenever they or the nodes have changed. */
+  retain(shipments: readonly Shipment[]): void;
+}
+
+/** Decides whether this node may run the instance of an `exactly-one` service. */
+export interface LeaseSeam extends FleetLeases {
+  /** Throws FAILED_PRECONDITION where the cluster has no Raft store. */
+  assertPossible(service: string): Promise<void>;
+}
+
+/** The checks of a deploy, and the services of this node. */
+export interface DeploySeam {
+  /** Checks a request as a deploy to one node does. Returns the species of its package. */
+  inspect(request: KeepRequest): Promise<string>;
+  /** The check of scaling rules against the code of a package. */
+  ruleCheck(service: string, sha256: string): Promise<RuleCheck>;
+  /** Throws FAILED_PRECONDITION when the package breaks the callers of `current`, or of a deployment that it takes over. */
+  assertCompatible(request: KeepRequest, current: Release | undefined): Promise<void>;
+  /** The variables of a service that was deployed here by hand. */
+  environmentOf(service: string): Readonly<Record<string, string>> | undefined;
+  /** The sealed settings of the release that runs here, and whether the fleet has started it. */
+  sealedOf(service: string): { readonly settings: string; readonly isMarked: boolean } | undefined;
+  /** Whether a service has files in `data/`. */
+  hasData(service: string): boolean;
+  /** All services that are deployed here. */
+  names(): string[];
+}

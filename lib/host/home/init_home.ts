@@ -1,0 +1,115 @@
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { hostname } from "node:os";
+import { join } from "node:path";
+import { CellError, decodeText } from "../../base/mod.ts";
+import { createFile, isReadOnly, replaceFile } from "../sys/mod.ts";
+import { cacheDirectory, dataDirectory, home, logsDirectory, packagesDirectory, runDirectory } from "./home.ts";
+import {
+  assertNodeId,
+  assertPlace,
+  nodeFileText,
+  type NodeSettings,
+  nodeTextOf,
+  parseNodeFile,
+  readNodeFile,
+} from "./node_file.ts";
+import { parseToml } from "./parse_toml.ts";
+import { type PlaceKey, withPlace } from "./with_place.ts";
+
+const DIRECTORIES = [
+  runDirectory,
+  cacheDirectory,
+  logsDirectory,
+  packagesDirectory,
+  () => dataDirectory(),
+];
+
+/** How a home is laid out. */
+export interface InitOptions {
+  /** @default the id that the home has, else one made from the host's name */
+  nodeId?: string;
+  /** @default the region that the home has, else "default" */
+  region?: string;
+  /** @default the zone that the home has, else "default" */
+  zone?: string;
+}
+
+/** The home after `initHome`. */
+export interface InitResult extends NodeSettings {
+  /** Absolute. */
+  readonly home: string;
+  /** Whether the node had no id before. */
+  readonly isNew: boolean;
+  /** Whether a region or a zone was written into a node.toml that had none: an agent that runs has not read it. */
+  readonly isMoved: boolean;
+}
+
+/**
+ * Makes what is missing of `$CELL_HOME`: its directories, `node.toml`, and in that the region and the zone that are
+ * given where it names none. Doing it again changes nothing. Throws
+ * FAILED_PRECONDITION when the node has another id, region or zone already, or when `node.toml` cannot be used.
+ */
+export function initHome({ nodeId, region, zone }: InitOptions = {}): InitResult {
+  if (nodeId !== undefined) assertNodeId(nodeId);
+  if (region !== undefined) assertPlace("region", region);
+  if (zone !== undefined) assertPlace("zone", zone);
+  for (const directory of DIRECTORIES) directory();
+  const path = join(home(), "node.toml");
+  const isNew = !existsSync(path) && createFile(path, nodeFileText({ id: nodeId ?? nodeIdOfHost(), region, zone }));
+  const found = read(path);
+  refuseOther(path, "id", nodeId, found.id);
+  refuseOther(path, "region", region, found.region);
+  refuseOther(path, "zone", zone, found.zone);
+  const isMoved = [place(path, "region", region), place(path, "zone", zone)].includes(true);
+  return { ...(isMoved ? read(path) : found), home: home(), isNew, isMoved };
+}
+
+/** Whether nothing in the home can be changed, as on a worn card. A node.toml that alone is read-only keeps nobody from it. */
+export function isHomeReadOnly(): boolean {
+  return isReadOnly(home());
+}
+
+function read(path: string): NodeSettings {
+  const settings = readNodeFile(path);
+  if (settings === undefined) throw new CellError("FAILED_PRECONDITION", `reading ${path}: it is gone again`);
+  return settings;
+}
+
+/** Writes the region or the zone into a file that has none; false when the file has it already. */
+function place(path: string, key: PlaceKey, wanted: string | undefined): boolean {
+  if (wanted === undefined || read(path)[key] === wanted) return false;
+  try {
+    const text = withPlace(decodeText(readFileSync(path), `reading ${path}`), key, wanted);
+    if (parseNodeFile(path, text)[key] !== wanted) {
+      throw new Error(`writing ${path}: it has no table [node] of its own.`);
+    }
+    // A link stays one, and the file that it leads to keeps its mode.
+    replaceFile(realpathSync(path), text, statSync(path).mode & 0o777);
+    return true;
+  } catch (error) {
+    const advice = `Write this line below [node] there: ${key} = "${wanted}"`;
+    throw new CellError("FAILED_PRECONDITION", `${(error as Error).message} ${advice}`, { cause: error });
+  }
+}
+
+/** Throws when the file has another value: people own the file once it is there. */
+function refuseOther(path: string, what: "id" | PlaceKey, wanted: string | undefined, found: string): void {
+  if (wanted === undefined || wanted === found || (what !== "id" && !isWritten(path, what))) return;
+  const attempt = what === "id" ? `naming this node ${wanted}` : `putting this node into the ${what} ${wanted}`;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${attempt}: its ${what} is ${found} already. To change it, edit ${path}: ${what} = "${wanted}" in [node]`,
+  );
+}
+
+/** Whether the value stands in the file; otherwise the setting is a default. */
+function isWritten(path: string, key: PlaceKey): boolean {
+  const { node } = parseToml(nodeTextOf(path)) as { node?: Record<string, unknown> };
+  return node?.[key] !== undefined;
+}
+
+/** What a node is called that nobody has named: like its host. */
+export function nodeIdOfHost(): string {
+  const id = hostname().replace(/[^A-Za-z0-9._-]+/g, "-").slice(0, 63).replace(/^[._-]+|[._-]+$/g, "");
+  return id === "" ? "node" : id;
+}

@@ -1,0 +1,123 @@
+import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, type Stats } from "node:fs";
+import { join } from "node:path";
+import { CellError, errorCode } from "../../base/mod.ts";
+import { createFile, effectiveUserId } from "../sys/mod.ts";
+import { home, keysDirectory } from "./home.ts";
+
+/** How long the secret is. */
+const SECRET_BYTES = 32;
+const FILE_NAME = "local.key";
+const FILE_MODE = 0o600;
+/** The file may be removed each time between being made and being read; more often than this is no accident. */
+const ATTEMPTS_MAX = 10;
+
+/** A secret that was read, and how its file looked then. */
+interface Remembered {
+  readonly secret: Uint8Array;
+  readonly inode: number;
+  readonly changedMs: number;
+}
+
+const remembered = new Map<string, Remembered>();
+
+/**
+ * The secret of this user's processes, from `keys/local.key` in the home. A process that proves to have it may share memory
+ * with the others. The first use on this machine makes it; processes that race agree on one. It is read again only when the
+ * file has changed.
+ *
+ * Throws PERMISSION_DENIED when the file or a folder above is open to others or another user's, FAILED_PRECONDITION when it
+ * is no such file or cannot be made.
+ */
+export function localSecret(): Uint8Array {
+  const path = join(home(), "keys", FILE_NAME);
+  const known = remembered.get(path);
+  if (known !== undefined && isUnchanged(path, known)) return known.secret;
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    keysDirectory();
+    const found = read(path);
+    if (found !== undefined) {
+      remembered.set(path, found);
+      return found.secret;
+    }
+    make(path);
+  }
+  throw new CellError("FAILED_PRECONDITION", `making ${path}: something removes it as often as it is made`);
+}
+
+/** Makes the file, unless another process has. */
+function make(path: string): void {
+  try {
+    createFile(path, crypto.getRandomValues(new Uint8Array(SECRET_BYTES)));
+  } catch (error) {
+    // The folder was removed meanwhile; the next attempt makes it again.
+    if (errorCode((error as CellError).cause) !== "ENOENT") throw error;
+  }
+}
+
+function isUnchanged(path: string, { inode, changedMs }: Remembered): boolean {
+  let found: Stats;
+  try {
+    found = lstatSync(path);
+  } catch {
+    // Reading it again fails, and says what is wrong.
+    return false;
+  }
+  return found.ino === inode && found.ctimeMs === changedMs;
+}
+
+/** The secret in the file; undefined where there is none. */
+function read(path: string): Remembered | undefined {
+  let fd: number;
+  try {
+    // A link is not followed, and a pipe not waited for.
+    fd = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  } catch (error) {
+    if (errorCode(error) === "ENOENT") return undefined;
+    throw unreadable(path, error);
+  }
+  try {
+    const found = fstatSync(fd);
+    check(path, found);
+    const secret = new Uint8Array(SECRET_BYTES);
+    if (readSync(fd, secret) !== SECRET_BYTES) throw refused(path, `${SECRET_BYTES} bytes`, "fewer");
+    return { secret, inode: found.ino, changedMs: found.ctimeMs };
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** Throws unless it is a file as this code makes it. */
+function check(path: string, found: Stats): void {
+  if (!found.isFile()) throw refused(path, "a file", "something else");
+  const uid = effectiveUserId();
+  if (found.uid !== uid) throw refused(path, `a file of user ${uid}`, `one of user ${found.uid}`, "PERMISSION_DENIED");
+  const mode = found.mode & 0o7777;
+  if (mode !== FILE_MODE) throw refused(path, `mode ${octal(FILE_MODE)}`, octal(mode), "PERMISSION_DENIED");
+  if (found.size !== SECRET_BYTES) throw refused(path, `${SECRET_BYTES} bytes`, `${found.size}`);
+}
+
+/** The error for a file that is there and cannot be opened. */
+function unreadable(path: string, error: unknown): CellError {
+  const code = errorCode(error);
+  if (code === "ELOOP" || code === "EMLINK") return refused(path, "a file", "a symbolic link");
+  if (code === "EACCES") {
+    return refused(path, "a file that this user may read", "one that it may not", "PERMISSION_DENIED");
+  }
+  return new CellError("FAILED_PRECONDITION", `reading ${path}: ${String(error)}`, { cause: error });
+}
+
+function refused(
+  path: string,
+  expected: string,
+  found: string,
+  code: "FAILED_PRECONDITION" | "PERMISSION_DENIED" = "FAILED_PRECONDITION",
+): CellError {
+  return new CellError(
+    code,
+    `reading ${path}: expected ${expected}, found ${found}. Remove it: the next connection makes a new one.`,
+  );
+}
+
+function octal(mode: number): string {
+  return `0${mode.toString(8)}`;
+}

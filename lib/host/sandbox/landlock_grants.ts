@@ -1,0 +1,55 @@
+import { readdirSync, realpathSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { tolerating } from "../../base/mod.ts";
+import type { LandlockAccess, LandlockRules } from "../sys/mod.ts";
+
+/** From the least to the most. */
+const ACCESSES = ["none", "list", "read", "write"] as const;
+const UNREACHABLE = ["ENOENT", "ENOTDIR", "EACCES", "ELOOP"];
+
+/** The access to a path and everything below it, unless a rule for a deeper path says otherwise. */
+export type PathRule = readonly [path: string, access: LandlockAccess | "none"];
+
+type Access = PathRule[1];
+type Grant = LandlockRules["grants"][number];
+
+/**
+ * Landlock's grants for rules in which the deeper path wins, and the later of two for one path.
+ *
+ * Landlock can only add rights on the way down. So a folder above a closed path is split: each of its present entries gets a
+ * grant, and the folder itself gets only what the closed path may have, too. An entry made there later has no grant. Names can
+ * still be listed in a split folder, and therefore in the closed one.
+ */
+export function landlockGrants(rules: readonly PathRule[]): Grant[] {
+  const accessAt = new Map(rules.map(([path, access]) => [withoutLinks(path), access]));
+  const grantsAt = (path: string, inherited: Access, granted: Access): Grant[] => {
+    const access = accessAt.get(path) ?? inherited;
+    const prefix = path === "/" ? path : `${path}/`;
+    const deeper = [...accessAt].filter(([other]) => other !== path && other.startsWith(prefix));
+    const floor = deeper.reduce((least, [, other]) => rank(other) < rank(least) ? other : least, access);
+    const own = floor === "none" && access !== "none" ? "list" : floor;
+    const names = new Set([
+      ...deeper.map(([other]) => other.slice(prefix.length).split("/")[0]!),
+      ...own === access ? [] : entriesOf(path),
+    ]);
+    const isNew = own !== "none" && rank(own) > rank(granted);
+    const below = [...names].flatMap((name) => grantsAt(prefix + name, access, isNew ? own : granted));
+    return isNew ? [{ path, access: own }, ...below] : below;
+  };
+  return grantsAt("/", "none", "none");
+}
+
+/** The path as the kernel finds it, also when its last parts do not exist yet. */
+export function withoutLinks(path: string): string {
+  return tolerating(UNREACHABLE, () => realpathSync(path)) ?? join(withoutLinks(dirname(path)), basename(path));
+}
+
+function rank(access: Access): number {
+  return ACCESSES.indexOf(access);
+}
+
+/** Links are left out: a grant would hold for the target, which may be the closed path. */
+function entriesOf(folder: string): string[] {
+  const entries = tolerating(UNREACHABLE, () => readdirSync(folder, { withFileTypes: true })) ?? [];
+  return entries.filter((entry) => !entry.isSymbolicLink()).map(({ name }) => name);
+}

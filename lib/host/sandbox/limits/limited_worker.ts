@@ -1,0 +1,90 @@
+import { MIB, SECOND, sum } from "../../../base/mod.ts";
+import type { ResourceLimits } from "../capsid_settings.ts";
+import type { SandboxPlan } from "../sandbox_plan.ts";
+import type { InstanceGroup } from "./instance_group.ts";
+import type { InstanceTree } from "./instance_tree.ts";
+import type { Keepers } from "./keepers.ts";
+
+/**
+ * Above `memory.high` the kernel lets a group that cannot swap sleep for up to 2 s at each allocation, so it may take hours to
+ * reach `memory.max`. A group that was throttled so in this many periods in a row is over its limit.
+ */
+const THROTTLED_PERIODS_MAX = 2;
+const THROTTLED_PERIOD_MS = 2.5 * SECOND;
+/** Bubblewrap stays as the parent outside of the sandbox, and as the init inside. */
+const BUBBLEWRAP_PROCESSES = 2;
+
+/** A running worker with limits: says when it is over one, and ends it with all that it has started. */
+export class LimitedWorker {
+  #reason: string | undefined;
+  #wasOverTogether = false;
+  #throttledPeriods = 0;
+  #periodStartMs = 0;
+
+  /** `tree` is there if the agent keeps one of the limits. */
+  constructor(
+    private readonly plan: Pick<SandboxPlan, "level" | "limits">,
+    private readonly keepers: Keepers,
+    readonly group: InstanceGroup | undefined,
+    readonly tree: InstanceTree | undefined,
+  ) {}
+
+  /** Kills the worker if it is over a limit. Its tree must be up to date. */
+  look(nowMs: number): void {
+    if (this.#reason !== undefined) return;
+    this.#reason = this.#excessOfProcesses() ?? this.#excessOfMemory(nowMs);
+    if (this.#reason !== undefined) this.#kill();
+  }
+
+  /** The worker has ended: kills what is left, and returns the limit that it has died of, in words. */
+  end(wasKilled: boolean): string | undefined {
+    const memoryKill = this.group?.memoryKill();
+    this.#kill();
+    if (this.#reason !== undefined) return this.#reason;
+    if (memoryKill === "machine") return "killed by the kernel, since memory was short";
+    // A throttled worker misses its heartbeats, and is killed for that.
+    return memoryKill === "limit" || wasKilled && this.#throttledPeriods > 0 ? this.#memoryReason() : undefined;
+  }
+
+  #kill(): void {
+    this.group?.kill();
+    this.tree?.kill();
+  }
+
+  #keptByAgent(limit: keyof ResourceLimits): number | undefined {
+    return this.keepers[limit] === "agent" ? this.plan.limits[limit] : undefined;
+  }
+
+  #excessOfProcesses(): string | undefined {
+    const limit = this.#keptByAgent("processes");
+    const count = (this.tree?.size ?? 0) - (this.plan.level === "bubblewrap" ? BUBBLEWRAP_PROCESSES : 0);
+    if (limit === undefined || count <= limit) return undefined;
+    return `killed for having ${count} processes, over its limit of ${limit} ([cell.capsid] processes)`;
+  }
+
+  #excessOfMemory(nowMs: number): string | undefined {
+    if (this.keepers.memoryBytes === "cgroup") return this.#isStuck(nowMs) ? this.#memoryReason() : undefined;
+    const limit = this.#keptByAgent("memoryBytes");
+    if (limit === undefined || this.tree === undefined) return undefined;
+    const rough = this.tree.roughBytes();
+    if (rough.some((bytes) => bytes > limit)) return this.#memoryReason(sum(rough));
+    // Between `vfork` and `exec` a child shows all of its parent's memory as its own, so a sum has to be seen twice.
+    const exact = sum(rough) > limit ? sum(this.tree.exactBytes()) : 0;
+    const wasOver = this.#wasOverTogether;
+    this.#wasOverTogether = exact > limit;
+    return wasOver && exact > limit ? this.#memoryReason(exact) : undefined;
+  }
+
+  #isStuck(nowMs: number): boolean {
+    if (this.group === undefined || nowMs - this.#periodStartMs < THROTTLED_PERIOD_MS) return false;
+    this.#periodStartMs = nowMs;
+    this.#throttledPeriods = this.group.isThrottled() ? this.#throttledPeriods + 1 : 0;
+    return this.#throttledPeriods >= THROTTLED_PERIODS_MAX;
+  }
+
+  #memoryReason(usedBytes?: number): string {
+    const limit = `${Math.round((this.plan.limits.memoryBytes ?? 0) / MIB)} MiB ([cell.capsid] memory)`;
+    if (usedBytes === undefined) return `killed for reaching its memory limit of ${limit}`;
+    return `killed for using ${Math.ceil(usedBytes / MIB)} MiB, over its memory limit of ${limit}`;
+  }
+}

@@ -1,0 +1,158 @@
+import { CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
+import type { ResourceLimits } from "../capsid_settings.ts";
+import type { SandboxPlan } from "../sandbox_plan.ts";
+import { type Delegation, delegationOf } from "./delegation.ts";
+import { divideGroup, InstanceGroup, removeEmptyGroups } from "./instance_group.ts";
+import { InstanceTree } from "./instance_tree.ts";
+import { type Keepers, keepersOf, unkeptLimits } from "./keepers.ts";
+import { LimitedWorker } from "./limited_worker.ts";
+import { PidListing } from "./pid_listing.ts";
+import { guardRestart } from "./restart_guard.ts";
+
+/** A program can take about 100 MiB, or start some hundred processes, between two looks. */
+const LOOK_MS = 100 * MS;
+/** The time between looks while the kernel keeps all limits, and for killed processes to leave their group. */
+const SLOW_LOOK_MS = 1 * SECOND;
+
+/** The parts of a plan that limits depend on. */
+export type LimitsPlan = Pick<SandboxPlan, "instance" | "level" | "limits" | "isRequired">;
+
+/** The agent's side of a limiter. */
+export interface LimiterOptions {
+  readonly home: string;
+  log(line: string): void;
+  /** @default that of this process, found when the first limit needs it */
+  readonly delegation?: Delegation;
+}
+
+/** Keeps the limits of a node's workers. */
+export class Limiter {
+  readonly #workers = new Map<string, LimitedWorker>();
+  readonly #listing = new PidListing();
+  #delegation: Delegation | undefined;
+  #isDivided = false;
+  #timer: Timer | undefined;
+
+  constructor(private readonly options: LimiterOptions) {
+    this.#delegation = options.delegation;
+  }
+
+  /** A warning for each limit that this machine cannot keep. Throws FAILED_PRECONDITION instead if they are required. */
+  check({ limits, isRequired }: Pick<LimitsPlan, "limits" | "isRequired">): string[] {
+    const unkept = hasAny(limits) ? unkeptLimits(limits, this.#keepers()) : [];
+    if (!isRequired || unkept.length === 0) return unkept;
+    throw new CellError("FAILED_PRECONDITION", `[cell.capsid] sandbox = "required", but ${unkept.join("; ")}`);
+  }
+
+  /**
+   * Starts a worker under its limits. `spawn` gets the folder of the control group to start it in, if there is one. Throws like
+   * `check`.
+   */
+  start<Child extends { readonly pid: number }>(
+    plan: LimitsPlan,
+    spawn: (options: { cgroup?: string }) => Child,
+  ): Child {
+    if (!hasAny(plan.limits)) return spawn({});
+    const parent = this.#dividedGroup();
+    this.check(plan);
+    const group = parent === undefined ? undefined : InstanceGroup.create(parent, plan.instance);
+    group?.limit(plan.limits, this.#delegated().controllers);
+    const child = spawn(group === undefined ? {} : { cgroup: group.folder });
+    this.#watch(plan, child.pid, group);
+    return child;
+  }
+
+  /** Takes over the limits of a worker that a former agent has started as `pid`. */
+  adopt(plan: LimitsPlan, pid: number): void {
+    if (!hasAny(plan.limits)) return;
+    const parent = this.#dividedGroup();
+    const group = parent === undefined ? undefined : InstanceGroup.of(pid, parent);
+    // The limits went with the controllers if `guardRestart` has switched those off.
+    this.#attempt(`limiting ${plan.instance}`, () => group?.limit(plan.limits, this.#delegated().controllers));
+    this.#watch(plan, pid, group);
+  }
+
+  /** A worker has ended: kills all that it has left. Returns the limit that it has died of, in words. */
+  end(instance: string, wasKilled: boolean): string | undefined {
+    const worker = this.#workers.get(instance);
+    if (worker === undefined) return undefined;
+    this.#workers.delete(instance);
+    setTimeout(() => this.#removeEmptyGroups(), SLOW_LOOK_MS).unref();
+    return this.#attempt(`ending the processes of ${instance}`, () => worker.end(wasKilled));
+  }
+
+  #delegated(): Delegation {
+    return this.#delegation ??= delegationOf(process.pid, this.options.home);
+  }
+
+  #keepers(): Keepers {
+    return keepersOf(this.#delegated().controllers);
+  }
+
+  /** The folder that takes the groups of instances. A group that cannot be divided counts as none from then on. */
+  #dividedGroup(): string | undefined {
+    const { folder, controllers } = this.#delegated();
+    if (folder === undefined || controllers.length === 0) return undefined;
+    try {
+      if (!this.#isDivided) {
+        guardRestart(folder, controllers);
+        divideGroup(folder, controllers);
+      }
+    } catch (error) {
+      this.options.log(`warn: dividing ${folder}: ${toCellError(error).message}; the agent keeps limits itself`);
+      this.#delegation = { controllers: [], obstacle: "read-only" };
+      return undefined;
+    }
+    this.#isDivided = true;
+    this.#removeEmptyGroups();
+    return folder;
+  }
+
+  #removeEmptyGroups(): void {
+    const { folder } = this.#delegated();
+    if (!this.#isDivided || folder === undefined) return;
+    // The group of a worker that has just died still has to say why.
+    const spared = new Set(this.#workers.values().map(({ group }) => group?.folder));
+    this.#attempt("removing control groups", () => removeEmptyGroups(folder, spared));
+  }
+
+  #watch(plan: LimitsPlan, pid: number, group: InstanceGroup | undefined): void {
+    const keepers = group === undefined ? keepersOf([]) : this.#keepers();
+    const isLookedAt = (["memoryBytes", "processes"] as const)
+      .some((limit) => plan.limits[limit] !== undefined && keepers[limit] === "agent");
+    const tree = isLookedAt ? new InstanceTree(pid) : undefined;
+    this.#workers.set(plan.instance, new LimitedWorker(plan, keepers, group, tree));
+    this.#lookLater(LOOK_MS);
+  }
+
+  #lookLater(delayMs: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#look(), delayMs).unref();
+  }
+
+  #look(): void {
+    const nowMs = performance.now();
+    const hasTrees = this.#workers.values().some(({ tree }) => tree !== undefined);
+    const pids = hasTrees ? this.#attempt("listing processes", () => this.#listing.next(nowMs)) : undefined;
+    for (const [instance, worker] of this.#workers) {
+      this.#attempt(`watching the limits of ${instance}`, () => {
+        if (pids !== undefined) worker.tree?.update(pids);
+        worker.look(nowMs);
+      });
+    }
+    if (this.#workers.size > 0) this.#lookLater(hasTrees ? LOOK_MS : SLOW_LOOK_MS);
+  }
+
+  #attempt<T>(what: string, work: () => T): T | undefined {
+    try {
+      return work();
+    } catch (error) {
+      this.options.log(`error: ${what}: ${toCellError(error).message}`);
+      return undefined;
+    }
+  }
+}
+
+function hasAny(limits: ResourceLimits): boolean {
+  return Object.values(limits).some((limit) => limit !== undefined);
+}

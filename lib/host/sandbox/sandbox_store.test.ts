@@ -1,0 +1,23 @@
+import { expect, test } from "bun:test";
+import { chmodSync, existsSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { TestHome } from "../../service/testing/mod.ts";
+import { makeOwnFolder, removeSandbox, removeSandboxesBut } from "./sandbox_store.ts";
+
+test.each([
+  ["its end", removeSandbox],
+  ["the next agent", () => removeSandboxesBut([])],
+])("read-only folders that a service has left go with %s, and no link is followed", async (_, remove) => {
+  await using place = new TestHome();
+  const own = makeOwnFolder();
+  const [cache, outside] = [join(own, "cache"), join(place.folder, "outside")];
+  mkdirSync(outside, { mode: 0o500 });
+  mkdirSync(join(cache, "closed"), { recursive: true });
+  writeFileSync(join(cache, "closed/file"), "");
+  symlinkSync(outside, join(cache, "link"));
+  chmodSync(join(cache, "closed"), 0);
+  chmodSync(cache, 0o555);
+  remove(own);
+  expect(existsSync(own)).toBe(false);
+  expect(statSync(outside).mode & 0o777).toBe(0o500);
+});

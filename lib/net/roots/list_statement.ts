@@ -1,0 +1,60 @@
+import { MINUTE } from "../../base/mod.ts";
+
+/** A root's id, computed from its public key as a node's is. The founder's is the cluster's id. */
+export type RootId = string;
+
+/** A vote counts for this long: the operator has a day to reach the other holders. */
+export const VOTE_LIFETIME_MS = 24 * 60 * MINUTE;
+
+/** A statement whose signature has been verified. */
+interface Signed {
+  /** A hash of `bytes`. */
+  readonly id: string;
+  readonly signer: RootId;
+  /** As it was signed and travels; the rules look at its length only. */
+  readonly bytes: Uint8Array;
+}
+
+/** Makes a key a root, below its signer. */
+export interface Grant extends Signed {
+  readonly kind: "grant";
+  readonly root: RootId;
+  /** The node that has the key; undefined for a recovery key. */
+  readonly node: string | undefined;
+  /** The node that has the signer's key. The list learns the founder's node from this. */
+  readonly signerNode: string | undefined;
+}
+
+/** A holder's wish that another one be demoted. */
+export interface Vote extends Signed {
+  readonly kind: "vote";
+  readonly target: RootId;
+  readonly atMs: number;
+}
+
+/** Ends a root's time as a holder. */
+export interface Demotion extends Signed {
+  readonly kind: "demotion";
+  readonly target: RootId;
+  readonly atMs: number;
+  /** The holders that its signer knew. Votes are counted against these, so that all nodes count alike. */
+  readonly holders: readonly RootId[];
+  /** Of other holders; the signature is the signer's vote. */
+  readonly votes: readonly Vote[];
+  /** Ids of the target's grants and demotions that stay. */
+  readonly cited: readonly string[];
+  /** The members whose certificates from the target count until they have new ones. */
+  readonly members: ReadonlySet<string>;
+}
+
+export type Statement = Grant | Vote | Demotion;
+
+/** Whether a vote counts for a demotion at `atMs`. Clocks differ, so a vote may be the later one. */
+export function isFresh(vote: Vote, atMs: number): boolean {
+  return Math.abs(atMs - vote.atMs) <= VOTE_LIFETIME_MS;
+}
+
+/** The fewest that are more than half. */
+export function majorityOf(holders: number): number {
+  return Math.floor(holders / 2) + 1;
+}

@@ -1,0 +1,25 @@
+import type { Schema } from "../../schema/mod.ts";
+import { header } from "./client_header.ts";
+import type { Language } from "./language.ts";
+import { modelOf } from "./model_of.ts";
+
+/** A generated client. */
+export interface GeneratedClient {
+  readonly text: string;
+  readonly warnings: readonly string[];
+  /** The name that the file must have, if its compiler demands one. */
+  readonly requiredFileName: string | undefined;
+}
+
+/** The client of a schema. Throws INVALID_ARGUMENT for a package name that the language does not allow. */
+export function generateClient(schema: Schema, language: Language, packageName?: string): GeneratedClient {
+  const model = modelOf(schema);
+  const warnings = new Set<string>();
+  const warn = (message: string): void => void warnings.add(message);
+  const body = language.generate(model, packageName === undefined ? { warn } : { warn, packageName });
+  return {
+    text: header(language.lineComment, schema.name, schema.species, packageName) + body,
+    warnings: [...warnings],
+    requiredFileName: language.requiredFileName?.(model),
+  };
+}

@@ -1,0 +1,96 @@
+import { jsonText } from "../../../base/mod.ts";
+import { snakeCase } from "../identifiers.ts";
+import type { Declaration, Slot } from "../model.ts";
+import { type ModelLanguage, refuse, unreported } from "../model_language.ts";
+import { typeModelOf } from "../model_of.ts";
+import { indented, type Lines, lines } from "../source_lines.ts";
+import { CONTAINERS } from "./go_containers.ts";
+import { enumJson, enumType } from "./go_enums.ts";
+import { fileNameProblem } from "./go_file_name.ts";
+import { GoNames, SUPPORT } from "./go_names.ts";
+import { RUNTIME_TEXT } from "./go_runtime.ts";
+import { isRecursiveContainer, spell } from "./go_spelling.ts";
+import { structType } from "./go_structs.ts";
+import { block, comment, isPackageName } from "./go_syntax.ts";
+import { unionType, variantMarkers } from "./go_unions.ts";
+
+const IMPORTS = { "encoding/json": "json.Marshal", "errors": "errors.New", "math/big": "big.Int", "time": "time.Time" };
+
+/** The names that `encoding/json` takes in a tag. */
+const TAG_NAME = /^[\p{L}\p{Nd}!#$%&()*+\-./:;<=>?@[\]^_{|}~ ]+$/u;
+
+/** The structs of a Go client, with tags for `encoding/json`. */
+export const goModels: ModelLanguage = {
+  lineComment: "//",
+  options: ["package"],
+  defaultFileName(typeName) {
+    const name = snakeCase(typeName);
+    return fileNameProblem(`${name}.go`) === undefined ? `${name}.go` : `${name}_model.go`;
+  },
+  fileNameProblem: (fileName) => fileNameProblem(fileName, "model"),
+  generate(input, path) {
+    const folder = path.split("/").at(-2) ?? "";
+    const { package: packageName = isPackageName(folder) ? folder : "main" } = input.options;
+    if (!isPackageName(packageName)) {
+      refuse(`package=${jsonText(packageName)}: expected the name of a Go package, such as orders`);
+    }
+    const model = typeModelOf(input);
+    const names = new GoNames(model, unreported);
+    const declared = model.declarations.flatMap((shape) => declarationOf(shape, names)).map((part) => lines(part));
+    const parts = [...declared, ...supportFor(codeOf(declared), names)];
+    const code = codeOf(parts);
+    const imports = Object.entries(IMPORTS).filter(([, use]) => code.includes(use)).map(([name]) => `"${name}"`);
+    const head = imports.length === 0 ? [] : [lines("import (", indented("\t", imports), ")")];
+    return `${[`package ${packageName}`, ...head, ...parts].join("\n\n")}\n`;
+  },
+};
+
+/** The source without comments, tags and strings. Go refuses an import that only those mention. */
+function codeOf(parts: readonly string[]): string {
+  return parts.join("\n").replace(/\/\/.*|`[^`]*`|"(?:\\.|[^"\\])*"/g, "");
+}
+
+function declarationOf(shape: Declaration, names: GoNames): Lines[] {
+  switch (shape.kind) {
+    case "object":
+      return [structType(shape, names, (slot, type) => jsonTag(slot, type, shape.name))];
+    case "tuple":
+      return [structType(shape, names, () => undefined)];
+    case "enum":
+      return [...enumType(shape, names), ...enumJson(shape, names)];
+    case "union":
+      return [...unionType(shape, names, []), ...variantMarkers(shape, names)];
+    case "recursive": {
+      const { type, bare = type } = spell(shape.of, names);
+      const declaration = [comment(shape.doc), `type ${names.of(shape)} ${bare}`];
+      if (!isRecursiveContainer(shape, names)) return [declaration];
+      return [declaration, [
+        comment("MarshalJSON writes nil as an empty value."),
+        block(`func (v ${names.of(shape)}) MarshalJSON() ([]byte, error)`, `return json.Marshal(${type}(v))`),
+      ]];
+    }
+  }
+}
+
+function jsonTag({ name, isOptional }: Slot, type: string, owner: string): string {
+  if (!TAG_NAME.test(name)) refuse(`${owner}: a JSON tag of Go cannot name the property ${jsonText(name)}`);
+  const options = [
+    // `omitempty` would also leave out an empty list, and never a struct.
+    ...isOptional ? [type.startsWith("*") ? "omitempty" : "omitzero"] : [],
+    .../^\*?u?int64$/.test(type) ? ["string"] : [],
+  ];
+  return `\`json:"${[name, ...options].join(",")}${name === "-" && options.length === 0 ? "," : ""}"\``;
+}
+
+/** The types of `SUPPORT` that the code uses, under this file's names. */
+function supportFor(code: string, { prefix }: GoNames): string[] {
+  const between = (first: string, next: string): string => {
+    const start = RUNTIME_TEXT.indexOf(first);
+    return RUNTIME_TEXT.slice(start, RUNTIME_TEXT.indexOf(next, start)).trimEnd();
+  };
+  return [
+    ...code.includes(`${prefix}Maybe[`) ? [between("// Maybe is", "func writeMaybe")] : [],
+    ...code.includes(`${prefix}MapEntry[`) ? [between("// MapEntry is", "func writeList")] : [],
+    ...Object.entries(CONTAINERS).filter(([name]) => code.includes(prefix + name)).map(([, text]) => text),
+  ].map((text) => text.replace(new RegExp(`\\b(?:${SUPPORT.join("|")})\\b`, "g"), (name) => prefix + name));
+}

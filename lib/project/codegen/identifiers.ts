@@ -1,0 +1,126 @@
+import { jsonText } from "../../base/mod.ts";
+
+/** Words for signs. Without them the literal `"-name"` would take the identifier of `"name"` when it is added. */
+const SIGNS: Readonly<Record<string, string>> = {
+  "!": "not",
+  "#": "hash",
+  "$": "dollar",
+  "%": "percent",
+  "&": "and",
+  "*": "star",
+  "+": "plus",
+  ",": "comma",
+  "-": "minus",
+  ".": "dot",
+  "/": "slash",
+  ":": "colon",
+  "<": "less",
+  "=": "equal",
+  ">": "greater",
+  "?": "question",
+  "@": "at",
+  "^": "caret",
+  "_": "underscore",
+  "|": "or",
+  "~": "tilde",
+};
+
+/** Letters and digits that all six languages take in identifiers. U+2E2F is a letter, but not to Python and Rust. */
+const OTHER_CHARACTERS = /[^\p{L}\p{Nd}]+|\u2e2f/u;
+
+/** Signs that only join two words, as in `content-type`, or that end a phrase, as in `Yes, please!`. */
+const PUNCTUATION = /(?<=[\p{L}\p{Nd}])(?:[-_.,:/]+(?=[\p{L}\p{Nd}])|[.,:!?](?= |$))/gu;
+
+/** Where a word ends inside a run of letters: `userId`, `HTTPServer`, `utf8Text`. */
+const HUMPS = /(?<=[\p{Ll}\p{Nd}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})/u;
+
+/**
+ * The words of any text, at least one. The first does not begin with a digit. They depend on no other name, so a name
+ * keeps its identifier when the schema grows.
+ */
+function wordsOf(name: string): string[] {
+  // Python and Rust take names that differ only in their normal form for the same.
+  const normal = name.normalize("NFKC").replace(/\p{M}/gu, "");
+  const spelled = normal.replace(PUNCTUATION, " ").replace(
+    /[!-~]/g,
+    (sign) => sign in SIGNS ? ` ${SIGNS[sign]} ` : sign,
+  );
+  const words = spelled.split(OTHER_CHARACTERS).flatMap((run) => run.split(HUMPS)).filter((word) => word !== "");
+  if (words.length === 0) words.push(...Array.from(name, (sign) => `u${sign.codePointAt(0)!.toString(16)}`));
+  if (words.length === 0) return ["empty"];
+  return words.with(0, words[0]!.replace(/^\p{Nd}/u, "n$&"));
+}
+
+/** Changing the case of a letter may add a mark to it, as with `İ`. Two numbers stay apart: `v1.1` is not `v11`. */
+function cased(name: string, separator: string, change: (word: string, index: number) => string): string {
+  return wordsOf(name).map(change).join(" ").replace(/(?<=\p{Nd}) (?=\p{Nd})/gu, "_").replaceAll(" ", separator)
+    .normalize("NFKC").replace(/\p{M}/gu, "");
+}
+
+function capitalized(word: string): string {
+  return word.toLowerCase().replace(/^./u, (first) => first.toUpperCase());
+}
+
+/** `MyService` of `my-service`. A letter without case stays as it is, so the result need not begin with a capital. */
+export function pascalCase(name: string): string {
+  return cased(name, "", capitalized);
+}
+
+/** `myService` of `my-service`. */
+export function camelCase(name: string): string {
+  return cased(name, "", (word, index) => index === 0 ? word.toLowerCase() : capitalized(word));
+}
+
+/** `my_service` of `myService`. */
+export function snakeCase(name: string): string {
+  return cased(name, "_", (word) => word.toLowerCase());
+}
+
+/** `MY_SERVICE` of `myService`. */
+export function upperSnakeCase(name: string): string {
+  return cased(name, "_", (word) => word.toUpperCase());
+}
+
+/**
+ * `Order_Item` of `Item` or `OrderItem`, for a language in which the files of several types share one scope. The underscore
+ * keeps it apart from the file of a type `OrderItem`.
+ */
+export function nameWithin(root: string, identifier: string): string {
+  if (identifier === root) return root;
+  const rest = identifier.startsWith(root) ? identifier.slice(root.length) : "";
+  return `${root}_${/^\p{Lu}/u.test(rest) ? rest : identifier}`;
+}
+
+/** Identifiers that must differ from each other: the types of a file, the fields of a struct, the methods of a client. */
+export class Scope {
+  readonly #reserved: ReadonlySet<string>;
+  readonly #warn: (message: string) => void;
+  /** For each identifier the name that it stands for. */
+  readonly #owners = new Map<string, string>();
+
+  /** `reserved` are the language's keywords and the names that the runtime or the client uses in this scope. */
+  constructor(reserved: ReadonlySet<string>, warn: (message: string) => void) {
+    this.#reserved = reserved;
+    this.#warn = warn;
+  }
+
+  /**
+   * An identifier that is new in this scope: `wanted`, with `_` behind it if it is reserved, or with `_2`, `_3` and a
+   * warning if it is taken. `original` is the name in the schema.
+   */
+  claim(wanted: string, original: string = wanted): string {
+    let first = wanted;
+    while (this.#reserved.has(first)) first += "_";
+    let identifier = first;
+    for (let number = 2; this.#owners.has(identifier) || this.#reserved.has(identifier); number++) {
+      identifier = `${wanted}_${number}`;
+    }
+    if (identifier !== first) {
+      this.#warn(
+        `${jsonText(original)} is called ${identifier}, since ${first} is ${jsonText(this.#owners.get(first)!)}`,
+      );
+    }
+    this.#owners.set(identifier, original);
+    return identifier;
+  }
+}

@@ -1,0 +1,40 @@
+import { jsonText } from "../../../base/mod.ts";
+import type { EnumShape } from "../model.ts";
+import type { JavaNames } from "./java_names.ts";
+import { wrapperType } from "./java_records.ts";
+import { type JavaType, spellLiteral } from "./java_spelling.ts";
+import { block, javadoc, literalExpression, quoted, spaced } from "./java_syntax.ts";
+
+/** One method makes all constants of an enum, and a method has at most 64 KiB of code. */
+const CONSTANTS_MAX = 2000;
+
+/** The enum of some literals. Too many for an enum become a record around the literal, which the server checks. */
+export function enumType(shape: EnumShape, names: JavaNames, warn: (message: string) => void): JavaType {
+  const name = names.of(shape);
+  const { members } = shape;
+  const spellings = new Set(members.map(({ value }) => spellLiteral(value)));
+  const [common = { type: "Object", boxed: "Object", codec: "WireUnknown.CODEC" }] = spellings.size === 1
+    ? spellings
+    : [];
+  if (members.length > CONSTANTS_MAX) {
+    warn(`${jsonText(shape.name)} has more values than a Java enum can have: ${name} is a record`);
+    return wrapperType(name, shape.doc, common, []);
+  }
+  const isInt = members.every(({ value }) => typeof value === "number" && (value | 0) === value);
+  const type = isInt ? "int" : common.type;
+  const constants = names.constants(shape).map((constant, index) => {
+    const { value } = members[index]!;
+    return `${constant}(${isInt ? value : literalExpression(value)})`;
+  });
+  const body = spaced(
+    `${constants.join(",\n")};`,
+    `private final ${type} value;`,
+    block(`${name}(${type} value)`, "this.value = value;"),
+    ["/** Returns the literal that the constant stands for. */", block(`public ${type} value()`, "return value;")],
+  );
+  return {
+    name,
+    declaration: [javadoc(shape.doc), block(`public enum ${name}`, body)],
+    codec: `return WireLiterals.of(${quoted(shape.text)}, List.of(${name}.values()), ${name}::value);`,
+  };
+}

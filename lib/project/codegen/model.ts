@@ -1,0 +1,254 @@
+import type { ResolvedType, Schema } from "../../schema/mod.ts";
+
+/**
+ * A schema as generators need it: references followed, constraints left out, a name for each type that needs one, and
+ * a table for each union. Names are raw text; `identifiers.ts` makes identifiers of them.
+ */
+export interface Model {
+  /** The service's name, such as `my-service`. */
+  readonly name: string;
+  readonly species: string;
+  readonly doc: Doc;
+  /** In the order of their indexes on the wire. */
+  readonly methods: readonly Operation[];
+  /** Every shape that a method reaches, once, at the index `id`. Shapes may form cycles. */
+  readonly shapes: readonly Shape[];
+  /** The shapes with a name, in the order in which to claim names: those of the source first. */
+  readonly declarations: readonly Declaration[];
+  /** The same, each after those that it holds by value. Lists, maps and indirect slots do not count. */
+  readonly buildOrder: readonly Declaration[];
+  /** The end of every `negotiate` payload: the schema's named types as MessagePack. */
+  readonly negotiationTail: Uint8Array;
+  readonly schema: Schema;
+}
+
+/** One named type and the types that it reaches, as the built-in macros need them. It has no methods. */
+export interface TypeModel extends Pick<Model, "name" | "methods" | "declarations" | "buildOrder"> {
+  readonly root: ObjectShape;
+  readonly schema: Pick<Schema, "types">;
+}
+
+/** The part of either model that gives types their names. */
+export type Declarations = Model | TypeModel;
+
+/** A description. No line has control characters; a language still escapes the end of its comments. */
+export interface Doc {
+  /** The description, then constraints and defaults as tags: `@minLength 3`. */
+  readonly lines: readonly string[];
+  /** What to use instead, on one line; empty if the source does not say. */
+  readonly deprecated?: string;
+}
+
+/** A method. */
+export interface Operation {
+  /** Its name on the wire. */
+  readonly name: string;
+  readonly doc: Doc;
+  /** Its index at a server of the same species. */
+  readonly index: number;
+  /** 16 hex digits. */
+  readonly gene: string;
+  readonly params: readonly Parameter[];
+  /** Of the result, or of one item of it. A method without result has `nil`. */
+  readonly result: Shape;
+  readonly isResultStream: boolean;
+  readonly isIdempotent: boolean;
+  /** These bytes and then `Model.negotiationTail` are the payload of `negotiate` for this method. */
+  readonly negotiationHead: Uint8Array;
+}
+
+/**
+ * A property, an element of a tuple, or a parameter. It is "optional, or null" if one of `isOptional` and
+ * `shape.kind === "nullable"` holds, and "both" if both do. In an optional slot nil is read as absent, unless
+ * `takesNil(shape)`.
+ */
+export interface Slot {
+  /** A property's name on the wire, a parameter's name, or `item0` for an element. */
+  readonly name: string;
+  readonly doc: Doc;
+  readonly shape: Shape;
+  readonly isOptional: boolean;
+  /** The shape holds the slot's owner by value: Rust needs a box here, C and Go a pointer. */
+  readonly isIndirect: boolean;
+}
+
+/** The shape of a rest or stream parameter is that of one element. The place of a stream holds nil on the wire. */
+export interface Parameter extends Slot {
+  readonly form: "single" | "rest" | "stream";
+}
+
+/** A literal of the schema. */
+export type Literal = string | number | boolean | bigint;
+
+/** The shapes without parts. `nil` is null, undefined and void. */
+export type ScalarKind =
+  | ("unknown" | "nil" | "boolean" | "string" | "bytes" | "date")
+  | ("f32" | "f64" | "i8" | "u8" | "i16" | "u16" | "i32" | "u32" | "i64" | "u64" | "bigint");
+
+/** A type of the model. Two shapes are the same type exactly if they are the same object. */
+export type Shape = ScalarShape | ConstantShape | ListShape | MapShape | NullableShape | Declaration;
+
+/** A shape that most languages have to declare under a name. */
+export type Declaration = ObjectShape | TupleShape | EnumShape | UnionShape | RecursiveShape;
+
+interface Identified {
+  /** Its index in `Model.shapes`. */
+  readonly id: number;
+  /** How messages call it, after "expected". */
+  readonly text: string;
+  /** The type with its constraints. Only a model that keeps constraints has it. */
+  readonly source?: ResolvedType;
+}
+
+interface Named extends Identified {
+  /** The name in the source, or words for its place: `greet result`. Two may be equal. */
+  readonly name: string;
+  readonly doc: Doc;
+}
+
+/** A shape without parts. */
+export interface ScalarShape extends Identified {
+  readonly kind: ScalarKind;
+}
+
+/** One literal. A struct needs no field for a required property of this shape. */
+export interface ConstantShape extends Identified {
+  readonly kind: "constant";
+  readonly value: Literal;
+}
+
+/** An array or a set. */
+export interface ListShape extends Identified {
+  readonly kind: "list";
+  readonly items: Shape;
+}
+
+/** A `Map` or a `Record`. The key is a scalar, a constant, an enum or a union of those. */
+export interface MapShape extends Identified {
+  readonly kind: "map";
+  readonly key: Shape;
+  readonly value: Shape;
+  /** A `Record`: its keys are strings, and `__proto__` is refused. */
+  readonly isRecord: boolean;
+}
+
+/** Nil, or a value of a shape that does not take nil. */
+export interface NullableShape extends Identified {
+  readonly kind: "nullable";
+  readonly of: Shape;
+}
+
+/** An object with declared properties, or without any. */
+export interface ObjectShape extends Named {
+  readonly kind: "object";
+  /** In the order in which they are written. */
+  readonly fields: readonly Slot[];
+  /** The shape of all other properties. Without it, a reader skips them. */
+  readonly index?: Shape;
+}
+
+/** A tuple. Absent elements are left out at the end, and nil before others. */
+export interface TupleShape extends Named {
+  readonly kind: "tuple";
+  readonly fields: readonly Slot[];
+  readonly rest?: Shape;
+}
+
+/** Two or more literals, perhaps of different types. */
+export interface EnumShape extends Named {
+  readonly kind: "enum";
+  readonly members: readonly { readonly name: string; readonly value: Literal }[];
+}
+
+/** A list or map that contains itself with no other declaration in between: `type Nest = Nest[]`. */
+export interface RecursiveShape extends Named {
+  readonly kind: "recursive";
+  readonly of: ListShape | MapShape;
+}
+
+/**
+ * Two or more variants, none of which is nil, nullable, unknown, an enum or a union. A reader finds the variant so:
+ *
+ * 1. The candidates are `byRow[row of the value]`. With none, fail: `expected ${text}`.
+ * 2. While several are possible, run the next of `mapTests` on a map, or of `listTests` on a list. `possible` and
+ *    `keeping` both begin as the candidates, and are intersected with each outcome. If none is possible, fail at the
+ *    test's place: `expected ${test.expected}`.
+ * 3. Take those in both sets or, if there are none, the possible ones. Try them in the order of `byRow`. The first that
+ *    reads the value is the variant; if none does, the first one's error counts.
+ *
+ * Tries nest, so a reader gives up after 65,536 failed tries of lists and maps plus one per byte of the message.
+ */
+export interface UnionShape extends Named {
+  readonly kind: "union";
+  readonly variants: readonly Variant[];
+  /** Indexes of variants, for each of `ROWS`. */
+  readonly byRow: readonly (readonly number[])[];
+  readonly mapTests: readonly PlaceTest<string>[];
+  /** By ascending index. */
+  readonly listTests: readonly PlaceTest<number>[];
+}
+
+/** A member of a union. */
+export interface Variant {
+  /** Words for it: its tag, its type's name or its kind. */
+  readonly name: string;
+  readonly shape: Shape;
+}
+
+/**
+ * How a value begins on the wire. `bigint` is the lead byte 0xcf or 0xd3, `number` any other integer or float, `date` any
+ * extension. `absent` is a missing property or element.
+ */
+export const ROWS = [
+  "absent",
+  "nil",
+  "false",
+  "true",
+  "number",
+  "bigint",
+  "string",
+  "bytes",
+  "date",
+  "list",
+  "map",
+] as const;
+
+/** Looks at one property or element of a value. */
+export interface PlaceTest<Place extends string | number = string | number> {
+  readonly at: Place;
+  /** For messages. */
+  readonly expected: string;
+  /** The outcome for a value of the row `string` or `number` that equals one of these. */
+  readonly literals: readonly ({ readonly value: string | number } & Outcome)[];
+  /** The outcome for any other value, for each of `ROWS`. */
+  readonly rows: readonly Outcome[];
+}
+
+/** Indexes of variants, ascending. */
+export interface Outcome {
+  /** The variants that can have what is there. */
+  readonly possible: readonly number[];
+  /** The variants that declare it. The others would lose it. */
+  readonly keeping: readonly number[];
+}
+
+/** Whether nil is a value of a shape. */
+export function takesNil({ kind }: Shape): boolean {
+  return kind === "nil" || kind === "nullable" || kind === "unknown";
+}
+
+/** Whether a shape has only numbers, booleans and null. */
+export function isFlat(shape: Shape): boolean {
+  if (shape.kind === "nullable") return isFlat(shape.of);
+  return /^(?:nil|boolean|f32|f64|[iu](?:8|16|32))$/.test(shape.kind);
+}
+
+/** Whether a shape has a name. */
+export function isDeclaration(shape: Shape): shape is Declaration {
+  return "name" in shape;
+}
+
+/** The map that holds the further properties of an object. */
+export function recordOf(value: Shape): MapShape {
+  return { kind: "map", id: -1, text: "a map", key: { kind: "string", id: -1, text: "string" }, value, isRecord: true };
+}

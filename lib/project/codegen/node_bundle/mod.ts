@@ -1,0 +1,42 @@
+/**
+ * Code of this project as one CommonJS file for Node 20: the module of the npm package, and the runtime of generated
+ * TypeScript clients. It runs while Cell is built, never in a built Cell.
+ */
+import { join } from "node:path";
+
+const root = join(import.meta.dir, "../../../..");
+
+/** What Node 20 lacks. The bundle gets functions of its own for these, and leaves the globals of its host alone. */
+const LATER_FUNCTIONS = {
+  "Promise.withResolvers": `() => {
+  const made = {};
+  made.promise = new Promise((resolve, reject) => Object.assign(made, { resolve, reject }));
+  return made;
+}`,
+  "Promise.try": "async (action, ...args) => action(...args)",
+  "Map.groupBy": `(items, keyOf) => {
+  const groups = new Map();
+  for (const [index, item] of [...items].entries()) {
+    const key = keyOf(item, index);
+    if (groups.has(key)) groups.get(key).push(item);
+    else groups.set(key, [item]);
+  }
+  return groups;
+}`,
+  "Object.groupBy": "(items, keyOf) => Object.setPrototypeOf(Object.fromEntries(Map$groupBy(items, keyOf)), null)",
+};
+
+/** Bundles a file of the project for Node 20, in a process of its own: a macro cannot call the bundler that has called it. */
+export function bundledForNode(entry: string): string {
+  const later = Object.entries(LATER_FUNCTIONS).map(([name, code]) => ({ name, code, own: name.replace(".", "$") }));
+  const flags = ["--target=node", "--format=cjs", ...later.map(({ name, own }) => `--define=${name}=${own}`)];
+  const built = Bun.spawnSync([process.execPath, "build", entry, ...flags], {
+    cwd: root,
+    stdout: "pipe",
+    stderr: "pipe",
+  });
+  if (!built.success) throw new Error(`bundling ${entry} for Node failed:\n${built.stderr}`);
+  // No call from Node gets as far as FFI, but the bundler of an app would look for the module.
+  const code = built.stdout.toString().replaceAll('require("bun:ffi")', 'process.getBuiltinModule("bun:ffi")');
+  return `"use strict";\n${later.map(({ own, code }) => `const ${own} = ${code};\n`).join("")}${code}`;
+}

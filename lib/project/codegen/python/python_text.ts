@@ -1,0 +1,45 @@
+import { jsonText } from "../../../base/mod.ts";
+import type { Doc, Literal } from "../model.ts";
+import { indented } from "../source_lines.ts";
+
+/** One level of indentation. */
+export const INDENT = "    ";
+
+const LINE_LENGTH_MAX = 120;
+
+/** Words that no identifier may be. */
+export const KEYWORDS: readonly string[] = ("False None True and as assert async await break class continue def del " +
+  "elif else except finally for from global if import in is lambda nonlocal not or pass raise return try while with " +
+  "yield").split(" ");
+
+/** Whether a name of the schema can be an identifier as it is. Python changes names that begin with two underscores. */
+export function isIdentifier(name: string): boolean {
+  return /^(?!__|_\p{Lu})[\p{L}_][\p{L}\p{Nd}_]*$/u.test(name) && name === name.normalize("NFKC") &&
+    !name.includes("\u2e2f") && !KEYWORDS.includes(name);
+}
+
+/** A literal as Python writes it. */
+export function literal(value: Literal): string {
+  if (typeof value === "boolean") return value ? "True" : "False";
+  return typeof value === "string" ? jsonText(value).replaceAll("\ufeff", "\\ufeff") : String(value);
+}
+
+/** A description as a docstring; nothing for an empty one. `more` are further paragraphs. */
+export function docstring({ lines, deprecated }: Doc, ...more: (readonly string[])[]): string[] {
+  const paragraphs = [lines, deprecated === undefined ? [] : [`Deprecated. ${deprecated}`.trim()], ...more];
+  const text = paragraphs.map((paragraph) => paragraph.join("\n")).filter((paragraph) => paragraph !== "").join("\n\n");
+  const safe = text.replaceAll("\\", "\\\\").replace(/"(?="|$)/g, '\\"');
+  return safe === "" ? [] : [`"""${safe}${safe.includes("\n") ? "\n" : ""}"""`];
+}
+
+/** Items between two texts: on one line if that is short enough at this depth, else one a line. */
+export function listed(before: string, items: readonly string[], after: string, depth = 0): string {
+  const line = `${before}${items.join(", ")}${after}`;
+  if (!line.includes("\n") && line.length + depth * INDENT.length <= LINE_LENGTH_MAX) return line;
+  return [before, ...indented(INDENT, items.map((item) => `${item},`)), after].join("\n");
+}
+
+/** Bytes as a string of hex digits, in lines that Python joins. */
+export function hexString(bytes: Uint8Array): string {
+  return bytes.toHex().match(/.{1,108}/g)!.map((part) => `"${part}"`).join("\n");
+}

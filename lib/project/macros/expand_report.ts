@@ -1,0 +1,40 @@
+import { join } from "node:path";
+import { shownPath } from "../../host/sys/mod.ts";
+import { projectRootOf } from "../../host/file_trust/mod.ts";
+import { expansionFileOf } from "../../schema/typescript/mod.ts";
+import { LOCK_FILE } from "./generated_text.ts";
+
+/** The outcome of `expand`. Paths are absolute. */
+export interface ExpandReport {
+  /** The files that were asked for; without any, those of the project that have tags. */
+  files: string[];
+  /** The macros that were called and changed something, in the order of the calls. */
+  expanded: { file: string; type: string; macro: string; properties: string[]; files: string[] }[];
+  /** Every file with new content, declarations and lock included. */
+  written: string[];
+  /** Generated files that no tag asks for any more. */
+  removed: string[];
+  /** With `update`: how the written files differ from the former ones, as lines of a unified diff. */
+  difference: string[];
+  warnings: string[];
+}
+
+/**
+ * The report for people; no lines if nothing has changed. Each changed file has a line. The line of a macro also stands for
+ * its pin and for the declaration of its properties.
+ */
+export function reportLines({ expanded, written, removed }: ExpandReport): string[] {
+  const told = new Set(expanded.flatMap(({ file, properties, files }) => [
+    ...files,
+    join(projectRootOf(file) ?? "", LOCK_FILE),
+    properties.length === 0 ? undefined : expansionFileOf(file),
+  ]));
+  return [
+    ...expanded.flatMap(({ type, macro, properties, files }) => [
+      ...(properties.length === 0 ? [] : [`${type}: ${properties.join(", ")} from ${macro}`]),
+      ...files.map((path) => `${shownPath(path)}: from ${macro}`),
+    ]),
+    ...written.filter((path) => !told.has(path)).map((path) => `${shownPath(path)}: written`),
+    ...removed.map((path) => `${shownPath(path)}: removed`),
+  ];
+}

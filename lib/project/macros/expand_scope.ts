@@ -1,0 +1,126 @@
+import { readdirSync } from "node:fs";
+import { dirname, join, relative, sep } from "node:path";
+import type ts from "typescript";
+import { CellError } from "../../base/mod.ts";
+import { projectFolder } from "../mod.ts";
+import { type FollowedImports, followImports, loadCompiler } from "../../schema/typescript/mod.ts";
+import { sourceFile } from "../../service/mod.ts";
+import { shownPath } from "../../host/sys/mod.ts";
+import { markedRootOf } from "../../host/file_trust/mod.ts";
+import type { ExpandOptions } from "./expand_lazily.ts";
+import { type ExpandLock, readLock } from "./expand_lock.ts";
+import { findTags, type TaggedType } from "./expand_tags.ts";
+import { plainText } from "./generated_text.ts";
+import { isOwnSource, mayNeedExpanding, tagHints } from "./tag_hints.ts";
+import { orderTags, type TagOrder } from "./tag_order.ts";
+
+/** `cell expand` without files looks through no more folders than these. */
+const FOLDERS_MAX = 10_000;
+
+/** Everything that one command expands, as it was when the command's turn began. */
+export interface ExpandScope {
+  compiler: typeof ts;
+  /** The named files and their imports, by path. */
+  sources: ReadonlyMap<string, { project: string; text: string }>;
+  /** By project. */
+  locks: ReadonlyMap<string, ExpandLock>;
+  /** A macro may be about to write the files that are missing. */
+  followed: FollowedImports;
+  /** The command that expands the same files, for messages. */
+  command: string;
+  types: TaggedType[];
+  order: TagOrder;
+  warnings: string[];
+}
+
+/** The files and projects of one command. */
+export interface Reach extends Pick<ExpandScope, "compiler" | "followed"> {
+  /** The project of each source. */
+  projects: ReadonlyMap<string, string>;
+  roots: string[];
+}
+
+/** Follows the imports of the files. A subfolder without a mark belongs to the importer's project, or to a `known` one. */
+export async function reachOf(files: readonly string[], known: readonly string[]): Promise<Reach> {
+  const compiler = await loadCompiler();
+  const followed = followImports(compiler, files);
+  const outer = [...known, ...files.map(projectFolder)].sort((a, b) => a.length - b.length);
+  const projects = new Map(
+    [...followed.imports.keys()].filter(isOwnSource).sort().map((source) => [
+      source,
+      markedRootOf(source) ?? outer.find((root) => isBelow(source, root)) ?? projectFolder(source),
+    ]),
+  );
+  return { compiler, followed, projects, roots: [...new Set([...known, ...projects.values()])] };
+}
+
+function isBelow(path: string, folder: string): boolean {
+  return path.startsWith(folder + sep);
+}
+
+/** The files of a project that have or had tags. Hidden folders, packages and other projects are left out. */
+export function taggedFilesIn(project: string): string[] {
+  const files: string[] = [];
+  const folders = [project];
+  for (const folder of folders) {
+    if (folders.length > FOLDERS_MAX) {
+      throw new CellError(
+        "INVALID_ARGUMENT",
+        `${project} has more than ${FOLDERS_MAX} folders. Name the files to expand`,
+      );
+    }
+    for (const entry of readdirSync(folder, { withFileTypes: true })) {
+      const path = join(folder, entry.name);
+      if (entry.name.startsWith(".") || entry.name === "node_modules") continue;
+      if (entry.isDirectory() && markedRootOf(path) !== path) folders.push(path);
+      else if (entry.isFile() && isOwnSource(path) && mayNeedExpanding([path])) files.push(path);
+    }
+  }
+  return files.sort();
+}
+
+/** Reads the tags and the locks. Throws INVALID_ARGUMENT for a wrong tag or a damaged lock, as far as the options say. */
+export function readScope(
+  { compiler, followed, projects, roots }: Reach,
+  named: readonly string[],
+  { force = false, isImplied = false }: ExpandOptions,
+): ExpandScope {
+  const textOf = (file: string) => plainText(followed.evidence.texts.get(file) ?? "");
+  const sources = new Map([...projects].map(([file, project]) => [file, { project, text: textOf(file) }]));
+  const parsed = new Map<string, ts.SourceFile>();
+  const parse = (file: string): ts.SourceFile => {
+    const options = {
+      languageVersion: compiler.ScriptTarget.Latest,
+      jsDocParsingMode: compiler.JSDocParsingMode.ParseNone,
+    };
+    if (!parsed.has(file)) {
+      parsed.set(file, compiler.createSourceFile(file, sources.get(file)?.text ?? "", options, true));
+    }
+    return parsed.get(file)!;
+  };
+  const found = [...sources].filter(([, { text }]) => tagHints(text).length > 0)
+    .map(([file, { project }]) => ({ file, project, ...findTags(compiler, parse(file)) }));
+  const types = found.flatMap(({ types }) => types);
+  const homeless = types.find(({ file }) => !isBelow(file, projects.get(file)!));
+  if (homeless !== undefined) {
+    const folder = shownPath(dirname(homeless.file));
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `expanding ${
+        shownPath(homeless.file)
+      }: other users can write to ${folder}. Move the file to a folder of your own`,
+    );
+  }
+  const locks = new Map(roots.map((project) => [project, readLock(project, force)]));
+  const warnings = found.flatMap(({ warnings }) => warnings);
+  for (const { file, project, mistakes } of found) {
+    const pins = locks.get(project)!.pins.filter((pin) => pin.file === relative(project, file));
+    for (const { macro, error } of mistakes) {
+      if (!isImplied || pins.some((pin) => pin.macro === macro)) throw error;
+      warnings.push(`${error.message}. The tag does nothing`);
+    }
+  }
+  const command = ["cell expand", ...named.map((file) => shownPath(sourceFile(file)))].join(" ");
+  const order = orderTags(compiler, types, followed.imports, parse);
+  return { compiler, sources, locks, followed, command, types, order, warnings };
+}

@@ -1,0 +1,41 @@
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { errorCode, textEncodingOf } from "../../base/mod.ts";
+import { cacheDirectory } from "../../host/home/mod.ts";
+
+/** The pins, below a project's folder. */
+export const LOCK_FILE = join(".cell", "expand.lock");
+
+/** The text without the marks of a checkout or an editor: no byte-order mark, and line feeds alone. */
+export function plainText(text: string): string {
+  return text.replace(/^\uFEFF/, "").replace(/\r+\n/g, "\n");
+}
+
+/** The SHA-256 of the plain text, in hex. */
+export function digestOf(text: string): string {
+  return new Bun.CryptoHasher("sha256").update(plainText(text)).digest("hex");
+}
+
+/** The plain text of a file in UTF-8 or UTF-16; undefined if no plain file is there. */
+export function readPlainText(path: string): string | undefined {
+  try {
+    // A pipe or a device may never end.
+    if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
+    const bytes = readFileSync(path);
+    return plainText(new TextDecoder(textEncodingOf(bytes)).decode(bytes));
+  } catch (error) {
+    if (["ENOENT", "ENOTDIR"].includes(errorCode(error) ?? "")) return undefined;
+    throw error;
+  }
+}
+
+/** The digest of a file; null if no file is there. */
+export function digestOfFile(path: string): string | null {
+  const text = readPlainText(path);
+  return text === undefined ? null : digestOf(text);
+}
+
+/** The place in the home's cache for a note about a real path. */
+export function notePath(kind: "stamp" | "journal" | "written", path: string): string {
+  return join(cacheDirectory(), "expanded", `${digestOf(path).slice(0, 32)}.${kind}`);
+}

@@ -1,0 +1,135 @@
+import { realpathSync } from "node:fs";
+import { basename } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { assertUserServiceName } from "../../host/home/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
+import { assertRunnable, findPinnedSchema, keyWarnings, readSource } from "../../service/mod.ts";
+import { PACKAGE_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./manifest.ts";
+import type { StoredPackage } from "./package_draft.ts";
+import { packCode } from "./pack_code.ts";
+import type { ServiceConfig } from "./service_config.ts";
+import { type SourceEntry, sourceEntry } from "./source_entry.ts";
+import { writePackage } from "./write_package.ts";
+
+/** How a package is built. */
+export interface BuildOptions {
+  /** @default what cell.toml says, else the name of the file or the folder */
+  name?: string;
+  /** See `RunOptions.schemaCommand`. */
+  schemaCommand?: readonly string[];
+  /** A command that calls `runTrial`. Without it no npm package is loaded on trial. */
+  trialCommand?: readonly string[];
+  /**
+   * A command that calls `serveMacroRun`. Without it one of Bun's macros is an error. Without macros and a trial, building
+   * runs no code of the source.
+   */
+  macroCommand?: readonly string[];
+  /** The files that an earlier trial has found, absolute. A tree takes them along. @default [] */
+  opened?: readonly string[];
+}
+
+/** A package that is stored now. */
+export interface BuiltPackage extends StoredPackage, Pick<ReadResult, "events" | "eventPlaces"> {
+  readonly service: string;
+  readonly species: string;
+  readonly schema: Schema;
+  /** What the cell.toml beside the source says. */
+  readonly config: ServiceConfig;
+  /** What works where the source lies and will not where the package runs, one line each, with the place. */
+  readonly warnings: readonly string[];
+  /** What was taken along as files, and whether this is a program. */
+  readonly notes: readonly string[];
+  /** The folder of the source; undefined for a role. */
+  readonly folder?: string;
+}
+
+/** A file whose types change between two looks is being edited; it is not looked at more often than this. */
+const ATTEMPTS_MAX = 3;
+
+/**
+ * Makes a package of a file, or of a folder with an obvious entry, and stores it under the hash of its content. Throws
+ * INVALID_ARGUMENT with the problems of the source and their places, and RESOURCE_EXHAUSTED when the disk is full; then
+ * nothing was stored.
+ */
+export async function buildPackage(fileOrFolder: string, options: BuildOptions = {}): Promise<BuiltPackage> {
+  const entry = sourceEntry(fileOrFolder, options.name);
+  const { file, name, config } = entry;
+  assertUserServiceName(name);
+  const { source, code } = await consistentSource(entry, options);
+  const { schema, origins, defaultClass, remoteImports } = source;
+  const files = new Map(code.files);
+  files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
+  const stored = writePackage({
+    format: code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
+    service: name,
+    entry: basename(file),
+    species: schema.species,
+    defaultClass,
+    origins,
+    remoteImports,
+    imports: recordedSchemas(file, [...code.services, ...Object.keys(remoteImports)]),
+    ...(config.allow === undefined ? {} : { allow: config.allow }),
+    ...(config.isPublic && { isPublic: true }),
+    ...(config.routing === undefined ? {} : { routing: config.routing }),
+    ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
+    ...(source.events === undefined ? {} : { events: source.events }),
+    ...(config.swap === undefined ? {} : { swap: config.swap }),
+    ...(code.tree === undefined ? {} : { tree: code.tree }),
+  }, files);
+  await code.tryStored?.(stored.sha256);
+  const warnings = [...problemLines(source.warnings ?? []), ...keyWarnings(config.routing, schema), ...code.warnings];
+  return {
+    ...stored,
+    service: name,
+    species: schema.species,
+    schema,
+    config,
+    ...(source.events && { events: source.events, eventPlaces: source.eventPlaces! }),
+    warnings,
+    notes: source.isProgram
+      ? [...code.notes, `${basename(file)} has no methods, and is kept running as a program`]
+      : code.notes,
+    folder: entry.folder,
+  };
+}
+
+/** Schema and code of the same state of the source, also when it is being edited. */
+async function consistentSource(
+  { file, name, config, folder }: SourceEntry,
+  { schemaCommand, trialCommand, macroCommand, opened = [] }: BuildOptions,
+) {
+  let source = await readSource(file, name, schemaCommand);
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    assertRunnable(file, source);
+    const code = await packCode({
+      file,
+      config,
+      configFolder: realpathSync(folder),
+      options: source.runtimeOptions ?? {},
+      trialCommand,
+      macroCommand,
+      opened,
+    });
+    // Unless something has changed this is answered from the cache.
+    const later = await readSource(file, name, schemaCommand);
+    if (isSame(source, later)) return { source, code };
+    source = later;
+  }
+  throw new CellError("ABORTED", `building ${file}: it changed while it was being built. Try again.`);
+}
+
+function isSame(a: ReadResult, b: ReadResult): boolean {
+  return JSON.stringify([a.schema, a.origins, a.defaultClass, a.remoteImports, a.runtimeOptions, a.events]) ===
+    JSON.stringify([b.schema, b.origins, b.defaultClass, b.remoteImports, b.runtimeOptions, b.events]);
+}
+
+/** The schemas that the project has recorded of the services that the code calls. */
+function recordedSchemas(source: string, services: readonly string[]): { [service: string]: Schema } {
+  const recorded: { [service: string]: Schema } = {};
+  for (const service of services) {
+    const schema = findPinnedSchema(source, service);
+    if (schema !== undefined) recorded[service] = schema;
+  }
+  return recorded;
+}

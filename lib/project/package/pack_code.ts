@@ -1,0 +1,93 @@
+import { readFileSync } from "node:fs";
+import { locate, type RuntimeOptions } from "../../schema/typescript/mod.ts";
+import { bundle, bundledFiles } from "./bundle.ts";
+import { type ImportGraph, isInstalled } from "./import_graph.ts";
+import { placeDependence } from "./place_dependence.ts";
+import { renamesOwnCode } from "./renamed_names.ts";
+import type { ServiceConfig } from "./service_config.ts";
+import type { TreeManifest } from "./tree_manifest.ts";
+import { workingPathWarnings } from "./working_paths.ts";
+
+/** More warnings than these are counted. */
+const WARNINGS_LISTED_MAX = 10;
+
+/** What is packed. */
+export interface CodeRequest {
+  /** The service's file, absolute. */
+  readonly file: string;
+  readonly config: ServiceConfig;
+  /** The folder of the `cell.toml`, without links in its path. */
+  readonly configFolder: string;
+  /** Those of its tsconfig.json. */
+  readonly options: RuntimeOptions;
+  /** See `BuildOptions.trialCommand`. */
+  readonly trialCommand: readonly string[] | undefined;
+  /** See `BuildOptions.macroCommand`. */
+  readonly macroCommand?: readonly string[] | undefined;
+  /** See `BuildOptions.opened`. */
+  readonly opened?: readonly string[];
+}
+
+/** The code of a service as a package holds it. */
+export interface PackedCode {
+  readonly files: ReadonlyMap<string, Uint8Array>;
+  /** The other services that the code imports, npm packages included. */
+  readonly services: readonly string[];
+  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
+  /** Undefined for a bundle. */
+  readonly tree?: TreeManifest;
+  /** Throws FAILED_PRECONDITION, with its name, when an npm package does not load from the stored package. */
+  readonly tryStored?: (sha256: string) => Promise<void>;
+}
+
+/** Packs a service as a bundle where that is safe, else as a tree. Throws INVALID_ARGUMENT with the problems of the source. */
+export async function packCode(request: CodeRequest): Promise<PackedCode> {
+  const { file, config, options, macroCommand } = request;
+  const graph = await bundle(file, options, macroCommand);
+  const code: PackedCode = needsTree(config, graph)
+    ? await (await import("./tree/mod.ts")).packTree(request)
+    : { files: bundledFiles(file, graph), services: graph.services, warnings: [], notes: [] };
+  const own = graph.files.filter((input) => !isInstalled(input));
+  const shown = Object.keys(code.tree?.shown ?? {});
+  const warnings = [
+    ...macroWarnings(graph, code),
+    ...code.warnings,
+    ...workingPathWarnings(file, own, shown),
+    ...absenceWarnings(graph),
+  ];
+  const hidden = warnings.length - WARNINGS_LISTED_MAX;
+  return {
+    ...code,
+    notes: [...graph.macros.printed, ...code.notes],
+    warnings: hidden > 0 ? [...warnings.slice(0, WARNINGS_LISTED_MAX), `and ${hidden} more such places`] : warnings,
+  };
+}
+
+/** Whether a bundle would not do what the files do. */
+export function needsTree({ files = [], external = [] }: ServiceConfig, graph: ImportGraph): boolean {
+  return files.length + external.length > 0 || !graph.isFaithful ||
+    graph.files.some((input) => placeDependence(input) !== undefined) || renamesOwnCode(graph);
+}
+
+/** A line for each line that calls one of Bun's macros. A tree holds the source, so there the runtime calls them. */
+function macroWarnings({ macros }: ImportGraph, { tree }: PackedCode): string[] {
+  const what = tree === undefined
+    ? "a macro has run here. Anything that it read of clock, environment or files is now part of the package"
+    : "this service is packed as files, so the macro runs again at every start, with the clock and environment of the instance";
+  return macros.calls.map((call) => `${call}: ${what}`);
+}
+
+/** A line for each import of the user's, and one for all those of npm packages. */
+function absenceWarnings({ absent }: ImportGraph): string[] {
+  const own = [...absent].filter(([, importer]) => !isInstalled(importer)).map(([name, importer]) => {
+    const text = readFileSync(importer, "utf8");
+    const offset = Math.max(0, ...["'", '"', "`"].map((quote) => text.lastIndexOf(`${quote}${name}${quote}`)));
+    return `${importer}:${
+      locate(text, offset, 1).line
+    }: ${name} is not installed, so this import fails when it is reached`;
+  });
+  const others = [...absent].filter(([, importer]) => isInstalled(importer)).map(([name]) => name).sort();
+  if (others.length === 0) return own;
+  return [...own, `npm packages import these when they need them, and they are not installed: ${others.join(", ")}`];
+}

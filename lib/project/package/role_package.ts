@@ -1,0 +1,70 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { tolerating } from "../../base/mod.ts";
+import { assertUserServiceName } from "../../host/home/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import type { BuiltPackage } from "./build_package.ts";
+import { CODE_FILE, PACKAGE_FORMAT, SCHEMA_FILE } from "./manifest.ts";
+import { packagePath } from "./open_package.ts";
+import { writePackage } from "./write_package.ts";
+
+/** Names the role that a package stands for. Packages of users' services have no such file. */
+const ROLE_FILE = "role";
+
+/** A role as a package: its code is part of cell. */
+export interface RoleSource {
+  readonly role: string;
+  /** Its name is the service's. */
+  readonly schema: Schema;
+  readonly swap?: "after" | undefined;
+  /** What its processes find in their environment, beside what a deployment says. @default nothing */
+  readonly env?: Record<string, string> | undefined;
+}
+
+/**
+ * Stores a package that says which role to play, so that a role is deployed, sent to other nodes, backed up and restored like
+ * every service. A version of cell that does not know roles runs the package's own code, which answers each call with what
+ * is missing. Throws like `buildPackage`.
+ */
+export function packRole({ role, schema, swap, env }: RoleSource): BuiltPackage {
+  const { name: service, species, methods } = schema;
+  assertUserServiceName(service);
+  const names = Object.keys(methods);
+  const texts = {
+    [CODE_FILE]: substituteCode(role, names),
+    [SCHEMA_FILE]: `${JSON.stringify(schema)}\n`,
+    [ROLE_FILE]: `${role}\n`,
+  };
+  const encoder = new TextEncoder();
+  const stored = writePackage({
+    format: PACKAGE_FORMAT,
+    service,
+    entry: role,
+    species,
+    defaultClass: true,
+    origins: Object.fromEntries(names.map((name) => [name, { export: "default", member: name }])),
+    remoteImports: {},
+    imports: {},
+    ...(swap === undefined ? {} : { swap }),
+  }, new Map(Object.entries(texts).map(([name, text]) => [name, encoder.encode(text)])));
+  return { ...stored, service, species, schema, config: env === undefined ? {} : { env }, warnings: [], notes: [] };
+}
+
+/** The role that a stored package stands for; undefined for a user's code, and for a package that is missing. */
+export function roleOf(sha256: string): string | undefined {
+  return tolerating(["ENOENT"], () => readFileSync(join(packagePath(sha256), ROLE_FILE), "utf8").trim());
+}
+
+function substituteCode(role: string, methods: readonly string[]): string {
+  const message = `${role} is a part of cell that the version on this node does not have: update cell there`;
+  return `import { CellError } from "cell";
+function missing() {
+  throw new CellError("FAILED_PRECONDITION", ${JSON.stringify(message)});
+}
+export default class {
+  constructor() {
+    for (const name of ${JSON.stringify(methods)}) this[name] = missing;
+  }
+}
+`;
+}

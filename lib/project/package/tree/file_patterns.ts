@@ -1,0 +1,77 @@
+import { readdirSync, statSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { CellError, orElse } from "../../../base/mod.ts";
+import { PACKAGE_FILES_MAX } from "../package_limits.ts";
+
+/** Where a path stops being literal. */
+const WILDCARD = /[*{?[]/;
+/** Links that lead in a circle are followed so far. */
+const DEPTH_MAX = 24;
+
+/** The folder in which a pattern begins; a path without wildcards is its own. */
+export function baseOf(pattern: string): string {
+  const wildcard = kindOf(pattern) === undefined ? pattern.search(WILDCARD) : -1;
+  return wildcard === -1 ? pattern.replace(/(?<=.)\/$/, "") : pattern.slice(0, pattern.lastIndexOf("/", wildcard));
+}
+
+/**
+ * The files that an absolute pattern means, sorted; a folder means all that is in it. Wildcards match no `node_modules` and
+ * no name that begins with a dot. Throws RESOURCE_EXHAUSTED when there are more than a package holds.
+ */
+export function filesMatching(pattern: string): string[] {
+  const base = baseOf(pattern);
+  const kind = kindOf(base);
+  const rest = pattern.slice(base.length + 1);
+  if (kind !== "folder") return kind === "file" && rest === "" ? [base] : [];
+  const glob = new Bun.Glob(rest === "" ? "**" : rest);
+  // Without `**` a pattern says how deep its matches lie.
+  const levels = rest === "" || rest.includes("**") ? DEPTH_MAX : rest.split("/").length;
+  const files: string[] = [];
+  const walk = (folder: string, depth: number, isMatched: boolean): void => {
+    for (const name of readdirSync(folder).sort()) {
+      if (name.startsWith(".") || name === "node_modules") continue;
+      const path = join(folder, name);
+      const matches = isMatched || glob.match(path.slice(base.length + 1));
+      const kind = kindOf(path);
+      if (kind === "file" && matches) files.push(path);
+      if (kind === "folder" && depth < (matches ? DEPTH_MAX : levels)) walk(path, depth + 1, matches);
+      if (files.length > PACKAGE_FILES_MAX) {
+        throw new CellError("RESOURCE_EXHAUSTED", `packing ${pattern}: expected at most ${PACKAGE_FILES_MAX} files`);
+      }
+    }
+  };
+  walk(base, 1, false);
+  return files;
+}
+
+/** What a path leads to; undefined for nothing, and for sockets, devices and pipes. */
+export function kindOf(path: string): "file" | "folder" | undefined {
+  const stats = orElse(() => statSync(path), undefined);
+  return stats?.isFile() ? "file" : stats?.isDirectory() ? "folder" : undefined;
+}
+
+/** A test of whether patterns that are relative to `folder` mean a path, or a folder above it. Dots are no exception. */
+export function matcherOf(folder: string, patterns: readonly string[]): (path: string) => boolean {
+  const texts = patterns.map((pattern) => relative(folder, resolve(folder, pattern)));
+  const globs = texts.map((text) => new Bun.Glob(text));
+  return (path) =>
+    texts.length > 0 && relative(folder, path).split("/").some((_, index, parts) => {
+      const name = parts.slice(0, index + 1).join("/");
+      return parts[index] !== ".." && (texts.includes(name) || globs.some((glob) => glob.match(name)));
+    });
+}
+
+/** Whether a path is a folder itself or lies in it. */
+export function isInside(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(join(folder, "/"));
+}
+
+/** Whether a name on the way from a folder to a path begins with a dot. */
+export function hasDotName(folder: string, path: string): boolean {
+  return relative(folder, path).split("/").some((name) => name.startsWith("."));
+}
+
+/** The patterns that begin with `!`, without it. */
+export function exclusionsOf(patterns: readonly string[]): string[] {
+  return patterns.filter((pattern) => pattern.startsWith("!")).map((pattern) => pattern.slice(1));
+}

@@ -1,0 +1,96 @@
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { orElse } from "../../../base/mod.ts";
+import { foldersAbove, type HiddenPackages } from "../../../host/file_trust/mod.ts";
+import { CODE_NAME } from "../place_dependence.ts";
+import { exclusionsOf, hasDotName, kindOf, matcherOf } from "./file_patterns.ts";
+
+/** What matters of a package.json. */
+export interface NpmManifest {
+  readonly os?: unknown;
+  readonly cpu?: unknown;
+  readonly files?: unknown;
+  readonly dependencies?: object;
+  readonly devDependencies?: object;
+  readonly optionalDependencies?: object;
+  readonly peerDependencies?: object;
+  readonly peerDependenciesMeta?: { readonly [name: string]: { readonly optional?: boolean } | undefined };
+}
+
+/** The folder of the innermost package of a path, and its name. */
+const PACKAGE_FOLDER = /^(.*\/node_modules\/((?:@[^/]+\/)?[^/]+))(?:\/|$)/;
+/** Declarations, source maps, manuals and the remains of compiling: no package needs them to run. TypeScript reads its `lib.*.d.ts`. */
+const NOT_NEEDED =
+  /(?<!\/lib(?:\.[\w.]+)?)\.d\.[cm]?ts$|\.(?:[cm]?[jt]s|css)\.map$|\.(?:o|tsbuildinfo)$|\/(?:readme|changelog|history)[^/]*\.md$/i;
+
+/** The folder of the installed package that a path belongs to; undefined for the user's own files. */
+export function packageFolderOf(path: string): string | undefined {
+  return PACKAGE_FOLDER.exec(path)?.[1];
+}
+
+/** The name of the installed package that a path belongs to; the path itself for the user's own files. */
+export function packageNameOf(path: string): string {
+  return PACKAGE_FOLDER.exec(path)?.[2] ?? path;
+}
+
+/** The name of the package that a specifier begins with; undefined for a path. */
+export function packageInSpecifier(specifier: string): string | undefined {
+  return /^(?:@[^/]+\/)?[^./@#][^/]*/.exec(specifier)?.[0];
+}
+
+/** Where the runtime finds a package from a file or folder, with the links on the way; undefined when it is not installed. */
+export function findPackage(name: string, from: string, hidden: HiddenPackages): string | undefined {
+  // An instance gets this module from the binary.
+  if (name === "cell") return undefined;
+  return foldersAbove(from).map((folder) => join(folder, "node_modules", name))
+    .find((path) => kindOf(path) === "folder" && !hidden.has(path));
+}
+
+/** The package.json of a folder; empty when there is none that can be read. */
+export function npmManifestOf(folder: string): NpmManifest {
+  return orElse(() => Object(Bun.JSONC.parse(readFileSync(join(folder, "package.json"), "utf8"))), {});
+}
+
+/** The names of the packages that a package may load. An optional peer that the project only develops with is left out. */
+export function dependenciesOf(folder: string, project: NpmManifest): string[] {
+  const { dependencies, optionalDependencies, peerDependencies, peerDependenciesMeta } = npmManifestOf(folder);
+  const isTool = (name: string): boolean =>
+    peerDependenciesMeta?.[name]?.optional === true && Object.hasOwn(project.devDependencies ?? {}, name) &&
+    !Object.hasOwn(project.dependencies ?? {}, name);
+  const peers = Object.keys({ ...peerDependencies, ...peerDependenciesMeta }).filter((name) => !isTool(name));
+  return [...Object.keys({ ...dependencies, ...optionalDependencies }), ...peers]
+    .filter((name) => packageInSpecifier(name) === name && !name.startsWith("@types/"));
+}
+
+/** Every file of a package that it may need to run, without the packages that are installed inside of it. */
+export function filesOfPackage(folder: string): string[] {
+  const files: string[] = [];
+  const walk = (current: string): void => {
+    for (const entry of readdirSync(current, { withFileTypes: true })) {
+      const path = join(current, entry.name);
+      if (entry.isDirectory()) {
+        if (entry.name !== ".git" && path !== join(folder, "node_modules")) walk(path);
+      } else if (!NOT_NEEDED.test(path) && !entry.name.startsWith(".env") && kindOf(path) === "file") files.push(path);
+    }
+  };
+  walk(folder);
+  return packageFolderOf(folder) === undefined ? publishedOf(folder, files) : files;
+}
+
+/** A linked package is somebody's working folder, with keys and notes. Its code counts, and what it would publish. */
+function publishedOf(folder: string, files: readonly string[]): string[] {
+  const listed = npmManifestOf(folder).files;
+  const patterns = Array.isArray(listed) ? listed.map((pattern) => String(pattern).replace(/^(!?)\//, "$1")) : ["*"];
+  const isListed = matcherOf(folder, ["package.json", ...patterns.filter((pattern) => !pattern.startsWith("!"))]);
+  const isLeftOut = matcherOf(folder, exclusionsOf(patterns));
+  return files.filter((file) =>
+    !hasDotName(folder, file) && (CODE_NAME.test(file) || (isListed(file) && !isLeftOut(file)))
+  );
+}
+
+/** The folder in which a generator keeps its part of a package, as Prisma does in `node_modules/.prisma`; else undefined. */
+export function generatedFolderOf(folder: string): string | undefined {
+  const scope = /^@([^/]+)\//.exec(packageNameOf(folder))?.[1];
+  const generated = join(dirname(dirname(folder)), `.${scope}`);
+  return scope !== undefined && existsSync(generated) ? realpathSync(generated) : undefined;
+}

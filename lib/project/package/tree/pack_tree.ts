@@ -1,0 +1,203 @@
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { basename, join, relative } from "node:path";
+import { CellError, counted, KIB, MIB } from "../../../base/mod.ts";
+import { isInstalled } from "../import_graph.ts";
+import { ownPlatform, platformsOf, runsOn } from "../native_platform.ts";
+import { openPackage } from "../open_package.ts";
+import type { CodeRequest, PackedCode } from "../pack_code.ts";
+import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../package_limits.ts";
+import { type TreeManifest, withPaths } from "../tree_manifest.ts";
+import type { TrialImport } from "../trial_run.ts";
+import { NeededFiles } from "./needed_files.ts";
+import { npmManifestOf, packageFolderOf, packageNameOf } from "./npm_packages.ts";
+import { TreeLayout } from "./tree_layout.ts";
+import { trialStart } from "./trial_start.ts";
+
+/** Lists in messages name so many. */
+const NAMES_LISTED_MAX = 6;
+/** The package that people miss most: its addon is written against V8. */
+const SQLITE = "better-sqlite3";
+/** Every Linux that runs cell has these. */
+const USUAL_LIBRARY = /^(?:lib(?:c|m|dl|rt|pthread|resolv|util|stdc\+\+|gcc_s)[.-]|ld-)/;
+
+/**
+ * Packs a service as its files. Throws INVALID_ARGUMENT for mistakes in the source, FAILED_PRECONDITION with the name of an
+ * npm package that does not load, and RESOURCE_EXHAUSTED with the largest ones when all is too large.
+ */
+export async function packTree(request: CodeRequest): Promise<PackedCode> {
+  const needed = new NeededFiles(request);
+  await needed.find();
+  const { trialCommand, opened = [] } = request;
+  for (const file of opened) needed.addFile(file);
+  const loaded = trialCommand === undefined ? [] : await tryInPlace(needed, trialCommand);
+  assertSize(needed);
+  const layout = new TreeLayout(needed.content, needed.entry);
+  const nameOf = (path: string): string => layout.nameOf(path)!;
+  const contents = new Map([...needed.content.files].sort().map((file) => [file, readFileSync(file)]));
+  const links = [...needed.content.links].filter(([, target]) => layout.nameOf(target) !== undefined);
+  const isProgram = ([file, bytes]: [string, Buffer]): boolean =>
+    (bytes.subarray(0, 2).toString() === "#!" || platformsOf(bytes).length > 0) && (statSync(file).mode & 0o100) !== 0;
+  const tree: TreeManifest = {
+    entry: nameOf(needed.entry),
+    options: withPaths(request.options, (path) => layout.nameOf(path)),
+    links: Object.fromEntries(links.map((link) => link.map(nameOf))),
+    executables: [...contents].filter(isProgram).map(([file]) => nameOf(file)),
+    native: nativePlatforms(contents, needed, layout.root),
+    shown: Object.fromEntries([...needed.shown].map(([name, path]) => [name, nameOf(path)])),
+  };
+  return {
+    files: new Map([...contents].map(([file, bytes]) => [nameOf(file), bytes])),
+    services: [...needed.services],
+    warnings: needed.warnings,
+    notes: [noteOn(contents, needed, layout.root)],
+    tree,
+    tryStored: async (sha256) => {
+      if (trialCommand === undefined || loaded.length === 0) return;
+      const { path, entry } = await openPackage(sha256);
+      const there = (file: string): string => join(path, nameOf(file));
+      const imports = loaded.map((one) => ({ ...one, importer: there(one.importer), addons: one.addons.map(there) }));
+      const { failures } = await trialStart(trialCommand, { source: entry, imports });
+      assertUnchanged(contents, there);
+      const index = failures.findIndex((failure) => failure !== null);
+      if (index === -1) return;
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `packing ${imports[index]!.specifier}: it loads here, but not from the package: ${failures[index]!.message}. ` +
+          'Name what it needs in cell.toml: [cell] external = ["PACKAGE"], or files = ["FOLDER/**"]',
+      );
+    },
+  };
+}
+
+/** The files of a service's tree, the links on the way to them, and the files that only a trial start has found. */
+export async function surveyTree(
+  request: CodeRequest,
+): Promise<Record<"files" | "links" | "services" | "opened", string[]>> {
+  const needed = new NeededFiles(request);
+  await needed.find();
+  const { files, links } = needed.content;
+  const named = files.size;
+  if (request.trialCommand !== undefined) await tryInPlace(needed, request.trialCommand);
+  return {
+    files: [...files],
+    links: [...links.keys()],
+    services: [...needed.services],
+    opened: [...files].slice(named),
+  };
+}
+
+/** Loads the npm packages where they are installed, and takes what they open. Returns the imports that worked. */
+async function tryInPlace(needed: NeededFiles, command: readonly string[]): Promise<TrialImport[]> {
+  const edges = [...Map.groupBy(needed.packageImports, ({ file }) => file).values()]
+    .map((same) => same.find(({ isLazy }) => !isLazy) ?? same[0]!);
+  if (edges.length === 0) return [];
+  const folders = edges.map(({ file }) => packageFolderOf(file)!);
+  const imports = edges.map(({ importer, specifier, isRequired }, index) => ({
+    importer,
+    specifier,
+    isRequired,
+    addons: addonsOf(folders[index]!, needed),
+  }));
+  const { failures, opened, libraries } = await trialStart(command, { source: needed.entry, imports });
+  for (const [index, folder] of folders.entries()) {
+    const failure = failures[index];
+    if (failure?.isCertain) {
+      const { importer, isLazy } = edges[index]!;
+      if (!isLazy) throw unloadable(packageNameOf(folder), failure.message);
+      needed.warnings.push(`${importer}: ${packageNameOf(folder)} fails when it is loaded: ${failure.message}`);
+    }
+    // The trial has not shown what it opens.
+    if (failure !== null) needed.addPackage(folder);
+  }
+  for (const path of [...opened, ...libraries]) needed.addOpened(path);
+  const system = libraries.filter((path) => !needed.content.files.has(path) && !USUAL_LIBRARY.test(basename(path)));
+  if (system.length > 0) {
+    needed.warnings.push(`native code uses libraries of this machine, which a node needs as well: ${listed(system)}`);
+  }
+  return imports.filter((_, index) => failures[index] === null);
+}
+
+/** Throws for a package that has written into its stored files, as root can. Puts the files back first. */
+function assertUnchanged(contents: ReadonlyMap<string, Buffer>, there: (file: string) => string): void {
+  const changed = [...contents].filter(([file, bytes]) =>
+    !existsSync(there(file)) || !bytes.equals(readFileSync(there(file)))
+  );
+  if (changed.length === 0) return;
+  for (const [file, bytes] of changed) writeFileSync(there(file), bytes);
+  const [file] = changed[0]!;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `packing ${packageNameOf(file)}: loading the npm packages changes ${file}, and deployed files are read-only. ` +
+      "Have the package write into the working directory",
+  );
+}
+
+/** The addons of a package that are made for this machine. Throws for better-sqlite3 without one, which it opens late. */
+function addonsOf(folder: string, { content }: NeededFiles): string[] {
+  const all = [...content.files].filter((file) => file.endsWith(".node") && packageFolderOf(file) === folder);
+  if (all.length === 0 && packageNameOf(folder) === SQLITE) throw unloadable(SQLITE, "it has no native addon");
+  return all.filter((file) => runsOn(ownPlatform(), platformsOf(readFileSync(file))));
+}
+
+function unloadable(name: string, why: string): CellError {
+  const advice = name === SQLITE
+    ? 'The runtime has SQLite with the same kind of interface: import { Database } from "bun:sqlite"'
+    : `Install it again (npm rebuild ${name}). An addon has to use Node-API, and not the interfaces of V8`;
+  return new CellError("FAILED_PRECONDITION", `packing ${name}: it does not load in this runtime: ${why}. ${advice}`);
+}
+
+/** The platforms of each npm package that runs native code on this machine. */
+function nativePlatforms(
+  contents: ReadonlyMap<string, Uint8Array>,
+  { wholePackages }: NeededFiles,
+  root: string,
+): TreeManifest["native"] {
+  // A package for one platform counts as a part of the package that has brought it.
+  const ownerOf = (folder: string): string => {
+    const { os, cpu } = npmManifestOf(folder);
+    const dependent = wholePackages.get(folder);
+    return (os ?? cpu) !== undefined && dependent !== undefined ? ownerOf(dependent) : packageNameOf(folder);
+  };
+  const found = [...contents].flatMap(([file, bytes]) =>
+    platformsOf(bytes).map((platform) => ({
+      owner: isInstalled(file) ? ownerOf(packageFolderOf(file)!) : relative(root, file).split("/")[0]!,
+      platform,
+    }))
+  );
+  const owners = [...Map.groupBy(found, ({ owner }) => owner)]
+    .map(([owner, files]) => [owner, [...new Set(files.map(({ platform }) => platform))].sort()] as const);
+  return Object.fromEntries(owners.filter(([, platforms]) => runsOn(ownPlatform(), platforms)));
+}
+
+function assertSize({ content: { files }, entry }: NeededFiles): void {
+  const sizes = new Map<string, number>();
+  for (const file of files) sizes.set(packageNameOf(file), (sizes.get(packageNameOf(file)) ?? 0) + statSync(file).size);
+  const bytes = sizes.values().reduce((sum, size) => sum + size, 0);
+  if (bytes <= PACKAGE_BYTES_MAX && files.size < PACKAGE_FILES_MAX) return;
+  const largest = [...sizes].sort(([, a], [, b]) => b - a).map(([name, size]) => `${name} (${sizeText(size)})`);
+  throw new CellError(
+    "RESOURCE_EXHAUSTED",
+    `packing ${entry}: it needs ${files.size} files with ${sizeText(bytes)}, and a package holds at most ` +
+      `${PACKAGE_FILES_MAX} files with ${sizeText(PACKAGE_BYTES_MAX)}. The largest are ${listed(largest)}.`,
+  );
+}
+
+function noteOn(
+  contents: ReadonlyMap<string, Uint8Array>,
+  { wholePackages, named }: NeededFiles,
+  root: string,
+): string {
+  const bytes = contents.values().reduce((sum, { length }) => sum + length, 0);
+  const whole = [...wholePackages].filter(([, dependent]) => dependent === undefined);
+  const names = [...[...named].map((path) => relative(root, path)), ...whole.map(([folder]) => packageNameOf(folder))];
+  const count = counted(contents.size, "file");
+  return `packed as ${count}, ${sizeText(bytes)}${names.length === 0 ? "" : `, with ${listed(names.sort())}`}`;
+}
+
+function sizeText(bytes: number): string {
+  return bytes < MIB ? `${Math.ceil(bytes / KIB)} KiB` : `${(bytes / MIB).toFixed(1)} MiB`;
+}
+
+function listed(names: readonly string[]): string {
+  return names.slice(0, NAMES_LISTED_MAX).join(", ") + (names.length > NAMES_LISTED_MAX ? ", ..." : "");
+}

@@ -1,0 +1,52 @@
+import { CellError } from "../../base/mod.ts";
+import { COMPLAINT_LENGTH_MAX, OBJECTS_MAX } from "./git_limits.ts";
+import { type GitObject, objectHead, type PackEntry, Unpacker } from "./pack_entry.ts";
+import { FLUSH, pktLine, PktLineReader } from "./pkt_lines.ts";
+
+const HEADER_BYTES = 12;
+/** The first byte of a line says whether it is a part of the pack, progress, or the server's last words. */
+const BAND = { pack: 1, progress: 2, error: 3 } as const;
+
+/** Takes the pack out of the answer to a fetch. Throws UNAVAILABLE with the words of a server that gave up. */
+export function withoutPack(answer: Uint8Array): { pack: Buffer; rest: Buffer } {
+  const parts: Buffer[] = [];
+  let rest = "";
+  for (const line of new PktLineReader().lines(answer)) {
+    if (line === undefined || line[0] === BAND.progress) continue;
+    if (line[0] === BAND.pack) parts.push(line.subarray(1));
+    else if (line[0] === BAND.error || line.toString("latin1", 0, 4) === "ERR ") {
+      const words = line.toString("utf8", line[0] === BAND.error ? 1 : 4, COMPLAINT_LENGTH_MAX);
+      throw new CellError("UNAVAILABLE", `the server gave up: ${words.trim()}`);
+    } else rest += pktLine(line.toString());
+  }
+  return { pack: Buffer.concat(parts), rest: Buffer.from(rest + FLUSH) };
+}
+
+/** All objects of a pack by their hash. Throws RESOURCE_EXHAUSTED at the limits, and any error for damage. */
+export function objectsOfPack(pack: Buffer): Map<string, GitObject> {
+  if (pack.toString("latin1", 0, 4) !== "PACK") throw new Error("the server sent no pack");
+  const count = pack.readUInt32BE(HEADER_BYTES - 4);
+  if (count > OBJECTS_MAX) {
+    throw new CellError("RESOURCE_EXHAUSTED", `the commit is over the limit of ${OBJECTS_MAX} objects`);
+  }
+  const unpacker = new Unpacker();
+  const entries: (PackEntry & { offset: number })[] = [];
+  for (let offset = HEADER_BYTES; entries.length < count; offset = entries.at(-1)!.end) {
+    entries.push({ ...unpacker.entry((at, length) => pack.subarray(at, at + length), offset), offset });
+  }
+  // Each object lets the deltas that wait for it follow. A delta without a base is never reached.
+  const waiting = Map.groupBy(entries, ({ base }) => base);
+  const ready = (waiting.get(undefined) ?? []).map((entry) => ({ offset: entry.offset, object: entry as GitObject }));
+  const objects = new Map<string, GitObject>();
+  for (const { offset, object } of ready) {
+    const oid = new Bun.CryptoHasher("sha1").update(objectHead(object)).update(object.content).digest("hex");
+    objects.set(oid, object);
+    for (const base of [offset, oid]) {
+      for (const delta of waiting.get(base) ?? []) {
+        ready.push({ offset: delta.offset, object: unpacker.patched(object, delta.content) });
+      }
+      waiting.delete(base);
+    }
+  }
+  return objects;
+}

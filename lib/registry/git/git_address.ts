@@ -1,0 +1,77 @@
+import { homedir } from "node:os";
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { CellError, toCellError } from "../../base/mod.ts";
+
+/** Where a repository is. `text` means the same from every folder, and holds no password. */
+export type GitAddress =
+  | { readonly kind: "http"; readonly text: string; readonly url: string }
+  | { readonly kind: "ssh"; readonly text: string; readonly host: string; readonly port: string; readonly path: string }
+  | { readonly kind: "path"; readonly text: string; readonly path: string };
+
+const ADDRESS_LENGTH_MAX = 1024;
+/** `[USER@]HOST:PATH`, as scp writes it. */
+const SCP_FORM = /^((?:[^@/:]+@)?(?:\[[^\]]+\]|[^@/:]+)):(.+)$/;
+/** `HOST/PATH` or `HOST:PORT/PATH`. A host has a dot, and `old.git/mirror` is a folder. */
+const WEB_FORM = /^(?:[a-z0-9][a-z0-9-]*\.)+(?!git\/)[a-z0-9-]+(?::\d+)?\/./i;
+/** `USER:PASSWORD@HOST/PATH`, which would pass for the form of scp. */
+const WITH_PASSWORD = /^[^@/:]+:[^@/]+@[^@/]+\//;
+/** Neither part begins with a dash, which ssh would take for an option. */
+const SSH_HOST = /^(?:\w[\w.+-]*@)?[\w:][\w.:-]*$/;
+
+/**
+ * Reads the address of a repository: a URL (`https`, `http`, `ssh`, `file`), `HOST/PATH` for HTTPS, `USER@HOST:PATH` for
+ * ssh, or a path, which starts from `folder`. Throws INVALID_ARGUMENT.
+ */
+export function parseGitAddress(given: string, folder: string = process.cwd()): GitAddress {
+  const text = given.trim();
+  if (text === "" || text.length > ADDRESS_LENGTH_MAX || /\p{Cc}/u.test(text)) {
+    throw wrong(text, `expected 1 to ${ADDRESS_LENGTH_MAX} characters on one line`);
+  }
+  if (/^[a-z][a-z0-9+]*:\/\//i.test(text)) return fromUrl(text);
+  if (WEB_FORM.test(text)) return { ...fromUrl(`https://${text}`), text: text.replace(/\/+$/, "") };
+  if (WITH_PASSWORD.test(text)) return fromUrl(`https://${text}`);
+  const [, host, path] = SCP_FORM.exec(text) ?? [];
+  if (host !== undefined && path !== undefined) return overSsh(text, host, "", path);
+  return atPath(resolve(folder, text.replace(/^~(?=\/)/, homedir)));
+}
+
+function fromUrl(text: string): GitAddress {
+  const url = URL.parse(text);
+  if (url === null) throw wrong(text, "it is no URL");
+  const isWeb = url.protocol === "https:" || url.protocol === "http:";
+  if (url.password !== "") {
+    throw wrong(text, "it holds a password, and addresses are stored and shown. Set CELL_GIT_TOKEN instead");
+  }
+  if (url.search !== "" || url.hash !== "") throw wrong(text, "expected no ? and no # in it");
+  try {
+    if (isWeb) {
+      const plain = `${url.origin}${url.pathname}`.replace(/\/+$/, "");
+      return { kind: "http", text: plain, url: plain };
+    }
+    if (url.protocol === "file:") return atPath(resolve(fileURLToPath(url)));
+    if (/^(?:git\+)?ssh:$/.test(url.protocol)) {
+      const host = url.username === "" ? url.hostname : `${decodeURIComponent(url.username)}@${url.hostname}`;
+      return overSsh(text, host, url.port, decodeURIComponent(url.pathname).replace(/^\/~/, "~"));
+    }
+  } catch (error) {
+    throw error instanceof CellError ? error : wrong(text, toCellError(error).message);
+  }
+  throw wrong(text, `expected https, http, ssh or file, found ${url.protocol.slice(0, -1)}`);
+}
+
+function overSsh(text: string, bracketed: string, port: string, path: string): GitAddress {
+  const host = bracketed.replace(/[[\]]/g, "");
+  if (!SSH_HOST.test(host)) throw wrong(text, "expected a host such as git@example.org");
+  if (path === "" || path.startsWith("-") || /\p{Cc}/u.test(path)) throw wrong(text, "expected a path after the host");
+  return { kind: "ssh", text, host, port, path };
+}
+
+function atPath(path: string): GitAddress {
+  return { kind: "path", text: path, path };
+}
+
+function wrong(text: string, why: string): CellError {
+  const shown = text.replace(/\/\/[^/]*@/, "//...@").slice(0, 200);
+  return new CellError("INVALID_ARGUMENT", `reading the git address ${JSON.stringify(shown)}: ${why}`);
+}

@@ -1,0 +1,49 @@
+import { CellError } from "../../base/mod.ts";
+
+/** GitHub and GitLab take any name beside a token. */
+const TOKEN_USER = "x-access-token";
+const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
+
+/** A value for the header `Authorization`, and its source for messages. */
+export interface GitCredentials {
+  readonly authorization: string;
+  readonly source: string;
+}
+
+/**
+ * The credentials for a repository: `CELL_GIT_TOKEN` (`TOKEN` or `USER:TOKEN`), else the answer of `git credential fill`.
+ * Throws UNAUTHENTICATED when there are none, and when they would cross a network in plain text.
+ */
+export async function gitCredentials(url: URL, signal: AbortSignal): Promise<GitCredentials> {
+  if (url.protocol !== "https:" && !LOOPBACK.test(url.hostname)) {
+    throw new CellError("UNAUTHENTICATED", "it asks for a token, and http would show that to the network. Use https");
+  }
+  const token = process.env["CELL_GIT_TOKEN"]?.trim();
+  if (token) return basic(token.includes(":") ? token : `${TOKEN_USER}:${token}`, "CELL_GIT_TOKEN");
+  const stored = await credentialFill(url, signal);
+  if (stored !== undefined) return basic(stored, "the password from git credential fill");
+  throw new CellError(
+    "UNAUTHENTICATED",
+    "it asks for a token, or does not exist. Set CELL_GIT_TOKEN, or store a token with git's credential helper",
+  );
+}
+
+function basic(pair: string, source: string): GitCredentials {
+  return { authorization: `Basic ${Buffer.from(pair).toString("base64")}`, source };
+}
+
+/** `USER:PASSWORD`; undefined without git, or when no helper knows the repository. */
+async function credentialFill(url: URL, signal: AbortSignal): Promise<string | undefined> {
+  const git = Bun.which("git", { PATH: process.env["PATH"] ?? "" });
+  if (git === null) return undefined;
+  const child = Bun.spawn([git, "credential", "fill"], {
+    // Several mirrors are asked at once, and an agent has no terminal.
+    env: { ...process.env, GIT_TERMINAL_PROMPT: "0" },
+    stdin: Buffer.from(`url=${url.href}\n\n`),
+    stderr: "ignore",
+    signal,
+  });
+  const answer = await child.stdout.text();
+  const password = /^password=(.*)$/m.exec(answer)?.[1];
+  return password === undefined ? undefined : `${/^username=(.*)$/m.exec(answer)?.[1] ?? TOKEN_USER}:${password}`;
+}

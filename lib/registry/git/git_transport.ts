@@ -1,0 +1,50 @@
+import { answerWithin, CellError, MIB, SECOND } from "../../base/mod.ts";
+import { ANSWER_BYTES_MAX, SILENCE_MS_MAX } from "./git_limits.ts";
+
+/** The two programs of a git server: one for fetching, one for pushing. */
+export type GitService = "git-upload-pack" | "git-receive-pack";
+
+/** The way to a server, for one job. Both steps speak version 0 of git's protocol. */
+export interface GitTransport {
+  /** The server's list of refs, as pkt-lines. */
+  advertise(service: GitService): Promise<Uint8Array>;
+  /** Sends the request that follows `advertise`; resolves to the whole answer. */
+  exchange(service: GitService, request: Uint8Array): Promise<Uint8Array>;
+}
+
+/** Rejects with DEADLINE_EXCEEDED when a server takes longer than the limit for silence. */
+export async function unlessSilent<T>(step: Promise<T>): Promise<T> {
+  return await answerWithin(step, SILENCE_MS_MAX, () => {
+    throw new CellError("DEADLINE_EXCEEDED", `the server said nothing for ${SILENCE_MS_MAX / SECOND} s`);
+  });
+}
+
+/**
+ * Reads an answer to its end, or until `isWhole` says so of a chunk. Throws RESOURCE_EXHAUSTED for one that is too large,
+ * and like `unlessSilent` once it has begun.
+ */
+export async function readAnswer(
+  next: () => Promise<{ done?: boolean; value?: Uint8Array | undefined }>,
+  isWhole: (chunk: Uint8Array) => boolean = () => false,
+): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  for (let bytes = 0;;) {
+    const { value } = await (bytes === 0 ? next() : unlessSilent(next()));
+    if (value === undefined) break;
+    chunks.push(value);
+    bytes += value.length;
+    if (bytes > ANSWER_BYTES_MAX) {
+      throw new CellError(
+        "RESOURCE_EXHAUSTED",
+        `the server's answer is over the limit of ${ANSWER_BYTES_MAX / MIB} MiB`,
+      );
+    }
+    if (isWhole(value)) break;
+  }
+  return Buffer.concat(chunks);
+}
+
+/** Bytes in the form in which isomorphic-git takes the body of a request or a response. */
+export async function* asBody(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  yield bytes;
+}

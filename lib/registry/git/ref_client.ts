@@ -1,0 +1,61 @@
+import type { HttpClient } from "isomorphic-git";
+import { CellError } from "../../base/mod.ts";
+import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
+import { asBody, type GitService, type GitTransport } from "./git_transport.ts";
+import { FLUSH, pktLine, PktLineReader } from "./pkt_lines.ts";
+
+/** An HTTP client for isomorphic-git that leads to a transport, and knows of one ref. */
+export interface RefClient {
+  /** The commit of the ref; undefined when the server has no such ref. */
+  readonly commit: string | undefined;
+  readonly http: HttpClient;
+  /** Nothing is ever sent to it. */
+  readonly url: string;
+}
+
+const NO_COMMIT = "0".repeat(40);
+
+/**
+ * Asks a server for its refs. isomorphic-git is shown only `ref`: it is slow on long lists, and fails without a `HEAD`,
+ * which a new repository lacks.
+ */
+export async function refClient(transport: GitTransport, service: GitService, ref: string): Promise<RefClient> {
+  const { commit, capabilities } = findRef(await transport.advertise(service), ref);
+  const refs = commit === undefined
+    ? pktLine(`${NO_COMMIT} capabilities^{}\0${capabilities}\n`)
+    : pktLine(`${commit} ${ref}\0${capabilities} symref=HEAD:${ref}\n`);
+  const list = Buffer.from(pktLine(`# service=${service}\n`) + FLUSH + refs + FLUSH);
+  const request: HttpClient["request"] = async ({ url, body }) => ({
+    url,
+    statusCode: 200,
+    statusMessage: "OK",
+    headers: { "content-type": `application/x-${service}-${body === undefined ? "advertisement" : "result"}` },
+    body: asBody(
+      body === undefined ? list : await transport.exchange(service, Buffer.concat(await Array.fromAsync(body))),
+    ),
+  });
+  return { commit, http: { request }, url: "http://transport.invalid" };
+}
+
+function findRef(list: Uint8Array, ref: string): { commit: string | undefined; capabilities: string } {
+  let commit: string | undefined;
+  let capabilities: string[] = [];
+  let last: string | undefined = "";
+  for (const line of new PktLineReader().lines(list)) {
+    last = line?.toString("latin1");
+    if (last?.startsWith("ERR ")) throw new CellError("PERMISSION_DENIED", last.slice(4, COMPLAINT_LENGTH_MAX).trim());
+    const [entry = "", offered] = last?.trimEnd().split("\0") ?? [];
+    if (offered !== undefined) capabilities = offered.split(" ").filter((name) => !name.startsWith("symref="));
+    if (entry.slice(NO_COMMIT.length) === ` ${ref}`) commit = entry.slice(0, NO_COMMIT.length);
+  }
+  if (last !== undefined || !/^[0-9a-f]{40}$/.test(commit ?? NO_COMMIT)) {
+    throw new CellError("DATA_LOSS", "its list of refs is damaged or cut off");
+  }
+  if (capabilities.includes("object-format=sha256")) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      "it names its objects by SHA-256. Use a repository with SHA-1, git's default",
+    );
+  }
+  return { commit, capabilities: capabilities.join(" ") };
+}

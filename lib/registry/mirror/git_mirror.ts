@@ -1,0 +1,80 @@
+import { CellError, toCellError } from "../../base/mod.ts";
+import { type GitFiles, GitRepository, parseGitAddress } from "../git/mod.ts";
+import { storeFiles } from "../../project/package/mod.ts";
+import type { HistorySource } from "../ask_sources.ts";
+import { type PackageSource, sourceOfTree } from "../build/package_source.ts";
+import { authorPath, type PublicKey } from "../core/mod.ts";
+
+/** The branch with the authors' files. Other files may lie beside them. */
+export const MAIN_REF = "refs/heads/main";
+const AUTHORS_FOLDER = "authors";
+
+/** The ref of a package's files, or of the files that it was built from. */
+export function packageRef(part: "package" | "source", sha256: string): string {
+  return `refs/cell/${part}/${sha256}`;
+}
+
+/** A mirror as it is stored: a path becomes absolute. Throws INVALID_ARGUMENT. */
+export function mirrorText(given: string, folder?: string): string {
+  return parseGitAddress(given, folder).text;
+}
+
+/** A git repository with authors' files, packages and sources. One object serves one command: it fetches `main` once. */
+export class GitMirror implements HistorySource {
+  readonly kind = "mirror";
+  readonly name: string;
+  readonly #isHint: boolean;
+  #authors: Promise<GitFiles | undefined> | undefined;
+
+  /** A hint is a mirror that a stranger's record names. It gets no token and no ssh key. */
+  constructor(name: string, { isHint = false }: { readonly isHint?: boolean } = {}) {
+    this.name = name;
+    this.#isHint = isHint;
+  }
+
+  async history(authority: PublicKey, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    this.#authors ??= this.#read(MAIN_REF, AUTHORS_FOLDER, signal);
+    return (await this.#authors)?.get(authorPath(authority));
+  }
+
+  /**
+   * Fetches a package, checks every file, and stores it. Resolves to false if the mirror lacks it. Throws with the mirror's name:
+   * DATA_LOSS for a wrong hash, and like `GitRepository`.
+   */
+  async fetchPackage(sha256: string, signal?: AbortSignal): Promise<boolean> {
+    return await this.#fetch(packageRef("package", sha256), signal, (files) => storeFiles(sha256, files)) !== undefined;
+  }
+
+  /** The source of a package, unchecked; undefined if the mirror lacks it. Throws like `fetchPackage`. */
+  async fetchSource(sha256: string, signal?: AbortSignal): Promise<PackageSource | undefined> {
+    return await this.#fetch(packageRef("source", sha256), signal, sourceOfTree);
+  }
+
+  async #fetch<T>(ref: string, signal: AbortSignal | undefined, take: (files: GitFiles) => T): Promise<T | undefined> {
+    try {
+      const files = await this.#read(ref, "", signal);
+      return files && take(files);
+    } catch (error) {
+      throw mirrorError(this.name, error);
+    }
+  }
+
+  async #read(ref: string, folder: string, signal: AbortSignal | undefined): Promise<GitFiles | undefined> {
+    const address = parseGitAddress(this.name);
+    // `publish` signs absolute paths. Any other would depend on the user's working folder or home.
+    if (this.#isHint && address.kind === "path" && address.text !== this.name) {
+      throw new CellError("PERMISSION_DENIED", "a record may name a folder only by its absolute path");
+    }
+    return await new GitRepository(address, { isAnonymous: this.#isHint }).read(
+      ref,
+      [folder],
+      signal,
+    );
+  }
+}
+
+/** The same error, with the name of the mirror before its message. */
+export function mirrorError(mirror: string, error: unknown): CellError {
+  const { code, message } = toCellError(error);
+  return new CellError(code, `mirror ${mirror}: ${message}`, { cause: error });
+}

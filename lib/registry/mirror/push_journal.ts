@@ -1,0 +1,87 @@
+import { closeSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, MINUTE, MS } from "../../base/mod.ts";
+import { openLocked, registryDirectory } from "../../host/home/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { refreshHistory } from "../ask_sources.ts";
+import { compareHistories, type History, parseHistory, type PublicKey, recordText } from "../core/mod.ts";
+import { readJsonFile } from "../registry_file.ts";
+import { storeHistory } from "../stored_histories.ts";
+import { GitMirror } from "./git_mirror.ts";
+
+/** The holder may be pushing a large package. */
+const WAIT_MS_MAX = 15 * MINUTE;
+const RETRY_MS = 50 * MS;
+
+/** A history that was sent to a mirror, which has not answered yet. */
+interface OpenPush {
+  readonly mirror: string;
+  readonly history: History;
+}
+
+/**
+ * The right to sign in this home, and a note of the push that is under way. A publisher that is killed does not know whether the
+ * mirror took its line. Another line of the same number, pushed to another mirror, would be a fork.
+ */
+export class PushJournal implements Disposable {
+  readonly #path = join(registryDirectory(), "pushing.json");
+  readonly #lock: number;
+  #open: OpenPush | undefined;
+
+  private constructor(lock: number) {
+    this.#lock = lock;
+  }
+
+  /** Waits until no other process of this home pushes. Throws ABORTED after 15 minutes. */
+  static async open(): Promise<PushJournal> {
+    const path = join(registryDirectory(), ".pushing.lock");
+    for (const endMs = performance.now() + WAIT_MS_MAX; performance.now() < endMs; await Bun.sleep(RETRY_MS)) {
+      const lock = openLocked(path, "create");
+      if (typeof lock === "number") return new PushJournal(lock);
+    }
+    throw new CellError("ABORTED", `locking ${path}: another process has pushed for ${WAIT_MS_MAX / MINUTE} minutes`);
+  }
+
+  /** Asks the mirror of an interrupted push. If it is silent, the line counts as taken. Resolves to warnings. */
+  async settle(authority: PublicKey): Promise<string[]> {
+    const open = readJsonFile(this.#path, (value): OpenPush => {
+      const { mirror, history } = value as { mirror: string; history: string };
+      return { mirror, history: parseHistory(authority, Buffer.from(history, "base64")) };
+    });
+    if (open === undefined) return [];
+    const { history, reports } = await refreshHistory(authority, [new GitMirror(open.mirror)]);
+    const counts = reports[0]!.state === "unreachable" && follows(open.history, history);
+    if (counts) await storeHistory(open.history);
+    this.end();
+    const line = recordText(open.history.lines.at(-1)!.record);
+    return counts ? [`the push of ${line} was interrupted, and ${open.mirror} cannot be asked: the line counts`] : [];
+  }
+
+  /** Notes a history, durably, before it is sent. */
+  begin(mirror: string, history: History): void {
+    // The doubt about an earlier mirror remains.
+    if (this.#open?.history === history) return;
+    replaceFile(this.#path, JSON.stringify({ mirror, history: Buffer.from(history.bytes).toString("base64") }));
+    this.#open = { mirror, history };
+  }
+
+  /** The history that was sent last, if its fate is unknown and it still follows `current`. */
+  lineAfter(current: History | undefined): History | undefined {
+    return this.#open !== undefined && follows(this.#open.history, current) ? this.#open.history : undefined;
+  }
+
+  /** Forgets the push: in any case, or only if it went to `mirror`. */
+  end(mirror?: string): void {
+    if (mirror !== undefined && mirror !== this.#open?.mirror) return;
+    rmSync(this.#path, { force: true });
+    this.#open = undefined;
+  }
+
+  [Symbol.dispose](): void {
+    closeSync(this.#lock);
+  }
+}
+
+function follows(history: History, current: History | undefined): boolean {
+  return current === undefined || ["ahead", "overrules"].includes(compareHistories(history, current));
+}

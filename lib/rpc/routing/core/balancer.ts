@@ -1,0 +1,253 @@
+import { MS, SECOND } from "../../../base/mod.ts";
+import { OPEN_FIRST_MS } from "./breaker.ts";
+import { eligibleOf, hasWeight, isHealthy } from "./eligible.ts";
+import { type KnownInstance, type Outcome, PUSH_BACK_MS_MAX, REPORT_MS_MAX } from "./known_instance.ts";
+import { OutlierSearch } from "./outliers.ts";
+import type { Strategy, StrategyKind } from "./strategies/strategy.ts";
+
+/** How often the driver calls `tick` while calls are made. */
+export const TICK_MS = 100 * MS;
+/** How often outliers are looked for. */
+export const OUTLIER_PERIOD_MS = 5 * SECOND;
+/** Farther instances get calls for this long after the near ones last lacked room. Shorter would swing between the two. */
+export const SPILL_MS = 10 * SECOND;
+/** An instance that has lost every comparison for this long, and for so many rounds of picks, gets one call. */
+export const RETRIAL = { afterMs: 10 * SECOND, afterRounds: 20 };
+/** A caller sends at most one ping for so many calls, except to instances that have fallen silent. */
+export const PICKS_PER_PING = 8;
+/** A busy instance is asked for its weight again after this time. */
+export const WEIGHT_KEPT_MS = 15 * SECOND;
+/** By distance, the round trip that is assumed without an estimate, until there is a measurement. */
+const TRIP_MS = [0, 0.5 * MS, 2 * MS, 50 * MS];
+
+/** Picks among the instances that one caller is connected to, and learns from the outcomes of its calls. */
+export class Balancer<T extends KnownInstance> {
+  /** How many calls were begun. */
+  picks = 0;
+  /** The greatest distance at which instances are wanted; undefined where the strategy takes no account of distance. */
+  reach: number | undefined;
+  #instances: readonly T[] = [];
+  /** By distance, the listed instances without a connection. */
+  #spare: readonly number[] = [];
+  #spareCount = 0;
+  /** The strategy picks among these. */
+  #candidates: readonly T[] = [];
+  /** Gets the next call, whatever the strategy thinks. */
+  #trial: T | undefined;
+  #strategy: Strategy<T>;
+  /** For `pickAmong`, so that its picks take no turns from the usual ones. */
+  #besides: Strategy<T>;
+  /** The candidates as they were when they were last chosen. */
+  #chosenAs: readonly Pick<T, "share" | "globalId">[] = [];
+  readonly #outliers = new OutlierSearch<T>();
+  #searchedAtMs = -Infinity;
+  #spilledAtMs = -Infinity;
+  #picksAtPing = 0;
+
+  /** `random` gives numbers from 0 to below 1. */
+  constructor(public kind: StrategyKind, private readonly random: () => number) {
+    this.#strategy = kind.create(random);
+    this.#besides = kind.create(random);
+    this.reach = kind.scope === "nearest" ? 0 : undefined;
+  }
+
+  /** The instances that calls are given to now. */
+  get candidates(): readonly T[] {
+    return this.#candidates;
+  }
+
+  /** Whether instances are listed that have no connection. */
+  get hasSpare(): boolean {
+    return this.#spareCount > 0;
+  }
+
+  /** Changes the strategy. What is known of the instances stays. */
+  use(kind: StrategyKind): void {
+    if (kind === this.kind) return;
+    this.kind = kind;
+    this.#strategy = kind.create(this.random);
+    this.#besides = kind.create(this.random);
+    this.reach = kind.scope === "nearest" ? 0 : undefined;
+  }
+
+  /** Takes the instances that are connected, and by distance how many others are listed. */
+  update(instances: readonly T[], spare: readonly number[], nowMs: number): void {
+    for (const instance of instances.filter(({ picks }) => picks === 0)) {
+      instance.lastPick = this.picks;
+      instance.pickedAtMs = nowMs;
+    }
+    this.#instances = instances;
+    this.#spare = spare;
+    this.#spareCount = spare.reduce((sum, count) => sum + count, 0);
+    this.#choose(nowMs);
+  }
+
+  /** The instance for a call; undefined without one. `keyHash` is for strategies that keep a key on one instance. */
+  pick(nowMs: number, keyHash = 0): T | undefined {
+    const candidates = this.#candidates;
+    const trial = this.#trial;
+    if (trial !== undefined) {
+      this.#trial = undefined;
+      return trial;
+    }
+    return candidates.length < 2 ? candidates[0] : this.#strategy.pick(candidates, nowMs, keyHash);
+  }
+
+  /** Like `pick`, among some instances: for a call that has tried the others. They may be unhealthy, or farther away. */
+  pickAmong(some: readonly T[], nowMs: number, keyHash = 0): T | undefined {
+    const usual = some.filter((instance) => this.#candidates.includes(instance));
+    const others = usual.length > 0 ? usual : this.#nearest(eligibleOf(some, Infinity, nowMs));
+    return others.length < 2 ? others[0] : this.#besides.pick(others, nowMs, keyHash);
+  }
+
+  /** A call was given to an instance. */
+  begin(instance: T, nowMs: number): void {
+    instance.take(++this.picks, nowMs);
+  }
+
+  /** A call has ended. Its load report and its latency go to the instance itself. */
+  end(instance: T, outcome: Outcome, nowMs: number): void {
+    instance.inFlight--;
+    if (outcome === "served" || outcome === "rejected") instance.successes++;
+    if (outcome !== "served" || instance.hasMissed) this.#judge(instance, outcome, nowMs);
+  }
+
+  /** An instance has refused a call and asked to be left alone for a while. */
+  pushBack(instance: T, restMs: number, nowMs: number): void {
+    const wasResting = nowMs < instance.restsUntilMs;
+    instance.restsUntilMs = nowMs + Math.min(restMs, PUSH_BACK_MS_MAX);
+    if (!wasResting) this.#choose(nowMs);
+  }
+
+  /**
+   * Lets time pass. Returns the instances to ping; the driver calls `pong` for each when its ping has ended. `others`
+   * are instances that the driver picks with `pickAmong`: they are watched, too.
+   */
+  tick(nowMs: number, others: readonly T[] = []): T[] {
+    for (const instance of others) instance.tick(nowMs);
+    if (Math.abs(nowMs - this.#searchedAtMs) >= OUTLIER_PERIOD_MS) {
+      this.#searchedAtMs = nowMs;
+      for (const { instance, reason } of this.#outliers.find(this.#instances)) {
+        instance.breaker.open(reason, nowMs, this.random());
+      }
+    }
+    this.#choose(nowMs);
+    this.#trial = this.#instances.find((instance) => this.#isDue(instance, nowMs));
+    const pings = this.#toPing([...this.#instances, ...others], nowMs);
+    for (const instance of pings) instance.pingedAtMs = nowMs;
+    return pings;
+  }
+
+  /** An instance has answered its ping. */
+  pong(instance: T, nowMs: number): void {
+    instance.pingedAtMs = instance.unansweredSinceMs = Infinity;
+    instance.isTripUnchecked = false;
+    if (instance.health !== "up") this.#choose(nowMs);
+  }
+
+  #judge(instance: T, outcome: Outcome, nowMs: number): void {
+    if (outcome === "withdrawn") return;
+    instance.count(outcome);
+    const { breaker } = instance;
+    const hasSwitched = outcome === "failed"
+      ? breaker.onFailure(nowMs, this.random(), this.#isFailureShared())
+      : outcome !== "refused" && breaker.onSuccess();
+    if (hasSwitched) this.#choose(nowMs);
+  }
+
+  /** Whether most instances have just failed: then the cause lies behind them, and says little of any one. */
+  #isFailureShared(): boolean {
+    const instances = this.#instances;
+    return instances.length > 1 && 2 * instances.filter(({ penalty }) => penalty >= 2).length > instances.length;
+  }
+
+  /** Decides which instances get calls. Strategies keep what they have computed for as long as the list is the same one. */
+  #choose(nowMs: number): void {
+    for (const instance of this.#instances) instance.tick(nowMs);
+    this.#guessLatencies();
+    const eligible = eligibleOf(this.#instances, this.#spareCount, nowMs);
+    if (this.reach !== undefined) this.reach = this.#reachAt(nowMs);
+    const within = eligible.filter(({ distance }) => distance <= (this.reach ?? Infinity));
+    const chosen = within.length > 0 ? within : this.#nearest(eligible);
+    const isSame = (instance: T, index: number): boolean =>
+      instance === this.#candidates[index] && instance.share < 2 * this.#chosenAs[index]!.share &&
+      instance.globalId === this.#chosenAs[index]!.globalId;
+    if (chosen.length !== this.#candidates.length || !chosen.every(isSame)) {
+      this.#candidates = [...chosen];
+      this.#chosenAs = chosen.map(({ share, globalId }) => ({ share, globalId }));
+    }
+    if (this.#trial !== undefined && !this.#instances.includes(this.#trial)) this.#trial = undefined;
+  }
+
+  /** An instance that has served no timed call is taken to be as fast as the others, beside the way to it. */
+  #guessLatencies(): void {
+    const { measured = [], unknown = [] } = Object.groupBy(
+      this.#instances,
+      ({ latency }) => latency.samples > 0 ? "measured" : "unknown",
+    );
+    const works = measured.map((instance) => instance.latency.meanMs - tripMsOf(instance)).sort((a, b) => a - b);
+    const workMs = Math.max(0, works[works.length >> 1] ?? 0);
+    for (const instance of unknown) instance.guess(workMs + tripMsOf(instance));
+  }
+
+  /** The nearest distance at which an instance has room, or may have: one that is not connected yet. */
+  #reachAt(nowMs: number): number {
+    const distances = TRIP_MS.map((_, distance) => distance).filter((distance) =>
+      (this.#spare[distance] ?? 0) > 0 || this.#instances.some((instance) => instance.distance === distance)
+    );
+    const hasRoom = (distance: number): boolean => {
+      const peers = this.#instances.filter((instance) => instance.distance === distance);
+      const nextTripMs = TRIP_MS[distances.find((other) => other > distance) ?? distance]!;
+      const roomy = peers.filter((instance) =>
+        isHealthy(instance, nowMs) && hasWeight(instance) && !instance.isStrained(nowMs) &&
+        !(this.kind.seeksFaster && instance.isSlow(nextTripMs))
+      );
+      return 2 * roomy.length >= peers.length;
+    };
+    const [nearest = 0] = distances;
+    const needed = distances.find(hasRoom) ?? distances.at(-1) ?? 0;
+    if (needed > nearest && needed >= this.reach!) this.#spilledAtMs = nowMs;
+    return Math.abs(nowMs - this.#spilledAtMs) < SPILL_MS ? Math.max(needed, this.reach!) : needed;
+  }
+
+  #nearest(instances: readonly T[]): readonly T[] {
+    if (this.reach === undefined) return instances;
+    const least = instances.reduce((least: number, { distance }) => Math.min(least, distance), Infinity);
+    return instances.filter(({ distance }) => distance === least);
+  }
+
+  /** Whether an instance is to show what it can do: the one trial of a half-open breaker, or a call after a long pause. */
+  #isDue(instance: T, nowMs: number): boolean {
+    const { health, breaker, inFlight, pickedAtMs } = instance;
+    if (health !== "up") return false;
+    // What is in flight may be an old stream. A trial that is one, or was cancelled, has decided nothing.
+    if (breaker.state === "half-open") {
+      return inFlight === 0 || pickedAtMs < breaker.openUntilMs || nowMs - pickedAtMs >= OPEN_FIRST_MS;
+    }
+    const isForgotten = nowMs - pickedAtMs >= RETRIAL.afterMs &&
+      this.picks - instance.lastPick >= RETRIAL.afterRounds * this.#candidates.length;
+    return isForgotten && this.kind.learnsByTrial === true && this.#candidates.includes(instance);
+  }
+
+  /** Every instance that has fallen silent or has a new estimate, and now and then a random one that has had no call for a while. */
+  #toPing(instances: readonly T[], nowMs: number): T[] {
+    if (instances.length + this.#spareCount < 2) return [];
+    const free = instances.filter(({ pingedAtMs }) => pingedAtMs === Infinity);
+    const isSilent = (instance: T): boolean =>
+      nowMs - instance.unansweredSinceMs >= TICK_MS + 4 * instance.latency.meanMs;
+    const pings = free.filter((instance) => instance.isTripUnchecked || isSilent(instance));
+    if (this.picks - this.#picksAtPing < PICKS_PER_PING) return pings;
+    const unheard = free.filter((instance) =>
+      !pings.includes(instance) &&
+      (this.kind.needsUsage === true || nowMs - instance.describedAtMs >= WEIGHT_KEPT_MS ||
+        nowMs - Math.max(instance.reportedAtMs, instance.pickedAtMs) >= REPORT_MS_MAX)
+    );
+    if (unheard.length === 0) return pings;
+    this.#picksAtPing = this.picks;
+    return [...pings, unheard[Math.floor(this.random() * unheard.length)]!];
+  }
+}
+
+function tripMsOf({ tripMs, distance }: KnownInstance): number {
+  return tripMs ?? TRIP_MS[distance]!;
+}

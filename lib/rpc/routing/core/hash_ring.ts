@@ -1,0 +1,53 @@
+import { hashText, mixed } from "../../../base/mod.ts";
+
+/** Points of one member. With 128, members' parts of the ring differ by about 9 %. */
+const POINTS = 128;
+/** Of more members than this, those with the lowest hashes are on the ring: it would take seconds to sort all. */
+export const RING_MEMBERS_MAX = 4_096;
+
+/**
+ * A ring of consistent hashing (Karger et al., 1997). A member's points depend on its id alone. So all callers agree on
+ * the owner of a key, and a member that comes or goes moves only its own keys.
+ */
+export class HashRing {
+  /** The members' ids; `memberAt` gives an index into it. */
+  readonly ids: readonly string[];
+  /** Ascending: a point's hash times `RING_MEMBERS_MAX`, plus the index of its member. */
+  readonly #points: Float64Array;
+
+  /** There is at least one id. */
+  constructor(ids: readonly string[]) {
+    const members = ids.map((id) => ({ id, hash: hashText(id) })).sort((a, b) => a.hash - b.hash);
+    members.length = Math.min(members.length, RING_MEMBERS_MAX);
+    this.ids = members.map(({ id }) => id);
+    const points = this.#points = new Float64Array(members.length * POINTS);
+    members.forEach(({ hash }, index) => {
+      for (let point = 0; point < POINTS; point++) {
+        points[index * POINTS + point] = mixed(hash + Math.imul(point, 0x9e3779b9)) * RING_MEMBERS_MAX + index;
+      }
+    });
+    points.sort();
+  }
+
+  /** The number of points. */
+  get size(): number {
+    return this.#points.length;
+  }
+
+  /** The place of the first point from a key's hash on; `size` stands for the first place. */
+  placeOf(keyHash: number): number {
+    const wanted = keyHash * RING_MEMBERS_MAX;
+    let low = 0;
+    for (let high = this.#points.length; low < high;) {
+      const middle = (low + high) >>> 1;
+      if (this.#points[middle]! < wanted) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** The index of the member that has the point at `place`, which may have gone round the ring. */
+  memberAt(place: number): number {
+    return this.#points[place % this.#points.length]! & (RING_MEMBERS_MAX - 1);
+  }
+}

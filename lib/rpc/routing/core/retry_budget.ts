@@ -1,0 +1,33 @@
+import { SECOND } from "../../../base/mod.ts";
+
+/** Retries and hedges may add this share to a caller's calls... */
+export const RETRY_SHARE = 0.2;
+/** ...or this many a second, if that is more: a caller with few calls can retry, too. */
+export const RETRIES_PER_SECOND_MIN = 10;
+/** The bucket holds no more. A larger one lets a longer burst of retries through when a healthy service begins to fail. */
+export const RETRY_TOKENS_MAX = 100;
+
+/** The two rates are compared over this time. Over single calls, each would count whenever it is ahead. */
+const PERIOD_MS = 10 * SECOND;
+
+/** The token bucket that one caller's retries and hedges for one service share. Calls fill it, and so does time. */
+export class RetryBudget {
+  /** The tokens when the period began, less those taken since. */
+  #tokens: number = RETRIES_PER_SECOND_MIN;
+  /** The calls and the time when the period began. The first tokens are an advance on the first calls. */
+  #calls = RETRIES_PER_SECOND_MIN / RETRY_SHARE;
+  #beganAtMs: number | undefined;
+
+  /** Takes a token if one is left. `calls` is how many first attempts the caller has made so far. */
+  take(calls: number, nowMs: number): boolean {
+    const passedMs = nowMs - (this.#beganAtMs ??= nowMs);
+    let earned = Math.max(0, (calls - this.#calls) * RETRY_SHARE, passedMs * RETRIES_PER_SECOND_MIN / SECOND);
+    if (this.#tokens + earned >= RETRY_TOKENS_MAX || Math.abs(passedMs) >= PERIOD_MS) {
+      this.#tokens = Math.min(RETRY_TOKENS_MAX, this.#tokens + earned);
+      [earned, this.#calls, this.#beganAtMs] = [0, calls, nowMs];
+    }
+    if (this.#tokens + earned < 1) return false;
+    this.#tokens--;
+    return true;
+  }
+}

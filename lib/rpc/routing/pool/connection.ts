@@ -1,0 +1,185 @@
+import { type CellError, MINUTE, MS } from "../../../base/mod.ts";
+import { type CallObserver, type Fallback, type Hello, type RpcClient, type RunningCall } from "../../mod.ts";
+import type { Schema } from "../../../schema/mod.ts";
+import { outcomeOf, retryAfterMs } from "../call_outcome.ts";
+import { KnownInstance, type Outcome } from "../core/mod.ts";
+import type { Endpoint } from "../directory.ts";
+import { adviceIn, type InstanceAdvice } from "../instance_advice.ts";
+import type { Species, Versioned } from "./species.ts";
+import type { Traffic } from "./traffic.ts";
+
+/**
+ * So old, a connection through a relay is made anew: the relay may have been taken because the direct ways were slow for a moment,
+ * and it ends with the agent that relays. Shorter costs callers whom only relays reach more handshakes.
+ */
+export const DETOUR_MS_MAX = 5 * MINUTE;
+
+/** About one call in this time is timed. Two looks at the clock would cost a call in shared memory a tenth of its time. */
+const TIMED_EVERY_MS = 0.5 * MS;
+const STRIDE_MAX = 512;
+
+/** A client that has said hello, with what it was told. */
+export interface Greeted {
+  readonly client: RpcClient;
+  readonly hello: Hello;
+  /** What calls are made with. */
+  readonly schema: Schema;
+}
+
+/** One connection of a pool. It tells the balancer what becomes of every call on it. */
+export class PooledConnection extends KnownInstance implements Versioned, CallObserver {
+  /** For people. */
+  readonly name: string;
+  readonly client: RpcClient;
+  /** What calls are made with. */
+  readonly schema: Schema;
+  /** Whether the caller knows a method of the service as idempotent. */
+  readonly hasIdempotent: boolean;
+  readonly species: Species;
+  readonly release: number | undefined;
+  /** See `Endpoint.place`. */
+  readonly place: string | undefined;
+  readonly advice: InstanceAdvice;
+  /** Whether the instance was there when they were last listed. One that was not is only used when no other is there. */
+  isListed = true;
+  /** See `Endpoint.isSilent`, when the instances were last listed. */
+  isSilent = false;
+  /** See `Endpoint.fasterTransport`, when the instances were last listed. */
+  fasterTransport: Endpoint["fasterTransport"];
+  /** Whether no other instance was there when they were last listed. */
+  isAlone = false;
+  /** What takes over the calls that fail on it; made by the first call. */
+  fallback: Fallback | undefined = undefined;
+  readonly #madeAtMs: number;
+  /** The faster transport when it was made. It has another one if that was blocked, or if the caller insists. */
+  readonly #madeFor: Endpoint["fasterTransport"];
+  /** The instance's own schema, once it was asked for. */
+  #served: Schema | undefined;
+  #picksBefore = -1;
+  #reports: number;
+  /** One of so many calls is timed. */
+  #stride = 1;
+  #untilTimed = 1;
+  #timedAt = -Infinity;
+
+  constructor(endpoint: Omit<Endpoint, "dial">, { client, hello, schema }: Greeted, private readonly traffic: Traffic) {
+    super(endpoint.id, endpoint.distance);
+    this.name = endpoint.name ?? endpoint.id;
+    this.client = client;
+    this.schema = schema;
+    this.hasIdempotent = Object.values(schema.methods).some(({ idempotent }) => idempotent === true);
+    this.species = endpoint.species;
+    this.release = endpoint.release;
+    this.place = endpoint.place;
+    this.#madeFor = this.fasterTransport = endpoint.fasterTransport;
+    this.#madeAtMs = traffic.clock.now();
+    this.#reports = client.reports;
+    this.globalId = endpoint.globalId ?? endpoint.id;
+    this.list(endpoint.health, endpoint.load);
+    this.estimateTrip(endpoint.rttMs);
+    this.advice = this.#hear(hello);
+    client.observe(this);
+  }
+
+  /** Whether there may be a better way to the instance by now. */
+  isDetour(nowMs: number): boolean {
+    const { fasterTransport, client: { transport } } = this;
+    if (transport === "relay") return nowMs - this.#madeAtMs >= DETOUR_MS_MAX;
+    return fasterTransport !== this.#madeFor && fasterTransport !== transport;
+  }
+
+  /** Whether the instance says that a method does no harm twice, as far as that is known. */
+  isIdempotent(method: string): boolean {
+    return this.#served?.methods[method]?.idempotent === true;
+  }
+
+  /** Asks for the instance's own schema, so that no hedge has to wait for it. */
+  askServed(): void {
+    if (!this.hasIdempotent || this.#served !== undefined) return;
+    this.client.servedSchema().then((served) => this.#served = served, () => {});
+  }
+
+  /** Ends a period; whether no call was given to the connection in it. */
+  endPeriod(): boolean {
+    const wasUnused = this.picks === this.#picksBefore;
+    this.#picksBefore = this.picks;
+    this.#untilTimed = 1;
+    return wasUnused;
+  }
+
+  /** Asks the instance how it is. A connection that is lost meanwhile leaves the pool by itself. */
+  ping(): void {
+    const { balancer, clock, counters } = this.traffic;
+    counters.pings++;
+    const sentAt = performance.now();
+    const onAnswer = (hello: Hello): void => {
+      this.measureTrip(performance.now() - sentAt);
+      this.#hear(hello);
+    };
+    void this.client.ping().then(onAnswer, () => {}).then(() => balancer.pong(this, clock.now()));
+  }
+
+  onBegin(): number {
+    const { traffic } = this;
+    traffic.balancer.begin(this, traffic.nowMs);
+    return --this.#untilTimed > 0 ? 0 : this.#beginTimed();
+  }
+
+  onEnd(call: RunningCall, error: CellError | undefined): void {
+    const { traffic } = this;
+    // The only instance has no rival: what its timed calls tell is enough.
+    if (error !== undefined || call.timedAt !== 0 || !this.isAlone) return this.#learnFrom(call, error);
+    this.unansweredSinceMs = Infinity;
+    traffic.balancer.end(this, "served", traffic.nowMs);
+  }
+
+  #beginTimed(): number {
+    const now = performance.now();
+    const stride = this.#stride * TIMED_EVERY_MS / (now - this.#timedAt);
+    this.#untilTimed = this.#stride = Math.max(1, Math.floor(Math.min(stride, 2 * this.#stride, STRIDE_MAX)));
+    return this.#timedAt = now;
+  }
+
+  #learnFrom(call: RunningCall, error: CellError | undefined): void {
+    const { client, traffic } = this;
+    const nowMs = traffic.clock.now();
+    traffic.balancer.end(this, error === undefined ? "served" : this.#onError(call, error, nowMs), nowMs);
+    if (client.reports !== this.#reports) {
+      this.#reports = client.reports;
+      this.report(client.load.inFlight, client.load.latencyMicros / 1000, nowMs);
+    }
+    if (call.timedAt === 0 || error !== undefined || call.hasStreams) return;
+    const tookMs = performance.now() - call.timedAt;
+    this.measure(tookMs, nowMs);
+    traffic.latencyOf(call.name)?.add(tookMs, this.#stride, nowMs);
+  }
+
+  #onError(call: RunningCall, error: CellError, nowMs: number): Outcome {
+    // A call that never left says nothing of the instance, and an instance that drains is doing no wrong.
+    if (!call.isSent || this.client.draining) return "withdrawn";
+    const isLate = error.code === "DEADLINE_EXCEEDED";
+    // A call that was given up would have taken at least as long as it was waited for.
+    if ((isLate || error.code === "CANCELLED") && !call.hasStreams) {
+      this.measure(Math.max(this.latency.meanMs, performance.now() - call.madeAt), nowMs);
+    }
+    const latency = isLate ? this.traffic.methods.get(call.name) : undefined;
+    if (latency !== undefined) {
+      this.traffic.missedAtMs = latency.missedAtMs = nowMs;
+      // No instance would have met this deadline.
+      if (performance.now() - call.madeAt < latency.fastestMs) return "withdrawn";
+    }
+    const restMs = retryAfterMs(error);
+    if (restMs !== undefined) this.traffic.balancer.pushBack(this, restMs, nowMs);
+    return outcomeOf(error);
+  }
+
+  #hear(hello: Hello): InstanceAdvice {
+    const advice = adviceIn(hello);
+    const { load } = this.client;
+    const nowMs = this.traffic.clock.now();
+    this.#reports = this.client.reports;
+    this.describe(advice, nowMs);
+    this.report(load.inFlight, load.latencyMicros / 1000, nowMs);
+    return advice;
+  }
+}

@@ -1,0 +1,161 @@
+import { answerWithin, CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
+import { notStarted, type RpcClient } from "../../mod.ts";
+import { bandOf, rankOf } from "../core/mod.ts";
+import type { Endpoint } from "../directory.ts";
+import { type Try, withTries } from "../tries.ts";
+import type { Greeted, PooledConnection } from "./connection.ts";
+import { firstReached } from "./first_reached.ts";
+import type { Clock } from "./traffic.ts";
+import { Unreachable } from "./unreachable.ts";
+
+/** When an instance has not been reached after so long, the next one is tried as well. */
+export const REACH_PATIENCE_MS = 500 * MS;
+/** A call tries to connect to at most so many instances before it waits. */
+export const DIALS_MAX = 8;
+/** A further instance that does not say who it is within this time gets no calls. */
+const READY_MS_MAX = 1 * SECOND;
+/** Above twice every distance. */
+const UNREACHABLE_KEY = 16;
+
+/** The parts of a connector. */
+export interface ConnectorOptions {
+  readonly service: string;
+  readonly clock: Clock;
+  /** See `SubsetOptions.seed`. */
+  readonly seed: number;
+  /** Makes the client of an instance. */
+  readonly connect: (endpoint: Endpoint) => Promise<RpcClient>;
+  /** Takes an instance that has said who it is into the pool. */
+  readonly adopt: (endpoint: Endpoint, greeted: Greeted) => PooledConnection;
+}
+
+/** Makes a pool's connections: one at a time to each instance, shared by all callers that need it. */
+export class Connector {
+  isClosed = false;
+  readonly unreachable = new Unreachable();
+  readonly #dialing = new Map<string, Promise<PooledConnection>>();
+  /** Clients that calls wait for, and whose instances have not said yet who they are. */
+  readonly #greeting = new Map<string, RpcClient>();
+
+  constructor(private readonly options: ConnectorOptions) {}
+
+  /** The instances that are being connected to. */
+  get dialing(): string[] {
+    return [...this.#dialing.keys()];
+  }
+
+  /**
+   * A connection for a call, to the best of `candidates` that answers soon. There is at least one. When none is reached, the
+   * error names each with its reason.
+   */
+  async reachAny(candidates: readonly Endpoint[]): Promise<PooledConnection> {
+    const ordered = this.#inOrder(candidates).slice(0, DIALS_MAX);
+    const tries: Try[] = [];
+    const reach = (endpoint: Endpoint): Promise<PooledConnection> =>
+      this.#dial(endpoint, "call").catch((thrown: unknown) => {
+        tries.push({ instance: endpoint.name ?? endpoint.id, error: toCellError(thrown) });
+        throw thrown;
+      });
+    const connection = await firstReached(ordered, reach, REACH_PATIENCE_MS).catch((thrown: unknown) => {
+      throw withTries(toCellError(thrown), tries);
+    });
+    this.giveUp(ordered.map(({ id }) => id));
+    return connection;
+  }
+
+  /** A connection to one instance that a call would like; undefined when it is not there soon, and then it is passed over. */
+  async reachIfSoon(endpoint: Endpoint): Promise<PooledConnection | undefined> {
+    const connection = await answerWithin(this.#dial(endpoint, "spread"), REACH_PATIENCE_MS).catch(() => undefined);
+    const nowMs = this.options.clock.now();
+    if (connection === undefined && !this.unreachable.has(endpoint.id, nowMs)) this.unreachable.add(endpoint.id, nowMs);
+    return connection;
+  }
+
+  /** Connects beside the calls. An instance that cannot be reached now is listed again next time. */
+  spreadTo(endpoint: Endpoint): void {
+    this.#dial(endpoint, "spread").catch(() => {});
+  }
+
+  /** Stops waiting for these instances to say who they are: a process that hangs would keep this one alive. */
+  giveUp(ids: readonly string[]): void {
+    for (const id of ids) void this.#greeting.get(id)?.close();
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await Promise.all([...this.#greeting.values()].map((client) => client.close()));
+  }
+
+  /** Throws FAILED_PRECONDITION after `close`. */
+  refuseIfClosed(): void {
+    if (!this.isClosed) return;
+    throw new CellError("FAILED_PRECONDITION", `calling ${this.options.service}: this client is closed`, {
+      data: { started: false },
+    });
+  }
+
+  /**
+   * The nearest first, and at last those that could not be reached, are unwell, or whose machine is silent. Of equally near
+   * ones first the one that is being connected to already, then those of this caller's subset: the lowest estimates.
+   */
+  #inOrder(endpoints: readonly Endpoint[]): Endpoint[] {
+    const { clock, seed } = this.options;
+    const key = ({ id, distance, isSilent, health = "up" }: Endpoint): number =>
+      (isSilent || health !== "up" || this.unreachable.has(id, clock.now()) ? UNREACHABLE_KEY : 0) + 2 * distance +
+      (this.#dialing.has(id) ? 0 : 1);
+    return endpoints
+      .map((endpoint) => ({ endpoint, key: key(endpoint), rank: rankOf(endpoint.id, seed) }))
+      .sort((a, b) => a.key - b.key || bandOf(a.endpoint) - bandOf(b.endpoint) || a.rank - b.rank)
+      .map(({ endpoint }) => endpoint);
+  }
+
+  #dial(endpoint: Endpoint, purpose: "call" | "spread"): Promise<PooledConnection> {
+    let dialing = this.#dialing.get(endpoint.id);
+    if (dialing === undefined) {
+      dialing = this.#connect(endpoint, purpose).finally(() => this.#dialing.delete(endpoint.id));
+      this.#dialing.set(endpoint.id, dialing);
+    }
+    return dialing;
+  }
+
+  async #connect(endpoint: Endpoint, purpose: "call" | "spread"): Promise<PooledConnection> {
+    this.refuseIfClosed();
+    let client: RpcClient | undefined;
+    try {
+      client = await this.options.connect(endpoint);
+      this.refuseIfClosed();
+      const greeted = await this.#greet(endpoint, client, purpose);
+      this.refuseIfClosed();
+      this.unreachable.forget(endpoint.id);
+      return this.options.adopt(endpoint, greeted);
+    } catch (thrown) {
+      const wasGivenUp = toCellError(thrown).code === "CANCELLED";
+      const hangs = wasGivenUp || client?.draining === false;
+      await client?.close();
+      this.refuseIfClosed();
+      // An instance of this machine says at once that it is gone, and its successor has its name.
+      if (endpoint.distance > 0 || hangs) this.unreachable.add(endpoint.id, this.options.clock.now());
+      // A call that needed this very instance is made again.
+      if (wasGivenUp) throw notReady("another one was faster");
+      throw client === undefined ? thrown : notStarted(toCellError(thrown));
+    }
+  }
+
+  /** Asks what the first call would have to ask. The kernel takes connections for a process that hangs, too. */
+  async #greet({ id }: Endpoint, client: RpcClient, purpose: "call" | "spread"): Promise<Greeted> {
+    this.#greeting.set(id, client);
+    try {
+      const asked = Promise.all([client.hello(), client.schema()]);
+      const answers = await (purpose === "call" ? asked : answerWithin(asked, READY_MS_MAX));
+      if (answers === undefined) throw notReady("it does not say who it is");
+      if (purpose === "spread" && client.draining) throw notReady("it leaves");
+      return { client, hello: answers[0], schema: answers[1] };
+    } finally {
+      this.#greeting.delete(id);
+    }
+  }
+}
+
+function notReady(why: string): CellError {
+  return new CellError("UNAVAILABLE", `connecting to a further instance: ${why}`, { data: { started: false } });
+}

@@ -1,0 +1,359 @@
+import { answerWithin, MS, SECOND } from "../../../base/mod.ts";
+import type { LinkTransport } from "../../../net/mod.ts";
+import type { RpcClient } from "../../mod.ts";
+import { TICK_MS } from "../core/mod.ts";
+import type { Directory, Endpoint, Reach } from "../directory.ts";
+import type { RoutingOptions } from "../routing_options.ts";
+import { type Greeted, PooledConnection } from "./connection.ts";
+import { Connector } from "./connector.ts";
+import { nodeOf } from "./new_releases.ts";
+import { Lineup, listedFirst } from "./lineup.ts";
+import { Misfits, type Species, speciesInOrder } from "./species.ts";
+import { type Clock, Traffic } from "./traffic.ts";
+
+/** How often the instances are listed again while calls are made. */
+export const REFRESH_MS = 1 * SECOND;
+/** A client that is still calling after this long connects to further instances; a single call never does. */
+export const SPREAD_AFTER_MS = 100 * MS;
+/** When none nearby was reached after so long, the other nodes are asked as well. */
+export const NEAR_MS_MAX = 1 * SECOND;
+/** A call connects so often at most before it takes what it has: to learn of a canary, of the strategy, and to a key's owner. */
+const STEPS_MAX = 4;
+
+/** The parts of a pool. */
+export interface PoolOptions {
+  readonly service: string;
+  readonly directory: Directory;
+  readonly clock: Clock;
+  /** Makes the client of an instance. */
+  readonly connect: (endpoint: Endpoint) => Promise<RpcClient>;
+  /** The species that the caller was compiled against. */
+  readonly pinned: Species;
+  /** What the caller itself says; it wins over what the service says. */
+  readonly routing: RoutingOptions;
+}
+
+/** What a connection is needed for. */
+export interface Need {
+  /** Undefined for what every server answers. */
+  readonly method: string | undefined;
+  /** The hash of the call's key, if the strategy has keys. That is known only when an instance has answered. */
+  keyHash?(): number | undefined;
+}
+
+const NONE: ReadonlySet<string> = new Set();
+
+/** The connections of one client of a service, and which one a call is given to. */
+export class Pool {
+  /** Whether an instance was ever reached. */
+  wasReached = false;
+  readonly traffic: Traffic;
+  readonly lineup: Lineup;
+  readonly #connector: Connector;
+  readonly #closing = new AbortController();
+  readonly #misfits = new Misfits();
+  readonly #finding = new Map<Reach, Promise<Endpoint[]>>();
+  /** Each call adds the share of a release on trial, and the call that fills it goes there. */
+  #trialCredit = Math.random();
+  #tickAt = Infinity;
+  #refreshAt = Infinity;
+  #isRefreshing = false;
+  /** Whether all instances are known: the first call looks only until it has found some. */
+  #hasListed = false;
+  /** Something was said to have changed while the instances were being listed. */
+  #hasChanged = false;
+
+  constructor(private readonly options: PoolOptions) {
+    const { service, directory, clock, connect, pinned, routing } = options;
+    const seed = Math.floor(Math.random() * 2 ** 32);
+    const traffic = this.traffic = new Traffic(clock);
+    this.#connector = new Connector({ service, clock, seed, connect, adopt: (...args) => this.#adopt(...args) });
+    this.lineup = new Lineup({ traffic, unreachable: this.#connector.unreachable, seed, pinned, routing });
+    directory.onChange?.(() => this.#onChanged());
+  }
+
+  get isClosed(): boolean {
+    return this.#connector.isClosed;
+  }
+
+  /** Aborts when the pool is closed. */
+  get closing(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  /** What the connections use that calls are given to; undefined without one. */
+  get transport(): LinkTransport | "mixed" | undefined {
+    const [first, ...others] = this.traffic.balancer.candidates.map(({ client }) => client.transport);
+    return others.every((other) => other === first) ? first : "mixed";
+  }
+
+  /**
+   * A connection for a call of `method` (undefined for what every server answers), other than to the instances `tried`.
+   * Undefined when there is none, or none to the owner of the call's key.
+   */
+  pick(method: string | undefined, keyHash?: number, tried: ReadonlySet<string> = NONE): PooledConnection | undefined {
+    const nowMs = this.tick();
+    for (;;) {
+      const isPlain = tried.size === 0 && keyHash === undefined && this.lineup.trialShare === 0 &&
+        this.#misfits.isEmpty;
+      const connection = isPlain
+        ? this.traffic.balancer.pick(nowMs)
+        : this.#pickWithCare(method, keyHash, tried, nowMs);
+      if (connection === undefined || !connection.client.draining) return connection;
+      this.#drop(connection);
+    }
+  }
+
+  /** Like `pick`, of the connections that are in shared memory. */
+  pickMoved(method: string, keyHash: number | undefined): PooledConnection | undefined {
+    const moved = this.#fitting(method, NONE).filter(({ client }) => client.transport === "shm" && !client.draining);
+    return this.traffic.balancer.pickAmong(moved, this.traffic.clock.now(), keyHash);
+  }
+
+  /**
+   * Like `pick`, but looks for instances and connects to one where there is no connection; callers that need the same one
+   * share it. Undefined when there is none but `tried`, or none whose species has the method as the caller knows it.
+   * Throws what `Directory.find` and connecting throw.
+   */
+  async acquire(need: Need, tried: ReadonlySet<string> = NONE): Promise<PooledConnection | undefined> {
+    const connecting = this.#acquireFrom("near", need, tried);
+    const isSilent = await answerWithin(connecting.then(() => false, () => false), NEAR_MS_MAX, () => true);
+    // Where nothing is being connected to, the service is still starting.
+    if (isSilent && this.#connector.dialing.length > 0) return await this.#acquireBeside(connecting, need, tried);
+    const near = await connecting;
+    // All instances nearby were tried, or are of another species than the caller was compiled against.
+    return near === undefined && tried.size > 0 ? await this.#acquireFrom("everywhere", need, tried) : near;
+  }
+
+  /** Whether an instance runs that is none of `tried`. */
+  async listsOthers(tried: ReadonlySet<string>): Promise<boolean> {
+    if (!this.#hasListed) await this.#list();
+    return this.lineup.listed.some(({ id }) => !tried.has(id));
+  }
+
+  /** Does what is due: pings, ejections, a new listing. Calls drive it, so a client that makes none does nothing. */
+  tick(): number {
+    const nowMs = this.traffic.nowMs = this.traffic.clock.now();
+    if (nowMs >= this.#tickAt) this.#onTick(nowMs);
+    return nowMs;
+  }
+
+  /** Remembers that `method` as the caller knows it does not fit the species of `connection`. */
+  noteMisfit(connection: PooledConnection, method: string): void {
+    this.#misfits.add(connection.species, method);
+  }
+
+  /** Cancels what is in flight; nothing is picked or connected any more. */
+  async close(): Promise<void> {
+    const greetings = this.#connector.close();
+    this.#closing.abort();
+    this.lineup.retire(() => true);
+    await Promise.all([greetings, ...[...this.lineup.open].map(({ client }) => client.close())]);
+  }
+
+  #pickWithCare(
+    method: string | undefined,
+    keyHash: number | undefined,
+    tried: ReadonlySet<string>,
+    nowMs: number,
+  ): PooledConnection | undefined {
+    const { balancer } = this.traffic;
+    if (keyHash !== undefined && (!this.#hasListed || this.#missingOwner(keyHash, tried) !== undefined)) {
+      return undefined;
+    }
+    const isFirst = tried.size === 0;
+    const onTrial = isFirst && method !== undefined ? this.#onTrial(method, keyHash, nowMs) : undefined;
+    if (onTrial !== undefined) return onTrial;
+    const fits = this.#misfits.isEmpty || this.#misfits.fitting([this.lineup.preferred[0]?.species], method).length > 0;
+    if (isFirst && fits) return balancer.pick(nowMs, keyHash);
+    return balancer.pickAmong(this.#fitting(method, tried), nowMs, keyHash);
+  }
+
+  /** An instance of the release on trial, if this call is of its share. A key stays on its side. */
+  #onTrial(method: string, keyHash: number | undefined, nowMs: number): PooledConnection | undefined {
+    const { onTrial, trialShare, preferred } = this.lineup;
+    if (onTrial.length === 0 || preferred.length === 0) return undefined;
+    this.#trialCredit = keyHash === undefined ? this.#trialCredit % 1 + trialShare : keyHash % 1024 / 1024 + trialShare;
+    if (this.#trialCredit < 1) return undefined;
+    const fit = onTrial.filter((one) => one.health === "up" && this.#misfits.fitting([one.species], method).length > 0);
+    return this.traffic.balancer.pickAmong(fit, nowMs, keyHash);
+  }
+
+  /** The owner of a key, if there is no connection to it yet. */
+  #missingOwner(keyHash: number | undefined, tried: ReadonlySet<string>): Endpoint | undefined {
+    if (keyHash === undefined || !this.traffic.balancer.hasSpare) return undefined;
+    const { owners, preferred } = this.lineup;
+    const nowMs = this.traffic.clock.now();
+    const owner = owners.ownerOf(keyHash, (id) => tried.has(id) || this.#connector.unreachable.has(id, nowMs));
+    return preferred.some(({ id }) => id === owner?.id) ? undefined : owner;
+  }
+
+  /** The connections of the best species that has the method, other than to the instances `tried`. */
+  #fitting(method: string | undefined, tried: ReadonlySet<string>): readonly PooledConnection[] {
+    for (const species of this.#fittingSpecies(this.lineup.order, method, tried)) {
+      const ofSpecies = this.lineup.usable.filter((connection) => connection.species === species);
+      if (ofSpecies.length > 0) return listedFirst(ofSpecies.filter(({ id }) => !tried.has(id)));
+    }
+    return [];
+  }
+
+  /** The species to try. When none fits, a first attempt is made nevertheless: its error says what is wrong. */
+  #fittingSpecies(
+    order: readonly Species[],
+    method: string | undefined,
+    tried: ReadonlySet<string>,
+  ): readonly Species[] {
+    const fitting = this.#misfits.fitting(order, method);
+    return fitting.length === 0 && tried.size === 0 ? order : fitting;
+  }
+
+  /** The instances nearby may be busy, or hang: whichever is reached first, one of them or one from elsewhere. */
+  async #acquireBeside(
+    near: Promise<PooledConnection | undefined>,
+    need: Need,
+    tried: ReadonlySet<string>,
+  ): Promise<PooledConnection | undefined> {
+    const silent = this.#connector.dialing;
+    const elsewhere = this.#acquireFrom("everywhere", need, new Set([...tried, ...silent]));
+    const connection = await Promise.any([near, elsewhere.then((found) => found ?? near)]).catch(() => near);
+    this.#connector.giveUp(silent);
+    return connection;
+  }
+
+  async #acquireFrom(reach: Reach, need: Need, tried: ReadonlySet<string>): Promise<PooledConnection | undefined> {
+    const { counters } = this.traffic;
+    this.#connector.refuseIfClosed();
+    const beganAt = performance.now();
+    const endpoints = await this.#find(reach);
+    const foundAt = performance.now();
+    counters.findingMs += foundAt - beganAt;
+    this.#connector.refuseIfClosed();
+    this.lineup.learn(endpoints);
+    let reached: PooledConnection | undefined;
+    try {
+      for (let step = 0; step < STEPS_MAX; step++) {
+        const keyHash = need.keyHash?.();
+        if (keyHash !== undefined && !this.#hasListed) await this.#list();
+        const picked = this.pick(need.method, keyHash, tried);
+        if (picked !== undefined) return picked.weight > 0 ? picked : await this.#insteadOfStandby(picked, need, tried);
+        const wished = this.#missingOwner(keyHash, tried) ?? (step === 0 ? this.#unaskedTrial(tried) : undefined);
+        if (wished !== undefined) {
+          reached = await this.#connector.reachIfSoon(wished) ?? reached;
+          continue;
+        }
+        const candidates = this.#toDial(need.method, tried).filter(({ id }) => id !== reached?.id);
+        if (candidates.length === 0) break;
+        reached = await this.#connector.reachAny(candidates);
+      }
+    } catch (error) {
+      if (reached === undefined) throw error;
+    } finally {
+      counters.connectingMs += performance.now() - foundAt;
+    }
+    return reached ?? this.traffic.balancer.pickAmong(this.#fitting(need.method, tried), this.traffic.clock.now());
+  }
+
+  /** A connection to another node than that of an instance of weight 0, if one can be had. */
+  async #insteadOfStandby(
+    standby: PooledConnection,
+    need: Need,
+    tried: ReadonlySet<string>,
+  ): Promise<PooledConnection> {
+    if (!this.#hasListed) await this.#list();
+    const known = new Set(this.lineup.usable.map(nodeOf));
+    const others = this.#toDial(need.method, tried).filter((endpoint) => !known.has(nodeOf(endpoint)));
+    const other = others.length === 0 ? undefined : await this.#connector.reachAny(others).catch(() => undefined);
+    if (other === undefined) return standby;
+    return other.weight > 0 ? other : await this.#insteadOfStandby(standby, need, tried);
+  }
+
+  /** An instance that has to say which share its release gets, before even a single call can be placed. */
+  #unaskedTrial(tried: ReadonlySet<string>): Endpoint | undefined {
+    const { parted: { unasked }, nearTrial } = this.lineup;
+    return nearTrial.find((endpoint) => unasked.includes(endpoint) && !tried.has(endpoint.id));
+  }
+
+  /** The instances of the best species that has the method. Those on trial are the last resort. */
+  #toDial(method: string | undefined, tried: ReadonlySet<string>): Endpoint[] {
+    const { parted: { ranked, onTrial }, usable } = this.lineup;
+    const [species] = this.#fittingSpecies(speciesInOrder(ranked, this.options.pinned), method, tried);
+    const trialIds = new Set(onTrial.map(({ id }) => id));
+    const settled = ranked.filter((one) => one.species === species && !tried.has(one.id) && !trialIds.has(one.id));
+    if (settled.length > 0 || species === undefined) return settled;
+    return onTrial.filter(({ id }) => !tried.has(id) && !usable.some((connection) => connection.id === id));
+  }
+
+  /** Callers that look for the same share what is found. */
+  #find(reach: Reach): Promise<Endpoint[]> {
+    let finding = this.#finding.get(reach);
+    if (finding === undefined) {
+      finding = this.options.directory.find(this.options.service, reach).finally(() => this.#finding.delete(reach));
+      this.#finding.set(reach, finding);
+    }
+    return finding;
+  }
+
+  #onTick(nowMs: number): void {
+    const { balancer } = this.traffic;
+    const { reach } = balancer;
+    this.#tickAt = nowMs + TICK_MS;
+    for (const connection of balancer.tick(nowMs, this.lineup.onTrial)) connection.ping();
+    const isDue = nowMs >= this.#refreshAt || balancer.reach !== reach;
+    if (isDue && this.lineup.usable.length > 0) void this.#refresh();
+  }
+
+  /** Lists the instances again and connects to further ones, in the background of the calls that are made. */
+  async #refresh(): Promise<void> {
+    if (this.#isRefreshing) {
+      this.#hasChanged = true;
+      return;
+    }
+    this.#isRefreshing = true;
+    this.#hasChanged = false;
+    this.#refreshAt = this.traffic.clock.now() + REFRESH_MS;
+    try {
+      await this.#list();
+      // Waiting for a connection would hide the other changes.
+      for (const endpoint of this.lineup.endPeriod()) this.#connector.spreadTo(endpoint);
+    } catch {
+      // A directory that cannot be read stops nobody who is connected already.
+    } finally {
+      this.#isRefreshing = false;
+    }
+    if (this.#hasChanged) await this.#refresh();
+  }
+
+  async #list(): Promise<void> {
+    const { lineup, options: { directory, service } } = this;
+    const listed = await directory.list(service).finally(() => this.#hasListed = true);
+    lineup.usable = lineup.usable.filter(({ client }) => !client.draining);
+    lineup.learn(listed);
+    for (const connection of listed.length > 1 ? lineup.usable : []) connection.askServed();
+  }
+
+  /** A caller that waits picks no connection, so nothing else would look. */
+  #onChanged(): void {
+    if (!this.isClosed && this.lineup.open.size > 0) void this.#refresh();
+  }
+
+  #adopt(endpoint: Endpoint, greeted: Greeted): PooledConnection {
+    const connection = new PooledConnection(endpoint, greeted, this.traffic);
+    const isFirst = this.lineup.usable.length === 0;
+    this.lineup.add(connection);
+    if (this.lineup.listed.length > 1) connection.askServed();
+    this.traffic.counters.connections++;
+    this.wasReached = true;
+    void connection.client.closed.then(() => {
+      this.lineup.open.delete(connection);
+      if (this.lineup.usable.includes(connection)) this.#drop(connection);
+    });
+    if (isFirst) this.#tickAt = this.#refreshAt = this.traffic.clock.now() + SPREAD_AFTER_MS;
+    return connection;
+  }
+
+  /** Gives no more calls to an instance that leaves, and looks at the next call which one has taken its place. */
+  #drop(connection: PooledConnection): void {
+    this.lineup.retire((other) => other === connection);
+    this.#tickAt = this.#refreshAt = -Infinity;
+  }
+}

@@ -1,0 +1,122 @@
+import { CellError, type Code, CODES, didYouMean, MINUTE } from "../../base/mod.ts";
+import { PRIORITIES, type Priority } from "../../net/wire/mod.ts";
+import { STRATEGIES, type StrategyName, SUBSET_MAX } from "./core/mod.ts";
+
+/** A call is given to at most so many instances that fail or refuse it. */
+export const ATTEMPTS_MAX = 3;
+const INJECTED_DELAY_MS_MAX = 10 * MINUTE;
+const KEY_LENGTH_MAX = 200;
+
+/** How calls to a service are routed. The service says it for all its callers; what a caller says wins. */
+export interface RoutingOptions {
+  /** @default "adaptive" */
+  strategy?: StrategyName;
+  /** For "consistent-hash": the parameter or field that is a call's key, such as "user.id". @default the first argument */
+  key?: string;
+  /** From 1, for no retries, to 3. @default 3 */
+  attempts?: number;
+  /** Whether a slow call of an idempotent method is also sent to a second instance. @default true */
+  hedge?: boolean;
+  /** Of calls that are not part of a call with a priority. @default "medium" */
+  priority?: Priority;
+  /** How many instances one caller connects to. @default 16; 256 for round-robin, random and weighted */
+  subset?: number;
+  /** For tests of callers: calls wait this long before they are sent. @default 0 */
+  injectDelayMs?: number;
+  /** The share of calls that wait, from 0 to 1. @default 1 */
+  injectDelayShare?: number;
+  /** For tests of callers: calls fail with this code and are not sent. */
+  injectError?: Code;
+  /** The share of calls that fail, from 0 to 1. @default 1 */
+  injectErrorShare?: number;
+}
+
+/** The options that count for one client. */
+export type RoutingPolicy = RoutingOptions & typeof DEFAULTS;
+
+/** What counts where nobody says anything. */
+export const DEFAULTS: Required<Omit<RoutingOptions, "key" | "priority" | "subset" | "injectError">> = {
+  strategy: "adaptive",
+  attempts: ATTEMPTS_MAX,
+  hedge: true,
+  injectDelayMs: 0,
+  injectDelayShare: 1,
+  injectErrorShare: 1,
+};
+
+interface Rule {
+  /** Continues "expected ". */
+  readonly expected: string;
+  readonly names?: readonly string[];
+  holds(value: unknown): boolean;
+}
+
+const SHARE = between(0, 1, "a share from 0 to 1");
+const RULES: { readonly [Name in keyof Required<RoutingOptions>]: Rule } = {
+  strategy: oneOf(Object.keys(STRATEGIES)),
+  key: {
+    expected: 'the name of a parameter or a field, such as "user.id"',
+    holds: (value) =>
+      typeof value === "string" && value.length <= KEY_LENGTH_MAX && /^[^.\s]+(\.[^.\s]+)*$/.test(value),
+  },
+  attempts: wholeUpTo(ATTEMPTS_MAX),
+  hedge: { expected: "true or false", holds: (value) => typeof value === "boolean" },
+  priority: oneOf(PRIORITIES),
+  subset: wholeUpTo(SUBSET_MAX),
+  injectDelayMs: between(0, INJECTED_DELAY_MS_MAX, "a duration of at most 10 minutes"),
+  injectDelayShare: SHARE,
+  injectError: oneOf(CODES),
+  injectErrorShare: SHARE,
+};
+
+/** What is wrong with the value of an option, as "expected ..., found ..."; undefined for one that can be. */
+export function routingProblem(name: keyof RoutingOptions, value: unknown): string | undefined {
+  const { expected, names = [], holds } = RULES[name];
+  if (value === undefined || holds(value)) return undefined;
+  if (typeof value !== "string") {
+    return `expected ${expected}, found ${typeof value === "object" ? "an object" : String(value)}`;
+  }
+  const near = didYouMean(value, names);
+  return `expected ${expected}, found ${JSON.stringify(value.slice(0, KEY_LENGTH_MAX))}${
+    near === "" ? "" : `.${near}`
+  }`;
+}
+
+/** The options that a program gave, without undefined ones. Throws INVALID_ARGUMENT for one that is unknown or cannot be. */
+export function checkedRouting(given: RoutingOptions): RoutingOptions {
+  if (typeof given !== "object" || given === null) {
+    throw new CellError("INVALID_ARGUMENT", `the option routing: expected an object, found ${String(given)}`);
+  }
+  for (const [name, value] of Object.entries(given)) {
+    const problem = isOption(name)
+      ? routingProblem(name, value)
+      : `there is no such option.${didYouMean(name, Object.keys(RULES))}`;
+    if (problem !== undefined) throw new CellError("INVALID_ARGUMENT", `the option routing.${name}: ${problem}`);
+  }
+  return usableRouting(given);
+}
+
+/** The options that an instance has sent, without those that this version does not know or that cannot be. */
+export function usableRouting(sent: unknown): RoutingOptions {
+  if (typeof sent !== "object" || sent === null) return {};
+  return Object.fromEntries(
+    Object.entries(sent).filter(([name, value]) => isOption(name) && RULES[name].holds(value)),
+  );
+}
+
+function isOption(name: string): name is keyof RoutingOptions {
+  return Object.hasOwn(RULES, name);
+}
+
+function oneOf(names: readonly string[]): Rule {
+  return { expected: `one of ${names.join(", ")}`, names, holds: (value) => names.some((name) => name === value) };
+}
+
+function between(min: number, max: number, expected: string): Rule {
+  return { expected, holds: (value) => typeof value === "number" && value >= min && value <= max };
+}
+
+function wholeUpTo(max: number): Rule {
+  const { expected, holds } = between(1, max, `a whole number from 1 to ${max}`);
+  return { expected, holds: (value) => holds(value) && Number.isInteger(value) };
+}

@@ -1,0 +1,275 @@
+import { CellError, hashText, toCellError } from "../../base/mod.ts";
+import { assertServiceName } from "../../host/home/mod.ts";
+import { createClient, type Fallback, type Hello, openCall, type RpcClient, type ServerStats } from "../mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { keyOfCall } from "./call_key.ts";
+import type { Directory, Endpoint } from "./directory.ts";
+import { Hedger, isFinal } from "./hedger.ts";
+import { hopeless } from "./hopeless_call.ts";
+import { CoarseClock, HOPELESS_MS, Pool, type PooledConnection } from "./pool/mod.ts";
+import type { ConnectServiceOptions, RemoteCallOptions, RemoteService, TransportInUse } from "./remote_service.ts";
+import type { Request } from "./request.ts";
+import { RetriedCall } from "./retried_call.ts";
+import { RetriedStream } from "./retried_stream.ts";
+import { type RouteView, viewOf } from "./route_view.ts";
+import { checkedRouting, routingProblem } from "./routing_options.ts";
+import { Survey } from "./survey.ts";
+import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "./transport.ts";
+import { watchStreams } from "./watched_streams.ts";
+
+/** See `RemoteService`. Gives calls to the connections of a pool, and makes those again that may be made again. */
+export class ServiceClient implements RemoteService {
+  readonly #pool: Pool;
+  readonly #hedger: Hedger;
+  readonly #transport: TransportChoice;
+
+  constructor(
+    readonly service: string,
+    private readonly directory: Directory,
+    private readonly defaults: ConnectServiceOptions,
+  ) {
+    assertServiceName(service);
+    this.#transport = chooseTransport(defaults.transport);
+    const connect = (endpoint: Endpoint) => this.#connect(endpoint);
+    const routing = checkedRouting(defaults.routing ?? {});
+    this.#pool = new Pool({
+      service,
+      directory,
+      clock: new CoarseClock(),
+      connect,
+      pinned: defaults.schema?.species,
+      routing,
+    });
+    this.#hedger = new Hedger(this.#pool, ({ name, args, options }) => this.#keyHash(name, args, options));
+  }
+
+  /** Makes sure that there is a connection. */
+  async connect(): Promise<void> {
+    await this.#ask("connecting to", () => Promise.resolve());
+  }
+
+  schema(): Promise<Schema> {
+    return this.#ask("asking for the schema of", (client) => client.schema());
+  }
+
+  connectedSchema(): Schema | undefined {
+    return this.#pool.lineup.preferred.find(({ client }) => !client.draining)?.schema;
+  }
+
+  hello(): Promise<Hello> {
+    return this.#ask("saying hello to", (client) => client.hello());
+  }
+
+  stats(): Promise<ServerStats> {
+    return this.#ask("asking for the statistics of", (client) => client.stats());
+  }
+
+  isStream(method: string): Promise<boolean> {
+    return this.#ask("asking for the schema of", (client) => client.isStream(method), method);
+  }
+
+  /** The first attempt on a connection that exists costs little more than the call itself. */
+  call(method: string, args: readonly unknown[], options?: RemoteCallOptions): Promise<unknown> {
+    const { lineup, traffic } = this.#pool;
+    if (!Array.isArray(args)) return Promise.reject(this.#noArray(method));
+    const isPlain = options === undefined && lineup.isPlain && traffic.nowMs - traffic.missedAtMs >= HOPELESS_MS;
+    return isPlain ? this.#send(method, args, undefined, undefined) : this.#callWithCare(method, args, options ?? {});
+  }
+
+  callSync(method: string, args: readonly unknown[], options?: RemoteCallOptions): unknown {
+    const keyHash = this.#keyHash(method, args, options);
+    let connection = this.#pool.pick(method, keyHash);
+    // A further instance's connection has to be used before it moves; until then the others have the synchronous calls.
+    // It cannot wait for a connection to the owner of its key either.
+    if (connection === undefined && keyHash !== undefined) connection = this.#pool.pickMoved(method, keyHash);
+    if (connection?.client.transport === "uds") {
+      if (this.#transport === "uds") throw this.#cannotCallSync(method, this.#whyOnSocket());
+      connection = this.#pool.pickMoved(method, keyHash) ?? connection;
+    }
+    if (connection !== undefined) return connection.client.callSync(method, args, this.#prioritised(options));
+    throw this.#cannotCallSync(method, "there is no connection: await call() first, or connect() again");
+  }
+
+  stream(
+    method: string,
+    args: readonly unknown[],
+    options: RemoteCallOptions = {},
+  ): AsyncGenerator<unknown, void, void> {
+    if (!Array.isArray(args)) throw this.#noArray(method);
+    const watched = watchStreams(args);
+    const stream = new RetriedStream((begin) =>
+      this.#run({
+        what: `calling ${this.service}.${method}`,
+        method,
+        isQuestion: false,
+        options,
+        keyHash: () => this.#keyHash(method, args, options),
+        canReplay: () => !stream.isOver && watched.areUntouched(),
+        invoke: (client, bounded) => begin(client.stream(method, watched.args, bounded)),
+      })
+    );
+    return stream;
+  }
+
+  transport(): TransportInUse | undefined {
+    return this.#pool.transport;
+  }
+
+  route(): RouteView {
+    return viewOf(this.service, this.#pool);
+  }
+
+  survey(): Survey {
+    return new Survey(this.#pool);
+  }
+
+  async close(): Promise<void> {
+    await this.#pool.close();
+    this.directory.close?.();
+  }
+
+  #send(
+    method: string,
+    args: readonly unknown[],
+    options: RemoteCallOptions | undefined,
+    keyHash: number | undefined,
+  ): Promise<unknown> {
+    const connection = this.#pool.pick(method, keyHash);
+    if (connection === undefined) return this.#run(this.#callRequest(method, args, options));
+    if (connection.hasIdempotent) this.#hedger.onCall(options);
+    connection.fallback ??= this.#fallbackOf(connection);
+    return connection.client.call(method, args, options, connection.fallback);
+  }
+
+  /** A call with options, a key or a priority, or whose deadline may be too short. */
+  #callWithCare(method: string, args: readonly unknown[], options: RemoteCallOptions): Promise<unknown> {
+    const { lineup, traffic } = this.#pool;
+    const problem = this.#problemOf(method, options);
+    if (problem !== undefined) return Promise.reject(problem);
+    if (options.onAttempt !== undefined || lineup.injectsFaults) {
+      return this.#run(this.#callRequest(method, args, options));
+    }
+    if (traffic.clock.now() - traffic.missedAtMs < HOPELESS_MS) {
+      const leftMs = Math.min(
+        options.timeoutMs ?? this.defaults.timeoutMs ?? Infinity,
+        openCall()?.remainingMs() ?? Infinity,
+      );
+      const refusal = hopeless(this.#pool, `calling ${this.service}.${method}`, method, leftMs);
+      if (refusal !== undefined) return Promise.reject(refusal);
+    }
+    return this.#send(method, args, this.#prioritised(options), this.#keyHash(method, args, options));
+  }
+
+  /** A call's options with the client's priority, where the call has none of its own. */
+  #prioritised(options: RemoteCallOptions | undefined): RemoteCallOptions | undefined {
+    const { priority } = this.#pool.lineup.policy;
+    return priority === undefined || (options?.priority ?? openCall()?.priority) !== undefined
+      ? options
+      : { ...options, priority };
+  }
+
+  /** The error for options of one call that cannot be. */
+  #problemOf(method: string | undefined, { priority, attempts }: RemoteCallOptions): CellError | undefined {
+    if (priority === undefined && attempts === undefined) return undefined;
+    const [name, problem] =
+      [["priority", routingProblem("priority", priority)], ["attempts", routingProblem("attempts", attempts)]]
+        .find(([, problem]) => problem !== undefined) ?? [];
+    if (problem === undefined) return undefined;
+    const message = `calling ${this.service}.${method}: the option ${name}: ${problem}`;
+    return new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
+  }
+
+  /** Undefined unless the strategy has keys. A call without a key gets a random one. */
+  #keyHash(method: string, args: readonly unknown[], options: RemoteCallOptions | undefined): number | undefined {
+    const { isKeyed, policy, usable } = this.#pool.lineup;
+    if (!isKeyed || usable.length === 0) return undefined;
+    const key = options?.key ?? keyOfCall(policy.key, usable[0]!.schema.methods[method], args);
+    return hashText(String(key ?? Math.random()));
+  }
+
+  #noArray(method: string): CellError {
+    const message =
+      `calling ${this.service}.${method}: expected the arguments as an array, such as [{ name: "World" }]`;
+    return new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
+  }
+
+  #cannotCallSync(method: string, why: string): CellError {
+    const message = `calling ${this.service}.${method} synchronously: ${why}`;
+    return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
+  }
+
+  /** Of a client that never leaves the socket. */
+  #whyOnSocket(): string {
+    const chosenBy = this.defaults.transport === undefined
+      ? `${TRANSPORT_VARIABLE}=uds`
+      : 'its option transport: "uds"';
+    return `this client keeps to Unix sockets, by ${chosenBy}; connect with transport "shm", or await call() instead`;
+  }
+
+  /** What is done about calls whose first attempt was made on `connection` and failed. */
+  #fallbackOf(connection: PooledConnection): Fallback {
+    return {
+      takeOver: (error, call) => {
+        const retried = this.#retried(
+          this.#callRequest(call.name, call.args, call.options, call.isUnread),
+          call.madeAt,
+        );
+        const { tried, running } = this.#hedger.hedgesOf(call) ?? {};
+        if (running === undefined || isFinal(error)) return retried.again(error, connection, tried);
+        return running.answer.catch((thrown: unknown) => retried.again(toCellError(thrown), running.connection, tried));
+      },
+    };
+  }
+
+  #callRequest(
+    method: string,
+    given: readonly unknown[],
+    options: RemoteCallOptions = {},
+    isUnread = true,
+  ): Request<unknown> {
+    const { args, areUntouched } = watchStreams(given);
+    // What need not be watched can be read any number of times.
+    const isReplayable = isUnread || args === given;
+    return {
+      what: `calling ${this.service}.${method}`,
+      method,
+      isQuestion: false,
+      options,
+      keyHash: () => this.#keyHash(method, given, options),
+      canReplay: () => isReplayable && areUntouched(),
+      invoke: (client, bounded) => client.call(method, args, bounded),
+    };
+  }
+
+  #ask<T>(what: string, invoke: (client: RpcClient) => Promise<T>, method?: string): Promise<T> {
+    const request = {
+      what: `${what} ${this.service}`,
+      method,
+      isQuestion: true,
+      options: {},
+      canReplay: () => true,
+      invoke,
+    };
+    return this.#run(request);
+  }
+
+  #run<T>(request: Request<T>): Promise<T> {
+    const problem = this.#problemOf(request.method, request.options);
+    return problem === undefined ? this.#retried(request, performance.now()).begin() : Promise.reject(problem);
+  }
+
+  #retried<T>(request: Request<T>, startedAt: number): RetriedCall<T> {
+    const { timeoutMs, schema } = this.defaults;
+    return new RetriedCall(this.#pool, request, startedAt, timeoutMs, schema);
+  }
+
+  async #connect(endpoint: Endpoint): Promise<RpcClient> {
+    const { schema, callerService, timeoutMs } = this.defaults;
+    return createClient(await endpoint.dial(this.#transport), {
+      service: this.service,
+      ...(schema === undefined ? {} : { schema }),
+      ...(callerService === undefined ? {} : { callerService }),
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    });
+  }
+}

@@ -1,0 +1,131 @@
+import { answerWithin, Bell, MINUTE, SECOND } from "../../base/mod.ts";
+import { outsideCalls } from "../mod.ts";
+import { type Attributes, type EndedSpan, exportJson } from "./otlp_json.ts";
+import type { TraceSettings } from "./trace_settings.ts";
+
+/** A full batch leaves at once. */
+export const BATCH_SPANS = 512;
+/** Spans that wait, beside the batch that is on its way. */
+export const QUEUED_SPANS_MAX = 2048;
+/** Of one batch, the first included. */
+export const ATTEMPTS_MAX = 6;
+/** A proxy would look for a collector with such a host on its own machine. */
+const THIS_MACHINE = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
+/** The statuses that OTLP calls retryable. */
+const RETRIED = new Set([429, 502, 503, 504]);
+/** The pause doubles from the first. The second also bounds Retry-After. */
+const PAUSE_MS_MIN = 1 * SECOND;
+const PAUSE_MS_MAX = 1 * MINUTE;
+/** A process that ends waits for so long for its collector. */
+const CLOSE_MS_MAX = 1 * SECOND;
+const WARNING_MS_MIN = 1 * MINUTE;
+/** A time of day that differs by more has been set. */
+const CLOCK_STEP_MS = 2;
+
+/** The outcome of an attempt that failed. */
+interface Failure {
+  readonly why: string;
+  readonly isRetried: boolean;
+  readonly retryAfterMs?: number | undefined;
+}
+
+/** Sends spans to a collector in batches. Its timers keep no process alive. */
+export class SpanExporter {
+  readonly #queue: EndedSpan[] = [];
+  /** Rings when the queue has its first span, and when it has a batch. */
+  readonly #filled = new Bell();
+  readonly #closing = new AbortController();
+  readonly #sending: Promise<void>;
+  #originMs = performance.timeOrigin;
+  #lost = 0;
+  #warnedAtMs = -Infinity;
+
+  constructor(
+    private readonly settings: TraceSettings,
+    private readonly resource: Attributes,
+    private readonly warn: (text: string) => void,
+  ) {
+    this.#sending = outsideCalls(() => this.#sendAll());
+  }
+
+  /** Takes a span, or drops it if the queue is full. */
+  add(span: EndedSpan): void {
+    if (this.#queue.length >= QUEUED_SPANS_MAX) return this.#lose(1, "the queue is full");
+    const length = this.#queue.push(span);
+    if (length === 1 || length === BATCH_SPANS) this.#filled.ring();
+  }
+
+  /** Sends the waiting spans without further pauses, and waits for one second at most. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await answerWithin(this.#sending, CLOSE_MS_MAX);
+  }
+
+  async #sendAll(): Promise<void> {
+    const { signal } = this.#closing;
+    const queue = this.#queue;
+    for (;;) {
+      if (queue.length === 0) await this.#filled.after(this.#filled.count, signal);
+      if (queue.length === 0) return;
+      if (queue.length < BATCH_SPANS) await this.#filled.after(this.#filled.count, signal, this.settings.delayMs);
+      await this.#send(queue.splice(0, BATCH_SPANS));
+    }
+  }
+
+  async #send(batch: readonly EndedSpan[]): Promise<void> {
+    const json = exportJson(this.resource, batch, this.#origin());
+    const body = this.settings.isGzipped ? Bun.gzipSync(json) : json;
+    for (let attempt = 1;; attempt++) {
+      const failure = await this.#post(body);
+      if (failure === undefined) return;
+      const { why, isRetried, retryAfterMs } = failure;
+      if (!isRetried || attempt === ATTEMPTS_MAX || this.#closing.signal.aborted) return this.#lose(batch.length, why);
+      const pauseMs = retryAfterMs ?? PAUSE_MS_MIN * 2 ** (attempt - 1) * (0.5 + Math.random() / 2);
+      await new Bell().after(0, this.#closing.signal, Math.min(pauseMs, PAUSE_MS_MAX));
+    }
+  }
+
+  async #post(body: string | Uint8Array<ArrayBuffer>): Promise<Failure | undefined> {
+    const { url, isGzipped, timeoutMs } = this.settings;
+    const headers = new Headers(this.settings.headers);
+    headers.set("Content-Type", "application/json");
+    if (isGzipped) headers.set("Content-Encoding", "gzip");
+    const signal = AbortSignal.timeout(timeoutMs);
+    const route = THIS_MACHINE.test(new URL(url).hostname) ? { proxy: false } as const : {};
+    try {
+      // User code may have wrapped the global fetch to trace it. A redirection would take the headers elsewhere.
+      const response = await Bun.fetch(url, { method: "POST", headers, body, signal, redirect: "manual", ...route });
+      await response.body?.cancel();
+      if (response.ok) return undefined;
+      return {
+        why: `it answers with status ${response.status}`,
+        isRetried: RETRIED.has(response.status),
+        retryAfterMs: retryAfterMs(response.headers.get("Retry-After") ?? ""),
+      };
+    } catch (error) {
+      const why = signal.aborted ? "it does not answer" : `it is not reached (${(error as { code?: string }).code})`;
+      return { why, isRetried: true };
+    }
+  }
+
+  /** A board without a clock of its own learns the time of day after its services have started. */
+  #origin(): number {
+    const originMs = Date.now() - performance.now();
+    if (Math.abs(originMs - this.#originMs) > CLOCK_STEP_MS) this.#originMs = originMs;
+    return this.#originMs;
+  }
+
+  #lose(spans: number, why: string): void {
+    this.#lost += spans;
+    const nowMs = performance.now();
+    if (nowMs - this.#warnedAtMs < WARNING_MS_MIN) return;
+    this.#warnedAtMs = nowMs;
+    this.warn(`sending traces to ${this.settings.url.origin}: ${why}. Spans lost so far: ${this.#lost}`);
+  }
+}
+
+/** Seconds or a date. */
+function retryAfterMs(text: string): number | undefined {
+  const ms = /^\d+$/.test(text) ? Number(text) * SECOND : Date.parse(text) - Date.now();
+  return Number.isNaN(ms) ? undefined : Math.max(ms, 0);
+}

@@ -1,0 +1,274 @@
+import { CellError, didYouMean } from "../../base/mod.ts";
+import {
+  type Alternative,
+  type Decision,
+  type Definitions,
+  resolve,
+  type ResolvedType,
+  type Type,
+  unionPlan,
+} from "../mod.ts";
+import { alternativesFor } from "./members_of_json.ts";
+import { isDate, isDecimal, isNumberWord, NUMBER_WORDS } from "./forms.ts";
+import { byForm, isPairs, mapsBesideLists } from "./map_forms.ts";
+import { isAbsent, readBigint, readBytes, readDate } from "./read_scalars.ts";
+import { isPlainJson, takes } from "./taken.ts";
+import { jsonOfText } from "./text.ts";
+
+/** Deeper JSON than this is refused; no codec takes it either. */
+const DEPTH_MAX = 500;
+/** How strictly JSON is read. */
+export interface FromJsonOptions {
+  /**
+   * What becomes of properties that the type does not declare: typed by hand they are mistakes, written by a program they
+   * are another version's.
+   * @default "refuse"
+   */
+  undeclared?: "refuse" | "skip";
+  /** Whether a blank in base64 stands for `+`, as in the query of a URL. @default false */
+  blankIsPlus?: boolean;
+}
+
+/** The value of `type` that `json` stands for. What fits no type is passed on for the codec to refuse. */
+export function fromJson(
+  json: unknown,
+  type: Type,
+  definitions: Definitions,
+  path: string,
+  options: FromJsonOptions = {},
+): unknown {
+  return new JsonReader(definitions, options.undeclared ?? "refuse", options.blankIsPlus ?? false).read(
+    json,
+    type,
+    path,
+    0,
+  );
+}
+
+/** What came of reading JSON as one type. */
+type Attempt = { value: unknown } | { problem: CellError };
+
+class JsonReader {
+  /** What came of each object that several members might take: unions around it would otherwise try them again. */
+  readonly #tried = new Map<object, Map<Decision | ResolvedType, Attempt>>();
+
+  constructor(
+    private readonly definitions: Definitions,
+    private readonly undeclared: "refuse" | "skip",
+    private readonly blankIsPlus: boolean,
+  ) {}
+
+  read(json: unknown, written: Type, path: string, depth: number): unknown {
+    if (depth > DEPTH_MAX) {
+      throw new CellError("INVALID_ARGUMENT", `${path}: values are nested deeper than ${DEPTH_MAX}`);
+    }
+    const type = resolve(written, this.definitions);
+    switch (type.kind) {
+      case "undefined":
+        return json === null ? undefined : json;
+      case "number":
+      case "integer":
+        if (typeof json === "bigint") return Number(json);
+        return typeof json === "string" && isNumberWord(json) ? NUMBER_WORDS[json] : json;
+      case "bigint":
+      case "bigintLiteral":
+        return readBigint(json, path);
+      case "date":
+        return readDate(json, path);
+      case "bytes":
+        return readBytes(this.blankIsPlus && typeof json === "string" ? json.replaceAll(" ", "+") : json, path);
+      case "array":
+      case "set":
+      case "tuple":
+        return this.#readList(json, type, path, depth);
+      case "map":
+        return this.#readMap(json, type, path, depth);
+      case "object":
+        return this.#readObject(json, type, path, depth);
+      case "union":
+        return this.#readUnion(json, type, path, depth);
+      default:
+        return json;
+    }
+  }
+
+  #readList(
+    json: unknown,
+    type: Extract<ResolvedType, { kind: "array" | "set" | "tuple" }>,
+    path: string,
+    depth: number,
+  ): unknown {
+    if (!Array.isArray(json)) return json;
+    const items = json.map((item, index) => {
+      const element = type.kind === "tuple" ? type.items[index] : undefined;
+      if (element?.optional && isAbsent(item, element.type, this.definitions)) return undefined;
+      const itemType = type.kind === "tuple" ? (element?.type ?? type.rest) : type.items;
+      return itemType === undefined ? item : this.read(item, itemType, `${path}[${index}]`, depth + 1);
+    });
+    return type.kind === "set" ? new Set(items) : items;
+  }
+
+  #readMap(json: unknown, type: Extract<ResolvedType, { kind: "map" }>, path: string, depth: number): unknown {
+    if (!isObject(json) && !isPairs(json)) return json;
+    const entries = isObject(json)
+      ? Object.entries(json).map(([key, value]) => [jsonOfText(key, type.key, this.definitions), value] as const)
+      : json;
+    const map = new Map<unknown, unknown>();
+    for (const [jsonKey, jsonValue] of entries) {
+      const key = this.read(jsonKey, type.key, `${path} key`, depth + 1);
+      if (map.has(key)) throw new CellError("INVALID_ARGUMENT", `${path}: the key ${String(jsonKey)} is given twice`);
+      map.set(key, this.read(jsonValue, type.value, `${path}[${JSON.stringify(String(jsonKey))}]`, depth + 1));
+    }
+    return map;
+  }
+
+  #readObject(json: unknown, type: Extract<ResolvedType, { kind: "object" }>, path: string, depth: number): unknown {
+    if (!isObject(json)) return json;
+    const object: Record<string, unknown> = Object.create(null);
+    for (const [name, value] of Object.entries(json)) {
+      const property = Object.hasOwn(type.properties, name) ? type.properties[name] : undefined;
+      const valueType = property?.type ?? type.index;
+      if (valueType !== undefined) object[name] = this.read(value, valueType, `${path}.${name}`, depth + 1);
+      else if (this.undeclared === "refuse") throw undeclaredProperty(path, name, Object.keys(type.properties));
+    }
+    return object;
+  }
+
+  #readUnion(json: unknown, type: Extract<ResolvedType, { kind: "union" }>, path: string, depth: number): unknown {
+    const maps = mapsBesideLists(json, type, this.definitions);
+    if (maps.length === 0) return this.#readMember(json, type, path, depth);
+    return this.#once(json as object, type, () => {
+      const list = attempt(() => this.#readMember(json, type, path, depth));
+      for (const result of [list, ...maps.map((map) => attempt(() => this.read(json, map, path, depth + 1)))]) {
+        if ("value" in result && takes(type, result.value as object, this.definitions)) return result;
+      }
+      return list;
+    });
+  }
+
+  #readMember(json: unknown, type: Extract<ResolvedType, { kind: "union" }>, path: string, depth: number): unknown {
+    const decision = decisionFor(json, type, this.definitions);
+    if (decision !== undefined) return this.#readFirst(json as object, decision, path, depth);
+    const member = memberFor(json, type, this.definitions);
+    if (member !== undefined) return this.read(json, member, path, depth + 1);
+    const plan = unionPlan(type, this.definitions);
+    return json === null && plan.admitsUndefined && !plan.admitsNull ? undefined : json;
+  }
+
+  /** Reads the member that the contents belong to, or the first one that takes them. */
+  #readFirst(json: object, decision: Decision, path: string, depth: number): unknown {
+    const members = byForm(alternativesFor(json, decision), json, this.definitions);
+    if (members.length === 1) return this.#readWhole(json, decision, members[0]!, path, depth);
+    return this.#once(json, decision, () => this.#tryEach(json, decision, members, path, depth));
+  }
+
+  /** The value of an attempt, or its problem, which is remembered. */
+  #once(json: object, by: Decision | ResolvedType, make: () => Attempt): unknown {
+    let tried = this.#tried.get(json);
+    if (tried === undefined) this.#tried.set(json, tried = new Map());
+    let result = tried.get(by);
+    if (result === undefined) tried.set(by, result = make());
+    if ("problem" in result) throw result.problem;
+    return result.value;
+  }
+
+  /** Reads one member, unless properties that only others declare would be lost. */
+  #readWhole(json: object, decision: Decision, member: Alternative, path: string, depth: number): unknown {
+    const foreign = decision.foreignTo(member);
+    const lost = foreign?.findIn(json);
+    if (lost !== undefined) throw new CellError("INVALID_ARGUMENT", `${path}.${lost}: ${foreign!.problem}`);
+    return this.read(json, member, path, depth + 1);
+  }
+
+  #tryEach(
+    json: object,
+    decision: Decision,
+    members: readonly Alternative[],
+    path: string,
+    depth: number,
+  ): Attempt {
+    const isPlain = members.every((member) => isPlainJson(member, this.definitions));
+    if (isPlain && this.undeclared === "skip") return { value: json };
+    let likeliest: Attempt | undefined;
+    for (const member of members) {
+      const result = attempt(() => this.#readWhole(json, decision, member, path, depth));
+      // What is read the same for all of them is for the codec to check.
+      if ("value" in result && (isPlain || takes(member, result.value as object, this.definitions))) return result;
+      likeliest ??= result;
+    }
+    // What belongs to none is for the codec to refuse.
+    return likeliest ?? { value: json };
+  }
+}
+
+function attempt(read: () => unknown): Attempt {
+  try {
+    return { value: read() };
+  } catch (error) {
+    if (!(error instanceof CellError)) throw error;
+    return { problem: error };
+  }
+}
+
+/** What tells the members of a union apart to which a list or an object may belong, if there are several. */
+function decisionFor(
+  json: unknown,
+  union: Extract<ResolvedType, { kind: "union" }>,
+  definitions: Definitions,
+): Decision | undefined {
+  if (typeof json !== "object" || json === null || json instanceof Uint8Array) return undefined;
+  const { list, lists, maps } = unionPlan(union, definitions);
+  if (!Array.isArray(json)) return maps;
+  if (list !== undefined || lists !== undefined) return lists;
+  return isPairs(json) && maps?.members.some((member) => member.kind === "map") ? maps : undefined;
+}
+
+/** The member of a union that `json` is converted to; undefined where the value is right as it is, or wrong. */
+function memberFor(
+  json: unknown,
+  union: Extract<ResolvedType, { kind: "union" }>,
+  definitions: Definitions,
+): Type | undefined {
+  const plan = unionPlan(union, definitions);
+  switch (typeof json) {
+    case "string":
+      if (plan.string !== undefined || plan.strings.includes(json)) return undefined;
+      if (plan.date !== undefined && isDate(json)) return plan.date;
+      if (isDecimal(json) && (plan.bigint !== undefined || plan.bigints.length > 0)) return { kind: "bigint" };
+      if (plan.number !== undefined && isNumberWord(json)) return plan.number;
+      return plan.bytes ?? plan.date;
+    case "number":
+    case "bigint": {
+      const hasBigint = plan.bigint !== undefined || plan.bigints.length > 0;
+      // Only integers that a number does not hold exactly are bigints in parsed JSON.
+      if (typeof json === "bigint" && hasBigint) return { kind: "bigint" };
+      if (plan.number !== undefined || plan.numbers.includes(Number(json))) return { kind: "number" };
+      return hasBigint ? { kind: "bigint" } : plan.date;
+    }
+    case "object":
+      if (json === null || json instanceof Uint8Array) return undefined;
+      if (Array.isArray(json)) return plan.list ?? (isPairs(json) && plan.map?.kind === "map" ? plan.map : undefined);
+      if (plan.objects === undefined) return plan.map;
+      return discriminated(json as Record<string, unknown>, plan.objects);
+    default:
+      return undefined;
+  }
+}
+
+function discriminated(
+  json: Record<string, unknown>,
+  { property, members }: NonNullable<ReturnType<typeof unionPlan>["objects"]>,
+): Type | undefined {
+  const value = Object.hasOwn(json, property) ? json[property] : undefined;
+  return members.find(({ values }) => values.some((literal) => literal === value))?.type;
+}
+
+function undeclaredProperty(path: string, name: string, known: readonly string[]): CellError {
+  const near = didYouMean(name, known);
+  const hint = near === "" && known.length > 0 ? ` It has ${known.slice(0, 10).join(", ")}.` : near;
+  return new CellError("INVALID_ARGUMENT", `${path}: there is no property "${name}".${hint}`);
+}
+
+function isObject(json: unknown): json is Record<string, unknown> {
+  return typeof json === "object" && json !== null && !Array.isArray(json) && !(json instanceof Uint8Array);
+}

@@ -1,0 +1,52 @@
+import { type Definitions, nilMeaning, type Type } from "../mod.ts";
+import { isDate, isDecimal } from "./forms.ts";
+import { mismatch } from "./found.ts";
+
+/** Far more than 64 bits need. Converting a million digits takes seconds. */
+const DIGITS_MAX = 100;
+
+/**
+ * Whether JSON says that an optional element or argument is absent. Before others it has to say null, because JSON has no
+ * other word.
+ */
+export function isAbsent(json: unknown, type: Type, definitions: Definitions): boolean {
+  return json === null && nilMeaning(type, definitions) !== "null";
+}
+
+/** A bigint from its digits; what is neither text nor a number is left to the codec, as by the others. */
+export function readBigint(json: unknown, path: string): unknown {
+  if (typeof json === "number" && Number.isSafeInteger(json)) return BigInt(json);
+  if (typeof json !== "string") return json;
+  if (!isDecimal(json)) throw mismatch(path, "an integer in decimal digits", json);
+  if (json.length > DIGITS_MAX) throw mismatch(path, "an integer of at most 64 bits", json);
+  return BigInt(json);
+}
+
+/** A date from its text or its milliseconds. */
+export function readDate(json: unknown, path: string): unknown {
+  if (typeof json !== "string" && typeof json !== "number") return json;
+  const date = typeof json === "string" && !(isDate(json) && isInCalendar(json)) ? new Date(NaN) : new Date(json);
+  if (Number.isNaN(date.getTime())) {
+    throw mismatch(path, 'a date such as "2026-01-31T12:00:00Z" or epoch milliseconds', json);
+  }
+  return date;
+}
+
+/** Whether the month has the day: `new Date("2026-02-31")` would be the 3rd of March. */
+function isInCalendar(text: string): boolean {
+  const [, year, month, day] = /^([+-]?\d+)-(\d\d)-(\d\d)/.exec(text) ?? [];
+  if (day === undefined) return true;
+  // The calendar repeats every 400 years, and at the ends of time a month is not whole.
+  const lastOfMonth = new Date(Date.UTC(2000 + Number(year) % 400, Number(month), 0));
+  return Number(day) <= lastOfMonth.getUTCDate();
+}
+
+/** Bytes from base64. */
+export function readBytes(json: unknown, path: string): unknown {
+  if (typeof json !== "string") return json;
+  try {
+    return Uint8Array.fromBase64(json.replaceAll("-", "+").replaceAll("_", "/"));
+  } catch {
+    throw mismatch(path, "bytes in base64", json);
+  }
+}

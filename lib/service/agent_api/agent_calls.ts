@@ -1,0 +1,25 @@
+import type { Schema } from "../../schema/mod.ts";
+
+/** A connection to an agent: a `RemoteService` fits as it is. */
+export interface AgentConnection {
+  call(method: string, args: readonly unknown[], options?: { timeoutMs?: number }): Promise<unknown>;
+  stream(method: string, args: readonly unknown[]): AsyncGenerator<unknown, void, void>;
+  /** Cancels what is in flight. */
+  close(): Promise<void>;
+}
+
+/** The methods of `schema` as functions that call them through `connection`. `Api` declares them. */
+export function agentCalls<Api>(schema: Schema, connection: Pick<AgentConnection, "call" | "stream">): Api {
+  const calls = Object.entries(schema.methods).map(([name, { resultStream }]) => [
+    name,
+    resultStream === true
+      ? (...args: unknown[]) => connection.stream(name, given(args))
+      : (...args: unknown[]) => connection.call(name, given(args)),
+  ]);
+  return Object.fromEntries(calls) as Api;
+}
+
+/** The arguments without the optional ones at the end that the caller left out. */
+function given(args: readonly unknown[]): readonly unknown[] {
+  return args.slice(0, args.findLastIndex((arg) => arg !== undefined) + 1);
+}

@@ -1,0 +1,41 @@
+/** The counters of this node's processes, for the dashboard of another node: part of `NucleusApi`. */
+import type { CallTotals } from "../../net/wire/mod.ts";
+
+/** The counters that a process gives itself. */
+export interface ProcessCounters {
+  uptimeMs: number;
+  inFlight: number;
+  /** Calls that have ended, and the ones of them that failed. */
+  calls: number;
+  errors: number;
+  /** Null from a process of an older version. */
+  totals: CallTotals | null;
+}
+
+/** One process of a service at one moment. */
+export interface ProcessReading {
+  service: string;
+  /** SERVICE@NUMBER of a deployed instance, else the service's name. */
+  instance: string;
+  pid: number;
+  /** CPU time since its start. Null where the kernel does not tell, and for a role inside the agent's process. */
+  cpuMs: number | null;
+  /** Private memory; null like `cpuMs`. */
+  memoryBytes: number | null;
+  /** Null if the process did not answer in time. */
+  counters: ProcessCounters | null;
+}
+
+/** The size of a node's machine. */
+export interface Capacity {
+  cores: number;
+  memoryBytes: number;
+}
+
+/** The methods of the service `nucleus` that measure. */
+export interface ReadingsApi {
+  /** All cores and memory of this node, used or not. */
+  capacity(): Promise<Capacity>;
+  /** Asks every process of this node for its counters, deployed or not. Sorted by service and number. */
+  readings(): Promise<ProcessReading[]>;
+}

@@ -1,0 +1,100 @@
+/** The methods of the service `nucleus` that scale services by their load. */
+import type { ScalingRules } from "../scaling_rules/mod.ts";
+
+/** The agent's request that an instance report its load every second while it is busy. */
+export interface Sampling {
+  /** The method whose result belongs to each report. */
+  metric: string | null;
+}
+
+/** One report of an instance: means over the time since its last report. */
+export interface LoadSample {
+  spanMs: number;
+  /** In cores. */
+  cpu: number;
+  inFlight: number;
+  /** Calls a second. */
+  rps: number;
+  /** Private memory in bytes. */
+  memory: number;
+  /** The result of the metric's method, or the reason why there is none. Null without a metric. */
+  custom: number | string | null;
+  /** The calls that have ended, streams aside: the longest duration of a bucket in microseconds, and its calls. */
+  latencies: [number, number][];
+}
+
+/** New bounds and rules for a service. Missing bounds stay as they are; the targets are replaced together. */
+export interface ScalingChange {
+  minReplicas?: number;
+  maxReplicas?: number;
+  rules: ScalingRules;
+}
+
+/** One metric beside its target. */
+export interface ScalingGauge {
+  metric: "cpu" | "inFlight" | "rps" | "memory" | "custom" | "p99";
+  /** The mean of the instances: cores, calls, calls a second, bytes, the method's unit. Of "p99": milliseconds. */
+  measured: number;
+  target: number;
+  /** The sum of all instances divided by the target; 0 for "p99". */
+  instances: number;
+  /** For people: "cpu 83% of 50%". */
+  text: string;
+}
+
+/** One node's part of the number. */
+export interface ScalingShare {
+  node: string;
+  share: number;
+  serving: number;
+  /** Its free cores, or its free GiB if they are fewer; null before the node has reported. */
+  weight: number | null;
+  /** Further instances that it has memory for; null before the node has reported. */
+  room: number | null;
+}
+
+/** One change of the number. */
+export interface ScalingDecision {
+  at: Date;
+  from: number;
+  to: number;
+  reason: string;
+}
+
+/** The number of a service's instances, and the reasons for it. */
+export interface ScalingReport {
+  service: string;
+  /** "auto": the load decides. "fixed": `scale` has set the number. "manual": the service has no target. */
+  mode: "auto" | "fixed" | "manual";
+  /** Whether the numbers are the cluster's and not one node's. */
+  isKept: boolean;
+  /** The bounds at this time of day. */
+  min: number;
+  max: number;
+  /** The minimum outside the times of `rules.minReplicasAt`. */
+  baseMin: number;
+  cooldownMs: number;
+  rules: ScalingRules;
+  wanted: number;
+  gauges: ScalingGauge[];
+  shares: ScalingShare[];
+  /** The reasons why the number differs from what the gauges ask for. */
+  notes: string[];
+  /** The last ten since this agent started, the oldest first. */
+  decisions: ScalingDecision[];
+}
+
+/** The methods. */
+export interface ScalingApi {
+  /** The number of a service's instances, and the reasons for it. Throws NOT_FOUND with near names. */
+  scaling(service: string): Promise<ScalingReport>;
+  /**
+   * Lets the load decide the number again after `scale`, with other bounds and rules if `change` is given. Throws
+   * FAILED_PRECONDITION for a service without a target, and INVALID_ARGUMENT for rules that cannot be used.
+   */
+  scaleByLoad(service: string, change?: ScalingChange): Promise<void>;
+  /** For workers of scaled services. `instance` is SERVICE@NUMBER. */
+  reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void>;
+  /** For workers whose calls outlast the time for draining: true while the instance only ends as one too many. */
+  mayFinish(instance: string, pid: number): Promise<boolean>;
+}

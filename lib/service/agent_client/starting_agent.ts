@@ -1,0 +1,40 @@
+import { readlinkSync } from "node:fs";
+import { MS, orElse, SECOND } from "../../base/mod.ts";
+import { holderOf, home, NUCLEUS } from "../../host/home/mod.ts";
+import { allPids, commandOf, environmentOf } from "../../host/sys/mod.ts";
+
+/** A small board reads the binary from its card for this long. */
+const BEGINNING_MS_MAX = 5 * SECOND;
+const POLL_MS = 20 * MS;
+/** The commands of a shell that run an agent. */
+const AGENT_COMMANDS: ReadonlySet<string> = new Set([NUCLEUS, "worker"]);
+
+/**
+ * Waits for an agent of this home that was started a moment ago, as by `cell nucleus &`, and has yet to take its name. False
+ * at once when none is on its way.
+ */
+export async function agentBegins(): Promise<boolean> {
+  const startedAt = performance.now();
+  while (performance.now() - startedAt < BEGINNING_MS_MAX) {
+    if (holderOf({ service: NUCLEUS, number: undefined }) !== undefined) return true;
+    if (!allPids().some(isAgent)) return false;
+    await Bun.sleep(POLL_MS);
+  }
+  return false;
+}
+
+/** Whether a process runs this program as the agent of this home, or may be about to. */
+function isAgent(pid: number): boolean {
+  if (pid === process.pid || programOf(pid) !== programOf(process.pid)) return false;
+  const command = commandOf(pid);
+  // The kernel shows no arguments while a program is being executed, and an agent executes itself for its title.
+  if (command.length === 0) return true;
+  // Bun stands before the program where nothing is compiled.
+  if (!command.slice(1, 3).some((word) => AGENT_COMMANDS.has(word))) return false;
+  const variable = environmentOf(pid).find((text) => text.startsWith("CELL_HOME="))?.slice("CELL_HOME=".length);
+  return variable === home() || variable === process.env["CELL_HOME"];
+}
+
+function programOf(pid: number): string | undefined {
+  return orElse(() => readlinkSync(`/proc/${pid}/exe`), undefined);
+}

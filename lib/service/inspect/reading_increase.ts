@@ -1,0 +1,103 @@
+import type { ProcessReading } from "../agent_api/mod.ts";
+import { MINUTE } from "../../base/mod.ts";
+import type { CallerTotals, Durations, OutcomeTotals } from "../../net/wire/mod.ts";
+
+/** A process that drains is not listed any more, and its last reading comes later. */
+const REMEMBERED_MS = 2 * MINUTE;
+
+/** The work of one process between two readings. */
+export interface Increase {
+  readonly service: string;
+  readonly instance: string;
+  /** The process had no reading before, so this is the work of its whole life, which lasted so long. */
+  readonly lifeMs: number | undefined;
+  readonly calls: number;
+  readonly errors: number;
+  readonly cpuMs: number;
+  /** Only the ones that have grown. Empty for a process of an older version. */
+  readonly outcomes: readonly OutcomeTotals[];
+  readonly callers: readonly CallerTotals[];
+}
+
+/** Turns counters that begin anew with every process into increases, which can be added up. */
+export class Increases {
+  readonly #last = new Map<string, { reading: ProcessReading; atMs: number }>();
+
+  /** `known` are readings that were counted already. */
+  constructor(known: readonly ProcessReading[] = [], nowMs = 0) {
+    for (const reading of known) this.#last.set(keyOf(reading), { reading, atMs: nowMs });
+  }
+
+  /** The newest reading of each process that is remembered. */
+  get known(): ProcessReading[] {
+    return [...this.#last.values()].map(({ reading }) => reading);
+  }
+
+  /** The work of each process since its reading before. `nowMs` is monotonic. */
+  since(readings: readonly ProcessReading[], nowMs: number): Increase[] {
+    const increases = readings.map((reading) => {
+      const before = this.#last.get(keyOf(reading))?.reading;
+      const counters = reading.counters ?? before?.counters ?? null;
+      const cpuMs = reading.cpuMs ?? before?.cpuMs ?? null;
+      this.#last.set(keyOf(reading), { reading: { ...reading, counters, cpuMs }, atMs: nowMs });
+      return increaseOf(reading, before);
+    });
+    for (const [key, { atMs }] of this.#last) if (nowMs - atMs > REMEMBERED_MS) this.#last.delete(key);
+    return increases;
+  }
+}
+
+function keyOf({ instance, pid }: ProcessReading): string {
+  return `${instance} ${pid}`;
+}
+
+function increaseOf(
+  { service, instance, cpuMs, counters }: ProcessReading,
+  before: ProcessReading | undefined,
+): Increase {
+  const usedMs = Math.max(0, (cpuMs ?? 0) - (before?.cpuMs ?? 0));
+  if (counters === null) {
+    const lifeMs = before === undefined ? Infinity : undefined;
+    return { service, instance, lifeMs, calls: 0, errors: 0, cpuMs: usedMs, outcomes: [], callers: [] };
+  }
+  // A role inside the agent, and an agent that executes its binary anew, begin again under the same pid.
+  const isSame = before?.counters != null && before.counters.uptimeMs <= counters.uptimeMs &&
+    before.counters.calls <= counters.calls;
+  const last = isSame ? before.counters! : undefined;
+  const outcomes = new Map(last?.totals?.outcomes.map((one) => [`${one.code} ${one.method}`, one.durations]));
+  const callers = new Map(last?.totals?.callers.map((one) => [one.service, one]));
+  return {
+    service,
+    instance,
+    lifeMs: isSame ? undefined : counters.uptimeMs,
+    calls: counters.calls - (last?.calls ?? 0),
+    errors: counters.errors - (last?.errors ?? 0),
+    cpuMs: usedMs,
+    outcomes: (counters.totals?.outcomes ?? [])
+      .map((one) => ({ ...one, durations: minus(one.durations, outcomes.get(`${one.code} ${one.method}`)) }))
+      .filter(({ durations }) => durations.counts.length > 0),
+    callers: (counters.totals?.callers ?? []).map(({ service, calls, errors, durations }) => {
+      const earlier = callers.get(service);
+      return {
+        service,
+        calls: calls - (earlier?.calls ?? 0),
+        errors: errors - (earlier?.errors ?? 0),
+        durations: minus(durations, earlier?.durations),
+      };
+    }).filter(({ calls }) => calls > 0),
+  };
+}
+
+function minus(now: Durations, before: Durations | undefined): Durations {
+  if (before === undefined) return now;
+  const rest: Durations = { upperMicros: [], counts: [], sumMicros: Math.max(0, now.sumMicros - before.sumMicros) };
+  // Both lists ascend, and a bucket never empties.
+  for (let bucket = 0, earlier = 0; bucket < now.counts.length; bucket++) {
+    const upper = now.upperMicros[bucket]!;
+    const count = now.counts[bucket]! - (before.upperMicros[earlier] === upper ? before.counts[earlier++]! : 0);
+    if (count <= 0) continue;
+    rest.upperMicros.push(upper);
+    rest.counts.push(count);
+  }
+  return rest;
+}

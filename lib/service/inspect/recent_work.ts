@@ -1,0 +1,114 @@
+import type { ProcessReading } from "../agent_api/mod.ts";
+import { SECOND } from "../../base/mod.ts";
+import { DurationSum } from "./duration_sum.ts";
+import { type Increase, Increases } from "./reading_increase.ts";
+import type { ServiceProcess } from "./service_processes.ts";
+
+/** `cell top` and the dashboard show the figures of this time. One second would flicker at a few calls a second. */
+export const RECENT_MS = 5 * SECOND;
+/** Work is remembered for this long. */
+export const RECENT_MS_MAX = 30 * SECOND;
+
+/** An increase as part of a time. */
+export interface Work extends Omit<Increase, "lifeMs"> {
+  /** Turns its counts into shares of a rate: 1 over the length of that time in seconds. */
+  readonly perSecond: number;
+}
+
+/** The work of some processes as rates and percentiles. */
+export interface Figures {
+  callsPerSecond: number;
+  errorsPerSecond: number;
+  /** Of all calls without streams; null without any. */
+  p50Micros: number | null;
+  p99Micros: number | null;
+  /** Share of one core. */
+  cpuShare: number;
+}
+
+interface Interval {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly increases: readonly Increase[];
+}
+
+/** The work of one machine's processes in the last seconds, for a reader that looks again and again. */
+export class RecentWork {
+  readonly #increases = new Increases();
+  #intervals: Interval[] = [];
+  #lastMs: number | undefined;
+
+  /** Takes the readings of one moment, and returns the work since the last ones. `nowMs` is monotonic. */
+  add(readings: readonly ProcessReading[], nowMs: number): readonly Increase[] {
+    const all = this.#increases.since(readings, nowMs);
+    const fromMs = this.#lastMs;
+    this.#lastMs = nowMs;
+    if (fromMs === undefined || nowMs <= fromMs) return [];
+    // The past of a process that was there before, and did not answer, is not the work of this interval.
+    const increases = all.filter(({ lifeMs = 0 }) => lifeMs <= nowMs - fromMs + RECENT_MS);
+    const kept = this.#intervals.filter(({ toMs }) => nowMs - toMs < RECENT_MS_MAX);
+    this.#intervals = [...kept, { fromMs, toMs: nowMs, increases }];
+    return increases;
+  }
+
+  /** The work of about the last `spanMs`: at least that of the last interval. */
+  last(spanMs: number = RECENT_MS): Work[] {
+    return this.#within(spanMs, () => true);
+  }
+
+  /** The work of the last `RECENT_MS_MAX`, of only the instances that had errors in it. */
+  lastOfFailing(): Work[] {
+    const failing = new Set<string>();
+    for (const { increases } of this.#intervals) {
+      for (const { instance, errors } of increases) if (errors > 0) failing.add(instance);
+    }
+    return this.#within(RECENT_MS_MAX, ({ instance }) => failing.has(instance));
+  }
+
+  #within(spanMs: number, isWanted: (increase: Increase) => boolean): Work[] {
+    const newest = this.#intervals.at(-1);
+    if (newest === undefined) return [];
+    const within = this.#intervals.filter((one) =>
+      one === newest || newest.toMs - (one.fromMs + one.toMs) / 2 < spanMs
+    );
+    const perSecond = SECOND / (newest.toMs - within[0]!.fromMs);
+    const work: Work[] = [];
+    for (const { increases } of within) {
+      for (const { service, instance, calls, errors, cpuMs, outcomes, callers } of increases.filter(isWanted)) {
+        work.push({ service, instance, calls, errors, cpuMs, outcomes, callers, perSecond });
+      }
+    }
+    return work;
+  }
+}
+
+/** Adds work up; it may be that of several machines. */
+export function figuresOf(work: readonly Work[]): Figures {
+  const durations = new DurationSum();
+  const rates = { callsPerSecond: 0, errorsPerSecond: 0, cpuShare: 0 };
+  for (const { calls, errors, cpuMs, outcomes, perSecond } of work) {
+    rates.callsPerSecond += calls * perSecond;
+    rates.errorsPerSecond += errors * perSecond;
+    rates.cpuShare += cpuMs / SECOND * perSecond;
+    for (const outcome of outcomes) if (!outcome.hasStreams) durations.add(outcome.durations);
+  }
+  return { ...rates, p50Micros: durations.percentileMicros(0.5), p99Micros: durations.percentileMicros(0.99) };
+}
+
+/** A process with the figures of the last seconds. */
+export interface RecentProcess extends ServiceProcess {
+  /** Absent until the process was read twice. */
+  errorsPerSecond?: number;
+}
+
+/** The same processes with recent figures. One without work keeps its own, and one without buckets its percentiles. */
+export function withRecentFigures(processes: readonly ServiceProcess[], work: readonly Work[]): RecentProcess[] {
+  const byInstance = Map.groupBy(work, ({ instance }) => instance);
+  return processes.map((process) => {
+    const own = byInstance.get(process.instance);
+    if (own === undefined || process.pid === null) return process;
+    const { p50Micros, p99Micros, ...rates } = figuresOf(own);
+    const lacksBuckets = own.some(({ calls, outcomes }) => calls > 0 && outcomes.length === 0);
+    return { ...process, ...rates, ...(!lacksBuckets && { p50Micros, p99Micros }) };
+  });
+}

@@ -1,0 +1,135 @@
+import { assert, type CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { type Claim, claimName } from "../../host/home/mod.ts";
+import type { Handler, ServerStats } from "../../rpc/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { type RunningService, serve } from "../mod.ts";
+import type { CallTotals } from "../../net/wire/mod.ts";
+import type { Role, RoleHost } from "./role.ts";
+
+/** How long calls that are in flight when a role has stopped may take. */
+const DRAIN_MS_MAX = 2 * SECOND;
+
+/** How a role is hosted. */
+export interface HostOptions {
+  /** What the role answers; its service has the schema's name. */
+  schema: Schema;
+  log: (line: string) => void;
+  /** The name when this process holds it already. @default it is claimed */
+  claim?: Claim;
+  /** See `RoleHost.env`. @default empty */
+  env?: RoleHost["env"];
+}
+
+/**
+ * Plays a role in this process: takes its name, starts it, serves it. Its `drain` stops the role first. Throws
+ * ALREADY_EXISTS, which says who holds the name, when another process does.
+ */
+export async function hostRole(role: Role, options: HostOptions): Promise<RunningService> {
+  const { schema, log, claim: held, env = {} } = options;
+  const claim = held ?? await claimName(schema.name);
+  const started = Promise.withResolvers<HostedRole>();
+  // A role may ask for its end while it begins; one that fails to begin has nothing to end.
+  const end = (lost?: CellError): void => {
+    void started.promise.then((hosted) => hosted.end(lost))
+      .catch((error: unknown) => log(`error: ${toCellError(error).message}`));
+  };
+  try {
+    const parts = await role.start({ claim, env, log, end: () => end() });
+    try {
+      const service = await serve(schema, roleHandlers(schema, parts), claim, log, {
+        needs: role.needs ?? [],
+        forSandboxes: role.forSandboxes,
+        onLost: end,
+        onDraining: () => role.draining?.(),
+      });
+      started.resolve(new HostedRole(role, service));
+    } catch (error) {
+      await role.stop();
+      await role.drained?.();
+      throw error;
+    }
+  } catch (error) {
+    claim.release();
+    throw error;
+  }
+  role.serving?.();
+  return await started.promise;
+}
+
+/** A role that is served: as a service it ends in the role's order. */
+class HostedRole implements RunningService {
+  readonly stopped: Promise<void>;
+  readonly #stopped = Promise.withResolvers<void>();
+  #lost: CellError | undefined;
+  #ending: Promise<void> | undefined;
+
+  constructor(private readonly role: Role, private readonly service: RunningService) {
+    this.stopped = this.#stopped.promise;
+  }
+
+  get name(): string {
+    return this.service.name;
+  }
+
+  get instance(): string {
+    return this.service.instance;
+  }
+
+  get schema(): Schema {
+    return this.service.schema;
+  }
+
+  get socket(): string {
+    return this.service.socket;
+  }
+
+  get inFlight(): number {
+    return this.service.inFlight;
+  }
+
+  get lost(): CellError | undefined {
+    return this.#lost;
+  }
+
+  stats(): ServerStats {
+    return this.service.stats();
+  }
+
+  totals(): CallTotals {
+    return this.service.totals();
+  }
+
+  drain(graceMs = DRAIN_MS_MAX): Promise<void> {
+    return this.#ending ??= this.#end(graceMs);
+  }
+
+  end(lost: CellError | undefined): Promise<void> {
+    if (this.#ending === undefined) this.#lost = lost;
+    return this.drain();
+  }
+
+  async #end(graceMs: number): Promise<void> {
+    try {
+      await this.role.stop(this.#lost);
+    } finally {
+      await this.service.drain(graceMs);
+      try {
+        await this.role.drained?.();
+      } finally {
+        this.#stopped.resolve();
+      }
+    }
+  }
+}
+
+/** For every method of the schema the one that an object of `parts` has. */
+export function roleHandlers({ name, methods }: Schema, parts: readonly object[]): Record<string, Handler> {
+  return Object.fromEntries(
+    Object.keys(methods).map((method) => {
+      const isAnswered = (part: object) => typeof (part as { [method: string]: unknown })[method] === "function";
+      const self = parts.find(isAnswered) as { [method: string]: Handler["fn"] } | undefined;
+      assert(self !== undefined, `the role ${name} has a method ${method}`);
+      return [method, { fn: self[method]!, self }];
+    }),
+  );
+}

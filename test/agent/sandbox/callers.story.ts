@@ -1,0 +1,98 @@
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { isAlive } from "../harness/mod.ts";
+import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
+import { deployProbe } from "./probe_node.ts";
+import { lacks } from "./tenant.ts";
+
+// The released binary may have to be built first.
+setDefaultTimeout(600_000);
+
+const OWN = "[cell.capsid]\n";
+const FAR = `
+import { context } from "cell";
+export const caller = (): string => context().caller.service ?? "a command";
+`;
+
+describe.skipIf(lacks("bubblewrap"))("services in pid namespaces of their own", () => {
+  let cluster: TestCluster;
+  let node: ClusterNode;
+  let other: ClusterNode;
+
+  /** The output of `cell call`, or its error. */
+  async function call(...args: string[]): Promise<string> {
+    const { stdout, stderr } = await node.cell(["call", "--raw", ...args]);
+    return (stdout + stderr).trim();
+  }
+
+  const callFrom = (caller: string, service: string, method: string, ...args: unknown[]): Promise<string> =>
+    call(caller, "call", service, method, JSON.stringify(args));
+  const runIn = (service: string, command: string): Promise<string> => call(service, "shell", `"$CELL" ${command}`);
+
+  beforeAll(async () => {
+    cluster = await TestCluster.start(2);
+    [node, other] = cluster.nodes as [ClusterNode, ClusterNode];
+    await Promise.all([
+      deployProbe(node, "vault", `${OWN}[cell.access]\nallow = ["clerk"]\n`),
+      deployProbe(node, "clerk", OWN),
+      deployProbe(node, "hermit", `${OWN}network = "none"\n`),
+      other.deploy("far", FAR),
+    ]);
+  });
+  afterAll(() => cluster[Symbol.asyncDispose]());
+
+  test("know who calls them, and keep their access lists", async () => {
+    expect(await call("clerk", "caller")).toBe("a command");
+    expect(Number(await call("clerk", "callerPid"))).toBeGreaterThan(2);
+    expect(await callFrom("clerk", "vault", "caller")).toBe('"clerk"');
+    expect(await runIn("clerk", "call vault caller")).toBe('"clerk"');
+    expect(await callFrom("hermit", "vault", "caller")).toMatch(/PERMISSION_DENIED: calling vault: hermit /);
+    expect(await runIn("hermit", "call vault caller")).toMatch(/PERMISSION_DENIED: calling vault: hermit /);
+    expect(await call("vault", "caller")).toContain("commands at a shell and scripts (cell)");
+  });
+
+  test("are certified as themselves only, also through their children", async () => {
+    expect(await call("clerk", "certify", "clerk", "clerk@1")).toEndWith("/clerk/clerk@1");
+    for (const [service, instance] of [["vault", "vault@1"], ["nucleus", "nucleus"], ["cell", '"2"']] as const) {
+      expect(await call("clerk", "certify", service, instance), service).toContain("PERMISSION_DENIED");
+    }
+    expect(await runIn("clerk", "call far caller")).toBe('"clerk"');
+  });
+
+  test('get no bridge to other nodes with network = "none"', async () => {
+    expect(await callFrom("clerk", "nucleus", "reach", "far")).toContain("bridge.");
+    expect(await callFrom("hermit", "nucleus", "reach", "far")).toMatch(/PERMISSION_DENIED: .*network = "none"/);
+  });
+
+  test("do not borrow the rights of a role", async () => {
+    await node.ok(["deploy", "autoscaler"]);
+    const scale = (service: string) =>
+      callFrom("clerk", "autoscaler", "registerPolicy", { cell_name: service, max_instances: 2, target_cpu: 90 });
+    expect(await scale("vault")).toMatch(/PERMISSION_DENIED: setting how vault scales: clerk runs in a sandbox/);
+    expect(await scale("clerk")).toContain('"max_instances":2');
+  });
+
+  test.skipIf(whyNoReleasedBinary() !== undefined)("call the released version, and are called by it", async () => {
+    const command = [await releasedBinary()];
+    await node.start(["run", node.write("older.ts", FAR)], { command }).serving();
+    expect(await call("clerk", "callInMemory", "older", "caller")).toBe("clerk");
+    // It cannot send its descriptor, so its connection stays on the socket.
+    const many = await node.cell(["bench", "clerk", "ping", "-c", "1", "-d", "0.2s"], { command });
+    expect([many.exit, many.stdout]).toEqual([0, expect.stringMatching(/ 0$/m)]);
+    const insisting = await node.cell(["call", "clerk", "ping"], { command, env: { CELL_TRANSPORT: "shm" } });
+    expect(insisting.stderr).toContain("update the client, or use the Unix socket");
+  });
+
+  test("let nobody past an access list while the agent is frozen or dead", async () => {
+    const { pid } = await node.json<{ pid: number }>(["call", "nucleus", "status"]);
+    process.kill(pid, "SIGSTOP");
+    const held = await node.cell(["call", "vault", "ping"], { env: { CELL_TRANSPORT: "uds" } })
+      .finally(() => process.kill(pid, "SIGKILL"));
+    expect(held.stderr).toContain("No agent answers");
+    await until(() => !isAlive(pid), "the agent to die");
+    expect(await call("clerk", "ping")).toBe("pong");
+    expect(await call("vault", "ping", "--timeout", "2s")).toContain("No agent answers");
+    await node.ok(["up"]);
+    expect(await callFrom("clerk", "vault", "caller")).toBe('"clerk"');
+  });
+});

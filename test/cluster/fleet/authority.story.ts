@@ -1,0 +1,172 @@
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { copyFileSync, existsSync, readFileSync, renameSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { KeyHolder } from "../../../lib/service/agent_api/mod.ts";
+import { issuerOf, loadIdentity } from "../../../lib/net/identity/mod.ts";
+import { BINARY, type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
+
+// The released binary may have to be built first.
+setDefaultTimeout(600_000);
+
+/** A node that is slow on a busy machine is not taken for failed. */
+const PATIENT = { network: ['preset = "lan"'] };
+
+const HELLO = "export function greet(name: string): string {\n  return `Hello, ${name}!`;\n}\n";
+
+const SCRIPT = `
+import { connect } from ${JSON.stringify(join(import.meta.dir, "../../../sdk/portable/mod.ts"))};
+console.log(await (await connect(process.argv[2])).call("greet", ["x"]));
+`;
+
+async function holdersAt(node: ClusterNode): Promise<string[]> {
+  return (await node.ask<KeyHolder[]>("holders")).map(({ name }) => name.replace(/-[0-9a-f]{8}$/, ""));
+}
+
+/** The id of the key that has signed a node's certificate. */
+function rootOf(node: ClusterNode): string {
+  return issuerOf(loadIdentity(join(node.home, "keys"))!.node.certificate);
+}
+
+/** Calls `service` from a new process over each transport; a fallback must not hide that one of them fails. */
+async function expectAnswers(from: ClusterNode, service: string): Promise<void> {
+  await until(async () => (await from.discover(service)).length > 0, `${from.name} to know ${service}`);
+  for (const transport of ["quic", "tls"]) {
+    const { stdout } = await from.ok(["call", service, "greet", "name=x"], { env: { CELL_TRANSPORT: transport } });
+    expect(stdout).toBe('"Hello, x!"\n');
+  }
+}
+
+/** Calls `service` as a program in Node does: with the module of the npm package, through a bridge. */
+async function expectBridged(from: ClusterNode, service: string): Promise<void> {
+  const script = from.write("call.ts", SCRIPT);
+  const { stdout } = await from.ok([script, service], { command: [process.execPath] });
+  expect(stdout).toBe("Hello, x!\n");
+}
+
+async function expectRefusal(node: ClusterNode, args: string[], exit: number, words: string): Promise<void> {
+  expect(await node.cell(args), args.join(" ")).toMatchObject({
+    exit,
+    stdout: "",
+    stderr: expect.stringContaining(words),
+  });
+}
+
+test.concurrent("a promoted node goes on for a lost founder, and outvotes a stolen one with a recovery key", async () => {
+  await using cluster = await TestCluster.start({ ann: PATIENT, bob: PATIENT, cid: PATIENT });
+  await using later = TestCluster.ofHomes({ dan: PATIENT });
+  const [ann, bob, cid, dan] = [...cluster.nodes, ...later.nodes] as [
+    ClusterNode,
+    ClusterNode,
+    ClusterNode,
+    ClusterNode,
+  ];
+  await dan.up();
+  await Promise.all([cid.deploy("older", HELLO), dan.deploy("newer", HELLO)]);
+  const { stdout: workers } = await cid.ok(["ps", "--json"]);
+
+  expect((await cid.ok(["members", "promote", "bob"])).stderr).toContain("bob is a holder, promoted by ann");
+  expect((await bob.ok(["members", "promote", "bob"])).stderr).toContain("bob is a holder already");
+  expect((await cid.ok(["members"])).stdout).toMatch(/^ann \+ .*\nbob \+ .*\ncid \* {2}/m);
+  const key = join(bob.folder, "key.txt");
+  await ann.ok(["members", "recovery", key]);
+  expect(statSync(key).mode & 0o777).toBe(0o600);
+  await expectRefusal(ann, ["members", "recovery", key], 1, "exists");
+  await expectRefusal(ann, ["members", "promote", "bbo"], 3, "bob");
+  await expectRefusal(ann, ["members", "demote", "cid"], 1, "node cid is no holder");
+  for (const node of [bob, cid]) {
+    await until(async () => (await holdersAt(node)).join() === "ann,bob,recovery", "all holders to be known");
+  }
+
+  await ann.kill();
+  const made = await cid.ok(["token", "create", "--uses", "2"]);
+  expect(made.stderr).toContain("node bob has made it");
+  await dan.ok(["join", made.stdout.trim()]);
+  await cluster.untilAgreed([bob, cid, dan]);
+  // The worker on cid has listened since before the promotion.
+  await Promise.all([expectAnswers(dan, "older"), expectAnswers(cid, "newer")]);
+  await expectBridged(cid, "newer");
+  const [token] = await cid.json<{ id: string; holder: string; usesLeft: number }[]>(["token", "ls", "--json"]);
+  expect(token).toMatchObject({ holder: "bob", usesLeft: 1 });
+  await dan.ok(["token", "revoke", token!.id]);
+  expect(await bob.ask("tokens")).toEqual([]);
+
+  await ann.up();
+  await cluster.untilAgreed([ann, bob, cid, dan]);
+  await expectRefusal(bob, ["members", "remove", "ann"], 1, "it takes 2 votes of the 3 holders, and has 1 (bob)");
+  const removal = ["members", "remove", "ann", "--recovery", "-"];
+  await bob.ok(removal, { stdin: readFileSync(key, "utf8").toLowerCase() });
+  for (const node of [bob, cid, dan]) await cluster.untilSeen(node, "ann", "gone");
+  const [{ key: bobs }] = await bob.ask<[KeyHolder]>("holders");
+  await until(() => rootOf(cid) === bobs && rootOf(bob) === bobs, "the members of ann to be certified anew");
+  await Promise.all([expectAnswers(dan, "older"), expectAnswers(cid, "newer")]);
+  await expectBridged(dan, "older");
+  const pids = (listing: string) => (JSON.parse(listing) as { pid: number }[]).map(({ pid }) => pid);
+  expect(pids((await cid.ok(["ps", "--json"])).stdout)).toEqual(pids(workers));
+
+  await dan.ok(["members", "remove", "cid"]);
+  await cluster.untilSeen(bob, "cid", "gone");
+  await bob.kill();
+  await expectRefusal(dan, ["token", "create"], 1, "cell members promote NODE --recovery FILE");
+  await dan.ok(["members", "promote", "dan", "--recovery", key]);
+  expect((await dan.ok(["token", "create"])).stdout).toStartWith("cell-");
+});
+
+test.concurrent("survivors without a holder found a new cluster, and their services go on", async () => {
+  await using cluster = await TestCluster.start({ ann: PATIENT, bob: PATIENT, cid: PATIENT });
+  const [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+  await bob.deploy("hello", HELLO);
+  await expectAnswers(cid, "hello");
+  const { cluster: before } = await bob.cluster();
+  await ann.kill();
+  await expectRefusal(bob, ["token", "create"], 1, "this node is no holder");
+  await Promise.all([bob.ok(["leave"]), cid.ok(["leave"])]);
+  const made = await bob.ok(["token", "create"]);
+  expect(made.stderr).toContain("has founded cluster");
+  await cid.ok(["join", made.stdout.trim()]);
+  await cluster.untilAgreed([bob, cid]);
+  expect((await cid.cluster()).cluster).not.toBe(before);
+  expect(existsSync(join(bob.home, `keys/identity-${before}.pem`))).toBe(true);
+  await expectAnswers(cid, "hello");
+});
+
+const why = whyNoReleasedBinary();
+
+test.concurrent.skipIf(why !== undefined)(
+  `a promotion waits for released agents and workers (${why ?? "built"})`,
+  async () => {
+    const released = await releasedBinary();
+    await using cluster = TestCluster.ofHomes({ ann: PATIENT, old: PATIENT, late: { command: [released] } });
+    const [ann, old, late] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+    const installed = join(old.folder, "cell");
+    const install = (binary: string) => {
+      copyFileSync(binary, `${installed}.new`);
+      renameSync(`${installed}.new`, installed);
+    };
+    install(released);
+    old.command = [installed];
+    await Promise.all(cluster.nodes.map((node) => node.up()));
+    await old.deploy("hello", HELLO);
+    const early = await ann.token(2);
+    await old.join(early);
+    await cluster.untilSeen(ann, "old", "alive");
+    const promote = ["members", "promote", "old"];
+    await expectRefusal(ann, [...promote, "--wait", "1ms"], 1, "Node old runs an older version");
+
+    install(BINARY);
+    await old.ok(["restart", "nucleus"]);
+    const waiting = ann.start([...promote, "--wait", "9m"]);
+    await waiting.until(
+      () => waiting.stderr.includes("On node old, hello@1 may run an older version"),
+      "the old worker",
+    );
+    expect(await holdersAt(ann)).toEqual(["ann"]);
+    await old.ok(["restart", "hello"]);
+    expect(await waiting.exited()).toBe(0);
+    expect(await holdersAt(old)).toEqual(["ann", "old"]);
+
+    await expectRefusal(late, ["join", early], 1, "this machine's cell knows one only");
+    const refused = await late.cell(["join", await old.token()]);
+    expect(refused.stderr).toContain("Use the same release of cell on both machines");
+  },
+);

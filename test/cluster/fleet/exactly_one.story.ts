@@ -1,0 +1,168 @@
+/** An `exactly-one` service on three real agents with a store of three members. Each test goes on where the one before has ended. */
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { inSoak } from "../../../lib/base/testing/mod.ts";
+import { dialUnix } from "../../../lib/net/mod.ts";
+import { createClient } from "../../../lib/rpc/mod.ts";
+import { type ClusterNode, CommandMachine, TestCluster, until } from "../../harness/mod.ts";
+import { failuresDuring, PATIENT, untilKept, untilOffered } from "./kept_hello.ts";
+
+/** Each instance notes its start in one file for all nodes, and which of the earlier ones live at that moment. */
+const sourceOf = (version: number) =>
+  `import { appendFileSync, readFileSync } from "node:fs";
+const { STARTS, CELL_FENCE, CELL_HOME } = process.env;
+const earlier = readFileSync(STARTS!, "utf8").split("\\n").filter(Boolean).map((line) => JSON.parse(line).pid);
+const beside = earlier.filter((pid) => {
+  try {
+    return readFileSync("/proc/" + pid + "/cmdline", "utf8").includes("hello");
+  } catch {
+    return false;
+  }
+});
+appendFileSync(STARTS!, JSON.stringify({ pid: process.pid, fence: Number(CELL_FENCE), home: CELL_HOME, beside }) + "\\n");
+export function greet(): number {
+  return ${version};
+}
+`;
+
+interface Start {
+  pid: number;
+  fence: number;
+  home: string;
+  beside: number[];
+}
+
+let cluster: TestCluster;
+let ann: ClusterNode;
+let startsFile: string;
+
+beforeAll(async () => {
+  const node = { network: PATIENT };
+  cluster = await TestCluster.start({ ann: node, bob: node, cid: node });
+  ann = cluster.node("ann");
+  ann.write("hello.ts", sourceOf(1));
+  ann.write("v2.ts", sourceOf(2));
+  ann.write("starts", "");
+  startsFile = join(ann.folder, "starts");
+  await untilOffered(cluster.nodes);
+});
+
+afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+const starts = (): Start[] =>
+  readFileSync(startsFile, "utf8").split("\n").filter(Boolean).map((line) => JSON.parse(line));
+const last = (): Start => starts().at(-1)!;
+const holder = (): ClusterNode => cluster.nodes.find(({ home }) => home === last().home)!;
+
+/** Waits for an instance on another node than `before`'s; it has a greater fence, and no instance has met an earlier one. */
+async function expectTakeover(before: Start): Promise<void> {
+  await until(() => last().home !== before.home, "an instance on another node");
+  expect(last().fence).toBeGreaterThan(before.fence);
+  expect(starts().flatMap(({ beside }) => beside)).toEqual([]);
+}
+
+test("without a store exactly-one is refused, with the command that makes one", async () => {
+  const refused = await ann.cell(["deploy", "hello.ts", "--keep", "exactly-one"]);
+  expect(refused).toMatchObject({ exit: 1, stderr: expect.stringContaining("cell deploy consensus") });
+  expect(await ann.ask("kept", "hello")).toBeNull();
+});
+
+test("one instance runs, with the fence of the key in the store", async () => {
+  await ann.ok(["deploy", "consensus", "--instances", "3"]);
+  await ann.ok(["deploy", "hello.ts", "--keep", "exactly-one", "--env", `STARTS=${startsFile}`]);
+  const key = await ann.json<{ value: string; create_revision: number }>([
+    "kv",
+    "get",
+    "cell/exactly-one/hello",
+    "--json",
+  ]);
+  expect(key).toMatchObject({ value: holder().name, create_revision: last().fence });
+  expect(await holder().call<number>("hello", "greet")).toBe(1);
+});
+
+test("the store counts the agent's calls under its name, not as those of a shell", async () => {
+  await using machine = new CommandMachine();
+  machine.write("one.ts", "export const greet = (): number => 1;");
+  const deployed = await machine.bash("cell up && cell deploy consensus && cell deploy one.ts --keep exactly-one");
+  expect(deployed).toMatchObject({ exit: 0 });
+  const member = createClient(await dialUnix(join(machine.home, "run/consensus@1.sock")));
+  const { totals } = await member.stats("totals").finally(() => member.close());
+  expect(totals?.callers.map(({ service }) => service)).toContain("nucleus");
+});
+
+test("a number of instances does not end the promise", async () => {
+  const refused = await ann.cell(["deploy", "hello.ts", "--instances", "3"]);
+  expect(refused).toMatchObject({ exit: 1, stderr: expect.stringContaining("--keep 3 gives the promise up") });
+  await ann.ok(["deploy", "hello.ts", "--instances", "1"]);
+  expect(await ann.ask("kept", "hello")).toMatchObject({ keep: "exactly-one" });
+});
+
+test("a new release and a move end the old instance first, and callers wait for the new one", async () => {
+  const first = holder();
+  const [to, caller] = cluster.nodes.filter((node) => node !== first) as [ClusterNode, ClusterNode];
+  const failures = await failuresDuring(caller, async () => {
+    await ann.ok(["deploy", "v2.ts", "--name", "hello"]);
+    expect(await first.call<number>("hello", "greet")).toBe(2);
+    const before = last();
+    await ann.ok(["move", "hello", first.name, to.name]);
+    await expectTakeover(before);
+  });
+  expect(failures).toEqual([]);
+  expect(holder()).toBe(to);
+});
+
+test("an agent that executes its binary anew goes on with the lease", async () => {
+  const [before, node] = [last(), holder()];
+  const permit = () => readFileSync(join(node.home, "run", "hello.permit")).toHex();
+  await node.ok(["restart", "nucleus"]);
+  const inherited = permit();
+  await until(() => permit() !== inherited, "a renewal");
+  await untilKept(node, ({ up }) => up === 1, "the instance");
+  expect(last()).toMatchObject({ home: before.home, fence: before.fence });
+});
+
+inSoak("a node that goes down gives its lease back, and gets the instance again when it returns", async () => {
+  const [before, node] = [last(), holder()];
+  const other = cluster.nodes.find((one) => one !== node)!;
+  await node.ok(["down"]);
+  expect((await other.cell(["kv", "get", "cell/exactly-one/hello"])).stdout).not.toContain(node.name);
+  await expectTakeover(before);
+  const replacement = last();
+  await node.up();
+  await cluster.untilAgreed();
+  await expectTakeover(replacement);
+  expect(holder()).toBe(node);
+  await untilKept(node, ({ up }) => up === 1, "the instance");
+});
+
+test("the kernel ends a stopped worker whose agent is dead, before another node takes over", async () => {
+  const [before, node] = [last(), holder()];
+  await node.killAgent();
+  process.kill(before.pid, "SIGSTOP");
+  await expectTakeover(before);
+  expect(node.pids()).not.toContain(before.pid);
+  await node.kill();
+});
+
+test("without a majority the instance ends, nothing takes over, and health --all says so", async () => {
+  const [before, node] = [last(), holder()];
+  await untilKept(node, ({ up }) => up === 1, "the instance");
+  await cluster.nodes.find((other) => other !== node && other.pids().length > 0)!.kill();
+  await until(() => !existsSync(`/proc/${before.pid}`), "the instance to end");
+  const kept = await untilKept(node, ({ problems }) => problems.join().includes("no majority"), "the missing majority");
+  expect(kept.up).toBe(0);
+  const health = await node.cell(["health", "--all"]);
+  expect(health).toMatchObject({ exit: 1, stdout: expect.stringMatching(/hello.*no majority of the Raft store/) });
+  expect(last()).toEqual(before);
+});
+
+test("a node without a member of the store gets a lease, too", async () => {
+  await using pair = await TestCluster.start({ dan: { network: PATIENT }, eve: { network: PATIENT } });
+  const dan = pair.node("dan");
+  await untilOffered(pair.nodes);
+  await dan.ok(["deploy", "consensus"]);
+  dan.write("hello.ts", "export const greet = (): number => 1;");
+  await dan.ok(["deploy", "hello.ts", "--keep", "exactly-one", "--where", "node=eve"]);
+  expect((await dan.ok(["kv", "get", "cell/exactly-one/hello"])).stdout).toBe("eve\n");
+});

@@ -1,0 +1,85 @@
+import { expect, test } from "bun:test";
+import { readFileSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { COMMANDS } from "../../cmd/cli/commands.ts";
+import { ROLES } from "../../cmd/roles.ts";
+import { WATCHES_MAX } from "../../lib/cluster/store/watches.ts";
+import {
+  CHANGES_MAX,
+  KEY_BYTES_MAX,
+  LEASE_TTL_MS_MIN,
+  LEASES_MAX,
+  OPERATIONS_MAX,
+  SESSIONS_MAX,
+  VALUE_BYTES_MAX,
+} from "../../lib/cluster/store/kv/store_limits.ts";
+import { DEFAULT_SETTINGS } from "../../lib/cluster/store/kv/mod.ts";
+import { KIB, MIB, SECOND } from "../../lib/base/mod.ts";
+import { CommandMachine } from "../harness/mod.ts";
+
+const GUIDE = ["consensus", "store-members"]
+  .map((page) => readFileSync(join(import.meta.dir, `../../docs/${page}.md`), "utf8")).join("\n");
+
+/** What a section says up to the next one. */
+function section(title: string): string {
+  return GUIDE.split(/^## /m).find((text) => text.startsWith(`${title}\n`)) ?? "";
+}
+
+/** The rows of the tables in a text, without titles. */
+function rowsOf(text: string): string[][] {
+  return [...text.matchAll(/^\| (.*) \|$/gm)].map(([, row = ""]) => row.split("|").map((cell) => cell.trim()))
+    .filter(([first = ""]) => !first.startsWith("--"));
+}
+
+test("what the guide shows is what is printed, and its way out works when a majority is gone", async () => {
+  await using machine = new CommandMachine();
+  const [, session = ""] = /```console\n([\s\S]*?)```/.exec(GUIDE) ?? [];
+  const steps = session.split(/^\$ /m).slice(1).map((step) => step.split(/\n([\s\S]*)/));
+  expect(steps.length).toBeGreaterThan(5);
+  for (const [line = "", printed = ""] of steps) {
+    expect(await machine.bash(line), line).toMatchObject({ exit: 0, stdout: printed });
+  }
+
+  const [, script = ""] = /```ts\n([\s\S]*?)```/.exec(GUIDE) ?? [];
+  expect(await machine.cell(["run", machine.write("script.ts", script)])).toMatchObject({ exit: 0, stdout: "blue\n" });
+
+  const lines = [...section("When a majority is gone for good").matchAll(/^ {4}(.*)$/gm)].map(([, line = ""]) => line);
+  expect(lines).toHaveLength(6);
+  for (const line of lines) {
+    if (line.startsWith("mv ")) {
+      expect(line).toBe("mv ~/.cell/data/consensus consensus.old");
+      renameSync(join(machine.home, "data/consensus"), join(machine.folder, "consensus.old"));
+    } else expect(await machine.bash(line), line).toMatchObject({ exit: 0 });
+  }
+  const rules = [...section("Access").matchAll(/^ {4}(.*)$/gm)].map(([, line = ""]) => line);
+  expect(rules).toHaveLength(2);
+  expect((await machine.bash(rules[0]!.replace("caller=cell", "caller=cel"))).stderr).toContain("caller=cell");
+  for (const line of rules) expect(await machine.bash(line), line).toMatchObject({ exit: 0 });
+  expect((await machine.cell(["kv", "get", "color"])).stdout).toBe("red\n");
+  expect((await machine.cell(["down"])).exit).toBe(0);
+});
+
+test("every command that the guide names is there", () => {
+  const named = [...GUIDE.matchAll(/(?:^ {4}|^\$ |`)cell ([a-z]+)\b/gm)].map(([, name = ""]) => name);
+  expect(named.length).toBeGreaterThan(30);
+  const known = new Set([...COMMANDS, ...ROLES].map(({ name }) => name));
+  expect(named.filter((name) => !known.has(name))).toEqual([]);
+});
+
+test("the limits are those that the store has", () => {
+  const number = (value: number) => value.toLocaleString("en-US");
+  const { bytesMax, historyChangesMax, historyBytesMax } = DEFAULT_SETTINGS;
+  expect(rowsOf(section("Limits")).slice(1).map(([, limit]) => limit)).toEqual([
+    `${KEY_BYTES_MAX / KIB} KiB`,
+    `${VALUE_BYTES_MAX / MIB} MiB`,
+    number(OPERATIONS_MAX),
+    number(CHANGES_MAX),
+    `${bytesMax / MIB} MiB`,
+    number(historyChangesMax),
+    number(LEASES_MAX),
+    number(SESSIONS_MAX),
+    number(WATCHES_MAX),
+  ]);
+  expect(section("Limits")).toContain(`${historyBytesMax / MIB} MiB, \`history_bytes_max\``);
+  expect(section("Limits")).toContain(`from ${LEASE_TTL_MS_MIN / SECOND} s`);
+});

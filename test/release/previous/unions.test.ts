@@ -1,0 +1,51 @@
+import { beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
+import { releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+
+// The released binary may have to be built first.
+setDefaultTimeout(600_000);
+
+/** The released version refuses schemas with such a union. */
+const SERVICE = `
+type Answer = { data: { id: number }; error: null } | { data: null; error: { message: string } };
+export function answer(value: Answer): Answer { return value; }
+export function greet(name: string): string { return "Hello " + name; }
+export function next(value: number): number { return value + 1; }
+`;
+const ANSWER = '{"data":{"id":1},"error":null}';
+
+const why = whyNoReleasedBinary();
+let released: string[];
+
+/** What a node of the released version can call, and how it learns what it cannot. */
+async function callAll(node: ClusterNode): Promise<void> {
+  expect((await node.ok(["call", "answers", "greet", "Ada"])).stdout).toBe('"Hello Ada"\n');
+  // Its place among the methods is behind the one that is refused.
+  expect((await node.ok(["call", "answers", "next", "4"])).stdout).toBe("5\n");
+  expect((await node.ok(["describe", "answers"])).stdout).toContain("Its types can only be read by a later version.");
+  const refused = await node.cell(["call", "answers", "answer", ANSWER]);
+  expect(refused.exit).not.toBe(0);
+  expect(refused.stderr).toContain("An earlier version of Cell cannot read these types: update the caller");
+}
+
+describe.skipIf(why !== undefined)(`unions without a common tag and the released version (${why ?? "built"})`, () => {
+  beforeAll(async () => {
+    released = [await releasedBinary()];
+  });
+
+  test.concurrent("it calls all other methods in one home", async () => {
+    await using cluster = TestCluster.ofHomes(1);
+    const [node] = cluster.nodes as [ClusterNode];
+    await node.start(["run", node.write("answers.ts", SERVICE), "--name", "answers"]).serving();
+    expect((await node.ok(["call", "answers", "answer", ANSWER])).stdout).toBe(`${ANSWER}\n`);
+    node.command = released;
+    await callAll(node);
+  });
+
+  test.concurrent("it calls all other methods across nodes", async () => {
+    await using cluster = await TestCluster.start({ older: { command: released }, newer: {} });
+    const [older, newer] = cluster.nodes as [ClusterNode, ClusterNode];
+    await newer.deploy("answers", SERVICE);
+    await callAll(older);
+  });
+});
