@@ -50,7 +50,7 @@ test-agent: build
 
 # The store with real members, some of them killed or frozen; `.ci/run` runs it, too.
 test-store: build
-	@$(BUN) scripts/test.ts $(wildcard ./test/cluster/store/*.story.ts)
+	@$(BUN) scripts/test.ts $(wildcard ./test/store/*.story.ts)
 
 # Dozens of processes, hundreds of clients, and shared memory under strain; `.ci/run` runs it, too.
 test-crowds: build

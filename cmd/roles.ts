@@ -24,12 +24,12 @@ export const ROLES: readonly RoleEntry[] = [{
     "test_removal",
     "identify",
   ],
-  admit: async (service) => (await import("../lib/cluster/store/mod.ts")).admitStore(service),
-  settle: async (service, instances) => (await import("../lib/cluster/store/mod.ts")).settleStore(service, instances),
+  admit: async (service) => (await import("../lib/store/mod.ts")).admitStore(service),
+  settle: async (service, instances) => (await import("../lib/store/mod.ts")).settleStore(service, instances),
   dismiss: async (nodeId, staying) =>
     (await import("./store/consensus/dismiss_members.ts")).dismissMembers({ roles: ROLES }, nodeId, staying),
-  schema: async () => (await import("../lib/cluster/store/role_schema.json")).default as never,
-  load: async () => new (await import("../lib/cluster/store/mod.ts")).ConsensusRole(),
+  schema: async () => (await import("../lib/store/role_schema.json")).default as never,
+  load: async () => new (await import("../lib/store/mod.ts")).ConsensusRole(),
 }, {
   name: "dht",
   summary: "signed values and services, across the internet",

@@ -3,7 +3,7 @@ import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
 import { counted, SECOND } from "../../lib/base/mod.ts";
 import { assignableNames, readNames } from "../../lib/schema/json/mod.ts";
 import { describeMethod, type Method, type Schema } from "../../lib/schema/mod.ts";
-import type { StoreClient } from "../../lib/cluster/store/client/mod.ts";
+import type { StoreClient } from "../../lib/store/client/mod.ts";
 import type { AnyCommand } from "./command.ts";
 import { type CommandEntry, commandsOf, type Operand, type Program } from "./commands.ts";
 import { Deadline } from "../options/deadline.ts";

@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { SECOND } from "../../lib/base/mod.ts";
-import { KeptLease, type StoreClient, takeLock } from "../../lib/cluster/store/client/mod.ts";
+import { KeptLease, type StoreClient, takeLock } from "../../lib/store/client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import type { Program } from "../cli/commands.ts";
 import { formatDuration, parseDuration } from "../options/duration_text.ts";

@@ -3,7 +3,7 @@ import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { ROLES } from "../../cmd/roles.ts";
-import { WATCHES_MAX } from "../../lib/cluster/store/watches.ts";
+import { WATCHES_MAX } from "../../lib/store/watches.ts";
 import {
   CHANGES_MAX,
   KEY_BYTES_MAX,
@@ -12,8 +12,8 @@ import {
   OPERATIONS_MAX,
   SESSIONS_MAX,
   VALUE_BYTES_MAX,
-} from "../../lib/cluster/store/kv/store_limits.ts";
-import { DEFAULT_SETTINGS } from "../../lib/cluster/store/kv/mod.ts";
+} from "../../lib/store/kv/store_limits.ts";
+import { DEFAULT_SETTINGS } from "../../lib/store/kv/mod.ts";
 import { KIB, MIB, SECOND } from "../../lib/base/mod.ts";
 import { CommandMachine } from "../harness/mod.ts";
 

@@ -1,4 +1,4 @@
-import type { MemberStatus } from "../../../lib/cluster/store/role_api.ts";
+import type { MemberStatus } from "../../../lib/store/role_api.ts";
 import { AgentHome, type CaseContext } from "../../harness/mod.ts";
 import { MEMBERS, type StoreGroup, until } from "./store_group.ts";
 

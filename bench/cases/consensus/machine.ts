@@ -1,4 +1,4 @@
-import { CheckpointLoader, encodeCommand, KeyValueStore } from "../../../lib/cluster/store/kv/mod.ts";
+import { CheckpointLoader, encodeCommand, KeyValueStore } from "../../../lib/store/kv/mod.ts";
 import { type Case, compare, interleave } from "../../harness/mod.ts";
 
 const KEYS = 100_000;

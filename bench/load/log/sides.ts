@@ -1,6 +1,6 @@
 import { fdatasyncSync, mkdirSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { FolderDisk, MemberStore } from "../../../lib/cluster/store/storage/mod.ts";
+import { FolderDisk, MemberStore } from "../../../lib/store/storage/mod.ts";
 import type { Entry } from "../../../lib/raft/mod.ts";
 import { workerUrl } from "./sqlite_worker.ts";
 

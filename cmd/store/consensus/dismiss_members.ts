@@ -1,6 +1,6 @@
 import { shortNodeId } from "../../../lib/service/agent_api/mod.ts";
 import { SECOND } from "../../../lib/base/mod.ts";
-import type { MemberStatus, StoreClient } from "../../../lib/cluster/store/client/mod.ts";
+import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts";
 import type { Program } from "../../cli/commands.ts";
 import { withStore } from "../kv/open_store.ts";
 import { removeMember } from "./remove_member.ts";

@@ -1,5 +1,5 @@
 import { answerWithin, SECOND, toCellError } from "../../../lib/base/mod.ts";
-import type { MemberStatus } from "../../../lib/cluster/store/client/mod.ts";
+import type { MemberStatus } from "../../../lib/store/client/mod.ts";
 import type { Program } from "../../cli/commands.ts";
 import { withStore } from "../kv/open_store.ts";
 import { isOnNode } from "./member_named.ts";

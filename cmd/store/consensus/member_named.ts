@@ -1,7 +1,7 @@
 import { type Member, shortNodeId } from "../../../lib/service/agent_api/mod.ts";
 import { connectNucleus } from "../../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../../lib/base/mod.ts";
-import type { MemberStatus, StoreClient } from "../../../lib/cluster/store/client/mod.ts";
+import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts";
 import { isAbsent } from "../../node/running_nucleus.ts";
 
 /**

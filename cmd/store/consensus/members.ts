@@ -1,4 +1,4 @@
-import type { MemberStatus } from "../../../lib/cluster/store/client/mod.ts";
+import type { MemberStatus } from "../../../lib/store/client/mod.ts";
 import { stdoutStyle, type Style } from "../../terminal/color.ts";
 import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
 import type { Program } from "../../cli/commands.ts";

@@ -1,5 +1,5 @@
 import { toCellError } from "../../../lib/base/mod.ts";
-import type { StoreClient } from "../../../lib/cluster/store/client/mod.ts";
+import type { StoreClient } from "../../../lib/store/client/mod.ts";
 
 /** Removes a member of the store. Throws NOT_FOUND if there is none of this name, FAILED_PRECONDITION if it is needed. */
 export async function removeMember(store: StoreClient, member: string): Promise<void> {

@@ -1,6 +1,6 @@
 import { Argument } from "@commander-js/extra-typings";
 import { toCellError } from "../../../lib/base/mod.ts";
-import { restoreSnapshot, saveSnapshot } from "../../../lib/cluster/store/client/mod.ts";
+import { restoreSnapshot, saveSnapshot } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
 import type { Program } from "../../cli/commands.ts";
 import { STORE, withStore } from "../kv/open_store.ts";
@@ -43,7 +43,7 @@ async function restore(program: Program, file: string): Promise<void> {
     });
   } catch (error) {
     if (toCellError(error).code !== "NOT_FOUND") throw error;
-    const { foundFromSnapshot } = await import("../../../lib/cluster/store/mod.ts");
+    const { foundFromSnapshot } = await import("../../../lib/store/mod.ts");
     tell(await restoreSnapshot(file, (snapshot) => foundFromSnapshot(STORE, snapshot)));
     say("start it with: cell deploy consensus");
   }

@@ -1,5 +1,5 @@
 import { counted } from "../../../lib/base/mod.ts";
-import { deleteAll } from "../../../lib/cluster/store/client/mod.ts";
+import { deleteAll } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
 import type { Program } from "../../cli/commands.ts";
 import { say } from "../../terminal/stderr.ts";

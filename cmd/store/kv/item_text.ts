@@ -1,5 +1,5 @@
 import { orElse } from "../../../lib/base/mod.ts";
-import type { Item, Value } from "../../../lib/cluster/store/client/mod.ts";
+import type { Item, Value } from "../../../lib/store/client/mod.ts";
 import { onOneLine } from "../../terminal/without_controls.ts";
 
 /** An item as JSON: `value` if it is text, else `base64`. */

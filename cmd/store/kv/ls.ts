@@ -1,4 +1,4 @@
-import type { Range } from "../../../lib/cluster/store/client/mod.ts";
+import type { Range } from "../../../lib/store/client/mod.ts";
 import { jsonText } from "../../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
 import type { Program } from "../../cli/commands.ts";

@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { MINUTE, SECOND } from "../../../lib/base/mod.ts";
-import type { Condition, StoreClient, Value } from "../../../lib/cluster/store/client/mod.ts";
+import type { Condition, StoreClient, Value } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
 import type { Program } from "../../cli/commands.ts";
 import { parseCount } from "../../options/count.ts";

@@ -7,7 +7,7 @@ import {
   type OperationResult,
   type StoreClient,
   type txn as txnMethod,
-} from "../../../lib/cluster/store/client/mod.ts";
+} from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
 import type { Program } from "../../cli/commands.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";

@@ -1,4 +1,4 @@
-import type { Condition, CountingOperation, Operation } from "../../../lib/cluster/store/client/mod.ts";
+import type { Condition, CountingOperation, Operation } from "../../../lib/store/client/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 
 /** A transaction as it was written. */

@@ -1,5 +1,5 @@
 import { jsonText } from "../../../lib/base/mod.ts";
-import { type Change, watchKeys } from "../../../lib/cluster/store/client/mod.ts";
+import { type Change, watchKeys } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
 import type { Program } from "../../cli/commands.ts";
 import { StreamOutput } from "../../terminal/stdout.ts";

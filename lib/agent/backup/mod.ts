@@ -6,7 +6,7 @@
  * a store of its own.
  *
  * **Some files stay on their machine.** A service may keep files whose names end in ".here": no backup has them, so
- * after a restore it can tell that its data is an old copy. The store's members need that (`lib/cluster/store`).
+ * after a restore it can tell that its data is an old copy. The store's members need that (`lib/store`).
  *
  * **One file that vouches for itself** (`backup_format.ts`). It has the parts of a package's archive, closed by a hash
  * of everything. Cell reads it again before it gets its name, and before a restore touches the home.

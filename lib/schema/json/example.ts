@@ -1,6 +1,6 @@
 import { orElse } from "../../base/mod.ts";
+import { compileCheck } from "../codec/mod.ts";
 import {
-  compileCheck,
   type Definitions,
   type ItemBounds,
   type Method,

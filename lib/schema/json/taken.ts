@@ -1,4 +1,5 @@
-import { compileCheck, type Definitions, partsOf, resolve, type Type } from "../mod.ts";
+import { compileCheck } from "../codec/mod.ts";
+import { type Definitions, partsOf, resolve, type Type } from "../mod.ts";
 
 /** What is known of each type of a schema. Documents do not change once they are made. */
 class Memory<Known> {

@@ -1,7 +1,7 @@
 import { SECOND, toCellError } from "../../../base/mod.ts";
 import { NUCLEUS } from "../../../host/home/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
-import { isSilence, type Item, StoreClient } from "../../store/client/mod.ts";
+import { isSilence, type Item, StoreClient } from "../../../store/client/mod.ts";
 import { type HolderKey, LEASE_MS, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./tenure.ts";
 
 /** The keys of all `exactly-one` services begin so. */
@@ -9,7 +9,7 @@ export const KEY_PREFIX = "cell/exactly-one/";
 
 /** A client of the cluster's store. Throws NOT_FOUND if nobody runs one. */
 export async function connectStore(): Promise<StoreClient> {
-  const schema = (await import("../../store/role_schema.json")).default as unknown as Schema;
+  const schema = (await import("../../../store/role_schema.json")).default as unknown as Schema;
   return await StoreClient.connect({ schema: { ...schema, name: "consensus" }, callerService: NUCLEUS });
 }
 

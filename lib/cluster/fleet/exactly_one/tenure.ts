@@ -1,6 +1,6 @@
 import { MS, SECOND, toCellError } from "../../../base/mod.ts";
 import type { Permit } from "../../../host/home/mod.ts";
-import { HOLDER_SHARE } from "../../store/kv/mod.ts";
+import { HOLDER_SHARE } from "../../../store/kv/mod.ts";
 
 /** The store ends a lease so long after its last renewal. */
 export const LEASE_MS = 15 * SECOND;

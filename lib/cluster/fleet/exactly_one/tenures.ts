@@ -1,7 +1,7 @@
 import { answerWithin, Bell, CellError, SECOND, toCellError } from "../../../base/mod.ts";
 import { PermitFile } from "../../../host/home/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
-import { isSilence, type StoreClient } from "../../store/client/mod.ts";
+import { isSilence, type StoreClient } from "../../../store/client/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
 import { PermitFileSlot } from "./permit_slot.ts";
 import { askStore, connectStore, KEY_PREFIX } from "./store_requests.ts";

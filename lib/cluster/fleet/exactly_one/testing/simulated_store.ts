@@ -1,7 +1,7 @@
 import { MS } from "../../../../base/mod.ts";
-import { type Action, type Answer, encodeCommand, type KeyValueStore } from "../../../store/kv/mod.ts";
-import { Asker, type StoreGroup } from "../../../store/kv/testing/asker.ts";
-import { LeaseKeepers } from "../../../store/kv/testing/lease_keepers.ts";
+import { type Action, type Answer, encodeCommand, type KeyValueStore } from "../../../../store/kv/mod.ts";
+import { Asker, type StoreGroup } from "../../../../store/kv/testing/asker.ts";
+import { LeaseKeepers } from "../../../../store/kv/testing/lease_keepers.ts";
 import { type HolderKey, LEASE_MS, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "../tenure.ts";
 
 const KEY = "holder";

@@ -1,0 +1,118 @@
+import { CellError } from "../../base/mod.ts";
+import type { Answer } from "./answer.ts";
+import { KeyChanges } from "./key_changes.ts";
+import type { Action, Command, Transaction } from "./command.ts";
+import { LeaseAccess } from "./lease_access.ts";
+import { changesToEnd, newLease, orderedName } from "./leases.ts";
+import { CHANGES_MAX } from "./store_limits.ts";
+import { ALL_KEYS, boundsOf } from "./selection.ts";
+import { changedSettings } from "./store_settings.ts";
+import type { State } from "./state.ts";
+import { checkPermissions, runTransaction } from "./transaction.ts";
+
+/**
+ * Does a command, once if it is numbered. Everything that it depends on is in the command and the state. Whatever is
+ * wrong becomes an answer that refuses it, and then nothing was changed.
+ */
+export function execute(state: State, index: number, { caller, request, action }: Command): Answer {
+  const hasLease = (lease: number) => lease === 0 || state.leases.get(orderedName(lease)) !== undefined;
+  if (request !== undefined) {
+    const known = refusing(() => state.sessions.answerOf(request, caller, hasLease));
+    if (known !== undefined) return known;
+  }
+  const answer = refusing(() => act(state, index, caller, action));
+  // Refusals too: a client that was refused must not find later that a copy of the request was done.
+  if (request !== undefined) state.sessions.store(request, answer);
+  return answer;
+}
+
+/** What `act` gives, or the refusal that it throws. Anything but a refusal is a fault of this program. */
+export function refusing<T>(act: () => T): T | Extract<Answer, { kind: "refused" }> {
+  try {
+    return act();
+  } catch (error) {
+    if (!(error instanceof CellError) || error.code === "INTERNAL") throw error;
+    return { kind: "refused", code: error.code, message: error.message };
+  }
+}
+
+function act(state: State, index: number, caller: string, action: Action): Answer {
+  switch (action.kind) {
+    case "transaction":
+      return transact(state, caller, action);
+    case "grant_lease": {
+      const lease = newLease({ id: index, ttlMs: action.ttlMs, owner: caller }, state.leases.size);
+      state.leases.set(lease);
+      return { kind: "lease", lease: lease.id, ttlMs: lease.ttlMs };
+    }
+    case "end_leases":
+      return endLeases(state, caller, action.leases);
+    case "open_session":
+      if (action.lease !== 0) new LeaseAccess(state, caller).assert(action.lease);
+      state.sessions.use({ id: index, caller, lease: action.lease, firstOpen: 1, answers: [] });
+      return { kind: "session", session: index };
+    case "set_rule":
+      state.permissions.check(caller, boundsOf({ prefix: action.rule.prefix }), "admin");
+      state.permissions = state.permissions.with(action.rule, caller);
+      return { kind: "done" };
+    case "remove_rule":
+      state.permissions.check(caller, boundsOf({ prefix: action.prefix }), "admin");
+      state.permissions = state.permissions.without(action, caller);
+      return { kind: "done" };
+    case "configure":
+      state.permissions.check(caller, ALL_KEYS, "admin");
+      state.settings = changedSettings(state.settings, action.settings);
+      state.history.trim(state.settings);
+      return { kind: "done" };
+  }
+}
+
+function transact(state: State, caller: string, action: Transaction): Answer {
+  checkPermissions(state.permissions, caller, action);
+  const { keyspace, settings: { bytesMax } } = state;
+  const bytesBefore = keyspace.bytes;
+  const changes = new KeyChanges(keyspace, state.revision + 1);
+  const access = new LeaseAccess(state, caller);
+  try {
+    const answer = runTransaction(keyspace, changes, (lease) => access.assert(lease), action);
+    if (keyspace.bytes > bytesMax && keyspace.bytes > bytesBefore) throw full(bytesMax);
+    commit(state, changes);
+    return { ...answer, revision: state.revision };
+  } catch (error) {
+    changes.undo();
+    throw error;
+  }
+}
+
+/**
+ * Leases end with all their keys, in one revision. Of those that have too many keys for one command, the first ones end:
+ * whoever wants the others to end asks again.
+ */
+function endLeases(state: State, caller: string, leases: readonly number[]): Answer {
+  const there = [...new Set(leases)].filter((lease) => state.leases.get(orderedName(lease)) !== undefined);
+  const access = new LeaseAccess(state, caller);
+  for (const lease of there) access.assert(lease);
+  let count = 0;
+  const ending = there.filter((lease, at) => (count += changesToEnd(lease, state.leases)) <= CHANGES_MAX || at === 0);
+  const keys = ending.flatMap((lease) => state.keyspace.keysOf(lease));
+  const changes = new KeyChanges(state.keyspace, state.revision + 1);
+  for (const key of keys) changes.delete(key);
+  for (const lease of ending) state.leases.delete(orderedName(lease));
+  commit(state, changes);
+  return { kind: "leases_ended", leases: ending, keys: keys.length, revision: state.revision };
+}
+
+function commit(state: State, changes: KeyChanges): void {
+  const list = changes.list();
+  if (list.length === 0) return;
+  state.revision++;
+  state.history.add(list);
+  state.history.trim(state.settings);
+}
+
+function full(bytesMax: number): CellError {
+  return new CellError(
+    "RESOURCE_EXHAUSTED",
+    `the store is full: it holds ${bytesMax} bytes at most. Delete keys, which still works, or raise its limit`,
+  );
+}

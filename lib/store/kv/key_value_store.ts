@@ -1,0 +1,158 @@
+import { CellError } from "../../base/mod.ts";
+import type { Answer, Page } from "./answer.ts";
+import { checkpointOf } from "./checkpoint_writer.ts";
+import type { RangeOptions } from "./command.ts";
+import { COMMAND_VERSION, commandVersionOf, decodeCommand } from "./command_codec.ts";
+import { keyValueOf } from "./key_entry.ts";
+import { execute, refusing } from "./execute_command.ts";
+import type { Change, ChangeBatch } from "./history.ts";
+import { textOf } from "./key.ts";
+import { LeaseAccess } from "./lease_access.ts";
+import { type Lease, type LeasesNow, orderedName } from "./leases.ts";
+import { PastRevisions } from "./past_revisions.ts";
+import type { Rule } from "./permissions.ts";
+import { readPage } from "./read_page.ts";
+import { ALL_KEYS, boundsOf, type Selection } from "./selection.ts";
+import type { Settings } from "./store_settings.ts";
+import { State } from "./state.ts";
+
+/** The command is of a newer version: the member has to stop here, and to be updated. Nothing was done. */
+export interface TooNew {
+  readonly kind: "too_new";
+  readonly version: number;
+}
+
+/** A page, and the revision at which it was read: the next page names it. */
+export interface RangePage extends Page {
+  readonly revision: number;
+}
+
+/** The key-value store of one member. Commands of the log change it, and it answers reads. */
+export class KeyValueStore {
+  readonly #past: PastRevisions;
+
+  constructor(private readonly state: State = new State()) {
+    this.#past = new PastRevisions(state.keyspace, state.history);
+  }
+
+  /** The last entry of the log that was applied. */
+  get index(): number {
+    return this.state.index;
+  }
+
+  get revision(): number {
+    return this.state.revision;
+  }
+
+  /** All keys and values, as `Settings.bytesMax` counts them. */
+  get bytes(): number {
+    return this.state.keyspace.bytes;
+  }
+
+  get settings(): Settings {
+    return this.state.settings;
+  }
+
+  get rules(): readonly Rule[] {
+    return this.state.permissions.rules;
+  }
+
+  /** By id; they change with the store. */
+  get leases(): LeasesNow {
+    return this.state.leases;
+  }
+
+  /** A lease; undefined if it has ended. */
+  lease(id: number): Lease | undefined {
+    return this.state.leases.get(orderedName(id));
+  }
+
+  /** The leases that a caller may use, by id. */
+  leasesFor(caller: string): Lease[] {
+    const access = new LeaseAccess(this.state, caller);
+    return [...this.state.leases.items()].filter((lease) => access.allows(lease));
+  }
+
+  /** Throws NOT_FOUND if there is no such lease, and PERMISSION_DENIED if the caller may not use it. */
+  assertLease(caller: string, id: number): void {
+    new LeaseAccess(this.state, caller).assert(id);
+  }
+
+  /** Throws PERMISSION_DENIED unless the caller may do everything. */
+  assertAdmin(caller: string): void {
+    this.state.permissions.check(caller, ALL_KEYS, "admin");
+  }
+
+  /** The keys that go with a lease, in order. */
+  keysOf(lease: number): string[] {
+    return this.state.keyspace.keysOf(lease).map(textOf);
+  }
+
+  /** Applies the next entry of the log, whatever its bytes are. */
+  apply(index: number, command: Uint8Array): Answer | TooNew {
+    const version = commandVersionOf(command);
+    if (version > COMMAND_VERSION) return { kind: "too_new", version };
+    this.skip(index);
+    const decoded = refusing(() => decodeCommand(command));
+    if ("kind" in decoded) return decoded;
+    const answer = execute(this.state, index, decoded);
+    this.#past.forgetOld();
+    return answer;
+  }
+
+  /** The next entry of the log is not for the state machine. */
+  skip(index: number): void {
+    if (index !== this.state.index + 1) {
+      throw new CellError("INTERNAL", `entry ${index} of the log is applied after entry ${this.state.index}`);
+    }
+    this.state.index = index;
+  }
+
+  /**
+   * Reads keys, at `revision` if it is given: the pages of a range fit together then. Throws OUT_OF_RANGE if the revision
+   * is too old or ahead, and PERMISSION_DENIED.
+   */
+  range(caller: string, selection: Selection, options: RangeOptions & { readonly revision?: number } = {}): RangePage {
+    this.state.permissions.check(caller, boundsOf(selection), "read");
+    const { revision = this.revision } = options;
+    const page = readPage(this.#past.at(revision, this.revision), selection, options);
+    if (page.hasMore && page.items.length > 0 && revision === this.revision) this.#past.keep(revision);
+    return { ...page, revision };
+  }
+
+  /**
+   * The changes of some keys from a revision on, without gaps and each once: a watch asks again from `next` on when the
+   * store's revision has grown. Throws OUT_OF_RANGE if some are no longer kept, and PERMISSION_DENIED.
+   */
+  changes(caller: string, selection: Selection, from: number): ChangeBatch {
+    const bounds = boundsOf(selection);
+    this.state.permissions.check(caller, bounds, "read");
+    const { changes, next } = this.state.history.read(from, this.revision, bounds);
+    return { changes: changes.map(withText), next };
+  }
+
+  /**
+   * Makes this copy of a store the beginning of another one. Revisions, leases and fences go on far ahead, because the old
+   * store may have given more since: no number stands for two things. Leases and sessions stay behind, and the keys of
+   * leases with them, such as locks: their holders come again.
+   */
+  beginAnew(): void {
+    this.state.beginAnew();
+    this.#past.forgetOld();
+  }
+
+  /**
+   * The store as it is now, in pieces of PIECE_BYTES_MAX at most. They may be taken at any time later. Stores that have
+   * applied the same log give the same bytes.
+   */
+  checkpoint(): Generator<Uint8Array, void, void> {
+    return checkpointOf(this.state.hold());
+  }
+}
+
+function withText(change: Change): Change {
+  const key = textOf(change.key);
+  if (key === change.key) return change;
+  const { revision, entry, previous } = change;
+  return { revision, key, entry: entry && keyValueOf(entry), previous: previous && keyValueOf(previous) };
+}

@@ -1,0 +1,66 @@
+import { CellError } from "../../base/mod.ts";
+import type { Entry } from "./key_entry.ts";
+import type { History } from "./history.ts";
+import type { Keyspace } from "./keyspace.ts";
+import { HELD_REVISIONS_MAX } from "./store_limits.ts";
+import { type OrderedItems, OrderedMap } from "./ordered_map.ts";
+
+interface Held {
+  readonly revision: number;
+  readonly entries: OrderedItems<Entry>;
+}
+
+/**
+ * The keys as they were at earlier revisions, for ranges that are read page by page. Any member can give them, also one
+ * that has just started: what is not at hand is made from a later state, by taking back the changes of the history. So
+ * old revisions can be read for as long as their changes are kept.
+ */
+export class PastRevisions {
+  /** The last used at the end. */
+  #held: Held[] = [];
+
+  constructor(private readonly keyspace: Keyspace, private readonly history: History) {}
+
+  /** Keeps the keys of now at hand: more of them will be read. */
+  keep(revision: number): void {
+    if (this.#held.at(-1)?.revision !== revision) this.#use({ revision, entries: this.keyspace.hold() });
+  }
+
+  /** Throws OUT_OF_RANGE if the changes since then are not all kept. `now` is the revision of the store. */
+  at(revision: number, now: number): OrderedItems<Entry> {
+    const oldest = this.history.firstRevision - 1;
+    if (revision < oldest || revision > now) {
+      throw new CellError(
+        "OUT_OF_RANGE",
+        `reading at revision ${revision}: the store is at ${now}, and can be read as it was since ${oldest}`,
+      );
+    }
+    if (revision === now) return this.keyspace.entries;
+    const held = this.#held.find((held) => held.revision === revision) ?? this.#goBack(revision, now);
+    this.#use(held);
+    return held.entries;
+  }
+
+  /** What the history has dropped is not held either: else it would be in memory for longer than its bounds say. */
+  forgetOld(): void {
+    if (this.#held.length === 0) return;
+    this.#held = this.#held.filter(({ revision }) => revision >= this.history.firstRevision - 1);
+  }
+
+  #goBack(revision: number, now: number): Held {
+    const later = this.#held.filter((held) => held.revision > revision);
+    const start = later.sort((a, b) => a.revision - b.revision)[0] ?? { revision: now, entries: this.keyspace.hold() };
+    const entries = new OrderedMap(start.entries);
+    const changes = this.history.since(revision + 1).filter((change) => change.revision <= start.revision);
+    for (const { key, previous } of changes.reverse()) {
+      if (previous === undefined) entries.delete(key);
+      else entries.set(previous);
+    }
+    return { revision, entries: entries.hold() };
+  }
+
+  #use(used: Held): void {
+    const others = this.#held.filter(({ revision }) => revision !== used.revision);
+    this.#held = [...others, used].slice(-HELD_REVISIONS_MAX);
+  }
+}

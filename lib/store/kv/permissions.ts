@@ -1,0 +1,142 @@
+import { CellError } from "../../base/mod.ts";
+import { endOfPrefix, type StoredKey, storedKey, textOf } from "./key.ts";
+import { RULES_MAX } from "./store_limits.ts";
+import { ALL_KEYS, type Bounds } from "./selection.ts";
+
+/** Each may do what those before it may. An admin changes the rules of a prefix and of all prefixes below it. */
+export const ACCESSES = ["none", "read", "write", "admin"] as const;
+export type Access = typeof ACCESSES[number];
+
+/** Stands for every caller that the same prefix has no rule for. */
+export const EVERYBODY = "*";
+
+/** What a caller may do with the keys that begin with a prefix. */
+export interface Rule {
+  readonly prefix: string;
+  /** The name of a service or node, or `EVERYBODY`. */
+  readonly caller: string;
+  readonly access: Access;
+}
+
+/**
+ * Who may do what. Everybody may do everything until there is a rule; from then on, the longest prefix that has a rule
+ * for the caller or for everybody decides, and where none has, nothing is allowed. Never changed: `with` gives new ones.
+ */
+export class Permissions {
+  readonly #byPrefix = new Map<StoredKey, Map<string, Access>>();
+  /** Of the prefixes, the longest first. */
+  readonly #lengths: readonly number[];
+
+  /** `rules` have one for each prefix and caller. */
+  constructor(readonly rules: readonly Rule[] = []) {
+    for (const { prefix, caller, access } of rules) {
+      const key = storedKey(prefix);
+      const callers = this.#byPrefix.get(key) ?? new Map<string, Access>();
+      this.#byPrefix.set(key, callers.set(caller, access));
+    }
+    this.#lengths = [...new Set([...this.#byPrefix.keys()].map(({ length }) => length))].sort((a, b) => b - a);
+  }
+
+  /**
+   * With a rule added, or changed. Throws if there are too many, or if `changer` would lock out itself: whoever is an
+   * admin of all keys stays one. An admin of some keys locks out no admin of all keys.
+   */
+  with(rule: Rule, changer: string): Permissions {
+    return this.#changed(inOrder([...this.#others(rule), rule]), rule, changer);
+  }
+
+  /** Without the rule of a prefix and caller. Throws as `with` does. */
+  without(rule: Pick<Rule, "prefix" | "caller">, changer: string): Permissions {
+    return this.#changed(this.#others(rule), rule, changer);
+  }
+
+  /** Whether the caller may do everything. */
+  isAdmin(caller: string): boolean {
+    return this.rules.length === 0 || caller === "" || this.#deniedIn(caller, ALL_KEYS, "admin") === undefined;
+  }
+
+  /** Throws PERMISSION_DENIED unless the caller may do this with all keys in the bounds. */
+  check(caller: string, bounds: Bounds, needed: Access): void {
+    if (this.rules.length === 0 || caller === "") return;
+    const denied = this.#deniedIn(caller, bounds, needed);
+    if (denied === undefined) return;
+    const where = denied === "" ? "all keys" : `keys that begin with "${textOf(denied)}"`;
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `${caller} needs the right "${needed}" for ${where}: an admin can give it`,
+    );
+  }
+
+  #others({ prefix, caller }: Pick<Rule, "prefix" | "caller">): Rule[] {
+    return this.rules.filter((other) => other.prefix !== prefix || other.caller !== caller);
+  }
+
+  #changed(rules: Rule[], { prefix, caller }: Pick<Rule, "prefix" | "caller">, changer: string): Permissions {
+    if (rules.length > RULES_MAX) {
+      throw new CellError(
+        "RESOURCE_EXHAUSTED",
+        `there are ${RULES_MAX} rules already: remove some, or use longer ones`,
+      );
+    }
+    const next = new Permissions(rules);
+    const lost = this.#adminsFor(changer).find((admin) => !next.isAdmin(admin));
+    if (lost === undefined) return next;
+    const denied = textOf(next.#deniedIn(lost, ALL_KEYS, "admin")!);
+    const wayOut = lost === caller && denied === prefix
+      ? "another admin of all keys can do that, or first remove all other rules"
+      : `first set_rule prefix=${denied} caller=${lost} access=admin`;
+    throw new CellError("FAILED_PRECONDITION", `with this change ${lost} could no longer change all rules: ${wayOut}`);
+  }
+
+  /** Those who have to stay admins of all keys when somebody changes the rules. */
+  #adminsFor(changer: string): string[] {
+    if (this.isAdmin(changer)) return [changer];
+    const named = this.rules.filter(({ prefix, access }) => prefix === "" && access === "admin");
+    return named.map(({ caller }) => caller).filter((caller) => this.isAdmin(caller));
+  }
+
+  /** The prefix at which a right is missing, if any. */
+  #deniedIn(caller: string, bounds: Bounds, needed: Access): StoredKey | undefined {
+    const isEnough = (access: Access) => ACCESSES.indexOf(access) >= ACCESSES.indexOf(needed);
+    const length = this.#lengths.find((length) => this.#decides(caller, bounds.from.slice(0, length), bounds));
+    const prefix = bounds.from.slice(0, length ?? 0);
+    if (!isEnough(this.#accessOf(caller, prefix) ?? "none")) return prefix;
+    if (isOneKey(bounds)) return undefined;
+    for (const inner of this.#byPrefix.keys()) {
+      if (overlaps(inner, bounds) && !covers(inner, bounds) && !isEnough(this.#accessOf(caller, inner) ?? needed)) {
+        return inner;
+      }
+    }
+    return undefined;
+  }
+
+  #decides(caller: string, prefix: StoredKey, bounds: Bounds): boolean {
+    return this.#accessOf(caller, prefix) !== undefined && covers(prefix, bounds);
+  }
+
+  #accessOf(caller: string, prefix: StoredKey): Access | undefined {
+    const callers = this.#byPrefix.get(prefix);
+    return callers?.get(caller) ?? callers?.get(EVERYBODY);
+  }
+}
+
+/** By prefix and caller: the order in which rules were made does not matter to anybody. */
+function inOrder(rules: readonly Rule[]): Rule[] {
+  const nameOf = ({ prefix, caller }: Rule) => `${storedKey(prefix)}\0${caller}`;
+  return rules.toSorted((a, b) => nameOf(a) < nameOf(b) ? -1 : 1);
+}
+
+function isOneKey({ from, end }: Bounds): boolean {
+  return end !== undefined && end.length === from.length + 1 && end.startsWith(from) && end.endsWith("\0");
+}
+
+/** Whether all keys in the bounds begin with a prefix. */
+function covers(prefix: StoredKey, { from, end }: Bounds): boolean {
+  const prefixEnd = endOfPrefix(prefix);
+  return from.startsWith(prefix) && (prefixEnd === undefined || (end !== undefined && end <= prefixEnd));
+}
+
+function overlaps(prefix: StoredKey, { from, end }: Bounds): boolean {
+  const prefixEnd = endOfPrefix(prefix);
+  return (end === undefined || prefix < end) && (prefixEnd === undefined || prefixEnd > from);
+}

@@ -1,0 +1,42 @@
+import { type Bounds, GIB, MIB, validOptions } from "../../base/mod.ts";
+
+/**
+ * Limits that an operator may change. They are part of the state, changed by a command: all members have to refuse the
+ * same commands.
+ */
+export interface Settings {
+  /**
+   * All keys and values together, with `ENTRY_OVERHEAD_BYTES` for each key. Beyond it, what would add to them is
+   * refused. Each member holds them in memory.
+   * @default 512 MiB
+   */
+  readonly bytesMax: number;
+  /**
+   * Changes that are kept for watches and for reads at old revisions. More let a watch stay away longer, and are part
+   * of every checkpoint.
+   * @default 100000
+   */
+  readonly historyChangesMax: number;
+  /**
+   * The size of the kept changes, with the values before them. The last revision is kept whatever its size.
+   * @default 64 MiB
+   */
+  readonly historyBytesMax: number;
+}
+
+export const DEFAULT_SETTINGS: Settings = {
+  bytesMax: 512 * MIB,
+  historyChangesMax: 100_000,
+  historyBytesMax: 64 * MIB,
+};
+
+const BOUNDS: Bounds<Settings> = {
+  bytesMax: [0, 1024 * GIB],
+  historyChangesMax: [0, 100_000_000],
+  historyBytesMax: [0, 1024 * GIB],
+};
+
+/** The settings with some changed. Throws INVALID_ARGUMENT naming the one that is out of bounds. */
+export function changedSettings(settings: Settings, changes: Partial<Settings>): Settings {
+  return validOptions("store", settings, changes, BOUNDS);
+}

@@ -1,0 +1,322 @@
+import { MS, toCellError } from "../../base/mod.ts";
+import { encodeCommand, type KeyValueStore } from "../kv/mod.ts";
+import {
+  type Change,
+  type Entry,
+  foundingState,
+  type Message,
+  type Output,
+  Raft,
+  type RaftStatus,
+  type SnapshotPiece,
+  type SnapshotWish,
+  type Write,
+} from "../../raft/mod.ts";
+import { MemberStore } from "../storage/mod.ts";
+import { AppliedStore } from "./applied_store.ts";
+import { CheckpointSaver } from "./checkpoint_saver.ts";
+import { LeaseKeeper } from "./lease_keeper.ts";
+import type { ReplicaOptions } from "./replica_options.ts";
+import { copyStore, loadStore, restoreStore } from "./saved_store.ts";
+import { SharedReads } from "./shared_reads.ts";
+import { STORE_TAG, tagCommand } from "./tagged_command.ts";
+
+/** The event loop has a turn after so long, however many entries are to be applied. */
+const TURN_MS_MAX = 5 * MS;
+/**
+ * The driver of one member: the consensus core, its disk and its key-value store. What comes in one turn of the event
+ * loop is acted on together, in the next.
+ */
+export class Replica {
+  readonly #saver: CheckpointSaver;
+  readonly #leases = new LeaseKeeper();
+  readonly #reads: SharedReads;
+  readonly #applied: AppliedStore;
+  /** The end of the log at the start: clients wait until it is applied again. */
+  readonly #firstSaveIndex: number;
+  /** Writes are reported in their order, each after what it brings is loaded. */
+  #reported: Promise<void> = Promise.resolve();
+  #isAwake = false;
+  #turnEndsAtMs = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #timerAtMs = Infinity;
+  #hasEnded = false;
+
+  private constructor(
+    private readonly options: ReplicaOptions,
+    private readonly files: MemberStore,
+    private readonly raft: Raft,
+    store: KeyValueStore,
+  ) {
+    this.#reads = new SharedReads((id) => raft.read(id));
+    this.#saver = new CheckpointSaver(files, performance.now(), options.log);
+    this.#applied = new AppliedStore(store, this.#saver, options.observer);
+    this.#firstSaveIndex = raft.status().lastIndex;
+    this.wake();
+  }
+
+  /** Opens the member's disk and loads its store. Throws DATA_LOSS if they are damaged; then nothing has changed. */
+  static async open(options: ReplicaOptions): Promise<Replica> {
+    const { member, disk, founding, log } = options;
+    const isEmpty = founding === undefined || founding.restored !== undefined;
+    const { store: files, stored, notice } = await MemberStore.open(
+      disk,
+      isEmpty ? {} : { founding: foundingState([member]) },
+    );
+    try {
+      if (notice !== undefined) log(notice);
+      const begun = founding?.restored === undefined ? stored : await restoreStore(files, member, founding.restored);
+      const store = await loadStore(files);
+      return new Replica(options, files, new Raft(member, begun, {}, Math.random, performance.now()), store);
+    } catch (error) {
+      await files.close();
+      throw error;
+    }
+  }
+
+  /** The keys and values as this member has them now; another object after it was sent a snapshot. */
+  get store(): KeyValueStore {
+    return this.#applied.store;
+  }
+
+  /**
+   * A copy of the store with the rest of the log, decided or not: all that this member can save when too few are left to
+   * decide anything. Clients whose writes were not answered may find them done.
+   */
+  wholeStore(): Promise<KeyValueStore> {
+    return copyStore(this.store, this.raft.entriesAfter(this.store.index));
+  }
+
+  get isLeader(): boolean {
+    return this.raft.isLeader && !this.#hasEnded;
+  }
+
+  /** Undefined while there is none, or none is known. */
+  get leaderId(): string | undefined {
+    return this.#hasEnded ? undefined : this.raft.leaderId;
+  }
+
+  get term(): number {
+    return this.raft.term;
+  }
+
+  status(): RaftStatus {
+    return this.raft.status();
+  }
+
+  /** False while the disk is nearly full. */
+  get hasRoom(): boolean {
+    return this.files.hasRoom;
+  }
+
+  /** Throws RESOURCE_EXHAUSTED while the disk is nearly full: a leader refuses clients' writes then. */
+  assertRoom(): void {
+    this.files.assertRoom();
+  }
+
+  receive(messages: readonly Message[]): void {
+    this.#guard(() => {
+      const now = performance.now();
+      for (const message of messages) this.raft.step(message, now);
+    });
+    this.wake();
+  }
+
+  /** Takes a tagged command into the log, if this member leads and has room for it. Tells whether it was taken. */
+  propose(data: Uint8Array): boolean {
+    if (!this.isLeader) return false;
+    try {
+      this.raft.propose([data]);
+    } catch {
+      // Leadership is being handed over, or too much waits to be committed.
+      return false;
+    }
+    this.wake();
+    return true;
+  }
+
+  /**
+   * Resolves to true when `store` has every write that was acknowledged anywhere before now; to false if that has to be
+   * asked again, since there is no leader or another one.
+   */
+  read(): Promise<boolean> {
+    if (this.#hasEnded) return Promise.resolve(false);
+    this.wake();
+    return this.#reads.add();
+  }
+
+  /** Those that wait have to ask again. */
+  endReads(): void {
+    this.#reads.endAll();
+  }
+
+  /**
+   * Gives leases their full time again, in milliseconds; 0 for one that has ended. Undefined unless this member leads.
+   */
+  async keepAlive(leases: readonly number[]): Promise<number[] | undefined> {
+    const { term, isLeader } = this;
+    if (!isLeader) return undefined;
+    // They must not end while the read is under way.
+    this.#renew(leases);
+    // The read proves that no other leader was counting their time already. After it, the store has all leases: a leader that
+    // has just been elected may still have to apply the log.
+    if (!await this.read() || !this.isLeader || this.term !== term) return undefined;
+    return this.#renew(leases);
+  }
+
+  /** How long a lease lives if nobody keeps it alive; undefined unless this member leads. */
+  remainingMs(lease: number): number | undefined {
+    return this.#leases.remainingMs(lease, performance.now());
+  }
+
+  /** See `Raft.changeMembers`. */
+  changeMembers(changes: readonly Change[]): void {
+    this.raft.changeMembers(changes);
+    this.wake();
+  }
+
+  /** See `Raft.transferLeadership`. */
+  transferLeadership(to: string): void {
+    this.raft.transferLeadership(to, performance.now());
+    this.wake();
+  }
+
+  /** Acts on what has come, in the next turn of the event loop. */
+  wake(): void {
+    if (this.#isAwake || this.#hasEnded) return;
+    this.#isAwake = true;
+    setImmediate(this.#turn);
+  }
+
+  /** Ends what it does, and gives the disk back. */
+  async close(): Promise<void> {
+    this.#stop();
+    await this.#reported;
+    await this.files.close();
+  }
+
+  readonly #turn = (): void => {
+    this.#isAwake = false;
+    this.#reads.onTurn();
+    if (this.#hasEnded) return;
+    this.#guard(() => {
+      const now = performance.now();
+      this.#turnEndsAtMs = now + TURN_MS_MAX;
+      if (now >= this.raft.nextAtMs) this.raft.tick(now);
+      for (let output; (output = this.raft.take(performance.now())) !== undefined;) this.#act(output);
+      this.#endLeases(now);
+      if (this.store.index >= this.#firstSaveIndex && this.#saver.isDue(this.store, now)) void this.#save();
+      this.options.observer.onTurn(now);
+      this.#arm();
+    });
+  };
+
+  #act({ write, messages, committed, reads, refusedReads, wishes }: Output): void {
+    if (messages.length > 0) this.options.observer.send(messages);
+    if (write !== undefined) this.#reported = this.#write(write, this.files.write(write), this.#reported);
+    if (committed.length > 0) this.#apply(committed, 0);
+    for (const id of reads) this.#reads.end(id, true);
+    for (const id of refusedReads) this.#reads.end(id, false);
+    for (const wish of wishes) void this.#sendPiece(wish);
+  }
+
+  async #write({ sequence, chunks }: Write, isStored: Promise<void>, before: Promise<void>): Promise<void> {
+    try {
+      await isStored;
+      await before;
+      const last = chunks.find(({ isLast }) => isLast);
+      if (last !== undefined) {
+        this.#applied.store = await loadStore(this.files);
+        this.options.observer.onSnapshot(last.snapshot.term);
+      }
+      if (this.#hasEnded) return;
+      this.raft.onDurable(sequence, performance.now());
+      this.wake();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** Applies entries from `start` on, and the rest in later turns if they are many. */
+  #apply(entries: readonly Entry[], start: number): void {
+    const next = this.#applied.apply(entries, start, this.#turnEndsAtMs);
+    if (next === entries.length) this.raft.onApplied(entries.at(-1)!.index);
+    else setImmediate(() => this.#guard(() => this.#applyLater(entries, next)));
+  }
+
+  #applyLater(entries: readonly Entry[], start: number): void {
+    if (this.#hasEnded) return;
+    this.#turnEndsAtMs = performance.now() + TURN_MS_MAX;
+    this.#apply(entries, start);
+    this.wake();
+  }
+
+  #renew(leases: readonly number[]): number[] {
+    const now = performance.now();
+    return leases.map((lease) => this.#leases.keepAlive(lease, now) ?? 0);
+  }
+
+  /** The leader ends the leases whose time is over. */
+  #endLeases(now: number): void {
+    const leases = this.#leases.follow(this.isLeader ? this.term : undefined, this.store, now);
+    if (leases.length === 0) return;
+    this.propose(tagCommand(STORE_TAG, encodeCommand({ caller: "", action: { kind: "end_leases", leases } })));
+  }
+
+  async #save(): Promise<void> {
+    const index = await this.#saver.save(this.store);
+    if (index === undefined || this.#hasEnded) return;
+    this.raft.onSaved(index, performance.now());
+    this.wake();
+  }
+
+  /** A member needs a piece of a checkpoint: of the last one if that will do, else of a new one. */
+  async #sendPiece(wish: SnapshotWish): Promise<void> {
+    let piece: SnapshotPiece | undefined;
+    try {
+      piece = await this.files.readPiece(wish);
+      if (piece === undefined && wish.id === undefined) {
+        await this.#save();
+        piece = await this.files.readPiece(wish);
+      }
+    } catch (error) {
+      this.options.log(`warn: sending the store to ${wish.for}: ${toCellError(error).message}`);
+    }
+    if (this.#hasEnded) return;
+    this.raft.onSnapshotPiece(wish.for, piece, performance.now());
+    this.wake();
+  }
+
+  /** One timer for everything. It is not moved back when there is more time: then it finds nothing to do. */
+  #arm(): void {
+    const nextAtMs = Math.min(this.raft.nextAtMs, this.#leases.nextAtMs);
+    if (nextAtMs >= this.#timerAtMs) return;
+    clearTimeout(this.#timer);
+    this.#timerAtMs = nextAtMs;
+    this.#timer = setTimeout(() => {
+      this.#timerAtMs = Infinity;
+      this.wake();
+    }, Math.max(0, Math.ceil(nextAtMs - performance.now())));
+  }
+
+  #guard(act: () => void): void {
+    try {
+      act();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #fail(error: unknown): void {
+    if (this.#hasEnded) return;
+    this.raft.onWriteFailed();
+    this.#stop();
+    this.options.observer.onFailure(toCellError(error, "INTERNAL"));
+  }
+
+  #stop(): void {
+    this.#hasEnded = true;
+    clearTimeout(this.#timer);
+    this.#reads.endAll();
+  }
+}

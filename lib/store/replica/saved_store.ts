@@ -1,0 +1,73 @@
+import { CellError } from "../../base/mod.ts";
+import { CheckpointLoader, KeyValueStore } from "../kv/mod.ts";
+import {
+  configurationOf,
+  decodeConfiguration,
+  type Entry,
+  type MemberId,
+  membersOf,
+  type Position,
+  type StoredState,
+} from "../../raft/mod.ts";
+import { FolderDisk, MemberStore } from "../storage/mod.ts";
+import { applyLog } from "./applied_store.ts";
+import { paced } from "./checkpoint_saver.ts";
+
+/** The store as it was saved last. */
+export async function loadStore(files: MemberStore): Promise<KeyValueStore> {
+  if (files.checkpointIndex === 0) return new KeyValueStore();
+  const loader = new CheckpointLoader();
+  for await (const piece of files.readCheckpoint()) loader.add(piece);
+  return loader.finish();
+}
+
+/** A copy of the store as it is now, with the entries that follow it in the log. */
+export async function copyStore(store: KeyValueStore, entries: readonly Entry[]): Promise<KeyValueStore> {
+  const loader = new CheckpointLoader();
+  for await (const piece of paced(store.checkpoint())) loader.add(piece);
+  const copy = loader.finish();
+  applyLog(copy, entries);
+  return copy;
+}
+
+/** Begins the log of a new group with a copy of another store. */
+export async function restoreStore(files: MemberStore, member: string, store: KeyValueStore): Promise<StoredState> {
+  store.beginAnew();
+  const { index } = store;
+  const base = { index, term: 1, configuration: configurationOf([member]) };
+  const ballot = { term: 1, votedFor: undefined };
+  await files.saveCheckpoint(index, paced(store.checkpoint()));
+  await files.write({ sequence: 0, ballot, chunks: [], base, entries: [] });
+  return { ballot, base, entries: [], appliedIndex: index, partialSnapshot: undefined };
+}
+
+/** All that a member had on its disk. */
+export interface WholeStore {
+  /** With the entries of its log that may not have been decided. */
+  readonly store: KeyValueStore;
+  readonly members: readonly MemberId[];
+  /** The end of its log. */
+  readonly last: Position;
+}
+
+/**
+ * Reads the folder of a member that takes part in nothing any more. Throws FAILED_PRECONDITION while another process reads it,
+ * DATA_LOSS if it is damaged.
+ */
+export async function readWholeStore(folder: string): Promise<WholeStore> {
+  const disk = FolderDisk.open(folder);
+  if (!(await disk.list()).some((name) => name.endsWith(".log"))) {
+    await disk.close();
+    throw new CellError("FAILED_PRECONDITION", `reading ${folder}: another process has removed it`);
+  }
+  const { store: files, stored: { base, entries } } = await MemberStore.open(disk, {});
+  try {
+    const store = await loadStore(files);
+    applyLog(store, entries);
+    const change = entries.findLast(({ kind }) => kind === "configuration");
+    const configuration = change === undefined ? base.configuration : decodeConfiguration(change.data);
+    return { store, members: membersOf(configuration), last: entries.at(-1) ?? base };
+  } finally {
+    await files.close();
+  }
+}

@@ -1,0 +1,137 @@
+import { closeSync, existsSync, mkdirSync, openSync } from "node:fs";
+import { constants, type FileHandle, open, readdir, rm, statfs } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { closeToOthers, syncPath, tryLockExclusive } from "../../host/sys/mod.ts";
+import type { Disk, DiskFile } from "./disk.ts";
+import { refusedByDisk } from "./disk_errors.ts";
+
+const FOLDER_MODE = 0o700;
+const FILE_MODE = 0o600;
+/** The process that works with a folder holds this one. */
+export const LOCK_FILE = "lock";
+
+/** A folder of this machine. Everything after `open` runs in the runtime's threads: the event loop never waits. */
+export class FolderDisk implements Disk {
+  #isClosed = false;
+
+  private constructor(readonly path: string, private readonly lockFd: number) {}
+
+  /**
+   * Makes the folder if there is none. Throws FAILED_PRECONDITION while another process has it, and what `refusedByDisk` makes of
+   * other errors.
+   */
+  static open(path: string): FolderDisk {
+    const fd = openLock(path);
+    if (tryLockExclusive(fd)) return new FolderDisk(path, fd);
+    closeSync(fd);
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `opening ${path}: another process works with it. Stop that one, or give this member a folder of its own.`,
+    );
+  }
+
+  list(): Promise<string[]> {
+    return readdir(this.path);
+  }
+
+  async open(name: string): Promise<DiskFile> {
+    const path = join(this.path, name);
+    return new FolderFile(path, await open(path, constants.O_RDWR | constants.O_CREAT, FILE_MODE));
+  }
+
+  async read(name: string, offset: number, bytesMax: number): Promise<Uint8Array> {
+    const file = await open(join(this.path, name), "r");
+    try {
+      const { size } = await file.stat();
+      const bytes = new Uint8Array(Math.max(0, Math.min(bytesMax, size - offset)));
+      for (let done = 0; done < bytes.length;) {
+        const { bytesRead } = await file.read(bytes, done, bytes.length - done, offset + done);
+        if (bytesRead === 0) return bytes.subarray(0, done);
+        done += bytesRead;
+      }
+      return bytes;
+    } finally {
+      await file.close();
+    }
+  }
+
+  remove(name: string): Promise<void> {
+    return rm(join(this.path, name), { force: true });
+  }
+
+  async syncFolder(): Promise<void> {
+    const folder = await open(this.path, "r");
+    try {
+      await folder.sync();
+    } finally {
+      await folder.close();
+    }
+  }
+
+  async freeBytes(): Promise<number> {
+    const { bavail, bsize } = await statfs(this.path);
+    return bavail * bsize;
+  }
+
+  async close(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    closeSync(this.lockFd);
+  }
+}
+
+function openLock(path: string): number {
+  try {
+    makeFolder(path);
+    closeToOthers(path);
+    return openSync(join(path, LOCK_FILE), "a", FILE_MODE);
+  } catch (error) {
+    throw refusedByDisk(`opening ${path}`, error);
+  }
+}
+
+/** Also after a crash, the names of the folder and of those that it is in are there. */
+function makeFolder(path: string): void {
+  const parent = dirname(path);
+  if (!existsSync(parent)) makeFolder(parent);
+  mkdirSync(path, { recursive: true, mode: FOLDER_MODE });
+  syncPath(parent);
+}
+
+class FolderFile implements DiskFile {
+  /** The same file: what is written through it is synced at once. */
+  #synced: FileHandle | undefined;
+
+  constructor(private readonly path: string, private readonly file: FileHandle) {}
+
+  write(bytes: Uint8Array, offset: number): Promise<void> {
+    return writeAll(this.file, bytes, offset);
+  }
+
+  /** One way to a thread and back instead of two. */
+  async writeSynced(bytes: Uint8Array, offset: number): Promise<void> {
+    this.#synced ??= await open(this.path, constants.O_WRONLY | constants.O_DSYNC);
+    await writeAll(this.#synced, bytes, offset);
+  }
+
+  truncate(length: number): Promise<void> {
+    return this.file.truncate(length);
+  }
+
+  /** Its length too, if that has changed. */
+  sync(): Promise<void> {
+    return this.file.datasync();
+  }
+
+  async close(): Promise<void> {
+    await this.#synced?.close();
+    await this.file.close();
+  }
+}
+
+async function writeAll(file: FileHandle, bytes: Uint8Array, offset: number): Promise<void> {
+  for (let done = 0; done < bytes.length;) {
+    done += (await file.write(bytes, done, bytes.length - done, offset + done)).bytesWritten;
+  }
+}

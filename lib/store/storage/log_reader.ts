@@ -1,0 +1,131 @@
+import { CellError } from "../../base/mod.ts";
+import type { Base, Entry } from "../../raft/mod.ts";
+import { checkpointFile, isCheckpointFile } from "./checkpoint.ts";
+import { Contents } from "./contents.ts";
+import type { Disk } from "./disk.ts";
+import { damaged } from "./disk_errors.ts";
+import { CheckedFrameReader, FRAME_HEADER_BYTES } from "./checked_frame.ts";
+import { isMark, type LogFile, logFileName, logFileNumber, pageEnd } from "./log_files.ts";
+import { type LogRecord, readRecords } from "./log_record.ts";
+
+/** Reads the log files of a folder, the oldest first, and puts together what they say. */
+export class LogReader {
+  readonly contents = new Contents();
+  /** Everything after the base. */
+  readonly entries: Entry[] = [];
+  readonly files: LogFile[] = [];
+  /** The last group of the last file: perhaps it was never synced. */
+  lastGroup: Uint8Array = new Uint8Array();
+  /** Says that a write was cut short, for the log of the program; undefined if none was. */
+  notice: string | undefined;
+
+  private constructor(private readonly disk: Disk) {}
+
+  /** Throws DATA_LOSS if something is damaged that was surely there once. */
+  static async read(disk: Disk): Promise<LogReader> {
+    const reader = new LogReader(disk);
+    const names = await disk.list();
+    const numbers = unbroken(names.map(logFileNumber).filter((number) => number !== undefined));
+    for (const number of numbers) {
+      reader.#addFile(number, await disk.read(logFileName(number), 0, Infinity), number === numbers.at(-1));
+    }
+    if (reader.files.length === 0 && names.some(isCheckpointFile)) {
+      throw damaged(disk.path, "there is a state machine, and the log that belongs to it is missing");
+    }
+    const { checkpoint, partialSnapshot } = reader.contents;
+    for (const id of [checkpoint?.id, partialSnapshot?.id]) {
+      if (id !== undefined && !names.includes(checkpointFile(id))) {
+        throw damaged(`${disk.path}/${checkpointFile(id)}`, "the file is missing");
+      }
+    }
+    return reader;
+  }
+
+  #addFile(number: number, bytes: Uint8Array, isLast: boolean): void {
+    const frames = new CheckedFrameReader(bytes);
+    if (frames.foreignVersion !== undefined) throw this.#foreign(number, frames.foreignVersion);
+    const file = { number, bytes: 0, lastIndex: 0 };
+    for (let payload; (payload = frames.payloadAt(file.bytes)) !== undefined;) {
+      const records = [...readRecords(payload)];
+      if (isMark(records[0], number)) break;
+      if (file.bytes === 0) this.#checkPrevious(records[0]);
+      for (const record of records) this.#add(record, file);
+      const end = file.bytes + FRAME_HEADER_BYTES + payload.length;
+      this.lastGroup = bytes.subarray(file.bytes, end);
+      file.bytes = end;
+    }
+    this.#checkRest(frames, file);
+    const isUnfinished = file.bytes === 0;
+    if (isUnfinished && (!isLast || (number > 1 && this.files.length === 0))) throw this.#damagedAt(file);
+    if (isUnfinished) return;
+    this.files.push(file);
+    const isCut = bytes.subarray(file.bytes, pageEnd(file.bytes)).some((byte) => byte !== 0);
+    if (isLast && isCut) {
+      this.notice = `a crash has cut the last write to ${this.#pathOf(number)} short, at byte ${file.bytes}. ` +
+        "It was never reported as done, and is cut off.";
+    }
+  }
+
+  #add(record: LogRecord, file: LogFile): void {
+    this.contents.add(record);
+    if (record.kind === "entry") {
+      file.lastIndex = Math.max(file.lastIndex, record.entry.index);
+      this.#put(record.entry);
+    } else if (record.kind === "base") this.#forgetUpTo(record.base);
+    else if (record.kind === "installed") this.entries.length = 0;
+  }
+
+  #put(entry: Entry): void {
+    const { entries } = this;
+    const position = entry.index - (entries[0]?.index ?? entry.index);
+    if (position < entries.length) entries.length = Math.max(0, position);
+    entries.push(entry);
+  }
+
+  #forgetUpTo({ index }: Base): void {
+    const first = this.entries[0]?.index ?? Infinity;
+    if (first <= index) this.entries.splice(0, index - first + 1);
+  }
+
+  /** A file says how long the one before it was when it was done. */
+  #checkPrevious(first: LogRecord | undefined): void {
+    const previous = this.files.at(-1);
+    if (previous === undefined || first?.kind !== "synced") return;
+    if (first.bytes !== previous.bytes) throw this.#damagedAt(previous);
+  }
+
+  /**
+   * Only the last group can be cut short by a crash: each was synced before the next was written. So anything whole
+   * behind the end proves that the disk has lost what was there.
+   */
+  #checkRest(frames: CheckedFrameReader, file: LogFile): void {
+    for (const payload of frames.payloadsFrom(file.bytes)) {
+      const [first] = readRecords(payload);
+      if (!isMark(first, file.number) || first.bytes > file.bytes) throw this.#damagedAt(file);
+    }
+  }
+
+  #damagedAt({ number, bytes }: LogFile): CellError {
+    const last = this.entries.at(-1)?.index ?? this.contents.base.index;
+    return damaged(this.#pathOf(number), `the log is damaged at byte ${bytes}, after entry ${last}`);
+  }
+
+  #foreign(number: number, version: string): CellError {
+    const found = `it has version ${version}, and this program knows version 1`;
+    return new CellError("FAILED_PRECONDITION", `reading ${this.#pathOf(number)}: ${found}. Use a newer one.`);
+  }
+
+  #pathOf(number: number): string {
+    return `${this.disk.path}/${logFileName(number)}`;
+  }
+}
+
+/**
+ * The numbers from the last gap on, in order. Old files are removed without a sync of the folder, so a crash may bring
+ * back some of them.
+ */
+function unbroken(numbers: number[]): number[] {
+  numbers.sort((a, b) => a - b);
+  const gap = numbers.findLastIndex((number, at) => at > 0 && number !== numbers[at - 1]! + 1);
+  return numbers.slice(Math.max(0, gap));
+}

@@ -1,0 +1,290 @@
+import { errorCode, MIB } from "../../base/mod.ts";
+import {
+  type MemberId,
+  NOTHING_STORED,
+  type SnapshotChunk,
+  type SnapshotPiece,
+  type SnapshotWish,
+  type StoredState,
+  type Write,
+} from "../../raft/mod.ts";
+import {
+  type Checkpoint,
+  checkpointFile,
+  checkpointFrames,
+  isCheckpointFile,
+  readCheckpoint,
+  readPiece,
+  writePiece,
+} from "./checkpoint.ts";
+import type { Contents } from "./contents.ts";
+import type { Disk, DiskFile } from "./disk.ts";
+import { refusedByDisk } from "./disk_errors.ts";
+import { FreeSpace } from "./free_space.ts";
+import { LogFiles } from "./log_files.ts";
+import { LogReader } from "./log_reader.ts";
+import { type LogRecord, sizeOfRecord } from "./log_record.ts";
+
+/** A checkpoint is synced each time after so many bytes: one sync of 300 MB holds up those of the log for 0.4 s. */
+const UNSYNCED_BYTES_MAX = 4 * MIB;
+
+/** How a store begins. */
+export interface StoreOptions {
+  /**
+   * What a new store holds. One that exists keeps what it has.
+   * @default NOTHING_STORED
+   */
+  readonly founding?: StoredState;
+  /**
+   * The log is kept in files of this length. They are removed as a whole, so smaller ones free the disk sooner, and
+   * larger ones are fewer.
+   * @default 16777216
+   */
+  readonly fileBytes?: number;
+}
+
+/** Something on its way to the disk. */
+interface Item {
+  readonly record?: LogRecord;
+  /** Has to be in its file before the record is written. */
+  readonly chunk?: SnapshotChunk;
+  /** Waits for everything up to here. */
+  readonly done?: PromiseWithResolvers<void>;
+}
+
+/** A store and what it held when it was opened. */
+export interface OpenedStore {
+  readonly store: MemberStore;
+  /** For the core. */
+  readonly stored: StoredState;
+  /** For the log of the program: something that a crash has left and that was put right. */
+  readonly notice: string | undefined;
+}
+
+/** The disk of one member: its log, and the checkpoints of its state machine. */
+export class MemberStore {
+  #queue: Item[] = [];
+  #work: Promise<void> | undefined;
+  #failure: Error | undefined;
+  /** Files that are being written or read. */
+  readonly #busyFiles = new Set<string>();
+  /** By member: the checkpoint that it is being sent. */
+  readonly #sent = new Map<MemberId, Checkpoint>();
+  readonly #space: FreeSpace;
+
+  private constructor(
+    private readonly disk: Disk,
+    private readonly log: LogFiles,
+    private readonly contents: Contents,
+  ) {
+    this.#space = new FreeSpace(disk);
+  }
+
+  /** Takes `disk` over. Throws DATA_LOSS if something is damaged that was surely there once; then nothing has changed. */
+  static async open(
+    disk: Disk,
+    { founding = NOTHING_STORED, fileBytes = 16 * MIB }: StoreOptions,
+  ): Promise<OpenedStore> {
+    let store: MemberStore | undefined;
+    try {
+      const { contents, files, entries, lastGroup, notice } = await LogReader.read(disk);
+      const isNew = files.length === 0;
+      store = new MemberStore(disk, new LogFiles(disk, files, fileBytes), contents);
+      await store.log.resume(lastGroup);
+      if (isNew) await store.write({ ...founding, sequence: 0, chunks: [] });
+      await store.#removeUnneeded();
+      await store.#space.look();
+      const { ballot, base, partialSnapshot } = contents;
+      const stored = { ballot, base, entries, appliedIndex: store.checkpointIndex, partialSnapshot };
+      return { store, stored: isNew ? founding : stored, notice };
+    } catch (error) {
+      await (store ?? disk).close();
+      throw refusedByDisk(`opening ${disk.path}`, error);
+    }
+  }
+
+  /** The last entry that the newest checkpoint has applied; 0 if there is none. */
+  get checkpointIndex(): number {
+    return this.contents.checkpoint?.index ?? 0;
+  }
+
+  /**
+   * The state machine as it was saved last, or came from another member. Nothing if there is none. Throws DATA_LOSS if it
+   * is damaged.
+   */
+  async *readCheckpoint(): AsyncGenerator<Uint8Array> {
+    const { checkpoint } = this.contents;
+    if (checkpoint === undefined) return;
+    const name = checkpointFile(checkpoint.id);
+    this.#busyFiles.add(name);
+    try {
+      yield* readCheckpoint(this.disk, checkpoint);
+    } finally {
+      this.#busyFiles.delete(name);
+    }
+  }
+
+  /**
+   * Makes a write durable, after all earlier ones; done when it is. If it fails, so does every later one, and nothing is
+   * tried again: the member has to end.
+   */
+  write({ ballot, chunks, base, entries }: Write): Promise<void> {
+    const items: Item[] = [];
+    if (ballot !== undefined) items.push({ record: { kind: "ballot", ballot } });
+    for (const chunk of chunks) items.push({ record: recordOf(chunk), chunk });
+    if (base !== undefined) items.push({ record: { kind: "base", base } });
+    for (const entry of entries) items.push({ record: { kind: "entry", entry } });
+    return this.#enqueue(items);
+  }
+
+  /**
+   * Saves the state machine as it is after entry `index`; done when that is durable, and the log up to there may go.
+   * Throws RESOURCE_EXHAUSTED for a full disk: the last checkpoint still counts then, and it may be tried again.
+   */
+  async saveCheckpoint(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const id = `${index}-${crypto.randomUUID()}`;
+    const name = checkpointFile(id);
+    this.#busyFiles.add(name);
+    try {
+      const bytes = await this.#writeCheckpoint(name, chunks);
+      await this.#enqueue([{ record: { kind: "checkpoint", checkpoint: { id, index, bytes } } }]);
+    } finally {
+      this.#busyFiles.delete(name);
+    }
+  }
+
+  /**
+   * Reads a piece of a checkpoint for another member; undefined if there is none that will do. The file stays until the
+   * log that follows it is gone, because then it is of no use.
+   */
+  async readPiece({ for: member, id, indexMin, offset }: SnapshotWish): Promise<SnapshotPiece | undefined> {
+    const { base, checkpoint } = this.contents;
+    const chosen = id === undefined || id === checkpoint?.id ? checkpoint : this.#sent.get(member);
+    if (chosen === undefined || (id !== undefined && chosen.id !== id)) return undefined;
+    if (chosen.index < Math.max(indexMin, base.index)) return undefined;
+    this.#sent.set(member, chosen);
+    try {
+      return await readPiece(this.disk, chosen, offset);
+    } catch (error) {
+      // It was removed at this moment.
+      if (errorCode(error) === "ENOENT") return undefined;
+      throw error;
+    }
+  }
+
+  /** False while the disk is nearly full. */
+  get hasRoom(): boolean {
+    return this.#space.hasRoom(this.contents.checkpoint?.bytes ?? 0);
+  }
+
+  /** Throws RESOURCE_EXHAUSTED while the disk is nearly full. To be asked before a client's write is taken. */
+  assertRoom(): void {
+    this.#space.assertRoom(this.contents.checkpoint?.bytes ?? 0);
+  }
+
+  /** Finishes what was begun, and lets another process have the folder. Also due after a failure. */
+  async close(): Promise<void> {
+    await this.#work;
+    await this.log.close();
+    await this.disk.close();
+  }
+
+  #enqueue(items: readonly Item[]): Promise<void> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    const done = Promise.withResolvers<void>();
+    for (const item of items) this.#queue.push(item);
+    this.#queue.push({ done });
+    this.#work ??= this.#storeAll();
+    return done.promise;
+  }
+
+  async #storeAll(): Promise<void> {
+    try {
+      while (this.#queue.length > 0) {
+        await this.#storeGroup(this.#nextGroup());
+        if (this.#queue.length === 0) await this.log.mark();
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#work = undefined;
+  }
+
+  /** They stay in the queue until they are stored. */
+  #nextGroup(): Item[] {
+    let count = 0;
+    for (let bytes = 0; count < this.#queue.length && bytes < this.log.groupBytesMax; count++) {
+      const { record } = this.#queue[count]!;
+      if (record !== undefined) bytes += sizeOfRecord(record);
+    }
+    return this.#queue.slice(0, count);
+  }
+
+  /** Everything that comes meanwhile shares the next group, and its sync. */
+  async #storeGroup(items: readonly Item[]): Promise<void> {
+    for (const { chunk } of items) if (chunk !== undefined) await writePiece(this.disk, chunk);
+    const records = items.flatMap(({ record }) => record ?? []);
+    const hasGrown = records.length > 0 && await this.log.append(records, this.contents);
+    if (hasGrown) await this.#space.look();
+    for (const record of records) this.contents.add(record);
+    for (const { done } of this.#queue.splice(0, items.length)) done?.resolve();
+    if (records.some(({ kind }) => FREEING.has(kind))) await this.#removeUnneeded();
+  }
+
+  async #writeCheckpoint(name: string, chunks: AsyncIterable<Uint8Array>): Promise<number> {
+    const file = await this.disk.open(name);
+    try {
+      let bytes = 0;
+      for await (const frame of checkpointFrames(chunks)) {
+        await file.write(frame, bytes);
+        bytes += frame.length;
+        if (bytes % UNSYNCED_BYTES_MAX === 0) await this.#sync(file);
+      }
+      await this.#sync(file);
+      return bytes;
+    } catch (error) {
+      await this.disk.remove(name);
+      throw refusedByDisk(`saving the state machine in ${this.disk.path}`, error);
+    } finally {
+      await file.close();
+    }
+  }
+
+  /** If it fails, the folder may have lost the names of other files, too: then everything ends. */
+  async #sync(file: DiskFile): Promise<void> {
+    try {
+      await file.sync();
+      await this.disk.syncFolder();
+    } catch (error) {
+      throw this.#fail(error);
+    }
+  }
+
+  /** Removes old log files, and checkpoints that nobody wants any more; also those that a crash has left. */
+  async #removeUnneeded(): Promise<void> {
+    const { base, checkpoint, partialSnapshot } = this.contents;
+    await this.log.forgetUpTo(base.index);
+    for (const [member, { index }] of this.#sent) if (index < base.index) this.#sent.delete(member);
+    const ids = [checkpoint?.id, partialSnapshot?.id, ...[...this.#sent.values()].map(({ id }) => id)];
+    const needed = new Set(ids.filter((id) => id !== undefined).map(checkpointFile));
+    for (const name of await this.disk.list()) {
+      if (isCheckpointFile(name) && !needed.has(name) && !this.#busyFiles.has(name)) await this.disk.remove(name);
+    }
+  }
+
+  #fail(error: unknown): Error {
+    this.#failure ??= refusedByDisk(`writing to ${this.disk.path}`, error);
+    for (const { done } of this.#queue.splice(0)) done?.reject(this.#failure);
+    return this.#failure;
+  }
+}
+
+/** Records after which some files may not be needed any more. */
+const FREEING: ReadonlySet<LogRecord["kind"]> = new Set(["base", "checkpoint", "installed"]);
+
+function recordOf({ snapshot, offset, data, isLast }: SnapshotChunk): LogRecord {
+  const { id, index, term, configuration } = snapshot;
+  const bytes = offset + data.length;
+  if (!isLast) return { kind: "piece", id, bytes };
+  return { kind: "installed", checkpoint: { id, index, bytes }, base: { index, term, configuration } };
+}
