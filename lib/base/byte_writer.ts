@@ -1,4 +1,4 @@
-import { Writer } from "./writer.ts";
+import { Writer } from "./growable_buffer.ts";
 
 const UINT32_SCALE = 2 ** 32;
 

@@ -1,4 +1,4 @@
-import { CONTROLS, escapeControl } from "./controls.ts";
+import { CONTROLS, escapeControl } from "./control_characters.ts";
 
 /** `JSON.stringify` escapes only controls up to U+001F; the new lines that are left are its own. */
 const UNESCAPED = new RegExp(`(?!\\n)[${CONTROLS}]`, "gu");

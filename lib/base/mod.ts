@@ -5,15 +5,15 @@
  *     units     `SECOND`, `MIB`; `durationMs` and `sizeBytes` read "2s" and "64MB"
  *     bytes     `Writer`, the buffer of frames; `ByteWriter` and `ByteReader` for records
  *     text      `decodeText` for users' files, `escapeControl` for terminals, `compareText`; `counted` and `shortened` for messages
- *     waiting   `Alarm`, `Bell`, `answerWithin`
+ *     waiting   `DeadlineTimer`, `Notifier`, `answerWithin`
  *     bounds    `TokenBucket`, `setBounded`, `validOptions`
  *     labels    the labels of nodes, and conditions on them
  *     chance    `seededRandom`
  */
-export { Alarm } from "./alarm.ts";
+export { DeadlineTimer } from "./deadline_timer.ts";
 export { AmbiguousName } from "./ambiguous_name.ts";
-export { answerWithin } from "./answer_within.ts";
-export { Bell } from "./bell.ts";
+export { answerWithin } from "./answer_within_timeout.ts";
+export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
 export { ByteWriter } from "./byte_writer.ts";
 export {
@@ -26,10 +26,10 @@ export {
   parseConditions,
   unmetCondition,
   withBuiltInLabels,
-} from "./conditions.ts";
-export { CONTROLS, escapeControl } from "./controls.ts";
+} from "./labels.ts";
+export { CONTROLS, escapeControl } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
-export { durationMs, TIMER_MS_MAX } from "./duration.ts";
+export { durationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
 export { assert, CellError, type Code, CODES, toCellError } from "./errors.ts";
 export { formatAddress, ipText, packIp, PORT_MAX } from "./ip_text.ts";
@@ -37,20 +37,21 @@ export { jsonText } from "./json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";
 export { MinHeap } from "./min_heap.ts";
 export { COMMAND_SERVICE, isInstanceOf, NODE_NAME, SERVICE_NAME, SPECIES_PATTERN } from "./name_rules.ts";
-export { didYouMean, editDistance } from "./near.ts";
-export { compareBytes, compareText } from "./order.ts";
-export { truthOf } from "./truth.ts";
-export { type Bounds, optionError, validOptions } from "./valid_options.ts";
+export { didYouMean, editDistance } from "./did_you_mean.ts";
+export { compareBytes, compareText } from "./compare.ts";
+export { truthOf } from "./parse_boolean.ts";
+export { type Bounds, optionError, validOptions } from "./validate_options.ts";
 export { seededRandom } from "./seeded_random.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";
 export { setBounded } from "./set_bounded.ts";
-export { shareOf } from "./share.ts";
-export { sizeBytes } from "./size_bytes.ts";
+export { shareOf } from "./parse_percentage.ts";
+export { sizeBytes } from "./parse_size.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
 export { sum } from "./sum.ts";
 export { hashText, mixed } from "./text_hash.ts";
 export { TokenBucket } from "./token_bucket.ts";
-export { orElse, succeeds, tolerating } from "./tolerating.ts";
+export { orElse, succeeds, tolerating } from "./expected_errors.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./units.ts";
 export { counted, shortened } from "./wording.ts";
-export { Writer } from "./writer.ts";
+export { Writer } from "./growable_buffer.ts";
+export { ConnectionQuota } from "./connection_quota.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { IssuedToken, NetworkCondition, TokenRequest } from "../service/agent_api/mod.ts";
-import { type Bell, CellError, toCellError } from "../base/mod.ts";
+import { CellError, type Notifier, toCellError } from "../base/mod.ts";
 import { seekKeyOf } from "./gossip/discovery/mod.ts";
 import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../host/home/mod.ts";
 import {
@@ -102,7 +102,7 @@ export class Cluster {
   }
 
   /** Rung whenever members, instances or the network change. */
-  get changed(): Bell {
+  get changed(): Notifier {
     return this.#changes.any;
   }
 

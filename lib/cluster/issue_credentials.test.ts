@@ -7,7 +7,7 @@ import {
   createNodeRequest,
   NodeIdentity,
 } from "../net/identity/mod.ts";
-import { Bell, CellError } from "../base/mod.ts";
+import { CellError, Notifier } from "../base/mod.ts";
 import { type CredentialsIssuer, issueCredentials } from "./issue_credentials.ts";
 
 const trusted = { identify: (service: string, instance: string) => ({ service, instance }) };
@@ -25,7 +25,7 @@ async function issuer(): Promise<CredentialsIssuer & { removed: string[] }> {
     host: "127.0.0.1",
     portFirst: 0,
     portLast: 0,
-    renewed: new Bell(),
+    renewed: new Notifier(),
   };
 }
 
@@ -62,7 +62,7 @@ test("it hears at once that a node was removed", async () => {
   expect((await stream.next()).value!.revoked).toEqual([]);
   const next = stream.next();
   from.removed.push("b".repeat(32));
-  from.renewed.ring();
+  from.renewed.notify();
   expect((await next).value!.revoked).toEqual(["b".repeat(32)]);
   abort.abort();
   await stream.return();
@@ -82,6 +82,6 @@ test("a process that has given up being an instance gets no further certificate"
   expect((await stream.next()).done).toBe(false);
   state.isHeld = false;
   const next = stream.next();
-  from.renewed.ring();
+  from.renewed.notify();
   await expect(next).rejects.toThrow("does not serve hello@2");
 });

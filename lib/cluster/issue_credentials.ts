@@ -1,4 +1,4 @@
-import { type Bell, CellError, MINUTE } from "../base/mod.ts";
+import { CellError, MINUTE, type Notifier } from "../base/mod.ts";
 import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "../net/identity/mod.ts";
 import type { CredentialsRequest, IssuedCredentials } from "../service/agent_api/mod.ts";
 import type { LocalProcess } from "./local_process.ts";
@@ -21,7 +21,7 @@ export interface CredentialsIssuer {
   readonly portFirst: number;
   readonly portLast: number;
   /** Rung when nodes were removed, when the roots have changed, when the node's certificate was renewed, and when the clock has jumped. */
-  readonly renewed: Bell;
+  readonly renewed: Notifier;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { Bell } from "../base/mod.ts";
+import { Notifier } from "../base/mod.ts";
 import { expect, test } from "bun:test";
 import { eachInHome } from "../base/testing/mod.ts";
 import type { Holder } from "../host/home/mod.ts";
@@ -11,15 +11,15 @@ const holder = (service: string, instance: string) => ({ service, instance, sock
 eachInHome(() => {});
 
 test("many who ask at once share one look, and nobody sees what was before the last change", () => {
-  const bell = new Bell();
+  const notifier = new Notifier();
   let looks = 0;
   const node = { conditions: () => new Map([[`hello@${++looks}`, UNTOLD]]) };
-  const look = new LocalLook(node, bell);
+  const look = new LocalLook(node, notifier);
   const seen = ({ conditions }: LocalFacts) => [...conditions.keys()];
   for (let asked = 0; asked < 100; asked++) look.recent();
   expect(looks).toBe(1);
   expect(seen(look.recent())).toEqual(["hello@1"]);
-  bell.ring();
+  notifier.notify();
   expect(seen(look.recent())).toEqual(["hello@2"]);
   expect(seen(look.now())).toEqual(["hello@3"]);
 });

@@ -1,4 +1,4 @@
-import { type Bell, formatAddress } from "../base/mod.ts";
+import { formatAddress, type Notifier } from "../base/mod.ts";
 import type { CatalogInstance, Member } from "../service/agent_api/mod.ts";
 import { type Holder, holders, NUCLEUS } from "../host/home/mod.ts";
 import type { Condition, LocalNode } from "./local_node.ts";
@@ -27,7 +27,7 @@ export class LocalLook {
   #last: { readonly facts: LocalFacts; readonly seen: number; readonly atMs: number } | undefined;
 
   /** `changed` rings when what was seen may be over. */
-  constructor(private readonly node: Pick<LocalNode, "conditions">, private readonly changed: Bell) {}
+  constructor(private readonly node: Pick<LocalNode, "conditions">, private readonly changed: Notifier) {}
 
   /** The instances that run now. */
   now(): LocalFacts {

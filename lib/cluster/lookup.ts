@@ -58,14 +58,14 @@ export class Lookup {
   async #arrived(service: string): Promise<boolean> {
     const { neighbours, changes, ended } = this.options;
     using followed = changes.follow(service);
-    const { bell } = followed;
+    const { notifier } = followed;
     const untilMs = performance.now() + ARRIVAL_MS_MAX;
     while (!ended.aborted) {
-      const seen = bell.count;
+      const seen = notifier.count;
       if (neighbours.hasInstance(service)) return true;
       const leftMs = untilMs - performance.now();
       if (leftMs <= 0) return false;
-      await bell.after(seen, ended, leftMs);
+      await notifier.after(seen, ended, leftMs);
     }
     return false;
   }

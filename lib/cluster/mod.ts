@@ -34,7 +34,7 @@
  *
  * **Calls between agents.** `peer_schema.ts` declares them, `peer_service.ts` answers them: exchanging what both know,
  * starting a sleeping service, schemas (`species_schemas.ts`, which believes a schema when its fingerprint fits), and
- * two pipes, of which no single node can take all (`seats.ts`).
+ * two pipes, of which no single node can take all (`../base/connection_quota.ts`).
  * - `relay` carries bytes to an instance that cannot be reached from outside. The two ends encrypt them.
  * - `agent` carries a command at another node to this agent's own methods. So a command can do there what it can do
  *   here, without a second set of methods. Only the methods that are meant for others are offered.
@@ -68,5 +68,5 @@ export { ClusterService } from "./cluster_service.ts";
 export type { EventAsker, EventLink, EventListener } from "./event_link.ts";
 export { HolderService } from "./holders/mod.ts";
 export type { Condition, LocalNode } from "./local_node.ts";
-export { Seats } from "./seats.ts";
+export { ConnectionQuota } from "../base/mod.ts";
 export type { FleetLink, FleetListener } from "./fleet_link.ts";

@@ -1,5 +1,5 @@
 import { findMember } from "../service/agent_api/mod.ts";
-import { Bell, CellError, formatAddress, MS, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, formatAddress, MS, Notifier, SECOND, toCellError } from "../base/mod.ts";
 import type { ClusterMember, GossipNode } from "./gossip/mod.ts";
 import { NODE_PORT, type NodeSettings } from "../host/home/mod.ts";
 import {
@@ -85,7 +85,7 @@ export class Network implements CredentialsIssuer {
   readonly holders: Holders;
   readonly schemas: SpeciesSchemas;
   readonly lookup: Lookup;
-  readonly renewed = new Bell();
+  readonly renewed = new Notifier();
   /** Where instances of this node are reached from this machine. */
   readonly instanceHost: string;
   readonly portFirst: number;
@@ -383,7 +383,7 @@ export class Network implements CredentialsIssuer {
       path: coordinateFile,
       sign: (bytes) => this.identity.sign(bytes),
       fetch: async (node) => await this.neighbours.agentOf(node).coordinates(),
-      onEstimate: (node) => changes.ringEach(gossip.catalog.servicesOf(node)),
+      onEstimate: (node) => changes.notifyEach(gossip.catalog.servicesOf(node)),
       log,
     });
   }
@@ -405,7 +405,7 @@ export class Network implements CredentialsIssuer {
       gossip: () => this.#gossip,
       onOusted: (node) => this.#shutOut(node, "has its certificate from a holder that was demoted"),
       onChange: () => {
-        this.renewed.ring();
+        this.renewed.notify();
         changes.ring();
         void this.#renewal?.check();
       },
@@ -481,7 +481,7 @@ export class Network implements CredentialsIssuer {
 
   #certifyAnew(): void {
     void this.#credentials.renew();
-    this.renewed.ring();
+    this.renewed.notify();
     void this.#renewal.check();
   }
 
@@ -509,7 +509,7 @@ export class Network implements CredentialsIssuer {
     const { id, state, isSelf, record } = member;
     const { changes } = this.options;
     if (this.#gossip === undefined) changes.ring();
-    else changes.ringEach(this.#gossip.catalog.servicesOf(id));
+    else changes.notifyEach(this.#gossip.catalog.servicesOf(id));
     this.#tethers?.lookSoon();
     if (isSelf) return;
     this.#coordinates?.onMember(member);
@@ -522,7 +522,7 @@ export class Network implements CredentialsIssuer {
   /** Another transport has become the faster one to a node. */
   #onTransport(node: string): void {
     this.#peers.renew(node);
-    this.options.changes.ringEach(this.#gossip?.catalog.servicesOf(node) ?? []);
+    this.options.changes.notifyEach(this.#gossip?.catalog.servicesOf(node) ?? []);
   }
 
   #whereabouts(node: string): string | undefined {
@@ -549,7 +549,7 @@ export class Network implements CredentialsIssuer {
     this.#known.forget(node);
     this.#transports.forget(node);
     this.#coordinates?.forget(node);
-    this.renewed.ring();
+    this.renewed.notify();
     changes.ring();
   }
 }

@@ -1,5 +1,5 @@
 import { tunnelLink } from "../service/agent_api/mod.ts";
-import { CellError } from "../base/mod.ts";
+import { CellError, ConnectionQuota } from "../base/mod.ts";
 import { NUCLEUS } from "../host/home/mod.ts";
 import { shortId } from "../net/identity/mod.ts";
 import type { Link, RemotePeer } from "../net/mod.ts";
@@ -14,7 +14,6 @@ import type { PeerApi } from "./peer_schema.ts";
 import type { Peers } from "./peers.ts";
 import type { Presences } from "./presences.ts";
 import type { RootsMessage } from "./root_peer.ts";
-import { Seats } from "./seats.ts";
 import { relayToSandbox, sandboxSocketOf } from "./relay_to_sandbox.ts";
 
 /** Connections that are carried to instances of this node at once, and how many of them from one node. */
@@ -56,9 +55,9 @@ export interface PeerServiceOptions {
  * cluster too, and runs code that the agent does not vouch for.
  */
 export class PeerService implements PeerApi {
-  readonly #relays = new Seats({ max: RELAYS_MAX, nodeMax: NODE_RELAYS_MAX });
-  readonly #tunnels = new Seats({ max: AGENT_TUNNELS_MAX, nodeMax: NODE_TUNNELS_MAX });
-  readonly #tethers = new Seats({ max: TETHERS_MAX, nodeMax: NODE_TETHERS_MAX });
+  readonly #relays = new ConnectionQuota({ max: RELAYS_MAX, nodeMax: NODE_RELAYS_MAX });
+  readonly #tunnels = new ConnectionQuota({ max: AGENT_TUNNELS_MAX, nodeMax: NODE_TUNNELS_MAX });
+  readonly #tethers = new ConnectionQuota({ max: TETHERS_MAX, nodeMax: NODE_TETHERS_MAX });
 
   constructor(private readonly options: PeerServiceOptions) {}
 

@@ -56,15 +56,15 @@ export class Watchers {
     }
     using followed = this.changes.follow(service);
     using held = this.#hold(service);
-    const { bell } = followed;
+    const { notifier } = followed;
     let last: number | undefined;
     while (!signal.aborted) {
-      const seen = bell.count;
+      const seen = notifier.count;
       await this.#look(held.view, service, seen);
       const { revision, instances, lookedAtMs } = held.view;
       if (revision !== last) yield instances;
       last = revision;
-      await bell.after(seen, signal, WATCH_LOOK_MS);
+      await notifier.after(seen, signal, WATCH_LOOK_MS);
       const waitMs = lookedAtMs + (service === undefined ? WATCH_ALL_MS_MIN : WATCH_MS_MIN) - performance.now();
       if (waitMs > 0) await pause(waitMs, signal);
     }

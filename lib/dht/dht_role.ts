@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { Bell, CellError, MINUTE, toCellError } from "../base/mod.ts";
+import { CellError, MINUTE, Notifier, toCellError } from "../base/mod.ts";
 import { dataDirectory, HERE_SUFFIX, home, NETWORK_DEFAULTS, readNodeFile } from "../host/home/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
@@ -91,7 +91,7 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
     }
     using _exposed = (await this.#loadPublicServices()).expose(service, clusters);
     yield true;
-    await new Bell().after(0, AbortSignal.any([signal, this.#stopped.signal]));
+    await new Notifier().after(0, AbortSignal.any([signal, this.#stopped.signal]));
   }
 
   async stop(): Promise<void> {

@@ -1,4 +1,4 @@
-import { Alarm, CellError, errorCode, SECOND } from "../base/mod.ts";
+import { CellError, DeadlineTimer, errorCode, SECOND } from "../base/mod.ts";
 import { type DatagramSocket, openDatagramSocket } from "../net/udp/mod.ts";
 import {
   addressText,
@@ -38,7 +38,7 @@ export interface DhtSocketOptions extends Partial<DhtOptions> {
 /** Drives one node: a UDP socket and a timer. */
 export class DhtSocket {
   readonly node: DhtNode;
-  readonly #alarm = new Alarm(() => performance.now(), () => this.#onAlarm());
+  readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#onTimer());
   readonly #waiting = new Set<(error: CellError) => void>();
   #armedForMs = Infinity;
   #isClosed = false;
@@ -83,7 +83,7 @@ export class DhtSocket {
   /** Tells the node something. */
   act(tell: (node: DhtNode, nowMs: number) => void): void {
     tell(this.node, performance.now());
-    this.#alarm.setFor(this.#armedForMs = this.node.nextAtMs);
+    this.#timer.setFor(this.#armedForMs = this.node.nextAtMs);
   }
 
   /** Begins something that calls back. Throws UNAVAILABLE if the socket is closed before. */
@@ -97,13 +97,13 @@ export class DhtSocket {
 
   close(): void {
     this.#isClosed = true;
-    this.#alarm.stop();
+    this.#timer.stop();
     this.udp.close();
     for (const reject of this.#waiting) reject(stopped());
   }
 
   /** A timer that is late shows that this process has stalled. Answers get that time again, so their senders do not look slow. */
-  #onAlarm(): void {
+  #onTimer(): void {
     const lateMs = Math.min(Math.max(performance.now() - this.#armedForMs, 0), GRACE_MS_MAX);
     setTimeout(() => this.#isClosed || this.act((node, nowMs) => node.tick(nowMs)), lateMs).unref();
   }

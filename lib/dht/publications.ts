@@ -1,5 +1,5 @@
 import { readFileSync, renameSync, rmSync } from "node:fs";
-import { Alarm, Bell, CellError, errorCode, MINUTE, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, DeadlineTimer, errorCode, MINUTE, Notifier, SECOND, toCellError } from "../base/mod.ts";
 import { replaceFile } from "../host/sys/mod.ts";
 import { isNewer, type Item, type Kept, type MutableItem, targetOf } from "./core/mod.ts";
 import { CRYPTOGRAPHY } from "./dht_keys.ts";
@@ -26,8 +26,8 @@ export interface Publication {
 /** What a node has published, by name. It outlives a restart, and ends on time. */
 export class Publications {
   readonly #all = new Map<string, Publication>();
-  readonly #alarm = new Alarm(Date.now, () => this.#expire());
-  readonly #saves = new Bell();
+  readonly #timer = new DeadlineTimer(Date.now, () => this.#expire());
+  readonly #saves = new Notifier();
   #saving: ReturnType<typeof setTimeout> | undefined;
   /** The reason for which the file lacks changes, and the next try. */
   #unsaved: { readonly error: CellError; readonly again: ReturnType<typeof setTimeout> } | undefined;
@@ -83,7 +83,7 @@ export class Publications {
   set(name: string, publication: Publication, copies: number): void {
     this.#all.set(name, publication);
     this.network.keep(name, publication.kept, copies);
-    if (publication.untilMs !== undefined) this.#alarm.setFor(publication.untilMs);
+    if (publication.untilMs !== undefined) this.#timer.setFor(publication.untilMs);
     this.#saveSoon();
   }
 
@@ -95,7 +95,7 @@ export class Publications {
   }
 
   close(): void {
-    this.#alarm.stop();
+    this.#timer.stop();
     if (this.#saving !== undefined || this.#unsaved !== undefined) this.#save();
     clearTimeout(this.#unsaved?.again);
   }
@@ -103,7 +103,7 @@ export class Publications {
   #expire(): void {
     for (const [name, { untilMs, tombstone }] of [...this.#all]) {
       if (untilMs === undefined) continue;
-      if (untilMs > Date.now()) this.#alarm.setFor(untilMs);
+      if (untilMs > Date.now()) this.#timer.setFor(untilMs);
       else if (tombstone === undefined) this.delete(name);
       else {this.#bury(name, tombstone).catch((error) =>
           this.log(`warn: ending a value: ${toCellError(error).message}`)
@@ -144,7 +144,7 @@ export class Publications {
       return false;
     } finally {
       this.#saveMs = performance.now() - startMs;
-      this.#saves.ring();
+      this.#saves.notify();
     }
   }
 

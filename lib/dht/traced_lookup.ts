@@ -1,4 +1,4 @@
-import { Bell } from "../base/mod.ts";
+import { Notifier } from "../base/mod.ts";
 import { addressText, contactsIn, familyOf, type LookupEvent, sharedBits, toHex } from "./core/mod.ts";
 import type { DhtNetwork } from "./dht_network.ts";
 import type { Step } from "./role_api.ts";
@@ -8,7 +8,7 @@ import type { Place } from "./value_reader.ts";
 export async function* tracedLookup(network: DhtNetwork, place: Place): AsyncGenerator<Step, void, void> {
   const startMs = performance.now();
   const steps: Step[] = [];
-  const bell = new Bell();
+  const notifier = new Notifier();
   const stepOf = (
     kind: Step["kind"],
     { id, address }: LookupEvent["contact"],
@@ -23,17 +23,17 @@ export async function* tracedLookup(network: DhtNetwork, place: Place): AsyncGen
   });
   const onEvent = ({ kind, contact, values, hop, path }: LookupEvent): void => {
     steps.push({ ...stepOf(kind, contact, values), hop, path });
-    bell.ring();
+    notifier.notify();
   };
   let isDone = false;
   const searching = network.search({ ...place, purpose: "write", onEvent });
   const end = (): void => {
     isDone = true;
-    bell.ring();
+    notifier.notify();
   };
   searching.then(end, end);
   while (!isDone || steps.length > 0) {
-    if (steps.length === 0) await bell.after(bell.count);
+    if (steps.length === 0) await notifier.after(notifier.count);
     yield* steps.splice(0);
   }
   for (const { closest } of (await searching).results) yield* closest.map((one) => stepOf("closest", one, one.values));

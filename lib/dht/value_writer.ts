@@ -1,4 +1,4 @@
-import { Bell, CellError, SECOND } from "../base/mod.ts";
+import { CellError, Notifier, SECOND } from "../base/mod.ts";
 import { type KeyPair, readPrivateKey } from "../net/identity/mod.ts";
 import { AuthorList } from "./author_list.ts";
 import { type Binary, type Item, type MutableItem, nextSeq, toBinary, toHex, type WriteResult } from "./core/mod.ts";
@@ -22,7 +22,7 @@ interface Written<Root> {
 /** Stores and removes values, and has them republished. */
 export class ValueWriter {
   /** Rung after each write. */
-  readonly changes = new Bell();
+  readonly changes = new Notifier();
   /** By name: the end of the last write that was begun. Writes of one value take turns. */
   readonly #turns = new Map<string, Promise<unknown>>();
 
@@ -134,7 +134,7 @@ export class ValueWriter {
       return await turn;
     } finally {
       if (this.#turns.get(name) === turn) this.#turns.delete(name);
-      this.changes.ring();
+      this.changes.notify();
     }
   }
 }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { Alarm, answerWithin, CellError, SECOND, toCellError } from "../base/mod.ts";
+import { answerWithin, CellError, DeadlineTimer, SECOND, toCellError } from "../base/mod.ts";
 import { outsideCalls } from "../rpc/mod.ts";
 import { parseServiceEvents } from "../schema/mod.ts";
 import { EventCore, type EventHost, type NewEvent, type Party } from "./core/mod.ts";
@@ -36,7 +36,7 @@ export class EventHub {
   readonly #offered = new Set<LocalParty>();
   /** The parties of the agent before this one that are no releases. */
   #expected: readonly Party[] = [];
-  readonly #alarm = new Alarm(() => performance.now(), () => this.#advanceSoon());
+  readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#advanceSoon());
   readonly #ending = new AbortController();
   #isAdvancing = false;
   #isLeaving = false;
@@ -132,7 +132,7 @@ export class EventHub {
 
   async close(): Promise<void> {
     this.#ending.abort();
-    this.#alarm.stop();
+    this.#timer.stop();
     this.news.close();
     this.lines.close();
     await answerWithin(this.store.close(), CLOSE_MS_MAX);
@@ -176,7 +176,7 @@ export class EventHub {
     } catch (error) {
       this.options.log(`error: delivering events: ${toCellError(error).message}`);
     }
-    if (this.#core.nextDueMs < Infinity) this.#alarm.setFor(this.#core.nextDueMs);
+    if (this.#core.nextDueMs < Infinity) this.#timer.setFor(this.#core.nextDueMs);
   }
 
   async #followCluster(): Promise<void> {

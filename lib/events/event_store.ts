@@ -1,6 +1,6 @@
 import { Database } from "bun:sqlite";
 import { existsSync, statSync } from "node:fs";
-import { Bell, CellError, MIB, MINUTE, MS, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, MIB, MINUTE, MS, Notifier, SECOND, toCellError } from "../base/mod.ts";
 import type { EventJournal, StoreChange, WaitingEvent } from "./core/mod.ts";
 import type { DeadRow } from "./event_tables.ts";
 import { ThreadedTables } from "./threaded_tables.ts";
@@ -32,7 +32,7 @@ export class EventStore implements EventJournal {
   #isUrgent = false;
   #isWriting = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  readonly #written = new Bell();
+  readonly #written = new Notifier();
   /** By sequence, oldest first, with the number of unfinished jobs. */
   readonly #cache = new Map<number, { readonly payload: Uint8Array; jobs: number }>();
   #cachedBytes = 0;
@@ -191,7 +191,7 @@ export class EventStore implements EventJournal {
     this.#isWriting = false;
     this.#settle(batch, error);
     this.onWritten();
-    this.#written.ring();
+    this.#written.notify();
     if (this.#isUrgent) void this.#flush();
     else if (this.#queue.length > 0) this.#writeAfter(error === undefined ? COMPANY_MS : AGAIN_MS);
   }

@@ -8,7 +8,7 @@ import type {
   Published,
   PublishOutcome,
 } from "../service/agent_api/mod.ts";
-import { Bell, CellError, toCellError } from "../base/mod.ts";
+import { CellError, Notifier, toCellError } from "../base/mod.ts";
 import type { EventAsker, EventListener } from "../cluster/mod.ts";
 import { parseInstanceId } from "../host/home/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
@@ -79,7 +79,7 @@ export class EventsService implements EventsApi, EventListener {
     try {
       await this.hub.news.spread();
       yield true;
-      await new Bell().after(0, signal);
+      await new Notifier().after(0, signal);
     } finally {
       takeBack();
     }

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { Bell, CellError, errorCode, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, errorCode, Notifier, SECOND, toCellError } from "../base/mod.ts";
 import type { EventLink } from "../cluster/mod.ts";
 import { readPeerEvents, type ServiceEvents } from "../schema/mod.ts";
 import { replaceFile } from "../host/sys/mod.ts";
@@ -19,7 +19,7 @@ export interface EventCluster {
   /** "away": the node is a member, but its network is not on now. "alone": it is no member of a cluster. */
   link(): EventLink | "away" | "alone";
   /** Rung when members or the network change. */
-  readonly changed: Bell;
+  readonly changed: Notifier;
 }
 
 /** Keeps the book of handlers: on the disk, for a node that starts while others are down, and in step with the other nodes. */
@@ -30,7 +30,7 @@ export class NewsKeeper {
   #isClosed = false;
   #saved: number;
   readonly #parsed = new WeakMap<Party, ServiceEvents>();
-  readonly #exchanged = new Bell();
+  readonly #exchanged = new Notifier();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
@@ -74,8 +74,8 @@ export class NewsKeeper {
       const link = this.cluster.link();
       const isArriving = link === "away" || (link !== "alone" && link.isArriving);
       if (!isArriving && !this.book.isExchanging) return;
-      const bell = isArriving ? this.cluster.changed : this.#exchanged;
-      await bell.after(bell.count, undefined, endMs - performance.now());
+      const notifier = isArriving ? this.cluster.changed : this.#exchanged;
+      await notifier.after(notifier.count, undefined, endMs - performance.now());
     }
   }
 
@@ -118,7 +118,7 @@ export class NewsKeeper {
     }
     this.book.onExchanged(node, isDone, performance.now());
     this.look();
-    this.#exchanged.ring();
+    this.#exchanged.notify();
   }
 
   #read(): readonly Declaration[] {

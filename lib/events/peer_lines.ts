@@ -1,4 +1,4 @@
-import { Bell, MIB, toCellError } from "../base/mod.ts";
+import { MIB, Notifier, toCellError } from "../base/mod.ts";
 import type { EventLink } from "../cluster/mod.ts";
 import { outsideCalls } from "../rpc/mod.ts";
 import type { EventCore, LineReply, LineRequest } from "./core/mod.ts";
@@ -14,13 +14,13 @@ const UNREAD_MAX = 100_000;
 class LineEnd<Message extends LineRequest | LineReply> {
   readonly ending = new AbortController();
   readonly #unsent: Message[] = [];
-  readonly #added = new Bell();
+  readonly #added = new Notifier();
 
   constructor(private readonly form: Form<Message[]>) {}
 
   send(message: Message): void {
     if (this.#unsent.push(message) > UNREAD_MAX) this.ending.abort();
-    this.#added.ring();
+    this.#added.notify();
   }
 
   async *pieces(): AsyncGenerator<Uint8Array, void, void> {

@@ -1,6 +1,6 @@
 import type { CatalogInstance, Member } from "../service/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../service/agent_client/mod.ts";
-import { Bell, SECOND } from "../base/mod.ts";
+import { Notifier, SECOND } from "../base/mod.ts";
 import { holderOf, holders, type NodeSettings, NUCLEUS } from "../host/home/mod.ts";
 
 /** Members have no stream of changes, and neither has a node without an agent: both are looked at this often. */
@@ -27,13 +27,13 @@ export interface ClusterState {
 /** The one view of the cluster that all parts of the gateway read. */
 export class ClusterView {
   /** Rings when `state` is another one. The age of a member's state (`sinceMs`) does not count as a change. */
-  readonly changed: Bell = new Bell();
+  readonly changed: Notifier = new Notifier();
   #state: ClusterState;
   #text = "";
   #agent: NucleusClient | undefined;
   /** The last list of the agent's stream. */
   #watched: readonly CatalogInstance[] | undefined;
-  readonly #wake = new Bell();
+  readonly #wake = new Notifier();
 
   constructor(private readonly node: NodeSettings, private readonly stopping: AbortSignal) {
     this.#state = this.#alone();
@@ -85,7 +85,7 @@ export class ClusterView {
     try {
       for await (const instances of agent.watch()) {
         this.#watched = instances;
-        this.#wake.ring();
+        this.#wake.notify();
       }
     } catch {
       // The next look connects again.
@@ -146,6 +146,6 @@ export class ClusterView {
     if (text === this.#text) return;
     this.#text = text;
     this.#state = state;
-    this.changed.ring();
+    this.changed.notify();
   }
 }

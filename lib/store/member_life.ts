@@ -1,4 +1,4 @@
-import { Bell, CellError, MINUTE, MS, SECOND, toCellError } from "../base/mod.ts";
+import { CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../base/mod.ts";
 import type { KeyValueStore } from "./kv/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { assertMember } from "./assert_member.ts";
@@ -76,7 +76,7 @@ export class MemberLife {
   #end: Promise<void> = Promise.resolve();
   readonly #begun = Promise.withResolvers<void>();
   /** Rung when there is something to look at. */
-  readonly #news = new Bell();
+  readonly #news = new Notifier();
 
   constructor(private readonly options: MemberOptions, private readonly surroundings: MemberSurroundings) {
     this.#search = new StoreSearch(options.folder, surroundings.links, (founder) => this.#ownId(founder));
@@ -104,27 +104,27 @@ export class MemberLife {
 
   /** Something may have changed for it. */
   notify(): void {
-    this.#news.ring();
+    this.#news.notify();
   }
 
   /** Founds the store, if there is none. */
   found(): void {
     this.#search.allowFounding();
-    this.#news.ring();
+    this.#news.notify();
   }
 
   /** Begins another store, with these contents, in the place of one that nobody has used. */
   async restore(store: KeyValueStore): Promise<void> {
     const done = Promise.withResolvers<void>();
     this.#restoring = { store, done };
-    this.#news.ring();
+    this.#news.notify();
     await done.promise;
   }
 
   /** Ends. The links have to be closed. */
   async close(departure: Departure): Promise<void> {
     this.#isClosed = true;
-    this.#news.ring();
+    this.#news.notify();
     await this.#end;
     await this.replica?.close();
     await this.#claimed?.disk.close();
@@ -235,7 +235,7 @@ export class MemberLife {
     const { observer } = this.surroundings;
     const onFailure = (error: CellError): void => {
       this.failure = error;
-      this.#news.ring();
+      this.#news.notify();
     };
     const { log } = this.options;
     return Replica.open({ member, disk: this.#folder.disk, founding, log, observer: { ...observer, onFailure } });

@@ -1,4 +1,4 @@
-import { Bell, CellError } from "../base/mod.ts";
+import { CellError, Notifier } from "../base/mod.ts";
 import type { KeyValueStore } from "./kv/mod.ts";
 import { isVoter } from "../raft/mod.ts";
 import { answerByMs } from "./callers.ts";
@@ -15,7 +15,7 @@ export class StoreMember {
   readonly commands: Commands;
   readonly rivals: Rivals;
   /** Rung when the store has changed. */
-  readonly changes = new Bell();
+  readonly changes = new Notifier();
   readonly #life: MemberLife;
   /** It has had everything that was decided before it was opened. */
   #caughtUp: Replica | undefined;
@@ -44,7 +44,7 @@ export class StoreMember {
       },
       interrupt: (error) => {
         commands.interrupt(error);
-        this.changes.ring();
+        this.changes.notify();
       },
     });
   }
@@ -136,7 +136,7 @@ export class StoreMember {
   /** Ends the watches of this member: others go on with them. */
   endStreams(): void {
     this.#isEnding = true;
-    this.changes.ring();
+    this.changes.notify();
   }
 
   /** Calls that would wait for what the others decide are to be made on another member. */
@@ -165,7 +165,7 @@ export class StoreMember {
 
   /** Ends. What a member that has left leaves behind is of no use to anybody; a store that has ended is put aside. */
   async close(departure: Departure): Promise<void> {
-    this.changes.ring();
+    this.changes.notify();
     this.commands.end(new CellError("UNAVAILABLE", "this member ends: call another one"));
     await this.links.close();
     await this.#life.close(departure);
@@ -187,6 +187,6 @@ export class StoreMember {
     // Watches would wait for ever on a member that is cut off.
     if (revision === this.#toldRevision && !this.commands.isLeaderless(nowMs)) return;
     this.#toldRevision = revision;
-    this.changes.ring();
+    this.changes.notify();
   }
 }

@@ -117,7 +117,11 @@ const imports: Import[] = sources.flatMap((from) => {
 test("the rules below are about every import of the project", () => {
   for (const room of LAYERS.flat()) expect(sources.some((path) => isWithin(path, room)), room).toBe(true);
   expect(imports).toContainEqual({ from: "main.ts", specifier: "./cmd/roles.ts", target: "cmd/roles.ts" });
-  expect(imports).toContainEqual({ from: "lib/base/writer.ts", specifier: "./units.ts", target: "lib/base/units.ts" });
+  expect(imports).toContainEqual({
+    from: "lib/base/growable_buffer.ts",
+    specifier: "./units.ts",
+    target: "lib/base/units.ts",
+  });
 });
 
 /** The innermost folder with a door that a file is in. */

@@ -1,4 +1,4 @@
-import { answerWithin, Bell, CellError, COMMAND_SERVICE, MINUTE } from "../../base/mod.ts";
+import { answerWithin, CellError, COMMAND_SERVICE, MINUTE, Notifier } from "../../base/mod.ts";
 import { assertServiceName, markDescendants, serviceOfProcess } from "../../host/home/mod.ts";
 import { listenUnix } from "../../net/mod.ts";
 import { directoryFor, DRAIN_GRACE_MS, originOf } from "../../service/mod.ts";
@@ -17,9 +17,9 @@ export async function runBridge([caller = "", service = "", species]: readonly s
   assertServiceName(service);
   speakFor(caller);
   const bridge = new Bridge({ caller, service, species }, directoryFor(service, "auto"));
-  const clientLeft = new Bell();
+  const clientLeft = new Notifier();
   const listener = await listenUnix(bridgeSocket(process.pid), {
-    onLink: (link) => void bridge.serve(link, originOf(link.peer)?.service()).then(() => clientLeft.ring()),
+    onLink: (link) => void bridge.serve(link, originOf(link.peer)?.service()).then(() => clientLeft.notify()),
   });
   console.log("listening");
   const agentEnded = new AbortController();
@@ -39,7 +39,7 @@ export async function runBridge([caller = "", service = "", species]: readonly s
   await Promise.race([allLeft(bridge, clientLeft), drained]);
 }
 
-async function allLeft(bridge: Bridge, clientLeft: Bell): Promise<void> {
+async function allLeft(bridge: Bridge, clientLeft: Notifier): Promise<void> {
   while (bridge.clients > 0) await clientLeft.after(clientLeft.count);
 }
 

@@ -26,10 +26,10 @@
  * - Property tests that shrink: a shrunken schedule of a thousand machines explains no more than a seed with its trace.
  *   `lib/schema`, whose inputs are small, uses them.
  */
-export { Chance } from "./chance.ts";
+export { Chance } from "./random.ts";
 export { chooseSeeds, forEachSeed, type SeedEnvironment, type SeedOptions } from "./for_each_seed.ts";
 export { type Latency, longTailedLatency, uniformLatency } from "./latency.ts";
 export { SimulatedClock, type Skew } from "./simulated_clock.ts";
 export { INBOX_MAX, type Program, SimulatedMachine, type StallKind } from "./simulated_machine.ts";
 export { type LinkOptions, SimulatedNetwork, type Traffic } from "./simulated_network.ts";
-export { Timeline } from "./timeline.ts";
+export { Timeline } from "./virtual_time.ts";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { Bell, CellError, MS, toCellError } from "../../base/mod.ts";
+import { CellError, MS, Notifier, toCellError } from "../../base/mod.ts";
 import type { Cluster, FleetListener } from "../mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
@@ -47,7 +47,7 @@ export interface HeardNote {
  */
 export class Fleet implements FleetListener {
   /** Rung after each step of the core. */
-  readonly stepped = new Bell();
+  readonly stepped = new Notifier();
   readonly #ended = new AbortController();
   readonly #begun = Promise.withResolvers<void>();
   #session: FleetSession | undefined;
@@ -235,12 +235,12 @@ export class Fleet implements FleetListener {
       this.#session = new FleetSession({ ...this.#sessionOptions(), identity, link });
       [this.#isUsed, this.#isRetained, this.#failure] = [true, false, undefined];
     } else if (!this.ended.aborted) this.#resumeAll();
-    this.stepped.ring();
+    this.stepped.notify();
   }
 
   #resumeAll(): void {
     for (const service of this.options.host.heldBack()) this.options.host.resume(service);
-    this.stepped.ring();
+    this.stepped.notify();
   }
 
   #sessionOptions(): Omit<SessionOptions, "identity" | "link"> {
@@ -275,7 +275,7 @@ export class Fleet implements FleetListener {
       this.#changed = new Set();
       for (const service of changed) this.options.onWishes(service);
     }
-    this.stepped.ring();
+    this.stepped.notify();
   }
 }
 

@@ -1,4 +1,4 @@
-import { Alarm, ifWellFormed, toCellError } from "../../base/mod.ts";
+import { DeadlineTimer, ifWellFormed, toCellError } from "../../base/mod.ts";
 import type { FleetLink } from "../mod.ts";
 import type { StoredIdentity } from "../../net/identity/mod.ts";
 import {
@@ -37,7 +37,7 @@ export class FleetSession {
   readonly core: FleetCore;
   readonly changes: ServiceChanges;
   readonly file: RecordFile;
-  readonly #alarm = new Alarm(() => performance.now(), () => this.#tick());
+  readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#tick());
   readonly #startedAtMs = Date.now();
   #isStopped = false;
 
@@ -58,7 +58,7 @@ export class FleetSession {
       stored,
       members: this.#members(),
       store: (entry) => this.#isStopped || this.file.add(entry),
-      wake: () => this.#alarm.setFor(performance.now()),
+      wake: () => this.#timer.setFor(performance.now()),
       wallMs: Date.now,
       steadyMs: () => performance.now(),
       random: Math.random,
@@ -87,7 +87,7 @@ export class FleetSession {
   /** Does nothing more. Resolves when the file is written. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#alarm.stop();
+    this.#timer.stop();
     await this.file.flush();
   }
 
@@ -119,7 +119,7 @@ export class FleetSession {
     const answer = await this.link?.exchange(peer, request).catch(() => undefined);
     if (this.#isStopped) return;
     done(answer);
-    this.#alarm.setFor(performance.now());
+    this.#timer.setFor(performance.now());
   }
 
   #tick(): void {
@@ -129,6 +129,6 @@ export class FleetSession {
     } catch (error) {
       this.options.log(`error: looking after the kept services: ${toCellError(error).message}`);
     }
-    this.#alarm.setFor(this.core.nextAtMs);
+    this.#timer.setFor(this.core.nextAtMs);
   }
 }

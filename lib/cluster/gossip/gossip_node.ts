@@ -1,4 +1,4 @@
-import { Alarm, CellError, formatAddress, SECOND } from "../../base/mod.ts";
+import { CellError, DeadlineTimer, formatAddress, SECOND } from "../../base/mod.ts";
 import type { NodeId, NodeIdentity } from "../../net/identity/mod.ts";
 import { samplePayload } from "./broadcast_payload.ts";
 import type { Catalog, OwnEntry } from "./catalog/mod.ts";
@@ -48,7 +48,7 @@ export class GossipNode {
   readonly #outbox: Outbox;
   readonly #greeter: Greeter;
   readonly #knocker: Knocker;
-  readonly #alarm: Alarm;
+  readonly #timer: DeadlineTimer;
   #lan: Lan | undefined;
   #isStopped = false;
   #isNoting = false;
@@ -60,7 +60,7 @@ export class GossipNode {
     this.#socket = socket;
     const { clocks, random, seeds, remembered } = options;
     const exchange = (target: StreamTarget) => this.#calls.exchange(target);
-    this.#alarm = new Alarm(clocks.steadyMs, () => this.#tick());
+    this.#timer = new DeadlineTimer(clocks.steadyMs, () => this.#tick());
     this.#state = new GossipState(options, socket.port, {
       send: (to, packet) => this.#outbox.send(to, DatagramKind.MEMBERSHIP, packet),
       exchange,
@@ -272,7 +272,7 @@ export class GossipNode {
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
-    this.#alarm.stop();
+    this.#timer.stop();
     this.#calls.stop();
     this.#state.stop();
     this.#knocker.stop();
@@ -346,7 +346,7 @@ export class GossipNode {
     const others = this.#left === undefined
       ? Math.min(this.#greeter.nextAtMs, this.#lan?.nextHelloAtMs ?? Infinity, this.#knocker.nextAtMs)
       : this.#leavesAtMs;
-    this.#alarm.setFor(Math.min(this.#state.nextAtMs, others));
+    this.#timer.setFor(Math.min(this.#state.nextAtMs, others));
   }
 
   /**

@@ -1,5 +1,5 @@
 import { CellError, SECOND } from "../../base/mod.ts";
-import { Seats } from "../../cluster/mod.ts";
+import { ConnectionQuota } from "../../cluster/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { dialFirst } from "../../net/mod.ts";
@@ -34,7 +34,7 @@ export class GuestRelay {
   static async open(options: GuestRelayOptions): Promise<GuestRelay> {
     const { credentials: own, admits, log } = options;
     const { trust, certification: { host } } = await own.ready();
-    const seats = new Seats({ max: RELAYED_MAX, nodeMax: CLUSTER_RELAYED_MAX });
+    const seats = new ConnectionQuota({ max: RELAYED_MAX, nodeMax: CLUSTER_RELAYED_MAX });
     const fn = (node: string, instance: string, bytes: AsyncIterable<Uint8Array>) =>
       pass(options, seats, node, instance, bytes);
     const schema = (await loadRelay()).relaySchema("pass");
@@ -64,7 +64,7 @@ export class GuestRelay {
 
 async function* pass(
   { credentials, admits }: GuestRelayOptions,
-  seats: Seats,
+  seats: ConnectionQuota,
   node: string,
   instance: string,
   bytes: AsyncIterable<Uint8Array>,

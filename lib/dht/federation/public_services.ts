@@ -1,4 +1,4 @@
-import { Bell, CellError, formatAddress, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, formatAddress, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { keysDirectory, parseHostPort, serviceOfProcess } from "../../host/home/mod.ts";
 import { loadIdentity, privateKeyPem } from "../../net/identity/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
@@ -37,7 +37,7 @@ export class PublicServices {
   readonly #exposed = new Set<Exposed>();
   /** By service: the record that was written last. */
   readonly #written = new Map<string, { readonly text: string; readonly atMs: number }>();
-  readonly #changes = new Bell();
+  readonly #changes = new Notifier();
   readonly #closed = new AbortController();
   readonly #running = outsideCalls(() => this.#run());
   #hold: CredentialsHold | undefined;
@@ -66,11 +66,11 @@ export class PublicServices {
     }
     const exposed = { service, clusters };
     this.#exposed.add(exposed);
-    this.#changes.ring();
+    this.#changes.notify();
     return {
       [Symbol.dispose]: () => {
         this.#exposed.delete(exposed);
-        this.#changes.ring();
+        this.#changes.notify();
       },
     };
   }

@@ -1,12 +1,12 @@
 import { expect, test } from "bun:test";
-import { Bell, MINUTE } from "../../base/mod.ts";
+import { MINUTE, Notifier } from "../../base/mod.ts";
 import { BlockingQueries, REMEMBERED_MAX } from "./blocking_queries.ts";
 
 const HELD_MAX = 100;
 
 /** Answers whose bodies are the values of a map. */
 function catalogue() {
-  const [changed, stopping, bodies] = [new Bell(), new AbortController(), new Map<string, string>()];
+  const [changed, stopping, bodies] = [new Notifier(), new AbortController(), new Map<string, string>()];
   const queries = new BlockingQueries(changed, stopping.signal, HELD_MAX);
   const counts = { rendered: 0 };
   const render = (key: string) => () => (counts.rendered++, bodies.get(key) ?? "[]");
@@ -18,7 +18,7 @@ function catalogue() {
       queries.next(key, render(key), { index, waitMs, signal }),
     set(key: string, body: string): void {
       bodies.set(key, body);
-      changed.ring();
+      changed.notify();
     },
     [Symbol.dispose]: () => stopping.abort(),
   };

@@ -1,4 +1,4 @@
-import { type Bell, CellError } from "../../base/mod.ts";
+import { CellError, type Notifier } from "../../base/mod.ts";
 
 /** Answers whose index is remembered while nobody waits for them. */
 export const REMEMBERED_MAX = 4096;
@@ -38,7 +38,7 @@ export class BlockingQueries {
 
   /** `changed` rings when any answer may have changed. */
   constructor(
-    private readonly changed: Bell,
+    private readonly changed: Notifier,
     private readonly stopping: AbortSignal,
     private readonly heldMax: number,
   ) {

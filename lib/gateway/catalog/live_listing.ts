@@ -1,4 +1,4 @@
-import { Bell } from "../../base/mod.ts";
+import { Notifier } from "../../base/mod.ts";
 import type { Gateway } from "../gateway.ts";
 import { type Listing, listingOf } from "./listing.ts";
 import { OtherGateways } from "./other_gateways.ts";
@@ -6,12 +6,12 @@ import { OtherGateways } from "./other_gateways.ts";
 /** The listing of this moment. It is computed when it is read, so a catalogue that nobody asks costs little. */
 export class LiveListing {
   /** Rings when the listing may have changed. */
-  readonly changed: Bell = new Bell();
+  readonly changed: Notifier = new Notifier();
   readonly #others: OtherGateways;
   #last: { readonly listing: Listing; readonly version: string } | undefined;
 
   constructor(private readonly gateway: Gateway) {
-    this.#others = new OtherGateways(gateway, () => this.changed.ring());
+    this.#others = new OtherGateways(gateway, () => this.changed.notify());
     void this.#follow();
   }
 
@@ -32,7 +32,7 @@ export class LiveListing {
     while (!stopping.aborted) {
       const seen = view.changed.count;
       this.#others.update(view.state);
-      this.changed.ring();
+      this.changed.notify();
       await view.changed.after(seen, stopping);
     }
   }

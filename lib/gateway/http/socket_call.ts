@@ -1,4 +1,4 @@
-import { Bell, jsonText, KIB, MIB, toCellError } from "../../base/mod.ts";
+import { jsonText, KIB, MIB, Notifier, toCellError } from "../../base/mod.ts";
 import { errorBody, HTTP_STATUS } from "../error_response.ts";
 import type { StreamingCall } from "./method_call.ts";
 
@@ -21,7 +21,7 @@ export class SocketCall {
   readonly #waiting: string[] = [];
   #waitingLength = 0;
   #takesMessages: boolean;
-  readonly #changed = new Bell();
+  readonly #changed = new Notifier();
   readonly #closed = new AbortController();
   #socket: Socket | undefined;
 
@@ -58,11 +58,11 @@ export class SocketCall {
     else this.#waiting.push(text);
     this.#waitingLength += text.length + MESSAGE_COST;
     if (this.#waitingLength > WAITING_LENGTH_MAX) this.#socket!.pause();
-    this.#changed.ring();
+    this.#changed.notify();
   }
 
   onDrain(): void {
-    this.#changed.ring();
+    this.#changed.notify();
   }
 
   onClose(): void {

@@ -1,5 +1,5 @@
 import type { KeptService, LogQuery, Member, ProcessReading, RemoteLogLine } from "../../service/agent_api/mod.ts";
-import { answerWithin, Bell, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { followLogs } from "../../host/logs/mod.ts";
 import { distanceMs } from "../../vivaldi/mod.ts";
 import type { ClusterView } from "../cluster_view.ts";
@@ -39,7 +39,7 @@ export class Survey {
   readonly #here = new NodeSurvey();
   readonly #others = new Map<string, Other>();
   readonly #listeners: ReportListener[] = [];
-  readonly #wake = new Bell();
+  readonly #wake = new Notifier();
   #members: readonly Member[] = [];
   #watchers = 0;
   #hadAgent = false;
@@ -60,7 +60,7 @@ export class Survey {
 
   /** Has every node looked at each second until the result is disposed of. */
   watch(): Disposable {
-    if (this.#watchers++ === 0) this.#wake.ring();
+    if (this.#watchers++ === 0) this.#wake.notify();
     return { [Symbol.dispose]: () => void this.#watchers-- };
   }
 

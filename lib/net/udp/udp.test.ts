@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { readdirSync } from "node:fs";
-import { Bell } from "../../base/mod.ts";
+import { Notifier } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { until } from "../../../test/harness/until.ts";
 import { DATAGRAM_BYTES_MAX, type DatagramOptions, openDatagramSocket, type UdpKind } from "./mod.ts";
@@ -9,7 +9,7 @@ const HOST = "127.0.0.1";
 
 async function open(kind: UdpKind, options: Partial<DatagramOptions> = {}) {
   const heard: { text: string; port: number; host: string }[] = [];
-  const bell = new Bell();
+  const bell = new Notifier();
   const socket = await openDatagramSocket({
     host: HOST,
     port: 0,
@@ -17,7 +17,7 @@ async function open(kind: UdpKind, options: Partial<DatagramOptions> = {}) {
     floodMin: Infinity,
     onDatagram(datagram, port, host) {
       heard.push({ text: Buffer.from(datagram).toString(), port, host });
-      bell.ring();
+      bell.notify();
     },
     ...options,
   });

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Bell, CellError, MINUTE, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, Notifier, toCellError } from "../../base/mod.ts";
 import type { GitAddress } from "./git_address.ts";
 import type { GitFiles, GitJob, JobHost, JobResults, Selection } from "./git_job.ts";
 import { ANONYMOUS_JOBS_MAX, JOB_MS_MAX } from "./git_limits.ts";
@@ -21,7 +21,7 @@ export interface RepositoryOptions {
 export type Change = JobHost["change"];
 
 /** The anonymous jobs of this process. Other jobs never wait for them. */
-const anonymousJobs = { running: 0, ends: new Bell() };
+const anonymousJobs = { running: 0, ends: new Notifier() };
 
 /**
  * A git repository elsewhere. Its methods throw CellError with a message that goes on after the repository's name:
@@ -65,7 +65,7 @@ export class GitRepository {
       return await this.#runNow(job, signal, change);
     } finally {
       anonymousJobs.running--;
-      anonymousJobs.ends.ring();
+      anonymousJobs.ends.notify();
     }
   }
 

@@ -1,4 +1,4 @@
-import { Bell, counted, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { counted, MINUTE, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { offeredPackages } from "../../project/package/mod.ts";
 import { storedAuthorities } from "../stored_histories.ts";
 import { callDht } from "./stranger_lenders.ts";
@@ -44,7 +44,7 @@ export async function announceHoldings(port: number, signal: AbortSignal, log: (
   const complain = (error: unknown) => tell(`warn: announcing in the DHT: ${toCellError(error).message}`);
   while (!signal.aborted) {
     await look().catch(complain);
-    await new Bell().after(0, signal, LOOK_MS);
+    await new Notifier().after(0, signal, LOOK_MS);
   }
   await withdrawAllBut([]).catch(complain);
 }

@@ -1,4 +1,4 @@
-import { Bell, CellError, KIB, MIB, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, KIB, MIB, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 
 /** So many holders send side by side at first: the first to answer may be the slowest to send. */
 export const HEAT_SEATS = 3;
@@ -59,7 +59,7 @@ interface Download<Kind> {
 
 class DownloadRace<Kind extends Holder> {
   readonly #over = new AbortController();
-  readonly #changes = new Bell();
+  readonly #changes = new Notifier();
   /** Holders that have the package, in the order of their answers. */
   readonly #waiting: Kind[] = [];
   readonly #downloads = new Map<Download<Kind>, Promise<void>>();
@@ -128,7 +128,7 @@ class DownloadRace<Kind extends Holder> {
       if (!this.#over.signal.aborted) this.#setbacks.push({ holder: name, error: toCellError(error) });
     }
     this.#openQuestions--;
-    this.#changes.ring();
+    this.#changes.notify();
   }
 
   /** Judges the peer on trial, and tries the next. Each peer has one trial. */
@@ -182,7 +182,7 @@ class DownloadRace<Kind extends Holder> {
       if (!signal.aborted) this.#setbacks.push({ holder: holder.name, error: toCellError(error) });
     }
     this.#downloads.delete(download);
-    this.#changes.ring();
+    this.#changes.notify();
   }
 
   #onBytes(download: Download<Kind>, count: number): void {
@@ -193,6 +193,6 @@ class DownloadRace<Kind extends Holder> {
     if (!this.#isHeat || download.bytes < HEAT_BYTES) return;
     this.#isHeat = false;
     for (const other of this.#downloads.keys()) if (other !== download) this.#unseat(other);
-    this.#changes.ring();
+    this.#changes.notify();
   }
 }

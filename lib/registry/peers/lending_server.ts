@@ -1,5 +1,5 @@
 import { CellError, errorCode, toCellError } from "../../base/mod.ts";
-import { Seats } from "../../cluster/mod.ts";
+import { ConnectionQuota } from "../../cluster/mod.ts";
 import { lendItem } from "./lend_item.ts";
 import { LENDING_PATH } from "./stranger_lenders.ts";
 
@@ -27,7 +27,7 @@ export interface LendingServer extends AsyncDisposable {
  * Throws UNAVAILABLE if the address cannot be listened at.
  */
 export function serveLending({ host, port, log }: LendingOptions): LendingServer {
-  const seats = new Seats({ max: LOANS_MAX, nodeMax: ADDRESS_LOANS_MAX });
+  const seats = new ConnectionQuota({ max: LOANS_MAX, nodeMax: ADDRESS_LOANS_MAX });
   const answer = async (request: Request, address: string): Promise<Response> => {
     if (request.method !== "GET") return new Response("read-only\n", { status: 405, headers: { allow: "GET" } });
     const path = URL.parse(request.url, "http://host")?.pathname ?? "";

@@ -1,4 +1,4 @@
-import { answerWithin, Bell, MINUTE, SECOND } from "../../base/mod.ts";
+import { answerWithin, MINUTE, Notifier, SECOND } from "../../base/mod.ts";
 import { outsideCalls } from "../mod.ts";
 import { type Attributes, type EndedSpan, exportJson } from "./otlp_json.ts";
 import type { TraceSettings } from "./trace_settings.ts";
@@ -33,7 +33,7 @@ interface Failure {
 export class SpanExporter {
   readonly #queue: EndedSpan[] = [];
   /** Rings when the queue has its first span, and when it has a batch. */
-  readonly #filled = new Bell();
+  readonly #filled = new Notifier();
   readonly #closing = new AbortController();
   readonly #sending: Promise<void>;
   #originMs = performance.timeOrigin;
@@ -52,7 +52,7 @@ export class SpanExporter {
   add(span: EndedSpan): void {
     if (this.#queue.length >= QUEUED_SPANS_MAX) return this.#lose(1, "the queue is full");
     const length = this.#queue.push(span);
-    if (length === 1 || length === BATCH_SPANS) this.#filled.ring();
+    if (length === 1 || length === BATCH_SPANS) this.#filled.notify();
   }
 
   /** Sends the waiting spans without further pauses, and waits for one second at most. */
@@ -81,7 +81,7 @@ export class SpanExporter {
       const { why, isRetried, retryAfterMs } = failure;
       if (!isRetried || attempt === ATTEMPTS_MAX || this.#closing.signal.aborted) return this.#lose(batch.length, why);
       const pauseMs = retryAfterMs ?? PAUSE_MS_MIN * 2 ** (attempt - 1) * (0.5 + Math.random() / 2);
-      await new Bell().after(0, this.#closing.signal, Math.min(pauseMs, PAUSE_MS_MAX));
+      await new Notifier().after(0, this.#closing.signal, Math.min(pauseMs, PAUSE_MS_MAX));
     }
   }
 

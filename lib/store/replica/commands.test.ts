@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { Bell, CellError, MIB } from "../../base/mod.ts";
+import { CellError, MIB, Notifier } from "../../base/mod.ts";
 import { type Answer, decodeAnswer, encodeAnswer } from "../kv/mod.ts";
 import { Commands, type CommandsReplica } from "./commands.ts";
 import type { Submission } from "./forwarded_commands.ts";
@@ -16,12 +16,12 @@ class Follower implements CommandsReplica {
   /** So often the leader is looked for in vain before it is there again. */
   vainLooks = 0;
   #leaderId: string | undefined = "leader";
-  readonly #sending = new Bell();
+  readonly #sending = new Notifier();
   readonly #answers: (() => (Uint8Array | null)[])[];
   readonly commands: Commands = new Commands(() => this, {
     submit: (_, submission) => {
       this.sent.push(submission);
-      this.#sending.ring();
+      this.#sending.notify();
       const answer = this.#answers.shift();
       return answer === undefined ? new Promise(() => {}) : Promise.try(answer);
     },

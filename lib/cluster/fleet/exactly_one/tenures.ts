@@ -1,4 +1,4 @@
-import { answerWithin, Bell, CellError, SECOND, toCellError } from "../../../base/mod.ts";
+import { answerWithin, CellError, Notifier, SECOND, toCellError } from "../../../base/mod.ts";
 import { PermitFile } from "../../../host/home/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import { isSilence, type StoreClient } from "../../../store/client/mod.ts";
@@ -32,7 +32,7 @@ interface Entry {
 /** Drives a `Tenure` for each `exactly-one` service that this node is to run, or still runs. */
 export class Tenures {
   readonly #entries = new Map<string, Entry>();
-  readonly #stepped = new Bell();
+  readonly #stepped = new Notifier();
   #client: Promise<StoreClient> | undefined;
   #isEnding = false;
 
@@ -132,7 +132,7 @@ export class Tenures {
     if (tenure.isOver) this.#drop(service, entry);
     else this.#schedule(service, entry, tenure.nextAtMs(nowMs) - nowMs);
     if (this.#entries.size === 0) this.#disconnect();
-    this.#stepped.ring();
+    this.#stepped.notify();
     this.#tell(service, entry);
   }
 

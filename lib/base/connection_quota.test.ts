@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
-import { Seats } from "./seats.ts";
+import { ConnectionQuota } from "./connection_quota.ts";
 
 test("no node takes the seats of all others, and all together take no more than there are", () => {
-  const seats = new Seats({ max: 3, nodeMax: 2 });
+  const seats = new ConnectionQuota({ max: 3, nodeMax: 2 });
   const first = seats.take("a", "relaying");
   seats.take("a", "relaying");
   expect(() => seats.take("a", "relaying")).toThrow("relaying: this node has 2 such connections open already");

@@ -8,7 +8,7 @@ const NEAREST_MAX = 3;
  * The candidates that `word` was most likely meant to be, nearest first: at most NEAREST_MAX.
  * A transposition of neighbours counts as one edit (optimal string alignment distance), and case counts as none.
  */
-export function nearest(word: string, candidates: Iterable<string>): string[] {
+export function closestWord(word: string, candidates: Iterable<string>): string[] {
   const wanted = word.toLowerCase().slice(0, WORD_LENGTH_MAX);
   const ranked: { candidate: string; distance: number }[] = [];
   for (const candidate of candidates) {
@@ -24,7 +24,7 @@ export function nearest(word: string, candidates: Iterable<string>): string[] {
 
 /** " Did you mean a, b or c?", or "" when nothing is near: ready to be appended to a message. */
 export function didYouMean(word: string, candidates: Iterable<string>): string {
-  const near = nearest(word, candidates);
+  const near = closestWord(word, candidates);
   if (near.length === 0) return "";
   const last = near.at(-1);
   return ` Did you mean ${near.length === 1 ? last : `${near.slice(0, -1).join(", ")} or ${last}`}?`;

@@ -1,12 +1,12 @@
 /**
- * Rung at every change; whoever follows something waits for it. No ring is missed between looking and waiting, and who gives
- * up waiting leaves nothing behind: a bell may hang for a year without being rung.
+ * Wakes its waiters at every change. A waiter misses no notification between its check and its wait. A waiter that gives up
+ * leaves nothing behind, so a notifier may stay silent for a year.
  */
-export class Bell {
+export class Notifier {
   #count = 0;
   readonly #waiting = new Set<() => void>();
 
-  /** How often it was rung. */
+  /** The number of notifications so far. */
   get count(): number {
     return this.#count;
   }
@@ -16,14 +16,14 @@ export class Bell {
     return this.#waiting.size;
   }
 
-  ring(): void {
+  notify(): void {
     this.#count++;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const resume of waiting) resume();
   }
 
-  /** Resolves when it has been rung more often than `seen` times, when `signal` aborts, or after `timeoutMs`. */
+  /** Resolves when there have been more than `seen` notifications, when `signal` aborts, or after `timeoutMs`. */
   async after(seen: number, signal?: AbortSignal, timeoutMs?: number): Promise<void> {
     if (this.#count > seen || signal?.aborted) return;
     const { promise, resolve } = Promise.withResolvers<void>();

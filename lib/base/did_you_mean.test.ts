@@ -1,20 +1,20 @@
 import { expect, test } from "bun:test";
-import { didYouMean, nearest } from "./near.ts";
+import { closestWord, didYouMean } from "./did_you_mean.ts";
 
 const COMMANDS = ["run", "call", "check", "describe", "diff", "ps", "new", "bench", "doctor", "completions"];
 
 test("a typing error finds the word that was meant", () => {
-  expect(nearest("desribe", COMMANDS)[0]).toBe("describe");
-  expect(nearest("chekc", COMMANDS)[0]).toBe("check");
-  expect(nearest("RUN", COMMANDS)[0]).toBe("run");
+  expect(closestWord("desribe", COMMANDS)[0]).toBe("describe");
+  expect(closestWord("chekc", COMMANDS)[0]).toBe("check");
+  expect(closestWord("RUN", COMMANDS)[0]).toBe("run");
 });
 
 test("the beginning of a word finds the word", () => {
-  expect(nearest("comp", COMMANDS)).toContain("completions");
+  expect(closestWord("comp", COMMANDS)).toContain("completions");
 });
 
 test("a word that is like nothing finds nothing", () => {
-  expect(nearest("zzzzzzzz", COMMANDS)).toEqual([]);
+  expect(closestWord("zzzzzzzz", COMMANDS)).toEqual([]);
   expect(didYouMean("zzzzzzzz", COMMANDS)).toBe("");
 });
 
@@ -24,5 +24,5 @@ test("a suggestion reads as a sentence", () => {
 });
 
 test("a very long word costs no more than a long one", () => {
-  expect(nearest("x".repeat(1_000_000), ["y".repeat(1_000_000)])).toEqual([]);
+  expect(closestWord("x".repeat(1_000_000), ["y".repeat(1_000_000)])).toEqual([]);
 });

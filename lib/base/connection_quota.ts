@@ -1,19 +1,19 @@
-import { CellError } from "../base/mod.ts";
+import { CellError } from "./errors.ts";
 
-/** How many may be taken. */
-export interface SeatsOptions {
+/** The limits of a `ConnectionQuota`. */
+export interface ConnectionQuotaOptions {
   readonly max: number;
   /** By one node, so that none takes all of them. */
   readonly nodeMax: number;
 }
 
-/** Counts what others have open here, in all and of each node. */
-export class Seats {
+/** Counts the connections that other nodes have open here, in total and for each node. */
+export class ConnectionQuota {
   #taken = 0;
   /** Of nodes that have any. */
   readonly #byNode = new Map<string, number>();
 
-  constructor(private readonly options: SeatsOptions) {}
+  constructor(private readonly options: ConnectionQuotaOptions) {}
 
   get taken(): number {
     return this.#taken;
