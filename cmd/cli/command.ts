@@ -1,4 +1,11 @@
 import { Command, type CommandUnknownOpts } from "@commander-js/extra-typings";
+import type { RoleEntry } from "../../lib/service/role/mod.ts";
+
+/** What a program is made of beside its commands. */
+export interface Program {
+  readonly version: string;
+  readonly roles: readonly RoleEntry[];
+}
 
 /** A command line that `--help` shows, and what it does. */
 export type Example = readonly [commandLine: string, explanation: string];

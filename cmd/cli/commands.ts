@@ -1,6 +1,5 @@
 import type { CommandUnknownOpts } from "@commander-js/extra-typings";
-import type { RoleEntry } from "../../lib/service/role/mod.ts";
-import type { AnyCommand } from "./command.ts";
+import type { AnyCommand, Program } from "./command.ts";
 
 /**
  * What one operand of a command names, so that tab completion knows what to offer. "supervised" is a deployed service or
@@ -33,12 +32,6 @@ export type Operand =
   | "member"
   | "event"
   | "word";
-
-/** What a program is made of beside its commands. */
-export interface Program {
-  readonly version: string;
-  readonly roles: readonly RoleEntry[];
-}
 
 /** A file of cmd/: how the command is parsed and what it does. */
 export interface CommandModule {

@@ -1,4 +1,4 @@
-import type { Program } from "./commands.ts";
+import type { Program } from "./command.ts";
 import { postponeCompiling } from "./jit_policy.ts";
 import { noteHome } from "./note_home.ts";
 

@@ -1,4 +1,5 @@
-import { commandsOf, type Program } from "./commands.ts";
+import type { Program } from "./command.ts";
+import { commandsOf } from "./commands.ts";
 import { exitCodeOf } from "./exit_code.ts";
 import { reportError } from "./report_error.ts";
 import { asTransportUsage } from "../options/transport_option.ts";

@@ -1,5 +1,6 @@
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
-import { type CommandEntry, commandsOf, type Program } from "./commands.ts";
+import type { Program } from "./command.ts";
+import { type CommandEntry, commandsOf } from "./commands.ts";
 import { EXIT } from "./exit_code.ts";
 import { noteHome } from "./note_home.ts";
 import { say } from "../terminal/stderr.ts";

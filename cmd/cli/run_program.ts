@@ -1,4 +1,4 @@
-import type { Program } from "./commands.ts";
+import type { Program } from "./command.ts";
 
 /**
  * Picks the command from the arguments and loads only that one: `cell --version` starts as fast as a program that does

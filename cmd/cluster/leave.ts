@@ -1,7 +1,6 @@
 import { shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { dismissRole } from "../deploy/dismiss_role.ts";
 import { say } from "../terminal/stderr.ts";
 

@@ -1,8 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { parseCount } from "../options/count.ts";
-import type { Program } from "../cli/commands.ts";
 import { addReleaseOptions, type ReleaseOptions } from "./deploy_options.ts";
 import { deploySource } from "./deploy_source.ts";
 import { addKeepOptions, assertKeepable, assertNoKeepOptions, type KeepOptions } from "./kept/keep_options.ts";

@@ -1,6 +1,6 @@
 import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
-import type { Program } from "../cli/commands.ts";
+import type { Program } from "../cli/command.ts";
 import { onNode, onOption } from "../options/on_node.ts";
 
 /**

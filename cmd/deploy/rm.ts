@@ -1,7 +1,6 @@
 import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
 import { SPECIES_PATTERN } from "../../lib/base/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { dismissRole } from "./dismiss_role.ts";
 import { meansCluster } from "./kept/ask_fleet.ts";
 import { removeKept } from "./kept/change_kept.ts";

@@ -1,5 +1,4 @@
-import type { AnyCommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import type { AnyCommand, Program } from "../cli/command.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { announceCommand, peersCommand } from "./announce.ts";
 import { getCommand, watchCommand } from "./get.ts";

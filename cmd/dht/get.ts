@@ -1,8 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { CellError, jsonText, MINUTE, SECOND } from "../../lib/base/mod.ts";
 import type { Found, Wanted } from "../../lib/dht/role_api.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { durationWithin } from "../options/duration_text.ts";
 import { valueText } from "../store/kv/item_text.ts";
 import { noKey, parseName } from "../store/kv/store_options.ts";

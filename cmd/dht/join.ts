@@ -1,6 +1,5 @@
 import { counted } from "../../lib/base/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { withDht } from "./open_dht.ts";
 

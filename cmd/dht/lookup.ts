@@ -1,7 +1,6 @@
 import { jsonText } from "../../lib/base/mod.ts";
 import type { Step } from "../../lib/dht/role_api.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { parseName } from "../store/kv/store_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

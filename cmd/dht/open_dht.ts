@@ -12,7 +12,7 @@ import {
 import type * as Api from "../../lib/dht/role_api.ts";
 import { findRole, roleSchema } from "../../lib/service/role/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
-import type { Program } from "../cli/commands.ts";
+import type { Program } from "../cli/command.ts";
 import { durationWithin } from "../options/duration_text.ts";
 import { markAnswered } from "../cli/exit_code.ts";
 import { say } from "../terminal/stderr.ts";

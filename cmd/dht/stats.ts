@@ -1,6 +1,5 @@
 import type { Bar, SocketStats, Stats } from "../../lib/dht/role_api.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { bootstrapOption, withDht } from "./open_dht.ts";
 

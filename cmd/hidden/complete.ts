@@ -1,5 +1,5 @@
 import { type ShellQuote, shellText } from "../../lib/schema/json/mod.ts";
-import type { Program } from "../cli/commands.ts";
+import type { Program } from "../cli/command.ts";
 import { type Candidate, complete } from "../cli/completion.ts";
 import { printData } from "../terminal/stdout.ts";
 import { readTypedLine } from "../cli/typed_line.ts";

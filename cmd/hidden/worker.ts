@@ -1,5 +1,5 @@
 import { runWorker } from "../../lib/agent/worker/mod.ts";
-import type { Program } from "../cli/commands.ts";
+import type { Program } from "../cli/command.ts";
 
 /** `cell __worker SERVICE NUMBER RELEASE PACKAGE`: one instance of a deployed service, as the nucleus starts it. */
 export async function main(args: string[], { roles }: Program): Promise<void> {

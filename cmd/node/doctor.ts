@@ -1,7 +1,6 @@
 import { examineMachine, type FindingStatus } from "../../lib/agent/doctor/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { fleetChecks } from "../deploy/kept/fleet_checks.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

@@ -3,8 +3,7 @@ import { totalmem } from "node:os";
 import { takeTitle } from "../../lib/service/agent_client/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { LogFile } from "../../lib/host/logs/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { selfCommand } from "../cli/self.ts";
 import { say } from "../terminal/stderr.ts";
 

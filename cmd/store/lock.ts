@@ -1,8 +1,7 @@
 import { hostname } from "node:os";
 import { SECOND } from "../../lib/base/mod.ts";
 import { KeptLease, type StoreClient, takeLock } from "../../lib/store/client/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import type { Program } from "../cli/commands.ts";
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { formatDuration, parseDuration } from "../options/duration_text.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { withStore } from "./kv/open_store.ts";

@@ -1,5 +1,4 @@
-import type { AnyCommand } from "../../cli/command.ts";
-import type { Program } from "../../cli/commands.ts";
+import type { AnyCommand, Program } from "../../cli/command.ts";
 import { membersCommand } from "./members.ts";
 import { removeCommand } from "./remove.ts";
 import { snapshotCommand } from "./snapshot.ts";

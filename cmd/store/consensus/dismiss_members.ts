@@ -1,7 +1,7 @@
 import { shortNodeId } from "../../../lib/service/agent_api/mod.ts";
 import { SECOND } from "../../../lib/base/mod.ts";
 import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts";
-import type { Program } from "../../cli/commands.ts";
+import type { Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { removeMember } from "./remove_member.ts";
 

@@ -1,7 +1,6 @@
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
 import { stdoutStyle, type Style } from "../../terminal/color.ts";
-import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
-import type { Program } from "../../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { printJson, printLines } from "../../terminal/stdout.ts";
 import { type Column, titledTable } from "../../terminal/table.ts";

@@ -1,8 +1,7 @@
 import { Argument } from "@commander-js/extra-typings";
 import { toCellError } from "../../../lib/base/mod.ts";
 import { restoreSnapshot, saveSnapshot } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
-import type { Program } from "../../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { STORE, withStore } from "../kv/open_store.ts";
 import { formatSize } from "../../node/backup.ts";
 import { consistencyOption } from "../kv/store_options.ts";

@@ -1,7 +1,6 @@
 import { CellError } from "../../../lib/base/mod.ts";
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
-import type { Program } from "../../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
 import { memberNamed } from "./member_named.ts";

@@ -1,7 +1,6 @@
 import { counted } from "../../../lib/base/mod.ts";
 import { deleteAll } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
-import type { Program } from "../../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { UsageError } from "../../cli/usage_error.ts";

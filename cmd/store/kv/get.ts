@@ -1,5 +1,4 @@
-import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
-import type { Program } from "../../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";
 import { itemJson } from "./item_text.ts";
 import { withStore } from "./open_store.ts";

@@ -1,7 +1,7 @@
 import { CellError, MS } from "../../../lib/base/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts";
-import type { Program } from "../../cli/commands.ts";
+import type { Program } from "../../cli/command.ts";
 import { markAnswered } from "../../cli/exit_code.ts";
 import { runningNucleus } from "../../node/running_nucleus.ts";
 

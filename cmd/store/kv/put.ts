@@ -1,8 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { MINUTE, SECOND } from "../../../lib/base/mod.ts";
 import type { Condition, StoreClient, Value } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
-import type { Program } from "../../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { parseCount } from "../../options/count.ts";
 import { durationWithin } from "../../options/duration_text.ts";
 import { printJson } from "../../terminal/stdout.ts";

@@ -8,8 +8,7 @@ import {
   type StoreClient,
   type txn as txnMethod,
 } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
-import type { Program } from "../../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { onOneLine } from "../../terminal/without_controls.ts";

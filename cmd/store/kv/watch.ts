@@ -1,7 +1,6 @@
 import { jsonText } from "../../../lib/base/mod.ts";
 import { type Change, watchKeys } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../../cli/command.ts";
-import type { Program } from "../../cli/commands.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { StreamOutput } from "../../terminal/stdout.ts";
 import { untilUnwanted } from "../../terminal/until_unwanted.ts";
 import { onOneLine } from "../../terminal/without_controls.ts";
