@@ -1,8 +1,8 @@
 import type { Health } from "./gossip/catalog/mod.ts";
 import type { Link } from "../net/mod.ts";
 import type { CargoHost } from "./cargo_peer.ts";
-import type { EventListener } from "./event_link.ts";
-import type { FleetListener } from "./fleet_link.ts";
+import type { EventListener } from "./event_methods.ts";
+import type { FleetListener } from "./fleet_methods.ts";
 
 /** How an instance does. */
 export interface Condition {

@@ -65,8 +65,9 @@
 export { type CargoHost, type CargoPeer, SEALED_FILE_BYTES_MAX } from "./cargo_peer.ts";
 export { Cluster } from "./cluster.ts";
 export { ClusterService } from "./cluster_service.ts";
-export type { EventAsker, EventLink, EventListener } from "./event_link.ts";
+export type { EventLink } from "./event_link.ts";
+export type { EventAsker, EventListener } from "./event_methods.ts";
 export { HolderService } from "./holders/mod.ts";
 export type { Condition, LocalNode } from "./local_node.ts";
-export { ConnectionQuota } from "../base/mod.ts";
-export type { FleetLink, FleetListener } from "./fleet_link.ts";
+export type { FleetLink } from "./fleet_link.ts";
+export type { FleetListener } from "./fleet_methods.ts";

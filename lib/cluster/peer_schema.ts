@@ -2,8 +2,8 @@ import { EXCHANGE_BYTES_MAX } from "./gossip/mod.ts";
 import { NODE_REQUEST_BYTES_MAX } from "../net/identity/mod.ts";
 import { finishSchema, type Schema, type Type } from "../schema/mod.ts";
 import { CARGO_METHODS, type CargoPeer } from "./cargo_peer.ts";
-import { EVENT_METHODS, type EventPeer } from "./event_link.ts";
-import { FLEET_METHODS } from "./fleet_link.ts";
+import { EVENT_METHODS, type EventPeer } from "./event_methods.ts";
+import { FLEET_METHODS } from "./fleet_methods.ts";
 import { ROOT_METHODS, type RootPeer } from "./root_peer.ts";
 
 /** One piece of what a pipe carries. */

@@ -2,11 +2,11 @@ import { tunnelLink } from "../service/agent_api/mod.ts";
 import { CellError, ConnectionQuota } from "../base/mod.ts";
 import { NUCLEUS } from "../host/home/mod.ts";
 import { shortId } from "../net/identity/mod.ts";
-import type { Link, RemotePeer } from "../net/mod.ts";
+import type { Link } from "../net/mod.ts";
 import { pipeToTcp } from "../net/tls/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import type { CargoHost } from "./cargo_peer.ts";
-import type { EventListener } from "./event_link.ts";
+import type { EventListener } from "./event_methods.ts";
 import type { Holders } from "./holders/mod.ts";
 import { hostOfCaller } from "./host_of_caller.ts";
 import type { LocalNode } from "./local_node.ts";
@@ -15,6 +15,7 @@ import type { Peers } from "./peers.ts";
 import type { Presences } from "./presences.ts";
 import type { RootsMessage } from "./root_peer.ts";
 import { relayToSandbox, sandboxSocketOf } from "./relay_to_sandbox.ts";
+import { agentPeer } from "./agent_peer.ts";
 
 /** Connections that are carried to instances of this node at once, and how many of them from one node. */
 export const RELAYS_MAX = 256;
@@ -229,12 +230,6 @@ export class PeerService implements PeerApi {
       link.destroy();
     }
   }
-}
-
-/** The other end of a link through a call between two agents. The connection that carries the call has authenticated it. */
-export function agentPeer(cluster: string, node: string, name: string | undefined): RemotePeer {
-  const nodeName = name ?? shortId(node);
-  return { kind: "instance", cluster, node, nodeName, service: NUCLEUS, instance: NUCLEUS, address: "" };
 }
 
 function refusal(node: string, name: string | undefined): CellError {

@@ -3,8 +3,8 @@ import { EXCHANGE_TIMEOUT_MS, type StreamTarget } from "./gossip/mod.ts";
 import { shortId } from "../net/identity/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { createClient, type RpcClient } from "../rpc/mod.ts";
-import { EVENT_ANSWER_MS_MAX } from "./event_link.ts";
-import { RECORDS_MS_MAX } from "./fleet_link.ts";
+import { EVENT_ANSWER_MS_MAX } from "./event_methods.ts";
+import { RECORDS_MS_MAX } from "./fleet_methods.ts";
 import { PEER_SCHEMA, type PeerApi } from "./peer_schema.ts";
 import type { RootsMessage } from "./root_peer.ts";
 

@@ -22,8 +22,7 @@ import {
 } from "../../net/identity/mod.ts";
 import type { RootId } from "../../net/roots/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import type { Cluster } from "../cluster.ts";
-import type { Network } from "../network.ts";
+import type { AuthorityCluster, AuthorityNetwork } from "./dependencies.ts";
 import { findRemoved } from "../find_removed.ts";
 import { assertStored, demoteIn, type DemotionRequest } from "./demotions.ts";
 import { HolderNames } from "./holder_names.ts";
@@ -36,7 +35,7 @@ export type MembershipApi = Pick<ClusterApi, "createToken" | "tokens" | "revokeT
 /** The cluster at the beginning of a call that only a holder can answer. */
 interface Occasion {
   readonly what: string;
-  readonly network: Network;
+  readonly network: AuthorityNetwork;
   readonly members: readonly Member[];
   readonly names: HolderNames;
   /** This node's key, then the recovery key that the caller gave. With none, the call is passed on. */
@@ -49,7 +48,7 @@ export class HolderService implements HolderApi, MembershipApi {
   /** Nodes that this one is promoting: a second key for one of them would replace the first. */
   readonly #promoting = new Set<string>();
 
-  constructor(private readonly clusterOfNode: Cluster) {}
+  constructor(private readonly clusterOfNode: AuthorityCluster) {}
 
   async createToken(request: TokenRequest): Promise<IssuedToken> {
     const { network } = this.clusterOfNode;
@@ -215,7 +214,7 @@ function isFromAnotherNode(): boolean {
 }
 
 /** Throws PERMISSION_DENIED for a key that is no holder of this cluster. */
-function recoverySigner(what: string, { holders, identity }: Network, seed: Uint8Array): Authority {
+function recoverySigner(what: string, { holders, identity }: AuthorityNetwork, seed: Uint8Array): Authority {
   if (seed.length !== RECOVERY_SEED_BYTES) {
     throw new CellError("INVALID_ARGUMENT", `${what}: a recovery key has ${RECOVERY_SEED_BYTES} bytes`);
   }

@@ -2,8 +2,8 @@ import { agentCalls, type Member, NUCLEUS_SCHEMA, type NucleusApi, tunnelLink } 
 import { answerWithin, CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
-import type { Network } from "../network.ts";
-import { agentPeer } from "../peer_service.ts";
+import type { AuthorityNetwork } from "./dependencies.ts";
+import { agentPeer } from "../agent_peer.ts";
 
 /** A holder has this long for one call. A promotion asks all members, each within seconds. */
 const CALL_MS_MAX = 25 * SECOND;
@@ -22,7 +22,7 @@ export type HolderCall<T> = (agent: NucleusApi, holder: Member) => Promise<T>;
  */
 export async function passOn<T>(
   what: string,
-  network: Network,
+  network: AuthorityNetwork,
   holders: readonly Member[],
   call: HolderCall<T>,
 ): Promise<T> {
@@ -54,7 +54,7 @@ export async function passOn<T>(
 
 /** The answers of all `holders` that answer and allow the call, and the names of the others. */
 export async function askAll<T>(
-  network: Network,
+  network: AuthorityNetwork,
   holders: readonly Member[],
   call: HolderCall<T>,
 ): Promise<{ readonly answers: T[]; readonly unasked: string[] }> {
@@ -68,7 +68,7 @@ export async function askAll<T>(
   };
 }
 
-async function probe(network: Network, holder: Member): Promise<{ holder: Member; failure?: unknown }> {
+async function probe(network: AuthorityNetwork, holder: Member): Promise<{ holder: Member; failure?: unknown }> {
   try {
     await network.neighbours.agentOf(holder.id).probe();
     return { holder };
@@ -77,7 +77,7 @@ async function probe(network: Network, holder: Member): Promise<{ holder: Member
   }
 }
 
-async function callAt<T>(network: Network, holder: Member, call: HolderCall<T>): Promise<T> {
+async function callAt<T>(network: AuthorityNetwork, holder: Member, call: HolderCall<T>): Promise<T> {
   const peer = agentPeer(network.identity.clusterId, holder.id, holder.name);
   const { link, ended } = tunnelLink((bytes) => network.neighbours.agentOf(holder.id).agent(bytes), peer);
   const client = createClient(link, { schema: NUCLEUS_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
@@ -93,7 +93,7 @@ async function callAt<T>(network: Network, holder: Member, call: HolderCall<T>):
   }
 }
 
-function reasonOf(network: Network, { name }: Member, { code, message }: CellError): string {
+function reasonOf(network: AuthorityNetwork, { name }: Member, { code, message }: CellError): string {
   if (code !== "PERMISSION_DENIED") return `${name} did not do it: ${message.replace(/\.$/, "")}`;
   return `${name} does not have ${network.identity.name} among the managers in its node.toml: run the command there`;
 }

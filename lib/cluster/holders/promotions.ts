@@ -2,7 +2,7 @@ import type { Member } from "../../service/agent_api/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
 import { type Authority, nodeIdOf, PUBLIC_KEY_BYTES } from "../../net/identity/mod.ts";
 import type { RootId } from "../../net/roots/mod.ts";
-import type { Network } from "../network.ts";
+import type { AuthorityNetwork } from "./dependencies.ts";
 import { assertStored, assertTaken } from "./demotions.ts";
 import { assertReady } from "./readiness.ts";
 
@@ -10,7 +10,7 @@ import { assertReady } from "./readiness.ts";
 export interface PromotionRequest {
   /** For errors: "promoting bob". */
   readonly what: string;
-  readonly network: Network;
+  readonly network: AuthorityNetwork;
   /** This node included. */
   readonly members: readonly Member[];
   readonly signer: Authority;

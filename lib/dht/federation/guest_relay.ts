@@ -1,5 +1,4 @@
-import { CellError, SECOND } from "../../base/mod.ts";
-import { ConnectionQuota } from "../../cluster/mod.ts";
+import { CellError, ConnectionQuota, SECOND } from "../../base/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { dialFirst } from "../../net/mod.ts";

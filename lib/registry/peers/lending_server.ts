@@ -1,5 +1,4 @@
-import { CellError, errorCode, toCellError } from "../../base/mod.ts";
-import { ConnectionQuota } from "../../cluster/mod.ts";
+import { CellError, ConnectionQuota, errorCode, toCellError } from "../../base/mod.ts";
 import { lendItem } from "./lend_item.ts";
 import { LENDING_PATH } from "./stranger_lenders.ts";
 
