@@ -129,7 +129,7 @@ export class AgentEvents implements EventsApi, EventListener {
         cluster,
         deployed: () => this.#parties(),
         wake: (service) => queueMicrotask(() => this.#wake(service)),
-        pardon: (instance) => this.#supervise(instance, (core, id, now) => core.pardon(id, now)),
+        pardon: (instance) => this.#supervise(instance, (core, id, now) => core.resetFailures(id, now)),
         renew: (instance, pid) => this.#supervise(instance, (core, id, now) => core.renew(id, pid, now)),
         log: this.log,
       });

@@ -13,5 +13,5 @@ test.each([
 ])("%s", (_what, complaint, held, holder) => {
   const found = holderOf([complaint], [held]);
   if (holder === undefined) expect(found).toBeUndefined();
-  else expect(found).toEqual({ holder: 1, reason: expect.stringContaining(holder) });
+  else expect(found).toEqual({ owner: 1, reason: expect.stringContaining(holder) });
 });

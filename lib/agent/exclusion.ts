@@ -3,7 +3,7 @@ import { packageManifest } from "../project/package/mod.ts";
 import { OPENING_MS } from "../service/mod.ts";
 import type { StoredService } from "./state/mod.ts";
 import { mentionsPort } from "../host/sys/mod.ts";
-import type { Exclusion, ExitStatus, InstanceId, InstanceView, SwapMode } from "./core/mod.ts";
+import type { ExitStatus, InstanceId, InstanceView, ResourceConflict, SwapMode } from "./core/mod.ts";
 import { TAKEN } from "./failure.ts";
 import { errorIn, lastWords, LINES_SEARCHED_MAX } from "./last_words/mod.ts";
 import { type HeldPort, heldPorts } from "./process/mod.ts";
@@ -18,7 +18,7 @@ export function exclusionOf(
   { code, signal }: ExitStatus,
   upMs: number | null,
   instances: readonly InstanceView[],
-): Exclusion | undefined {
+): ResourceConflict | undefined {
   const hasFailed = code !== null && code !== 0 && signal === null;
   if (!hasFailed || (upMs !== null && upMs > OPENING_MS)) return undefined;
   const instance = formatInstanceId(id);
@@ -49,11 +49,11 @@ export async function endsForPort(
  * Which of the ports that others have is the one of a complaint. The complaint alone proves nothing, nor does the port. The
  * runtime does not say the number of a UDP port.
  */
-export function holderOf(complaints: readonly string[], held: readonly HeldPort[]): Exclusion | undefined {
+export function holderOf(complaints: readonly string[], held: readonly HeldPort[]): ResourceConflict | undefined {
   const found = held.find(({ port, isUdp }) =>
     complaints.some((text) => mentionsPort(text, port) || (isUdp && /bind EADDRINUSE [^:]+$/.test(text)))
   );
   if (found === undefined) return undefined;
   const advice = "which two processes can share only with reusePort: true (Bun.serve)";
-  return { holder: found.id.number, reason: `${formatInstanceId(found.id)} has port ${found.port}, ${advice}` };
+  return { owner: found.id.number, reason: `${formatInstanceId(found.id)} has port ${found.port}, ${advice}` };
 }

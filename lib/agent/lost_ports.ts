@@ -116,7 +116,7 @@ export class LostPorts {
   #turnRound(service: string, lost: readonly number[], processesMax: number, now: number): void {
     // The instances that end now do not have these ports, but their successors should.
     this.#changes.set(service, begin(lost, processesMax));
-    this.apply(this.core.turnRound(service, turnedText(lost), now));
+    this.apply(this.core.restartStopFirst(service, turnedText(lost), now));
   }
 
   #lookAgain(): void {

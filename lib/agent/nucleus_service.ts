@@ -206,7 +206,7 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
 
   gap(service: string): Promise<number | null> {
     this.#find(`asking for the gap of ${service}`, service);
-    return Promise.resolve(this.#supervisor.core.service(service)?.gapMs ?? null);
+    return Promise.resolve(this.#supervisor.core.service(service)?.downtimeMs ?? null);
   }
 
   async endsForPort(service: string): Promise<boolean> {

@@ -342,7 +342,7 @@ export class Supervisor {
     this.#attempt("the end of a worker", () => {
       const exclusion = exclusionOf(id, status, upMs, this.core.instances());
       const isOutOfMemory = this.#memory.hasEnded(status);
-      this.apply(this.core.onExit(id, pid, { ...status, exclusion, isOutOfMemory }, this.now()));
+      this.apply(this.core.onExit(id, pid, { ...status, conflict: exclusion, isOutOfMemory }, this.now()));
     });
     this.#forget(id.service);
     if (this.processes.size === 0) this.#onAllEnded?.();

@@ -23,7 +23,7 @@ export const DRAIN_TIMEOUT_MS = 12 * SECOND;
 /** How long the event loop of an instance may be blocked before it counts as degraded. */
 export const EVENT_LOOP_LAG_MS_MAX = 1 * SECOND;
 
-/** What a supervisor can be told about its pace. The defaults suit one machine, from a small board up. */
+/** The timing options of a supervisor. The defaults suit one machine, from a small board up. */
 export interface CoreOptions {
   /**
    * How often workers report. A smaller value finds a hang sooner and costs every idle worker and the agent more

@@ -47,13 +47,13 @@ export interface ExitStatus {
   readonly isOutOfMemory?: boolean;
   /** The limit of its service that it was killed for, in words. */
   readonly overLimit?: string | undefined;
-  readonly exclusion?: Exclusion | undefined;
+  readonly conflict?: ResourceConflict | undefined;
 }
 
 /** A process could not run beside another instance, which has what only one process can have. */
-export interface Exclusion {
+export interface ResourceConflict {
   /** The number of that instance. */
-  readonly holder: number;
+  readonly owner: number;
   /** "hello@1 has port 8080" */
   readonly reason: string;
 }

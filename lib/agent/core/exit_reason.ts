@@ -2,9 +2,9 @@ import type { ExitStatus } from "./effect.ts";
 import type { Slot } from "./slot.ts";
 
 /** How a process ended, in words: "exited with code 1", "killed by SIGSEGV". */
-export function exitReason({ code, signal, exclusion, isOutOfMemory, overLimit }: ExitStatus): string {
+export function exitReason({ code, signal, conflict, isOutOfMemory, overLimit }: ExitStatus): string {
   if (overLimit !== undefined) return overLimit;
-  if (exclusion !== undefined) return exclusion.reason;
+  if (conflict !== undefined) return conflict.reason;
   if (isOutOfMemory) return "killed by the kernel, since memory was short";
   if (signal !== null) return `killed by ${signal}`;
   if (code !== null) return `exited with code ${code}`;

@@ -32,11 +32,11 @@
  *
  * **The successor comes first.** The candidate of a swap comes up in slots of its own. When all of them are up, and the
  * time of comparison is over, the core asks the driver to record it. The record decides, so a power cut leaves the one
- * release or the other. A rolling restart lets an old process go when one more than is wanted is up. So both need room
+ * release or the other. A rolling restart lets an old process go when one more than is wanted is up. So both need headroom
  * for a while: twice the processes for a swap, a quarter more for a restart. The first fresh process that fails to
  * start undoes a restart. A candidate replaces every active release but those that its spec puts `beside` it.
  *
- * **Except where only one process can have what the service needs**, such as a port (`swap: "after"`, succession.ts).
+ * **Except where only one process can have what the service needs**, such as a port (`swap: "after"`, stop_first_swap.ts).
  * The new process gets ready beside the old one, and is held before it runs the service's code. Then the old one ends,
  * and the new one proceeds. If it fails, the old release is started again. When a new process fails on something that
  * the old one has, the service is replaced like this from then on. The driver says why a process exited.
@@ -63,9 +63,9 @@
  * **The driver** answers every `spawn`, and every `kill` by an exit. It performs effects in their order. It records
  * `promote` and `abort` durably before it gives the new spec, and when it could not, it tries that again itself.
  */
-export type { Effect, Exclusion, ExitStatus, InstanceId } from "./effect.ts";
+export type { Effect, ExitStatus, InstanceId, ResourceConflict } from "./effect.ts";
 export { START_TIMEOUT_MS } from "./core_options.ts";
-export type { FoundInstance } from "./slots.ts";
-export type { ScalingAdvice, ServiceSpec, SwapMode } from "./spec.ts";
+export type { FoundInstance } from "./slot_table.ts";
+export type { ScalingAdvice, ServiceSpec, SwapMode } from "./service_spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";
-export type { InstanceView, ScalingView, ServiceView } from "./view.ts";
+export type { InstanceView, ScalingView, ServiceView } from "./status_views.ts";

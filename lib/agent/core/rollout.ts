@@ -1,7 +1,7 @@
 import { MS, SECOND } from "../../base/mod.ts";
 import { type CallCounts, errorRateJumped, ERRORS_MIN } from "./error_rate.ts";
 import type { Slot } from "./slot.ts";
-import type { ReleaseSpec } from "./spec.ts";
+import type { ReleaseSpec } from "./service_spec.ts";
 
 /** What a candidate is judged by. */
 export interface Evidence {
@@ -27,7 +27,7 @@ export const DOUBT_MS_MAX = 15 * SECOND;
 const UNSERVED_CALLS_MIN = 3;
 
 /** What has become of a candidate: to be told to the driver, once. */
-export type Verdict = { readonly kind: "promote" } | { readonly kind: "abort"; readonly reason: string };
+export type RolloutResult = { readonly kind: "promote" } | { readonly kind: "abort"; readonly reason: string };
 
 /**
  * One candidate's way to being active.
@@ -61,19 +61,19 @@ export class Rollout {
     return this.phase === "promoted" || this.phase === "aborted";
   }
 
-  promote(): Verdict {
+  promote(): RolloutResult {
     this.phase = "promoted";
     return { kind: "promote" };
   }
 
-  abort(reason: string): Verdict {
+  abort(reason: string): RolloutResult {
     this.phase = "aborted";
     this.isAlone = false;
     return { kind: "abort", reason };
   }
 
   /** Goes on as far as the evidence allows. "ask": all instances are to be asked what they have answered. */
-  step(evidence: Evidence, now: number): Verdict | { readonly kind: "ask" } | undefined {
+  step(evidence: Evidence, now: number): RolloutResult | { readonly kind: "ask" } | undefined {
     const { fresh, before, wanted, isAfter } = evidence;
     const areAll = fresh.length >= wanted;
     const areUp = areAll && fresh.every(({ isUp, hasSettled }) => isUp && hasSettled);

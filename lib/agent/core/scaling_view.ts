@@ -1,16 +1,16 @@
 import { QUICK_FAILURE_MS } from "./crash_loop.ts";
-import type { Service } from "./service.ts";
+import type { ServiceReconciler } from "./service_reconciler.ts";
 import type { Slot } from "./slot.ts";
-import type { ScalingView } from "./view.ts";
+import type { ScalingView } from "./status_views.ts";
 
 /** The facts of a service that the autoscaler needs. */
-export function scalingView({ wanted, slots, gap, trial }: Service, now: number): ScalingView {
+export function scalingView({ desired, slots, downtime, trial }: ServiceReconciler, now: number): ScalingView {
   return {
-    target: wanted.target,
-    ceiling: wanted.ceiling,
-    isChanging: gap.isOpen || trial.rollout !== undefined,
+    target: desired.target,
+    ceiling: desired.ceiling,
+    isChanging: downtime.isOpen || trial.rollout !== undefined,
     // A candidate that fails is rolled back, and says nothing about the release that serves.
-    isCrashLooping: wanted.active.some(({ number }) => slots.of(number).some((slot) => keepsFailing(slot, now))),
+    isCrashLooping: desired.active.some(({ number }) => slots.of(number).some((slot) => keepsFailing(slot, now))),
     serving: slots.all().filter(({ isUp }) => isUp).map(({ id, pid, release, isStale, upSince }) => (
       { number: id.number, pid: pid!, release, isStale, upMs: now - upSince! }
     )),

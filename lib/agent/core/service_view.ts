@@ -1,9 +1,9 @@
-import type { Service } from "./service.ts";
+import type { ServiceReconciler } from "./service_reconciler.ts";
 import type { Slot } from "./slot.ts";
-import type { ServiceView } from "./view.ts";
+import type { ServiceView } from "./status_views.ts";
 
 /** A service in a few words. */
-export function serviceView(service: Service): ServiceView {
+export function serviceView(service: ServiceReconciler): ServiceView {
   const { name, slots, trial, failure } = service;
   const { rollout } = trial;
   const staying = trial.answering.flatMap(({ number }) => slots.of(number));
@@ -22,13 +22,13 @@ export function serviceView(service: Service): ServiceView {
     arrived: { up: coming.slots.filter(({ isUp, isStale }) => isUp && !isStale).length, wanted: coming.wanted },
     phase: phaseOf(service, staying),
     failure: complaint ?? failure,
-    isChanging: service.gap.isOpen,
-    gapMs: service.gap.lengthMs,
+    isChanging: service.downtime.isOpen,
+    downtimeMs: service.downtime.lengthMs,
   };
 }
 
 function stateOf(
-  { wanted: { spec, isStopped, candidate } }: Service,
+  { desired: { spec, isStopped, candidate } }: ServiceReconciler,
   slots: readonly Slot[],
   wanted: number,
   up: number,
@@ -41,7 +41,7 @@ function stateOf(
   return hasFailed || isIll ? "degraded" : "up";
 }
 
-function phaseOf({ slots: all, trial: { rollout } }: Service, slots: readonly Slot[]): ServiceView["phase"] {
+function phaseOf({ slots: all, trial: { rollout } }: ServiceReconciler, slots: readonly Slot[]): ServiceView["phase"] {
   if (rollout !== undefined && !rollout.isDecided) return rollout.phase === "observing" ? "observing" : "starting";
   const isComing = slots.some((slot) => slot.isStale || (!slot.hasSettled && slot.phase !== "crash-looping"));
   if (isComing) return "starting";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { DEFAULTS } from "./core_options.ts";
 import { Slot } from "./slot.ts";
-import { Turn } from "./turn.ts";
+import { StepContext } from "./step_context.ts";
 
 test("what a process has answered is counted from its own beginning, when the one before ended while it was compared", () => {
   const slot = new Slot({ service: "hello", number: 1 }, 1, 0);
@@ -15,7 +15,7 @@ test("what a process has answered is counted from its own beginning, when the on
   slot.observe();
   slot.onPingAnswered({ calls: 1005, errors: 11 }, 0);
   expect(slot.observed()).toEqual({ calls: 5, errors: 1 });
-  slot.fail("exited with code 1", new Turn(0, DEFAULTS, () => 0));
+  slot.fail("exited with code 1", new StepContext(0, DEFAULTS, () => 0));
   begin(101);
   slot.onPingAnswered({ calls: 7, errors: 2 }, 0);
   expect(slot.observed()).toEqual({ calls: 7, errors: 2 });

@@ -10,10 +10,10 @@ import {
   SETTLE_MS,
   START_TIMEOUT_MS,
 } from "./core_options.ts";
-import { Pulse } from "./pulse.ts";
+import { Liveness } from "./liveness.ts";
 import type { SlotPhase } from "./slot_phase.ts";
-import type { Turn } from "./turn.ts";
-import type { LoadReport } from "./view.ts";
+import type { StepContext } from "./step_context.ts";
+import type { LoadReport } from "./status_views.ts";
 
 /** A process that SIGKILL has not ended waits in the kernel for a disk or a network; it is tried again this often. */
 export const KILL_RETRY_MS = 5 * SECOND;
@@ -27,7 +27,7 @@ export const SPAWN_FAILURES_TOLD = 4;
  * When the time for a start is over, what the process may have said by then is heard before it is judged: an agent that was
  * suspended until just before finds the time over first and the message after that.
  */
-export const LAST_LOOK_MS = 1 * SECOND;
+export const FINAL_CHECK_MS = 1 * SECOND;
 
 const NONE: CallCounts = { calls: 0, errors: 0 };
 
@@ -58,11 +58,11 @@ export class Slot {
   /** Its process runs none of the service's code yet. */
   isHeld = false;
   /** Its process was held: others have ended for it. */
-  isHeir = false;
+  wasHeld = false;
   /** It was given up, because another instance has what it needs. */
-  isExcluded = false;
+  hasConflict = false;
   /** Its process has what another instance needed. */
-  isHolder = false;
+  ownsResource = false;
   /** It has been up for long enough that others may go for it. */
   hasSettled = false;
   /** Nothing has been called since. */
@@ -72,10 +72,10 @@ export class Slot {
   /** Quick ones, in a row. */
   failures = 0;
   #spawnFailures = 0;
-  #lastLookAt: number | undefined;
+  #finalCheckAt: number | undefined;
   #startedAt: number;
   #hasStarted = false;
-  #pulse: Pulse;
+  #liveness: Liveness;
   #observedFrom: CallCounts = NONE;
 
   constructor(readonly id: InstanceId, readonly release: number, now: number) {
@@ -83,7 +83,7 @@ export class Slot {
     this.startAt = now;
     this.idleSince = now;
     this.#startedAt = now;
-    this.#pulse = new Pulse(now);
+    this.#liveness = new Liveness(now);
   }
 
   /** Whether there is a process, or will be at any moment. */
@@ -106,7 +106,7 @@ export class Slot {
    * does not either: all of a release wait until the last of them is ready.
    */
   get isStarting(): boolean {
-    return (this.phase === "spawning" || this.phase === "starting") && !this.isAdopted && !this.isHeir;
+    return (this.phase === "spawning" || this.phase === "starting") && !this.isAdopted && !this.wasHeld;
   }
 
   /** Whether it is on its way up and nothing has gone wrong so far. */
@@ -117,8 +117,8 @@ export class Slot {
 
   spawn(isHeld: boolean, now: number): void {
     this.isHeld = isHeld;
-    this.isHeir = false;
-    this.isHolder = false;
+    this.wasHeld = false;
+    this.ownsResource = false;
     if (this.#hasStarted) this.restarts++;
     this.#hasStarted = true;
     this.#startedAt = now;
@@ -151,7 +151,7 @@ export class Slot {
   /** It runs the service's code from now on. */
   proceed(now: number): void {
     this.isHeld = false;
-    this.isHeir = true;
+    this.wasHeld = true;
     this.#enter("starting", now);
   }
 
@@ -162,14 +162,14 @@ export class Slot {
     this.upSince = now;
     this.idleSince = now;
     this.reason = undefined;
-    this.#pulse = new Pulse(now);
+    this.#liveness = new Liveness(now);
     this.#enter("up", now);
   }
 
-  /** The time for its start is over: false when it is to be looked at once more. */
+  /** The time for its start is over: false when it is to be checked once more. */
   hasMissedStart(now: number): boolean {
-    if (this.#lastLookAt !== undefined) return true;
-    this.#lastLookAt = now + LAST_LOOK_MS;
+    if (this.#finalCheckAt !== undefined) return true;
+    this.#finalCheckAt = now + FINAL_CHECK_MS;
     return false;
   }
 
@@ -184,7 +184,7 @@ export class Slot {
   }
 
   /** Its process is gone against its will: says when the next one may start. */
-  fail(reason: string, { now, random }: Turn): void {
+  fail(reason: string, { now, random }: StepContext): void {
     this.reason = reason;
     this.failures = failuresAfter(this.failures, now - this.#startedAt);
     if (isCrashLoop(this.failures)) this.#enter("crash-looping", now);
@@ -195,7 +195,7 @@ export class Slot {
    * There was no process. That is the machine's fault, not the code's (no memory, no pids, no disk), and passes without
    * anybody's doing: it is tried again and again, ever less often.
    */
-  failSpawn(reason: string, { now, random }: Turn): void {
+  failSpawn(reason: string, { now, random }: StepContext): void {
     this.reason = reason;
     this.#spawnFailures++;
     this.#wait(backoffMs(this.#spawnFailures, random()), now);
@@ -203,7 +203,7 @@ export class Slot {
 
   /** Why it will not be up soon, if so: it is given up, or the machine cannot start it. */
   get complaint(): string | undefined {
-    if (this.isExcluded) return this.reason;
+    if (this.hasConflict) return this.reason;
     if (this.phase === "crash-looping") return `is crash-looping: ${this.reason}`;
     return this.phase === "waiting" && this.#spawnFailures >= SPAWN_FAILURES_TOLD ? this.reason : undefined;
   }
@@ -211,7 +211,7 @@ export class Slot {
   /** Another instance has what it needs: nothing is tried before that one ends. */
   giveUp(reason: string, now: number): void {
     this.reason = reason;
-    this.isExcluded = true;
+    this.hasConflict = true;
     this.#enter("crash-looping", now);
   }
 
@@ -228,9 +228,9 @@ export class Slot {
     this.#wait(0, now);
   }
 
-  onHeartbeat(load: LoadReport, ageMs: number, { now }: Turn): void {
+  onHeartbeat(load: LoadReport, ageMs: number, { now }: StepContext): void {
     this.#onLoad(load, now);
-    this.#pulse.onHeartbeat(now - ageMs);
+    this.#liveness.onHeartbeat(now - ageMs);
     if (this.phase !== "up") return;
     const isLate = load.eventLoopLagMs > EVENT_LOOP_LAG_MS_MAX;
     this.reason = isLate ? `its event loop was blocked for ${Math.round(load.eventLoopLagMs)} ms` : undefined;
@@ -239,28 +239,28 @@ export class Slot {
   onPingAnswered(counts: CallCounts, now: number): void {
     const { inFlight, eventLoopLagMs } = this.load ?? { inFlight: 0, eventLoopLagMs: 0 };
     this.#onLoad({ inFlight, eventLoopLagMs, ...counts }, now);
-    this.#pulse.onPingAnswered(now);
+    this.#liveness.onPingAnswered(now);
   }
 
   onPingFailed(): void {
-    this.#pulse.onPingFailed();
+    this.#liveness.onPingFailed();
   }
 
   /** Sees whether it has been up for long enough. */
-  settle({ now }: Turn): void {
+  settle({ now }: StepContext): void {
     this.hasSettled ||= this.phase === "up" && now >= this.since + SETTLE_MS;
   }
 
   /** What the time that has passed means for an instance that is up. */
-  examine({ now, options }: Turn): "well" | "ping" | "hung" {
-    const finding = this.#pulse.examine(now, options);
-    if (finding === "ping") this.reason = `no heartbeat for ${Math.round(this.#pulse.silentMs(now) / SECOND)} s`;
+  examine({ now, options }: StepContext): "well" | "ping" | "hung" {
+    const finding = this.#liveness.examine(now, options);
+    if (finding === "ping") this.reason = `no heartbeat for ${Math.round(this.#liveness.silentMs(now) / SECOND)} s`;
     return finding;
   }
 
   /** How long it had had nothing to do when it last reported. */
   idleMs(): number {
-    return this.isUp && this.load !== undefined ? this.#pulse.heartbeatAt - this.idleSince : 0;
+    return this.isUp && this.load !== undefined ? this.#liveness.heartbeatAt - this.idleSince : 0;
   }
 
   /** Counts calls anew, for a comparison of releases. */
@@ -280,9 +280,9 @@ export class Slot {
       case "waiting":
         return this.startAt;
       case "starting":
-        return this.#lastLookAt ?? this.since + START_TIMEOUT_MS;
+        return this.#finalCheckAt ?? this.since + START_TIMEOUT_MS;
       case "up":
-        return Math.min(this.hasSettled ? Infinity : this.since + SETTLE_MS, this.#pulse.nextAt(options));
+        return Math.min(this.hasSettled ? Infinity : this.since + SETTLE_MS, this.#liveness.nextAt(options));
       case "draining":
         return Math.max(this.since, this.prolongedAt) + DRAIN_TIMEOUT_MS;
       case "killing":
@@ -298,8 +298,8 @@ export class Slot {
   /** Leaves out a time in which nobody could listen. */
   postpone(lostMs: number): void {
     if (this.hasProcess) this.since += lostMs;
-    if (this.#lastLookAt !== undefined) this.#lastLookAt += lostMs;
-    this.#pulse.postpone(lostMs);
+    if (this.#finalCheckAt !== undefined) this.#finalCheckAt += lostMs;
+    this.#liveness.postpone(lostMs);
   }
 
   #onLoad(load: LoadReport, now: number): void {
@@ -311,14 +311,14 @@ export class Slot {
 
   #wait(delayMs: number, now: number): void {
     this.startAt = now + delayMs;
-    this.isExcluded = false;
+    this.hasConflict = false;
     this.#enter("waiting", now);
   }
 
   #enter(phase: SlotPhase, now: number): void {
     this.phase = phase;
     this.since = now;
-    this.#lastLookAt = undefined;
+    this.#finalCheckAt = undefined;
     if (phase !== "up" && phase !== "draining" && phase !== "killing") {
       this.upSince = undefined;
       this.hasSettled = false;

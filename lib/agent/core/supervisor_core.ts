@@ -3,16 +3,16 @@ import type { Effect, ExitStatus, InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
 import { type CoreOptions, DEFAULTS } from "./core_options.ts";
 import { scalingView } from "./scaling_view.ts";
-import { mayLinger } from "./lingering.ts";
-import { Service } from "./service.ts";
+import { mayExtendDrain } from "./drain_extension.ts";
+import { ServiceReconciler } from "./service_reconciler.ts";
 import { serviceView } from "./service_view.ts";
 import type { Slot } from "./slot.ts";
 import { slotView } from "./slot_view.ts";
-import type { FoundInstance } from "./slots.ts";
-import type { ScalingAdvice, ServiceSpec } from "./spec.ts";
-import { admit } from "./start_gate.ts";
-import { Turn } from "./turn.ts";
-import type { InstanceView, LoadReport, ScalingView, ServiceView } from "./view.ts";
+import type { FoundInstance } from "./slot_table.ts";
+import type { ScalingAdvice, ServiceSpec } from "./service_spec.ts";
+import { admit } from "./start_admission.ts";
+import { StepContext } from "./step_context.ts";
+import type { InstanceView, LoadReport, ScalingView, ServiceView } from "./status_views.ts";
 
 /** An input that comes this much later than the time that was asked for: the agent was suspended, or its loop blocked. */
 export const SUSPENDED_MS = 1000;
@@ -27,39 +27,39 @@ const RESUME_GRACE_MS = 1000;
  */
 export class SupervisorCore {
   readonly #options: CoreOptions;
-  readonly #services = new Map<string, Service>();
+  readonly #services = new Map<string, ServiceReconciler>();
   #isClosed = false;
   /** Of the last input. */
   #now = -Infinity;
   #nextTickAt = Infinity;
 
   /**
-   * `random` returns numbers in [0, 1). `roomForStarts` says how
-   * many processes have room to start beside each other, and is asked when some want to. One may try in any case.
+   * `random` returns numbers in [0, 1). `startHeadroom` says how
+   * many processes have headroom to start beside each other, and is asked when some want to. One may try in any case.
    */
   constructor(
     options: Partial<CoreOptions>,
     private readonly random: () => number,
-    private readonly roomForStarts: () => number = () => Infinity,
+    private readonly startHeadroom: () => number = () => Infinity,
   ) {
     this.#options = { ...DEFAULTS, ...options };
   }
 
   /** What is wanted of a service from now on. */
   setSpec(spec: ServiceSpec, now: number): Effect[] {
-    return this.#turn(now, (turn) => {
+    return this.#step(now, (step) => {
       const service = this.#create(spec.name);
       service.setSpec(spec);
-      service.reconcile(turn);
+      service.reconcile(step);
     });
   }
 
   /** Nothing of a service is wanted any more. */
   removeService(name: string, now: number): Effect[] {
-    return this.#turn(now, (turn) => {
+    return this.#step(now, (step) => {
       const service = this.#services.get(name);
       service?.setSpec(undefined);
-      service?.reconcile(turn);
+      service?.reconcile(step);
     });
   }
 
@@ -73,15 +73,15 @@ export class SupervisorCore {
    * reports it is starting. One whose service has no spec by the next `tick` is drained.
    */
   adopt({ id, ...found }: FoundInstance & { readonly id: InstanceId }, now: number): Effect[] {
-    return this.#turn(now, (turn) => {
-      if (this.#create(id.service).adopt(id.number, found, turn)) return;
-      turn.tell("warn", id, `pid ${found.pid} says that it is this instance, but another process is`);
+    return this.#step(now, (step) => {
+      if (this.#create(id.service).adopt(id.number, found, step)) return;
+      step.tell("warn", id, `pid ${found.pid} says that it is this instance, but another process is`);
     });
   }
 
   /** A `spawn` has led to a process. */
   onSpawned(id: InstanceId, pid: number, now: number): Effect[] {
-    return this.#at(id, undefined, now, (service, slot, turn) => service.onSpawned(slot, pid, turn));
+    return this.#at(id, undefined, now, (service, slot, step) => service.onSpawned(slot, pid, step));
   }
 
   /** The process that `spawn` has led to is only a launcher: `pid` is the worker. */
@@ -91,22 +91,22 @@ export class SupervisorCore {
 
   /** A `spawn` has led to nothing. */
   onSpawnFailed(id: InstanceId, reason: string, now: number): Effect[] {
-    return this.#at(id, undefined, now, (service, slot, turn) => {
-      service.onSpawnFailed(slot, reason, turn);
-      service.reconcile(turn);
+    return this.#at(id, undefined, now, (service, slot, step) => {
+      service.onSpawnFailed(slot, reason, step);
+      service.reconcile(step);
     });
   }
 
   /** A process that is held is ready to run the service's code: `proceed` says when it may. */
   onHeld(id: InstanceId, pid: number, now: number): Effect[] {
-    return this.#at(id, pid, now, (service, slot, turn) => service.onHeld(slot, turn));
+    return this.#at(id, pid, now, (service, slot, step) => service.onHeld(slot, step));
   }
 
   /** A process says that it serves. One that is not known here has to be adopted first. */
   onRegistered(id: InstanceId, pid: number, species: string, now: number): Effect[] {
-    return this.#at(id, pid, now, (service, slot, turn) => {
+    return this.#at(id, pid, now, (service, slot, step) => {
       slot.species = species;
-      service.onServing(slot, species, turn);
+      service.onServing(slot, species, step);
     });
   }
 
@@ -115,18 +115,18 @@ export class SupervisorCore {
     const service = this.#services.get(id.service);
     const slot = service?.slots.get(id.number);
     if (service === undefined || slot?.pid !== pid) return "unknown";
-    const turn = this.#begin(now);
+    const step = this.#begin(now);
     const isTried = service.trial.rollout !== undefined;
-    service.onHeartbeat(slot, load, ageMs, turn);
-    if (isTried || turn.effects.length > 0 || turn.now >= this.#nextTickAt) return this.#finish(turn);
-    // Only the deadline of this slot has moved. A tick that comes too early costs less than a look at every slot now.
+    service.onHeartbeat(slot, load, ageMs, step);
+    if (isTried || step.effects.length > 0 || step.now >= this.#nextTickAt) return this.#finish(step);
+    // Only the deadline of this slot has moved. A tick that comes too early costs less than checking every slot now.
     this.#nextTickAt = Math.min(this.#nextTickAt, slot.deadlineAt(this.#options));
-    return turn.effects;
+    return step.effects;
   }
 
   /** A `ping` was answered, with what the process has answered since it started. */
   onPingAnswered(id: InstanceId, counts: CallCounts, now: number): Effect[] {
-    return this.#at(id, undefined, now, (service, slot, turn) => service.onPingAnswered(slot, counts, turn));
+    return this.#at(id, undefined, now, (service, slot, step) => service.onPingAnswered(slot, counts, step));
   }
 
   /** A `ping` could not be delivered, or nobody answered it in time. */
@@ -136,70 +136,73 @@ export class SupervisorCore {
 
   /** A process has ended, whatever the reason. Also the answer to a `kill` of one that was gone already. */
   onExit(id: InstanceId, pid: number, status: ExitStatus, now: number): Effect[] {
-    return this.#at(id, pid, now, (service, slot, turn) => service.onExit(slot, status, turn));
+    return this.#at(id, pid, now, (service, slot, step) => service.onExit(slot, status, step));
   }
 
   /** Somebody waits for an instance of a service: `isUp`, or `failure` of its view, says how that ended. */
   demand(name: string, now: number): Effect[] {
-    return this.#turn(now, (turn) => this.#services.get(name)?.demand(turn));
+    return this.#step(now, (step) => this.#services.get(name)?.demand(step));
   }
 
   /** As many instances shall run as the spec says, whatever calls and idleness have made of that. */
   rescale(name: string, now: number): Effect[] {
-    return this.#turn(now, (turn) => this.#services.get(name)?.rescale(turn));
+    return this.#step(now, (step) => this.#services.get(name)?.rescale(step));
   }
 
-  /** The autoscaler has looked at a service. It may exceed `replicas` only while the spec says `isScaled`. */
+  /** The autoscaler has evaluated a service. It may exceed `replicas` only while the spec says `isScaled`. */
   advise(name: string, advice: ScalingAdvice, now: number): Effect[] {
-    return this.#turn(now, (turn) => this.#services.get(name)?.advise(advice, turn));
+    return this.#step(now, (step) => this.#services.get(name)?.advise(advice, step));
   }
 
-  /** A draining process asks for more time: see `mayLinger`. */
+  /** A draining process asks for more time: see `mayExtendDrain`. */
   prolongDrain(id: InstanceId, pid: number, isScaledAway: boolean, now: number): Effect[] | "refused" {
     const service = this.#services.get(id.service);
     const slot = service?.slots.get(id.number);
-    if (slot?.pid !== pid || this.#isClosed || !mayLinger(service!, slot, isScaledAway, now)) return "refused";
-    return this.#turn(now, () => slot.prolongedAt = now);
+    if (slot?.pid !== pid || this.#isClosed || !mayExtendDrain(service!, slot, isScaledAway, now)) return "refused";
+    return this.#step(now, () => slot.prolongedAt = now);
   }
 
   /** Every process of a service shall be a fresh one. Also ends a crash loop. */
   restart(name: string, now: number): Effect[] {
-    return this.#turn(now, (turn) => this.#services.get(name)?.restart(turn));
+    return this.#step(now, (step) => this.#services.get(name)?.restart(step));
   }
 
   /** One process shall make way for a fresh one. */
   renew(id: InstanceId, pid: number, now: number): Effect[] {
-    return this.#at(id, pid, now, (service, slot, turn) => service.renew(slot, turn));
+    return this.#at(id, pid, now, (service, slot, step) => service.renew(slot, step));
   }
 
   /** An instance's recent failures were the fault of an event, and do not count towards a crash loop. */
-  pardon(id: InstanceId, now: number): Effect[] {
+  resetFailures(id: InstanceId, now: number): Effect[] {
     return this.#at(id, undefined, now, (_, slot) => {
-      if (slot.phase === "crash-looping" && !slot.isExcluded) slot.revive(now);
+      if (slot.phase === "crash-looping" && !slot.hasConflict) slot.revive(now);
       slot.failures = 0;
     });
   }
 
-  /** The instances of a service lack something because they began beside those before them: see `Service.turnRound`. */
-  turnRound(name: string, reason: string, now: number): Effect[] {
-    return this.#turn(now, (turn) => this.#services.get(name)?.turnRound(reason, turn));
+  /**
+   * The instances of a service lack something because they began beside those before them: see
+   * `ServiceReconciler.restartStopFirst`.
+   */
+  restartStopFirst(name: string, reason: string, now: number): Effect[] {
+    return this.#step(now, (step) => this.#services.get(name)?.restartStopFirst(reason, step));
   }
 
   /** Everything goes, and nothing starts any more. */
   drainAll(now: number): Effect[] {
-    return this.#turn(now, (turn) => {
+    return this.#step(now, (step) => {
       this.#isClosed = true;
       for (const service of this.#services.values()) {
-        service.wanted.close();
-        service.reconcile(turn);
+        service.desired.close();
+        service.reconcile(step);
       }
     });
   }
 
   /** Time has passed. */
   tick(now: number): Effect[] {
-    return this.#turn(now, (turn) => {
-      for (const service of this.#services.values()) service.tick(turn);
+    return this.#step(now, (step) => {
+      for (const service of this.#services.values()) service.tick(step);
     });
   }
 
@@ -234,27 +237,27 @@ export class SupervisorCore {
   }
 
   /** The course of an input: time first, then the event, then the instances that may start because of it. */
-  #turn(now: number, body: (turn: Turn) => void): Effect[] {
-    const turn = this.#begin(now);
-    body(turn);
-    return this.#finish(turn);
+  #step(now: number, body: (step: StepContext) => void): Effect[] {
+    const step = this.#begin(now);
+    body(step);
+    return this.#finish(step);
   }
 
-  #begin(now: number): Turn {
-    const turn = new Turn(Math.max(now, this.#now), this.#options, this.random);
-    this.#postponeLost(turn.now);
-    this.#now = turn.now;
-    return turn;
+  #begin(now: number): StepContext {
+    const step = new StepContext(Math.max(now, this.#now), this.#options, this.random);
+    this.#postponeLost(step.now);
+    this.#now = step.now;
+    return step;
   }
 
-  #finish(turn: Turn): Effect[] {
-    this.#openGate(turn);
+  #finish(step: StepContext): Effect[] {
+    this.#openGate(step);
     this.#nextTickAt = Infinity;
     for (const [name, service] of this.#services) {
       if (service.isForgotten) this.#services.delete(name);
-      else this.#nextTickAt = Math.min(this.#nextTickAt, service.nextTickAt(turn));
+      else this.#nextTickAt = Math.min(this.#nextTickAt, service.nextTickAt(step));
     }
-    return turn.effects;
+    return step.effects;
   }
 
   /** An input about one slot; without effect when that is gone, or has another process by now. */
@@ -262,13 +265,13 @@ export class SupervisorCore {
     id: InstanceId,
     pid: number | undefined,
     now: number,
-    body: (service: Service, slot: Slot, turn: Turn) => void,
+    body: (service: ServiceReconciler, slot: Slot, step: StepContext) => void,
   ): Effect[] {
-    return this.#turn(now, (turn) => {
+    return this.#step(now, (step) => {
       const service = this.#services.get(id.service);
       const slot = service?.slots.get(id.number);
       if (service === undefined || slot === undefined) return;
-      if (pid === undefined || slot.pid === pid) body(service, slot, turn);
+      if (pid === undefined || slot.pid === pid) body(service, slot, step);
     });
   }
 
@@ -279,26 +282,26 @@ export class SupervisorCore {
     for (const service of this.#services.values()) service.postpone(lostMs);
   }
 
-  #openGate(turn: Turn): void {
+  #openGate(step: StepContext): void {
     const services = [...this.#services.values()];
     const ready = services.flatMap((service) => {
       const isAwaited = service.isAwaited && !service.isUp;
       const isUrgent = isAwaited && ![...service.slots.values()].some(({ isStarting }) => isStarting);
-      return service.ready(turn.now).map((slot) => ({ slot, isAwaited, isUrgent }));
+      return service.ready(step.now).map((slot) => ({ slot, isAwaited, isUrgent }));
     });
     if (ready.length === 0) return;
     const starting = services.flatMap(({ slots }) => [...slots.values()]).filter(({ isStarting }) => isStarting).length;
-    const startingMax = Math.min(this.#options.startingMax, Math.max(1, this.roomForStarts()));
+    const startingMax = Math.min(this.#options.startingMax, Math.max(1, this.startHeadroom()));
     for (const slot of admit(ready, starting, startingMax)) {
       const isHeld = this.#services.get(slot.id.service)!.holds(slot);
-      slot.spawn(isHeld, turn.now);
-      turn.emit({ kind: "spawn", id: slot.id, release: slot.release, isHeld });
+      slot.spawn(isHeld, step.now);
+      step.emit({ kind: "spawn", id: slot.id, release: slot.release, isHeld });
     }
   }
 
-  #create(name: string): Service {
-    const service = this.#services.get(name) ?? new Service(name);
-    if (this.#isClosed) service.wanted.close();
+  #create(name: string): ServiceReconciler {
+    const service = this.#services.get(name) ?? new ServiceReconciler(name);
+    if (this.#isClosed) service.desired.close();
     this.#services.set(name, service);
     return service;
   }

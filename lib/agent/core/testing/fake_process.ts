@@ -2,7 +2,7 @@ import type { CallCounts } from "../error_rate.ts";
 import { SECOND } from "../../../base/mod.ts";
 import type { Chance, Timeline } from "../../../base/sim/mod.ts";
 import type { ExitStatus, InstanceId } from "../effect.ts";
-import type { LoadReport } from "../view.ts";
+import type { LoadReport } from "../status_views.ts";
 
 /** How badly the world behaves. */
 export interface World {
@@ -153,16 +153,16 @@ export class FakeProcess {
     this.listener.onServing(this);
     this.world.time.after(HEARTBEAT_MS, () => this.#beat());
     if (this.world.chance.isOne(0.15)) {
-      const fate = this.world.chance.isOne(0.6) ? () => this.#crash() : () => this.#hang();
-      this.world.time.after(this.world.chance.whole(1, 60_000), () => this.#disturb(fate));
+      const fault = this.world.chance.isOne(0.6) ? () => this.#crash() : () => this.#hang();
+      this.world.time.after(this.world.chance.whole(1, 60_000), () => this.#disturb(fault));
     }
   }
 
   /** Opens what it needs, or ends. */
   #open(): boolean {
-    const holder = this.world.take(this);
-    if (holder === undefined) return true;
-    this.end({ code: 1, signal: null, exclusion: { holder: holder.id.number, reason: "another one has it" } });
+    const owner = this.world.take(this);
+    if (owner === undefined) return true;
+    this.end({ code: 1, signal: null, conflict: { owner: owner.id.number, reason: "another one has it" } });
     return false;
   }
 
@@ -176,8 +176,8 @@ export class FakeProcess {
     this.world.time.after(HEARTBEAT_MS + this.world.chance.whole(0, 20), () => this.#beat());
   }
 
-  #disturb(fate: () => void): void {
-    if (this.world.isDisturbed) fate();
+  #disturb(fault: () => void): void {
+    if (this.world.isDisturbed) fault();
   }
 
   #crash(): void {

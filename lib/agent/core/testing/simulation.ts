@@ -1,7 +1,7 @@
 import { SECOND } from "../../../base/mod.ts";
 import { Chance, Timeline } from "../../../base/sim/mod.ts";
 import type { Effect, ExitStatus, InstanceId } from "../effect.ts";
-import type { ReleaseSpec, ServiceSpec } from "../spec.ts";
+import type { ReleaseSpec, ServiceSpec } from "../service_spec.ts";
 import { SupervisorCore } from "../supervisor_core.ts";
 import { FakeProcess, LATE_MS_MAX, type Listener, type World } from "./fake_process.ts";
 
@@ -79,9 +79,9 @@ export class Simulation implements World, Listener {
     this.time.after(Math.max(0, this.#suspendedUntil - this.time.now) + LATE_MS_MAX, () => (hasOpened = true));
     while (!hasOpened) this.#step();
     for (const name of this.#store.keys()) this.#apply(this.#core.restart(name, this.time.now));
-    const calmAt = this.time.now;
+    const faultsEndAt = this.time.now;
     while (this.#unsettled() !== undefined) {
-      if (this.time.now - calmAt > SETTLE_MS_MAX) throw new Error(`not settled: ${this.#unsettled()}`);
+      if (this.time.now - faultsEndAt > SETTLE_MS_MAX) throw new Error(`not settled: ${this.#unsettled()}`);
       this.#step();
     }
     const ticksMax = 200 + (this.time.now / SECOND) * TICKS_PER_SECOND_MAX;
@@ -104,8 +104,8 @@ export class Simulation implements World, Listener {
   take(process: FakeProcess): FakeProcess | undefined {
     const { service } = process.id;
     if (!this.#exclusive.has(service)) return undefined;
-    const holder = this.#exclusive.get(service);
-    if (holder?.isAlive === true && holder !== process) return holder;
+    const owner = this.#exclusive.get(service);
+    if (owner?.isAlive === true && owner !== process) return owner;
     this.#exclusive.set(service, process);
     return undefined;
   }
@@ -393,9 +393,9 @@ export class Simulation implements World, Listener {
     );
     const target = this.#target(spec);
     const wanted = release.role === "active" ? target : Math.max(1, target);
-    const hasHeir = spec.swap === "after" &&
+    const hasSuccessor = spec.swap === "after" &&
       [...this.#processes.values()].some((other) => other.id.service === id.service && other.wasHeld);
-    if (staying.length >= wanted || hasHeir) return;
+    if (staying.length >= wanted || hasSuccessor) return;
     throw new Error(`${text(id)} is drained, ${staying.length} of ${wanted} are left`);
   }
 

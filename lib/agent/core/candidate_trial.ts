@@ -1,16 +1,16 @@
-import { Rollout, type Verdict } from "./rollout.ts";
+import { Rollout, type RolloutResult } from "./rollout.ts";
 import type { Slot } from "./slot.ts";
-import type { Slots } from "./slots.ts";
-import type { ReleaseSpec } from "./spec.ts";
-import type { Turn } from "./turn.ts";
-import type { Wanted } from "./wanted.ts";
+import type { SlotTable } from "./slot_table.ts";
+import type { ReleaseSpec } from "./service_spec.ts";
+import type { StepContext } from "./step_context.ts";
+import type { Wanted } from "./desired_state.ts";
 
 /** A service's candidate among its other releases: who is compared, who is asked, and what is told to the driver. */
-export class Trial {
+export class CandidateTrial {
   /** Of the candidate; stays until the driver has recorded how it ended. */
   rollout: Rollout | undefined;
 
-  constructor(private readonly service: string, private readonly wanted: Wanted, private readonly slots: Slots) {}
+  constructor(private readonly service: string, private readonly desired: Wanted, private readonly slots: SlotTable) {}
 
   /** Begins with a candidate that is new, which it says, and forgets one that is none any more. */
   setCandidate(candidate: ReleaseSpec | undefined): boolean {
@@ -34,14 +34,14 @@ export class Trial {
   }
 
   /** Whether one of two slots is of the candidate and takes the place of the other one. */
-  areRivals(one: Slot, other: Slot): boolean {
+  isReplacementPair(one: Slot, other: Slot): boolean {
     if (this.rollout?.phase === "aborted" || this.isOf(one) === this.isOf(other)) return false;
     return this.#replaces(this.isOf(one) ? other.release : one.release);
   }
 
   /** Releases that callers are to find: the candidate only where those that it replaces do not run. */
   get answering(): readonly ReleaseSpec[] {
-    const { candidate, active, isStopped } = this.wanted;
+    const { candidate, active, isStopped } = this.desired;
     if (candidate === undefined) return active;
     if (isStopped) return [candidate];
     return this.rollout?.isAlone === true
@@ -60,35 +60,35 @@ export class Trial {
     const isOver = release.role === "candidate"
       ? this.rollout?.phase === "aborted"
       : this.rollout?.isAlone === true && this.#replaces(release.number);
-    return isOver ? 0 : this.wanted.of(release);
+    return isOver ? 0 : this.desired.of(release);
   }
 
   wantedOfNumber(number: number): number {
-    const release = this.wanted.spec?.releases.find((other) => other.number === number);
+    const release = this.desired.spec?.releases.find((other) => other.number === number);
     return release === undefined ? 0 : this.wantedOf(release);
   }
 
   /** Goes on as far as what is known allows. */
-  step(turn: Turn): void {
-    const { rollout, wanted, slots } = this;
-    if (rollout === undefined || rollout.isDecided || wanted.isOver) return;
-    const replaced = wanted.active.filter(({ number }) => this.#replaces(number));
+  step(context: StepContext): void {
+    const { rollout, desired, slots } = this;
+    if (rollout === undefined || rollout.isDecided || desired.isOver) return;
+    const replaced = desired.active.filter(({ number }) => this.#replaces(number));
     const before = replaced.flatMap(({ number }) => slots.of(number));
     const fresh = slots.of(rollout.release.number);
     const count = this.wantedOf(rollout.release);
     if (fresh.length < count) return;
-    const isAfter = wanted.spec?.swap === "after" && replaced.length > 0;
-    const step = rollout.step({ fresh, before, wanted: count, isAfter }, turn.now);
+    const isAfter = desired.spec?.swap === "after" && replaced.length > 0;
+    const step = rollout.step({ fresh, before, wanted: count, isAfter }, context.now);
     if (step === undefined) return;
-    if (step.kind !== "ask") return this.#tell(rollout, step, turn);
-    for (const { id, isUp } of [...fresh, ...before]) if (isUp) turn.emit({ kind: "ping", id });
+    if (step.kind !== "ask") return this.#tell(rollout, step, context);
+    for (const { id, isUp } of [...fresh, ...before]) if (isUp) context.emit({ kind: "ping", id });
   }
 
   /** A candidate is given up with the first of its instances that fails. Says whether it is. */
-  fail(slot: Slot, reason: string, turn: Turn): boolean {
+  fail(slot: Slot, reason: string, context: StepContext): boolean {
     const { rollout } = this;
     if (rollout === undefined || rollout.isDecided || slot.isLeaving || !this.isOf(slot)) return false;
-    this.#tell(rollout, rollout.abort(`${this.service}@${slot.id.number} ${reason}`), turn);
+    this.#tell(rollout, rollout.abort(`${this.service}@${slot.id.number} ${reason}`), context);
     return true;
   }
 
@@ -98,7 +98,7 @@ export class Trial {
     return candidate !== undefined && release !== candidate.number && !candidate.beside.includes(release);
   }
 
-  #tell({ release }: Rollout, verdict: Verdict, turn: Turn): void {
-    turn.emit({ ...verdict, service: this.service, release: release.number });
+  #tell({ release }: Rollout, result: RolloutResult, context: StepContext): void {
+    context.emit({ ...result, service: this.service, release: release.number });
   }
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { numbersOf, slotOf, type SlotShape } from "./testing/slots.ts";
-import { victims } from "./victims.ts";
+import { numbersOf, slotOf, type SlotShape } from "./testing/slot_fixtures.ts";
+import { firstToStop } from "./scale_down_order.ts";
 
 const CASES: [string, SlotShape[], number[]][] = [
   ["the highest number among equals", [{ number: 1 }, { number: 3 }, { number: 2 }], [3, 2, 1]],
@@ -15,10 +15,10 @@ const CASES: [string, SlotShape[], number[]][] = [
 ];
 
 test.each(CASES)("%s", (_name, shapes, order) => {
-  expect(numbersOf(victims(shapes.map(slotOf), shapes.length))).toEqual(order);
+  expect(numbersOf(firstToStop(shapes.map(slotOf), shapes.length))).toEqual(order);
 });
 
 test("nobody goes when nobody has to", () => {
-  expect(victims([slotOf({ number: 1 })], 0)).toEqual([]);
-  expect(victims([slotOf({ number: 1 })], -1)).toEqual([]);
+  expect(firstToStop([slotOf({ number: 1 })], 0)).toEqual([]);
+  expect(firstToStop([slotOf({ number: 1 })], -1)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import type { ReleaseSpec, ScalingAdvice, ServiceSpec } from "./spec.ts";
+import type { ReleaseSpec, ScalingAdvice, ServiceSpec } from "./service_spec.ts";
 
 /** What is wanted of one service now: what its spec asks for, less what had nothing to do. */
 export class Wanted {

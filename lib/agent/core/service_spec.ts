@@ -22,7 +22,7 @@ export interface ServiceSpec {
   readonly releases: readonly ReleaseSpec[];
 }
 
-/** The autoscaler's word on a service. */
+/** The autoscaler's advice for a service. */
 export interface ScalingAdvice {
   /** How many instances of each active release. */
   readonly count: number;

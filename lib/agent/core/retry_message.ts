@@ -2,11 +2,11 @@ import { SECOND } from "../../base/mod.ts";
 import type { Slot } from "./slot.ts";
 
 /** What people are told after the process of a slot has failed: when it is tried again. */
-export function retryNews(
-  { phase, failures, reason, startAt, isExcluded }: Slot,
+export function retryMessage(
+  { phase, failures, reason, startAt, hasConflict }: Slot,
   now: number,
 ): { readonly level: "warn" | "error"; readonly message: string } {
-  if (isExcluded) return { level: "error", message: `${reason}; it is started again when that one has ended` };
+  if (hasConflict) return { level: "error", message: `${reason}; it is started again when that one has ended` };
   if (phase === "crash-looping") {
     return { level: "error", message: `crash-looping, given up after ${failures} failures: ${reason}` };
   }

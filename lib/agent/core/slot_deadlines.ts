@@ -1,7 +1,7 @@
 import { SECOND } from "../../base/mod.ts";
 import { type CoreOptions, DRAIN_TIMEOUT_MS, START_TIMEOUT_MS } from "./core_options.ts";
 import type { Slot } from "./slot.ts";
-import type { Turn } from "./turn.ts";
+import type { StepContext } from "./step_context.ts";
 
 /** What the time that has passed asks for, for one slot. */
 export type Due =
@@ -15,8 +15,8 @@ export type Due =
 const NOTHING: Due = { kind: "nothing" };
 
 /** Judges a slot by the time. */
-export function dueOf(slot: Slot, turn: Turn): Due {
-  const { now, options } = turn;
+export function dueOf(slot: Slot, context: StepContext): Due {
+  const { now, options } = context;
   if (now < slot.deadlineAt(options)) return NOTHING;
   switch (slot.phase) {
     case "starting":
@@ -28,7 +28,7 @@ export function dueOf(slot: Slot, turn: Turn): Due {
     case "crash-looping":
       return { kind: "retry" };
     case "up":
-      return dueOfSilence(slot, turn);
+      return dueOfSilence(slot, context);
     case "waiting":
     case "spawning":
     case "held":
@@ -46,8 +46,8 @@ export function nextDeadlineAt(slots: Iterable<Slot>, now: number, options: Core
   return nextAt;
 }
 
-function dueOfSilence(slot: Slot, turn: Turn): Due {
-  const finding = slot.examine(turn);
+function dueOfSilence(slot: Slot, context: StepContext): Due {
+  const finding = slot.examine(context);
   if (finding === "hung") return kill("hung: no heartbeat and no answer to a ping");
   return finding === "ping" ? { kind: "ping" } : NOTHING;
 }

@@ -1,11 +1,11 @@
 import type { Slot } from "./slot.ts";
-import { victims } from "./victims.ts";
+import { firstToStop } from "./scale_down_order.ts";
 
 /** So large a share of the instances is replaced at once: few on a small board, not one by one where there are many. */
 const SURGE_SHARE = 0.25;
 
 /** What brings the slots of one release nearer to what is wanted. */
-export interface Plan {
+export interface ReplacementPlan {
   /** How many slots to add. */
   readonly create: number;
   readonly leave: readonly Slot[];
@@ -19,11 +19,11 @@ export interface Plan {
  *
  * A fresh one that is held comes up only when a stale one has gone: for those as many go as would be added otherwise.
  */
-export function plan(slots: readonly Slot[], wanted: number): Plan {
+export function planReplacement(slots: readonly Slot[], wanted: number): ReplacementPlan {
   if (wanted === 0) return { create: 0, leave: slots };
   const stale = slots.filter(({ isStale }) => isStale);
   const fresh = slots.filter(({ isStale }) => !isStale);
-  const surplus = victims(fresh, fresh.length - wanted);
+  const surplus = firstToStop(fresh, fresh.length - wanted);
   if (stale.length === 0) return { create: Math.max(0, wanted - fresh.length), leave: surplus };
 
   const useless = stale.filter(({ isUp }) => !isUp);
@@ -31,10 +31,10 @@ export function plan(slots: readonly Slot[], wanted: number): Plan {
   const staying = fresh.filter((slot) => !surplus.includes(slot));
   const spare = standing.length + staying.filter(({ isUp, hasSettled }) => isUp && hasSettled).length - wanted;
   const held = staying.filter(({ phase }) => phase === "held").length;
-  const replaced = victims(standing, Math.max(spare, spare + Math.min(held, surge(wanted))));
+  const replaced = firstToStop(standing, Math.max(spare, spare + Math.min(held, surge(wanted))));
   const leave = [...surplus, ...useless, ...replaced];
-  const room = wanted + surge(wanted) - (slots.length - leave.length);
-  return { create: Math.max(0, Math.min(wanted - fresh.length, room)), leave };
+  const headroom = wanted + surge(wanted) - (slots.length - leave.length);
+  return { create: Math.max(0, Math.min(wanted - fresh.length, headroom)), leave };
 }
 
 /** The release that has taken the place of others. */
@@ -47,12 +47,12 @@ export interface Successor {
 }
 
 /** Which slots of releases that nobody wants any more may go: all but those that still stand in for the successor's. */
-export function relieved(retired: readonly Slot[], { number, slots, target }: Successor): Slot[] {
+export function slotsToRetire(retired: readonly Slot[], { number, slots, target }: Successor): Slot[] {
   const areComing = slots.every((slot) => slot.isUp || slot.isPromising);
   const missing = target - slots.filter(({ isUp }) => isUp).length;
   // What is newer than the successor is a candidate that was given up.
   const older = retired.filter((slot) => slot.isUp && slot.release < number);
-  const leaving = new Set(victims(older, older.length - (areComing ? Math.max(0, missing) : 0)));
+  const leaving = new Set(firstToStop(older, older.length - (areComing ? Math.max(0, missing) : 0)));
   return retired.filter((slot) => !older.includes(slot) || leaving.has(slot));
 }
 

@@ -1,5 +1,5 @@
 /** How long nothing of a service answered because of its last change. What happens after the change is not because of it. */
-export class Gap {
+export class Downtime {
   /** Of all times together; undefined while something has always answered. */
   lengthMs: number | undefined;
   /** A change has begun and is not done yet. */
@@ -8,7 +8,7 @@ export class Gap {
   /** When the last instance ended that answered. */
   #since: number | undefined;
 
-  /** A change begins. A service that does not answer now has no gap because of it. */
+  /** A change begins. A service that does not answer now has no downtime because of it. */
   begin(isUp: boolean): void {
     this.isOpen = true;
     this.lengthMs = undefined;

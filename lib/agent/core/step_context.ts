@@ -1,8 +1,8 @@
 import type { Effect, InstanceId } from "./effect.ts";
 import type { CoreOptions } from "./core_options.ts";
 
-/** What one input leads to: the time it came at, and what is to be done about it. */
-export class Turn {
+/** One step of the core: the time of its input, and the effects that it has emitted. */
+export class StepContext {
   readonly effects: Effect[] = [];
 
   constructor(readonly now: number, readonly options: CoreOptions, readonly random: () => number) {}

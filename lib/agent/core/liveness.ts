@@ -8,13 +8,13 @@ export const MISSED_UNTIL_PING = 2;
 export const MISSED_UNTIL_HUNG = 3;
 
 /** What is to be done about an instance, as far as its signs of life tell. */
-export type Finding = "well" | "ping" | "hung";
+export type LivenessResult = "well" | "ping" | "hung";
 
 /**
  * The signs of life of one instance. A worker whose event loop is blocked sends no heartbeat and answers no ping; one that
  * lost its connection to the agent sends none either, but answers: it is not killed for that.
  */
-export class Pulse {
+export class Liveness {
   /** Of the last heartbeat or answer to a ping. */
   #heardAt: number;
   /** Of the last heartbeat. */
@@ -48,7 +48,7 @@ export class Pulse {
   }
 
   /** What follows from the time that has passed. "ping" is found once; the caller sends it. */
-  examine(now: number, options: CoreOptions): Finding {
+  examine(now: number, options: CoreOptions): LivenessResult {
     if (now < this.nextAt(options)) return "well";
     if (this.#pingedAt !== undefined) return "hung";
     this.#pingedAt = now;

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { idleSurplus } from "./idle.ts";
-import { slotOf } from "./testing/slots.ts";
+import { idleSurplus } from "./idle_surplus.ts";
+import { slotOf } from "./testing/slot_fixtures.ts";
 
 const IDLE_MS = 60_000;
 

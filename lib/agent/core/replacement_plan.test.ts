@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { plan } from "./replacement.ts";
-import { numbersOf, slotOf, type SlotShape } from "./testing/slots.ts";
+import { planReplacement } from "./replacement_plan.ts";
+import { numbersOf, slotOf, type SlotShape } from "./testing/slot_fixtures.ts";
 
 const stale = (number: number, phase: SlotShape["phase"] = "up"): SlotShape => ({ number, phase, isStale: true });
 const fresh = (number: number, phase: SlotShape["phase"] = "up"): SlotShape => ({ number, phase });
@@ -21,7 +21,7 @@ const CASES: [string, SlotShape[], number, number, number[]][] = [
 ];
 
 test.each(CASES)("%s", (_name, shapes, wanted, create, leave) => {
-  const found = plan(shapes.map(slotOf), wanted);
+  const found = planReplacement(shapes.map(slotOf), wanted);
   expect(found.create).toBe(create);
   expect(numbersOf(found.leave)).toEqual(leave);
 });

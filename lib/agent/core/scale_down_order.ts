@@ -4,7 +4,7 @@ import type { Slot } from "./slot.ts";
  * The slots to give up first, when `count` of them have to go: those that are not up, those without a call in flight, then the
  * slowest, the least busy, the highest number.
  */
-export function victims(slots: readonly Slot[], count: number): Slot[] {
+export function firstToStop(slots: readonly Slot[], count: number): Slot[] {
   if (count <= 0) return [];
   const ranked = slots.toSorted((a, b) =>
     rank(a) - rank(b) || Number(hasCalls(a)) - Number(hasCalls(b)) || b.latencyMs - a.latencyMs ||
@@ -21,7 +21,7 @@ function hasCalls({ load }: Slot): boolean {
 
 function rank(slot: Slot): number {
   if (!slot.hasProcess) return 0;
-  // The others may yet fail at the port that the holder has.
-  if (slot.isHolder) return 3;
+  // The others may yet fail at the port that the owner has.
+  if (slot.ownsResource) return 3;
   return slot.isUp ? 2 : 1;
 }

@@ -43,7 +43,7 @@ export interface ServiceView {
   /** Whether a restart or a new release goes on. */
   readonly isChanging: boolean;
   /** How long nothing answered because of the last change; undefined when something always did. */
-  readonly gapMs: number | undefined;
+  readonly downtimeMs: number | undefined;
 }
 
 /** One service, for the autoscaler. */

@@ -1,17 +1,17 @@
 import type { Effect, ExitStatus, InstanceId } from "../effect.ts";
 import type { CallCounts } from "../error_rate.ts";
 import { type CoreOptions, SETTLE_MS } from "../core_options.ts";
-import type { ReleaseSpec, ServiceSpec } from "../spec.ts";
+import type { ReleaseSpec, ServiceSpec } from "../service_spec.ts";
 import { SupervisorCore } from "../supervisor_core.ts";
-import type { LoadReport } from "../view.ts";
+import type { LoadReport } from "../status_views.ts";
 
-/** No scene needs more ticks, unless ticks lead to ticks for ever. */
+/** No test needs more ticks, unless ticks lead to ticks for ever. */
 const TICKS_MAX = 1_000;
 
 const IDLE: LoadReport = { inFlight: 0, calls: 0, errors: 0, eventLoopLagMs: 0 };
 
 /** An effect in one word or two: "spawn 1", "spawn 2 held", "drain 2", "promote r2", "undone". */
-function word(effect: Effect): string {
+function describeEffect(effect: Effect): string {
   switch (effect.kind) {
     case "event":
       return effect.message;
@@ -39,10 +39,10 @@ export function candidate(number: number, options: Partial<ReleaseSpec> = {}): R
 }
 
 /**
- * One service "hello" and a clock, to play single scenes. Methods return the effects as words, without the events. Pids are
- * the instance's number plus 100.
+ * One service "hello" and a clock, for tests of single scenarios. Methods return the effects as short strings, without
+ * the events. Pids are the instance's number plus 100.
  */
-export class Stage {
+export class CoreHarness {
   now = 0;
   readonly events: string[] = [];
   readonly core: SupervisorCore;
@@ -104,22 +104,22 @@ export class Stage {
     return this.did(this.core.restart("hello", this.now));
   }
 
-  turnRound(reason: string): string[] {
-    return this.did(this.core.turnRound("hello", reason, this.now));
+  restartStopFirst(reason: string): string[] {
+    return this.did(this.core.restartStopFirst("hello", reason, this.now));
   }
 
   /** Lets time pass, ticking whenever that is asked for. */
   wait(ms: number): string[] {
     const until = this.now + ms;
-    const words: string[] = [];
+    const descriptions: string[] = [];
     let ticks = 0;
     while (this.core.nextTickAt() <= until) {
       if (++ticks > TICKS_MAX) throw new Error("the core never comes to rest");
       this.now = Math.max(this.now, this.core.nextTickAt());
-      words.push(...this.did(this.core.tick(this.now)));
+      descriptions.push(...this.did(this.core.tick(this.now)));
     }
     this.now = until;
-    return words;
+    return descriptions;
   }
 
   /** What instances there are: "1 up", "2 down: exited with code 1". */
@@ -133,9 +133,9 @@ export class Stage {
     return { service: "hello", number };
   }
 
-  /** Effects as words; events are kept apart. */
+  /** Effects as short strings; events are kept apart. */
   did(effects: readonly Effect[]): string[] {
-    this.events.push(...effects.filter(({ kind }) => kind === "event").map(word));
-    return effects.filter(({ kind }) => kind !== "event").map(word);
+    this.events.push(...effects.filter(({ kind }) => kind === "event").map(describeEffect));
+    return effects.filter(({ kind }) => kind !== "event").map(describeEffect);
   }
 }

@@ -1,7 +1,7 @@
 import { DEFAULTS, SETTLE_MS } from "../core_options.ts";
 import { Slot } from "../slot.ts";
-import { Turn } from "../turn.ts";
-import type { LoadReport } from "../view.ts";
+import { StepContext } from "../step_context.ts";
+import type { LoadReport } from "../status_views.ts";
 
 /** What a slot shall look like. */
 export interface SlotShape {
@@ -22,16 +22,16 @@ export function slotOf({ number, phase = "up", isStale = false, idleMs, inFlight
   if (startAt !== undefined) slot.startAt = startAt;
   if (phase === "waiting") return slot;
   if (phase === "crash-looping") {
-    for (let count = 0; count < 5; count++) slot.fail("exited with code 1", new Turn(0, DEFAULTS, () => 0));
+    for (let count = 0; count < 5; count++) slot.fail("exited with code 1", new StepContext(0, DEFAULTS, () => 0));
     return slot;
   }
   slot.spawn(false, 0);
   slot.begin(100 + number, 0);
   if (phase === "starting") return slot;
   slot.serve("species", 0);
-  slot.settle(new Turn(SETTLE_MS, DEFAULTS, () => 0));
+  slot.settle(new StepContext(SETTLE_MS, DEFAULTS, () => 0));
   const load: LoadReport = { inFlight, calls: 0, errors: 0, eventLoopLagMs: 0 };
-  if (idleMs !== undefined) slot.onHeartbeat(load, 0, new Turn(idleMs, DEFAULTS, () => 0));
+  if (idleMs !== undefined) slot.onHeartbeat(load, 0, new StepContext(idleMs, DEFAULTS, () => 0));
   return slot;
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { admit } from "./start_gate.ts";
-import { numbersOf, slotOf } from "./testing/slots.ts";
+import { admit } from "./start_admission.ts";
+import { numbersOf, slotOf } from "./testing/slot_fixtures.ts";
 
 const waiting = (number: number, startAt: number, isAwaited = false, isUrgent = false) => ({
   slot: slotOf({ number, phase: "waiting", startAt }),
@@ -8,7 +8,7 @@ const waiting = (number: number, startAt: number, isAwaited = false, isUrgent = 
   isUrgent,
 });
 
-test("as many start as there is room for, who came first first", () => {
+test("as many start as there is headroom for, who came first first", () => {
   const candidates = [waiting(1, 30), waiting(2, 10), waiting(3, 20)];
   expect(numbersOf(admit(candidates, 6, 8))).toEqual([2, 3]);
   expect(admit(candidates, 8, 8)).toEqual([]);

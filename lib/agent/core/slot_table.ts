@@ -9,7 +9,7 @@ export interface FoundInstance {
 }
 
 /** The numbered slots of one service. Numbers are the smallest that are free. */
-export class Slots {
+export class SlotTable {
   readonly #slots = new Map<number, Slot>();
   /** Counted before this core began to, of slots that are not there yet. */
   readonly #restartsBefore = new Map<number, number>();

@@ -1,0 +1,369 @@
+import { ReplicaLimit } from "./replica_limit.ts";
+import { dueOf, nextDeadlineAt } from "./slot_deadlines.ts";
+import type { ExitStatus } from "./effect.ts";
+import type { CallCounts } from "./error_rate.ts";
+import { endReason } from "./exit_reason.ts";
+import { Downtime } from "./downtime.ts";
+import { idleSurplus } from "./idle_surplus.ts";
+import { retryMessage } from "./retry_message.ts";
+import { planReplacement, slotsToRetire } from "./replacement_plan.ts";
+import type { Slot } from "./slot.ts";
+import { type FoundInstance, SlotTable } from "./slot_table.ts";
+import { serviceView } from "./service_view.ts";
+import type { ScalingAdvice, ServiceSpec } from "./service_spec.ts";
+import { hasPredecessor, slotsToProceed } from "./stop_first_swap.ts";
+import { CandidateTrial } from "./candidate_trial.ts";
+import type { StepContext } from "./step_context.ts";
+import type { LoadReport } from "./status_views.ts";
+import { Wanted } from "./desired_state.ts";
+
+/**
+ * One service: what is wanted of it, its slots, and how the one becomes the other. Slots say what happened to them; what
+ * follows from it for the service is decided here, and `reconcile` is the only place that adds slots or gives them up.
+ */
+export class ServiceReconciler {
+  readonly desired = new Wanted();
+  readonly slots: SlotTable;
+  readonly trial: CandidateTrial;
+  readonly downtime = new Downtime();
+  readonly #replicaLimit = new ReplicaLimit();
+  /** Somebody waits for an instance. */
+  isAwaited = false;
+  /** Why the last one that somebody waited for did not come up. */
+  failure: string | undefined;
+
+  constructor(readonly name: string) {
+    this.slots = new SlotTable(name);
+    this.trial = new CandidateTrial(name, this.desired, this.slots);
+  }
+
+  get isUp(): boolean {
+    return this.slots.all().some(({ isUp }) => isUp);
+  }
+
+  /** Nothing is left to look after. */
+  get isForgotten(): boolean {
+    return this.desired.spec === undefined && this.slots.size === 0;
+  }
+
+  setSpec(spec: ServiceSpec | undefined): void {
+    const { replicas } = this.desired.spec ?? {};
+    // An idle service that got a new release keeps what was started to try it, until that has been idle too.
+    this.desired.change(spec, (active) => active.some((release) => this.trial.hasProved(release)) ? 1 : 0);
+    // The agent before this one has started them for a reason.
+    if (replicas === undefined) {
+      this.desired.keep(this.desired.active.map(({ number }) => this.slots.of(number).length));
+    }
+    this.failure = undefined;
+    if (spec === undefined) return;
+    const isTried = this.trial.setCandidate(this.desired.candidate);
+    if (isTried) this.downtime.begin(this.isUp);
+    if (isTried || spec.replicas !== replicas) this.#replicaLimit.prove(this.slots);
+  }
+
+  /** Takes over a process that somebody else started. Says whether its slot was free for it. */
+  adopt(number: number, found: FoundInstance, context: StepContext): boolean {
+    const slot = this.slots.adopt(number, found, context.now);
+    if (typeof slot === "string") return slot === "known";
+    context.emit({ kind: "ping", id: slot.id });
+    return true;
+  }
+
+  demand(context: StepContext): void {
+    if (this.isUp || this.desired.isNothing) return;
+    this.isAwaited = true;
+    this.failure = undefined;
+    this.desired.demand();
+    this.reconcile(context);
+  }
+
+  /** Forgets what calls and idleness have made of the number of instances. */
+  rescale(context: StepContext): void {
+    this.desired.reset();
+    this.reconcile(context);
+  }
+
+  advise(advice: ScalingAdvice, context: StepContext): void {
+    for (const slot of this.slots.values()) slot.latencyMs = advice.latenciesMs.get(slot.id.number) ?? 0;
+    if (advice.count > this.desired.target && this.desired.spec?.isScaled) this.#replicaLimit.prove(this.slots);
+    // A caller that waits needs an instance, whatever the autoscaler has seen.
+    this.desired.advise({ ...advice, count: Math.max(advice.count, Number(this.isAwaited)) });
+    this.reconcile(context);
+  }
+
+  /** Replaces every process by a fresh one, and tries again where that had been given up. */
+  restart(context: StepContext): void {
+    this.failure = undefined;
+    this.downtime.begin(this.isUp);
+    this.#replicaLimit.prove(this.slots);
+    for (const slot of this.slots.all()) {
+      if (slot.isLeaving) continue;
+      if (slot.hasProcess) slot.isStale = true;
+      else slot.revive(context.now);
+    }
+    this.reconcile(context);
+  }
+
+  /** Replaces the process of one slot, as a restart does. */
+  renew(slot: Slot, context: StepContext): void {
+    if (!slot.isUp) return;
+    slot.isStale = true;
+    this.reconcile(context);
+  }
+
+  /**
+   * The instances have begun beside those before them and lack something because of that: replaces them once more, and from
+   * now on after the end of the old ones.
+   */
+  restartStopFirst(reason: string, context: StepContext): void {
+    context.tell("warn", this.name, reason);
+    this.#replaceAfter(context);
+    this.restart(context);
+  }
+
+  onSpawned(slot: Slot, pid: number, context: StepContext): void {
+    if (slot.phase !== "spawning") return;
+    slot.begin(pid, context.now);
+    if (slot.isLeaving) this.#drain(slot, context);
+  }
+
+  /** A process is ready to run the service's code, and asks whether it may. */
+  onHeld(slot: Slot, context: StepContext): void {
+    if (slot.phase !== "starting" && slot.phase !== "held") return;
+    slot.hold(context.now);
+    this.reconcile(context);
+  }
+
+  onSpawnFailed(slot: Slot, reason: string, context: StepContext): void {
+    if (slot.phase !== "spawning") return;
+    const text = `could not be started: ${reason}`;
+    if (this.#isGivenUp(slot, text, context)) return;
+    slot.failSpawn(text, context);
+    this.#onFailed(slot, text, context);
+  }
+
+  onServing(slot: Slot, species: string | undefined, context: StepContext): void {
+    if (slot.phase !== "starting") return;
+    const tookMs = Math.round(context.now - slot.since);
+    slot.serve(species, context.now);
+    this.isAwaited = false;
+    this.failure = undefined;
+    context.tell("info", slot.id, slot.isAdopted ? `is up, found as pid ${slot.pid}` : `is up after ${tookMs} ms`);
+    this.reconcile(context);
+  }
+
+  onHeartbeat(slot: Slot, load: LoadReport, ageMs: number, context: StepContext): void {
+    const before = slot.reason;
+    if (slot.phase === "starting") this.onServing(slot, undefined, context);
+    slot.onHeartbeat(load, ageMs, context);
+    if (slot.reason !== undefined && before === undefined) context.tell("warn", slot.id, slot.reason);
+    if (this.trial.rollout !== undefined) this.reconcile(context);
+    else this.#stopIdle(context);
+  }
+
+  onExit(slot: Slot, status: ExitStatus, context: StepContext): void {
+    const reason = endReason(slot, status);
+    const hasConflict = status.conflict !== undefined;
+    if (hasConflict) this.#replicaLimit.disprove(slot, this.slots.get(status.conflict.owner));
+    if (hasConflict && (this.#canWait(slot, context) || this.#isTooMany(slot, reason, context))) {
+      this.slots.remove(slot);
+    } else if (!this.#isGivenUp(slot, reason, context)) {
+      if (hasConflict) slot.giveUp(reason, context.now);
+      else slot.fail(reason, context);
+      this.#onFailed(slot, reason, context);
+    }
+    // What others could not have may be free now.
+    if (!hasConflict) { for (const other of this.slots.all()) if (other.hasConflict) other.retry(context.now); }
+    this.reconcile(context);
+  }
+
+  onPingAnswered(slot: Slot, counts: CallCounts, context: StepContext): void {
+    slot.onPingAnswered(counts, context.now);
+    if (slot.isAdopted) this.onServing(slot, undefined, context);
+    if (this.trial.rollout !== undefined) this.reconcile(context);
+  }
+
+  /** Does what time alone asks for. */
+  tick(context: StepContext): void {
+    for (const slot of this.slots.all()) this.#onTime(slot, context);
+    this.reconcile(context);
+  }
+
+  /** Slots that want a process now. Of releases whose successor has proved itself, nothing is started any more. */
+  ready(now: number): Slot[] {
+    return this.slots.all().filter((slot) =>
+      slot.phase === "waiting" && slot.startAt <= now && !this.trial.hasSucceeded(slot.release)
+    );
+  }
+
+  /** Whether a process that is started now has to wait for the end of others before it runs the service's code. */
+  holds(slot: Slot): boolean {
+    return this.desired.spec?.swap === "after" && this.slots.all().some((other) => other !== slot && other.hasProcess);
+  }
+
+  /** When to call `tick`. */
+  nextTickAt({ now, options }: StepContext): number {
+    if (this.desired.spec === undefined && this.slots.all().some(({ isLeaving }) => !isLeaving)) return now;
+    const stepAt = this.trial.rollout?.nextAt() ?? Infinity;
+    return Math.min(stepAt > now ? stepAt : Infinity, nextDeadlineAt(this.slots.values(), now, options));
+  }
+
+  /** Leaves out a time in which nobody could listen. */
+  postpone(lostMs: number): void {
+    for (const slot of this.slots.values()) slot.postpone(lostMs);
+    this.trial.rollout?.postpone(lostMs);
+  }
+
+  /** Makes the slots what is wanted: judges the candidate, adds slots, gives up others. */
+  reconcile(context: StepContext): void {
+    for (const slot of this.slots.values()) slot.settle(context);
+    this.trial.step(context);
+    for (const release of this.desired.spec?.releases ?? []) {
+      const { create, leave } = planReplacement(this.slots.of(release.number), this.trial.wantedOf(release));
+      for (let count = 0; count < create; count++) this.slots.add(release.number, context.now);
+      for (const slot of leave) this.#leave(slot, context);
+    }
+    for (const slot of this.#retired()) this.#leave(slot, context);
+    for (const slot of slotsToProceed(this.slots, this.trial)) {
+      slot.proceed(context.now);
+      context.emit({ kind: "proceed", id: slot.id });
+    }
+    this.downtime.see(this.isUp, context.now);
+    if (this.downtime.isOpen && serviceView(this).phase === "settled") this.downtime.end();
+  }
+
+  /**
+   * Slots of releases that nobody wants any more, without those that still stand in for their successors. Successors that
+   * begin after their end need no stand-in, but their end.
+   */
+  #retired(): Slot[] {
+    const { desired, slots } = this;
+    const retired = slots.all().filter((slot) => !slot.isLeaving && !desired.isKnown(slot.release));
+    const successor = desired.active.at(-1)?.number;
+    return successor === undefined || desired.isNothing || desired.spec?.swap === "after"
+      ? retired
+      : slotsToRetire(retired, { number: successor, slots: slots.of(successor), target: desired.target });
+  }
+
+  /** Ends what has had nothing to do, except while the service is being changed. */
+  #stopIdle(context: StepContext): void {
+    const { desired, slots } = this;
+    const { spec, active, minimum } = desired;
+    if (spec === undefined || desired.target <= minimum || slots.all().some(({ isStale }) => isStale)) return;
+    const surplus = idleSurplus(active.map(({ number }) => slots.of(number)), spec.idleMs);
+    // The autoscaler would replace one idle instance among busy ones.
+    if ((spec.isScaled === true && surplus < desired.target) || !desired.reduce(surplus)) return;
+    context.tell("info", this.name, `idle: ${desired.target} of ${spec.replicas} instances stay`);
+    this.reconcile(context);
+  }
+
+  #onTime(slot: Slot, context: StepContext): void {
+    const due = dueOf(slot, context);
+    switch (due.kind) {
+      case "nothing":
+        return;
+      case "kill":
+        return this.#kill(slot, due.reason, context);
+      case "retry":
+        return slot.retry(context.now);
+      case "ping":
+        context.tell("warn", slot.id, `${slot.reason}: asking whether it lives`);
+        return context.emit({ kind: "ping", id: slot.id });
+    }
+  }
+
+  #kill(slot: Slot, reason: string, context: StepContext): void {
+    if (slot.phase !== "killing") context.tell("error", slot.id, `${reason}; it is killed`);
+    slot.kill(reason, context.now);
+    context.emit({ kind: "kill", id: slot.id, reason });
+    this.#abortFor(slot, reason, context);
+  }
+
+  #drain(slot: Slot, context: StepContext): void {
+    slot.drain(context.now);
+    context.emit({ kind: "drain", id: slot.id });
+  }
+
+  /** Gives a slot up. */
+  #leave(slot: Slot, context: StepContext): void {
+    if (slot.isLeaving) return;
+    slot.isLeaving = true;
+    if (!slot.hasProcess) this.slots.remove(slot);
+    else if (slot.phase === "starting" || slot.phase === "held" || slot.phase === "up") this.#drain(slot, context);
+  }
+
+  /** After the end of a process: whether its slot ends with it. */
+  #isGivenUp(slot: Slot, reason: string, context: StepContext): boolean {
+    if (!slot.isLeaving && !slot.isStale && !this.trial.isTrying(slot) && !this.#undoRestart(slot, reason, context)) {
+      return false;
+    }
+    this.slots.remove(slot);
+    context.tell("info", slot.id, `ended: ${reason}`);
+    this.#abortFor(slot, reason, context);
+    return true;
+  }
+
+  /**
+   * After a process that could not have what another one holds: whether it can have that after the end of the other one.
+   * Then the service is replaced in this order from now on.
+   */
+  #canWait(slot: Slot, context: StepContext): boolean {
+    const { spec } = this.desired;
+    if (spec === undefined || spec.swap === "beside" || slot.isLeaving || slot.wasHeld) return false;
+    if (!hasPredecessor(slot, this.slots, this.trial)) return false;
+    context.tell("info", slot.id, "needs what the one before it has: it is started again, after the end of that one");
+    if (spec.swap !== "after") this.#replaceAfter(context);
+    return true;
+  }
+
+  #replaceAfter(context: StepContext): void {
+    this.desired.replaceAfter();
+    context.emit({ kind: "remember", service: this.name, swap: "after" });
+  }
+
+  /**
+   * After a process that could not have what another one holds: whether more instances are wanted than can run beside each
+   * other. Then no more are wanted from now on.
+   */
+  #isTooMany(slot: Slot, reason: string, context: StepContext): boolean {
+    const replicas = this.#replicaLimit.without(slot, this.slots);
+    if (slot.isLeaving || replicas >= this.trial.wantedOfNumber(slot.release)) return false;
+    this.desired.limit(replicas);
+    const text = `${reason}. Instances wanted from now on: ${replicas}`;
+    context.tell("error", slot.id, text);
+    context.emit({ kind: "limit", service: this.name, replicas, reason: `${this.name}@${slot.id.number} ${text}` });
+    return true;
+  }
+
+  /**
+   * A restart fails with the first fresh process that does: the instances of before stay. Says whether they are enough
+   * without the slot.
+   */
+  #undoRestart(slot: Slot, reason: string, context: StepContext): boolean {
+    const before = this.slots.all().filter(({ isStale, isLeaving }) => isStale && !isLeaving);
+    if (before.length === 0 || slot.hasSettled) return false;
+    for (const other of before) other.isStale = false;
+    context.emit({ kind: "undone", service: this.name, reason: `${this.name}@${slot.id.number} ${reason}` });
+    return this.slots.of(slot.release).length > this.desired.target;
+  }
+
+  #abortFor(slot: Slot, reason: string, context: StepContext): void {
+    if (!this.trial.fail(slot, reason, context)) return;
+    this.#failWaiters(slot, reason);
+    this.reconcile(context);
+  }
+
+  #onFailed(slot: Slot, reason: string, context: StepContext): void {
+    const { level, message } = retryMessage(slot, context.now);
+    context.tell(level, slot.id, message);
+    this.#failWaiters(slot, reason);
+  }
+
+  /** Whoever waits for an instance learns why it does not come, unless another one has come. */
+  #failWaiters(slot: Slot, reason: string): void {
+    if (!this.isAwaited || this.isUp) return;
+    if (this.trial.isOf(slot) && this.desired.active.length > 0) return;
+    this.isAwaited = false;
+    this.failure = reason;
+  }
+}
