@@ -14,7 +14,7 @@ import { KeptRouting } from "./kept_routing.ts";
 import { KeptServices } from "./kept_services.ts";
 import type { LocalServices } from "./local_services.ts";
 import type { NucleusService } from "./nucleus_service.ts";
-import { KeptScope, ScalingService } from "./autoscaler/mod.ts";
+import { ClusterScope, ScalingService } from "./autoscaler/mod.ts";
 import { SecretsService } from "./secrets_service.ts";
 import { Takeovers } from "./takeovers.ts";
 import { Vacancies } from "./vacancies.ts";
@@ -77,7 +77,7 @@ export class AgentFleet {
       onWishes,
       log,
     });
-    scaled.join(new KeptScope(fleet, catalog));
+    scaled.join(new ClusterScope(fleet, catalog));
     const deploys = new KeptDeploys(local, cluster);
     const editor = this.editor = new FleetEditor({ fleet, deploys, cargo, leases });
     const service = new FleetService({

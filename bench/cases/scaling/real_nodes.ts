@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { ScalingReport } from "../../../lib/service/agent_api/mod.ts";
-import { turnsOf } from "../../../lib/agent/autoscaler/core/testing/run_figures.ts";
+import { reversalsOf } from "../../../lib/agent/autoscaler/core/testing/run_metrics.ts";
 import { SECOND } from "../../../lib/base/mod.ts";
 import { type Case, ClusterHome, type Measurement } from "../../harness/mod.ts";
 
@@ -43,7 +43,7 @@ export const scalingNodes: Case = {
     return [
       { ...row("peak", "instances", Math.max(...counts), "needed at the end", needed), target: { ratioMax: 1.25 } },
       row("until the second instance", "s", counts.findIndex((count) => count > 1), "CPU is ignored at first", 5),
-      { ...row("changes of direction", "turns", turnsOf(counts), "steps of load", 1), target: { ratioMax: 2 } },
+      { ...row("changes of direction", "turns", reversalsOf(counts), "steps of load", 1), target: { ratioMax: 2 } },
       { ...row("failed", "calls", errors, "all calls", calls), target: { valueMax: 0 } },
     ];
   },

@@ -1,13 +1,13 @@
-import { peakOfGapRule } from "../../../lib/agent/autoscaler/core/testing/gap_rules.ts";
+import { peakOfUncoordinatedRule } from "../../../lib/agent/autoscaler/core/testing/uncoordinated_rules.ts";
 import {
   knativeRule,
-  knowingRule,
   kubernetesRule,
-  runPeer,
-} from "../../../lib/agent/autoscaler/core/testing/peer_rules.ts";
-import { instanceSeconds, type Run, turnsOf } from "../../../lib/agent/autoscaler/core/testing/run_figures.ts";
-import { callsOf, STEPS, type Trace, TRACES } from "../../../lib/agent/autoscaler/core/testing/traces.ts";
-import { runWorld } from "../../../lib/agent/autoscaler/core/testing/world.ts";
+  oracleRule,
+  runReference,
+} from "../../../lib/agent/autoscaler/core/testing/reference_autoscalers.ts";
+import { instanceSeconds, reversalsOf, type Run } from "../../../lib/agent/autoscaler/core/testing/run_metrics.ts";
+import { callsOf, STEPS, type Trace, TRACES } from "../../../lib/agent/autoscaler/core/testing/load_traces.ts";
+import { simulateCluster } from "../../../lib/agent/autoscaler/core/testing/cluster_simulation.ts";
 import type { Case, Measurement } from "../../harness/mod.ts";
 
 const SEEDS = [1, 2, 3, 4, 5];
@@ -28,21 +28,23 @@ export const scalingNews: Case = {
   measure: () =>
     Promise.resolve([3, 20, 100].flatMap((nodes): Measurement[] => {
       const trace = { name: "step", seconds: 150, needed: (second: number) => second < 30 ? STEP.first : STEP.needed };
-      const runs = SEEDS.map((seed) => runWorld(callsOf(trace, seed), { nodes, seed, first: STEP.first, ...ROUGH }));
+      const runs = SEEDS.map((seed) =>
+        simulateCluster(callsOf(trace, seed), { nodes, seed, first: STEP.first, ...ROUGH })
+      );
       const peak = {
         metric: `${nodes} nodes: peak`,
         unit: "instances",
         value: Math.max(...runs.flatMap((r) => r.counts)),
       };
       const peakOf = (rule: "whole" | "part") =>
-        Math.max(...SEEDS.map((seed) => peakOfGapRule(rule, { ...STEP, nodes, seed })));
+        Math.max(...SEEDS.map((seed) => peakOfUncoordinatedRule(rule, { ...STEP, nodes, seed })));
       return [
         { ...peak, reference: "each takes gap / nodes", referenceValue: peakOf("part"), target: { valueMax: 75 } },
         { ...peak, reference: "each fills the gap", referenceValue: peakOf("whole") },
         {
           metric: `${nodes} nodes: changes of direction`,
           unit: "turns",
-          value: Math.max(...runs.map(({ counts }) => turnsOf(counts))),
+          value: Math.max(...runs.map(({ counts }) => reversalsOf(counts))),
           reference: "steps of load",
           referenceValue: 1,
           target: { ratioMax: 2 },
@@ -64,13 +66,13 @@ function compare(trace: Trace): Measurement[] {
     }
     return means;
   };
-  const own = meansOf((calls, seed) => runWorld(calls, { nodes: 1, seed, first }));
-  const three = meansOf((calls, seed) => runWorld(calls, { nodes: 3, seed, first, ...ROUGH }));
+  const own = meansOf((calls, seed) => simulateCluster(calls, { nodes: 1, seed, first }));
+  const three = meansOf((calls, seed) => simulateCluster(calls, { nodes: 3, seed, first, ...ROUGH }));
   const peers = {
-    Kubernetes: meansOf((calls) => runPeer(kubernetesRule(), calls, first)),
-    Knative: meansOf((calls) => runPeer(knativeRule(), calls, first)),
+    Kubernetes: meansOf((calls) => runReference(kubernetesRule(), calls, first)),
+    Knative: meansOf((calls) => runReference(knativeRule(), calls, first)),
   };
-  const knowing = meansOf((calls) => runPeer(knowingRule(trace.needed), calls, first));
+  const knowing = meansOf((calls) => runReference(oracleRule(trace.needed), calls, first));
   const slow = { metric: `${trace.name}: calls over 100 ms`, unit: "%", value: own.percent };
   const target = { ratioMax: 1 };
   return [

@@ -1,16 +1,16 @@
 /**
- * The autoscaler's driver in the agent. `lib/agent/autoscaler/core` decides; this room gives it the reports of the workers and the room of
- * the machine, and hands its number to the supervisor.
+ * The autoscaler's driver in the agent. `lib/agent/autoscaler/core` decides; this module gives it the reports of the
+ * workers and the headroom of the machine, and hands its number to the supervisor.
  *
  * **Only the rules are stored** (`rule_store.ts`), never the number that the load has led to. After a restart the agent keeps
  * the instances that it finds, and measures anew.
  *
  * **Two scopes** (`scaling_scope.ts`). A service that was deployed by hand is scaled by its node alone, and the number goes to
- * the supervisor. A kept service is scaled by all nodes that may hold it, and the number goes to the fleet (`kept_scope.ts`).
+ * the supervisor. A kept service is scaled by all nodes that may hold it, and the number goes to the fleet (`cluster_scope.ts`).
  *
  * **Nothing runs without a scaled service**: no timer in the agent, no sampler in a worker.
  */
-export { KeptScope } from "./kept_scope.ts";
+export { ClusterScope } from "./cluster_scope.ts";
 export { assertRulesFit } from "./rule_checks.ts";
 export { RuleStore } from "./rule_store.ts";
 export { ScaledServices } from "./scaled_services.ts";

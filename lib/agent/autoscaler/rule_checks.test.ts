@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
-import { policyAt } from "./policy_at.ts";
+import { effectivePolicy } from "./effective_policy.ts";
 import { assertRulesFit } from "./rule_checks.ts";
 
 test("a CPU target may use all cores of the node, and no more", () => {
@@ -12,7 +12,7 @@ test("a CPU target may use all cores of the node, and no more", () => {
 
 test("the maximum is 10 unless the minimum is greater, and the number that was asked for is the minimum", () => {
   const bounds = (replicas: number, minReplicas?: number) => {
-    const { min, max } = policyAt(
+    const { min, max } = effectivePolicy(
       { mode: "auto", rules: {}, replicas, minReplicas, maxReplicas: undefined },
       new Date(),
     );

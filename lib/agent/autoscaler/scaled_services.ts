@@ -1,15 +1,15 @@
 import type { InstanceLoad, LoadSample, Registration, Sampling, ScalingReport } from "../../service/agent_api/mod.ts";
-import { Autoscaler, burstOf, type Decision, LOOK_MS, type Policy } from "./core/mod.ts";
+import { Autoscaler, burstOf, type Decision, type Policy, TICK_MS } from "./core/mod.ts";
 import { type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { privateMemoryBytesOf } from "../../host/sys/mod.ts";
 import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
 import type { DeployedCatalog } from "../deployed_catalog.ts";
-import { numbersOf } from "./advised_numbers.ts";
-import { NodeRoom } from "./node_room.ts";
-import { policyAt, type ScalingSettings } from "./policy_at.ts";
+import { adviceOf } from "./scaling_advice.ts";
+import { NodeHeadroom } from "./node_headroom.ts";
+import { effectivePolicy, type ScalingSettings } from "./effective_policy.ts";
 import { memoryRefusal } from "./rule_checks.ts";
 import type { RuleStore } from "./rule_store.ts";
-import { SampledWorkers } from "./sampled_workers.ts";
+import { WorkerSamples } from "./worker_samples.ts";
 import { reportOf } from "./scaling_report.ts";
 import { NodeScope, type Scope } from "./scaling_scope.ts";
 
@@ -33,8 +33,8 @@ export class ScaledServices {
   readonly #node: Scope;
   #cluster: Scope | undefined;
   readonly #autoscalers = new Map<string, { readonly scope: Scope; readonly autoscaler: Autoscaler }>();
-  readonly #workers = new Map<string, SampledWorkers>();
-  #room: NodeRoom | undefined;
+  readonly #workers = new Map<string, WorkerSamples>();
+  #headroom: NodeHeadroom | undefined;
   #timer: Timer | undefined;
   #isEnded = false;
 
@@ -58,8 +58,8 @@ export class ScaledServices {
     for (const name of service === undefined ? all() : [service]) this.#review(name);
     this.host.pages.recall(service);
     if (this.#autoscalers.size > 0) {
-      this.#room ??= new NodeRoom();
-      this.#timer ??= setInterval(() => this.#lookAtAll(), LOOK_MS).unref();
+      this.#headroom ??= new NodeHeadroom();
+      this.#timer ??= setInterval(() => this.#tickAll(), TICK_MS).unref();
     } else {
       clearInterval(this.#timer);
       this.#timer = undefined;
@@ -74,7 +74,7 @@ export class ScaledServices {
   /** A worker has registered: returns the reports that are wanted of it. */
   onRegistered({ service, pid, release, startedAt }: Registration): Sampling | undefined {
     const sampling = this.#samplingOf(service);
-    if (!this.#workers.has(service)) this.#workers.set(service, new SampledWorkers());
+    if (!this.#workers.has(service)) this.#workers.set(service, new WorkerSamples());
     const idleMemoryBytes = Date.now() - startedAt.getTime() < FRESH_MS ? privateMemoryBytesOf(pid) : undefined;
     this.#workers.get(service)!.register(pid, { sampling, release, idleMemoryBytes });
     return sampling;
@@ -106,11 +106,11 @@ export class ScaledServices {
     const view = this.host.core.scaling(service, this.host.now());
     if (autoscaler === undefined || settings?.mode !== "auto" || view === undefined) return;
     if (view.serving.length > 0 || view.isCrashLooping) return;
-    this.#room!.measure();
-    const policy = policyAt(settings, new Date());
+    this.#headroom!.measure();
+    const policy = effectivePolicy(settings, new Date());
     // A kept service wakes within this node's share: the other nodes have their own callers.
     const count = scope === this.#node
-      ? autoscaler.wake(waiting, { policy, extra: view.target, ...this.#roomFor(service, view) }, this.host.now())
+      ? autoscaler.wake(waiting, { policy, extra: view.target, ...this.#headroomFor(service, view) }, this.host.now())
       : burstOf(waiting, policy);
     if (count <= view.target) return;
     this.host.apply(this.host.core.advise(service, { count, least: 0, latenciesMs: new Map() }, this.host.now()));
@@ -175,18 +175,18 @@ export class ScaledServices {
     scope.settle(service);
   }
 
-  #lookAtAll(): void {
-    this.#room!.measure();
+  #tickAll(): void {
+    this.#headroom!.measure();
     for (const [service, { scope, autoscaler }] of [...this.#autoscalers]) {
       try {
-        this.#look(service, scope, autoscaler);
+        this.#tick(service, scope, autoscaler);
       } catch (error) {
         this.log(`error: scaling ${service}: ${toCellError(error).message}`);
       }
     }
   }
 
-  #look(service: string, scope: Scope, autoscaler: Autoscaler): void {
+  #tick(service: string, scope: Scope, autoscaler: Autoscaler): void {
     const { core } = this.host;
     const now = this.host.now();
     const settings = scope.settingsOf(service);
@@ -194,15 +194,15 @@ export class ScaledServices {
     const view = core.scaling(service, now) ?? ABSENT;
     const { serving, isChanging, isCrashLooping } = view;
     const policy = this.#policyOf(service, settings);
-    const { isBlocked, ...place } = scope.placeOf(service, view.target);
-    const outcome = autoscaler.look({
+    const { isBlocked, ...position } = scope.positionOf(service, view.target);
+    const outcome = autoscaler.tick({
       policy,
       instances: serving.map(({ pid, release, isStale, upMs }) => (
         { key: String(pid), group: `${release}${isStale ? " stale" : ""}`, upMs }
       )),
-      ...place,
+      ...position,
       whyEnded: isBlocked || view.target >= view.ceiling ? "a node cannot run more instances" : undefined,
-      ...this.#roomFor(service, view),
+      ...this.#headroomFor(service, view),
       ...isBlocked && { room: 0 },
       isChanging,
       isCrashLooping,
@@ -210,20 +210,22 @@ export class ScaledServices {
     scope.publish(service, outcome);
     if (settings.mode === "auto" && outcome.decision !== undefined) this.#tell(service, outcome.decision);
     const latenciesMs = new Map(serving.map(({ number, pid }) => [number, autoscaler.meter.latencyMsOf(String(pid))]));
-    const numbers = numbersOf(outcome, settings, policy, scope !== this.#node);
+    const numbers = adviceOf(outcome, settings, policy, scope !== this.#node);
     this.host.apply(core.advise(service, { ...numbers, latenciesMs }, now));
   }
 
   /** A fixed number is measured, too: `cell scale --why` shows its load. */
   #policyOf(service: string, settings: ScalingSettings): Policy {
-    const policy = policyAt(settings, new Date());
+    const policy = effectivePolicy(settings, new Date());
     if (settings.mode === "fixed") return { ...policy, isFixed: true, min: settings.replicas, max: settings.replicas };
     const { memory: _, ...targets } = policy.targets;
     return this.#memoryRefusal(service) === undefined ? policy : { ...policy, targets };
   }
 
-  #roomFor(service: string, { target, ceiling }: ScalingView): { weight: number; room: number } {
-    const { weight, room } = this.#room!.roomFor(this.#workers.get(service)?.usage ?? { cpu: 0, memory: 0, count: 0 });
+  #headroomFor(service: string, { target, ceiling }: ScalingView): { weight: number; room: number } {
+    const { weight, room } = this.#headroom!.headroomFor(
+      this.#workers.get(service)?.usage ?? { cpu: 0, memory: 0, count: 0 },
+    );
     return { weight, room: Math.max(0, Math.min(room, ceiling - target)) };
   }
 

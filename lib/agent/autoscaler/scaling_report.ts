@@ -1,7 +1,7 @@
 import { type ScalingReport, STOPPED_NOTE } from "../../service/agent_api/mod.ts";
 import type { Explanation } from "./core/mod.ts";
 import type { ScalingView } from "../core/mod.ts";
-import { baseMinimum, policyAt, type ScalingSettings } from "./policy_at.ts";
+import { baseMinimum, effectivePolicy, type ScalingSettings } from "./effective_policy.ts";
 
 /** The knowledge of the agent about one service's number. */
 export interface ScalingFacts {
@@ -22,10 +22,10 @@ export function reportOf(
   { service, settings, isKept, view, explanation, notes, nameOf, now }: ScalingFacts,
 ): ScalingReport {
   const { mode, rules, replicas } = settings;
-  const { min, max, cooldownMs } = policyAt(settings, new Date());
-  const hasLooked = explanation !== undefined && explanation.shares.length > 0;
-  const isDeciding = mode === "auto" && hasLooked;
-  const state = mode === "manual" || hasLooked
+  const { min, max, cooldownMs } = effectivePolicy(settings, new Date());
+  const hasTicked = explanation !== undefined && explanation.shares.length > 0;
+  const isDeciding = mode === "auto" && hasTicked;
+  const state = mode === "manual" || hasTicked
     ? []
     : [explanation === undefined ? STOPPED_NOTE : "nothing is measured yet"];
   const ceiling = view.ceiling === Infinity

@@ -1,17 +1,17 @@
 import type { Member, Outcome } from "./core/mod.ts";
 import type { DeployedCatalog } from "../deployed_catalog.ts";
 import { ALWAYS_ALL } from "../service_settings.ts";
-import type { ScalingSettings } from "./policy_at.ts";
+import type { ScalingSettings } from "./effective_policy.ts";
 import type { RuleStore } from "./rule_store.ts";
 
-/** This node's place among the nodes of a service. */
-export interface Place {
+/** This node's position among the nodes of a service. */
+export interface NodePosition {
   readonly members: readonly Member[];
   /** This node's instances beyond its base. */
   readonly extra: number;
   /** This node has failed to start instances lately, for reasons of its own. */
   readonly isBlocked: boolean;
-  /** See `Situation.isLive`. */
+  /** See `TickInput.isLive`. */
   isLive?(node: string): boolean;
 }
 
@@ -29,9 +29,9 @@ export interface Scope {
   /** The settings of a measured service may have changed. */
   settle(service: string): void;
   /** `target` is the supervisor's number. */
-  placeOf(service: string, target: number): Place;
+  positionOf(service: string, target: number): NodePosition;
   nameOf(node: string): string;
-  /** Makes the outcome of a look known to the other nodes, and to the cluster's placement. */
+  /** Makes the outcome of a tick known to the other nodes, and to the cluster's placement. */
   publish(service: string, outcome: Outcome): void;
   /** The service is no longer scaled. */
   withdraw(service: string): void;
@@ -75,7 +75,7 @@ export class NodeScope implements Scope {
 
   settle(): void {}
 
-  placeOf(_service: string, target: number): Place {
+  positionOf(_service: string, target: number): NodePosition {
     return { members: [{ node: SELF, base: 0, capacity: 1, demand: undefined }], extra: target, isBlocked: false };
   }
 

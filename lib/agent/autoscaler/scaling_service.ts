@@ -13,7 +13,7 @@ import { assertRulesFit } from "./rule_checks.ts";
 import { modeOf } from "./rule_store.ts";
 
 /** The cluster as far as the methods need it. */
-export interface ScalingSurroundings {
+export interface ScalingDependencies {
   ownName(): string;
   readonly fleet: Pick<Fleet, "isKept" | "plan">;
   readonly editor: Pick<FleetEditor, "free">;
@@ -22,7 +22,7 @@ export interface ScalingSurroundings {
 
 /** The agent's methods about scaling by load. For a kept service they mean the cluster. */
 export class ScalingService implements ScalingApi {
-  constructor(private readonly local: LocalServices, private readonly cluster: ScalingSurroundings) {}
+  constructor(private readonly local: LocalServices, private readonly cluster: ScalingDependencies) {}
 
   async scaling(service: string): Promise<ScalingReport> {
     const { scaled, catalog } = this.local.supervisor;

@@ -1,21 +1,21 @@
 import { counted } from "../../../base/mod.ts";
-import { type Demand, nextRecord } from "./demand.ts";
+import { type Demand, nextRecord } from "./demand_record.ts";
 import { DemandMeter, type MeteredInstance } from "./demand_meter.ts";
 import type { Decision, Explanation } from "./explanation.ts";
-import { burstOf, Governor, TOLERANCE } from "./governor.ts";
-import { CALM_MS, LISTEN_MS } from "./scaling_pace.ts";
-import { type Reading, readingOf } from "./reading.ts";
-import { Repeats } from "./repeats.ts";
+import { burstOf, ReplicaController, TOLERANCE } from "./replica_controller.ts";
+import { CALM_MS, LISTEN_MS } from "./timing.ts";
+import { type ClusterDemand, clusterDemandOf } from "./cluster_demand.ts";
+import { ResendSchedule } from "./resend_schedule.ts";
 import { type Policy, sumOf } from "./scaling_policy.ts";
-import { type Member, runningOn, sharesOf } from "./shares.ts";
+import { type Member, runningOn, sharesOf } from "./node_shares.ts";
 
 /** So many decisions are remembered. */
 export const DECISIONS_MAX = 10;
 
 const STARVED = "calls wait, and the machine has no CPU left to measure them by: add an in_flight_target";
 
-/** The facts of one service that a look needs. */
-export interface Situation extends Pick<Demand, "extra" | "weight" | "room" | "isChanging" | "isCrashLooping"> {
+/** The facts of one service that a tick needs. */
+export interface TickInput extends Pick<Demand, "extra" | "weight" | "room" | "isChanging" | "isCrashLooping"> {
   readonly policy: Policy;
   /** This node's instances that answer calls. */
   readonly instances: readonly MeteredInstance[];
@@ -23,11 +23,11 @@ export interface Situation extends Pick<Demand, "extra" | "weight" | "room" | "i
   readonly members: readonly Member[];
   /** Whether a node that is no member any more still lives, as a drained one does. @default none does */
   isLive?(node: string): boolean;
-  /** The reason if instances have ended since the last look. @default they were idle */
+  /** The reason if instances have ended since the last tick. @default they were idle */
   readonly whyEnded?: string | undefined;
 }
 
-/** The result of a look. */
+/** The result of a tick. */
 export interface Outcome {
   /** The instances that this node shall run, and how many of them are beyond its base. */
   readonly share: number;
@@ -45,46 +45,46 @@ export interface Outcome {
 /** Scales one service on one node. */
 export class Autoscaler {
   readonly meter = new DemandMeter();
-  readonly #governor: Governor;
+  readonly #controller: ReplicaController;
   /** The cluster's number. */
   #wanted = 0;
-  /** This node's instances beyond its base after the last look. */
+  /** This node's instances beyond its base after the last tick. */
   #extra: number | undefined;
-  readonly #repeats = new Repeats();
+  readonly #resends = new ResendSchedule();
   #record: Demand | undefined;
-  /** The instances of each node that had a record at the last look. */
+  /** The instances of each node that had a record at the last tick. */
   #heard = new Map<string, number>();
   #decisions: Decision[] = [];
   #last: Omit<Explanation, "wanted" | "decisions"> = { gauges: [], shares: [], notes: [] };
-  /** The instances that the last look left although this node's own number is lower. */
+  /** The instances that the last tick left although this node's own number is lower. */
   #tolerated = 0;
 
   constructor(private readonly node: string, private readonly startedAt: number) {
-    this.#governor = new Governor(startedAt);
+    this.#controller = new ReplicaController(startedAt);
   }
 
   /** To be called every `LOOK_MS`. */
-  look(situation: Situation, now: number): Outcome {
-    const { policy } = situation;
-    const own = this.#measure(situation);
-    const members = situation.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
+  tick(input: TickInput, now: number): Outcome {
+    const { policy } = input;
+    const own = this.#measure(input);
+    const members = input.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
     // A node that was out of reach has missed records.
     const isMeeting = members.some(({ node, demand }) => demand !== undefined && !this.#heard.has(node));
-    this.#follow(members, situation, now);
+    this.#follow(members, input, now);
     const demands = members.flatMap(({ demand }) => demand ?? []);
-    const reading = readingOf(demands, policy);
+    const clusterDemand = clusterDemandOf(demands, policy);
     const min = Math.min(policy.max, Math.max(policy.min, sumOf(members, ({ base }) => base)));
-    const { count, reason } = this.#governor.rule(this.#wanted, reading, { ...policy, min }, now);
+    const { count, reason } = this.#controller.rule(this.#wanted, clusterDemand, { ...policy, min }, now);
     const decision = this.#decide(count, reason ?? "", now);
     // Without the others' records every node would take the whole gap for its own.
-    const isDeaf = own.isAsking && now < this.startedAt + LISTEN_MS;
-    const total = isDeaf ? sumOf(members, runningOn) : this.#total(members, reading, policy, now);
+    const awaitsRecords = own.isAsking && now < this.startedAt + LISTEN_MS;
+    const total = awaitsRecords ? sumOf(members, runningOn) : this.#total(members, clusterDemand, policy, now);
     const shares = sharesOf(members, total, policy.max);
     const place = members.findIndex(({ node }) => node === this.node);
     const share = shares[place] ?? 0;
     const extra = this.#extra = share - (members[place]?.base ?? 0);
     const record = nextRecord(this.#record, { ...own, extra, wanted: share === 0 ? 0 : count }, policy);
-    const isDue = this.#repeats.isDue(
+    const isDue = this.#resends.isDue(
       isMeeting || record !== this.#record,
       demands.some(({ isAsking }) => isAsking),
       now,
@@ -93,30 +93,30 @@ export class Autoscaler {
     this.#tolerated = Math.max(0, total - count);
     const unplaced = total - sumOf(shares, (one) => one);
     this.#last = {
-      gauges: reading.gauges,
+      gauges: clusterDemand.gauges,
       shares: members.map(({ node, demand }, index) => (
         { node, share: shares[index]!, serving: demand?.serving ?? 0, weight: demand?.weight, room: demand?.room }
       )),
       notes: [
         ...decision === undefined && reason !== undefined ? [reason] : [],
-        ...notesOf(reading, unplaced),
+        ...notesOf(clusterDemand, unplaced),
         ...isStarved(own, policy) ? [STARVED] : [],
       ],
     };
     return {
       share,
       extra,
-      isBusy: reading.isBusy || reading.isUnknown,
-      isShort: reading.alarm > (1 + TOLERANCE) * sumOf(demands, ({ serving }) => serving),
+      isBusy: clusterDemand.isBusy || clusterDemand.isUnknown,
+      isShort: clusterDemand.alarm > (1 + TOLERANCE) * sumOf(demands, ({ serving }) => serving),
       record: isDue ? record : undefined,
       decision,
     };
   }
 
   /** Callers wait for a sleeping service that this node scales alone: the number to start, at least `extra`. */
-  wake(waiting: number, { policy, extra, room }: Pick<Situation, "policy" | "extra" | "room">, now: number): number {
+  wake(waiting: number, { policy, extra, room }: Pick<TickInput, "policy" | "extra" | "room">, now: number): number {
     const count = this.#extra = Math.max(extra, Math.min(burstOf(waiting, policy), extra + room));
-    this.#governor.follow(this.#wanted, count, now);
+    this.#controller.follow(this.#wanted, count, now);
     this.#decide(count, counted(waiting, "caller waits", "callers wait"), now);
     return count;
   }
@@ -130,15 +130,15 @@ export class Autoscaler {
   }
 
   /** This node's demand as the others will read it. */
-  #measure({ policy, instances, members, isLive: _, whyEnded: _why, ...facts }: Situation): Demand {
+  #measure({ policy, instances, members, isLive: _, whyEnded: _why, ...facts }: TickInput): Demand {
     if (facts.extra < (this.#extra ?? 0)) this.meter.forget();
     const isAsking = members.some(({ node, demand }) => node !== this.node && demand === undefined);
-    const fresh = { ...this.meter.look(instances, policy), ...facts, isAsking, wanted: this.#record?.wanted ?? 0 };
+    const fresh = { ...this.meter.tick(instances, policy), ...facts, isAsking, wanted: this.#record?.wanted ?? 0 };
     return nextRecord(this.#record, fresh, policy);
   }
 
   /** Takes in the changes that this autoscaler has not made: lost and found nodes, calls, idleness, commands. */
-  #follow(members: readonly Member[], { policy, extra, isLive, whyEnded }: Situation, now: number): void {
+  #follow(members: readonly Member[], { policy, extra, isLive, whyEnded }: TickInput, now: number): void {
     const before = this.#heard;
     const heard = this.#heard = new Map(
       members.filter(({ demand }) => demand !== undefined).map((member) => [member.node, runningOn(member)]),
@@ -149,11 +149,11 @@ export class Autoscaler {
     const lost = sumOf([...before], ([node, count]) => heard.has(node) || isLive?.(node) ? 0 : count);
     if (lost > 0) {
       // Their callers may be lost with them. If they come here instead, the demand shows it.
-      this.#governor.forgetCounts();
+      this.#controller.forgetCounts();
       this.#decide(Math.max(this.#wanted - lost, Math.min(this.#wanted, all)), "nodes were lost", now);
     }
     if ([...heard].some(([node, count]) => count > 0 && !before.has(node))) {
-      this.#governor.hold("nodes have joined", now);
+      this.#controller.hold("nodes have joined", now);
       this.#decide(Math.max(this.#wanted, all), "nodes have joined", now);
     }
     if (extra < this.#extra || (all === 0 && lost === 0)) {
@@ -168,7 +168,7 @@ export class Autoscaler {
    * The number to share out: what runs, but at least this node's number and at most the greatest of all nodes'. Two nodes may
    * both take one step while they disagree about a weight. Undoing that at once would make the number shake.
    */
-  #total(members: readonly Member[], { load }: Reading, { min, max }: Policy, now: number): number {
+  #total(members: readonly Member[], { load }: ClusterDemand, { min, max }: Policy, now: number): number {
     const all = sumOf(members, runningOn);
     const others = members.map(({ node, demand }) => node === this.node ? 0 : demand?.wanted ?? 0);
     let [least, most] = [this.#wanted, Math.max(this.#wanted, ...others)];
@@ -193,7 +193,7 @@ function isStarved({ alarm, serving, weight }: Demand, { targets: { cpu, inFligh
   return alarm.inFlight > 2 * serving && Math.max(alarm.cpu, weight) < cpu * serving;
 }
 
-function notesOf({ latency, gauges, isUnknown, isCrashLooping }: Reading, unplaced: number): string[] {
+function notesOf({ latency, gauges, isUnknown, isCrashLooping }: ClusterDemand, unplaced: number): string[] {
   return [
     ...latency === "waiting"
       ? [`${gauges.at(-1)!.text}, but the instances are not busy: they wait for something, and more would not help`]

@@ -1,6 +1,6 @@
 import { SECOND } from "../../../base/mod.ts";
-import type { Measured } from "./demand.ts";
-import { ALARM_MS, CALM_MS, LOOK_MS, WARM_UP_MS } from "./scaling_pace.ts";
+import type { Measured } from "./demand_record.ts";
+import { ALARM_MS, CALM_MS, TICK_MS, WARM_UP_MS } from "./timing.ts";
 import { type Amounts, amounts, type Metric, type Policy, sumOf } from "./scaling_policy.ts";
 
 /** A bucket of latencies: its longest duration, and its number of calls. */
@@ -24,24 +24,24 @@ export interface MeteredInstance {
 }
 
 interface Reports {
-  /** Since the last look. */
+  /** Since the last tick. */
   fresh: Sample[];
   last: Sample;
-  /** No look has seen a report of it yet. */
+  /** No tick has seen a report of it yet. */
   isNew: boolean;
   /** Moving sums of durations and calls, which fade within the calm window. */
   busyMicros: number;
   calls: number;
 }
 
-interface Look {
+interface Tick {
   readonly sums: Amounts;
   readonly latencies: readonly Bucket[];
 }
 
-const CALM_LOOKS = CALM_MS / LOOK_MS;
-const ALARM_LOOKS = ALARM_MS / LOOK_MS;
-/** More reports between two looks come from an agent that was suspended; the oldest are dropped. */
+const CALM_TICKS = CALM_MS / TICK_MS;
+const ALARM_TICKS = ALARM_MS / TICK_MS;
+/** More reports between two ticks come from an agent that was suspended; the oldest are dropped. */
 const FRESH_MAX = 8;
 /** A greater custom metric counts as this much, so that sums stay finite as 32-bit floats. */
 const CUSTOM_MAX = 1e30;
@@ -49,8 +49,8 @@ const CUSTOM_MAX = 1e30;
 /** Turns the reports of one service's instances on one node into that node's sums over both windows. */
 export class DemandMeter {
   readonly #reports = new Map<string, Reports>();
-  /** The newest last. A window counts the looks from before the meter's start as 0. */
-  readonly #looks: Look[] = [];
+  /** The newest last. A window counts the ticks from before the meter's start as 0. */
+  readonly #ticks: Tick[] = [];
 
   report(key: string, reported: Sample): void {
     const sample = { ...reported, custom: reported.custom && Math.min(reported.custom, CUSTOM_MAX) };
@@ -67,7 +67,7 @@ export class DemandMeter {
 
   /** Empties the windows: the service has been idle, whatever they still hold. */
   forget(): void {
-    this.#looks.length = 0;
+    this.#ticks.length = 0;
   }
 
   /** The recent mean latency of an instance; 0 without recent calls. */
@@ -75,29 +75,29 @@ export class DemandMeter {
     return meanLatencyMs([this.#reports.get(key)].filter((reports) => reports !== undefined));
   }
 
-  /** Closes one interval of `LOOK_MS`. */
-  look(instances: readonly MeteredInstance[], { targets, max, p99Ms = Infinity }: Policy): Measured {
+  /** Closes one interval of `TICK_MS`. */
+  tick(instances: readonly MeteredInstance[], { targets, max, p99Ms = Infinity }: Policy): Measured {
     const keys = new Set(instances.map(({ key }) => key));
     for (const key of this.#reports.keys()) if (!keys.has(key)) this.#reports.delete(key);
     const all = [...this.#reports.values()];
     const groups = [...Map.groupBy(instances, ({ group }) => group).values()];
     // Two releases side by side are not twice the demand: the busier one counts.
     const sums = amounts((metric) => Math.max(0, ...groups.map((one) => sumOf(one, (i) => this.#value(i, metric)))));
-    const hasCalls = sums.rps > 0 || sums.inFlight > 0 || this.#looks.some((look) => look.sums.rps > 0);
-    this.#looks.push({
+    const hasCalls = sums.rps > 0 || sums.inFlight > 0 || this.#ticks.some((tick) => tick.sums.rps > 0);
+    this.#ticks.push({
       // Runtimes keep their memory. Without calls it is no demand, or the service would never shrink.
       sums: { ...sums, memory: hasCalls ? sums.memory : 0 },
       latencies: all.flatMap(({ fresh }) => fresh.flatMap(({ latencies }) => latencies)),
     });
-    if (this.#looks.length > CALM_LOOKS) this.#looks.shift();
+    if (this.#ticks.length > CALM_TICKS) this.#ticks.shift();
     for (const reports of all) Object.assign(reports, { fresh: [], isNew: false });
-    const latencies = this.#looks.slice(-ALARM_LOOKS).flatMap((look) => look.latencies);
+    const latencies = this.#ticks.slice(-ALARM_TICKS).flatMap((tick) => tick.latencies);
     const slow = sumOf(latencies, ([micros, calls]) => micros > p99Ms * 1000 ? calls : 0);
     return {
       // One wild reading of a custom metric must not fill the long window.
-      calm: this.#mean(CALM_LOOKS, 2 * Math.max(1, max) * (targets.custom ?? Infinity)),
+      calm: this.#mean(CALM_TICKS, 2 * Math.max(1, max) * (targets.custom ?? Infinity)),
       // Memory is a level, and needs no mean.
-      alarm: { ...this.#mean(ALARM_LOOKS), memory: this.#mean(1).memory },
+      alarm: { ...this.#mean(ALARM_TICKS), memory: this.#mean(1).memory },
       p99Ms: p99Micros(latencies) / 1000,
       slowPerSecond: slow / (ALARM_MS / SECOND),
       latencyMs: meanLatencyMs(all),
@@ -117,13 +117,13 @@ export class DemandMeter {
     const spanMs = sumOf(samples, (one) => one.spanMs);
     // Before a new instance's first report the others did its work, and have reported that.
     return sumOf(samples, (one) => (one[metric] ?? 0) * one.spanMs) /
-      (reports.isNew ? Math.max(spanMs, LOOK_MS) : spanMs);
+      (reports.isNew ? Math.max(spanMs, TICK_MS) : spanMs);
   }
 
-  #mean(looks: number, customMax = Infinity): Amounts {
-    const window = this.#looks.slice(-looks);
+  #mean(ticks: number, customMax = Infinity): Amounts {
+    const window = this.#ticks.slice(-ticks);
     return amounts((metric) =>
-      sumOf(window, ({ sums }) => Math.min(sums[metric], metric === "custom" ? customMax : Infinity)) / looks
+      sumOf(window, ({ sums }) => Math.min(sums[metric], metric === "custom" ? customMax : Infinity)) / ticks
     );
   }
 }

@@ -1,4 +1,4 @@
-import type { Gauge } from "./reading.ts";
+import type { Gauge } from "./cluster_demand.ts";
 
 /** One change of the number. */
 export interface Decision {
@@ -19,7 +19,7 @@ export interface NodeShare {
   readonly room: number | undefined;
 }
 
-/** The state of the last look, for people. */
+/** The state of the last tick, for people. */
 export interface Explanation {
   readonly wanted: number;
   readonly gauges: readonly Gauge[];

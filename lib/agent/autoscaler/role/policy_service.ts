@@ -28,7 +28,7 @@ export class PolicyService implements Pick<typeof Api, keyof typeof Api> {
 
   async registerPolicy(policy: Api.ScalingPolicy): Promise<Api.ScalingPolicy> {
     const { cell_name, min_instances: minReplicas, max_instances: maxReplicas, metric } = policy;
-    // The agent takes this role for its owner, so the role must not lend a sandboxed worker that right.
+    // The agent takes this role for its owner, so the role must not pass that right on to a sandboxed worker.
     assertOwnSandbox(`setting how ${cell_name} scales`, cell_name);
     if (minReplicas !== undefined && maxReplicas !== undefined && minReplicas > maxReplicas) {
       throw optionError("min_instances", `at most max_instances, which is ${maxReplicas}`, minReplicas);
@@ -46,7 +46,7 @@ export class PolicyService implements Pick<typeof Api, keyof typeof Api> {
     }
     const bounds = { ...minReplicas !== undefined && { minReplicas }, ...maxReplicas !== undefined && { maxReplicas } };
     await (await this.agent()).scaleByLoad(cell_name, { ...bounds, rules }).catch((error) => {
-      throw inOwnWords(toCellError(error));
+      throw withFieldNames(toCellError(error));
     });
     return await this.policy(cell_name);
   }
@@ -68,7 +68,7 @@ export class PolicyService implements Pick<typeof Api, keyof typeof Api> {
 }
 
 /** The agent's errors name the keys of cell.toml. The role's callers know fields. */
-function inOwnWords(error: CellError): CellError {
+function withFieldNames(error: CellError): CellError {
   const message = error.message
     .replace(
       /^cell\.toml: \[cell\.biology\] (\w+)/,

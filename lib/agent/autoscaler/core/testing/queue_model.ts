@@ -39,7 +39,7 @@ export class QueueModel {
   }
 }
 
-/** The instances of one node or one peer, by the second of their start. */
+/** The instances of one node or one reference autoscaler, by the second of their start. */
 export class Pool {
   readonly #instances: { readonly key: string; readonly upAt: number }[] = [];
   #started = 0;

@@ -81,7 +81,7 @@ export function decodeDemand(bytes: Uint8Array): Demand | undefined {
 }
 
 /** A sum is published again when it has moved by this share of itself, or of one instance's target. */
-const NEWS_SHARE = 0.02;
+const REPUBLISH_SHARE = 0.02;
 /** The figures that order the nodes are published again when they have moved by this factor. */
 const ORDER_FACTOR = 1.5;
 
@@ -101,7 +101,7 @@ export function nextRecord(before: Demand | undefined, measured: Demand, { targe
       const [old, now] = [before[window][metric], next[window][metric]];
       // The latency rule reads calls and CPU, whether or not they have a target.
       const unit = targets[metric] ?? (p99Ms !== undefined && (metric === "rps" || metric === "cpu") ? 1 : Infinity);
-      return Math.abs(now - old) > NEWS_SHARE * Math.max(old, unit);
+      return Math.abs(now - old) > REPUBLISH_SHARE * Math.max(old, unit);
     });
   const isSlowerOrFaster = p99Ms !== undefined &&
     !(isWithin(ORDER_FACTOR, before.p99Ms, next.p99Ms) && before.slowPerSecond === next.slowPerSecond);

@@ -1,4 +1,4 @@
-import type { Demand } from "./demand.ts";
+import type { Demand } from "./demand_record.ts";
 import { sumOf } from "./scaling_policy.ts";
 
 /** A node that may run a service. All nodes list the members in one order, which breaks ties. */
@@ -24,7 +24,7 @@ export function runningOn({ base, demand }: Member): number {
 
 /**
  * Each member's share of `total`, reached from what runs now: no instance moves. The sum is less than `total` if nodes lack
- * room, and more if the bases are.
+ * headroom, and more if the bases are.
  *
  * Instances are added and removed one by one, by the highest-averages method. A node's place in that order depends on its
  * own count only. So every state on the way leads to the same end, and it does not matter which starts a node has heard of.
@@ -45,17 +45,17 @@ export function sharesOf(members: readonly Member[], total: number, max: number)
       count > members[index]!.base ? -count * slownessOf(index) / members[index]!.capacity : Infinity;
     return handOut(running, gap, rank);
   }
-  const roomOf = (index: number, unknown: number): number =>
+  const headroomOf = (index: number, unknown: number): number =>
     running[index]! + (members[index]!.demand?.room ?? unknown);
   const limits = handOut(
     running,
     max - total + gap,
-    (index, count) => count < roomOf(index, Infinity) ? (count + 1) / members[index]!.capacity : Infinity,
+    (index, count) => count < headroomOf(index, Infinity) ? (count + 1) / members[index]!.capacity : Infinity,
   );
   return handOut(
     running,
     gap,
-    (index, count) => count < Math.min(limits[index]!, roomOf(index, 0)) ? (count + 1) / weightOf(index) : Infinity,
+    (index, count) => count < Math.min(limits[index]!, headroomOf(index, 0)) ? (count + 1) / weightOf(index) : Infinity,
   );
 }
 

@@ -10,7 +10,7 @@ export function instanceSeconds({ counts }: Run): number {
 }
 
 /** The number of times that a series turns from rising to falling, or back. */
-export function turnsOf(counts: readonly number[]): number {
+export function reversalsOf(counts: readonly number[]): number {
   const moves = counts.slice(1).map((count, index) => Math.sign(count - counts[index]!)).filter((move) => move !== 0);
   return moves.filter((move, index) => index > 0 && move !== moves[index - 1]).length;
 }

@@ -1,6 +1,6 @@
 import { SECOND } from "../../../../base/mod.ts";
-import { Autoscaler, type Situation } from "../autoscaler.ts";
-import type { Demand } from "../demand.ts";
+import { Autoscaler, type TickInput } from "../autoscaler.ts";
+import type { Demand } from "../demand_record.ts";
 import type { Sample } from "../demand_meter.ts";
 import { amounts, type Policy } from "../scaling_policy.ts";
 
@@ -24,13 +24,13 @@ export const QUIET: Demand = {
   isAsking: false,
 };
 
-/** One node whose instances are up at once and share a load evenly, to play single scenes. */
-export class LoneNode {
+/** One node whose instances are up at once and share a load evenly, for tests of single scenarios. */
+export class SingleNodeHarness {
   now = 0;
   readonly autoscaler = new Autoscaler("here", 0);
   readonly policy: Policy;
-  /** Replaces facts of each look. */
-  facts: Partial<Situation> = {};
+  /** Replaces facts of each tick. */
+  facts: Partial<TickInput> = {};
 
   constructor(public count: number, policy: Partial<Policy> = {}) {
     this.policy = { min: 1, max: 100, targets: { rps: 100 }, cooldownMs: 60 * SECOND, ...policy };
@@ -44,7 +44,7 @@ export class LoneNode {
     const changes: [number, number][] = [];
     for (let second = 2; second <= seconds; second += 2) {
       const before = this.count;
-      this.#look({ ...IDLE, ...typeof load === "function" ? load(this.count) : load });
+      this.#tick({ ...IDLE, ...typeof load === "function" ? load(this.count) : load });
       if (this.count !== before) changes.push([second, this.count]);
     }
     return changes;
@@ -54,7 +54,7 @@ export class LoneNode {
     return this.autoscaler.explain().notes.join("\n");
   }
 
-  #look({ cpu, inFlight, rps, memory, custom, latencies }: Sample): void {
+  #tick({ cpu, inFlight, rps, memory, custom, latencies }: Sample): void {
     const each = (sum: number): number => sum / this.count;
     const instances = this.facts.instances ??
       Array.from({ length: this.count }, (_, index) => ({ key: String(index), group: "1", upMs: Infinity }));
@@ -68,7 +68,7 @@ export class LoneNode {
       latencies: latencies.map(([micros, calls]) => [micros, each(calls)] as const),
     };
     for (const { key } of instances) this.autoscaler.meter.report(key, sample);
-    this.count = this.autoscaler.look({
+    this.count = this.autoscaler.tick({
       policy: this.policy,
       instances,
       members: [{ node: "here", base: 0, capacity: 1, demand: undefined }],

@@ -1,8 +1,8 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { CALM_MS, HALVING_MS, STEP_MS } from "./scaling_pace.ts";
-import { MemorySteps } from "./memory_steps.ts";
-import type { Reading } from "./reading.ts";
-import { RecentValues } from "./recent_values.ts";
+import { CALM_MS, HALVING_MS, STEP_MS } from "./timing.ts";
+import { MemoryScaling } from "./memory_scaling.ts";
+import type { ClusterDemand } from "./cluster_demand.ts";
+import { SlidingWindow } from "./sliding_window.ts";
 import type { Policy } from "./scaling_policy.ts";
 
 /** The number stays while the demand is within this share of it. */
@@ -14,30 +14,30 @@ const STEP_INSTANCES = 4;
 /** Latency adds this share of the instances per step, and at least one. */
 const LATENCY_STEP_SHARE = 0.25;
 /** A number that has proved too small is avoided for this long, unless the demand falls. */
-const LESSON_MS = 30 * MINUTE;
+const TOO_FEW_MEMORY_MS = 30 * MINUTE;
 /** A number that latency has proved too small is tried again when the calls have fallen to this share. */
-const LESSON_RPS_SHARE = 0.5;
+const TOO_FEW_RPS_SHARE = 0.5;
 /** Sums of floats end a little above a whole number. */
 const ROUNDING = 1e-6;
 
-/** The number that a look arrives at. */
-export interface Ruling {
+/** The number that a tick arrives at. */
+export interface CountDecision {
   readonly count: number;
   /** The reason for the change, or for leaving the number although the demand differs from it. */
   readonly reason: string | undefined;
 }
 
 /** Moves the number of instances after the demand: fast upwards, slowly downwards. */
-export class Governor {
-  readonly #loads = new RecentValues();
-  readonly #stepCounts = new RecentValues();
-  readonly #minuteCounts = new RecentValues();
-  readonly #memory = new MemorySteps();
+export class ReplicaController {
+  readonly #loads = new SlidingWindow();
+  readonly #stepCounts = new SlidingWindow();
+  readonly #minuteCounts = new SlidingWindow();
+  readonly #memory = new MemoryScaling();
   #hold: { readonly until: number; readonly why: string };
   #grownAt = -Infinity;
   #shrunkTo: number | undefined;
   /** This count was too small for this load. Without it a load at the tolerance's edge would flap once per cooldown. */
-  #lesson: { readonly count: number; readonly load: number; readonly rps: number; readonly until: number } | undefined;
+  #tooFew: { readonly count: number; readonly load: number; readonly rps: number; readonly until: number } | undefined;
 
   constructor(now: number) {
     this.#hold = { until: now + CALM_MS, why: "measuring has just begun" };
@@ -55,22 +55,22 @@ export class Governor {
   }
 
   /** The number after `count`, within the policy's bounds. */
-  rule(count: number, measured: Reading, policy: Policy, now: number): Ruling {
+  rule(count: number, measured: ClusterDemand, policy: Policy, now: number): CountDecision {
     const { serving } = measured;
     const memory = measured.gauges.find(({ metric }) => metric === "memory");
     const isOver = isAbove(memory?.instances ?? 0, count);
     const load = memory === undefined ? 0 : this.#memory.loadOf(memory, { count, serving, isOver }, now);
     const isByMemory = memory !== undefined && load > measured.load;
-    const reading = isByMemory ? { ...measured, load, cause: memory.text } : measured;
-    this.#loads.add(reading.load, now, policy.cooldownMs);
+    const clusterDemand = isByMemory ? { ...measured, load, cause: memory.text } : measured;
+    this.#loads.add(clusterDemand.load, now, policy.cooldownMs);
     this.#note(count, now);
-    if (count > 0 && reading.alarm >= ALARM_FACTOR * count) this.hold("an alarm", now);
-    if (reading.isChanging) this.hold("a swap or restart", now);
-    const ruling = this.#bounded(count, policy) ?? this.#grown(count, reading, policy, now) ??
-      this.#shrunk(count, reading, policy, now);
-    this.follow(count, ruling.count, now);
-    if (isByMemory && isOver && ruling.count > count) this.#memory.onGrown(memory, serving, now);
-    if (ruling.reason !== undefined || !isOver || !this.#memory.isFutile) return ruling;
+    if (count > 0 && clusterDemand.alarm >= ALARM_FACTOR * count) this.hold("an alarm", now);
+    if (clusterDemand.isChanging) this.hold("a swap or restart", now);
+    const decision = this.#bounded(count, policy) ?? this.#grown(count, clusterDemand, policy, now) ??
+      this.#shrunk(count, clusterDemand, policy, now);
+    this.follow(count, decision.count, now);
+    if (isByMemory && isOver && decision.count > count) this.#memory.onGrown(memory, serving, now);
+    if (decision.reason !== undefined || !isOver || !this.#memory.isFutile) return decision;
     return { count, reason: `${memory!.text}, but more instances have not lowered that: each needs it for itself` };
   }
 
@@ -81,7 +81,7 @@ export class Governor {
     this.#note(to, now);
   }
 
-  #bounded(count: number, { min, max, isFixed }: Policy): Ruling | undefined {
+  #bounded(count: number, { min, max, isFixed }: Policy): CountDecision | undefined {
     if (isFixed === true) return { count: max, reason: "fixed by cell scale" };
     if (count < min) return { count: min, reason: `the minimum is ${min}` };
     if (count > max) return { count: max, reason: `the maximum is ${max}` };
@@ -89,31 +89,36 @@ export class Governor {
   }
 
   /** Undefined if nothing asks for more instances. */
-  #grown(count: number, reading: Reading, { max }: Policy, now: number): Ruling | undefined {
-    const isShort = isAbove(reading.load, count);
-    if (!isShort && reading.latency !== "slow") return undefined;
-    const cause = isShort ? reading.cause : reading.gauges.at(-1)!.text;
-    const stay = (why: string): Ruling => ({ count, reason: `${cause}, but ${why}` });
-    if (reading.isCrashLooping) return stay("the service is crash-looping");
+  #grown(count: number, clusterDemand: ClusterDemand, { max }: Policy, now: number): CountDecision | undefined {
+    const isShort = isAbove(clusterDemand.load, count);
+    if (!isShort && clusterDemand.latency !== "slow") return undefined;
+    const cause = isShort ? clusterDemand.cause : clusterDemand.gauges.at(-1)!.text;
+    const stay = (why: string): CountDecision => ({ count, reason: `${cause}, but ${why}` });
+    if (clusterDemand.isCrashLooping) return stay("the service is crash-looping");
     if (count >= max) return stay(`the maximum is ${max}`);
     const base = this.#stepCounts.lowest;
-    const wanted = isShort ? Math.ceil(reading.load - ROUNDING) : count + latencyStep(count);
+    const wanted = isShort ? Math.ceil(clusterDemand.load - ROUNDING) : count + latencyStep(count);
     const next = Math.min(wanted, max, Math.max(2 * base, base + STEP_INSTANCES));
     if (next <= count || (!isShort && now - this.#grownAt < STEP_MS)) return stay("it has just grown");
     if (!isShort || count === this.#shrunkTo) {
-      this.#lesson = { count, load: reading.load, rps: isShort ? 0 : reading.rps, until: now + LESSON_MS };
+      this.#tooFew = {
+        count,
+        load: clusterDemand.load,
+        rps: isShort ? 0 : clusterDemand.rps,
+        until: now + TOO_FEW_MEMORY_MS,
+      };
     }
     const limit = next === wanted ? "" : `, which asks for ${wanted}`;
-    return { count: next, reason: `${cause}${limit}${reading.alarm >= ALARM_FACTOR * count ? " (alarm)" : ""}` };
+    return { count: next, reason: `${cause}${limit}${clusterDemand.alarm >= ALARM_FACTOR * count ? " (alarm)" : ""}` };
   }
 
-  #shrunk(count: number, reading: Reading, { min, cooldownMs }: Policy, now: number): Ruling {
+  #shrunk(count: number, clusterDemand: ClusterDemand, { min, cooldownMs }: Policy, now: number): CountDecision {
     const least = Math.max(1, min);
     const fitting = (load: number): number =>
       load < (1 - TOLERANCE) * count ? Math.max(least, Math.ceil(load / (1 + TOLERANCE) - ROUNDING)) : count;
-    const stay = (why: string): Ruling => ({ count, reason: `${reading.cause}, but ${why}` });
-    if (reading.isUnknown) this.#loads.add(Infinity, now, cooldownMs);
-    if (reading.isUnknown || fitting(reading.load) >= count) return { count, reason: undefined };
+    const stay = (why: string): CountDecision => ({ count, reason: `${clusterDemand.cause}, but ${why}` });
+    if (clusterDemand.isUnknown) this.#loads.add(Infinity, now, cooldownMs);
+    if (clusterDemand.isUnknown || fitting(clusterDemand.load) >= count) return { count, reason: undefined };
     if (now < this.#hold.until) {
       return stay(`nothing shrinks for ${seconds(this.#hold.until - now)}: ${this.#hold.why}`);
     }
@@ -121,12 +126,16 @@ export class Governor {
     if (fitting(highest) >= count || now - this.#grownAt < cooldownMs) {
       return stay(`the cooldown of ${seconds(cooldownMs)} is not over`);
     }
-    const lesson = this.#lesson;
-    const isLearnt = lesson !== undefined && now < lesson.until && highest >= (1 - TOLERANCE) * lesson.load &&
-      reading.rps >= LESSON_RPS_SHARE * lesson.rps;
-    if (isLearnt && lesson.count + 1 >= count) return stay(`${lesson.count} were too few for such a load`);
-    const next = Math.max(fitting(highest), isLearnt ? lesson.count + 1 : 0, Math.ceil(this.#minuteCounts.highest / 2));
-    return next >= count ? stay("at most half end per minute") : { count: next, reason: reading.cause };
+    const tooFew = this.#tooFew;
+    const isKnownTooFew = tooFew !== undefined && now < tooFew.until && highest >= (1 - TOLERANCE) * tooFew.load &&
+      clusterDemand.rps >= TOO_FEW_RPS_SHARE * tooFew.rps;
+    if (isKnownTooFew && tooFew.count + 1 >= count) return stay(`${tooFew.count} were too few for such a load`);
+    const next = Math.max(
+      fitting(highest),
+      isKnownTooFew ? tooFew.count + 1 : 0,
+      Math.ceil(this.#minuteCounts.highest / 2),
+    );
+    return next >= count ? stay("at most half end per minute") : { count: next, reason: clusterDemand.cause };
   }
 
   #note(count: number, now: number): void {

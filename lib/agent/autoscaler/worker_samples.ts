@@ -13,7 +13,7 @@ interface Worker {
 }
 
 /** The workers of one service as far as scaling goes, by pid. */
-export class SampledWorkers {
+export class WorkerSamples {
   readonly #workers = new Map<number, Worker>();
 
   register(pid: number, worker: Omit<Worker, "last" | "isSampling" | "beats">): void {

@@ -1,9 +1,9 @@
 import type { Outcome, Policy } from "./core/mod.ts";
 import type { ScalingAdvice } from "../core/mod.ts";
-import { baseMinimum, type ScalingSettings } from "./policy_at.ts";
+import { baseMinimum, type ScalingSettings } from "./effective_policy.ts";
 
 /** The supervisor's part of an outcome: the instances to run, and the number that idleness may not go below. */
-export function numbersOf(
+export function adviceOf(
   { share, isBusy, isShort }: Outcome,
   settings: ScalingSettings,
   { min }: Policy,

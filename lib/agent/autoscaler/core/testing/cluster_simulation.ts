@@ -1,12 +1,12 @@
 import { assert, SECOND, seededRandom } from "../../../../base/mod.ts";
 import { Autoscaler } from "../autoscaler.ts";
-import { decodeDemand, type Demand, encodeDemand } from "../demand.ts";
+import { decodeDemand, type Demand, encodeDemand } from "../demand_record.ts";
 import { type Policy, sumOf } from "../scaling_policy.ts";
 import { Pool, QueueModel, RPS_TARGET } from "./queue_model.ts";
-import type { Run } from "./run_figures.ts";
+import type { Run } from "./run_metrics.ts";
 
 /** The cluster that a trace is played on. */
-export interface WorldOptions {
+export interface ClusterSimulationOptions {
   readonly nodes: number;
   readonly seed: number;
   /** The instances at the start. */
@@ -36,30 +36,30 @@ interface Node {
   readonly pool: Pool;
   weight: number;
   /** By the index of the sender. */
-  readonly heard: (Letter | undefined)[];
+  readonly heard: (Message | undefined)[];
   readonly noticeSeconds: number;
 }
 
-interface Letter {
+interface Message {
   readonly from: number;
   readonly sentAt: number;
   readonly demand: Demand;
 }
 
 /** A run of a cluster. */
-export interface WorldRun extends Run {
+export interface ClusterRun extends Run {
   readonly starts: number;
   readonly records: number;
 }
 
 /** Plays the calls of each second on a cluster of autoscalers. Throws if connected nodes exceed the maximum. */
-export function runWorld(calls: readonly number[], options: WorldOptions): WorldRun {
-  const world = new World(options);
-  const counts = calls.map((arrivals, second) => world.second(arrivals, second));
-  return { counts, slowCalls: world.slowCalls, starts: world.starts, records: world.records };
+export function simulateCluster(calls: readonly number[], options: ClusterSimulationOptions): ClusterRun {
+  const simulation = new ClusterSimulation(options);
+  const counts = calls.map((arrivals, second) => simulation.second(arrivals, second));
+  return { counts, slowCalls: simulation.slowCalls, starts: simulation.starts, records: simulation.records };
 }
 
-class World {
+class ClusterSimulation {
   slowCalls = 0;
   starts = 0;
   records = 0;
@@ -68,9 +68,9 @@ class World {
   readonly #nodes: Node[];
   readonly #queues = [new QueueModel(), new QueueModel()];
   /** By the second of arrival. */
-  readonly #mail = new Map<number, [Node, Letter][]>();
+  readonly #inTransit = new Map<number, [Node, Message][]>();
 
-  constructor(private readonly options: WorldOptions) {
+  constructor(private readonly options: ClusterSimulationOptions) {
     const { nodes, seed, first, isUneven = false } = options;
     this.#random = seededRandom(seed ^ 0x5ca1e);
     this.#policy = { min: 1, max: 200, targets: { rps: RPS_TARGET }, cooldownMs: 60 * SECOND, ...options.policy };
@@ -95,10 +95,10 @@ class World {
       ? [0, 1].map((side) => this.#nodes.filter((node) => node.side === side))
       : [this.#nodes];
     sides.forEach((nodes, side) => this.#serve(nodes, this.#queues[side]!, calls / sides.length, second));
-    for (const [node, letter] of this.#mail.get(second) ?? []) this.#deliver(node, letter, second);
-    this.#mail.delete(second);
+    for (const [node, message] of this.#inTransit.get(second) ?? []) this.#deliver(node, message, second);
+    this.#inTransit.delete(second);
     this.#nodes.forEach((node, index) => {
-      if ((second + (index >> 1)) % 2 === 0) this.#look(node, index, second);
+      if ((second + (index >> 1)) % 2 === 0) this.#tick(node, index, second);
     });
     const [from, until] = this.options.partition ?? [Infinity, Infinity];
     const isMeeting = second >= from && second < until + NOTICE_SECONDS + MEETING_SECONDS;
@@ -117,7 +117,7 @@ class World {
     }
   }
 
-  #look(node: Node, index: number, second: number): void {
+  #tick(node: Node, index: number, second: number): void {
     if (this.options.isUneven && this.#random() < 0.02) node.weight = node.capacity * (0.1 + 0.9 * this.#random());
     const isAlone = this.#isApart(second - node.noticeSeconds);
     // A node forgets the records of the nodes that it has lost.
@@ -125,7 +125,7 @@ class World {
     const members = this.#nodes.flatMap(({ name, side, capacity }, other) =>
       isAlone && side !== node.side ? [] : [{ node: name, base: 0, capacity, demand: node.heard[other]?.demand }]
     );
-    const { share, record } = node.autoscaler.look({
+    const { share, record } = node.autoscaler.tick({
       policy: this.#policy,
       instances: node.pool.serving(second).map(({ key, upAt }) => ({
         key,
@@ -144,21 +144,21 @@ class World {
     if (record !== undefined) this.#publish({ from: index, sentAt: second, demand: record });
   }
 
-  #publish({ from, sentAt, demand }: Letter): void {
+  #publish({ from, sentAt, demand }: Message): void {
     const { lateSeconds = 1, loss = 0 } = this.options;
-    const letter = { from, sentAt, demand: decodeDemand(encodeDemand(demand))! };
+    const message = { from, sentAt, demand: decodeDemand(encodeDemand(demand))! };
     this.records++;
     for (const node of this.#nodes) {
       if (this.#random() < loss) continue;
       const at = sentAt + 1 + Math.floor(this.#random() * lateSeconds);
-      if (!this.#mail.has(at)) this.#mail.set(at, []);
-      this.#mail.get(at)!.push([node, letter]);
+      if (!this.#inTransit.has(at)) this.#inTransit.set(at, []);
+      this.#inTransit.get(at)!.push([node, message]);
     }
   }
 
-  #deliver(node: Node, letter: Letter, second: number): void {
-    if (this.#isApart(second) && this.#nodes[letter.from]!.side !== node.side) return;
-    if (letter.sentAt > (node.heard[letter.from]?.sentAt ?? -1)) node.heard[letter.from] = letter;
+  #deliver(node: Node, message: Message, second: number): void {
+    if (this.#isApart(second) && this.#nodes[message.from]!.side !== node.side) return;
+    if (message.sentAt > (node.heard[message.from]?.sentAt ?? -1)) node.heard[message.from] = message;
   }
 
   #isApart(second: number): boolean {

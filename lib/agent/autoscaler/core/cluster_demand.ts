@@ -1,6 +1,6 @@
 import { MIB, SECOND } from "../../../base/mod.ts";
-import type { Demand } from "./demand.ts";
-import { ALARM_MS } from "./scaling_pace.ts";
+import type { Demand } from "./demand_record.ts";
+import { ALARM_MS } from "./timing.ts";
 import { type Metric, METRICS, type Policy, sumOf } from "./scaling_policy.ts";
 
 /** The CPU target that the latency rule assumes where the service names none. */
@@ -23,7 +23,7 @@ export interface Gauge {
 }
 
 /** The demand of all nodes together, in instances. */
-export interface Reading {
+export interface ClusterDemand {
   readonly gauges: readonly Gauge[];
   /** The greatest demand of any metric but memory, in either window. */
   readonly load: number;
@@ -44,7 +44,7 @@ export interface Reading {
 }
 
 /** Adds up the records of the nodes. */
-export function readingOf(demands: readonly Demand[], policy: Policy): Reading {
+export function clusterDemandOf(demands: readonly Demand[], policy: Policy): ClusterDemand {
   const up = sumOf(demands, (demand) => demand.serving);
   const serving = Math.max(1, up);
   const isUnknown = demands.some((demand) => demand.isUnknown);

@@ -1,15 +1,15 @@
 /** Models of the published rules of two other autoscalers, with their defaults. Their metrics arrive without delay. */
 import { Pool, QueueModel, RPS_TARGET } from "./queue_model.ts";
-import type { Run } from "./run_figures.ts";
+import type { Run } from "./run_metrics.ts";
 
 /** Gets the calls of all seconds so far, and returns the number of instances. */
-export type PeerRule = (calls: readonly number[], count: number, ready: number) => number;
+export type ReferenceRule = (calls: readonly number[], count: number, ready: number) => number;
 
 /**
- * Kubernetes' horizontal pod autoscaler: a look every 15 s, a tolerance of 10 %, growth by 100 % or 4 pods per look, and
+ * Kubernetes' horizontal pod autoscaler: a tick every 15 s, a tolerance of 10 %, growth by 100 % or 4 pods per tick, and
  * shrinking to the highest recommendation of 300 s.
  */
-export function kubernetesRule(): PeerRule {
+export function kubernetesRule(): ReferenceRule {
   const recommendations: number[] = [];
   return (calls, count, ready) => {
     if (calls.length % 15 !== 0) return count;
@@ -22,10 +22,10 @@ export function kubernetesRule(): PeerRule {
 }
 
 /**
- * Knative's pod autoscaler: a look every 2 s, a stable window of 60 s, a panic window of 6 s with a threshold of 200 %, and
- * shrinking by half per look at most. It aims at `utilisation` of the target, by default 70 %.
+ * Knative's pod autoscaler: a tick every 2 s, a stable window of 60 s, a panic window of 6 s with a threshold of 200 %, and
+ * shrinking by half per tick at most. It aims at `utilisation` of the target, by default 70 %.
  */
-export function knativeRule(utilisation = 0.7): PeerRule {
+export function knativeRule(utilisation = 0.7): ReferenceRule {
   let panic: { until: number; pods: number } | undefined;
   return (calls, count, ready) => {
     const second = calls.length;
@@ -40,7 +40,7 @@ export function knativeRule(utilisation = 0.7): PeerRule {
 }
 
 /** No real rule: it knows the need of each second at once, and obeys only Cell's limit on growth. */
-export function knowingRule(needed: (second: number) => number): PeerRule {
+export function oracleRule(needed: (second: number) => number): ReferenceRule {
   const counts = [Math.ceil(needed(0))];
   return (calls) => {
     const base = Math.min(...counts.slice(-15));
@@ -49,8 +49,8 @@ export function knowingRule(needed: (second: number) => number): PeerRule {
   };
 }
 
-/** Plays a trace under a peer's rule, from `first` instances on. */
-export function runPeer(rule: PeerRule, calls: readonly number[], first: number): Run {
+/** Plays a trace under a reference rule, from `first` instances on. */
+export function runReference(rule: ReferenceRule, calls: readonly number[], first: number): Run {
   const [pool, queue] = [new Pool(first), new QueueModel()];
   const seen: number[] = [];
   let slowCalls = 0;

@@ -1,10 +1,10 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 
 /** A node decides this often, and publishes its demand no more often. */
-export const LOOK_MS = 2 * SECOND;
+export const TICK_MS = 2 * SECOND;
 /** The long window. Its mean ignores bursts. */
 export const CALM_MS = 1 * MINUTE;
-/** The short window. Its mean shows a burst after three looks. */
+/** The short window. Its mean shows a burst after three ticks. */
 export const ALARM_MS = 6 * SECOND;
 /** A new process loads and compiles code: its CPU time is no demand yet. */
 export const WARM_UP_MS = 5 * SECOND;

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../../../base/mod.ts";
-import { decodeDemand, type Demand, DEMAND_BYTES, encodeDemand, nextRecord } from "./demand.ts";
+import { decodeDemand, type Demand, DEMAND_BYTES, encodeDemand, nextRecord } from "./demand_record.ts";
 import { amounts } from "./scaling_policy.ts";
-import { type Member, sharesOf } from "./shares.ts";
-import { QUIET } from "./testing/lone_node.ts";
+import { type Member, sharesOf } from "./node_shares.ts";
+import { QUIET } from "./testing/single_node_harness.ts";
 
 function members(...demands: (Partial<Demand> & { base?: number })[]): Member[] {
   return demands.map(({ base = 0, ...demand }, index) => (
@@ -11,7 +11,7 @@ function members(...demands: (Partial<Demand> & { base?: number })[]): Member[] 
   ));
 }
 
-test("new instances go to the free cores, within each node's room", () => {
+test("new instances go to the free cores, within each node's headroom", () => {
   expect(sharesOf(members({ weight: 3 }, { weight: 1 }), 8, 100)).toEqual([6, 2]);
   expect(sharesOf(members({ weight: 3, room: 1 }, { weight: 1 }), 8, 8)).toEqual([1, 7]);
   expect(sharesOf(members({ room: 1 }, { room: 0 }), 8, 100)).toEqual([1, 0]);

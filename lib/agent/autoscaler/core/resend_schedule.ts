@@ -3,21 +3,21 @@ import { MINUTE, SECOND } from "../../../base/mod.ts";
 /** A record is sent again after this time, if it is new or a node asks for it. */
 const SOON_MS = 6 * SECOND;
 /** A new record is sent again this many times. */
-const EARLY_REPEATS = 2;
+const EARLY_RESENDS = 2;
 /** A record that has not changed is sent this often. */
 const LATE_MS = 1 * MINUTE;
 
 /** Decides when a node sends its record. Gossip may lose one, and nothing else repairs that. */
-export class Repeats {
+export class ResendSchedule {
   #sentAt = -Infinity;
   #left = 0;
 
   /** Whether to send now; the caller then does. */
-  isDue(isNews: boolean, isAskedFor: boolean, now: number): boolean {
-    const waitMs = isNews ? 0 : this.#left > 0 || isAskedFor ? SOON_MS : LATE_MS;
+  isDue(hasChanged: boolean, isAskedFor: boolean, now: number): boolean {
+    const waitMs = hasChanged ? 0 : this.#left > 0 || isAskedFor ? SOON_MS : LATE_MS;
     if (now - this.#sentAt < waitMs) return false;
     this.#sentAt = now;
-    this.#left = isNews ? EARLY_REPEATS : Math.max(0, this.#left - 1);
+    this.#left = hasChanged ? EARLY_RESENDS : Math.max(0, this.#left - 1);
     return true;
   }
 }

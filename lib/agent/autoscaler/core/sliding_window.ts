@@ -1,5 +1,5 @@
 /** The values of a figure during the last `spanMs`. A value holds until the next one. */
-export class RecentValues {
+export class SlidingWindow {
   #entries: { readonly at: number; readonly value: number }[] = [];
 
   /** Adds a value, and forgets the values that ended more than `spanMs` ago. */

@@ -1,6 +1,6 @@
 import { MINUTE } from "../../../base/mod.ts";
-import type { Gauge } from "./reading.ts";
-import { STEP_MS } from "./scaling_pace.ts";
+import type { Gauge } from "./cluster_demand.ts";
+import { STEP_MS } from "./timing.ts";
 
 /** New instances have this long to fill their caches before a step is judged. */
 const TRIAL_MS = 2 * STEP_MS;
@@ -24,7 +24,7 @@ interface Step {
  * Decides how far memory counts as demand. Each instance brings memory of its own, such as a cache, so the sum rises with the
  * number and would ask for more without end. Memory therefore gets one step, and another only if that one lowered the mean.
  */
-export class MemorySteps {
+export class MemoryScaling {
   #step: Step | undefined;
 
   /** The last step has not lowered the mean. */

@@ -1,8 +1,8 @@
 /** Two ways to fill a gap without shared arithmetic, as references for `sharesOf`. */
 import { seededRandom } from "../../../../base/mod.ts";
 
-/** A step of demand on nodes whose news of each other is late. */
-export interface GapScene {
+/** A step of demand on nodes whose records reach each other late. */
+export interface DemandStep {
   readonly nodes: number;
   readonly first: number;
   readonly needed: number;
@@ -14,9 +14,12 @@ const ROUNDS = 100;
 
 /**
  * The highest number of instances. With "whole" each node fills the gap that it sees. With "part" each takes gap / nodes,
- * rounded at random, and then waits until its news has arrived.
+ * rounded at random, and then waits until its record has arrived.
  */
-export function peakOfGapRule(rule: "whole" | "part", { nodes, first, needed, lateRounds, seed }: GapScene): number {
+export function peakOfUncoordinatedRule(
+  rule: "whole" | "part",
+  { nodes, first, needed, lateRounds, seed }: DemandStep,
+): number {
   const random = seededRandom(seed);
   const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
   const history = [Array.from({ length: nodes }, (_, index) => Math.floor((first + index) / nodes))];

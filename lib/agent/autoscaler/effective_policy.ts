@@ -1,7 +1,7 @@
 import { COOLDOWN_MS_DEFAULT, MAX_DEFAULT, type Policy } from "./core/mod.ts";
 import { minimumAt, type ScalingRules } from "../../service/scaling_rules/mod.ts";
 
-/** The stored word on how a service scales. */
+/** The stored settings of how a service scales. */
 export interface ScalingSettings {
   readonly mode: "auto" | "fixed" | "manual";
   readonly rules: ScalingRules;
@@ -18,7 +18,7 @@ export function baseMinimum({ replicas, minReplicas = replicas }: ScalingSetting
 }
 
 /** The bounds and targets that hold at a time. */
-export function policyAt(settings: ScalingSettings, date: Date): Policy {
+export function effectivePolicy(settings: ScalingSettings, date: Date): Policy {
   const { rules, replicas, maxReplicas } = settings;
   const { minReplicasAt, timeZone = "UTC", cooldownMs = COOLDOWN_MS_DEFAULT } = rules;
   const max = maxReplicas ?? Math.max(MAX_DEFAULT, replicas, ...Object.values(minReplicasAt ?? {}));

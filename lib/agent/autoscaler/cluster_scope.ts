@@ -3,9 +3,9 @@ import { decodeRules } from "../../service/scaling_rules/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
 import { type Fleet, type Plan, scoreOf, sha256OfText } from "../../cluster/fleet/mod.ts";
 import type { DeployedCatalog } from "../deployed_catalog.ts";
-import type { ScalingSettings } from "./policy_at.ts";
+import type { ScalingSettings } from "./effective_policy.ts";
 import { modeOf } from "./rule_store.ts";
-import type { Place, Scope } from "./scaling_scope.ts";
+import type { NodePosition, Scope } from "./scaling_scope.ts";
 
 /** A node that could not start its share takes no new instances for this long. */
 const BLOCKED_MS = 1 * MINUTE;
@@ -18,7 +18,7 @@ interface Own {
 }
 
 /** The scope of kept services. Demand travels as the fleet's notes, and each node's extras go on top of the fleet's placement. */
-export class KeptScope implements Scope {
+export class ClusterScope implements Scope {
   /** Of the services whose load decides. */
   readonly #own = new Map<string, Own>();
 
@@ -66,7 +66,7 @@ export class KeptScope implements Scope {
     this.#tellExtras(service);
   }
 
-  placeOf(service: string): Place {
+  positionOf(service: string): NodePosition {
     const plan = this.fleet.plan(service);
     const own = this.#own.get(service);
     if (plan === undefined) return { members: [], extra: 0, isBlocked: true };

@@ -6,27 +6,29 @@ import { roomIn, tightestMemory } from "../../host/sys/mod.ts";
 const SPARE_BYTES = 64 * MIB;
 /** A new instance needs at least this much. */
 const INSTANCE_BYTES_MIN = 24 * MIB;
-/** The weight of the newest look in the mean of the idle cores: the mean covers about half a minute. */
-const LOOK_WEIGHT = 1 / 15;
+/** The weight of the newest tick in the mean of the idle cores: the mean covers about half a minute. */
+const TICK_WEIGHT = 1 / 15;
 
 /** The free cores and memory of this machine. */
-export class NodeRoom {
+export class NodeHeadroom {
   #times = cpuTimes();
   #idleShare: number | undefined;
   #freeBytes = 0;
 
-  /** To be called before each round of looks. */
+  /** To be called before each round of ticks. */
   measure(): void {
     const [before, now] = [this.#times, cpuTimes()];
     this.#times = now;
     this.#freeBytes = Math.max(0, roomIn(tightestMemory()) - SPARE_BYTES);
     if (now.all <= before.all) return;
     const share = Math.max(0, Math.min(1, (now.idle - before.idle) / (now.all - before.all)));
-    this.#idleShare = this.#idleShare === undefined ? share : this.#idleShare + (share - this.#idleShare) * LOOK_WEIGHT;
+    this.#idleShare = this.#idleShare === undefined ? share : this.#idleShare + (share - this.#idleShare) * TICK_WEIGHT;
   }
 
-  /** The room for a service. Its own use counts as free in the weight, or a node would weigh less for each instance it took. */
-  roomFor(
+  /**
+   * The headroom for a service. Its own use counts as free in the weight, or a node would weigh less for each instance it took.
+   */
+  headroomFor(
     own: { readonly cpu: number; readonly memory: number; readonly count: number },
   ): { weight: number; room: number } {
     const cores = availableParallelism();
