@@ -1,6 +1,6 @@
 import { formatInstanceId, type Holder, holders, parseInstanceId } from "../host/home/mod.ts";
 import type { FoundInstance, InstanceId } from "./core/mod.ts";
-import { findLeftovers, killOrphans, mayBeWorkerOf, seeOff } from "./process/mod.ts";
+import { awaitDrain, findOrphans, killOrphans, mayBeWorkerOf } from "./process/mod.ts";
 
 /** A worker that runs and that nobody looks after. */
 export interface FoundWorker extends FoundInstance {
@@ -22,7 +22,7 @@ export interface Found {
  */
 export function findWorkers(home: string, startingMsMax: number): Found {
   const holding = holders().flatMap(workerOf);
-  const { workers, orphans } = findLeftovers(home, new Set(holding.map(({ pid }) => pid)));
+  const { workers, orphans } = findOrphans(home, new Set(holding.map(({ pid }) => pid)));
   killOrphans(orphans);
   const found = new Map(holding.map((worker) => [formatInstanceId(worker.id), worker]));
   const leaving: Promise<void>[] = [];
@@ -31,7 +31,7 @@ export function findWorkers(home: string, startingMsMax: number): Found {
     if (id?.number === undefined) continue;
     // A worker without a name is young when it has yet to take it. An older one has given it up.
     const isStarting = worker.ageMs < startingMsMax && !worker.hasLostName && !found.has(worker.instance);
-    if (!isStarting) leaving.push(seeOff(worker));
+    if (!isStarting) leaving.push(awaitDrain(worker));
     else found.set(worker.instance, { id: { ...id, number: id.number }, species: undefined, ...worker });
   }
   return { workers: [...found.values()], leaving };

@@ -11,20 +11,20 @@ import {
   stateFile,
   swapsFile,
 } from "../host/home/mod.ts";
-import { BridgeProcesses, ReachService } from "./bridge/mod.ts";
+import { BridgeProcesses, BridgeService } from "./bridge/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import { findWorkers } from "./adoption.ts";
 import { AgentEvents } from "./agent_events.ts";
 import { AgentFleet, heldBackOf } from "./agent_fleet.ts";
 import { AgentNode } from "./agent_node.ts";
-import { settleHome } from "./backup/mod.ts";
+import { recoverRestore } from "./backup/mod.ts";
 import { START_TIMEOUT_MS } from "./core/mod.ts";
 import { InstallService } from "./install_service.ts";
 import { keepGateway } from "./keep_gateway.ts";
 import { LocalRoles } from "./local_roles.ts";
 import { LocalServices } from "./local_services.ts";
 import type { RunNucleusOptions } from "./run_nucleus_options.ts";
-import { reapPassedOn, replaceFormerAgents, Sandboxes, sweepSandboxes } from "./process/mod.ts";
+import { reapInheritedChildren, replaceFormerAgents, Sandboxes, sweepSandboxes } from "./process/mod.ts";
 import { NucleusService } from "./nucleus_service.ts";
 import { RuleStore } from "./autoscaler/mod.ts";
 import { StateStore } from "./state/mod.ts";
@@ -75,7 +75,7 @@ export class Agent implements Role {
     this.#host = host;
     const { workerCommand, confineCommand, log } = this.options;
     await replaceFormerAgents(home());
-    const settled = settleHome();
+    const settled = recoverRestore();
     if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
     this.#home = initHome();
     const store = StateStore.open(stateFile());
@@ -105,7 +105,7 @@ export class Agent implements Role {
     this.#services = new LocalServices(store, supervisor, roles, log);
     for (const worker of workers) supervisor.adopt(worker, sandboxes);
     this.#leaving = leaving;
-    if (isResumed(host.claim)) void reapPassedOn(supervisor.processes.launcherPids());
+    if (isResumed(host.claim)) void reapInheritedChildren(supervisor.processes.launcherPids());
     return this.#parts(heldBack);
   }
 
@@ -129,7 +129,7 @@ export class Agent implements Role {
     const events = node.events = this.#events = new AgentEvents(this.services, this.#cluster, log);
     this.services.announce = () => events.announce();
     parts.unshift(...this.#kept.parts, events);
-    parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new ReachService(this.#bridges));
+    parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new BridgeService(this.#bridges));
     return parts;
   }
 
@@ -181,7 +181,11 @@ export class Agent implements Role {
     this.options.log(`error: ${message}. This agent ends and leaves the services to that one`);
     this.#kept!.tenures.close();
     await this.#events!.end();
-    await Promise.all([this.#kept!.end(), this.#cluster!.pause(), this.services.supervisor.processes.guests.pause()]);
+    await Promise.all([
+      this.#kept!.end(),
+      this.#cluster!.pause(),
+      this.services.supervisor.processes.inProcessRoles.pause(),
+    ]);
     this.services.store.close();
   }
 
@@ -205,14 +209,14 @@ export class Agent implements Role {
       await this.services.changesDone();
       try {
         this.services.assertOpen(what);
-        await this.services.supervisor.processes.guests.pause();
+        await this.services.supervisor.processes.inProcessRoles.pause();
         await this.#cluster!.pause();
         await this.#events!.flushed();
         executeAgain(this.options, this.#host!.claim);
       } catch (error) {
         this.options.log(`error: ${toCellError(error).message}; this program goes on`);
         await this.#cluster!.resume();
-        this.services.supervisor.processes.guests.resume();
+        this.services.supervisor.processes.inProcessRoles.resume();
       }
     }, EXECUTE_DELAY_MS);
   }

@@ -5,7 +5,7 @@ import type { StoredService } from "./state/mod.ts";
 import { mentionsPort } from "../host/sys/mod.ts";
 import type { ExitStatus, InstanceId, InstanceView, ResourceConflict, SwapMode } from "./core/mod.ts";
 import { TAKEN } from "./failure.ts";
-import { errorIn, lastWords, LINES_SEARCHED_MAX } from "./last_words/mod.ts";
+import { errorIn, LINES_SEARCHED_MAX, readCrashLog } from "./crash_log/mod.ts";
 import { type HeldPort, heldPorts } from "./process/mod.ts";
 
 /**
@@ -22,7 +22,7 @@ export function exclusionOf(
   const hasFailed = code !== null && code !== 0 && signal === null;
   if (!hasFailed || (upMs !== null && upMs > OPENING_MS)) return undefined;
   const instance = formatInstanceId(id);
-  const complaints = errorIn(instance, lastWords(instance, LINES_SEARCHED_MAX)).filter((text) => TAKEN.test(text));
+  const complaints = errorIn(instance, readCrashLog(instance, LINES_SEARCHED_MAX)).filter((text) => TAKEN.test(text));
   if (complaints.length === 0) return undefined;
   return holderOf(
     complaints,

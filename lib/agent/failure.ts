@@ -6,10 +6,10 @@ import {
   errorIn,
   isSpawnFailure,
   lastError,
-  lastWords,
   LINES_SEARCHED_MAX,
   LINES_SHOWN_MAX,
-} from "./last_words/mod.ts";
+  readCrashLog,
+} from "./crash_log/mod.ts";
 
 /** How programs say that a lock, a device or a database is another process's. */
 const LOCKED =
@@ -43,7 +43,7 @@ export function failureError(
 
 /** The last lines of an instance, or, where those are the end of a long error, that error from its headline on. */
 function linesAbout(instance: string): string[] {
-  const words = lastWords(instance, LINES_SEARCHED_MAX);
+  const words = readCrashLog(instance, LINES_SEARCHED_MAX);
   const error = errorIn(instance, words);
   return error.length > LINES_SHOWN_MAX ? error.slice(0, LINES_SHOWN_MAX) : words.slice(-LINES_SHOWN_MAX);
 }

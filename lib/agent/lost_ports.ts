@@ -3,7 +3,7 @@ import { formatInstanceId } from "../host/home/mod.ts";
 import { mentionsPort, openPorts } from "../host/sys/mod.ts";
 import type { Effect, InstanceId, InstanceView, SupervisorCore } from "./core/mod.ts";
 import { SWAP_ADVICE, TAKEN } from "./failure.ts";
-import { lastWords, LINES_SEARCHED_MAX } from "./last_words/mod.ts";
+import { LINES_SEARCHED_MAX, readCrashLog } from "./crash_log/mod.ts";
 import { countProcesses, heldPorts } from "./process/mod.ts";
 import type { SwapModes } from "./swap_modes.ts";
 
@@ -168,7 +168,7 @@ function closed(ports: readonly number[]): number[] {
 }
 
 function complainsOf(ports: readonly number[], instance: string): boolean {
-  return lastWords(instance, LINES_SEARCHED_MAX).some((text) =>
+  return readCrashLog(instance, LINES_SEARCHED_MAX).some((text) =>
     TAKEN.test(text) && (!NAMES_PORT.test(text) || ports.some((port) => mentionsPort(text, port)))
   );
 }

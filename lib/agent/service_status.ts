@@ -8,7 +8,7 @@ import type {
 import { formatInstanceId } from "../host/home/mod.ts";
 import type { InstanceView, ServiceView } from "./core/mod.ts";
 import { markOf } from "./kept_mark.ts";
-import { headlineOf } from "./last_words/mod.ts";
+import { headlineOf } from "./crash_log/mod.ts";
 import type { StoredService } from "./state/mod.ts";
 
 /** What the core does not know of an instance. */

@@ -15,11 +15,11 @@ import { Followers } from "./followers.ts";
 import { HeartbeatPages } from "./heartbeat_pages.ts";
 import { LostPorts } from "./lost_ports.ts";
 import { MemoryWatch } from "./memory_watch.ts";
-import { ping, type Pong, Processes, type Sandboxes } from "./process/mod.ts";
+import { ping, type Pong, ProcessManager, type Sandboxes } from "./process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
 import { type RuleStore, ScaledServices } from "./autoscaler/mod.ts";
 import type { RoleEntry } from "../service/role/mod.ts";
-import { keptReleases, type StateStore, type StoredService } from "./state/mod.ts";
+import { type StateStore, type StoredService, survivingReleases } from "./state/mod.ts";
 import type { SwapModes } from "./swap_modes.ts";
 import { TickTimer } from "./tick_timer.ts";
 import { WorkerTurns } from "./worker_turns.ts";
@@ -61,7 +61,7 @@ type EffectOf<Kind extends Effect["kind"]> = Extract<Effect, { kind: Kind }>;
 export class Supervisor {
   readonly catalog: DeployedCatalog;
   readonly core: SupervisorCore;
-  readonly processes: Processes;
+  readonly processes: ProcessManager;
   readonly activations = new Activations();
   readonly followers = new Followers();
   readonly workers = new WorkerFacts();
@@ -92,10 +92,10 @@ export class Supervisor {
     this.pages = new HeartbeatPages(heartbeatMs, (id, pid, load, ageMs) => this.#onIdleHeartbeat(id, pid, load, ageMs));
     this.lostPorts = new LostPorts(this.core, this.swapModes, (effects) => this.apply(effects));
     this.scaled = new ScaledServices(this, options.rules, heartbeatMs, log);
-    this.processes = new Processes({
+    this.processes = new ProcessManager({
       workerCommand,
       sandboxes: this.sandboxes,
-      rolesInside,
+      inProcessRoles: rolesInside,
       log,
       onExit: (id, pid, status) => this.#onExit(id, pid, status),
     });
@@ -360,7 +360,7 @@ export class Supervisor {
     const releases = service.releases.map((release) => {
       const beside = release.role === "active"
         ? []
-        : keptReleases(service.releases, release).map(({ number }) => number);
+        : survivingReleases(service.releases, release).map(({ number }) => number);
       return { ...release, beside };
     });
     const mode = this.scaled.rules.modeOf(service);

@@ -16,7 +16,7 @@ export async function takeName(
   const { processes, core } = supervisor;
   const id = { service, number };
   const launcherPid = processes.pidOf(id);
-  const started = pid === undefined ? undefined : processes.meet(id, pid);
+  const started = pid === undefined ? undefined : processes.identifyWorker(id, pid);
   if (pid === undefined || started === undefined) {
     throw new CellError("FAILED_PRECONDITION", `taking the name ${formatInstanceId(id)}: the caller is not its worker`);
   }

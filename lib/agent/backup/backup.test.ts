@@ -29,9 +29,9 @@ import { initIdentity, loadIdentity } from "../../net/identity/mod.ts";
 import { FullDisk } from "../../project/package/testing/full_disk.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { BackupWriter } from "./backup_writer.ts";
-import { DATA } from "./data_store.ts";
+import { DATA } from "./stores/service_data.ts";
 import { restoreBackup, writeBackup } from "./mod.ts";
-import { isDatabase } from "./steady_copy.ts";
+import { isDatabase } from "./sqlite/copy_between_writes.ts";
 import { contentsOf, fillHome, servicesOf } from "./testing/backup_home.ts";
 import { rejection } from "../../base/testing/mod.ts";
 

@@ -2,9 +2,9 @@ import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeSync } from "
 import { tolerating } from "../../base/mod.ts";
 import { PREFIX_BYTES } from "../../project/package/mod.ts";
 import { type BackupHead, CONTENT_BYTES_MAX, type EntryHead, FIRST_LINE } from "./backup_format.ts";
-import type { BackupEntry } from "./backup_store.ts";
+import type { BackupEntry } from "./stores/backup_store.ts";
 import { type FilePath, GONE } from "./file_path.ts";
-import { openWithin } from "./open_within.ts";
+import { openWithin } from "./open_within_folder.ts";
 
 const FILE_MODE = 0o600;
 const OWNER_BITS = 0o700;

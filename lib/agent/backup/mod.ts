@@ -1,7 +1,7 @@
 /**
  * A home in one file, and back: what a machine needs to run its services again after its disk has died.
  *
- * **A list of stores** (`stores.ts`). Each store knows which names in the home are its own, how to copy one moment of
+ * **A list of stores** (`stores/store_list.ts`). Each store knows which names in the home are its own, how to copy one moment of
  * them while others write, and whether such a copy is whole. A new part of the home that is to survive the machine gets
  * a store of its own.
  *
@@ -12,7 +12,7 @@
  * of everything. Cell reads it again before it gets its name, and before a restore touches the home.
  * `docs/decisions/0024-a-backup-vouches-for-itself.md` has the alternatives.
  *
- * **One rename decides a restore** (`place_home.ts`). The backup is laid out beside its place, and each store checks
+ * **One rename decides a restore** (`replace_home.ts`). The backup is laid out beside its place, and each store checks
  * its part. Then the home's content moves into `restoring/old`. If anything stops before `restoring/new` is renamed,
  * everything goes back; afterwards, everything goes on. Any process can continue a restore that was interrupted, and
  * the agent does so before it reads anything. The replaced files are kept, because the restore may have been the
@@ -26,5 +26,5 @@
  * run. A backup can be made at any time.
  */
 export { restoreBackup } from "./restore_backup.ts";
-export { settleHome } from "./place_home.ts";
+export { recoverRestore } from "./replace_home.ts";
 export { writeBackup } from "./write_backup.ts";

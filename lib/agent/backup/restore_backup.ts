@@ -3,11 +3,11 @@ import { join, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { type Claim, claimName, holders, home, NUCLEUS } from "../../host/home/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
-import { eventsOnlyIn } from "./events_store.ts";
-import { placeHome, settleHome, stageIn } from "./place_home.ts";
+import { eventsOnlyIn } from "./stores/events.ts";
+import { recoverRestore, replaceHome, stageIn } from "./replace_home.ts";
 import { checkBackup, unpackBackup } from "./read_backup.ts";
-import { keptServicesIn, servicesIn } from "./services_store.ts";
-import { storesIn } from "./stores.ts";
+import { keptServicesIn, servicesIn } from "./stores/deployed_services.ts";
+import { storesIn } from "./stores/store_list.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
 
 /** A home that was restored. */
@@ -52,7 +52,7 @@ export async function restoreBackup(path: string): Promise<RestoredBackup> {
 }
 
 async function restore(file: string): Promise<RestoredBackup> {
-  settleHome();
+  recoverRestore();
   for (const name of readdirSync(home()).filter((one) => one.startsWith(STAGE_PREFIX))) {
     rmSync(join(home(), name), { recursive: true, force: true });
   }
@@ -62,7 +62,7 @@ async function restore(file: string): Promise<RestoredBackup> {
   const { node, createdAt } = await unpackBackup(file, stage);
   for (const store of storesIn(readdirSync(stage))) store.check(stage);
   const [services, kept] = [servicesIn(stage), keptServicesIn(stage)];
-  const steps = placeHome(folder.path);
+  const steps = replaceHome(folder.path);
   for (;;) {
     const { done, value } = steps.next();
     if (!done) continue;

@@ -6,15 +6,15 @@ import { syncPath } from "../../host/sys/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { FIRST_LINE_PATTERN } from "./backup_format.ts";
 import { BackupWriter } from "./backup_writer.ts";
-import { DATA } from "./data_store.ts";
-import { EVENTS } from "./events_store.ts";
+import { DATA } from "./stores/service_data.ts";
+import { EVENTS } from "./stores/events.ts";
 import { unreadable } from "./file_path.ts";
-import { KEYS, signingKeysAtStake } from "./keys_store.ts";
-import { PartialFolder } from "./partial_folder.ts";
-import { assertSettled } from "./place_home.ts";
+import { KEYS, signingKeysAtStake } from "./stores/keys.ts";
+import { StagingFolder } from "./staging_folder.ts";
+import { assertNoPendingRestore } from "./replace_home.ts";
 import { checkBackup } from "./read_backup.ts";
-import { sealedServicesIn, servicesIn } from "./services_store.ts";
-import { STORES } from "./stores.ts";
+import { sealedServicesIn, servicesIn } from "./stores/deployed_services.ts";
+import { STORES } from "./stores/store_list.ts";
 
 /** The parts of a home that a backup has. */
 export interface BackupOptions {
@@ -46,10 +46,10 @@ export async function writeBackup(
 ): Promise<WrittenBackup> {
   const file = resolve(path);
   try {
-    assertSettled();
+    assertNoPendingRestore();
     await assertReplaceable(file);
     const left = [...(keys ? [] : [KEYS]), ...(data ? [] : [DATA, EVENTS])];
-    await using partial = await PartialFolder.beside(file);
+    await using partial = await StagingFolder.beside(file);
     const folder = partial.path;
     const complete = join(folder, "backup");
     const warnings: string[] = [];

@@ -2,7 +2,7 @@ import type { Link } from "../../net/mod.ts";
 import { DIALS_MAX, type Endpoint, firstReached, REACH_PATIENCE_MS, speciesInOrder } from "../../rpc/routing/mod.ts";
 
 /** A connection, and the instance at its other end. */
-export interface Reached {
+export interface DialedInstance {
   readonly endpoint: Endpoint;
   readonly link: Link;
 }
@@ -24,9 +24,9 @@ export function bestFirst(endpoints: readonly Endpoint[], species: string | unde
 }
 
 /** Connects to the best instance that answers soon. There is at least one. Throws the best one's error when none is reached. */
-export function dialBest(endpoints: readonly Endpoint[], species: string | undefined): Promise<Reached> {
+export function dialBest(endpoints: readonly Endpoint[], species: string | undefined): Promise<DialedInstance> {
   let isDecided = false;
-  const dial = async (endpoint: Endpoint): Promise<Reached> => {
+  const dial = async (endpoint: Endpoint): Promise<DialedInstance> => {
     // Shared memory would gain nothing behind the client's socket.
     const link = await endpoint.dial(endpoint.distance === 0 ? "uds" : "auto");
     if (isDecided) link.destroy();

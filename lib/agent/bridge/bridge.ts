@@ -29,15 +29,15 @@ export class Bridge {
   async serve(client: Link, caller: string | undefined): Promise<void> {
     const { connectionsMax } = DEFAULT_LIMITS;
     if (caller !== this.target.caller) {
-      return turnAway(client, "permission", `this bridge is for ${this.target.caller}: ask the node agent for another`);
+      return refuse(client, "permission", `this bridge is for ${this.target.caller}: ask the node agent for another`);
     }
-    if (this.#clients >= connectionsMax) return turnAway(client, "limit", `the bridge has ${connectionsMax} clients`);
+    if (this.#clients >= connectionsMax) return refuse(client, "limit", `the bridge has ${connectionsMax} clients`);
     this.#clients++;
     try {
       await this.#carry(client);
     } catch (thrown) {
       const { code, message } = toCellError(thrown);
-      turnAway(client, code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED" ? "permission" : "draining", message);
+      refuse(client, code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED" ? "permission" : "draining", message);
     } finally {
       this.#clients--;
     }
@@ -82,7 +82,7 @@ export class Bridge {
  * The call id 0 tells the client that none of its calls has started. The link stays open until the client's first frame: a
  * client whose connect fails would never read the reason.
  */
-function turnAway(client: Link, reason: GoawayReason, message: string): void {
+function refuse(client: Link, reason: GoawayReason, message: string): void {
   writeGoaway(client.writer, 0, reason, message);
   client.commit();
   const close = (): void => client.close();

@@ -6,4 +6,4 @@
  * when it fails. A check that can only guess warns. A check fails only if a service could not work.
  */
 export { type Check, type Finding, type FindingStatus, ok, warn } from "./finding.ts";
-export { examineMachine } from "./examine.ts";
+export { examineMachine } from "./examine_machine.ts";

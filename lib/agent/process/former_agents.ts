@@ -1,7 +1,7 @@
 import { MS, SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { allPids, commandOf } from "../../host/sys/mod.ts";
-import { holdsLostLock, isRunning } from "./instance_processes.ts";
+import { holdsLostLock, isRunning } from "./process_scan.ts";
 import { identityOf, type ProcessIdentity, send } from "./signal.ts";
 
 /** By then an agent has noticed by itself that the home has another one. */

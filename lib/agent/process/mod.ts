@@ -25,11 +25,11 @@
  */
 export { replaceFormerAgents } from "./former_agents.ts";
 export { countProcesses, type HeldPort, heldPorts } from "./held_ports.ts";
-export { findLeftovers, killOrphans, seeOff } from "./leftovers.ts";
-export { reapPassedOn } from "./passed_on_children.ts";
+export { awaitDrain, findOrphans, killOrphans } from "./orphans.ts";
+export { reapInheritedChildren } from "./inherited_children.ts";
 export { ping, type Pong } from "./ping.ts";
-export { Processes } from "./processes.ts";
-export { isRunning, mayBeWorkerOf } from "./instance_processes.ts";
+export { ProcessManager } from "./process_manager.ts";
+export { isRunning, mayBeWorkerOf } from "./process_scan.ts";
 export { processEntry } from "../../host/sys/mod.ts";
 export { Sandboxes } from "./sandboxes.ts";
 export { sweepSandboxes } from "./worker_processes.ts";

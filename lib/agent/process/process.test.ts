@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
 import { claimInstance } from "../../host/home/mod.ts";
 import { processEntry } from "../../host/sys/mod.ts";
-import { findLeftovers, killOrphans, Processes, seeOff } from "./mod.ts";
-import { holdsLostLock, instanceProcesses, isRunning, mayBeWorkerOf } from "./instance_processes.ts";
+import { awaitDrain, findOrphans, killOrphans, ProcessManager } from "./mod.ts";
+import { holdsLostLock, instanceProcesses, isRunning, mayBeWorkerOf } from "./process_scan.ts";
 import { askToEnd, identityOf, killGroup } from "./signal.ts";
 
 const HAS_PROC = process.platform === "linux";
@@ -37,7 +37,7 @@ afterEach(async () => {
 /** Workers that are lines of sh; `exits` collects how they ended. */
 function workers(script: string) {
   const exits: { pid: number; code: number | null; signal: string | null }[] = [];
-  const processes = new Processes({
+  const processes = new ProcessManager({
     workerCommand: ["sh", "-c", script, "worker"],
     onExit: (_id, pid, status) => exits.push({ pid, ...status }),
     log: () => {},
@@ -81,7 +81,7 @@ test("exit codes and signals are reported, each worker's once", async () => {
 });
 
 test("a program that is not there is an error, and no worker", () => {
-  const processes = new Processes({ workerCommand: ["/nonexistent"], log: () => {}, onExit: () => {} });
+  const processes = new ProcessManager({ workerCommand: ["/nonexistent"], log: () => {}, onExit: () => {} });
   expect(() => processes.spawn(HELLO, CODE)).toThrow();
   expect(processes.size).toBe(0);
 });
@@ -168,13 +168,13 @@ test.skipIf(!HAS_PROC)(
       await until(() => instanceProcesses(place).some((found) => found.pid === pid), "the others to be there");
     }
     const found = await until(() => {
-      const leftovers = findLeftovers(home, new Set());
+      const leftovers = findOrphans(home, new Set());
       return leftovers.orphans.length === 2 ? leftovers : undefined;
     }, "the orphans to be orphans");
     expect(found.workers.map(({ pid, release, instance }) => ({ pid, release, instance })))
       .toEqual([{ pid: worker, release: 3, instance: "hello@1" }]);
     expect(found.orphans.map(({ group }) => group)).toEqual([dead, dead]);
-    const others = findLeftovers(home, new Set([worker]));
+    const others = findOrphans(home, new Set([worker]));
     expect(others.workers).toEqual([]);
     expect(others.orphans.map(({ pid }) => pid)).toEqual(found.orphans.map(({ pid }) => pid));
     killOrphans(found.orphans);
@@ -186,13 +186,13 @@ test.skipIf(!HAS_PROC)(
 test.skipIf(!HAS_PROC)("a worker that is seen off ends by itself, and then its group", async () => {
   const [go, ended] = [join(folder, "go"), join(folder, "ended")];
   const worker = await foreign(`sleep 1000 & until [ -e ${go} ]; do sleep 0.01; done; : > ${ended}`);
-  const [found] = findLeftovers(home, new Set()).workers;
-  const seen = seeOff(found!);
+  const [found] = findOrphans(home, new Set()).workers;
+  const seen = awaitDrain(found!);
   writeFileSync(go, "");
   await seen;
   expect(existsSync(ended)).toBe(true);
   expect(isRunning(worker, undefined)).toBe(false);
-  await until(() => findLeftovers(home, new Set()).orphans.length === 0, "its child to end");
+  await until(() => findOrphans(home, new Set()).orphans.length === 0, "its child to end");
 });
 
 test.skipIf(!HAS_PROC)(
@@ -215,10 +215,10 @@ test.skipIf(!HAS_PROC)("a process group that the shell of a worker made for a jo
   const worker = await foreign(`bash -c '${script}' & wait`);
   const job = () => instanceProcesses(home).find(({ command }) => command[1] === "1006");
   await until(() => job() !== undefined && !isRunning(job()!.group, undefined), "the job's leader to end");
-  expect(findLeftovers(home, new Set([worker])).orphans).toEqual([]);
+  expect(findOrphans(home, new Set([worker])).orphans).toEqual([]);
   process.kill(worker, "SIGKILL");
   await until(() => !isRunning(worker, undefined), "the worker to end");
-  killOrphans(findLeftovers(home, new Set()).orphans);
+  killOrphans(findOrphans(home, new Set()).orphans);
   await until(() => job() === undefined, "the job to end with its worker");
 });
 
@@ -228,7 +228,7 @@ test.skipIf(!HAS_PROC)("who has got the pid of a worker that ended is left alone
   const before = { pid, startTicks: startTicks! - 1 };
   killGroup(before);
   askToEnd(before);
-  await seeOff({ ...before, hasLostName: false });
+  await awaitDrain({ ...before, hasLostName: false });
   expect(isRunning(pid, startTicks)).toBe(true);
   expect(mayBeWorkerOf("hello@1", pid)).toBe(true);
   expect(mayBeWorkerOf("hello@2", pid)).toBe(false);

@@ -32,7 +32,7 @@ import {
 import { makeLogFiles } from "../../host/logs/mod.ts";
 import { completePackage, packageManifest, packagePath, roleOf } from "../../project/package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
-import type { WorkerCode } from "./processes.ts";
+import type { WorkerCode } from "./process_manager.ts";
 
 /** All sandboxes share the copies of the resolver's files, so heartbeats renew them at most this often. */
 const RESOLVER_RENEWAL_MS = 1 * SECOND;

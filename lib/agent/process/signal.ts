@@ -15,7 +15,7 @@ export function identityOf(pid: number): ProcessIdentity {
 
 /** Asks a process to finish what it does and end; nothing when it has. */
 export function askToEnd(process: ProcessIdentity): void {
-  if (!isPassedOn(process)) send(process.pid, "SIGTERM");
+  if (!isPidReused(process)) send(process.pid, "SIGTERM");
 }
 
 /**
@@ -24,11 +24,11 @@ export function askToEnd(process: ProcessIdentity): void {
  * left of the group, and what has the number now is none of ours.
  */
 export function killGroup(leader: ProcessIdentity): void {
-  if (!isPassedOn(leader)) send(-leader.pid, "SIGKILL");
+  if (!isPidReused(leader)) send(-leader.pid, "SIGKILL");
 }
 
 /** Whether another process has the pid by now. */
-export function isPassedOn({ pid, startTicks }: ProcessIdentity): boolean {
+export function isPidReused({ pid, startTicks }: ProcessIdentity): boolean {
   const found = startTicks === undefined ? undefined : processEntry(pid);
   return found !== undefined && found.startTicks !== startTicks;
 }

@@ -22,8 +22,8 @@ import { WatchedLog } from "../../host/logs/mod.ts";
 import { passLastReading } from "../../service/mod.ts";
 import { processEntry } from "../../host/sys/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
-import { isRunning } from "./instance_processes.ts";
-import { askToEnd, identityOf, isPassedOn, killGroup, type ProcessIdentity, send } from "./signal.ts";
+import { isRunning } from "./process_scan.ts";
+import { askToEnd, identityOf, isPidReused, killGroup, type ProcessIdentity, send } from "./signal.ts";
 
 /** bubblewrap exits with this plus the number of the signal that has ended the worker. */
 const SIGNALLED = 128;
@@ -137,7 +137,7 @@ export class WorkerProcesses {
   kill(): void {
     const worker = this.#worker;
     // It leaves the launcher's group only after it has got its name.
-    if (worker !== undefined && !isPassedOn(worker)) send(worker.pid, "SIGKILL");
+    if (worker !== undefined && !isPidReused(worker)) send(worker.pid, "SIGKILL");
     killGroup(worker ?? this.launcher);
   }
 

@@ -2,7 +2,7 @@ import { accessSync, closeSync, constants, openSync, readSync, type Stats, statS
 import { dirname } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { effectiveUserId } from "../../host/sys/mod.ts";
-import { notAState } from "./failures.ts";
+import { notAState } from "./state_errors.ts";
 
 /** What a SQLite database begins with. */
 const MAGIC = "SQLite format 3\0";

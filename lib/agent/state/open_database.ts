@@ -3,9 +3,9 @@ import { chmodSync, linkSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError, KIB, MIB, SECOND } from "../../base/mod.ts";
 import { closeToOthers, syncPath } from "../../host/sys/mod.ts";
-import { assertOwnLog } from "./change_marks.ts";
+import { assertOwnLog } from "./wal_change_marks.ts";
 import { verified } from "./checksum.ts";
-import { damaged, notAState, stateError } from "./failures.ts";
+import { damaged, notAState, stateError } from "./state_errors.ts";
 import { checkFile, checkFolder } from "./file_checks.ts";
 import { type Checked, CHECKED_TABLES, STATE_FORMAT, TABLES } from "./tables.ts";
 

@@ -2,12 +2,19 @@ import type { Database } from "bun:sqlite";
 import { closeSync, openSync } from "node:fs";
 import { CellError, didYouMean } from "../../base/mod.ts";
 import { verified, withChecksum } from "./checksum.ts";
-import { markChange } from "./change_marks.ts";
-import { stateError } from "./failures.ts";
-import { keptReleases } from "./kept_releases.ts";
+import { markChange } from "./wal_change_marks.ts";
+import { stateError } from "./state_errors.ts";
+import { survivingReleases } from "./surviving_releases.ts";
 import { emptyLog, openDatabase, type OpenOptions, withoutWaiting } from "./open_database.ts";
-import { releaseOf, rowOf, serviceOf } from "./rows.ts";
-import type { NewCandidate, NewRelease, NewService, StoredRelease, StoredService, StoredSettings } from "./stored.ts";
+import { releaseOf, rowOf, serviceOf } from "./row_mapping.ts";
+import type {
+  NewCandidate,
+  NewRelease,
+  NewService,
+  StoredRelease,
+  StoredService,
+  StoredSettings,
+} from "./stored_types.ts";
 import type { Checked, InstanceRow, ReleaseRow, ServiceRow } from "./tables.ts";
 
 /** A restart count does not grow beyond this: it is for people. */
@@ -88,7 +95,7 @@ export class StateStore implements Disposable {
   }
 
   /**
-   * Makes a candidate active; of the others, `keptReleases` stay. Throws FAILED_PRECONDITION when it is no candidate.
+   * Makes a candidate active; of the others, `survivingReleases` stay. Throws FAILED_PRECONDITION when it is no candidate.
    */
   promote(name: string, number: number): void {
     this.#write(`promoting release ${number} of ${name}`, () => {
@@ -98,7 +105,7 @@ export class StateStore implements Disposable {
       if (candidate?.role !== "candidate") {
         throw new CellError("FAILED_PRECONDITION", `promoting release ${number} of ${name}: it is no candidate`);
       }
-      const kept = keptReleases(releases, candidate);
+      const kept = survivingReleases(releases, candidate);
       for (const release of releases) {
         if (release === candidate || kept.includes(release)) continue;
         this.#database.run("DELETE FROM releases WHERE service = ? AND number = ?", [name, release.number]);

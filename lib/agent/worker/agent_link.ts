@@ -20,7 +20,7 @@ const ANSWER_MS_MAX = 5 * SECOND;
 /** Until an agent says otherwise. */
 const HEARTBEAT_MS = 5 * SECOND;
 /** An agent that is away is looked for this often by a worker that must not begin without it. */
-const LOOK_MS = 20 * MS;
+const POLL_MS = 20 * MS;
 /** The agent is gone, going, or does not answer: no fault of what it was told. */
 const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
 
@@ -81,17 +81,17 @@ export class AgentLink {
    * meanwhile. Throws what the agent has against it.
    */
   async awaitTurn(): Promise<void> {
-    await this.#insist("awaitTurn", Infinity);
+    await this.#callWithRetries("awaitTurn", Infinity);
   }
 
   /** Has the agent make the lock of a sandboxed instance; returns the machine's pid of this process. Throws like `#insist`. */
   async takeName(patienceMs: number): Promise<number> {
-    return await this.#insist("takeName", patienceMs) as number;
+    return await this.#callWithRetries("takeName", patienceMs) as number;
   }
 
   /** Says who this is, so that the agent shows the socket of a sandboxed instance. Throws like `#insist`. */
   async register(): Promise<void> {
-    await this.#insist("register", 0);
+    await this.#callWithRetries("register", 0);
   }
 
   /** False also without an answer, and from an agent of an earlier version. */
@@ -113,8 +113,8 @@ export class AgentLink {
   }
 
   /** Throws what the agent has against the call, and UNAVAILABLE when none has answered within `patienceMs`. */
-  async #insist(method: "awaitTurn" | "takeName" | "register", patienceMs: number): Promise<unknown> {
-    for (const startedAt = performance.now();; await Bun.sleep(LOOK_MS)) {
+  async #callWithRetries(method: "awaitTurn" | "takeName" | "register", patienceMs: number): Promise<unknown> {
+    for (const startedAt = performance.now();; await Bun.sleep(POLL_MS)) {
       const client = await this.#connect();
       try {
         if (client !== undefined) return await client.call(method, [this.#registration()]);
@@ -170,7 +170,7 @@ export class AgentLink {
 }
 
 /** The instance before this one has something that only one process can have: nothing of the service runs before its end. */
-export async function untilTurn(worker: WorkerArguments, species: string): Promise<void> {
+export async function awaitStartPermission(worker: WorkerArguments, species: string): Promise<void> {
   const agent = new AgentLink(worker, species);
   await agent.awaitTurn();
   agent.close();

@@ -5,7 +5,7 @@ import type { RunningService } from "../../service/mod.ts";
 import { AgentLink } from "./agent_link.ts";
 import { LoadMeter } from "./load_meter.ts";
 import type { LoadSampler } from "./load_sampler.ts";
-import { isTidyTime } from "./tidy_time.ts";
+import { isIdleGcDue } from "./idle_gc.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
 /** The reports of an instance to the agent. */
@@ -72,7 +72,7 @@ class Beat implements Heartbeat {
     if (this.#agent.isReporting) return;
     const load = this.#meter.measure(this.service.stats(), this.#lateMsMax);
     this.#lateMsMax = 0;
-    if (isTidyTime(++this.#beats, load)) Bun.gc(true);
+    if (isIdleGcDue(++this.#beats, load)) Bun.gc(true);
     const { heartbeatMs } = this.#agent;
     const problem = await this.#agent.report(load).then(() => undefined, toCellError);
     if (this.#agent.heartbeatMs !== heartbeatMs) this.#schedule();

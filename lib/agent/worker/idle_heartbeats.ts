@@ -4,10 +4,10 @@ import { createMemfd, type SharedMemory } from "../../host/sys/mod.ts";
 
 /** The page's name in `/proc`. */
 const LABEL = "cell-heartbeats";
-/** A heartbeat that is later than this is news. */
+/** A heartbeat that is later than this counts as a change. */
 const IDLE_LAG_MS_MAX = 100 * MS;
 
-/** Leaves the heartbeats that have no news in a `HeartbeatPage`, for one agent after the other. */
+/** Leaves the heartbeats that report no change in a `HeartbeatPage`, for one agent after the other. */
 export class IdleHeartbeats {
   #memory: SharedMemory | undefined;
   #page: HeartbeatPage | undefined;
@@ -15,14 +15,14 @@ export class IdleHeartbeats {
   #told: InstanceLoad | undefined;
   #isRefused = false;
 
-  /** Writes a heartbeat into the page. False if it has to be a call: it has news, or no agent reads the page. */
+  /** Writes a heartbeat into the page. False if it has to be a call: it reports a change, or no agent reads the page. */
   write(load: InstanceLoad): boolean {
     if (this.#page?.isRead !== true || !this.#isAsTold(load)) return false;
     this.#page.write({ load, writtenAtMs: Date.now() });
     return true;
   }
 
-  /** The agent has answered a heartbeat. If that had no news, `offer` asks it to read the page, which is a descriptor. */
+  /** The agent has answered a heartbeat. If that reported no change, `offer` asks it to read the page, which is a descriptor. */
   async onAnswered(load: InstanceLoad, offer: (fd: number) => Promise<unknown>): Promise<void> {
     const isAsTold = this.#isAsTold(load);
     this.#told = load;

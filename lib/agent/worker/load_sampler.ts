@@ -9,7 +9,7 @@ const REPORT_MS = 1 * SECOND;
 /** An idle instance repeats its report after so many intervals. */
 const QUIET_REPORTS = 5;
 /** A busy instance counts its calls in flight this often. */
-const GLANCE_MS = 100 * MS;
+const IN_FLIGHT_POLL_MS = 100 * MS;
 /** The metric's method may take this long. A later result goes with a later report. */
 const METRIC_WAIT_MS = 250 * MS;
 /** The metric is unknown when its method has not returned for this long. */
@@ -21,8 +21,8 @@ const FAILURE_LENGTH_MAX = 200;
 /** Measures an instance for the autoscaler. Only the instances of scaled services load it. Its timers keep no process alive. */
 export class LoadSampler {
   readonly #timer = setInterval(() => void this.#report(), REPORT_MS).unref();
-  #glancing: Timer | undefined;
-  #glances = { count: 0, inFlight: 0 };
+  #pollTimer: Timer | undefined;
+  #polls = { count: 0, inFlight: 0 };
   #before: Counters;
   #last: LoadSample | undefined;
   #skipped = 0;
@@ -39,21 +39,21 @@ export class LoadSampler {
 
   stop(): void {
     clearInterval(this.#timer);
-    clearInterval(this.#glancing);
+    clearInterval(this.#pollTimer);
   }
 
   /** The load since the last measurement. */
   async measure(): Promise<LoadSample> {
-    this.#glance();
-    const [before, now, glances] = [this.#before, countersOf(this.service), this.#glances];
+    this.#pollInFlight();
+    const [before, now, polls] = [this.#before, countersOf(this.service), this.#polls];
     this.#before = now;
-    this.#glances = { count: 0, inFlight: 0 };
+    this.#polls = { count: 0, inFlight: 0 };
     const spanMs = Math.max(1, now.at - before.at);
     const latencies = [...now.buckets].flatMap(([micros, calls]): [number, number][] => {
       const added = calls - (before.buckets.get(micros) ?? 0);
       return added > 0 ? [[micros, added]] : [];
     });
-    // Glances miss handlers that compute. Little's law misses streams, and calls that are longer than the interval.
+    // Polls miss handlers that compute. Little's law misses streams, and calls that are longer than the interval.
     const busyMs = Math.min(
       (now.busyMicros - before.busyMicros) / 1000,
       latencies.reduce((sum, [micros, calls]) => sum + Math.min(micros / 1000, spanMs) * calls, 0),
@@ -61,7 +61,7 @@ export class LoadSampler {
     return {
       spanMs,
       cpu: (now.cpuMicros - before.cpuMicros) / 1000 / spanMs,
-      inFlight: Math.max(glances.inFlight / glances.count, busyMs / spanMs),
+      inFlight: Math.max(polls.inFlight / polls.count, busyMs / spanMs),
       rps: (now.calls - before.calls) / (spanMs / SECOND),
       memory: privateMemoryBytes(),
       custom: await this.#readMetric(),
@@ -72,8 +72,8 @@ export class LoadSampler {
   async #report(): Promise<void> {
     const sample = await this.measure();
     const hasCalls = sample.rps > 0 || sample.inFlight > 0;
-    clearInterval(this.#glancing);
-    if (hasCalls) this.#glancing = setInterval(() => this.#glance(), GLANCE_MS).unref();
+    clearInterval(this.#pollTimer);
+    if (hasCalls) this.#pollTimer = setInterval(() => this.#pollInFlight(), IN_FLIGHT_POLL_MS).unref();
     const last = this.#last;
     const isAsBefore = last !== undefined && isIdle(last) && isIdle(sample) && last.custom === sample.custom;
     if (isAsBefore && ++this.#skipped < QUIET_REPORTS) return;
@@ -82,9 +82,9 @@ export class LoadSampler {
     this.send(sample);
   }
 
-  #glance(): void {
-    this.#glances.count++;
-    this.#glances.inFlight += this.service.inFlight;
+  #pollInFlight(): void {
+    this.#polls.count++;
+    this.#polls.inFlight += this.service.inFlight;
   }
 
   /** The method is called directly, so that it counts as no call and keeps no service awake. One call runs at a time. */

@@ -1,6 +1,6 @@
 import type { LogFile } from "../../host/logs/mod.ts";
 import { userFrames } from "../../service/mod.ts";
-import { formatMessage, formatValue, inspect } from "./format_message.ts";
+import { formatMessage, formatValue, inspect } from "./format_console_message.ts";
 
 /** As deep as the runtime's console looks into an object. */
 const DEPTH = 2;

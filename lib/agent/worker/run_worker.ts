@@ -23,12 +23,12 @@ import {
   WONDER_MS,
 } from "../../service/mod.ts";
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
-import { mayFinish, untilTurn } from "./agent_link.ts";
-import { asInstalled } from "./as_installed.ts";
+import { awaitStartPermission, mayFinish } from "./agent_link.ts";
+import { installedPackage } from "./installed_package.ts";
 import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
-import { withSandboxAdvice } from "./sandbox_advice.ts";
-import { claimThroughAgent } from "./sandboxed_claim.ts";
+import { withSandboxAdvice } from "./sandbox_error_advice.ts";
+import { claimThroughAgent } from "./sandboxed_name_claim.ts";
 import { DRAIN_MS_MAX, handleSignals } from "./worker_signals.ts";
 import { parseWorkerArguments, type WorkerArguments } from "./worker_arguments.ts";
 
@@ -61,11 +61,11 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const guard = guardStart(worker.instance, note, "ends the process");
   const fence = process.env[FENCE_VARIABLE];
   const untilAllowed = async (species: string): Promise<void> => {
-    if (isHeld) await untilTurn(worker, species);
+    if (isHeld) await awaitStartPermission(worker, species);
     if (fence === undefined) return;
-    const { obeyPermit } = await import("./obey_permit.ts");
+    const { enforceLease } = await import("./enforce_lease.ts");
     const noteNow = (line: string): void => (note(line), log.flush());
-    await obeyPermit({ service: worker.service, fence: Number(fence), isEnding: signals.isDraining, note: noteNow });
+    await enforceLease({ service: worker.service, fence: Number(fence), isEnding: signals.isDraining, note: noteNow });
   };
   const { service, handlers } = await start(worker, { isHeld, untilAllowed }, options, note, guard.fail).catch(
     guard.fail,
@@ -93,7 +93,7 @@ async function start(
 ): Promise<{ service: RunningService; handlers?: Record<string, Handler> }> {
   const { service, number, release } = worker;
   const installed = originIn(process.env);
-  const opened = asInstalled(await openPackage(worker.package), service, installed);
+  const opened = installedPackage(await openPackage(worker.package), service, installed);
   const { entry, manifest, schema } = opened;
   assertRunsHere(manifest);
   if (ownFolder() === undefined) markDescendants(service);
@@ -101,8 +101,8 @@ async function start(
   const role = roleOf(worker.package);
   if (role !== undefined) {
     setOwnService(service, worker.instance);
-    const { playRole } = await import("./play_role.ts");
-    return { service: await playRole(worker, role, { roles, env: process.env, isHeld, log: note }) };
+    const { runRole } = await import("./run_role.ts");
+    return { service: await runRole(worker, role, { roles, env: process.env, isHeld, log: note }) };
   }
   const origin = { species: schema.species, release };
   const folder = ownFolder();

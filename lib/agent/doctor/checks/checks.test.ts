@@ -8,7 +8,7 @@ import { examineClock } from "./clock_check.ts";
 import { Database } from "bun:sqlite";
 import { examineDisk, examineHome, examineRunFolder } from "./home_check.ts";
 import { examineIdentity, examineKeyFiles } from "./identity_check.ts";
-import { examineLinger } from "./linger_check.ts";
+import { examineLinger } from "./systemd_linger_check.ts";
 import {
   examineAddresses,
   examineCondition,
@@ -16,9 +16,9 @@ import {
   examineMulticast,
   examineNetwork,
 } from "./network_check.ts";
-import { examineNodeFile, examineState } from "./nucleus_check.ts";
+import { examineNodeFile, examineState } from "./agent_check.ts";
 import { examineFileDescriptors, examineMemory } from "./resources_check.ts";
-import { examineProcesses, examineSession, SESSIONS } from "./sessions_check.ts";
+import { examineProcesses, examineSession, SESSIONS } from "./process_sessions_check.ts";
 import { examineRefusal, SHARED_MEMORY } from "./shared_memory_check.ts";
 import { examineKernel, LIBC, TYPE_CHECKER } from "./runtime_check.ts";
 

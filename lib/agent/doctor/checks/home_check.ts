@@ -16,10 +16,10 @@ export const HOME: Check = { name: "home", run: () => examineHome(home()) };
 /** Whether nobody else gets at the sockets. */
 export const RUN_FOLDER: Check = { name: "run folder", run: () => examineRunFolder(join(home(), "run")) };
 
-/** Whether there is room in the home. */
+/** Whether there is free space in the home. */
 export const DISK: Check = { name: "disk", run: () => examineDisk(nearestFolder(home())) };
 
-/** Whether there is room for what grows: each may lie on a disk of its own. */
+/** Whether there is free space for what grows: each may lie on a disk of its own. */
 export const GROWING: Check = {
   name: "logs, packages",
   run: () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { examineLimits, type LimitFacts } from "./limits_check.ts";
+import { examineLimits, type LimitFacts } from "./cgroup_limits_check.ts";
 import { examineLandlock, examineSandbox, type SandboxFacts } from "./sandbox_check.ts";
 
 const DEBIAN: SandboxFacts = {

@@ -7,8 +7,8 @@
  *
  * **The permit.** After each renewal the agent writes into a file until when the worker may live: 12 s from the moment at which
  * it asked. The other 3 s are for clocks of different speeds. The worker has the kernel kill it at that time
- * (`lib/agent/worker/obey_permit.ts`), so it ends with a dead agent, a blocked event loop and after SIGSTOP alike. A new agent finds
- * the file and goes on renewing: an upgrade interrupts nothing.
+ * (`lib/agent/worker/enforce_lease.ts`), so it ends with a dead agent, a blocked event loop and after SIGSTOP alike. A
+ * new agent finds the file and goes on renewing: an upgrade interrupts nothing.
  *
  * **Giving way.** A worker holds the lock of the permit's file. The agent gives a lease back only when it has got that lock
  * and withdrawn the permit. So a move takes a drain and a start, not a lease.

@@ -1,4 +1,4 @@
-/** The two sides of a permit's file: `PermitFileSlot` in this process, and `obeyPermit` in processes that stand for workers. */
+/** The two sides of a permit's file: `PermitFileSlot` in this process, and `enforceLease` in processes that stand for workers. */
 import { afterEach, beforeEach, expect, setDefaultTimeout, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -35,10 +35,10 @@ const permit = (fence: number, leftMs = 10 * MINUTE) => ({ lease: 3, fence, unti
 /** A worker that prints "waits", then "runs" once it may. */
 function startWorker(fence: number, code = ""): { process: Bun.Subprocess; output(): string } {
   const log = join(home, `${workers.length}.log`);
-  const source = `import { obeyPermit } from ${
-    JSON.stringify(join(import.meta.dir, "../../../agent/worker/obey_permit.ts"))
+  const source = `import { enforceLease } from ${
+    JSON.stringify(join(import.meta.dir, "../../../agent/worker/enforce_lease.ts"))
   };
-    const allowed = obeyPermit({ service: "billing", fence: ${fence}, isEnding: () => false, note: console.log });
+    const allowed = enforceLease({ service: "billing", fence: ${fence}, isEnding: () => false, note: console.log });
     console.log("waits");
     await allowed.catch((error) => { console.log(error.message); process.exit(1); });
     setInterval(() => {}, 1000); ${code}; console.log("runs");`;

@@ -1,0 +1,96 @@
+import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { home } from "../../host/home/mod.ts";
+import { syncPath } from "../../host/sys/mod.ts";
+import { storesIn } from "./stores/store_list.ts";
+
+/** In the home while a restore replaces what is there. */
+const PENDING = "restoring";
+/** In that: the new files until the restore is decided, the same from then on, and the files from before. */
+const [NEW, DECIDED, OLD] = ["new", "decided", "old"];
+
+/** How a restore that was interrupted ended. */
+export interface RestoreOutcome {
+  readonly outcome: "undone" | "finished";
+  /** Where the replaced files are now; undefined where there are none. */
+  readonly replaced: string | undefined;
+}
+
+/** Makes an empty folder in `folder` for the files that shall be placed, and one for those that they replace. */
+export function stageIn(folder: string): string {
+  for (const name of [NEW, OLD]) mkdirSync(join(folder, name), { mode: 0o700 });
+  return join(folder, NEW);
+}
+
+/**
+ * Puts the files that were laid out by `stageIn` in the place of those that the home has of the same stores. After an end between
+ * two steps, `recoverRestore` goes on or back. The caller holds the name of the agent.
+ */
+export function* replaceHome(folder: string): Generator<void, RestoreOutcome, void> {
+  const pending = join(home(), PENDING);
+  renameSync(folder, pending);
+  yield;
+  try {
+    const names = storesIn(readdirSync(join(pending, NEW))).flatMap((store) => store.names);
+    for (const name of names.filter((one) => isThere(join(home(), one)))) {
+      renameSync(join(home(), name), join(pending, OLD, name));
+      yield;
+    }
+    for (const path of [join(pending, NEW), join(pending, OLD), home()]) syncPath(path);
+    renameSync(join(pending, NEW), join(pending, DECIDED));
+    syncPath(pending);
+  } catch (error) {
+    yield* recoverySteps();
+    throw error;
+  }
+  yield;
+  return (yield* recoverySteps())!;
+}
+
+/** Ends a restore that was interrupted; undefined where there is none. The caller holds the name of the agent. */
+export function recoverRestore(): RestoreOutcome | undefined {
+  const steps = recoverySteps();
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done) return value;
+  }
+}
+
+/** Throws FAILED_PRECONDITION while the home is part old and part new. */
+export function assertNoPendingRestore(): void {
+  if (!isThere(join(home(), PENDING))) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    "a restore was interrupted, or goes on. cell up ends one that was interrupted",
+  );
+}
+
+function* recoverySteps(): Generator<void, RestoreOutcome | undefined, void> {
+  const pending = join(home(), PENDING);
+  if (!isThere(pending)) return undefined;
+  const isDecided = !isThere(join(pending, NEW));
+  yield* moveIn(join(pending, isDecided ? DECIDED : OLD));
+  syncPath(home());
+  const old = join(pending, OLD);
+  let replaced: string | undefined;
+  if (isDecided && isThere(old) && readdirSync(old).length > 0) {
+    replaced = join(home(), `replaced-${new Date().toISOString().slice(0, 23).replaceAll(":", "-")}`);
+    renameSync(old, replaced);
+    yield;
+  }
+  rmSync(pending, { recursive: true });
+  return { outcome: isDecided ? "finished" : "undone", replaced };
+}
+
+/** Empty folders and files that a command has made in the home meanwhile are replaced. */
+function* moveIn(folder: string): Generator<void, void, void> {
+  for (const name of isThere(folder) ? readdirSync(folder) : []) {
+    renameSync(join(folder, name), join(home(), name));
+    yield;
+  }
+}
+
+function isThere(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+}

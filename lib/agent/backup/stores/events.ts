@@ -1,0 +1,64 @@
+import { Database, SQLiteError } from "bun:sqlite";
+import { closeSync, existsSync, openSync } from "node:fs";
+import { join } from "node:path";
+import { CellError } from "../../../base/mod.ts";
+import { eventsFolder } from "../../../host/home/mod.ts";
+import type { BackupEntry, BackupStore } from "./backup_store.ts";
+
+const FOLDER = "events";
+const DATABASE = "events.db";
+const HANDLERS = "handlers";
+
+/** The events that wait on this node, its dead letters, and the handlers that it knows of. */
+export const EVENTS: BackupStore = {
+  names: [FOLDER],
+
+  *entries(scratch, warn): Generator<BackupEntry, void, void> {
+    const folder = eventsFolder();
+    if (!existsSync(folder)) return;
+    const [source, copy] = [join(folder, DATABASE), join(scratch, DATABASE)];
+    const hasDatabase = existsSync(source);
+    const problem = hasDatabase ? copyDatabase(source, copy) : undefined;
+    // Without the folder in the backup, a restore leaves the events of its home alone.
+    if (problem !== undefined) return warn(`${FOLDER}/${DATABASE} cannot be read (${problem}): left out`);
+    yield { path: FOLDER, source: folder };
+    yield { path: `${FOLDER}/${HANDLERS}`, source: join(folder, HANDLERS), mayGo: true };
+    if (hasDatabase) yield { path: `${FOLDER}/${DATABASE}`, source: copy };
+  },
+
+  // The agent checks both files when it reads them, and runs its services without them.
+  check() {},
+};
+
+/** The number of waiting events and dead letters in `replaced`, laid out like a home, that this home lacks. */
+export function eventsOnlyIn(replaced: string): number {
+  const before = idsIn(join(replaced, FOLDER));
+  return before.size === 0 ? 0 : before.difference(idsIn(eventsFolder())).size;
+}
+
+/** A database that is missing or damaged has no events that an agent would deliver. */
+function idsIn(folder: string): Set<unknown> {
+  try {
+    using database = new Database(join(folder, DATABASE), { readwrite: true });
+    return new Set(database.query("SELECT id FROM events UNION ALL SELECT id FROM dead").values().flat());
+  } catch (error) {
+    if (error instanceof SQLiteError) return new Set();
+    throw error;
+  }
+}
+
+/** Copies one moment while the agent writes. Returns the reason if `source` cannot be read. Throws RESOURCE_EXHAUSTED. */
+function copyDatabase(source: string, copy: string): string | undefined {
+  // SQLite would make it for everybody to read.
+  closeSync(openSync(copy, "wx", 0o600));
+  try {
+    using database = new Database(source, { readwrite: true });
+    database.run("PRAGMA busy_timeout = 5000");
+    database.run("VACUUM INTO ?", [copy]);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof SQLiteError)) throw error;
+    if (error.code !== "SQLITE_FULL") return error.message;
+    throw new CellError("RESOURCE_EXHAUSTED", "copying the events: the disk is full", { cause: error });
+  }
+}

@@ -1,0 +1,27 @@
+import { existsSync, readdirSync } from "node:fs";
+import { basename, join } from "node:path";
+import { home } from "../../../host/home/mod.ts";
+import type { BackupStore } from "./backup_store.ts";
+
+const FOLDER = "registry";
+
+/** The trusted authors, and the histories that guard against rollbacks. Each file is replaced whole, so a copy is whole. */
+export const REGISTRY: BackupStore = {
+  names: [FOLDER],
+
+  entries() {
+    const source = join(home(), FOLDER);
+    if (!existsSync(source)) return [];
+    // Names with a dot in front are locks and unfinished files.
+    const paths = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((path) =>
+      basename(path)[0] !== "."
+    );
+    return [
+      { path: FOLDER, source },
+      ...paths.sort().map((path) => ({ path: `${FOLDER}/${path}`, source: join(source, path), mayGo: true })),
+    ];
+  },
+
+  // A history is checked against its hashes whenever it is read.
+  check() {},
+};

@@ -1,0 +1,24 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { sealedFolder } from "../../../host/home/mod.ts";
+import type { BackupStore } from "./backup_store.ts";
+
+const FOLDER = "sealed";
+
+/** The variables and secrets of kept services, encrypted as they are. Only a backup with the node's keys opens them. */
+export const SEALED: BackupStore = {
+  names: [FOLDER],
+
+  entries() {
+    const source = sealedFolder();
+    if (!existsSync(source)) return [];
+    const names = readdirSync(source).filter((name) => !name.startsWith("."));
+    return [
+      { path: FOLDER, source },
+      ...names.map((name) => ({ path: `${FOLDER}/${name}`, source: join(source, name), mayGo: true })),
+    ];
+  },
+
+  // Each file is checked against its name when it is used, and a damaged one is fetched again.
+  check() {},
+};

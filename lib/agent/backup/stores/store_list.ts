@@ -1,0 +1,19 @@
+import type { BackupStore } from "./backup_store.ts";
+import { DATA } from "./service_data.ts";
+import { EVENTS } from "./events.ts";
+import { KEYS } from "./keys.ts";
+import { NODE } from "./node_settings.ts";
+import { REGISTRY } from "./registry_trust.ts";
+import { SEALED } from "./sealed_settings.ts";
+import { SERVICES } from "./deployed_services.ts";
+
+/**
+ * Everything that a backup may have, in the order in which it is saved. Events come before the data: an event that is handled
+ * between the two copies would otherwise be in neither.
+ */
+export const STORES: readonly BackupStore[] = [NODE, SERVICES, SEALED, REGISTRY, EVENTS, DATA, KEYS];
+
+/** Those of which `folder`, laid out like a home, has something. */
+export function storesIn(names: readonly string[]): BackupStore[] {
+  return STORES.filter((store) => store.names.some((name) => names.includes(name)));
+}

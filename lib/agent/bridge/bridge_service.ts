@@ -1,0 +1,60 @@
+import { join } from "node:path";
+import type { NucleusApi } from "../../service/agent_api/mod.ts";
+import { CellError, SPECIES_PATTERN } from "../../base/mod.ts";
+import { storedSandboxes } from "../../host/sandbox/mod.ts";
+import { assertServiceName, parseInstanceId, runDirectory } from "../../host/home/mod.ts";
+import type { Endpoint } from "../../rpc/routing/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import { directoryFor, isSandboxed, originOf } from "../../service/mod.ts";
+import type { BridgeProcesses } from "./bridge_processes.ts";
+import { bestFirst } from "./best_instance.ts";
+
+/** What the agent answers `reach` with. */
+export class BridgeService implements Pick<NucleusApi, "reach"> {
+  constructor(private readonly bridges: BridgeProcesses) {}
+
+  async reach(service: string, species?: string): Promise<string> {
+    assertServiceName(service);
+    if (species !== undefined && !SPECIES_PATTERN.test(species)) {
+      throw new CellError("INVALID_ARGUMENT", `reaching ${service}: expected a species of 16 hexadecimal digits`);
+    }
+    const peer = currentCall()?.peer;
+    const found = await find(service);
+    const [best] = bestFirst(found, species);
+    if (best!.distance === 0) return join(runDirectory(), `${best!.id}.sock`);
+    const caller = peer?.kind === "process" ? originOf(peer)?.service() : undefined;
+    if (caller === undefined) {
+      throw new CellError(
+        "PERMISSION_DENIED",
+        `reaching ${service}: the caller has ended, or its service is forgotten`,
+      );
+    }
+    if (isSandboxed(peer!) && hasNoNetwork(caller)) {
+      throw new CellError(
+        "PERMISSION_DENIED",
+        `reaching ${service}: it runs on other nodes only, and ${caller} has network = "none" in [cell.capsid]. ` +
+          'Write "cluster" there to let it call them.',
+      );
+    }
+    // Species that no instance has all lead to the same instances, so they share a bridge.
+    const isServed = found.some((endpoint) => endpoint.species === species);
+    return await this.bridges.socketOf({ caller, service, species: isServed ? species : undefined });
+  }
+}
+
+/** While two releases of a service run, the narrower one counts: the kernel tells the service of a child, not its release. */
+function hasNoNetwork(service: string): boolean {
+  return storedSandboxes().some(({ plan }) =>
+    plan.network === "none" && parseInstanceId(plan.instance)?.service === service
+  );
+}
+
+/** The agent looks as every other client does, so the same services are woken and the errors are the same. */
+async function find(service: string): Promise<Endpoint[]> {
+  const directory = directoryFor(service, "auto");
+  try {
+    return await directory.find(service);
+  } finally {
+    directory.close?.();
+  }
+}

@@ -1,0 +1,24 @@
+import { expect, test } from "bun:test";
+import { errorIn, sinceLastAttempt } from "./crash_log.ts";
+
+const FAILED = "failed to start: exited with code 1; it is started again in 0.2 s";
+
+test("the lines of the last process are shown, not those of all that failed before it", () => {
+  expect(sinceLastAttempt(["at x.ts:1:1", FAILED, "starting", "no database", "crash-looping, given up"]))
+    .toEqual(["starting", "no database", "crash-looping, given up"]);
+  expect(sinceLastAttempt(["starting", "no database", FAILED])).toEqual(["starting", "no database", FAILED]);
+  expect(sinceLastAttempt([FAILED, FAILED])).toEqual([FAILED]);
+  expect(sinceLastAttempt(["up", "ended: exited with code 0", "no port"])).toEqual(["no port"]);
+  expect(sinceLastAttempt(["only this"])).toEqual(["only this"]);
+  expect(sinceLastAttempt([])).toEqual([]);
+});
+
+test("the error that ended a process is the stated reason of its failed start, else the last that it printed", () => {
+  const handled = "Error: Failed to start server. Is port 8080 in use?";
+  const reason = ["web@1 did not start: Error: no database", "    at web.ts:3:7"];
+  expect(errorIn("web@1", [handled, ...reason, "Error: no cache"])).toEqual([...reason, "Error: no cache"]);
+  const printed = ["Error: no cable", ...Array<string>(30).fill("    at web.ts:3:7")];
+  expect(errorIn("web@1", [handled, ...printed])).toEqual(printed);
+  expect(errorIn("web@1", [handled, ...Array<string>(30).fill("answered a request")])).toEqual([]);
+  expect(errorIn("web@1", ["no cable"])).toEqual([]);
+});

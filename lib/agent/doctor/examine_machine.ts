@@ -1,0 +1,78 @@
+import { answerWithin, SECOND } from "../../base/mod.ts";
+import { type Check, fail, type Finding, warn } from "./finding.ts";
+import { CLOCK } from "./checks/clock_check.ts";
+import { DISK, GROWING, HOME, RUN_FOLDER } from "./checks/home_check.ts";
+import { IDENTITY, KEY_FILES } from "./checks/identity_check.ts";
+import { LIMITS } from "./checks/cgroup_limits_check.ts";
+import { LINGER } from "./checks/systemd_linger_check.ts";
+import { ADDRESSES, CLUSTER, MULTICAST, NETWORK } from "./checks/network_check.ts";
+import { AGENT, NODE_FILE, STATE } from "./checks/agent_check.ts";
+import { CORES, FILE_DESCRIPTORS, MEMORY } from "./checks/resources_check.ts";
+import { KERNEL, LIBC, TYPE_CHECKER } from "./checks/runtime_check.ts";
+import { LANDLOCK, SANDBOX } from "./checks/sandbox_check.ts";
+import { PROCESSES, SESSIONS } from "./checks/process_sessions_check.ts";
+import { SHARED_MEMORY } from "./checks/shared_memory_check.ts";
+import { SERVICES, SOCKETS, STALE_SOCKETS } from "./checks/sockets_check.ts";
+
+/** In the order in which a person would look for a fault: what a later check needs comes earlier. */
+const CHECKS: readonly Check[] = [
+  KERNEL,
+  CORES,
+  MEMORY,
+  FILE_DESCRIPTORS,
+  PROCESSES,
+  CLOCK,
+  LIBC,
+  TYPE_CHECKER,
+  SESSIONS,
+  HOME,
+  RUN_FOLDER,
+  DISK,
+  GROWING,
+  NODE_FILE,
+  STATE,
+  KEY_FILES,
+  IDENTITY,
+  SOCKETS,
+  // Every later look at what runs removes them.
+  STALE_SOCKETS,
+  SHARED_MEMORY,
+  SANDBOX,
+  LANDLOCK,
+  LIMITS,
+  LINGER,
+  AGENT,
+  SERVICES,
+  NETWORK,
+  ADDRESSES,
+  MULTICAST,
+  CLUSTER,
+];
+/** A check that takes longer has found something that hangs. */
+const CHECK_TIMEOUT_MS = 10 * SECOND;
+
+/**
+ * Runs every check, then the `further` ones; a check that throws or hangs has failed. Checks that need a home which cannot be
+ * used say no more.
+ */
+export async function* examineMachine(
+  further: readonly Check[] = [],
+): AsyncGenerator<Finding & { name: string }, void, void> {
+  let hasHome = true;
+  for (const check of [...CHECKS, ...further]) {
+    const finding = await runCheck(check, hasHome);
+    if (check === HOME) hasHome = finding.status !== "fail";
+    yield { name: check.name, ...finding };
+  }
+}
+
+async function runCheck(check: Check, hasHome: boolean): Promise<Finding> {
+  const late = (): Finding =>
+    fail(`no answer within ${CHECK_TIMEOUT_MS / SECOND} s`, "look for a process or a disk that hangs");
+  try {
+    return await answerWithin(Promise.resolve(check.run()), CHECK_TIMEOUT_MS, late);
+  } catch (error) {
+    if (!hasHome) return warn("not checked: the home cannot be used", `see "${HOME.name}" above`);
+    return fail(error instanceof Error ? error.message : String(error), "the message says what was attempted");
+  }
+}

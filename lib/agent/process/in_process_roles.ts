@@ -1,0 +1,100 @@
+import { toCellError } from "../../base/mod.ts";
+import { formatInstanceId } from "../../host/home/mod.ts";
+import { roleOf } from "../../project/package/mod.ts";
+import type { RoleEntry } from "../../service/role/mod.ts";
+import type { RunningService } from "../../service/mod.ts";
+import type { ExitStatus, InstanceId } from "../core/mod.ts";
+import { workerEnvironment } from "./worker_environment.ts";
+import type { WorkerCode } from "./process_manager.ts";
+
+/** How in-process roles are hosted. */
+export interface InProcessRolesOptions {
+  /** The roles that are played in this process. */
+  readonly roles: readonly RoleEntry[];
+  log(line: string): void;
+  /** An instance has ended. */
+  onExit(id: InstanceId, status: ExitStatus): void;
+}
+
+/** An instance of a role in this process. */
+interface InProcessRole {
+  readonly id: InstanceId;
+  /** Undefined when it did not begin. */
+  readonly service: Promise<RunningService | undefined>;
+}
+
+/**
+ * Instances of roles that live in the agent's own process, on a machine without the memory for a process each. To the
+ * supervisor they are workers that have the agent's pid. They cannot be killed: their end is waited for.
+ */
+export class InProcessRoles {
+  readonly #instances = new Map<string, InProcessRole>();
+  /** Exits that nobody has heard of yet; undefined while they are told at once. */
+  #untold: { id: InstanceId; status: ExitStatus }[] | undefined;
+
+  constructor(private readonly options: InProcessRolesOptions) {}
+
+  get size(): number {
+    return this.#instances.size;
+  }
+
+  has(id: InstanceId): boolean {
+    return this.#instances.has(formatInstanceId(id));
+  }
+
+  /** Begins an instance. False, and nothing happens, for a package that is not a role of this process. */
+  admit(id: InstanceId, code: WorkerCode): boolean {
+    const { roles } = this.options;
+    const role = roles.length === 0 ? undefined : roleOf(code.package);
+    if (role === undefined) return false;
+    const instance = formatInstanceId(id);
+    const hosted: InProcessRole = { id, service: this.#run(id, role, code).catch(() => undefined) };
+    this.#instances.set(instance, hosted);
+    void hosted.service.then((service) => service?.stopped.then(() => service)).then((service) => {
+      this.#instances.delete(instance);
+      this.#tell(id, { code: service === undefined || service.lost !== undefined ? 1 : 0, signal: null });
+    });
+    return true;
+  }
+
+  /** Lets an instance finish its calls and end. */
+  end(id: InstanceId): void {
+    const hosted = this.#instances.get(formatInstanceId(id));
+    if (hosted !== undefined) void this.#drain(hosted);
+  }
+
+  /** Ends all for a program that takes the place of this one, and keeps their exits from the supervisor. */
+  async pause(): Promise<void> {
+    this.#untold ??= [];
+    await Promise.all([...this.#instances.values()].map((hosted) => this.#drain(hosted)));
+  }
+
+  /** The other program did not come: what has ended meanwhile is told. */
+  resume(): void {
+    const untold = this.#untold ?? [];
+    this.#untold = undefined;
+    for (const { id, status } of untold) this.#tell(id, status);
+  }
+
+  async #drain({ id, service }: InProcessRole): Promise<void> {
+    try {
+      await (await service)?.drain();
+    } catch (error) {
+      this.options.log(`error: ending ${formatInstanceId(id)}: ${toCellError(error).message}`);
+    }
+  }
+
+  #tell(id: InstanceId, status: ExitStatus): void {
+    if (this.#untold === undefined) this.options.onExit(id, status);
+    else this.#untold.push({ id, status });
+  }
+
+  async #run(id: InstanceId, role: string, code: WorkerCode): Promise<RunningService> {
+    // Nothing of this is loaded on a machine whose roles have processes of their own.
+    const { runRoleInProcess } = await import("../worker/mod.ts");
+    const instance = formatInstanceId(id);
+    const worker = { ...id, instance, release: code.release, package: code.package };
+    const env = workerEnvironment(instance, code.env);
+    return await runRoleInProcess(worker, role, { roles: this.options.roles, env, isHeld: code.isHeld });
+  }
+}

@@ -1,0 +1,31 @@
+import { LogFile } from "../../host/logs/mod.ts";
+import { describeFailure, failedStart, type RunningService } from "../../service/mod.ts";
+import { startHeartbeat } from "./heartbeat.ts";
+import { runRole, type RunRoleOptions } from "./run_role.ts";
+import type { WorkerArguments } from "./worker_arguments.ts";
+
+/**
+ * Runs `role` in a process that has other work too: the role has its own log and reports its own load, and its end does not
+ * end the process. A failure to begin is also in the log.
+ */
+export async function runRoleInProcess(
+  worker: WorkerArguments,
+  role: string,
+  options: Omit<RunRoleOptions, "log">,
+): Promise<RunningService> {
+  const log = new LogFile(worker.instance);
+  const note = (line: string): void => log.line("system", line);
+  try {
+    const service = await runRole(worker, role, { ...options, log: note });
+    const heartbeat = startHeartbeat(service, worker, log);
+    void service.stopped.then(() => {
+      heartbeat.stop();
+      log.close();
+    });
+    return service;
+  } catch (error) {
+    note(`${failedStart(worker.instance)}${describeFailure(error)}`);
+    log.close();
+    throw error;
+  }
+}
