@@ -4,15 +4,15 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { clientFiles } from "../lib/project/embed_client.ts";
-import { CLIENT_FOLDER } from "../lib/project/client_package.ts";
+import { sdkFiles } from "../lib/project/workspace/embed_sdk.ts";
+import { SDK_FOLDER } from "../lib/project/workspace/sdk_package.ts";
 import { BUILD_FLAGS, BYTECODE_ORDER } from "./build.ts";
 
 const root = join(import.meta.dir, "..");
 const program = join(root, "dist/npm/program");
 
 rmSync(join(root, "dist/npm"), { recursive: true, force: true });
-for (const [name, text] of Object.entries(clientFiles())) await Bun.write(join(root, CLIENT_FOLDER, name), text);
+for (const [name, text] of Object.entries(sdkFiles())) await Bun.write(join(root, SDK_FOLDER, name), text);
 // The macros run here: the runtime refuses to run any from a node_modules.
 const command = [
   process.execPath,

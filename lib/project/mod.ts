@@ -1,39 +1,27 @@
 /**
- * A folder of services as its author sees it: the files that editors and type checkers need, and the commands that make
- * them.
+ * A user's sources: everything that Cell does with a folder of services before they run.
  *
- * **`.cell/types`** lies at the root of a project (the nearest folder above a file with a tsconfig.json, a package.json
- * or a `.cell/types`):
+ * | job | command | where |
+ * |---|---|---|
+ * | create a service | `cell new` | `create_service.ts` |
+ * | check its types | `cell check` | `check/` |
+ * | run its tests | `cell test` | `test_command.ts` |
+ * | expand its macro tags | `cell expand` | `macros/` |
+ * | generate clients in other languages | `cell generate` | `codegen/` |
+ * | pack it into a package that is named by its hash | `cell deploy` | `package/` |
  *
- *     .cell/types/cell.d.ts           the module "cell"
- *     .cell/types/cell.mocks.d.ts     the module "cell/test"
- *     .cell/types/NAME.d.ts           the module "cell:NAME" as it was at the last check
- *     .cell/types/NAME.schema.json    the schema that the declaration was made from
- *     .cell/types/FILE.expand.d.ts    the properties that macros add to the types of a file (lib/project/macros)
- *     .cell/types/node_modules/       types of the runtime (console, Bun, node:*), where the project has none of its own
+ * `workspace/` writes the files that editors, type checkers and Node need in the project; new, check, test and expand share it.
+ * `cell test` has the runtime's test runner preload the same module "cell" that `cell new` writes for Node. `schema_source.ts`
+ * gets the schema of whatever a user names: a file, a schema document or a running service.
  *
- * They are plain files with ambient modules, which every editor reads without a plugin. Turned down: a language-service
- * plugin, which must be installed; and one generated file for everything, because two checks at once would overwrite
- * each other's services. A project may commit them: `cell check --offline` needs nothing else.
+ * This file exports only what new, check and test need, and `schemaOf`. Import `package/`, `macros/` and `codegen/` through their
+ * own `mod.ts`, so that a worker, which opens a package, does not load the rest.
  *
- * **A check is two checks.** The schema reader finds types that cannot cross the wire. The type checker inside the
- * binary finds everything else, calls of other services included, because their declarations are written from the live
- * schemas just before. It runs as a child process on a configuration that extends the user's own: the options are those
- * of the user's editor, the files are those that were asked for.
- * The checker is TypeScript 7, so options of TypeScript 5 are translated (`checker_options.ts`).
- *
- * **A project that exists** keeps its tsconfig.json. A `cell-env.d.ts` among its sources points to `.cell/types`
- * (`editor_types.ts`). For Node, `cell new` writes the module of the npm package into `node_modules/cell`, and `cell test`
- * has the runtime's test runner preload the same module (`client_package.ts`, `test_run.ts`).
- *
- * **Invariants.** Nothing that a user wrote is ever overwritten. A file whose content would not change is not touched,
- * so that editors do not check again for nothing.
+ * **Invariants.** New, check and test never overwrite what a user wrote; `macros/` states its own rule. A file whose
+ * content would not change is not touched, so that editors do not check again for nothing.
  */
-export { checkFiles, type CheckReport } from "./check_files.ts";
-export { createService } from "./create.ts";
-export { recordServices } from "./declarations.ts";
-export { projectFolder } from "./folder.ts";
-export { showToEditors } from "./show_to_editors.ts";
-export { isFile, schemaOf, type SchemaSource } from "./reference.ts";
-export { type Problem } from "./problem.ts";
-export { testCommand } from "./test_run.ts";
+export { checkFiles, type CheckReport, type Problem } from "./check/mod.ts";
+export { createService } from "./create_service.ts";
+export { projectFolder, recordServices, setUpEditorTypes } from "./workspace/mod.ts";
+export { isFile, schemaOf, type SchemaSource } from "./schema_source.ts";
+export { testCommand } from "./test_command.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { DeadLetter, HandlerStatus } from "../../lib/service/agent_api/mod.ts";
 import { rejection } from "../../lib/base/testing/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
-import { writeClientPackage } from "../../lib/project/client_package.ts";
+import { writeSdkPackage } from "../../lib/project/workspace/sdk_package.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
 import { runToEnd } from "../harness/run_to_end.ts";
@@ -156,7 +156,7 @@ test("cell run handles the events of a script and of Node, also with experimenta
     console.log((await event<void>("tick")()).handlers);`;
   expect((await node.ok(["run", node.write("script.ts", script)])).stdout).toBe("1\n");
 
-  await writeClientPackage(join(node.folder, "app/node_modules/cell"));
+  await writeSdkPackage(join(node.folder, "app/node_modules/cell"));
   const program = `import { event } from "cell";
     const noted = event("noted");
     await noted({ id: 2n, tags: new Set() });

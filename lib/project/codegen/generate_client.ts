@@ -1,7 +1,7 @@
 import type { Schema } from "../../schema/mod.ts";
 import { header } from "./client_header.ts";
 import type { Language } from "./language.ts";
-import { modelOf } from "./model_of.ts";
+import { modelOf } from "./build_model.ts";
 
 /** A generated client. */
 export interface GeneratedClient {

@@ -27,4 +27,4 @@ export { isGenerated, packageOf } from "./client_header.ts";
 export type { Language } from "./language.ts";
 export { languageNamed, LANGUAGES } from "./languages.ts";
 export type { Model, Operation, Parameter, Shape } from "./model.ts";
-export { modelOf } from "./model_of.ts";
+export { modelOf } from "./build_model.ts";

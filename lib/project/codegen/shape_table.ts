@@ -9,7 +9,7 @@ import {
   unionMembers,
   unionPlan,
 } from "../../schema/mod.ts";
-import { docOf } from "./doc_lines.ts";
+import { docOf } from "./doc_comments.ts";
 import type { Declaration, ListShape, MapShape, ObjectShape, ScalarKind, Shape, Slot } from "./model.ts";
 import { alternativesText, literalText, unionTable } from "./union_table.ts";
 import { literalName, literalOf, variantNames } from "./variant_names.ts";

@@ -17,12 +17,12 @@ function partsOf(declaration: Declaration): Declaration[] {
 
 /** The slots whose shape holds their owner by value. They share a strongly connected component (Kosaraju). */
 export function cyclicSlots(declarations: readonly Declaration[]): Slot[] {
-  const holders = new Map(declarations.map((declaration) => [declaration, [] as Declaration[]]));
-  for (const holder of declarations) for (const part of partsOf(holder)) holders.get(part)!.push(holder);
+  const owners = new Map(declarations.map((declaration) => [declaration, [] as Declaration[]]));
+  for (const owner of declarations) for (const part of partsOf(owner)) owners.get(part)!.push(owner);
   const components = new Map<Declaration, Declaration>();
   const seen = new Set<Declaration>();
   for (const root of partsFirst(declarations).reverse()) {
-    for (const member of postOrder(root, (part) => holders.get(part)!, seen)) components.set(member, root);
+    for (const member of postOrder(root, (part) => owners.get(part)!, seen)) components.set(member, root);
   }
   return declarations.flatMap((owner) =>
     slotsOf(owner).filter(({ shape }) => heldBy(shape).some((part) => components.get(part) === components.get(owner)))

@@ -1,6 +1,6 @@
 import type ts from "typescript";
 import { CONTROLS, escapeControl, KIB, shortened } from "../../base/mod.ts";
-import { type Tag, tagError } from "./expand_tags.ts";
+import { type Tag, tagError } from "./find_tags.ts";
 
 /** The longest text of one property's type. */
 export const TYPE_TEXT_LENGTH_MAX = 16 * KIB;

@@ -2,14 +2,14 @@ import { join, relative } from "node:path";
 import type { MacroInput } from "../../schema/mod.ts";
 import { shownPath } from "../../host/sys/mod.ts";
 import { addedProperties, type AddedProperty } from "./added_properties.ts";
-import type { Pin } from "./expand_lock.ts";
+import type { Pin } from "./lock_file.ts";
 import type { ExpandScope } from "./expand_scope.ts";
-import { type Tag, tagError } from "./expand_tags.ts";
-import { digestOf, digestOfFile } from "./generated_text.ts";
+import { type Tag, tagError } from "./find_tags.ts";
+import { digestOf, digestOfFile } from "./text_digest.ts";
 import type { Answered } from "./macro_caller.ts";
-import { isSameAnswer, outdatedPin, pinnedAnswer } from "./newer_macro.ts";
+import { isSameAnswer, outdatedPin, pinnedAnswer } from "./outdated_pins.ts";
 import { placeObjection } from "./output_paths.ts";
-import type { TaggedTypes } from "./tagged_types.ts";
+import type { TaggedTypes } from "./tagged_type_reader.ts";
 
 /** The result of one tag. */
 export interface AppliedTag {

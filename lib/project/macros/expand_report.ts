@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { shownPath } from "../../host/sys/mod.ts";
 import { projectRootOf } from "../../host/file_trust/mod.ts";
 import { expansionFileOf } from "../../schema/typescript/mod.ts";
-import { LOCK_FILE } from "./generated_text.ts";
+import { LOCK_FILE } from "./text_digest.ts";
 
 /** The outcome of `expand`. Paths are absolute. */
 export interface ExpandReport {

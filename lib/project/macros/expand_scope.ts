@@ -2,16 +2,16 @@ import { readdirSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import type ts from "typescript";
 import { CellError } from "../../base/mod.ts";
-import { projectFolder } from "../mod.ts";
+import { projectFolder } from "../workspace/mod.ts";
 import { type FollowedImports, followImports, loadCompiler } from "../../schema/typescript/mod.ts";
 import { sourceFile } from "../../service/mod.ts";
 import { shownPath } from "../../host/sys/mod.ts";
 import { markedRootOf } from "../../host/file_trust/mod.ts";
-import type { ExpandOptions } from "./expand_lazily.ts";
-import { type ExpandLock, readLock } from "./expand_lock.ts";
-import { findTags, type TaggedType } from "./expand_tags.ts";
-import { plainText } from "./generated_text.ts";
-import { isOwnSource, mayNeedExpanding, tagHints } from "./tag_hints.ts";
+import type { ExpandOptions } from "./expand.ts";
+import { type ExpandLock, readLock } from "./lock_file.ts";
+import { findTags, type TaggedType } from "./find_tags.ts";
+import { plainText } from "./text_digest.ts";
+import { isOwnSource, mayNeedExpanding, tagHints } from "./tag_prescan.ts";
 import { orderTags, type TagOrder } from "./tag_order.ts";
 
 /** `cell expand` without files looks through no more folders than these. */
@@ -34,14 +34,14 @@ export interface ExpandScope {
 }
 
 /** The files and projects of one command. */
-export interface Reach extends Pick<ExpandScope, "compiler" | "followed"> {
+export interface FileSet extends Pick<ExpandScope, "compiler" | "followed"> {
   /** The project of each source. */
   projects: ReadonlyMap<string, string>;
   roots: string[];
 }
 
 /** Follows the imports of the files. A subfolder without a mark belongs to the importer's project, or to a `known` one. */
-export async function reachOf(files: readonly string[], known: readonly string[]): Promise<Reach> {
+export async function fileSetOf(files: readonly string[], known: readonly string[]): Promise<FileSet> {
   const compiler = await loadCompiler();
   const followed = followImports(compiler, files);
   const outer = [...known, ...files.map(projectFolder)].sort((a, b) => a.length - b.length);
@@ -81,7 +81,7 @@ export function taggedFilesIn(project: string): string[] {
 
 /** Reads the tags and the locks. Throws INVALID_ARGUMENT for a wrong tag or a damaged lock, as far as the options say. */
 export function readScope(
-  { compiler, followed, projects, roots }: Reach,
+  { compiler, followed, projects, roots }: FileSet,
   named: readonly string[],
   { force = false, isImplied = false }: ExpandOptions,
 ): ExpandScope {
@@ -101,13 +101,13 @@ export function readScope(
   const found = [...sources].filter(([, { text }]) => tagHints(text).length > 0)
     .map(([file, { project }]) => ({ file, project, ...findTags(compiler, parse(file)) }));
   const types = found.flatMap(({ types }) => types);
-  const homeless = types.find(({ file }) => !isBelow(file, projects.get(file)!));
-  if (homeless !== undefined) {
-    const folder = shownPath(dirname(homeless.file));
+  const outsideProject = types.find(({ file }) => !isBelow(file, projects.get(file)!));
+  if (outsideProject !== undefined) {
+    const folder = shownPath(dirname(outsideProject.file));
     throw new CellError(
       "INVALID_ARGUMENT",
       `expanding ${
-        shownPath(homeless.file)
+        shownPath(outsideProject.file)
       }: other users can write to ${folder}. Move the file to a folder of your own`,
     );
   }

@@ -2,8 +2,8 @@ import { answerWithin, CellError, didYouMean, SECOND, toCellError } from "../../
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { MacroAnswer, MacroInput } from "../../schema/mod.ts";
 import { connectService } from "../../service/mod.ts";
-import { type Tag, tagError } from "./expand_tags.ts";
-import { checkedAnswer } from "./macro_answer.ts";
+import { type Tag, tagError } from "./find_tags.ts";
+import { checkedAnswer } from "./check_macro_answer.ts";
 
 /** A macro answers within this time, the start of its service included. */
 export const MACRO_TIMEOUT_MS = 10 * SECOND;

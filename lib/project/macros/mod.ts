@@ -3,28 +3,29 @@
  * answers with data, so foreign code never runs inside a build (decision 0106).
  *
  * **The way of a tag.** The compiler follows the imports with the schema reader's settings (`expand_scope.ts`), and
- * `expand_tags.ts` finds `@expand SERVICE.MACRO` in those files. `tag_order.ts` puts the types that a type mentions before
- * it. For each tag the schema reader reads the type (`tagged_types.ts`). It sees no declaration from the disk, only the
+ * `find_tags.ts` finds `@expand SERVICE.MACRO` in those files. `tag_order.ts` puts the types that a type mentions before
+ * it. For each tag the schema reader reads the type (`tagged_type_reader.ts`). It sees no declaration from the disk, only the
  * properties that earlier tags added in this run. So an input never depends on its own output, and is the same on every
  * machine. If the lock has a pin for that input and the pin's files are intact, the pin answers. Otherwise the macro is
- * called (`macro_caller.ts`), and must still answer the pinned input as before (`newer_macro.ts`).
+ * called (`macro_caller.ts`), and must still answer the pinned input as before (`outdated_pins.ts`).
  *
  * **Answers are foreign data.** A type's text is parsed and printed anew before it enters a declaration
  * (`added_properties.ts`). A path must lead to a plain, visible file of the project (`output_paths.ts`).
  *
- * **A lock proves nothing.** It may come from a clone. Generated code has a mark in its own text (`generated_code.ts`). The
- * journal lies in the home, and so does the record of the files that may be removed again (decision 0107).
+ * **A lock proves nothing.** It may come from a clone. Generated code has a mark in its own text
+ * (`generated_code_marker.ts`). The journal lies in the home, and so does the record of the files that may be removed
+ * again (decision 0107).
  *
  * **Writing.** `planned_changes.ts` compares the wanted files with the disk and refuses before anything is written.
- * `write_together.ts` first records all changes in a journal, which the next command finishes after a kill. Commands of
- * one project take turns (`project_turn.ts`).
+ * `journaled_write.ts` first records all changes in a journal, which the next command finishes after a kill. Commands
+ * of one project run one at a time (`lock_projects.ts`).
  *
- * **The usual case is cheap.** `pins_fit.ts` loads no compiler. A file without tags or aliases costs a look at its text.
+ * **The usual case is cheap.** `pin_check_cache.ts` loads no compiler. A file without tags or aliases costs one scan of its text.
  * After a full comparison, a stamp in the cache holds the hash of every file that was involved (decision 0107).
  *
  * **Invariants.** A file that somebody wrote or changed is replaced only with `force`, a source never. A command writes
  * all of its files or none. While input and outputs fit the lock, nobody is called.
  */
-export { expand, type ExpandOptions, verifyPins } from "./expand_lazily.ts";
+export { expand, type ExpandOptions, verifyPins } from "./expand.ts";
 export { type ExpandReport, reportLines } from "./expand_report.ts";
-export { pinsFit } from "./pins_fit.ts";
+export { pinsFit } from "./pin_check_cache.ts";

@@ -4,14 +4,14 @@ import { CellError } from "../../base/mod.ts";
 import { expansionFileOf } from "../../schema/typescript/mod.ts";
 import { shownPath } from "../../host/sys/mod.ts";
 import type { AppliedTag } from "./apply_tags.ts";
-import { declarationText } from "./expand_declaration.ts";
-import { type ExpandLock, lockText, type Pin } from "./expand_lock.ts";
+import { declarationText } from "./declaration_text.ts";
+import { type ExpandLock, lockText, type Pin } from "./lock_file.ts";
 import type { ExpandScope } from "./expand_scope.ts";
-import { tagError } from "./expand_tags.ts";
-import { hiddenSource, isSource } from "./generated_code.ts";
-import { digestOf, LOCK_FILE, plainText, readPlainText } from "./generated_text.ts";
+import { tagError } from "./find_tags.ts";
+import { hiddenSource, isSource } from "./generated_code_marker.ts";
+import { digestOf, LOCK_FILE, plainText, readPlainText } from "./text_digest.ts";
 import { foldedPath, placeObjection } from "./output_paths.ts";
-import { type Change, wasWrittenHere } from "./write_together.ts";
+import { type Change, wasWrittenHere } from "./journaled_write.ts";
 
 /** The way from a project's files to the wanted ones. */
 export interface ProjectPlan {

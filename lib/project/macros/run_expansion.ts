@@ -1,35 +1,35 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { projectFolder, recordServices, showToEditors } from "../mod.ts";
+import { projectFolder, recordServices, setUpEditorTypes } from "../workspace/mod.ts";
 import { SchemaErrors } from "../../schema/typescript/mod.ts";
 import { connectService, findPinnedSchema, sourceFile } from "../../service/mod.ts";
 import { shownPath } from "../../host/sys/mod.ts";
 import { realPath } from "../../host/file_trust/mod.ts";
 import { type AnswerSource, type AppliedTag, applyTags } from "./apply_tags.ts";
-import type { ExpandOptions } from "./expand_lazily.ts";
+import type { ExpandOptions } from "./expand.ts";
 import type { ExpandReport } from "./expand_report.ts";
-import { type ExpandScope, reachOf, readScope, taggedFilesIn } from "./expand_scope.ts";
-import { LOCK_FILE, plainText } from "./generated_text.ts";
-import { warnIfIgnored } from "./ignored_by_git.ts";
-import { lineDifference } from "./line_difference.ts";
+import { type ExpandScope, fileSetOf, readScope, taggedFilesIn } from "./expand_scope.ts";
+import { LOCK_FILE, plainText } from "./text_digest.ts";
+import { warnIfIgnored } from "./gitignore_warning.ts";
+import { lineDifference } from "./unified_diff.ts";
 import { BUILT_IN, MACRO_TIMEOUT_MS, MacroCaller } from "./macro_caller.ts";
 import { planChanges, type ProjectPlan } from "./planned_changes.ts";
-import { takeTurn } from "./project_turn.ts";
-import { stamp } from "./stamp_comparison.ts";
-import { TaggedTypes } from "./tagged_types.ts";
-import { type Change, finishWriting, writeTogether } from "./write_together.ts";
+import { lockProjects } from "./lock_projects.ts";
+import { recordStamp } from "./record_pin_check.ts";
+import { TaggedTypes } from "./tagged_type_reader.ts";
+import { type Change, finishWriting, writeTogether } from "./journaled_write.ts";
 
 /** See `expand`. */
 export async function runExpansion(named: readonly string[], options: ExpandOptions): Promise<ExpandReport> {
   const { update = false, force = false } = options;
   const here = named.length === 0 ? [projectFolder(process.cwd())].filter((path) => existsSync(path)) : [];
   const files = [...new Set([...named.map(sourceFile).map(realPath), ...here.flatMap(taggedFilesIn)])];
-  const { roots } = await reachOf(files, here);
-  using _turn = await takeTurn(roots);
+  const { roots } = await fileSetOf(files, here);
+  using _lock = await lockProjects(roots);
   const finished = roots.map((project) => ({ project, changes: finishWriting(project) }));
   // The command before this one may have written files that are imported.
-  const scope = readScope(await reachOf(files, here), named, options);
+  const scope = readScope(await fileSetOf(files, here), named, options);
   const types = new TaggedTypes(scope);
   await using caller = new MacroCaller();
   const applied = await applyWithServices(scope, types, {
@@ -44,7 +44,7 @@ export async function runExpansion(named: readonly string[], options: ExpandOpti
   const report = { files, ...changesOf(applied, [...finished, ...plans], update), warnings: [...scope.warnings] };
   report.warnings.push(...earlyModels(applied), ...plans.flatMap(({ warnings }) => warnings));
   for (const plan of plans) await introduce(plan, scope, report);
-  stamp(files, scope, types, plans);
+  recordStamp(files, scope, types, plans);
   return report;
 }
 
@@ -71,10 +71,10 @@ function earlyModels(applied: readonly AppliedTag[]): string[] {
 /** See `verifyPins`. */
 export async function runVerification(named: readonly string[]): Promise<string[]> {
   const files = named.map(sourceFile).map(realPath);
-  const reach = await reachOf(files, []);
-  const { roots } = reach;
-  using _turn = await takeTurn(roots);
-  const scope = readScope(reach, named, { isImplied: true });
+  const fileSet = await fileSetOf(files, []);
+  const { roots } = fileSet;
+  using _lock = await lockProjects(roots);
+  const scope = readScope(fileSet, named, { isImplied: true });
   const stale = (why: string) => new CellError("FAILED_PRECONDITION", `${why}. Run: ${scope.command}`);
   const types = new TaggedTypes(scope);
   const ask: AnswerSource["ask"] = (tag, _input, why) => Promise.reject(stale(`${tag.place}: ${why}`));
@@ -85,7 +85,7 @@ export async function runVerification(named: readonly string[]): Promise<string[
   for (const { project, changes: [first] } of plans) {
     if (first !== undefined) throw stale(`${shownPath(join(project, first.path))} does not fit the tags`);
   }
-  stamp(files, scope, types, plans);
+  recordStamp(files, scope, types, plans);
   return scope.warnings;
 }
 
@@ -116,7 +116,9 @@ async function introduce(
 ): Promise<void> {
   const ours = changes.filter(({ path }) => path.startsWith(".cell/"));
   const [source] = [...sources].find(([, source]) => source.project === project) ?? [join(project, LOCK_FILE)];
-  const { advice, written } = ours.some(({ path }) => path !== LOCK_FILE) ? await showToEditors(project, source) : {};
+  const { advice, written } = ours.some(({ path }) => path !== LOCK_FILE)
+    ? await setUpEditorTypes(project, source)
+    : {};
   const created = ours.filter(({ before }) => before === undefined).map(({ path }) => path);
   if (written !== undefined) report.written.push(written);
   report.warnings.push(...(advice === undefined ? [] : [advice]), ...warnIfIgnored(project, created));

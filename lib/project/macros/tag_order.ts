@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { Tag, TaggedType } from "./expand_tags.ts";
+import type { Tag, TaggedType } from "./find_tags.ts";
 
 /** The order in which tags apply. */
 export interface TagOrder {
@@ -33,14 +33,14 @@ export function orderTags(
   // A type has more parts than each type that it mentions, unless that one mentions it in turn.
   const tags = types.flatMap((type) => type.tags).sort((a, b) =>
     parts.get(a.on)!.size - parts.get(b.on)!.size ||
-    turnOf(parts, a) - turnOf(parts, b) ||
+    roundOf(parts, a) - roundOf(parts, b) ||
     (a.on.file === b.on.file ? a.on.declaration.pos - b.on.declaration.pos : a.on.file < b.on.file ? -1 : 1)
   );
   return { tags, parts };
 }
 
 /** The tag's number on its type if the type is part of a cycle, else 0: the tags of other types stay together. */
-function turnOf(parts: TagOrder["parts"], tag: Tag): number {
+function roundOf(parts: TagOrder["parts"], tag: Tag): number {
   const isInCycle = [...parts.get(tag.on)!].some((part) => part !== tag.on && parts.get(part)!.has(tag.on));
   return isInCycle ? tag.on.tags.indexOf(tag) : 0;
 }

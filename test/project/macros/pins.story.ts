@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { join, relative } from "node:path";
 import { lacks, rejection } from "../../../lib/base/testing/mod.ts";
-import { digestOf } from "../../../lib/project/macros/generated_text.ts";
+import { digestOf } from "../../../lib/project/macros/text_digest.ts";
 import { expand, type ExpandOptions, pinsFit, reportLines, verifyPins } from "../../../lib/project/macros/mod.ts";
 import { readService } from "../../../lib/schema/typescript/mod.ts";
 import { Machine } from "../../harness/mod.ts";

@@ -1,6 +1,6 @@
 import { snakeCase } from "../identifiers.ts";
 import { type ModelLanguage, unreported } from "../model_language.ts";
-import { typeModelOf } from "../model_of.ts";
+import { typeModelOf } from "../build_model.ts";
 import { lines } from "../source_lines.ts";
 import { sharedDeclarations } from "./c_runtime.ts";
 import { typeDeclarations } from "./c_structs.ts";

@@ -1,7 +1,7 @@
 import type { Model, Operation, Parameter } from "../model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import type { GoNames } from "./go_names.ts";
-import { spell, spellSlot } from "./go_spelling.ts";
+import { spell, spellSlot } from "./go_type_expressions.ts";
 import { elementWriter } from "./go_structs.ts";
 import { aligned, block, byteString, comment, quoted } from "./go_syntax.ts";
 

@@ -1,7 +1,7 @@
 import type { ConstantShape, EnumShape } from "../model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import type { GoNames } from "./go_names.ts";
-import { literalType, untypedLiteral, wireLiteral } from "./go_spelling.ts";
+import { literalType, untypedLiteral, wireLiteral } from "./go_type_expressions.ts";
 import { aligned, block, comment, quoted } from "./go_syntax.ts";
 
 /** The Go type that holds all literals of an enum; undefined if there is none, and the constants are numbered. */

@@ -1,7 +1,7 @@
 import type { ObjectShape, Slot, TupleShape } from "../model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import { type GoNames, hasField, othersOf } from "./go_names.ts";
-import { onlyValue, type SlotSpelling, spell, spellSlot } from "./go_spelling.ts";
+import { onlyValue, type SlotSpelling, spell, spellSlot } from "./go_type_expressions.ts";
 import { aligned, block, comment, quoted, type Row } from "./go_syntax.ts";
 
 type Struct = ObjectShape | TupleShape;

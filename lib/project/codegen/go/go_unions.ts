@@ -2,7 +2,7 @@ import { isDeclaration, type Outcome, type PlaceTest, ROWS, type UnionShape, typ
 import { pascalCase } from "../identifiers.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import type { GoNames } from "./go_names.ts";
-import { onlyValue, spell, wireLiteral } from "./go_spelling.ts";
+import { onlyValue, spell, wireLiteral } from "./go_type_expressions.ts";
 import { block, comment, quoted } from "./go_syntax.ts";
 
 /** A variant that is no declared type gets a type of its own, since only those can have the union's method. */

@@ -16,7 +16,7 @@ import { constantCodec, enumCodec, enumString, enumType } from "./go_enums.ts";
 import { fileNameProblem } from "./go_file_name.ts";
 import { GoNames } from "./go_names.ts";
 import { RUNTIME_IMPORTS, RUNTIME_TEXT } from "./go_runtime.ts";
-import { spell } from "./go_spelling.ts";
+import { spell } from "./go_type_expressions.ts";
 import { structCodec, structType } from "./go_structs.ts";
 import { block, comment, isPackageName, KEYWORDS } from "./go_syntax.ts";
 import { unionCodec, unionType } from "./go_unions.ts";

@@ -2,7 +2,7 @@ import type { Model, Operation, Parameter } from "../model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import type { JavaNames } from "./java_names.ts";
 import { describeSlot } from "./java_records.ts";
-import { type SlotSpelling, spell, spellSlot } from "./java_spelling.ts";
+import { type SlotSpelling, spell, spellSlot } from "./java_type_expressions.ts";
 import { block, byteArray, javadoc, parenthesized, quoted, spaced } from "./java_syntax.ts";
 
 /** The fields, constructors and methods of the client's class. */

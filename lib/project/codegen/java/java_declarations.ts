@@ -3,7 +3,7 @@ import type { Declaration } from "../model.ts";
 import { enumType } from "./java_enums.ts";
 import type { JavaNames } from "./java_names.ts";
 import { recordType, wrapperType } from "./java_records.ts";
-import { type JavaType, spell } from "./java_spelling.ts";
+import { type JavaType, spell } from "./java_type_expressions.ts";
 import { unionTypes } from "./java_unions.ts";
 
 /** The Java types of a declaration. `warn` is told of one that is too large for Java. */

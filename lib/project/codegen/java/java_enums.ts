@@ -2,7 +2,7 @@ import { jsonText } from "../../../base/mod.ts";
 import type { EnumShape } from "../model.ts";
 import type { JavaNames } from "./java_names.ts";
 import { wrapperType } from "./java_records.ts";
-import { type JavaType, spellLiteral } from "./java_spelling.ts";
+import { type JavaType, spellLiteral } from "./java_type_expressions.ts";
 import { block, javadoc, literalExpression, quoted, spaced } from "./java_syntax.ts";
 
 /** One method makes all constants of an enum, and a method has at most 64 KiB of code. */

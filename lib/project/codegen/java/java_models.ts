@@ -1,7 +1,7 @@
 import { jsonText } from "../../../base/mod.ts";
 import { pascalCase } from "../identifiers.ts";
 import { type ModelLanguage, refuse, unreported } from "../model_language.ts";
-import { typeModelOf } from "../model_of.ts";
+import { typeModelOf } from "../build_model.ts";
 import { lines } from "../source_lines.ts";
 import { typesOf } from "./java_declarations.ts";
 import { JavaNames } from "./java_names.ts";

@@ -2,7 +2,14 @@ import { jsonText } from "../../../base/mod.ts";
 import type { Doc, ObjectShape, Shape, Slot, TupleShape } from "../model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import type { JavaNames } from "./java_names.ts";
-import { implementing, type JavaType, type SlotSpelling, spell, type Spelling, spellSlot } from "./java_spelling.ts";
+import {
+  implementing,
+  type JavaType,
+  type SlotSpelling,
+  spell,
+  type Spelling,
+  spellSlot,
+} from "./java_type_expressions.ts";
 import { block, javadoc, literalExpression, parenthesized, quoted, spaced } from "./java_syntax.ts";
 
 /** What a constructor takes; a long and a double count twice. */

@@ -2,7 +2,7 @@ import { isDeclaration, type Outcome, type PlaceTest, ROWS, type UnionShape, typ
 import type { Lines } from "../source_lines.ts";
 import type { JavaNames } from "./java_names.ts";
 import { wrapperType } from "./java_records.ts";
-import { codecField, type JavaType, spell } from "./java_spelling.ts";
+import { codecField, type JavaType, spell } from "./java_type_expressions.ts";
 import { block, javadoc, literalExpression, quoted } from "./java_syntax.ts";
 
 /** The sealed interface of a union, and a record for each variant that has none. */

@@ -16,7 +16,7 @@ import { clientMembers, methodTable } from "./java_client.ts";
 import { typesOf } from "./java_declarations.ts";
 import { clientName, JavaNames } from "./java_names.ts";
 import { RUNTIME_IMPORTS, RUNTIME_TYPES } from "./java_runtime.ts";
-import { codecField, type JavaType } from "./java_spelling.ts";
+import { codecField, type JavaType } from "./java_type_expressions.ts";
 import { block, inAscii, isPackageName, javadoc, spaced } from "./java_syntax.ts";
 
 export { javaModels } from "./java_models.ts";

@@ -1,6 +1,6 @@
 import { snakeCase } from "../identifiers.ts";
 import type { ModelLanguage } from "../model_language.ts";
-import { typesWithRoot } from "../model_of.ts";
+import { typesWithRoot } from "../build_model.ts";
 import { JsonSchemas } from "./json_schema.ts";
 
 /** One document, with the type and those that it reaches in `$defs`. */

@@ -16,7 +16,7 @@ import { codecs, methodStatement } from "./python_codecs.ts";
 import { fileNameProblem } from "./python_file_name.ts";
 import { PythonMethods } from "./python_methods.ts";
 import { RUNTIME, RUNTIME_NAMES, runtimeImports } from "./python_runtime.ts";
-import { docstring, hexString, INDENT, KEYWORDS, listed, literal } from "./python_text.ts";
+import { docstring, hexString, INDENT, KEYWORDS, listed, literal } from "./python_syntax.ts";
 import { PythonTypes } from "./python_types.ts";
 
 export { dataclassModels } from "./dataclass_models.ts";

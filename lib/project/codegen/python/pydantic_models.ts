@@ -1,6 +1,6 @@
 import { Scope } from "../identifiers.ts";
 import { type ModelLanguage, unreported } from "../model_language.ts";
-import { typeModelOf } from "../model_of.ts";
+import { typeModelOf } from "../build_model.ts";
 import support from "./pydantic_support.py" with { type: "text" };
 import { PydanticTypes } from "./pydantic_types.ts";
 import { MODULE_NAMES, PYTHON_FILES, pythonModule, wordsIn } from "./python_module.ts";

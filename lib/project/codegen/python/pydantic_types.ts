@@ -11,9 +11,9 @@ import {
 } from "../model.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
 import { annotated, constraintsOf } from "./pydantic_constraints.ts";
-import { foreignProperties } from "./pydantic_rivals.ts";
+import { foreignProperties } from "./pydantic_foreign_properties.ts";
 import { attributeNames, MODULE_NAMES } from "./python_module.ts";
-import { docstring, INDENT, listed, literal } from "./python_text.ts";
+import { docstring, INDENT, listed, literal } from "./python_syntax.ts";
 import { isFraction, PythonTypes } from "./python_types.ts";
 
 /** The public attributes of `BaseModel` and of its metaclass, and `Config`, which Pydantic takes for settings. */

@@ -9,7 +9,7 @@ import {
   type Slot,
   type UnionShape,
 } from "../model.ts";
-import { hexString, listed, literal } from "./python_text.ts";
+import { hexString, listed, literal } from "./python_syntax.ts";
 
 /** The runtime's names for `ROWS`. */
 const ROW_NAMES = "_ABSENT _NONE _FALSE _TRUE _NUMBER _LONG _TEXT _BINARY _TIME _LIST _MAP".split(" ");

@@ -1,4 +1,4 @@
-import { isIdentifier } from "./python_text.ts";
+import { isIdentifier } from "./python_syntax.ts";
 
 /** The public `sys.stdlib_module_names` of Python 3.11 to 3.14. */
 const STANDARD_MODULES = `

@@ -2,7 +2,7 @@ import { Scope, snakeCase } from "../identifiers.ts";
 import { type Model, type ObjectShape, type Operation, type Parameter, type Slot, takesNil } from "../model.ts";
 import { indented, lines } from "../source_lines.ts";
 import { methodObject } from "./python_codecs.ts";
-import { docstring, INDENT, isIdentifier, KEYWORDS, listed, literal } from "./python_text.ts";
+import { docstring, INDENT, isIdentifier, KEYWORDS, listed, literal } from "./python_syntax.ts";
 import type { PythonTypes } from "./python_types.ts";
 
 const CLIENT_NAMES = new Set([...KEYWORDS, "connect", "close", "with_timeout"]);

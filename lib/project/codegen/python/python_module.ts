@@ -3,7 +3,7 @@ import type { ObjectShape, Slot } from "../model.ts";
 import { type ModelLanguage, unreported } from "../model_language.ts";
 import { lines } from "../source_lines.ts";
 import { fileNameProblem } from "./python_file_name.ts";
-import { isIdentifier, KEYWORDS } from "./python_text.ts";
+import { isIdentifier, KEYWORDS } from "./python_syntax.ts";
 
 /** The modules that a model may use, by the name that it knows them under, and the statement that imports each. */
 const IMPORTS: readonly (readonly [name: string, statement: string])[] = [

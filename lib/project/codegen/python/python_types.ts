@@ -11,7 +11,7 @@ import {
   type TupleShape,
 } from "../model.ts";
 import { indented, lines } from "../source_lines.ts";
-import { docstring, INDENT, isIdentifier, listed, literal } from "./python_text.ts";
+import { docstring, INDENT, isIdentifier, listed, literal } from "./python_syntax.ts";
 
 const SCALARS: { readonly [Kind in ScalarKind]?: string } = { boolean: "bool", string: "str", bytes: "bytes" };
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { GoNames } from "../../../../lib/project/codegen/go/go_names.ts";
-import { spell, spellSlot } from "../../../../lib/project/codegen/go/go_spelling.ts";
+import { spell, spellSlot } from "../../../../lib/project/codegen/go/go_type_expressions.ts";
 import type { Model, Parameter } from "../../../../lib/project/codegen/mod.ts";
 import { CLIENTS, type Driver } from "../suite/driver.ts";
 

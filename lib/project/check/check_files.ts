@@ -1,0 +1,188 @@
+import { readFileSync } from "node:fs";
+import { CellError, orElse, SECOND } from "../../base/mod.ts";
+import { cacheDirectory, serviceNameOf } from "../../host/home/mod.ts";
+import { declareModule, type Schema } from "../../schema/mod.ts";
+import { configFileOf, loadService, problemLines, SchemaErrors } from "../../schema/typescript/mod.ts";
+import { connectService, ourImports, sourceFile } from "../../service/mod.ts";
+import { textIfReadable } from "../../host/sys/mod.ts";
+import {
+  expansionDeclarations,
+  pointToTypes,
+  projectFolder,
+  readProjectConfig,
+  readServiceSchema,
+  writeFileDeclaration,
+  writeSdkDeclaration,
+  writeServiceDeclaration,
+  writeTestDeclaration,
+} from "../workspace/mod.ts";
+import { explainMissing } from "./explain_missing_service.ts";
+import { importedFiles } from "./asset_imports.ts";
+import { excerptOf, type Problem, sortedProblems } from "./problem.ts";
+import { typeCheck } from "./type_check.ts";
+
+/** A service that runs answers within this time. */
+const CONNECT_TIMEOUT_MS = 5 * SECOND;
+/** What a file is called whose own name is not valid: a script need not have one. */
+const NAMELESS = "script";
+
+/** How files are checked. */
+export interface CheckOptions {
+  /** Against the schemas in `.cell/types` instead of those of running services. @default false */
+  offline?: boolean;
+  /** The schemas of a file's dependencies, which need not run to be checked against. @default none */
+  dependenciesOf?: (file: string) => Promise<ReadonlyMap<string, Schema>>;
+  /** Brings the declarations of macros up to date, once those of services are written. Resolves to warnings. @default none */
+  expand?: (files: readonly string[]) => Promise<readonly string[]>;
+}
+
+/** What a check found. */
+export interface CheckReport {
+  /** Absolute paths of what was asked for. */
+  files: string[];
+  /** The services that the files call, as far as a schema of them was found. */
+  services: { name: string; species: string }[];
+  /** Sorted by place. */
+  problems: Problem[];
+  /** What comments demand and nothing enforces, a line for each. */
+  warnings: string[];
+}
+
+/**
+ * Checks TypeScript files: that what they export can cross the wire, and that all types fit, those of the services they
+ * import included. Writes the declarations of these services. Throws when a file cannot be read at all.
+ */
+export async function checkFiles(
+  files: readonly string[],
+  { offline = false, dependenciesOf, expand }: CheckOptions = {},
+): Promise<CheckReport> {
+  const paths = [...new Set(files.map(sourceFile))];
+  const report: CheckReport = { files: paths, services: [], problems: [], warnings: [] };
+  for (const [project, members] of Map.groupBy(paths, projectFolder)) {
+    const known = new Map<string, Schema>();
+    for (const file of members) {
+      for (const [name, schema] of await dependenciesOf?.(file) ?? []) known.set(name, schema);
+    }
+    const { services, problems, warnings } = await checkProject(project, members, offline, known, expand);
+    report.services.push(...services);
+    report.warnings.push(...warnings);
+    report.problems.push(...problems);
+  }
+  report.problems = sortedProblems(report.problems).map(withExcerpt);
+  return report;
+}
+
+async function checkProject(
+  project: string,
+  files: readonly string[],
+  offline: boolean,
+  known: ReadonlyMap<string, Schema>,
+  expand: CheckOptions["expand"],
+): Promise<Omit<CheckReport, "files">> {
+  const schemas = new Map<string, Schema>();
+  const missing = new Map<string, CellError>();
+  const declarations = [writeSdkDeclaration(project), writeTestDeclaration(project)];
+  for (const name of [...new Set(files.flatMap((file) => [...ourImports(file).services]))].sort()) {
+    try {
+      schemas.set(name, known.get(name) ?? (offline ? recordedSchema(project, name) : await liveSchema(name)));
+    } catch (error) {
+      if (!(error instanceof CellError)) throw error;
+      missing.set(name, error);
+    }
+  }
+  for (const [name, schema] of schemas) declarations.push(writeServiceDeclaration(project, name, schema));
+  const warnings: string[] = [];
+  try {
+    warnings.push(...await expand?.(files) ?? []);
+  } catch (error) {
+    if (!(error instanceof SchemaErrors)) throw error;
+    return { services: servicesOf(schemas), problems: error.problems.map(problemOf), warnings };
+  }
+  declarations.push(...expansionDeclarations(project, files.flatMap((file) => [...ourImports(file).files])));
+  for (const [name, type] of importedFiles(files)) declarations.push(writeFileDeclaration(project, name, type));
+  const configFile = configFileOf(files[0]!);
+  const config = configFile === undefined ? undefined : await readProjectConfig(configFile);
+  const user = files.find((file) => [...ourImports(file).files].some(importsCell));
+  const { advice } = config === undefined || user === undefined ? {} : await pointToTypes(project, config, user);
+  // The child checks on another core while the reader works here.
+  const typeProblems = typeCheck(project, config, files, declarations);
+  const problems: Problem[] = [];
+  if (advice !== undefined) warnings.push(advice);
+  for (const file of files) {
+    const read = await readExports(file, schemas, missing);
+    problems.push(...read.problems);
+    warnings.push(...read.warnings);
+  }
+  problems.push(...(await typeProblems).map((problem) => explainMissing(problem, missing, offline)));
+  return { services: servicesOf(schemas), problems, warnings };
+}
+
+function servicesOf(schemas: ReadonlyMap<string, Schema>): CheckReport["services"] {
+  return [...schemas].map(([name, { species }]) => ({ name, species }));
+}
+
+function importsCell(file: string): boolean {
+  return /["']cell(?:[:/][^"'\n]*)?["']/.test(textIfReadable(file) ?? "");
+}
+
+async function liveSchema(name: string): Promise<Schema> {
+  const service = await connectService(name, { timeoutMs: CONNECT_TIMEOUT_MS });
+  try {
+    return await service.schema();
+  } finally {
+    await service.close();
+  }
+}
+
+function recordedSchema(project: string, name: string): Schema {
+  const schema = readServiceSchema(project, name);
+  if (schema !== undefined) return schema;
+  throw new CellError("NOT_FOUND", `${project}/.cell/types has no schema of ${name}`);
+}
+
+/** What keeps the file's exports from crossing the wire, and what is worth saying besides. */
+async function readExports(
+  file: string,
+  schemas: ReadonlyMap<string, Schema>,
+  missing: ReadonlyMap<string, CellError>,
+): Promise<Pick<CheckReport, "problems" | "warnings">> {
+  try {
+    const { warnings = [] } = await loadService(file, {
+      name: orElse(() => serviceNameOf(file), NAMELESS),
+      cacheDirectory: cacheDirectory(),
+      remoteDeclarations: (name) => {
+        const schema = schemas.get(name);
+        return schema === undefined ? undefined : declareModule({ ...schema, name });
+      },
+    });
+    return { problems: [], warnings: problemLines(warnings) };
+  } catch (error) {
+    if (!(error instanceof SchemaErrors)) throw error;
+    const follows = (hint: string): boolean => [...missing.keys()].some((name) => hint.includes(`"cell:${name}"`));
+    // What is unknown because a service is unknown is said once, where the service is imported.
+    const own = error.problems.filter(({ hint }) => !follows(hint));
+    // The reader of services does not know the module of tests. The type check does.
+    return { problems: own.filter(({ message }) => !message.endsWith('"cell/test"')).map(problemOf), warnings: [] };
+  }
+}
+
+function problemOf({ file, line, column, path, message, hint, excerpt }: SchemaErrors["problems"][number]): Problem {
+  return {
+    file,
+    line,
+    column,
+    code: undefined,
+    message: path === "" ? message : `${path}: ${message}`,
+    hint: hint === "" ? undefined : hint,
+    excerpt,
+  };
+}
+
+function withExcerpt(problem: Problem): Problem {
+  if (problem.excerpt !== undefined || problem.file === undefined) return problem;
+  try {
+    return { ...problem, excerpt: excerptOf(readFileSync(problem.file, "utf8"), problem.line, problem.column) };
+  } catch {
+    return problem;
+  }
+}

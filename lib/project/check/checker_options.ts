@@ -1,0 +1,76 @@
+import { join } from "node:path";
+import { textIfReadable } from "../../host/sys/mod.ts";
+import { installedPackages, type ProjectConfig } from "../workspace/mod.ts";
+import type { Problem } from "./problem.ts";
+
+/** Options about output, which a check has none of, and options that TypeScript 7 has removed. */
+const UNSET = [
+  "baseUrl",
+  "composite",
+  "declaration",
+  "declarationDir",
+  "declarationMap",
+  "downlevelIteration",
+  "emitDeclarationOnly",
+  "ignoreDeprecations",
+  "incremental",
+  "isolatedDeclarations",
+  "outDir",
+  "outFile",
+  "rootDir",
+  "tsBuildInfoFile",
+  "alwaysStrict",
+  "allowSyntheticDefaultImports",
+  "esModuleInterop",
+];
+/** What the checker says of options and values that TypeScript 5 knows. */
+const OUTDATED = new RegExp(
+  "^Unknown compiler option '(?:charset|importsNotUsedAsValues|keyofStringsOnly|noImplicitUseStrict|" +
+    "noStrictGenericChecks|out|preserveValueImports|suppress(?:ExcessProperty|ImplicitAnyIndex)Errors)'",
+);
+/** `ScriptTarget.ES3` and `ModuleKind.None`, which the checker has no name for. */
+const UNNAMED = { target: 0, module: 0 };
+
+/**
+ * What a check puts over the options of a project, so that the checker, which is TypeScript 7, takes a tsconfig.json that was
+ * written for TypeScript 5 in its old meaning. Null takes an option back. `source` is a file of the project.
+ */
+export function checkerOptions({ compiler, options }: ProjectConfig, source: string): Record<string, unknown> {
+  const { ModuleKind, ModuleResolutionKind, ScriptTarget } = compiler;
+  const { baseUrl, module, moduleResolution, target } = options;
+  const changed: Record<string, unknown> = Object.fromEntries(UNSET.map((name) => [name, null]));
+  // The declarations of the runtime need not agree with those of the project.
+  changed["skipLibCheck"] = true;
+  if (baseUrl !== undefined) {
+    const paths = Object.entries({ "*": ["*"], ...options.paths });
+    changed["paths"] = Object.fromEntries(
+      paths.map(([name, list]) => [name, list.map((one) => one.startsWith("/") ? one : join(baseUrl, one))]),
+    );
+  }
+  const isOldResolution = moduleResolution !== undefined && moduleResolution <= ModuleResolutionKind.Node10;
+  const isOldModule = module !== undefined && module < ModuleKind.ES2015;
+  if (isOldResolution || isOldModule) Object.assign(changed, { module: "preserve", moduleResolution: "bundler" });
+  if (target !== undefined && target < ScriptTarget.ES2022) {
+    // The runtime is the target, whatever the project's own build makes.
+    Object.assign(changed, { target: "esnext", useDefineForClassFields: options.useDefineForClassFields ?? false });
+  }
+  if (usesTypeScript5(source)) {
+    changed["strict"] = options.strict ?? false;
+    changed["noUncheckedSideEffectImports"] = options.noUncheckedSideEffectImports ?? false;
+  }
+  return changed;
+}
+
+/** Whether the checker only objects to something that older versions of TypeScript take. */
+export function isOutdatedOption({ message }: Problem, { options }: ProjectConfig): boolean {
+  const [, name] = /^Argument for '--(target|module)' option/.exec(message) ?? [];
+  return OUTDATED.test(message) || (name !== undefined && options[name] === UNNAMED[name as keyof typeof UNNAMED]);
+}
+
+/** Whether the project has a TypeScript in which `strict` is off, and all installed types count, unless it says otherwise. */
+export function usesTypeScript5(source: string): boolean {
+  const manifests = installedPackages(source).flatMap((path) =>
+    textIfReadable(join(path, "typescript/package.json")) ?? []
+  );
+  return /"version":\s*"[1-5]\./.test(manifests[0] ?? "");
+}

@@ -1,0 +1,155 @@
+import { rmSync, writeFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { cacheDirectory } from "../../host/home/mod.ts";
+import { textIfReadable } from "../../host/sys/mod.ts";
+import { checkerOptions, isOutdatedOption, usesTypeScript5 } from "./checker_options.ts";
+import {
+  hasInstalledRuntimeTypes,
+  installedPackages,
+  POINTER_FILE,
+  type ProjectConfig,
+  writeRuntimeTypes,
+} from "../workspace/mod.ts";
+import type { Problem } from "./problem.ts";
+
+/** What a file is checked with that lies in no project: what `cell new` writes. */
+export const DEFAULT_COMPILER_OPTIONS = {
+  target: "ESNext",
+  module: "Preserve",
+  moduleResolution: "bundler",
+  moduleDetection: "force",
+  lib: ["ESNext"],
+  strict: true,
+  noUncheckedIndexedAccess: true,
+  verbatimModuleSyntax: true,
+  allowImportingTsExtensions: true,
+  noEmit: true,
+  skipLibCheck: true,
+} as const;
+
+/** `file(line,column): error TS1234: message`, as `tsc --pretty false` prints it. */
+const LOCATED = /^(.+?)\((\d+),(\d+)\): error (TS\d+): (.*)$/;
+const UNLOCATED = /^error (TS\d+): (.*)$/;
+
+/**
+ * Runs the embedded type checker over source files of a project. The declarations of the modules that they use have to be
+ * named: nothing imports them by path, and one of a service that has gone would hide that it has.
+ */
+export async function typeCheck(
+  project: string,
+  config: ProjectConfig | undefined,
+  sources: readonly string[],
+  declarations: readonly string[],
+): Promise<Problem[]> {
+  const configuration = join(project, ".cell", `check-${process.pid}.json`);
+  writeFileSync(configuration, JSON.stringify(await configurationFor(project, config, sources, declarations), null, 2));
+  try {
+    const { exitCode, stdout, stderr } = await runChecker(configuration, project);
+    const problems = parseProblems(stdout, project);
+    if (exitCode !== 0 && problems.length === 0) {
+      throw new CellError("INTERNAL", `the type checker ended with exit code ${exitCode}: ${(stdout + stderr).trim()}`);
+    }
+    if (config === undefined) return problems;
+    return problems.filter((problem) => !isOutdatedOption(problem, config))
+      .map((problem) => (problem.file ?? configuration) === configuration ? inConfig(problem, config) : problem);
+  } finally {
+    rmSync(configuration, { force: true });
+  }
+}
+
+async function runChecker(configuration: string, project: string) {
+  const { GITHUB_ACTIONS: _, ...environment } = process.env;
+  const checker = Bun.spawn(
+    [process.execPath, "check", "--no-script", "--no-pretty", "--all", "-p", configuration],
+    {
+      cwd: project,
+      env: { ...environment, BUN_BE_BUN: "1", NO_COLOR: "1" },
+      stdin: "ignore",
+      stdout: "pipe",
+      stderr: "pipe",
+    },
+  );
+  const [stdout, stderr, exitCode] = await Promise.all([checker.stdout.text(), checker.stderr.text(), checker.exited]);
+  return { stdout, stderr, exitCode };
+}
+
+/** The configuration lies in `.cell`, so that packages are found as from the project's own. */
+async function configurationFor(
+  project: string,
+  config: ProjectConfig | undefined,
+  sources: readonly string[],
+  declarations: readonly string[],
+): Promise<object> {
+  const folder = join(project, ".cell");
+  // They are of one project.
+  const source = sources[0]!;
+  const compilerOptions: Record<string, unknown> = {
+    ...(config === undefined ? DEFAULT_COMPILER_OPTIONS : checkerOptions(config, source)),
+    noEmit: true,
+  };
+  const { types = config !== undefined && usesTypeScript5(source) ? ["*"] : [], typeRoots = [], outDir } =
+    config?.options ?? {};
+  const installed = installedPackages(source).map((packages) => join(packages, "@types"));
+  if (hasInstalledRuntimeTypes(source)) compilerOptions["types"] = config?.options.types ?? [...types, "bun"];
+  else {
+    const runtimeTypes = join(cacheDirectory(), "runtime-types", "node_modules");
+    await writeRuntimeTypes(runtimeTypes);
+    compilerOptions["types"] = [...new Set([...types, "bun"])];
+    compilerOptions["typeRoots"] = [...new Set([...installed, ...typeRoots, join(runtimeTypes, "@types")])];
+  }
+  return {
+    ...(config === undefined ? {} : { extends: relativePath(folder, config.path) }),
+    compilerOptions,
+    files: [...sources, ...declarations].map((file) => relativePath(folder, file)),
+    // Globals that the project declares; folders that begin with a dot are left out by the pattern.
+    include: config === undefined ? [] : ["../**/*.d.ts"],
+    exclude: ["../**/node_modules", "../dist", `../**/${POINTER_FILE}`, ...(outDir === undefined ? [] : [outDir])],
+  };
+}
+
+/** A problem with the options, at the line of the user's tsconfig.json that names the first of them. */
+function inConfig(problem: Problem, { path }: ProjectConfig): Problem {
+  const lines = (textIfReadable(path) ?? "").split("\n");
+  const names = [...problem.message.matchAll(/'(?:--)?([\w@/.-]+)'/g)].map(([, name]) => `"${name}"`);
+  const name = names.find((name) => lines.some((line) => line.includes(name))) ?? "";
+  const index = lines.findIndex((line) => line.includes(name));
+  return { ...problem, file: path, line: index + 1, column: lines[index]!.indexOf(name) + 1 };
+}
+
+/** The problems in the checker's output. Lines that are indented go on where the line above ended. */
+export function parseProblems(output: string, project: string): Problem[] {
+  const problems: Problem[] = [];
+  for (const line of output.split("\n")) {
+    const [, file, row, column, code, message] = LOCATED.exec(line) ?? [];
+    const [, plainCode, plainMessage] = UNLOCATED.exec(line) ?? [];
+    const last = problems.at(-1);
+    if (file !== undefined && message !== undefined) {
+      problems.push({
+        file: resolve(project, file),
+        line: Number(row),
+        column: Number(column),
+        code,
+        message,
+        hint: undefined,
+        excerpt: undefined,
+      });
+    } else if (plainMessage !== undefined) {
+      problems.push({
+        file: undefined,
+        line: 1,
+        column: 1,
+        code: plainCode,
+        message: plainMessage,
+        hint: undefined,
+        excerpt: undefined,
+      });
+    } else if (last !== undefined && /^\s+\S/.test(line)) last.message += `\n${line}`;
+  }
+  return problems;
+}
+
+function relativePath(folder: string, path: string): string {
+  const shown = relative(folder, path);
+  return shown.startsWith(".") ? shown : `./${shown}`;
+}

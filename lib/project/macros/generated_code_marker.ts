@@ -1,0 +1,30 @@
+import { existsSync } from "node:fs";
+import { readPlainText } from "./text_digest.ts";
+
+const CODE_ENDING = /\.[cm]?[jt]sx?$/i;
+const ENDINGS = [".ts", ".tsx", ".mts", ".cts", ".js", ".jsx", ".mjs", ".cjs"];
+const HASHBANG = /^#![^\n]*\n?/;
+/** A lock can claim any file. So the file itself says that it is generated. */
+const MARK = "// Written by `cell expand`. Do not edit it.\n";
+
+/** The text that is written for a macro's file: TypeScript and JavaScript get a mark. */
+export function markedText(path: string, text: string): string {
+  if (!CODE_ENDING.test(path)) return text;
+  // A hashbang counts only as the very first bytes.
+  const code = text.replace(/^\uFEFF/, "");
+  const [hashbang] = HASHBANG.exec(code) ?? [""];
+  return hashbang.replace(/[^\n]$/, "$&\n") + MARK + code.slice(hashbang.length);
+}
+
+/** Whether a file with this plain text is TypeScript or JavaScript that no macro wrote. */
+export function isSource(path: string, text: string): boolean {
+  return CODE_ENDING.test(path) && !text.replace(HASHBANG, "").startsWith(MARK);
+}
+
+/** The source that an import could mean now, and that a new file at `path` could hide from the runtime. */
+export function hiddenSource(path: string): string | undefined {
+  const stem = path.replace(CODE_ENDING, "");
+  const folder = stem.replace(/\.json$/, "");
+  return ENDINGS.flatMap((ending) => [stem + ending, `${folder}/index${ending}`])
+    .find((other) => existsSync(other) && isSource(other, readPlainText(other) ?? ""));
+}

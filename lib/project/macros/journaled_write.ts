@@ -1,0 +1,101 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { digestOf, digestOfFile, notePath, readPlainText } from "./text_digest.ts";
+import { placeObjection } from "./output_paths.ts";
+
+const UUID = /^[0-9a-f-]{36}$/;
+const READ_AND_WRITE = 0o666;
+const PERMISSIONS = 0o777;
+
+/** One file's way from one text to another; undefined stands for no file. */
+export interface Change {
+  /** Below the project. */
+  path: string;
+  before: string | undefined;
+  text: string | undefined;
+}
+
+/**
+ * Makes all changes or none. A failure undoes those that were made, and throws. After a kill or a loss of power the journal
+ * is left, and `finishWriting` makes the rest. The journal lies in the home, so none arrives with a clone.
+ */
+export function writeTogether(plans: readonly { project: string; changes: readonly Change[] }[]): void {
+  const changing = plans.filter(({ changes }) => changes.length > 0);
+  const undo: (() => void)[] = [];
+  try {
+    for (const { project, changes } of changing) {
+      put(notePath("journal", project), JSON.stringify(changes), undo);
+      // The folder marks the project, so every later command finds the same one.
+      makeFolder(join(project, ".cell", "types"), undo);
+    }
+    for (const { project, changes } of changing) {
+      for (const { path, text } of changes) put(join(project, path), text, undo);
+    }
+  } catch (error) {
+    for (const step of undo.reverse()) step();
+    throw error;
+  }
+  for (const { project, changes } of changing) closeJournal(project, changes);
+}
+
+/**
+ * Makes the remaining changes of a command that was killed, and returns all of its changes that are made now. A file that
+ * somebody has changed since stays as it is.
+ */
+export function finishWriting(project: string): Change[] {
+  const journal = readPlainText(notePath("journal", project));
+  if (journal === undefined) return [];
+  const changes: Change[] = JSON.parse(journal);
+  const made: Change[] = [];
+  for (const change of changes.filter(({ path }) => placeObjection(project, path) === undefined)) {
+    const path = join(project, change.path);
+    const holds = (text: string | undefined) => digestOfFile(path) === (text === undefined ? null : digestOf(text));
+    removeHalfWritten(path);
+    if (holds(change.before)) put(path, change.text, []);
+    if (holds(change.text)) made.push(change);
+  }
+  closeJournal(project, made);
+  return made;
+}
+
+/** Whether a command of this home has written this text to the path. A lock cannot tell: it may come from a clone. */
+export function wasWrittenHere(path: string, text: string): boolean {
+  return readPlainText(notePath("written", path)) === digestOf(text);
+}
+
+function closeJournal(project: string, made: readonly Change[]): void {
+  for (const { path, text } of made) {
+    const note = notePath("written", join(project, path));
+    if (text === undefined) rmSync(note, { force: true });
+    else writeFileSync(note, digestOf(text));
+  }
+  rmSync(notePath("journal", project));
+}
+
+/** A kill inside `replaceFile` leaves its temporary file, which git would offer for a commit. */
+function removeHalfWritten(path: string): void {
+  const prefix = `.${basename(path)}.`;
+  for (const name of existsSync(dirname(path)) ? readdirSync(dirname(path)) : []) {
+    if (name.startsWith(prefix) && UUID.test(name.slice(prefix.length))) rmSync(join(dirname(path), name));
+  }
+}
+
+/** Writes or removes a file, and adds the way back to `undo`. */
+function put(path: string, text: string | undefined, undo: (() => void)[]): void {
+  const before = existsSync(path) ? readFileSync(path) : undefined;
+  const mode = before === undefined ? READ_AND_WRITE & ~process.umask() : statSync(path).mode & PERMISSIONS;
+  if (text === undefined) rmSync(path, { force: true });
+  else {
+    makeFolder(dirname(path), undo);
+    replaceFile(path, text, mode);
+  }
+  undo.push(() => before === undefined ? rmSync(path, { force: true }) : replaceFile(path, before, mode));
+}
+
+function makeFolder(path: string, undo: (() => void)[]): void {
+  if (existsSync(path)) return;
+  makeFolder(dirname(path), undo);
+  mkdirSync(path, { recursive: true });
+  undo.push(() => readdirSync(path).length === 0 && rmdirSync(path));
+}

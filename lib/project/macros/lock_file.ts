@@ -1,0 +1,87 @@
+import { join, normalize } from "node:path";
+import { CellError, orElse } from "../../base/mod.ts";
+import type { MacroInput } from "../../schema/mod.ts";
+import { shownPath } from "../../host/sys/mod.ts";
+import { digestOf, LOCK_FILE, readPlainText } from "./text_digest.ts";
+import { isObject, isTexts } from "./check_macro_answer.ts";
+import { pathObjection, placeObjection } from "./output_paths.ts";
+
+const FORMAT = 1;
+const HEAD = "# Written by `cell expand`. Commit it. After a merge with conflicts, run `cell expand`.";
+const CONFLICT_MARK = /^(?:<{7}|={7}|>{7}|\|{7})/;
+
+/** One tag's answer to one input. Paths are relative to the project, digests are SHA-256 in hex. */
+export interface Pin {
+  file: string;
+  type: string;
+  macro: string;
+  gene: string;
+  input: string;
+  /** As the macro wrote them, so that the next tag's input can be made without a call. */
+  properties: { [name: string]: string };
+  /** The digest of each file, by path. */
+  files: { [path: string]: string };
+  /** The input itself. Another answer to it shows that the macro is a newer one. */
+  question: MacroInput;
+}
+
+/** The digest of a source file's declaration. */
+export interface DeclarationPin {
+  file: string;
+  declaration: string;
+}
+
+/** The content of `.cell/expand.lock`. After a merge it holds the pins of both sides. */
+export interface ExpandLock {
+  pins: Pin[];
+  declarations: DeclarationPin[];
+}
+
+/**
+ * The lock of a project; empty if there is none. Throws INVALID_ARGUMENT for a link, a newer format, and for a damaged line unless
+ * `force` drops it.
+ */
+export function readLock(project: string, force: boolean): ExpandLock {
+  const path = join(project, LOCK_FILE);
+  const lock: ExpandLock = { pins: [], declarations: [] };
+  const objection = placeObjection(project, LOCK_FILE);
+  if (objection !== undefined && readPlainText(path) !== undefined) {
+    throw new CellError("INVALID_ARGUMENT", `reading ${shownPath(path)}: ${objection}`);
+  }
+  for (const [index, line] of (readPlainText(path) ?? "").split("\n").entries()) {
+    if (line.trim() === "" || line.startsWith("#") || CONFLICT_MARK.test(line)) continue;
+    const refuse = (why: string) => new CellError("INVALID_ARGUMENT", `${shownPath(path)}:${index + 1}: ${why}`);
+    const entry = parseObject(line);
+    if (typeof entry["format"] === "number") {
+      if (entry["format"] !== FORMAT) throw refuse(`its format is ${entry["format"]}, not ${FORMAT}. Use a newer cell`);
+    } else if (isPin(entry)) lock.pins.push(entry);
+    else if (isSourcePath(entry["file"]) && typeof entry["declaration"] === "string") {
+      lock.declarations.push({ file: entry["file"], declaration: entry["declaration"] });
+    } else if (!force) throw refuse("this line is no pin. Restore the file, or make it anew: cell expand --force");
+  }
+  return lock;
+}
+
+/** The text of a lock, one sorted line for each pin; undefined if it has none. */
+export function lockText({ pins, declarations }: ExpandLock): string | undefined {
+  if (pins.length === 0) return undefined;
+  const lines = new Set([...pins, ...declarations].map((entry) => JSON.stringify(entry)));
+  return [HEAD, JSON.stringify({ format: FORMAT }), ...[...lines].sort(), ""].join("\n");
+}
+
+/** The object that a JSON text holds; an empty one for any other text. */
+function parseObject(text: string): { [name: string]: unknown } {
+  const value: unknown = orElse(() => JSON.parse(text), {});
+  return isObject(value) ? value : {};
+}
+
+function isPin(entry: { [name: string]: unknown }): entry is Pin & { [name: string]: unknown } {
+  const { file, type, macro, gene, input, properties, files, question } = entry;
+  return isSourcePath(file) && [type, macro, gene, input].every((text) => typeof text === "string") &&
+    isObject(question) && digestOf(JSON.stringify(question)) === input &&
+    isTexts(properties) && isTexts(files) && Object.keys(files).every((path) => pathObjection(path) === undefined);
+}
+
+function isSourcePath(path: unknown): path is string {
+  return typeof path === "string" && path === normalize(path) && !/^(?:\/|\.\.\/)|\0/.test(path);
+}

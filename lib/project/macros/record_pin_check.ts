@@ -1,0 +1,47 @@
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { configFileOf } from "../../schema/typescript/mod.ts";
+import { foldersAbove } from "../../host/file_trust/mod.ts";
+import type { ExpandScope } from "./expand_scope.ts";
+import { digestOf, digestOfFile } from "./text_digest.ts";
+import { storeStamp } from "./pin_check_cache.ts";
+import type { ProjectPlan } from "./planned_changes.ts";
+import type { TaggedTypes } from "./tagged_type_reader.ts";
+
+/** Notes what the comparison saw, not what the disk has by now: a source may have been saved meanwhile. */
+export function recordStamp(
+  files: readonly string[],
+  scope: ExpandScope,
+  types: TaggedTypes,
+  plans: readonly ProjectPlan[],
+): void {
+  // A misspelt tag is named again by the next command.
+  if (scope.warnings.length > 0) return;
+  const records = plans.flatMap(({ project }) =>
+    [...types.services].map((name) => join(project, ".cell", "types", `${name}.schema.json`))
+  );
+  const seen = [scope.followed.evidence, types.seen];
+  const digests = new Map([
+    ...records.map((path) => [path, digestOfFile(path)] as const),
+    ...plans.flatMap(({ digests }) => digests),
+    ...seen.flatMap(({ texts }) => [...texts].map(([path, text]) => [path, digestOf(text)] as const)),
+  ]);
+  const places = [
+    ...seen.flatMap(({ presence }) => [...presence].flatMap(([path, isThere]) => isThere ? [] : [path])),
+    ...files.flatMap(nearerConfigFiles),
+  ];
+  const absent = [...new Set(places.map(outermostMissing))];
+  const projects = new Map(scope.types.map(({ file }) => [file, scope.sources.get(file)!.project]));
+  for (const file of files) storeStamp(file, { digests: [...digests], absent, projects: [...projects] });
+}
+
+/** The places where a new tsconfig.json would apply to a file. */
+function nearerConfigFiles(file: string): string[] {
+  const places = foldersAbove(file).map((folder) => join(folder, "tsconfig.json"));
+  return places.slice(0, places.indexOf(configFileOf(file) ?? "")).filter((path) => !existsSync(path));
+}
+
+/** One missing folder stands for all paths in it. */
+function outermostMissing(path: string): string {
+  return existsSync(dirname(path)) ? path : outermostMissing(dirname(path));
+}

@@ -1,0 +1,76 @@
+import { existsSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { join, relative } from "node:path";
+import { editDistance } from "../../base/mod.ts";
+import { configFileOf } from "../../schema/typescript/mod.ts";
+import { ourImports } from "../../service/mod.ts";
+import { foldersAbove, projectRootOf, realPath } from "../../host/file_trust/mod.ts";
+import { LOCK_FILE, readPlainText } from "./text_digest.ts";
+
+/** A tag of a comment with a dotted name or a last word behind it. Others are prose, or TypeDoc's `@expand`. */
+const TAG =
+  /(?<=[\s*])@([A-Za-z]{4,9}):?[ \t]+(?:([^\s@"'=]+\.[\p{ID_Start}_$][\p{ID_Continue}$]*)(?=\s|\*\/|$)|[\w-]+(?=[ \t]*(?:\n|@|\*\/)))/gu;
+const SOURCE = /(?<!\.d)\.[cm]?tsx?$/;
+const TYPOS_MAX = 2;
+/** Tags of other tools that are near ours. */
+const OTHER_TAGS = new Set(["extend", "extends", "export", "expose", "expect"]);
+/** The settings of a tsconfig.json that may give files other names. */
+const ALIASING = /^(?![ \t]*\/\/).*"(?:paths|baseUrl|extends)"/m;
+
+/** A place that looks like a tag, or like a misspelt one. */
+export interface TagHint {
+  offset: number;
+  /** Without the `@`. */
+  word: string;
+  /** `SERVICE.MACRO`; undefined if one word stands there. */
+  macro: string | undefined;
+}
+
+/** Whether a path names a TypeScript file that may have tags. */
+export function isOwnSource(path: string): boolean {
+  return SOURCE.test(path) && !path.includes("/node_modules/");
+}
+
+/** The places of a text that may be tags. Only the compiler can tell a comment from a string. */
+export function tagHints(text: string): TagHint[] {
+  return [...text.matchAll(TAG)].map(({ index, 1: word = "", 2: macro }) => ({ offset: index, word, macro }))
+    .filter(({ word, macro }) => word === "expand" || macro !== undefined && isMisspelt(word.toLowerCase()));
+}
+
+function isMisspelt(word: string): boolean {
+  return !OTHER_TAGS.has(word) && editDistance(word, "expand") <= TYPOS_MAX;
+}
+
+/** Whether one of the sources may have a tag, or had one when its project was last expanded. */
+export function mayNeedExpanding(sources: readonly string[]): boolean {
+  if (sources.some((path) => tagHints(readPlainText(path) ?? "").length > 0)) return true;
+  return [...new Set(sources.flatMap(foldersAbove))].some((folder) => {
+    const path = join(folder, LOCK_FILE);
+    if (!existsSync(path) || !sources.some((source) => projectRootOf(source) === folder)) return false;
+    const lock = readPlainText(path) ?? "";
+    return sources.some((source) => lock.includes(`"file":${JSON.stringify(relative(folder, source))}`));
+  });
+}
+
+/** Whether the texts alone show that a file leads to no tag. An import that only the compiler can follow leaves it open. */
+export function isPlainlyUntagged(file: string): boolean {
+  const { files, missing, names } = ourImports(realPath(file));
+  return missing.size === 0 && !mayNeedExpanding([...files].map(realPath).filter(isOwnSource)) &&
+    !mayNameOwnFiles(file, [...names].filter((name) => !isBuiltin(name) && !/^(?:bun|cell)(?:$|[:/])/.test(name)));
+}
+
+function mayNameOwnFiles(file: string, names: readonly string[]): boolean {
+  if (names.length === 0) return false;
+  const configFile = configFileOf(file);
+  const hasAliases = configFile !== undefined && ALIASING.test(readPlainText(configFile) ?? "");
+  const folders = foldersAbove(file);
+  return names.some((name) => {
+    if (/^[./]/.test(name)) return true;
+    const packageName = name.split("/", name.startsWith("@") ? 2 : 1).join("/");
+    const installed = folders.map((folder) => join(folder, "node_modules", packageName)).find(existsSync);
+    // The packages of a workspace are links to the user's files.
+    return installed === undefined
+      ? hasAliases || name.startsWith("#")
+      : !realPath(installed).includes("/node_modules/");
+  });
+}

@@ -1,0 +1,66 @@
+import { statSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { CellError } from "../base/mod.ts";
+import { cacheDirectory } from "../host/home/mod.ts";
+import { configFileOf, type RuntimeOptions, runtimeOptionsOf } from "../schema/typescript/mod.ts";
+import { tsconfigText } from "../service/mod.ts";
+import { type ProjectConfig, readProjectConfig, writeSdkPackage } from "./workspace/mod.ts";
+
+/** How to start the runtime's test runner. */
+export interface TestCommand {
+  readonly command: string[];
+  /** What it needs in its environment. */
+  readonly env: Record<string, string>;
+  /** Of the tsconfig.json that counts. */
+  readonly runtimeOptions: RuntimeOptions;
+}
+
+/**
+ * The command that runs the tests in these files and folders, or all below the working directory, with the modules of Cell.
+ * `options` are those of the runner. Throws INVALID_ARGUMENT for a path that does not exist.
+ */
+export async function testCommand(paths: readonly string[], options: readonly string[]): Promise<TestCommand> {
+  const missing = paths.find((path) => statSync(path, { throwIfNoEntry: false }) === undefined);
+  if (missing !== undefined) {
+    throw new CellError("INVALID_ARGUMENT", `testing ${missing}: there is no such file or folder`);
+  }
+  // Reports of coverage leave out what lies in a node_modules.
+  const client = await writeSdkPackage(join(cacheDirectory(), "test/node_modules/cell"));
+  const tsconfig = configFileOf(resolve(paths[0] ?? "."));
+  const project = tsconfig === undefined ? undefined : await readProjectConfig(tsconfig);
+  return {
+    command: [
+      process.execPath,
+      "test",
+      // As under `cell run`: no .env, no bunfig.toml, no downloads, and the one tsconfig.json that counts.
+      "--no-env-file",
+      "--config=/dev/null",
+      "--no-install",
+      `--tsconfig-override=${tsconfig ?? "/dev/null"}`,
+      // A mock of one file is unknown to the next.
+      "--isolate",
+      `--preload=${join(client, "preload.js")}`,
+      ...withoutOutput(project, paths),
+      ...options,
+      ...paths.map((path) => resolve(path)),
+    ],
+    env: { BUN_BE_BUN: "1", ...metadataOptions(project) },
+    runtimeOptions: (project && runtimeOptionsOf(project.compiler, project.options, dirname(project.path))) ?? {},
+  };
+}
+
+/** The runner heeds the tsconfig.json by itself, but decorator metadata needs the compiling of `cell run`. */
+function metadataOptions(project: ProjectConfig | undefined): Record<string, string> {
+  if (project?.options.emitDecoratorMetadata !== true) return {};
+  const { compiler, options, path } = project;
+  return { CELL_TEST_TSCONFIG: tsconfigText(runtimeOptionsOf(compiler, options, dirname(path))!) };
+}
+
+/** The `outDir` holds the compiler's copies of the tests. They run only when a path in it is asked for. */
+function withoutOutput(project: ProjectConfig | undefined, paths: readonly string[]): string[] {
+  const outDir = project?.options.outDir;
+  if (outDir === undefined) return [];
+  const asked = [process.cwd(), ...paths, ...project!.fileNames];
+  if (asked.some((path) => `${resolve(path)}/`.startsWith(`${resolve(outDir)}/`))) return [];
+  return [`--path-ignore-patterns=${relative(process.cwd(), outDir)}/**`];
+}

@@ -1,0 +1,85 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { declareModule, parseSchema, type Schema } from "../../schema/mod.ts";
+import { loadRuntimeTypes, sdkDeclaration } from "../../schema/typescript/mod.ts";
+import { ownNameOf } from "../../service/mod.ts";
+import { textIfReadable } from "../../host/sys/mod.ts";
+import { foldersAbove, HiddenPackages } from "../../host/file_trust/mod.ts";
+import { testDeclarations } from "./embed_sdk.ts" with { type: "macro" };
+import { projectFolder, typesFolder } from "./project_folder.ts";
+import { writeIfChanged } from "./write_if_changed.ts";
+
+/** Written when everything else of the runtime's types is there; its text changes with the runtime. */
+const COMPLETE_MARK = ".complete";
+/** Packages that declare the runtime's globals, where somebody has installed them. */
+const INSTALLED_RUNTIME_TYPES = ["@types/bun", "bun-types"];
+
+/** Writes the declaration of "cell" into a project; returns its path. */
+export function writeSdkDeclaration(project: string): string {
+  const path = join(typesFolder(project), "cell.d.ts");
+  writeIfChanged(path, sdkDeclaration());
+  return path;
+}
+
+/** Writes the declaration of "cell/test" into a project; returns its path. No service has a dot in its name. */
+export function writeTestDeclaration(project: string): string {
+  const path = join(typesFolder(project), "cell.mocks.d.ts");
+  writeIfChanged(path, testDeclarations());
+  return path;
+}
+
+/** Writes what a service of this schema declares; returns the declaration's path. */
+export function writeServiceDeclaration(project: string, name: string, schema: Schema): string {
+  const recorded = { ...schema, name: ownNameOf(name) };
+  const path = join(typesFolder(project), `${name}.d.ts`);
+  const forMocks = `\ndeclare module "cell/test" {
+  interface Services {
+    ${JSON.stringify(name)}: typeof import(${JSON.stringify(`cell:${name}`)});
+  }
+}\n`;
+  writeIfChanged(path, declareModule({ ...schema, name }) + forMocks);
+  writeIfChanged(join(typesFolder(project), `${name}.schema.json`), JSON.stringify(recorded, null, 2) + "\n");
+  return path;
+}
+
+/** Records the types of services in the project of a source file. */
+export function recordServices(file: string, schemas: Iterable<readonly [name: string, schema: Schema]>): void {
+  for (const [name, schema] of schemas) writeServiceDeclaration(projectFolder(file), name, schema);
+}
+
+/** Writes what a file declares that is imported with a `type`; returns the declaration's path. No service has a dot in its name. */
+export function writeFileDeclaration(project: string, name: string, type: "string" | "any"): string {
+  const path = join(typesFolder(project), `file.${name}.d.ts`);
+  const module = JSON.stringify(`*/${name}`);
+  writeIfChanged(path, `declare module ${module} {\n  const content: ${type};\n  export default content;\n}\n`);
+  return path;
+}
+
+/** The schema of a service as somebody last saw it from this project; undefined when nobody has. */
+export function readServiceSchema(project: string, name: string): Schema | undefined {
+  const text = textIfReadable(join(typesFolder(project), `${name}.schema.json`));
+  return text === undefined ? undefined : parseSchema(JSON.parse(text));
+}
+
+/** Writes the types of the runtime (console, Bun, node:*) below `folder`, unless they are there. */
+export async function writeRuntimeTypes(folder: string): Promise<void> {
+  const mark = `bun ${Bun.version}\n`;
+  if (textIfReadable(join(folder, COMPLETE_MARK)) === mark) return;
+  for (const [path, text] of await loadRuntimeTypes()) writeIfChanged(join(folder, path), text);
+  // The name under which everybody installs them, so that doing so later changes no configuration.
+  writeIfChanged(join(folder, "@types/bun/index.d.ts"), '/// <reference types="bun-types" />\n');
+  writeIfChanged(join(folder, COMPLETE_MARK), mark);
+}
+
+/** Whether types of the runtime are installed for a source file. */
+export function hasInstalledRuntimeTypes(source: string): boolean {
+  return INSTALLED_RUNTIME_TYPES.some((name) =>
+    installedPackages(source).some((packages) => existsSync(join(packages, name)))
+  );
+}
+
+/** Every node_modules that counts for a source file, the nearest first. */
+export function installedPackages(source: string): string[] {
+  const hidden = new HiddenPackages(source);
+  return foldersAbove(source).map((folder) => join(folder, "node_modules")).filter((path) => !hidden.has(path));
+}
