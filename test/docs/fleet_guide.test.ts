@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { parseNodeFile } from "../../lib/host/home/node_file.ts";
-import { CLUSTER_KEYS } from "../../lib/project/package/cluster_config.ts";
-import { parseServiceConfig } from "../../lib/project/package/service_config.ts";
+import { CLUSTER_KEYS } from "../../lib/project/package/config/cluster_config.ts";
+import { parseServiceConfig } from "../../lib/project/package/config/service_config.ts";
 
 const GUIDE = readFileSync(join(import.meta.dir, "../../docs/fleet.md"), "utf8");
 const [CELL_TOML = "", NODE_TOML = ""] = [...GUIDE.matchAll(/```toml\n([\s\S]*?)```/g)].map(([, text]) => text);

@@ -3,7 +3,7 @@ import { CANARY_VARIABLE, FENCE_VARIABLE, HELD_VARIABLE, originIn } from "../../
 import { answerWithin } from "../../base/mod.ts";
 import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
-import { assertRunsHere, openPackage, type Package, roleOf, showFiles, withPaths } from "../../project/package/mod.ts";
+import { assertRunsHere, linkFiles, openPackage, type Package, roleOf, withPaths } from "../../project/package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import {
@@ -129,7 +129,7 @@ async function start(
   });
   await untilAllowed(schema.species);
   prepareTree(opened, threadPreload);
-  showFiles(opened, release, note);
+  linkFiles(opened, release, note);
   const serving = {
     allow: manifest.allow,
     isPublic: manifest.isPublic,

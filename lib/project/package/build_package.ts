@@ -5,12 +5,12 @@ import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
 import { assertRunnable, findPinnedSchema, keyWarnings, readSource } from "../../service/mod.ts";
-import { PACKAGE_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./manifest.ts";
-import type { StoredPackage } from "./package_draft.ts";
+import { PACKAGE_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
+import type { StoredPackage } from "./store/package_draft.ts";
 import { packCode } from "./pack_code.ts";
-import type { ServiceConfig } from "./service_config.ts";
+import type { ServiceConfig } from "./config/service_config.ts";
 import { type SourceEntry, sourceEntry } from "./source_entry.ts";
-import { writePackage } from "./write_package.ts";
+import { writePackage } from "./store/write_package.ts";
 
 /** How a package is built. */
 export interface BuildOptions {

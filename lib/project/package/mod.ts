@@ -13,11 +13,11 @@
  * - Version numbers as names: two builds could claim the same one.
  *
  * **The same sources give the same package**, on any path and in any order of builds. Comments, source texts, the
- * machine's paths and its environment stay out (`bundle.ts`), and tables are sorted (`manifest.ts`). So a deployment
- * that changes nothing is recognised.
+ * machine's paths and its environment stay out (`bundler/bundle.ts`), and tables are sorted (`format/manifest.ts`). So
+ * a deployment that changes nothing is recognised.
  *
  * **All or nothing.** A package is written into a folder with another name, made durable, and renamed
- * (`package_draft.ts`). After a crash `prunePackages` removes the unfinished folder. A name never gets other content,
+ * (`store/package_draft.ts`). After a crash `prunePackages` removes the unfinished folder. A name never gets other content,
  * so readers need no lock, and the second of two writers finds the work done. The source may be edited while it is
  * read, so the schema is read before and after the code, until both are the same (`build_package.ts`).
  *
@@ -26,25 +26,30 @@
  * lie cannot be bundled: native addons, workers, computed imports, templates. Such a service is packed as a tree: its
  * files as they were, below `app/`, run as `cell run` runs them (`tree/`).
  *
- * **Bun's macros run in a child process** (`macro_process.ts`), because only a process can be ended in an endless loop. The
- * bundler first runs here with macros refused. So a source without macros starts no child and has no time limit.
+ * **Bun's macros run in a child process** (`bun_macros/spawn_bundler.ts`), because only a process can be ended in an
+ * endless loop. The bundler first runs here with macros refused. So a source without macros starts no child and has no
+ * time limit.
  *
- * **Between machines** a package travels as a stream of its files (`archive.ts`), the manifest first. Once its hash is
+ * **Between machines** a package travels as a stream of its files (`store/archive.ts`), the manifest first. Once its hash is
  * the package's name, every following byte is known to be right or refused, and is written before the next comes.
  *
- * `cell.toml` (`service_config.ts`), `--env` and `--env-file` (`environment.ts`) are read here, because every value in
- * them can be wrong, and the answer has to say where.
+ * `cell.toml` (`config/service_config.ts`), `--env` and `--env-file` (`environment/parse_environment.ts`) are read
+ * here, because every value in them can be wrong, and the answer has to say where.
+ *
+ * **Folders.** `config/` reads `cell.toml`, and `environment/` the variables. `bundler/` and `bun_macros/` make a
+ * bundle, `tree/` a tree. `format/` has the manifest and its limits. `store/` writes, opens, sends and prunes the
+ * packages of the home.
  */
-export { readArchive, storeArchive } from "./archive.ts";
-export { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
+export { readArchive, storeArchive } from "./store/archive.ts";
+export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { buildPackage, type BuiltPackage } from "./build_package.ts";
-export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./cluster_config.ts";
-export type { DependencyConfig } from "./dependency_config.ts";
-export { checkEnvironment, parseEnvironment } from "./environment.ts";
-export { macroFailuresOfTests, throwMacroFailure } from "./macro_failure.ts";
-export { serveMacroRun } from "./macro_run.ts";
-export { MANIFEST_FILE } from "./manifest.ts";
-export { assertRunsHere } from "./native_platform.ts";
+export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./config/cluster_config.ts";
+export type { DependencyConfig } from "./config/dependency_config.ts";
+export { checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
+export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
+export { serveMacroRun } from "./bun_macros/bundler_child.ts";
+export { MANIFEST_FILE } from "./format/manifest.ts";
+export { assertRunsHere } from "./format/native_platform.ts";
 export {
   completePackage,
   openPackage,
@@ -53,7 +58,7 @@ export {
   packagePath,
   packageSchema,
   verifiedPackage,
-} from "./open_package.ts";
+} from "./store/open_package.ts";
 export {
   heldSourceFile,
   holdPackage,
@@ -61,15 +66,15 @@ export {
   isOffered,
   offeredPackages,
   trimOffered,
-} from "./offered_packages.ts";
-export { MANIFEST_BYTES_MAX } from "./package_limits.ts";
-export { storedState } from "./package_draft.ts";
-export { packageFiles, storeFiles } from "./package_files.ts";
-export { prunePackages } from "./prune_packages.ts";
-export { assertCapsidPaths, CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./service_config.ts";
+} from "./store/offered_packages.ts";
+export { MANIFEST_BYTES_MAX } from "./format/package_limits.ts";
+export { storedState } from "./store/package_draft.ts";
+export { packageFiles, storeFiles } from "./store/package_files.ts";
+export { prunePackages } from "./store/prune_packages.ts";
+export { assertCapsidPaths, CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
 export { packRole, roleOf } from "./role_package.ts";
 export { configIn, configOf, type SourceEntry, sourceEntry } from "./source_entry.ts";
-export { isLinkIntoPackage, showFiles } from "./shown_files.ts";
-export { type SourceSurvey, surveySource } from "./survey_source.ts";
-export { runTrial } from "./trial_run.ts";
-export { withPaths } from "./tree_manifest.ts";
+export { isLinkIntoPackage, linkFiles } from "./store/working_directory_links.ts";
+export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
+export { runTrial } from "./trial_start_child.ts";
+export { withPaths } from "./format/tree_manifest.ts";

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { locate, type RuntimeOptions } from "../../schema/typescript/mod.ts";
-import { bundle, bundledFiles } from "./bundle.ts";
-import { type ImportGraph, isInstalled } from "./import_graph.ts";
-import { placeDependence } from "./place_dependence.ts";
-import { renamesOwnCode } from "./renamed_names.ts";
-import type { ServiceConfig } from "./service_config.ts";
-import type { TreeManifest } from "./tree_manifest.ts";
-import { workingPathWarnings } from "./working_paths.ts";
+import { bundle, bundledFiles } from "./bundler/bundle.ts";
+import { type ImportGraph, isInstalled } from "./bundler/import_graph.ts";
+import { locationDependence } from "./bundler/location_dependence.ts";
+import { renamesOwnCode } from "./bundler/renamed_identifiers.ts";
+import type { ServiceConfig } from "./config/service_config.ts";
+import type { TreeManifest } from "./format/tree_manifest.ts";
+import { workingPathWarnings } from "./bundler/relative_path_warnings.ts";
 
 /** More warnings than these are counted. */
 const WARNINGS_LISTED_MAX = 10;
@@ -67,7 +67,7 @@ export async function packCode(request: CodeRequest): Promise<PackedCode> {
 /** Whether a bundle would not do what the files do. */
 export function needsTree({ files = [], external = [] }: ServiceConfig, graph: ImportGraph): boolean {
   return files.length + external.length > 0 || !graph.isFaithful ||
-    graph.files.some((input) => placeDependence(input) !== undefined) || renamesOwnCode(graph);
+    graph.files.some((input) => locationDependence(input) !== undefined) || renamesOwnCode(graph);
 }
 
 /** A line for each line that calls one of Bun's macros. A tree holds the source, so there the runtime calls them. */

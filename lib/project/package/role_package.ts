@@ -4,9 +4,9 @@ import { tolerating } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { BuiltPackage } from "./build_package.ts";
-import { CODE_FILE, PACKAGE_FORMAT, SCHEMA_FILE } from "./manifest.ts";
-import { packagePath } from "./open_package.ts";
-import { writePackage } from "./write_package.ts";
+import { CODE_FILE, PACKAGE_FORMAT, SCHEMA_FILE } from "./format/manifest.ts";
+import { packagePath } from "./store/open_package.ts";
+import { writePackage } from "./store/write_package.ts";
 
 /** Names the role that a package stands for. Packages of users' services have no such file. */
 const ROLE_FILE = "role";

@@ -4,7 +4,7 @@ import { CellError, orElse } from "../../base/mod.ts";
 import { serviceNameOf } from "../../host/home/mod.ts";
 import { sourceFile } from "../../service/mod.ts";
 import { lookAt, usersThatCount } from "../../host/file_trust/mod.ts";
-import { CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./service_config.ts";
+import { CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
 
 /** Which file is built, as what. */
 export interface SourceEntry {

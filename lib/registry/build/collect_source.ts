@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { CellError, decodeText, MIB } from "../../base/mod.ts";
 import { isGitPath } from "../git/mod.ts";
-import { CONFIG_FILE, type SourceEntry, sourceEntry, surveySource } from "../../project/package/mod.ts";
+import { CONFIG_FILE, listBuildInputs, type SourceEntry, sourceEntry } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import { ownFiles } from "./outside_influence.ts";
@@ -24,12 +24,12 @@ export async function collectSource(working: WorkingSource): Promise<{ source: P
   const entry = withoutLinksAbove(sourceEntry(working.path, working.name));
   const { file, folder, name, config } = entry;
   const schemas = new Map(Object.entries(working.schemas));
-  const survey = await surveySource(entry, (service) => schemas.get(service), working.trialCommand);
-  const paths = ownFiles(entry, survey);
+  const inputs = await listBuildInputs(entry, (service) => schemas.get(service), working.trialCommand);
+  const paths = ownFiles(entry, inputs);
   assertFits(entry, paths);
   const files = new Map<string, Uint8Array>(paths.map((path) => [path, readFileSync(join(folder, path))]));
   if (Object.keys(config).length > 0) files.set(CONFIG_FILE, publicConfig(entry));
-  for (const service of survey.services.filter((service) => service !== name)) {
+  for (const service of inputs.services.filter((service) => service !== name)) {
     const schema = schemas.get(service);
     assertNotRecordedElsewhere(entry, service, schema);
     if (schema !== undefined) files.set(`.cell/types/${service}.schema.json`, Buffer.from(JSON.stringify(schema)));
@@ -38,10 +38,10 @@ export async function collectSource(working: WorkingSource): Promise<{ source: P
     service: name,
     start: config.entry === undefined ? basename(file) : ".",
     executables: paths.filter((path) => (statSync(join(folder, path)).mode & 0o100) !== 0),
-    opened: survey.opened.map((path) => relative(folder, path)).filter((path) => files.has(path)).sort(),
+    opened: inputs.opened.map((path) => relative(folder, path)).filter((path) => files.has(path)).sort(),
     files: new Map([...files].sort(([a], [b]) => a < b ? -1 : 1)),
   };
-  return { source, species: survey.species };
+  return { source, species: inputs.species };
 }
 
 /** Links above the service's folder change nothing. */

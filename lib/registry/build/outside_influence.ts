@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { CONFIG_FILE, type SourceEntry, type SourceSurvey } from "../../project/package/mod.ts";
+import { type BuildInputs, CONFIG_FILE, type SourceEntry } from "../../project/package/mod.ts";
 import { isExpansionFile, locate, type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
 
 /**
- * The files of a survey by their path below the service's folder. Throws FAILED_PRECONDITION for anything that another machine
- * would not have, and `SchemaErrors` for imports of services that cell.toml does not list.
+ * The input files of a build by their path below the service's folder. Throws FAILED_PRECONDITION for anything that
+ * another machine would not have, and `SchemaErrors` for imports of services that cell.toml does not list.
  */
-export function ownFiles({ folder, name, config }: SourceEntry, survey: SourceSurvey): string[] {
+export function ownFiles({ folder, name, config }: SourceEntry, inputs: BuildInputs): string[] {
   const isInside = (path: string): boolean => path.startsWith(`${folder}/`);
   const refuse = (path: string | undefined, why: string, advice: string): void => {
     if (path === undefined) return;
@@ -17,17 +17,17 @@ export function ownFiles({ folder, name, config }: SourceEntry, survey: SourceSu
   };
   const above = `or publish the folder above, with a ${CONFIG_FILE} that says: [cell] entry = "FILE"`;
   refuse(
-    [survey.configFile ?? []].flat().find((path) => !isInside(path)),
+    [inputs.configFile ?? []].flat().find((path) => !isInside(path)),
     "applies from further up",
     `Put a tsconfig.json into ${folder} (it may be just {}), ${above}`,
   );
   refuse(
-    survey.links.find(isInside),
+    inputs.links.find(isInside),
     "leads over a symbolic link",
     "Put a copy in its place. For packages: npm install --install-links, or pnpm install --node-linker=hoisted",
   );
   // The layout has no package.json above it. Where one mattered, the build there fails or reads other files.
-  const outside = survey.files.filter((path) => !isInside(path) && basename(path) !== "package.json");
+  const outside = inputs.files.filter((path) => !isInside(path) && basename(path) !== "package.json");
   refuse(
     outside.find((path) => path.includes("/node_modules/")),
     "is installed further up",
@@ -39,8 +39,8 @@ export function ownFiles({ folder, name, config }: SourceEntry, survey: SourceSu
     `Put a tsconfig.json into ${folder} (it may be just {}) and run cell expand again, ${above}`,
   );
   refuse(outside[0], `lies outside of ${folder}`, `Move it there, ${above}`);
-  const files = survey.files.filter(isInside);
-  const unlisted = survey.services.filter((one) => one !== name && !Object.hasOwn(config.dependencies ?? {}, one));
+  const files = inputs.files.filter(isInside);
+  const unlisted = inputs.services.filter((one) => one !== name && !Object.hasOwn(config.dependencies ?? {}, one));
   if (unlisted.length > 0) throw new SchemaErrors(unlisted.map((service) => unlistedImport(service, files)));
   return files.map((path) => relative(folder, path));
 }

@@ -3,9 +3,9 @@ import { CellError } from "../../base/mod.ts";
 import {
   buildPackage,
   type BuiltPackage,
+  listBuildInputs,
   packageManifest,
   sourceEntry,
-  surveySource,
 } from "../../project/package/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import { ownFiles } from "./outside_influence.ts";
@@ -27,7 +27,7 @@ export async function rebuildSource(
   const start = join(folder, source.start);
   const entry = sourceEntry(start, source.service);
   if (entry.folder !== folder) throw new CellError("DATA_LOSS", "the source is damaged: it starts in a subfolder");
-  ownFiles(entry, await surveySource(entry, (service) => findPinnedSchema(entry.file, service)));
+  ownFiles(entry, await listBuildInputs(entry, (service) => findPinnedSchema(entry.file, service)));
   const options = {
     name: source.service,
     opened: source.opened.map((path) => join(folder, path)),

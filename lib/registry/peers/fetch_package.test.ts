@@ -13,7 +13,7 @@ import {
   storedState,
   trimOffered,
 } from "../../project/package/mod.ts";
-import { writePackage } from "../../project/package/write_package.ts";
+import { writePackage } from "../../project/package/store/write_package.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { PublishedRelease } from "../core/mod.ts";
 import { sealOf } from "../signed_sources.ts";

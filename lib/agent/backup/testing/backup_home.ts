@@ -1,8 +1,8 @@
 import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { home, initHome } from "../../../host/home/mod.ts";
-import { PACKAGE_FORMAT, SCHEMA_FILE } from "../../../project/package/manifest.ts";
-import { writePackage } from "../../../project/package/write_package.ts";
+import { PACKAGE_FORMAT, SCHEMA_FILE } from "../../../project/package/format/manifest.ts";
+import { writePackage } from "../../../project/package/store/write_package.ts";
 import { StateStore } from "../../state/mod.ts";
 
 const SPECIES = "1".repeat(16);

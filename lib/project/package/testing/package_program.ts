@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { BUILD_FLAGS } from "../../../../scripts/build.ts";
 import type { TestHome } from "../../../service/testing/mod.ts";
 
-const packageRoom = JSON.stringify(join(import.meta.dir, "../mod.ts"));
-const serviceRoom = JSON.stringify(join(import.meta.dir, "../../../service/mod.ts"));
+const packageModule = JSON.stringify(join(import.meta.dir, "../mod.ts"));
+const serviceModule = JSON.stringify(join(import.meta.dir, "../../../service/mod.ts"));
 const sdk = JSON.stringify(join(import.meta.dir, "../../../../sdk/mod.ts"));
 
 /** `build PATH`, and `call SHA256 EXPORT ARGUMENT` in the way of a worker; both print one line of JSON. */
 const SOURCE = `
-import { buildPackage, openPackage } from ${packageRoom};
-import { cacheSchema, installModules } from ${serviceRoom};
+import { buildPackage, openPackage } from ${packageModule};
+import { cacheSchema, installModules } from ${serviceModule};
 const [command, first, second, third] = process.argv.slice(2);
 const print = (value) => process.stdout.write(JSON.stringify(value) + "\\n");
 if (command === "__schema") await cacheSchema(first, second);

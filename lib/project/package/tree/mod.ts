@@ -8,8 +8,8 @@
  * does. Nothing is rewritten, so the only question is which files are needed (`pack_tree.ts`):
  *
  * 1. Every file that the bundler reaches from the entry.
- * 2. The files that the user's code names by a path that begins at its own place (`own_references.ts`,
- *    `path_value.ts`), and those of `[cell] files`. Code among these is followed like the entry.
+ * 2. The files that the user's code names by a path that begins at its own place (`file_references.ts`,
+ *    `path_evaluator.ts`), and those of `[cell] files`. Code among these is followed like the entry.
  * 3. The whole of each npm package that depends on its place, with the packages that its manifest names
  *    (`npm_packages.ts`). The same goes for `[cell] external`, and for dependencies that the user's code names in a text.
  * 4. The files that the npm packages open while they are loaded in a trial start (`trial_start.ts`).
@@ -21,4 +21,4 @@
  * **Turned down** (decision 0045): a bundle beside copied packages, which would load a shared dependency twice; copying
  * all of `node_modules`; and running the user's own code on trial, which would migrate databases and send mail.
  */
-export { packTree, surveyTree } from "./pack_tree.ts";
+export { listTreeInputs, packTree } from "./pack_tree.ts";

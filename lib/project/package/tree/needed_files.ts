@@ -4,9 +4,9 @@ import { basename, dirname, extname, join, relative, resolve } from "node:path";
 import { CellError, didYouMean, orElse } from "../../../base/mod.ts";
 import { loadCompiler } from "../../../schema/typescript/mod.ts";
 import { findAbove, ForeignSources, HiddenPackages } from "../../../host/file_trust/mod.ts";
-import { type Edge, type ImportGraph, importGraph, isInstalled } from "../import_graph.ts";
+import { type Edge, type ImportGraph, importGraph, isInstalled } from "../bundler/import_graph.ts";
 import type { CodeRequest } from "../pack_code.ts";
-import { CODE_NAME, placeDependence } from "../place_dependence.ts";
+import { CODE_NAME, locationDependence } from "../bundler/location_dependence.ts";
 import { baseOf, exclusionsOf, filesMatching, hasDotName, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import {
   dependenciesOf,
@@ -18,7 +18,7 @@ import {
   packageFolderOf,
   packageInSpecifier,
 } from "./npm_packages.ts";
-import { type Reference, referenceReader, type Requirement } from "./own_references.ts";
+import { type Reference, referenceReader, type Requirement } from "./file_references.ts";
 import { TreeContent } from "./tree_layout.ts";
 
 /** What an import without an extension may mean. */
@@ -118,11 +118,11 @@ export class NeededFiles {
     this.addFile(path);
   }
 
-  #graphOf(entrypoints: string[], isForgiven: (file: string) => boolean): Promise<ImportGraph> {
+  #graphOf(entrypoints: string[], mayBeUnreadable: (file: string) => boolean): Promise<ImportGraph> {
     // The runtime loads every file that is imported, also those that a bundle does without.
     const config = { entrypoints, ignoreDCEAnnotations: true, splitting: true, naming: "[name]-[hash].[ext]" };
     const { options, macroCommand } = this.request;
-    return importGraph({ source: this.entry, options, config, macroCommand, isForgiven });
+    return importGraph({ source: this.entry, options, config, macroCommand, mayBeUnreadable });
   }
 
   async #visit({ files, edges, services, unreadable, macros }: ImportGraph): Promise<void> {
@@ -135,7 +135,7 @@ export class NeededFiles {
       this.addFile(file);
       const folder = file === this.entry ? undefined : packageFolderOf(file);
       if (folder === undefined) own.push(file);
-      else if (!this.wholePackages.has(folder) && (unreadable.has(file) || placeDependence(file) !== undefined)) {
+      else if (!this.wholePackages.has(folder) && (unreadable.has(file) || locationDependence(file) !== undefined)) {
         this.addPackage(folder);
       }
     }
@@ -171,7 +171,7 @@ export class NeededFiles {
 
   /** Takes what the user's code names beside the imports that the bundler has followed. */
   async #followReferences(files: readonly string[], edges: readonly Edge[]): Promise<void> {
-    const dependent = new Set(files.filter((file) => placeDependence(file) !== undefined));
+    const dependent = new Set(files.filter((file) => locationDependence(file) !== undefined));
     if (dependent.size === 0 && !this.packageImports.some(({ isRequired }) => isRequired)) return;
     const read = referenceReader(await loadCompiler(), edges);
     const found = files.map((file) => ({ file, ...read(file) }));

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orElse } from "../../../base/mod.ts";
 import { foldersAbove, type HiddenPackages } from "../../../host/file_trust/mod.ts";
-import { CODE_NAME } from "../place_dependence.ts";
+import { CODE_NAME } from "../bundler/location_dependence.ts";
 import { exclusionsOf, hasDotName, kindOf, matcherOf } from "./file_patterns.ts";
 
 /** What matters of a package.json. */

@@ -14,8 +14,8 @@ import { dirname, join } from "node:path";
 import { rejection } from "../../../base/testing/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import { assertRunsHere, buildPackage, openPackage, readArchive, storeArchive } from "../mod.ts";
-import { ownPlatform, platformsOf } from "../native_platform.ts";
-import { parseTree } from "../tree_manifest.ts";
+import { ownPlatform, platformsOf } from "../format/native_platform.ts";
+import { parseTree } from "../format/tree_manifest.ts";
 
 const METHOD = "export function f(): number { return 1; }\n";
 

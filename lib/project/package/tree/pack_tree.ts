@@ -1,13 +1,13 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { CellError, counted, KIB, MIB } from "../../../base/mod.ts";
-import { isInstalled } from "../import_graph.ts";
-import { ownPlatform, platformsOf, runsOn } from "../native_platform.ts";
-import { openPackage } from "../open_package.ts";
+import { isInstalled } from "../bundler/import_graph.ts";
+import { ownPlatform, platformsOf, runsOn } from "../format/native_platform.ts";
+import { openPackage } from "../store/open_package.ts";
 import type { CodeRequest, PackedCode } from "../pack_code.ts";
-import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../package_limits.ts";
-import { type TreeManifest, withPaths } from "../tree_manifest.ts";
-import type { TrialImport } from "../trial_run.ts";
+import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
+import { type TreeManifest, withPaths } from "../format/tree_manifest.ts";
+import type { TrialImport } from "../trial_start_child.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { npmManifestOf, packageFolderOf, packageNameOf } from "./npm_packages.ts";
 import { TreeLayout } from "./tree_layout.ts";
@@ -70,7 +70,7 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
 }
 
 /** The files of a service's tree, the links on the way to them, and the files that only a trial start has found. */
-export async function surveyTree(
+export async function listTreeInputs(
   request: CodeRequest,
 ): Promise<Record<"files" | "links" | "services" | "opened", string[]>> {
   const needed = new NeededFiles(request);

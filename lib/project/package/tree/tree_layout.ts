@@ -1,8 +1,8 @@
 import { lstatSync, realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { isInstalled } from "../import_graph.ts";
-import { commonFolder } from "../source_map.ts";
-import { LINKED_FOLDER, PROJECT_FOLDER } from "../tree_manifest.ts";
+import { isInstalled } from "../bundler/import_graph.ts";
+import { commonFolder } from "../bundler/source_map.ts";
+import { LINKED_FOLDER, PROJECT_FOLDER } from "../format/tree_manifest.ts";
 import { isInside } from "./file_patterns.ts";
 
 /** The files and the links that a tree will hold, by their paths on this machine. */
@@ -48,16 +48,16 @@ export class TreeLayout {
   constructor({ files, links }: TreeContent, entry: string) {
     const paths = [...files, ...links.keys()];
     const own = paths.filter((path) => !isInstalled(`${path}/`));
-    const holders = [...new Set(paths.filter((path) => isInstalled(`${path}/`)).map(holderOf))];
-    const above = holders.filter((holder) => [entry, ...own].some((path) => path.startsWith(`${holder}/`)));
-    this.root = commonFolder([entry, ...own, ...above.map((holder) => `${holder}/node_modules`)]);
-    this.#outside = holders.filter((holder) => !this.#isInside(holder)).sort();
+    const parents = [...new Set(paths.filter((path) => isInstalled(`${path}/`)).map(parentOfModules))];
+    const above = parents.filter((parent) => [entry, ...own].some((path) => path.startsWith(`${parent}/`)));
+    this.root = commonFolder([entry, ...own, ...above.map((parent) => `${parent}/node_modules`)]);
+    this.#outside = parents.filter((parent) => !this.#isInside(parent)).sort();
   }
 
   /** Undefined for a path that lies outside of the tree. */
   nameOf(path: string): string | undefined {
     if (this.#isInside(path)) return join(PROJECT_FOLDER, relative(this.root, path));
-    const index = isInstalled(`${path}/`) ? this.#outside.indexOf(holderOf(path)) : -1;
+    const index = isInstalled(`${path}/`) ? this.#outside.indexOf(parentOfModules(path)) : -1;
     return index === -1 ? undefined : join(LINKED_FOLDER, String(index), relative(this.#outside[index]!, path));
   }
 
@@ -67,6 +67,6 @@ export class TreeLayout {
 }
 
 /** The folder of the outermost `node_modules` of a path. */
-function holderOf(path: string): string {
+function parentOfModules(path: string): string {
   return path.slice(0, `${path}/`.indexOf("/node_modules/"));
 }

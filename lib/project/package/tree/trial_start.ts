@@ -2,8 +2,8 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../../base/mod.ts";
 import { makeTemporaryFolder } from "../../../host/sys/mod.ts";
-import { endGroup } from "../end_group.ts";
-import type { TrialFailure, TrialOrders, TrialReport } from "../trial_run.ts";
+import { killProcessGroup } from "../kill_process_group.ts";
+import type { TrialFailure, TrialReport, TrialRequest } from "../trial_start_child.ts";
 
 /** A small board loads the largest packages in less. */
 const TRIAL_MS_MAX = 1 * MINUTE;
@@ -17,12 +17,12 @@ const LINKER_FAILURE = /symbol lookup error.*|undefined symbol.*/;
  * Loads npm packages in a child process, in an empty folder. When one of them ends the child, that is its failure, and the
  * report has no entry for the imports behind it.
  */
-export async function trialStart(command: readonly string[], orders: TrialOrders): Promise<TrialReport> {
+export async function trialStart(command: readonly string[], request: TrialRequest): Promise<TrialReport> {
   const folder = makeTemporaryFolder("cell-trial-");
   try {
     const cwd = join(folder, "work");
     mkdirSync(cwd);
-    writeFileSync(join(folder, "orders.json"), JSON.stringify(orders));
+    writeFileSync(join(folder, "orders.json"), JSON.stringify(request));
     const complaints = join(folder, "stderr");
     const child = Bun.spawn([...command, folder], {
       cwd,
@@ -34,9 +34,9 @@ export async function trialStart(command: readonly string[], orders: TrialOrders
       detached: true,
     });
     await child.exited;
-    endGroup(child.pid);
+    killProcessGroup(child.pid);
     const report = reportIn(folder);
-    if (report.failures.length === orders.imports.length) return report;
+    if (report.failures.length === request.imports.length) return report;
     return { ...report, failures: [...report.failures, failureOfEnd(child, readFileSync(complaints, "utf8"))] };
   } finally {
     rmSync(folder, { recursive: true, force: true });

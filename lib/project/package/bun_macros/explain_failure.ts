@@ -1,0 +1,63 @@
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { CellError, errorCode } from "../../../base/mod.ts";
+import type { RuntimeOptions } from "../../../schema/typescript/mod.ts";
+import { ourImports, readSource } from "../../../service/mod.ts";
+import type { BuildOptions } from "../build_package.ts";
+import { bundle } from "../bundler/bundle.ts";
+import { macroCalls } from "./find_macro_calls.ts";
+import { isMacroFailure } from "../bundler/run_bundler.ts";
+
+const TEST_FILE = /[._](?:test|spec)\.[cm]?[jt]sx?$/;
+const THROWN = /: the macro \S+ (?:threw|cannot be loaded): /;
+
+/**
+ * For a file that has failed to run with `error`: if one of Bun's macros is the reason, runs them again as a build does, and
+ * throws the error with the macro's message. Returns otherwise.
+ */
+export async function throwMacroFailure(
+  file: string,
+  error: Error,
+  { schemaCommand, macroCommand }: Required<Pick<BuildOptions, "schemaCommand" | "macroCommand">>,
+): Promise<void> {
+  if (!isMacroFailure(error.message)) return;
+  const { runtimeOptions = {} } = await readSource(file, "script", schemaCommand);
+  await bundle(file, runtimeOptions, macroCommand);
+}
+
+/**
+ * For tests that have failed or hang: runs the macros that they lead to again, and returns a line for each that throws. Throws
+ * DEADLINE_EXCEEDED for one that does not end. `paths` are files of tests or folders with them.
+ */
+export async function macroFailuresOfTests(
+  paths: readonly string[],
+  options: RuntimeOptions,
+  macroCommand: readonly string[],
+): Promise<string[]> {
+  const imports = paths.flatMap((path) => testFilesAt(resolve(path))).map(ourImports);
+  const files = imports.flatMap(({ files, types }) => [...types.values()].includes("macro") ? [...files] : []);
+  const lines = new Set<string>();
+  for (const file of new Set(files)) {
+    if (macroCalls(file, readFileSync(file, "utf8")).length === 0) continue;
+    await bundle(file, options, macroCommand).catch((error: unknown) => {
+      if (!(error instanceof CellError) || error.code === "DEADLINE_EXCEEDED") throw error;
+      // The runner has named the other mistakes.
+      for (const line of error.message.split("\n")) if (THROWN.test(line)) lines.add(line.trim());
+    });
+  }
+  return [...lines];
+}
+
+function testFilesAt(path: string): string[] {
+  try {
+    if (!statSync(path).isDirectory()) return [path];
+    return readdirSync(path, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() || entry.isFile() && TEST_FILE.test(entry.name))
+      .filter(({ name }) => name !== "node_modules" && !name.startsWith("."))
+      .flatMap(({ name }) => testFilesAt(join(path, name)));
+  } catch (error) {
+    // A folder may be closed to this user, or a test that still runs has removed it.
+    if (errorCode(error) === undefined) throw error;
+    return [];
+  }
+}

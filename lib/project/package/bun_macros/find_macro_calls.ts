@@ -1,0 +1,55 @@
+import { dirname } from "node:path";
+import type ts from "typescript";
+import { macroImports } from "../../../schema/typescript/mod.ts";
+import { shownPath } from "../../../host/sys/mod.ts";
+import { isRefusedMacro } from "../bundler/run_bundler.ts";
+
+/** A source file that calls Bun's macros. */
+export interface MacroFile {
+  readonly text: string;
+  readonly imports: readonly ImportedMacros[];
+}
+
+/** One import of macros. */
+export interface ImportedMacros {
+  /** The offsets of the specifier and the attributes in the text. */
+  readonly start: number;
+  readonly end: number;
+  /** The file that exports them; undefined if there is none. */
+  readonly module: string | undefined;
+}
+
+/** Where a text calls macros, as FILE:LINE. It runs none. The parser of the runtime decides, so every spelling counts. */
+export function macroCalls(path: string, text: string): string[] {
+  try {
+    const loader = /\.[cm]?ts$/.test(path) ? "ts" : "tsx";
+    new Bun.Transpiler({ loader, macro: false as never }).transformSync(text);
+    return [];
+  } catch (thrown) {
+    // The bundler reports the other mistakes.
+    const errors: unknown[] = thrown instanceof AggregateError ? thrown.errors : [thrown];
+    return errors.filter((error) => error instanceof BuildMessage).filter(isRefusedMacro)
+      .map(({ position }) => `${shownPath(path)}:${position?.line ?? 1}`);
+  }
+}
+
+/** Finds the imports of macros in a text. */
+export function readMacroFile(compiler: typeof ts, path: string, text: string): MacroFile {
+  const file = compiler.createSourceFile(path, text, compiler.ScriptTarget.ESNext);
+  const imports = macroImports(compiler, file).map(({ declaration: { moduleSpecifier, attributes }, specifier }) => ({
+    start: moduleSpecifier.getStart(file),
+    end: (attributes ?? moduleSpecifier).end,
+    module: moduleOf(specifier, path),
+  }));
+  return { text, imports };
+}
+
+function moduleOf(specifier: string, importer: string): string | undefined {
+  try {
+    const path = Bun.resolveSync(specifier, dirname(importer));
+    return path.startsWith("/") ? path : undefined;
+  } catch {
+    // The bundler reports it.
+    return undefined;
+  }
+}

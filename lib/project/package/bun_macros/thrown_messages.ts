@@ -1,0 +1,81 @@
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { BunPlugin } from "bun";
+import type { MacroFile } from "./find_macro_calls.ts";
+import { type BundlerError, type BundlerRun, isMacroFailure, runBundler } from "../bundler/run_bundler.ts";
+
+const IDENTIFIER = /[\p{ID_Start}_$][\p{ID_Continue}$]*/gu;
+
+/**
+ * Puts what macros have thrown into the bundler's errors. The bundler drops it, so a file with such an error is bundled
+ * once more, with a wrapper around each of its macros. `onFile` is called before each such file.
+ */
+export async function withThrownMessages(
+  errors: readonly BundlerError[],
+  files: ReadonlyMap<string, MacroFile>,
+  run: BundlerRun,
+  folder: string,
+  onFile: () => void,
+): Promise<BundlerError[]> {
+  const told: BundlerError[] = [];
+  for (const [path = "", ofFile] of Map.groupBy(errors, ({ position }) => position?.file)) {
+    const file = files.get(path);
+    const failures = ofFile.filter(({ message }) => isMacroFailure(message));
+    if (file === undefined || failures.length === 0) {
+      told.push(...ofFile);
+      continue;
+    }
+    onFile();
+    const thrown = await thrownIn(path, file, run, mkdtempSync(join(folder, "file-")));
+    told.push(...ofFile.map((error) => {
+      // A macro that fails only sometimes has left no message.
+      const message = thrown.length === failures.length ? thrown[failures.indexOf(error)] : undefined;
+      return message === undefined ? error : { ...error, message };
+    }));
+  }
+  return told;
+}
+
+/** A message for each call in the file that throws, in the order of the calls. */
+async function thrownIn(
+  path: string,
+  { text, imports }: MacroFile,
+  run: BundlerRun,
+  folder: string,
+): Promise<string[]> {
+  const log = join(folder, "thrown.jsonl");
+  // A namespace may be asked for any name that the file has.
+  const names = [...new Set(["default", ...text.match(IDENTIFIER) ?? []])];
+  let contents = text;
+  for (const { start, end, module } of imports.toReversed()) {
+    if (module === undefined) continue;
+    const wrapper = join(folder, `${start}.mjs`);
+    writeFileSync(wrapper, wrapperText(module, names, log));
+    contents = `${contents.slice(0, start)}${JSON.stringify(wrapper)} with { type: "macro" }${contents.slice(end)}`;
+  }
+  const wrapping: BunPlugin = {
+    name: "cell: wrapped macros",
+    setup: (build) => void build.onLoad({ filter: new RegExp(`^${RegExp.escape(path)}$`) }, () => ({ contents })),
+  };
+  await runBundler({ ...run, config: { entrypoints: [path] }, external: ["*"] }, wrapping);
+  return existsSync(log) ? readFileSync(log, "utf8").trimEnd().split("\n").map((line) => JSON.parse(line)) : [];
+}
+
+function wrapperText(module: string, names: readonly string[], log: string): string {
+  return `import { appendFileSync } from "node:fs";
+const wrap = (name) => async (...args) => {
+  let what = "cannot be loaded:";
+  try {
+    const exports = await import(${JSON.stringify(module)});
+    if (typeof exports[name] !== "function") throw "its module exports no such function";
+    what = "threw:";
+    return await exports[name](...args);
+  } catch (error) {
+    const text = typeof error === "string" ? error : error?.message ?? Bun.inspect(error);
+    appendFileSync(${JSON.stringify(log)}, JSON.stringify(\`the macro \${name} \${what} \${text}\`) + "\\n");
+    return null;
+  }
+};
+${names.map((name, index) => `const m${index} = wrap("${name}"); export { m${index} as "${name}" };`).join("\n")}
+`;
+}

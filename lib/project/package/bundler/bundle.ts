@@ -1,0 +1,98 @@
+import { basename } from "node:path";
+import { CellError } from "../../../base/mod.ts";
+import type { RuntimeOptions } from "../../../schema/typescript/mod.ts";
+import { type ImportGraph, importGraph, isInstalled } from "./import_graph.ts";
+import { CODE_FILE, isFileName } from "../format/manifest.ts";
+import { inlineSourceMap } from "./source_map.ts";
+
+/** What a shell starts a script with. */
+const HASHBANG = /^#!.*\n/;
+/** How the bundler ends its output: a hash that depends on the machine's paths. */
+const DEBUG_ID = /\n\/\/# debugId=[0-9A-F]*\s*$/;
+
+/**
+ * A file that is imported as such is a path when the code runs. The bundler writes it behind this text, which becomes
+ * `import.meta.dir` afterwards: exactly as long, since the source map counts columns.
+ */
+const FILE_PREFIX = "cell-package-file";
+const FILE_REFERENCE = new RegExp(`(["'\`])${FILE_PREFIX}(?=file-[0-9a-z]+\\.)`, "g");
+const FILE_EXPRESSION = "import.meta.dir+$1/";
+
+/**
+ * Bundles a file with everything that it imports, except for "cell" and "cell:*". `options` are those of its tsconfig.json.
+ * For `macroCommand` see `BuildOptions`. Throws INVALID_ARGUMENT with every problem of the user's files and its place.
+ */
+export async function bundle(
+  file: string,
+  options: RuntimeOptions,
+  macroCommand?: readonly string[],
+): Promise<ImportGraph> {
+  const config: Bun.BuildConfig = {
+    entrypoints: [file],
+    sourcemap: "external",
+    // Comments hold paths, and white space is memory; names are not shortened, for stacks.
+    minify: { whitespace: true },
+    naming: { asset: "file-[hash].[ext]" },
+    publicPath: FILE_PREFIX,
+  };
+  const graph = await importGraph({ source: file, options, config, macroCommand, mayBeUnreadable: isInstalled });
+  refusePages(file, graph.files);
+  return graph;
+}
+
+/**
+ * The files of a bundle's package, by name: the code as `service.js`, and what it imports as files. The same sources give
+ * the same bytes, wherever they lie and whoever builds them.
+ */
+export function bundledFiles(file: string, { outputs }: ImportGraph): Map<string, Uint8Array> {
+  const files = new Map<string, Uint8Array>();
+  let code = "";
+  let map = "";
+  for (const output of outputs) {
+    if (output.kind === "entry-point") code = new TextDecoder().decode(output.bytes);
+    else if (output.kind === "sourcemap") map = new TextDecoder().decode(output.bytes);
+    else files.set(fileName(file, output.path), output.bytes);
+  }
+  refuseOutside(file, code);
+  files.set(CODE_FILE, new TextEncoder().encode(finished(code, map)));
+  return files;
+}
+
+/** The bundle as it is stored: with the paths of its files, and with its source map. */
+function finished(code: string, map: string): string {
+  const text = code.replaceAll(FILE_REFERENCE, FILE_EXPRESSION).replace(HASHBANG, "").replace(DEBUG_ID, "\n");
+  return text + inlineSourceMap(map, { workingFolder: process.cwd(), linesRemoved: HASHBANG.test(code) ? 1 : 0 });
+}
+
+/** Throws for a file that the bundle imports and does not hold. */
+function refuseOutside(file: string, code: string): void {
+  const imports = new Bun.Transpiler({ loader: "js" }).scanImports(code.replace(HASHBANG, "")).map(({ path }) => path);
+  const outside = imports.find((path) => path.startsWith(".") || path.startsWith("/"));
+  if (outside === undefined) return;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `bundling ${file}: the import of "${outside}" cannot be put into a package, so it would not be found where the ` +
+      'service runs. Import the file with { type: "file" }, which gives its path, and open it from there.',
+  );
+}
+
+/** Importing a page builds it for browsers, with paths that only a server at its place could serve. */
+function refusePages(file: string, inputs: readonly string[]): void {
+  const page = inputs.find((path) => path.endsWith(".html") && !isInstalled(path));
+  if (page === undefined) return;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `bundling ${file}: it imports the page ${basename(page)}, which a package cannot hold. Import it as text, ` +
+      'with { type: "text" }, or as a file, with { type: "file" }.',
+  );
+}
+
+function fileName(file: string, outputPath: string): string {
+  const name = basename(outputPath);
+  if (isFileName(name)) return name;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `bundling ${file}: the name of an imported file, which became ${JSON.stringify(name)}, ends in characters that ` +
+      "a package cannot hold. Give it an extension of letters and digits.",
+  );
+}

@@ -1,0 +1,124 @@
+import { isBuiltin } from "node:module";
+import { resolve } from "node:path";
+import { bundleError } from "./bundle_errors.ts";
+import { type MacroUse, runWithMacros } from "../bun_macros/spawn_bundler.ts";
+import {
+  type BundlerOutput,
+  type BundlerResult,
+  type BundlerRun,
+  isRefusedMacro,
+  runBundler,
+  SERVICE_PREFIX,
+} from "./run_bundler.ts";
+
+const NO_MACROS: MacroUse = { calls: [], modules: [], printed: [] };
+/** Each round finds the failures that those of the round before have hidden. */
+const ROUNDS_MAX = 8;
+
+/** One import that the bundler followed. Paths are absolute and without links. */
+export interface Edge {
+  readonly importer: string;
+  readonly specifier: string;
+  readonly file: string;
+  readonly isRequired: boolean;
+  /** Whether the code may handle its failure, as that of an `import()`. */
+  readonly isLazy: boolean;
+}
+
+/** The files that some entries lead to. */
+export interface ImportGraph {
+  readonly outputs: readonly BundlerOutput[];
+  readonly files: readonly string[];
+  readonly edges: readonly Edge[];
+  /** The other services that are imported, sorted. */
+  readonly services: readonly string[];
+  /** Whether the outputs are what the files say: none is unreadable, and none had to be rewritten. */
+  readonly isFaithful: boolean;
+  /** The files that the bundler cannot read or follow, with the reason. */
+  readonly unreadable: ReadonlyMap<string, string>;
+  /** The packages that are not installed and that code asks for while it runs, each with a file that does. */
+  readonly absent: ReadonlyMap<string, string>;
+  readonly macros: MacroUse;
+}
+
+/** What the bundler is given. */
+export interface GraphRequest extends Pick<BundlerRun, "source" | "options" | "config"> {
+  /** See `BuildOptions.macroCommand`. */
+  readonly macroCommand: readonly string[] | undefined;
+  /** Whether a mistake in a file is noted in `unreadable`, and is no error. */
+  readonly mayBeUnreadable: (file: string) => boolean;
+}
+
+/** Whether a file belongs to an installed package. */
+export function isInstalled(file: string): boolean {
+  return file.includes("/node_modules/");
+}
+
+/** Runs the bundler. Throws INVALID_ARGUMENT with every mistake that is not forgiven, and its place. */
+export async function importGraph(request: GraphRequest): Promise<ImportGraph> {
+  const unreadable = new Map<string, string>();
+  const absent = new Map<string, string>();
+  const { source, options, config, macroCommand, mayBeUnreadable: isForgiven } = request;
+  for (let round = 1;; round++) {
+    const run = { source, options, config, external: [...absent.keys()], emptied: [...unreadable.keys()] };
+    const { result, macros } = await runAnywhere(run, macroCommand);
+    if (result.success) {
+      return {
+        ...graphOf(result, absent),
+        unreadable,
+        isFaithful: unreadable.size === 0 && !result.hasRewritten,
+        macros,
+      };
+    }
+    const fatal = result.errors.filter(({ message, position, lazyImport }) => {
+      const file = position?.file ?? "";
+      // An `import()` fails when it is reached and not before, so the code may never notice or may handle it.
+      if (lazyImport !== undefined && !/^[./]/.test(lazyImport)) absent.set(lazyImport, file);
+      else if (file !== "" && isForgiven(file)) unreadable.set(file, message);
+      else return true;
+      return false;
+    });
+    if (fatal.length > 0) throw bundleError(source, fatal);
+    if (round === ROUNDS_MAX) throw bundleError(source, result.errors);
+  }
+}
+
+/** Runs the bundler here, and again in a child if it meets a macro. The runtime runs no macros of npm packages. */
+async function runAnywhere(
+  run: BundlerRun,
+  macroCommand: readonly string[] | undefined,
+): Promise<{ result: BundlerResult; macros: MacroUse }> {
+  const result = await runBundler(run);
+  const hasMacros = result.errors.some((error) => isRefusedMacro(error) && !isInstalled(error.position?.file ?? ""));
+  return hasMacros && macroCommand !== undefined
+    ? await runWithMacros(macroCommand, run)
+    : { result, macros: NO_MACROS };
+}
+
+function graphOf(
+  built: BundlerResult,
+  absent: Map<string, string>,
+): Omit<ImportGraph, "unreadable" | "isFaithful" | "macros"> {
+  const inputs = Object.entries(built.inputs);
+  const edges: Edge[] = [];
+  const services = new Set<string>();
+  for (const [input, { imports }] of inputs) {
+    const importer = resolve(input);
+    for (const { path, original, external, kind } of imports) {
+      if (path.startsWith(SERVICE_PREFIX)) services.add(path.slice(SERVICE_PREFIX.length));
+      else if (!external && original !== undefined) {
+        const [isRequired, isLazy] = [kind === "require-call", kind === "dynamic-import"];
+        edges.push({ importer, specifier: original, file: resolve(path), isRequired, isLazy });
+      } else if (external && kind === "dynamic-import" && !isInstalled(importer) && isPackageName(path)) {
+        absent.set(path, importer);
+      }
+    }
+  }
+  const files = inputs.map(([input]) => resolve(input));
+  return { outputs: built.outputs, files, edges, services: [...services].sort(), absent };
+}
+
+/** Whether a specifier names an npm package, and no file and no module of the runtime. */
+export function isPackageName(specifier: string): boolean {
+  return !/^[./]|^(?:cell|bun)$|:/.test(specifier) && !isBuiltin(specifier);
+}

@@ -1,0 +1,43 @@
+import { readFileSync } from "node:fs";
+
+/** The names of files that the runtime runs. */
+export const CODE_NAME = /\.[cm]?[jt]sx?$/;
+
+/** Each of these makes code depend on the files around it. */
+const SIGNS: readonly (readonly [sign: RegExp, reason: string])[] = [
+  [/\bnew\s+(?:\w+\.)?Worker\s*\(/, "starts a worker"],
+  [/\bimport\.meta\.(?:dir|dirname|file|filename|path|url)\b|\b__(?:dirname|filename)\b/, "looks for its own files"],
+  [/\b(?:require|import\.meta)\.resolve|\bcreateRequire\b|\bprocess\.dlopen\b/, "looks for modules by their path"],
+  [
+    /(?<![\w$.])(?<!function\s+)(?:module\.)?(?:require|import)\s*\((?!\s*(?:"[^"\n]*"|'[^'\n]*'|`[^`$]*`)?\s*[,)])/,
+    "imports by computed names",
+  ],
+];
+/** Such a file is run by its path, with imports of its own. Compiled code does not show this. */
+const CODE_AS_FILE = /\.[cm]?[jt]sx?["']\s*with\s*\{\s*type\s*:\s*["']file["']/;
+
+/**
+ * Why a file would not work inside of a bundle, such as "starts a worker"; undefined when nothing shows that. Only the text
+ * is looked at. A false positive costs a larger package, and nothing else.
+ */
+export function locationDependence(file: string): string | undefined {
+  if (file.endsWith(".node")) return "is native code";
+  if (!CODE_NAME.test(file)) return undefined;
+  const text = readFileSync(file, "utf8");
+  if (CODE_AS_FILE.test(text)) return "imports code as a file";
+  if (!SIGNS.some(([sign]) => sign.test(text))) return undefined;
+  const code = withoutComments(text, file);
+  return SIGNS.find(([sign]) => sign.test(code))?.[1];
+}
+
+/** The text itself where it cannot be parsed. */
+function withoutComments(text: string, file: string): string {
+  const loader = /\.[cm]?ts$/.test(file) ? "ts" : "tsx";
+  try {
+    // Looking at a file must not run its macros.
+    return new Bun.Transpiler({ loader, deadCodeElimination: false, trimUnusedImports: false, macro: false as never })
+      .transformSync(text);
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,37 @@
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join, normalize, relative } from "node:path";
+import { CODE_NAME } from "./location_dependence.ts";
+
+/** Code that takes a path from the working directory. The first group of each is the path, or its beginning. */
+const READS = [
+  /(?:\b(?:readFile|readdir|createReadStream|sendFile|fork)(?:Sync)?|\bBun\.file|\.static)\s*\(\s*["'`]([^"'`$/\n][^"'`$\n]*)/g,
+  /\b(?:join|resolve)\s*\(\s*process\.cwd\(\)\s*,\s*["'`]\/?([^"'`$\n]+)/g,
+  /\bprocess\.cwd\(\)(?:\s*\+\s*["'`]|\})\/([^"'`$\n]+)/g,
+  /(?:\bpath\.|\(\s*)resolve\s*\(\s*["'`]([^"'`$/\n][^"'`$\n]*)/g,
+  /\.set\(\s*["']views["']\s*,\s*["']([^"'/\n][^"'\n]*)/g,
+];
+/** Express renders from `views`, unless it is told another folder. */
+const RENDERS = /["']view engine["']|\b(?:res|response)\.render\(/;
+const SETS_VIEWS = /\.set\(\s*["']views["']/;
+
+/**
+ * Where the user's files read by a relative path what lies beside the source now: a deployed service has another working
+ * directory. `shown` are the files that it will have there. Only the text is looked at.
+ */
+export function workingPathWarnings(source: string, files: readonly string[], shown: readonly string[]): string[] {
+  const texts = files.filter((file) => CODE_NAME.test(file)).map((file) => [file, readFileSync(file, "utf8")] as const);
+  const setsViews = texts.some(([, text]) => SETS_VIEWS.test(text));
+  return texts.flatMap(([file, text]) => {
+    const reads = READS.flatMap((read) => [...text.matchAll(read)]).map((match) => [match.index, match[1]!] as const);
+    if (!setsViews && RENDERS.test(text)) reads.push([text.search(RENDERS), "views"]);
+    return reads.flatMap(([offset, written]) => {
+      const path = normalize(written);
+      const found = [dirname(source), process.cwd()].map((folder) => join(folder, path)).find(existsSync);
+      const isShown = shown.some((name) => `${name}/`.startsWith(join(path, "/")));
+      if (found === undefined || path.startsWith(".") || isShown) return [];
+      const line = text.slice(0, offset).split("\n").length;
+      return `${file}:${line}: ${path} is not in the working directory of a deployed service. To take it along, write ` +
+        `into cell.toml: [cell] files = [${JSON.stringify(relative(dirname(source), found))}]`;
+    });
+  });
+}

@@ -1,0 +1,37 @@
+import { readFileSync } from "node:fs";
+import { type ImportGraph, isInstalled } from "./import_graph.ts";
+import { CODE_NAME } from "./location_dependence.ts";
+
+/** In a source: every class, and the functions of the top level. */
+const DECLARED = [
+  /\bclass\s+([\w$]+)/g,
+  /^(?:export\s+)?(?:default\s+)?(?:async\s+)?function[\s*]+([\w$]+)/gm,
+  /^(?:export\s+)?(?:const|let|var)\s+([\w$]+)(?::[^\n]*?)?\s*=\s*(?:(?:class|function|async)\b|[(<]|[\w$]+\s*=>)/gm,
+];
+/** In a bundle: the classes and functions whose name ends in a digit. */
+const NUMBERED = [
+  /\b(?:class|function)[\s*]+([\w$]+\d)(?![\w$])/g,
+  /(?<![\w$.])([\w$]+\d)=(?:(?:class|function|async)\b|\(|[\w$]+=>)/g,
+];
+
+/**
+ * Whether the bundler has renamed a class or a function of the user's. It makes `User2` of the second `User`, and tables
+ * and errors are named after classes. Only the text is looked at. A false positive costs a larger package.
+ */
+export function renamesOwnCode({ files, outputs }: ImportGraph): boolean {
+  const own = files.filter((file) => !isInstalled(file) && CODE_NAME.test(file));
+  const declared = new Set(own.flatMap((file) => namesIn(readFileSync(file, "utf8"), DECLARED)));
+  const code = new TextDecoder().decode(outputs.find(({ kind }) => kind === "entry-point")!.bytes);
+  return namesIn(code, NUMBERED).some((name) =>
+    !declared.has(name) && stemsOf(name).some((stem) => declared.has(stem))
+  );
+}
+
+function namesIn(text: string, patterns: readonly RegExp[]): string[] {
+  return patterns.flatMap((pattern) => [...text.matchAll(pattern)].map(([, name]) => name!));
+}
+
+/** `Vec32` may have been `Vec3` or `Vec`. */
+function stemsOf(name: string): string[] {
+  return /\d$/.test(name) ? [name.slice(0, -1), ...stemsOf(name.slice(0, -1))] : [];
+}

@@ -1,0 +1,121 @@
+import { closeSync } from "node:fs";
+import type { BunPlugin } from "bun";
+import type { RuntimeOptions } from "../../../schema/typescript/mod.ts";
+import { looseMetadataPlugin, tsconfigText } from "../../../service/mod.ts";
+import { anonymousFile } from "../../../host/sys/mod.ts";
+import { foreignCodePlugins } from "../../../host/file_trust/mod.ts";
+
+/** How the name of another service is imported. */
+export const SERVICE_PREFIX = "cell:";
+
+/** One run of the bundler. It is plain data, as its result is: a child process may do the run. */
+export interface BundlerRun {
+  /** The service's file: it decides whose files count. */
+  readonly source: string;
+  readonly options: RuntimeOptions;
+  readonly config: Bun.BuildConfig;
+  /** The specifiers that stay imports. */
+  readonly external: readonly string[];
+  /** The files that are taken as empty modules. */
+  readonly emptied: readonly string[];
+}
+
+/** A file that the bundler has made. */
+export interface BundlerOutput extends Pick<Bun.BuildArtifact, "kind" | "path"> {
+  readonly bytes: Uint8Array;
+}
+
+/** A mistake that the bundler has found. */
+export interface BundlerError {
+  readonly message: string;
+  readonly position: Pick<Position, "file" | "line" | "column" | "length" | "lineText"> | undefined;
+  /** The specifier of an `import()` that leads nowhere. */
+  readonly lazyImport: string | undefined;
+}
+
+type Position = NonNullable<BuildMessage["position"]>;
+
+/** The outcome of a run. */
+export interface BundlerResult {
+  readonly success: boolean;
+  readonly errors: readonly BundlerError[];
+  readonly outputs: readonly BundlerOutput[];
+  readonly inputs: Bun.BuildMetafile["inputs"];
+  /** Whether a file had to be rewritten before it was bundled. */
+  readonly hasRewritten: boolean;
+}
+
+/** Runs the bundler in this process. Macros run only with `macroPlugin`, which sees the files before other plugins do. */
+export async function runBundler(
+  { source, options, config, external, emptied }: BundlerRun,
+  macroPlugin?: BunPlugin,
+): Promise<BundlerResult> {
+  const rewritten = new Set<string>();
+  const refusesMacros = macroPlugin === undefined;
+  // Without a tsconfig.json of ours the bundler takes the nearest one of each file, even another user's.
+  const tsconfig = anonymousFile(tsconfigText(options));
+  try {
+    const { success, logs, outputs, metafile } = await Bun.build({
+      ...config,
+      ...(refusesMacros && { macros: false }),
+      target: "bun",
+      format: "esm",
+      external: ["cell", `${SERVICE_PREFIX}*`, ...external],
+      // Code sees the environment of the instance, not that of the machine that built it.
+      env: "disable",
+      define: { "process.env.NODE_ENV": "process.env.NODE_ENV" },
+      tsconfig: `/dev/fd/${tsconfig}`,
+      plugins: [
+        ...foreignCodePlugins(source),
+        ...(emptied.length === 0 ? [] : [emptying(emptied)]),
+        ...(refusesMacros ? [] : [macroPlugin]),
+        ...(options["emitDecoratorMetadata"] === true
+          ? [looseMetadataPlugin(tsconfigText(options), rewritten, refusesMacros)]
+          : []),
+      ],
+      metafile: true,
+      throw: false,
+    });
+    return {
+      success,
+      errors: logs.filter(({ level }) => level === "error").map(errorOf),
+      outputs: await Promise.all(outputs.map(outputOf)),
+      inputs: metafile?.inputs ?? {},
+      hasRewritten: rewritten.size > 0,
+    };
+  } finally {
+    closeSync(tsconfig);
+  }
+}
+
+/** Whether the bundler complains of the call of a macro, which it was not to run. */
+export function isRefusedMacro({ message }: Pick<BundlerError, "message">): boolean {
+  return message.startsWith("Macros are disabled");
+}
+
+/** Whether the runtime says that a macro has thrown or rejected, or that its module has. It drops the macro's message. */
+export function isMacroFailure(message: string): boolean {
+  return /cannot coerce Exception|macro threw exception|"MacroLoadError" error in macro/.test(message);
+}
+
+async function outputOf(output: Bun.BuildArtifact): Promise<BundlerOutput> {
+  return { kind: output.kind, path: output.path, bytes: new Uint8Array(await output.arrayBuffer()) };
+}
+
+function errorOf(log: BuildMessage | ResolveMessage): BundlerError {
+  const lazyImport = "importKind" in log && String(log.importKind) === "dynamic-import" ? log.specifier : undefined;
+  if (log.position === null || log.position.file === "") {
+    return { message: log.message, position: undefined, lazyImport };
+  }
+  const { file, line, column, length, lineText } = log.position;
+  return { message: log.message, position: { file, line, column, length, lineText }, lazyImport };
+}
+
+/** Any name can be imported from a CommonJS module, so the importers of these files stay valid. */
+function emptying(files: readonly string[]): BunPlugin {
+  const filter = new RegExp(`^(?:${files.map((file) => file.replace(/[^\w/]/g, "\\$&")).join("|")})$`);
+  return {
+    name: "cell: unreadable files",
+    setup: (build) => void build.onLoad({ filter }, () => ({ contents: "module.exports = globalThis;", loader: "js" })),
+  };
+}

@@ -1,8 +1,0 @@
-/** Kills a child that was started as `detached`, and the processes that it has started. */
-export function endGroup(leader: number): void {
-  try {
-    process.kill(-leader, "SIGKILL");
-  } catch {
-    // No process is left.
-  }
-}

@@ -1,0 +1,65 @@
+import { readFileSync } from "node:fs";
+import { CellError } from "../../../base/mod.ts";
+import type { PackageManifest } from "./manifest.ts";
+
+const ELF = 0x7f454c46;
+const MACH_O = 0xcffaedfe;
+const MACH_O_UNIVERSAL = 0xcafebabe;
+/** By `e_machine` of an ELF header. */
+const ELF_PROCESSORS: { [machine: number]: string } = { 3: "ia32", 40: "arm", 62: "x64", 183: "arm64" };
+/** By `cputype` of a Mach-O header. */
+const MACH_O_PROCESSORS: { [type: number]: string } = { 0x01000007: "x64", 0x0100000c: "arm64" };
+/** Java's classes begin like universal files, and have a version of 45 or more where those have their count. */
+const UNIVERSAL_PARTS_MAX = 8;
+const UNIVERSAL_PART_BYTES = 20;
+/** No program is shorter, and every header that is read fits. */
+const PROGRAM_BYTES_MIN = 256;
+
+/** The platforms that a program or a library runs on, such as "linux-x64-glibc"; none for any other file. */
+export function platformsOf(content: Uint8Array): string[] {
+  if (content.length < PROGRAM_BYTES_MIN) return [];
+  const bytes = Buffer.from(content.buffer, content.byteOffset, content.length);
+  const darwin = (type: number): string => `darwin-${MACH_O_PROCESSORS[type] ?? "other"}`;
+  switch (bytes.readUInt32BE(0)) {
+    case ELF: {
+      const isMusl = bytes.includes("libc.musl-") || bytes.includes("ld-musl-") || bytes.includes("\0libc.so\0");
+      const library = bytes.includes("libc.so.6") ? "-glibc" : isMusl ? "-musl" : "";
+      return [`linux-${ELF_PROCESSORS[bytes.readUInt16LE(18)] ?? "other"}${library}`];
+    }
+    case MACH_O:
+      return [darwin(bytes.readUInt32LE(4))];
+    case MACH_O_UNIVERSAL: {
+      const length = bytes.readUInt32BE(4);
+      if (length > UNIVERSAL_PARTS_MAX) return [];
+      return Array.from({ length }, (_, part) => darwin(bytes.readUInt32BE(8 + part * UNIVERSAL_PART_BYTES)));
+    }
+    default:
+      return [];
+  }
+}
+
+/** The platform of this process. */
+export function ownPlatform(): string {
+  if (process.platform !== "linux") return `${process.platform}-${process.arch}`;
+  return `linux-${process.arch}-${readFileSync("/proc/self/maps", "latin1").includes("/ld-musl-") ? "musl" : "glibc"}`;
+}
+
+/** Whether a file for one of these platforms runs on `platform`. A file that needs no C library runs with either. */
+export function runsOn(platform: string, platforms: readonly string[]): boolean {
+  return platforms.some((other) => `${platform}-`.startsWith(`${other}-`));
+}
+
+/** Throws FAILED_PRECONDITION, which names the npm packages, when a package lacks native files for this machine. */
+export function assertRunsHere({ service, tree }: PackageManifest): void {
+  const native = Object.entries(tree?.native ?? {});
+  if (native.length === 0) return;
+  const platform = ownPlatform();
+  const lacking = native.filter(([, platforms]) => !runsOn(platform, platforms));
+  if (lacking.length === 0) return;
+  const found = lacking.map(([name, platforms]) => `${name} has native files for ${platforms.join(", ")}`);
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `running ${service} on ${platform}: ${found.join("; ")}. Install the packages and deploy on a machine of ` +
+      `this node's kind, or add their files for ${platform} to node_modules.`,
+  );
+}

@@ -1,0 +1,93 @@
+import { dirname } from "node:path";
+import { CellError } from "../../../base/mod.ts";
+import type { RuntimeOptions } from "../../../schema/typescript/mod.ts";
+
+/** The folder of a package that holds the project. */
+export const PROJECT_FOLDER = "app";
+/** The folder of a package that holds each `node_modules` that lay outside of the project. */
+export const LINKED_FOLDER = "linked";
+/** A longer path would not fit behind that of a home. */
+const NAME_LENGTH_MAX = 1024;
+
+/** What the manifest says of a package that holds files as they were. All paths are relative to the package. */
+export interface TreeManifest {
+  /** The source file that is run. */
+  entry: string;
+  /** The options of the project's tsconfig.json. */
+  options: RuntimeOptions;
+  /** The target of each symbolic link. */
+  links: { [name: string]: string };
+  /** The files that may be executed. */
+  executables: string[];
+  /** For each npm package with native files: the platforms that it has them for, such as "linux-x64-glibc". */
+  native: { [npmPackage: string]: string[] };
+  /** The files that the working directory shows, by their path there. */
+  shown: { [name: string]: string };
+}
+
+/** Whether a path lies in the tree of a package: no way leads out of it. */
+export function isTreeName(name: string): boolean {
+  const parts = name.split("/");
+  return name.length <= NAME_LENGTH_MAX && (parts[0] === PROJECT_FOLDER || parts[0] === LINKED_FOLDER) &&
+    parts.every(isPlainName);
+}
+
+/** Reads the `tree` of a manifest with these files. Throws INVALID_ARGUMENT when a path of it leads out of the package. */
+export function parseTree(value: unknown, files: readonly string[]): TreeManifest {
+  const { entry, options, links, executables, native, shown } = (value ?? {}) as Partial<TreeManifest>;
+  const known = new Set(files);
+  if (typeof entry !== "string" || !isTreeName(entry) || !known.has(entry)) throw wrong("entry", "one of the files");
+  if (!isTable(options)) throw wrong("options", "an object");
+  const isPaths = (list: unknown): boolean => Array.isArray(list) && list.every(isPath);
+  if (!isPath(options.baseUrl ?? PROJECT_FOLDER) || !Object.values(options.paths ?? {}).every(isPaths)) {
+    throw wrong("options", "paths in the package");
+  }
+  if (!isTable(links) || !Object.entries(links).flat().every(isPath)) throw wrong("links", "paths in the package");
+  const behindLink = [...files, ...Object.keys(links).map(dirname)].find((name) => isBehindLink(name, links));
+  if (behindLink !== undefined) throw wrong("links", `no link on the way to ${behindLink}`);
+  if (!Array.isArray(executables) || !executables.every((name) => known.has(name))) {
+    throw wrong("executables", "some of the files");
+  }
+  const isTexts = (list: unknown): boolean => Array.isArray(list) && list.every((text) => typeof text === "string");
+  if (!isTable(native) || !Object.values(native).every(isTexts)) throw wrong("native", "lists of platforms");
+  if (
+    !isTable(shown) || !Object.keys(shown).flatMap((name) => name.split("/")).every(isPlainName) ||
+    !Object.values(shown).every(isPath)
+  ) {
+    throw wrong("shown", "names of paths in the package");
+  }
+  return { entry, options, links, executables, native, shown };
+}
+
+/** The same options with each path of theirs changed; a path that becomes undefined is left out. */
+export function withPaths(options: RuntimeOptions, change: (path: string) => string | undefined): RuntimeOptions {
+  const { baseUrl, paths, ...others } = options;
+  const base = baseUrl === undefined ? undefined : change(baseUrl);
+  const changed = Object.entries(paths ?? {}).map(([name, list]) => [name, list.flatMap((path) => change(path) ?? [])]);
+  return {
+    ...others,
+    ...(base === undefined ? {} : { baseUrl: base }),
+    ...(paths === undefined ? {} : { paths: Object.fromEntries(changed.filter(([, list]) => list!.length > 0)) }),
+  };
+}
+
+function isBehindLink(name: string, links: TreeManifest["links"]): boolean {
+  for (let path = name; path !== "."; path = dirname(path)) if (Object.hasOwn(links, path)) return true;
+  return false;
+}
+
+function isPlainName(name: string): boolean {
+  return name !== "" && name !== "." && name !== ".." && !/[/\0]/.test(name);
+}
+
+function isPath(value: unknown): boolean {
+  return typeof value === "string" && isTreeName(value);
+}
+
+function isTable<T>(value: T): value is NonNullable<T> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function wrong(field: string, expected: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `tree.${field}: expected ${expected}`);
+}

@@ -1,0 +1,66 @@
+import { existsSync, realpathSync } from "node:fs";
+import { dirname, extname, join, resolve } from "node:path";
+import { declareModule, type Schema } from "../../schema/mod.ts";
+import { readWithEvidence } from "../../schema/typescript/mod.ts";
+import { foldersAbove } from "../../host/file_trust/mod.ts";
+import { bundle } from "./bundler/bundle.ts";
+import { type Edge, isPackageName } from "./bundler/import_graph.ts";
+import { needsTree } from "./pack_code.ts";
+import type { SourceEntry } from "./source_entry.ts";
+
+/** Everything that a build of a source reads. Paths are absolute. */
+export interface BuildInputs {
+  /** The files that the compiler and the bundler read, and each package.json above them. */
+  readonly files: readonly string[];
+  /** The paths among those that they follow which lead over a symbolic link. */
+  readonly links: readonly string[];
+  /** The other services that are imported, also for their types alone. */
+  readonly services: readonly string[];
+  /** The files among them that npm packages open when they are loaded, and that no import and no setting names. */
+  readonly opened: readonly string[];
+  /** The tsconfig.json that applies. */
+  readonly configFile: string | undefined;
+  readonly species: string;
+}
+
+/**
+ * Reads a source as `buildPackage` does, and stores nothing. Other services have the types of `schemas`, and no others. Macros
+ * are refused. Throws as `buildPackage`.
+ */
+export async function listBuildInputs(
+  { file, name, config, folder }: SourceEntry,
+  schemas: (service: string) => Schema | undefined,
+  trialCommand?: readonly string[],
+): Promise<BuildInputs> {
+  const remoteDeclarations = (service: string): string | undefined => {
+    const schema = schemas(service);
+    return schema && declareModule({ ...schema, name: service });
+  };
+  const { result, evidence, remotes, configFile } = await readWithEvidence(file, { name, remoteDeclarations });
+  const options = result.runtimeOptions ?? {};
+  const graph = await bundle(file, options);
+  const request = { file, config, configFolder: realpathSync(folder), options, trialCommand };
+  const tree = needsTree(config, graph) ? await (await import("./tree/mod.ts")).listTreeInputs(request) : undefined;
+  const read = new Set([...evidence.texts.keys(), ...graph.files, ...tree?.files ?? []]);
+  const folders = new Set([...new Set([...read].map(dirname))].flatMap(foldersAbove));
+  const files = [...new Set([...read, ...[...folders].map((above) => join(above, "package.json"))])].filter(existsSync);
+  const followed = new Set([...files, ...graph.edges.flatMap(pathsOf)]);
+  return {
+    files: files.sort(),
+    links: [...[...followed].filter((path) => realpathSync(path) !== path), ...tree?.links ?? []],
+    services: [...new Set([...remotes.keys(), ...graph.services, ...tree?.services ?? []])].sort(),
+    opened: tree?.opened ?? [],
+    configFile,
+    species: result.schema.species,
+  };
+}
+
+/** The path that an import names, before links are followed. */
+function pathsOf({ importer, specifier, file }: Edge): string[] {
+  const path = resolve(dirname(importer), specifier);
+  const name = specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
+  const candidates = isPackageName(specifier)
+    ? foldersAbove(importer).map((folder) => join(folder, "node_modules", name))
+    : [path, path + extname(file)];
+  return candidates.filter(existsSync).slice(0, 1);
+}

@@ -1,0 +1,79 @@
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { home, readNodeFile, REGISTRY_DEFAULTS } from "../../../host/home/mod.ts";
+import { replaceFile } from "../../../host/sys/mod.ts";
+import { packagePath } from "./open_package.ts";
+
+const FOLDER_MODE = 0o700;
+const PINNED = "pinned\n";
+
+/**
+ * Offers a stored package of the registry to peers, and spares it from `prunePackages` within `[registry] keep`. A pinned package
+ * stays beyond that limit: it is for the author's copy of a package that no git mirror has. Throws as `replaceFile`.
+ */
+export function holdPackage(sha256: string, { isPinned = false }: { isPinned?: boolean } = {}): void {
+  write(markOf(sha256), isPinned || isPinnedPackage(sha256) ? PINNED : "");
+}
+
+/** Whether this node offers a package. A package that was deployed by hand is never offered. */
+export function isOffered(sha256: string): boolean {
+  return existsSync(markOf(sha256)) && existsSync(packagePath(sha256));
+}
+
+/** The hashes of the offered packages, the one that was installed or published last at the front. */
+export function offeredPackages(): string[] {
+  const folder = join(home(), "registry", "offered");
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  return names.filter((name) => /^[0-9a-f]{64}$/.test(name) && isOffered(name))
+    .map((name) => ({ name, atMs: statSync(markOf(name), { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .sort((a, b) => b.atMs - a.atMs)
+    .map(({ name }) => name);
+}
+
+/** The file with the sources that a package was built from. It need not exist; peers get it with the package. */
+export function heldSourceFile(sha256: string): string {
+  return join(home(), "registry", "sources", basename(packagePath(sha256)));
+}
+
+/** Stores the sources of a package. Throws as `replaceFile`. */
+export function holdSource(sha256: string, bytes: Uint8Array): void {
+  write(heldSourceFile(sha256), bytes);
+}
+
+/**
+ * Ends the offer of the oldest packages until the rest fits into `[registry] keep`, and returns the rest. Packages in `needed` and pinned
+ * ones stay in any case, and do not count.
+ */
+export function trimOffered(needed: ReadonlySet<string>): string[] {
+  const offered = offeredPackages();
+  const staying = offered.filter((sha256) => needed.has(sha256) || isPinnedPackage(sha256));
+  if (staying.length === offered.length) return staying;
+  const { keepBytes } = readNodeFile(join(home(), "node.toml"))?.registry ?? REGISTRY_DEFAULTS;
+  let totalBytes = 0;
+  for (const sha256 of new Set(offered).difference(new Set(staying))) {
+    totalBytes += bytesOf(sha256);
+    if (totalBytes <= keepBytes) staying.push(sha256);
+    else for (const path of [markOf(sha256), heldSourceFile(sha256)]) rmSync(path, { force: true });
+  }
+  return staying;
+}
+
+function bytesOf(sha256: string): number {
+  const folder = packagePath(sha256);
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const paths = [...files.map(({ parentPath, name }) => join(parentPath, name)), heldSourceFile(sha256)];
+  return paths.reduce((sum, path) => sum + (lstatSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
+}
+
+function isPinnedPackage(sha256: string): boolean {
+  return existsSync(markOf(sha256)) && readFileSync(markOf(sha256), "utf8") === PINNED;
+}
+
+function markOf(sha256: string): string {
+  return join(home(), "registry", "offered", basename(packagePath(sha256)));
+}
+
+function write(path: string, content: string | Uint8Array): void {
+  mkdirSync(dirname(path), { recursive: true, mode: FOLDER_MODE });
+  replaceFile(path, content);
+}

@@ -1,0 +1,164 @@
+import {
+  chmodSync,
+  closeSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  readSync,
+  symlinkSync,
+} from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { CellError, KIB } from "../../../base/mod.ts";
+import { home } from "../../../host/home/mod.ts";
+import { parseSchema, type Schema } from "../../../schema/mod.ts";
+import { sha256Of } from "../format/sha256.ts";
+import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
+import { CODE_FILE, MANIFEST_FILE, type PackageManifest, parseManifest, SCHEMA_FILE } from "../format/manifest.ts";
+import type { TreeManifest } from "../format/tree_manifest.ts";
+
+/** A package that has been found to be what its name says. */
+export interface Package {
+  readonly sha256: string;
+  /** Its folder. */
+  readonly path: string;
+  /** The code. */
+  readonly entry: string;
+  readonly manifest: PackageManifest;
+  readonly schema: Schema;
+}
+
+/** Files are hashed in parts of this size: a library of 20 MB does not stay in the memory of an instance. */
+const CHUNK_BYTES = 64 * KIB;
+const EXECUTABLE_MODE = 0o500;
+const ADVICE = "Deploy the service again: cell deploy FILE";
+
+/**
+ * Opens the package of this name and checks every byte of it. Throws NOT_FOUND when there is none, and DATA_LOSS, which
+ * names the file, when one is not as it was built.
+ */
+export async function openPackage(sha256: string): Promise<Package> {
+  const path = packagePath(sha256);
+  const manifest = verifiedPackage(path, sha256);
+  const { tree } = manifest;
+  if (tree !== undefined) completeTree(path, tree);
+  return { sha256, path, entry: join(path, tree?.entry ?? CODE_FILE), manifest, schema: readSchema(path, manifest) };
+}
+
+/** Makes the links of a restored package, for a worker that may not write there. Throws like `packageManifest`. */
+export function completePackage(sha256: string): void {
+  const { tree } = packageManifest(sha256);
+  if (tree !== undefined) completeTree(packagePath(sha256), tree);
+}
+
+/** The manifest of a package. Throws like `openPackage`, but reads no other file: a package may have thousands. */
+export function packageManifest(sha256: string): PackageManifest {
+  return verifiedManifest(packagePath(sha256), sha256);
+}
+
+/** The schema of a package. Throws like `packageManifest`. */
+export async function packageSchema(sha256: string): Promise<Schema> {
+  return readSchema(packagePath(sha256), packageManifest(sha256));
+}
+
+/** Where the package of this name is, if there is one. Throws INVALID_ARGUMENT unless it is a SHA-256 in hexadecimal. */
+export function packagePath(sha256: string): string {
+  if (!/^[0-9a-f]{64}$/.test(sha256)) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `opening a package: expected its SHA-256 as 64 hexadecimal digits, found ${JSON.stringify(sha256.slice(0, 80))}`,
+    );
+  }
+  return join(home(), "packages", sha256);
+}
+
+/** Reads all files of a package and compares their hashes with its name. */
+export function verifiedPackage(path: string, sha256: string): PackageManifest {
+  const manifest = verifiedManifest(path, sha256);
+  const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+  for (const [name, hash] of Object.entries(manifest.files)) {
+    if (readPart(path, name, PACKAGE_BYTES_MAX, (file) => hashOfFile(file, chunk)) !== hash) throw changed(path, name);
+  }
+  return manifest;
+}
+
+function verifiedManifest(path: string, sha256: string): PackageManifest {
+  const folder = lstatSync(path, { throwIfNoEntry: false });
+  if (folder === undefined) {
+    throw new CellError("NOT_FOUND", `opening the package ${sha256}: there is no folder ${path}. ${ADVICE}`);
+  }
+  if (!folder.isDirectory()) throw damaged(path, "the folder itself", "it is something else");
+  return parseManifest(verifiedText(path, MANIFEST_FILE, sha256, MANIFEST_BYTES_MAX), join(path, MANIFEST_FILE));
+}
+
+function verifiedText(folder: string, name: string, hash: string | undefined, bytesMax: number): string {
+  const bytes = readPart(folder, name, bytesMax, (file) => readFileSync(file));
+  if (sha256Of(bytes) !== hash) throw changed(folder, name);
+  return new TextDecoder().decode(bytes);
+}
+
+function hashOfFile(file: string, chunk: Buffer): string {
+  const hasher = new Bun.CryptoHasher("sha256");
+  const fd = openSync(file, "r");
+  try {
+    for (let count; (count = readSync(fd, chunk)) > 0;) hasher.update(chunk.subarray(0, count));
+  } finally {
+    closeSync(fd);
+  }
+  return hasher.digest("hex");
+}
+
+function readPart<T>(folder: string, name: string, bytesMax: number, read: (file: string) => T): T {
+  const path = join(folder, name);
+  try {
+    const found = lstatSync(path, { throwIfNoEntry: false });
+    if (found === undefined) throw damaged(folder, name, "it is missing");
+    // A link may lead anywhere, and to something else after it was looked at.
+    if (!found.isFile()) throw damaged(folder, name, "it is not a plain file");
+    if (found.size > bytesMax) throw damaged(folder, name, `it has ${found.size} bytes`);
+    return read(path);
+  } catch (error) {
+    throw error instanceof CellError ? error : damaged(folder, name, (error as Error).message, error);
+  }
+}
+
+function readSchema(folder: string, { files }: PackageManifest): Schema {
+  const text = verifiedText(folder, SCHEMA_FILE, files[SCHEMA_FILE], PACKAGE_BYTES_MAX);
+  try {
+    return parseSchema(JSON.parse(text));
+  } catch (error) {
+    throw damaged(folder, SCHEMA_FILE, `it is no schema: ${(error as Error).message}`, error);
+  }
+}
+
+/** Makes the links and the executables of a tree what its manifest says. Archives and backups hold plain files only. */
+function completeTree(folder: string, { links, executables }: TreeManifest): void {
+  for (const name of executables) {
+    const path = join(folder, name);
+    if ((lstatSync(path).mode & EXECUTABLE_MODE) !== EXECUTABLE_MODE) chmodSync(path, EXECUTABLE_MODE);
+  }
+  for (const [name, target] of Object.entries(links)) {
+    const path = join(folder, name);
+    const text = relative(dirname(name), target) || ".";
+    try {
+      mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+      symlinkSync(text, path);
+    } catch (error) {
+      const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
+      if (!isLink || readlinkSync(path) !== text) throw damaged(folder, name, `it is no link to ${target}`, error);
+    }
+  }
+}
+
+function changed(folder: string, name: string): CellError {
+  return damaged(folder, name, "it was changed");
+}
+
+function damaged(folder: string, name: string, why: string, cause?: unknown): CellError {
+  return new CellError(
+    "DATA_LOSS",
+    `opening the package ${folder}: ${name} is not what was built: ${why}. ${ADVICE}`,
+    { cause },
+  );
+}

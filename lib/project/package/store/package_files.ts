@@ -1,0 +1,33 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { CellError } from "../../../base/mod.ts";
+import { sha256Of } from "../format/sha256.ts";
+import { MANIFEST_FILE, parseManifest } from "../format/manifest.ts";
+import { packagePath, verifiedPackage } from "./open_package.ts";
+import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";
+
+/** All files of a package by name, with its manifest. Throws like `openPackage`. */
+export function packageFiles(sha256: string, path: string = packagePath(sha256)): Map<string, Uint8Array> {
+  const names = [MANIFEST_FILE, ...Object.keys(verifiedPackage(path, sha256).files)];
+  return new Map(names.map((name) => [name, readFileSync(join(path, name))]));
+}
+
+/**
+ * Stores the package of this name from files that nobody has checked yet; files that its manifest does not list are left out.
+ * Throws DATA_LOSS, which names the file, unless they are what the name says. Then nothing was stored.
+ */
+export function storeFiles(sha256: string, files: ReadonlyMap<string, Uint8Array>): StoredPackage {
+  const checked = (name: string, hash: string): [string, Uint8Array] => {
+    const bytes = files.get(name);
+    if (bytes !== undefined && sha256Of(bytes) === hash) return [name, bytes];
+    const why = bytes === undefined ? "is missing" : "has a wrong hash";
+    throw new CellError("DATA_LOSS", `${name} of the package ${sha256.slice(0, 8)} ${why}`);
+  };
+  const manifest = checked(MANIFEST_FILE, sha256);
+  const listed = Object.entries(parseManifest(new TextDecoder().decode(manifest[1]), MANIFEST_FILE).files);
+  const contents = [...listed.map(([name, hash]) => checked(name, hash)), manifest];
+  if (storedState(sha256) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
+  using draft = new PackageDraft();
+  for (const [name, bytes] of contents) draft.add(name, bytes);
+  return draft.place(sha256);
+}

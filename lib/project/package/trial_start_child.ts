@@ -1,0 +1,118 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { setRuntimeOptions } from "../../service/mod.ts";
+import { refuseForeignCode } from "../../host/file_trust/mod.ts";
+
+/** An import of an npm package by one of the user's files. */
+export interface TrialImport {
+  readonly importer: string;
+  readonly specifier: string;
+  /** A package may have other files for `require` than for `import`. */
+  readonly isRequired: boolean;
+  /** The package's native addons, of which one has to load: many packages load theirs at the first use. */
+  readonly addons: readonly string[];
+}
+
+/** What a trial is told, as `orders.json` in its folder. */
+export interface TrialRequest {
+  /** The service's file. It is not run. */
+  readonly source: string;
+  readonly imports: readonly TrialImport[];
+}
+
+/** What a trial found, as `report.json` in its folder. */
+export interface TrialReport {
+  /** For each import that was finished: why it failed, or null. */
+  readonly failures: readonly (TrialFailure | null)[];
+  /** The modules that were loaded and the files that were read. */
+  readonly opened: readonly string[];
+  /** The shared libraries that were loaded. */
+  readonly libraries: readonly string[];
+}
+
+/** Why a package does not load. */
+export interface TrialFailure {
+  readonly message: string;
+  /** Whether a module or an addon is missing or unusable. Other failures may be due to the trial's empty environment. */
+  readonly isCertain: boolean;
+}
+
+/** The functions of `node:fs` whose first argument is a file that is read. */
+const READERS = ["readFileSync", "readFile", "openSync", "open", "createReadStream"];
+const CERTAIN =
+  /MODULE_NOT_FOUND|ERR_DLOPEN_FAILED|Cannot find (?:module|package)|native (?:build|binding)|bindings file/i;
+
+/** The child's part of a trial start: loads the npm packages that the request in `folder` names, and reports there. */
+export async function runTrial(folder: string, sdk: object): Promise<void> {
+  const { source, imports } = JSON.parse(readFileSync(join(folder, "orders.json"), "utf8")) as TrialRequest;
+  setRuntimeOptions({});
+  await refuseForeignCode(source);
+  Bun.plugin({
+    name: "cell",
+    setup(build) {
+      build.module("cell", () => ({ exports: { ...sdk }, loader: "object" }));
+      build.onLoad({ filter: /./, namespace: "cell" }, () => {
+        throw new Error("a trial reaches no service");
+      });
+    },
+  });
+  const before = new Set(mappedLibraries());
+  const opened = recordReads();
+  const failures: (TrialFailure | null)[] = [];
+  // What a package leaves running is no concern of the trial.
+  for (const event of ["uncaughtException", "unhandledRejection"]) process.on(event, () => {});
+  for (const one of imports) {
+    failures.push(await load(one).then(() => null, failureOf));
+    // After each import: the next one may end the process.
+    const report: TrialReport = {
+      failures,
+      opened: [...opened, ...Object.keys(createRequire(source).cache)],
+      libraries: mappedLibraries().filter((path) => !before.has(path)),
+    };
+    writeFileSync(join(folder, "report.json"), JSON.stringify(report));
+  }
+}
+
+async function load({ importer, specifier, isRequired, addons }: TrialImport): Promise<void> {
+  const require = createRequire(importer);
+  await import(isRequired ? require.resolve(specifier) : Bun.resolveSync(specifier, join(importer, "..")));
+  if (addons.length === 0 || mappedLibraries().some((path) => addons.includes(path))) return;
+  let failure: Error | undefined;
+  for (const addon of addons) {
+    try {
+      return void require(addon);
+    } catch (error) {
+      failure ??= Object.assign(new Error((error as Error).message), { code: "ERR_DLOPEN_FAILED" });
+    }
+  }
+  throw failure;
+}
+
+function failureOf(thrown: unknown): TrialFailure {
+  const { code = "", message = String(thrown) } = (thrown ?? {}) as { code?: unknown; message?: unknown };
+  return { message: String(message).trim().split("\n", 1)[0]!, isCertain: CERTAIN.test(`${code} ${message}`) };
+}
+
+function recordReads(): Set<string> {
+  const opened = new Set<string>();
+  const fs = process.getBuiltinModule("node:fs");
+  for (const api of [fs, fs.promises] as unknown as Record<string, (...args: unknown[]) => unknown>[]) {
+    for (const name of READERS.filter((name) => name in api)) {
+      api[name] = new Proxy(api[name]!, {
+        apply(read, self, args: unknown[]) {
+          const [path] = args;
+          if (typeof path === "string" || path instanceof URL) opened.add(String(path).replace(/^file:\/\//, ""));
+          return Reflect.apply(read, self, args);
+        },
+      });
+    }
+  }
+  return opened;
+}
+
+/** Empty where the kernel does not tell. */
+function mappedLibraries(): string[] {
+  if (process.platform !== "linux") return [];
+  return [...new Set(readFileSync("/proc/self/maps", "utf8").match(/\/.*\.(?:node|so[.\d]*)$/gm))];
+}
