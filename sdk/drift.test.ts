@@ -70,7 +70,7 @@ test("errors made by either class are errors of the other", () => {
 
 test("a macro is declared to get the types of the schema document", () => {
   const checked = check(`
-    type Sent = import(${JSON.stringify(join(root, "lib/schema/macro_signature.ts"))}).MacroInput;
+    type Sent = import(${JSON.stringify(join(root, "lib/schema/types/macro_signature.ts"))}).MacroInput;
     export const got: import("cell").MacroInput = {} as Sent;
     export const sent: Sent = {} as import("cell").MacroInput;
   `);

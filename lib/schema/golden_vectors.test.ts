@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { Writer } from "../base/mod.ts";
 import { compileCodec, compileMethod } from "./codec/mod.ts";
-import { canonicalMethod } from "./fingerprint.ts";
+import { canonicalMethod } from "./document/fingerprint.ts";
 import { goldenVectors } from "./testing/golden_vectors.ts";
-import { parseSchema } from "./parse.ts";
-import type { Definitions, Param, Type } from "./schema.ts";
+import { parseSchema } from "./document/parse_schema.ts";
+import type { Definitions, Param, Type } from "./types/schema.ts";
 import { fromTaggedJson, toTaggedJson } from "./testing/tagged_json.ts";
 import { schema, undefinedType } from "./testing/type_builders.ts";
 

@@ -1,5 +1,5 @@
 import { KIB, type Writer } from "../../base/mod.ts";
-import { copy } from "./native.ts";
+import { copy } from "./buffer_methods.ts";
 
 /**
  * Makes room for `count` bytes at `position`, which generated code keeps in a local variable. Gives the buffer, which

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { CellError, Writer } from "../../base/mod.ts";
-import type { Type } from "../schema.ts";
+import type { Type } from "../types/schema.ts";
 import {
   array,
   bigint,

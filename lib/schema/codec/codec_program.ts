@@ -1,5 +1,4 @@
-import type { Definitions, Type } from "../schema.ts";
-import { typeText } from "../type_text.ts";
+import { type Definitions, type Type, typeText } from "../types/mod.ts";
 
 /** Types that are long when they are written out. */
 const STRUCTURES: ReadonlySet<Type["kind"]> = new Set(["object", "array", "set", "map", "tuple", "ref"]);

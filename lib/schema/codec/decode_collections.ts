@@ -1,11 +1,10 @@
-import { resolve, type ResolvedType, unionMembers } from "../resolve.ts";
-import type { ItemBounds, Type } from "../schema.ts";
-import { checkItems } from "./checks.ts";
+import { type ItemBounds, resolve, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
+import { checkItems } from "./constraint_code.ts";
 import { numberCode } from "./decode_scalars.ts";
 import type { DecoderSource } from "./decoder.ts";
-import { uniqueCode } from "./further_checks.ts";
+import { uniqueCode } from "./extra_constraint_code.ts";
 import { type Program, quote } from "./codec_program.ts";
-import { type ListShape, requiredCount } from "./wire_form.ts";
+import { type ListShape, requiredCount } from "./wire_layout.ts";
 
 /** Arrays of up to this many elements are made at once; longer ones grow with what really is in the message. */
 const PREALLOCATED_MAX = 1024;

@@ -1,8 +1,8 @@
-import type { ResolvedType } from "../resolve.ts";
-import { checkBytes, checkNumber } from "./checks.ts";
+import type { ResolvedType } from "../types/mod.ts";
+import { checkBytes, checkNumber } from "./constraint_code.ts";
 import type { DecoderSource } from "./decoder.ts";
 import { type Program, quote } from "./codec_program.ts";
-import { textBytes } from "./wire_form.ts";
+import { textBytes } from "./wire_layout.ts";
 
 /** Longer names are compared in a loop: their code would grow with what a schema from outside says. */
 const COMPARED_BYTES_MAX = 40;

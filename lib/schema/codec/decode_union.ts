@@ -1,13 +1,11 @@
-import type { Decision } from "../decision.ts";
-import { type ResolvedType, unionMembers } from "../resolve.ts";
-import type { Type } from "../schema.ts";
-import { nilMeaning, type ScalarCategory, type UnionPlan, unionPlan } from "../union.ts";
-import { checkBigint, checkNumber, checkText } from "./checks.ts";
+import { type Decision, nilMeaning, type ScalarCategory, type UnionPlan, unionPlan } from "../unions/mod.ts";
+import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
+import { checkBigint, checkNumber, checkText } from "./constraint_code.ts";
 import { bigintCode, equals, numberCode, textCode } from "./decode_scalars.ts";
 import type { DecoderSource } from "./decoder.ts";
 import { propertySuffix, quote } from "./codec_program.ts";
-import { ListChooser, MapChooser } from "./choose.ts";
-import { textBytes } from "./wire_form.ts";
+import { ListChooser, MapChooser } from "./union_member_chooser.ts";
+import { textBytes } from "./wire_layout.ts";
 
 /** More literals than this are looked up instead of being compared one after the other. */
 const COMPARED_LITERALS_MAX = 16;

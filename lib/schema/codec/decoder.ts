@@ -1,7 +1,6 @@
-import { resolve, type ResolvedType } from "../resolve.ts";
-import type { Type } from "../schema.ts";
-import { nilMeaning } from "../union.ts";
-import { checkBigint, checkText } from "./checks.ts";
+import { resolve, type ResolvedType, type Type } from "../types/mod.ts";
+import { nilMeaning } from "../unions/mod.ts";
+import { checkBigint, checkText } from "./constraint_code.ts";
 import { NESTING_MAX } from "./cursor.ts";
 import { listFunction, mapFunction, sequenceFunction } from "./decode_collections.ts";
 import { indexedObjectFunction, objectFunction } from "./decode_object.ts";
@@ -9,7 +8,7 @@ import { bigintCode, bytesCode, dateCode, literalCode, numberCode, textCode } fr
 import { unionBody, unionCode } from "./decode_union.ts";
 import type { Program } from "./codec_program.ts";
 import { UTF8_BYTES_MAX } from "./text_codec.ts";
-import type { ListShape } from "./wire_form.ts";
+import type { ListShape } from "./wire_layout.ts";
 
 /**
  * Writes the code of a decoder. Every type with parts becomes a function

@@ -1,12 +1,11 @@
-import { type ResolvedType, unionMembers } from "../resolve.ts";
-import type { Type } from "../schema.ts";
-import { checkItems } from "./checks.ts";
+import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
+import { checkItems } from "./constraint_code.ts";
 import type { EncoderSource } from "./encoder.ts";
-import { uniqueCode } from "./further_checks.ts";
-import { HEADER_BYTES_MAX } from "./header.ts";
-import { choice, NIL, type Piece, sequence } from "./piece.ts";
+import { uniqueCode } from "./extra_constraint_code.ts";
+import { HEADER_BYTES_MAX } from "./length_headers.ts";
+import { choice, NIL, type Piece, sequence } from "./encoder_fragments.ts";
 import type { Program } from "./codec_program.ts";
-import { type ListShape, requiredCount } from "./wire_form.ts";
+import { type ListShape, requiredCount } from "./wire_layout.ts";
 
 /** The function that encodes an array or a set. */
 export function sequenceFunction(

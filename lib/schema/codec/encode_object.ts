@@ -1,12 +1,12 @@
-import type { Property, TextChecks, Type } from "../schema.ts";
-import { checkFurtherText } from "./checks.ts";
+import type { Property, TextChecks, Type } from "../types/mod.ts";
+import { checkFurtherText } from "./constraint_code.ts";
 import { storeText } from "./encode_scalars.ts";
 import type { EncoderSource } from "./encoder.ts";
-import { propertyCountCode } from "./further_checks.ts";
-import { HEADER_BYTES_MAX } from "./header.ts";
-import { combine, type Piece, sequence } from "./piece.ts";
+import { propertyCountCode } from "./extra_constraint_code.ts";
+import { HEADER_BYTES_MAX } from "./length_headers.ts";
+import { combine, type Piece, sequence } from "./encoder_fragments.ts";
 import { type Program, propertyPath, quote } from "./codec_program.ts";
-import { mapHeaderBytes, type ObjectType, textBytes, wireOrder } from "./wire_form.ts";
+import { mapHeaderBytes, type ObjectType, textBytes, wireOrder } from "./wire_layout.ts";
 
 /** The function that encodes an object. */
 export function objectFunction(source: EncoderSource, name: string, written: Type, type: ObjectType): string {

@@ -1,11 +1,11 @@
-import type { ResolvedType } from "../resolve.ts";
-import { checkNumber } from "./checks.ts";
+import type { ResolvedType } from "../types/mod.ts";
+import { checkNumber } from "./constraint_code.ts";
 import type { EncoderSource } from "./encoder.ts";
-import { NUMBER_BYTES_MAX } from "./number.ts";
-import type { Piece } from "./piece.ts";
+import { NUMBER_BYTES_MAX } from "./number_codec.ts";
+import type { Piece } from "./encoder_fragments.ts";
 import { quote } from "./codec_program.ts";
-import { TIMESTAMP_BYTES_MAX } from "./timestamp.ts";
-import { numberBytes, textBytes } from "./wire_form.ts";
+import { TIMESTAMP_BYTES_MAX } from "./timestamp_codec.ts";
+import { numberBytes, textBytes } from "./wire_layout.ts";
 
 /** Writes a value that no schema describes. */
 export function unknownPiece(source: EncoderSource, value: string, at: string): Piece {

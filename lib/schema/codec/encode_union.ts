@@ -1,12 +1,10 @@
-import type { Alternative, Decision } from "../decision.ts";
-import { type ResolvedType, unionMembers } from "../resolve.ts";
-import type { Type } from "../schema.ts";
-import { type ScalarCategory, type UnionPlan, unionPlan } from "../union.ts";
+import { type Alternative, type Decision, type ScalarCategory, type UnionPlan, unionPlan } from "../unions/mod.ts";
+import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { propertyValue } from "./encode_object.ts";
 import { literal, storeBigint, storeNumber, storeText } from "./encode_scalars.ts";
 import type { EncoderSource } from "./encoder.ts";
-import { NUMBER_BYTES_MAX } from "./number.ts";
-import { choice, NIL, type Piece, sequence } from "./piece.ts";
+import { NUMBER_BYTES_MAX } from "./number_codec.ts";
+import { choice, NIL, type Piece, sequence } from "./encoder_fragments.ts";
 import { type Program, propertySuffix, quote } from "./codec_program.ts";
 
 /** Checks and writes a union. `T | null` is a test in front of T; everything else is worth a function. */

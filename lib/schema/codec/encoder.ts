@@ -1,7 +1,6 @@
 import type { Writer } from "../../base/mod.ts";
-import { resolve, type ResolvedType } from "../resolve.ts";
-import type { Type } from "../schema.ts";
-import { checkBigint, checkBytes, checkText } from "./checks.ts";
+import { resolve, type ResolvedType, type Type } from "../types/mod.ts";
+import { checkBigint, checkBytes, checkText } from "./constraint_code.ts";
 import { NESTING_MAX } from "./cursor.ts";
 import { listFunction, mapFunction, sequenceFunction } from "./encode_collections.ts";
 import { objectFunction } from "./encode_object.ts";
@@ -15,10 +14,10 @@ import {
   unknownPiece,
 } from "./encode_scalars.ts";
 import { unionBody, unionPiece } from "./encode_union.ts";
-import { NUMBER_BYTES_MAX } from "./number.ts";
-import { combine, type Piece, sequence } from "./piece.ts";
+import { NUMBER_BYTES_MAX } from "./number_codec.ts";
+import { combine, type Piece, sequence } from "./encoder_fragments.ts";
 import type { Program } from "./codec_program.ts";
-import type { ListShape } from "./wire_form.ts";
+import type { ListShape } from "./wire_layout.ts";
 
 /** Reads the array that a writer holds from `start` to `end`. */
 export type ReadItems = (writer: Writer, start: number, end: number) => readonly unknown[];

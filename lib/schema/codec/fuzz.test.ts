@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { CellError, seededRandom, Writer } from "../../base/mod.ts";
 import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
-import { randomValue } from "../random_value.ts";
-import type { Type } from "../schema.ts";
+import { randomValue } from "../random/random_value.ts";
+import type { Type } from "../types/schema.ts";
 import { array, definitions, map, object, record, ref, set, string, unknown } from "../testing/type_builders.ts";
 import { type Codec, compileCodec, unknownCodec } from "./mod.ts";
 

@@ -18,7 +18,7 @@
  * **Messages from outside.**
  * - Every length and count is compared with the rest of the message before it costs anything.
  * - Nesting and the number of objects in one message are bounded (`cursor.ts`). Skipped values take no stack
- *   (`skip.ts`).
+ *   (`skip_value.ts`).
  * - Strings must be UTF-8. Keys must differ and must not be `__proto__`.
  * - Past the end of a message the fast code may read single bytes that belong to something else. Whatever they decode
  *   to, the cursor then stands past the end, which is an error.
@@ -35,18 +35,18 @@
  *
  * **Measured** (Bun 1.4.5; `bun bench/run.ts codec`). For writing up to 16 characters, loops beat the runtime's string
  * functions. Reading has no such loop, because joining characters leaves ropes behind. A `DataView` reads a double in 1
- * ns but takes 50 to make, and arithmetic on its bytes takes 3, so only long arrays get a view (`float.ts`). Turned
+ * ns but takes 50 to make, and arithmetic on its bytes takes 3, so only long arrays get a view (`fixed_width_numbers.ts`). Turned
  * down: slicing strings out of one large string of the whole message. It would be fastest of all, but one kept name
  * would keep the whole message in memory.
  */
 import { CellError } from "../../base/mod.ts";
-import type { Definitions, Schema, Type } from "../schema.ts";
+import type { Definitions, Schema, Type } from "../types/mod.ts";
 import type { Codec, MethodCodec } from "./codec.ts";
-import { CompiledCodec } from "./compile.ts";
-import { argumentList } from "./wire_form.ts";
+import { CompiledCodec } from "./compile_codec.ts";
+import { argumentList } from "./wire_layout.ts";
 
 export type { Codec, MethodCodec } from "./codec.ts";
-export { compileCheck } from "./compile.ts";
+export { compileCheck } from "./compile_codec.ts";
 
 /** The codecs of a method. Their code is made at their first use; keep them. */
 export function compileMethod(schema: Schema, methodName: string): MethodCodec {

@@ -3,10 +3,10 @@ import { isDeepStrictEqual } from "node:util";
 import { decode as decodePlain, encode as encodePlain } from "@msgpack/msgpack";
 import { CellError, seededRandom, Writer } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
-import { finishSchema } from "../fingerprint.ts";
+import { finishSchema } from "../document/fingerprint.ts";
 import { TypeGenerator, type TypeWithDefinitions } from "../testing/random_type.ts";
-import { randomValue } from "../random_value.ts";
-import { typeText } from "../type_text.ts";
+import { randomValue } from "../random/random_value.ts";
+import { typeText } from "../types/type_text.ts";
 import { type Codec, compileCodec } from "./mod.ts";
 
 /** A failure names its seed; with CELL_SEED set, only that one runs. */

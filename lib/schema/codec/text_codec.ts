@@ -1,6 +1,6 @@
 import { KIB, type Writer } from "../../base/mod.ts";
 import { grow } from "./bytes.ts";
-import { byteLength, copy, latin1Slice, utf8Slice, utf8Write } from "./native.ts";
+import { byteLength, copy, latin1Slice, utf8Slice, utf8Write } from "./buffer_methods.ts";
 
 /** Up to here a loop over the characters beats the call into the runtime, which costs about 12 ns (measured on Bun). */
 const LOOP_LENGTH_MAX = 16;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import type { Method, Type } from "../schema.ts";
+import type { Method, Type } from "../types/schema.ts";
 import {
   array,
   bigint,

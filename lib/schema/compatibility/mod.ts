@@ -18,12 +18,12 @@
  * refused.
  */
 import { didYouMean } from "../../base/mod.ts";
-import type { Definitions, Method, Param, Schema, Type } from "../schema.ts";
-import { type Change, Comparison, type ElementList } from "./comparison.ts";
-import { argumentsOf, EVENTS, resultOf } from "./direction.ts";
-import { haveOtherChecks } from "./compare_checks.ts";
+import type { Definitions, Method, Param, Schema, Type } from "../types/mod.ts";
+import { type Change, Comparison, type ElementList } from "./type_comparison.ts";
+import { argumentsOf, EVENTS, resultOf } from "./change_messages.ts";
+import { haveOtherChecks } from "./compare_constraints.ts";
 
-export type { Change } from "./comparison.ts";
+export type { Change } from "./type_comparison.ts";
 
 /** A method and the types that it refers to. */
 export interface MethodWithTypes {

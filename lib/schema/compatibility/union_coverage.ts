@@ -1,6 +1,5 @@
-import { type ResolvedType, unionMembers } from "../resolve.ts";
-import type { Definitions, Type } from "../schema.ts";
-import type { UnionPlan } from "../union.ts";
+import { type Definitions, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
+import type { UnionPlan } from "../unions/mod.ts";
 
 /** Tells whether a member of the receiver's union has a counterpart among those that are sent, so is no addition. */
 export function coverage(sent: readonly ResolvedType[]): (member: ResolvedType) => boolean {

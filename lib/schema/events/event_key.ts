@@ -1,4 +1,4 @@
-import type { Handling } from "./handling.ts";
+import type { Handling } from "./service_events.ts";
 
 /** The options that decide about an event's key. */
 type Sharding = Pick<Handling, "shardBy" | "only" | "ranges">;

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
-import type { Type } from "../schema.ts";
+import type { Type } from "../types/schema.ts";
 import { bigint, literal, number, object, string, union } from "../testing/type_builders.ts";
 import { eventKey, isForHandler } from "./event_key.ts";
 import { misfits } from "./event_types.ts";
-import { handlingOf, type WrittenOptions } from "./option_rules.ts";
+import { handlingOf, type WrittenOptions } from "./handler_options.ts";
 import { parseServiceEvents, readPeerEvents } from "./parse_events.ts";
 
 function breaks(published: Type, taken: Type, options: WrittenOptions = {}): string[] {

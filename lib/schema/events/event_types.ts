@@ -1,11 +1,17 @@
 import { didYouMean, Writer } from "../../base/mod.ts";
 import { compileCodec } from "../codec/mod.ts";
 import { compareEventTypes } from "../compatibility/mod.ts";
-import { partsOf, resolve, type ResolvedType, unionMembers } from "../resolve.ts";
-import type { Definitions, Type } from "../schema.ts";
-import { typeText } from "../type_text.ts";
-import type { EventHandler, EventType } from "./handling.ts";
-import { optionExample, type OptionProblem, type WrittenOptions } from "./option_rules.ts";
+import {
+  type Definitions,
+  partsOf,
+  resolve,
+  type ResolvedType,
+  type Type,
+  typeText,
+  unionMembers,
+} from "../types/mod.ts";
+import type { EventHandler, EventType } from "./service_events.ts";
+import { optionExample, type OptionProblem, type WrittenOptions } from "./handler_options.ts";
 
 /** A type with only those definitions that it refers to. */
 export function eventTypeOf(type: Type, definitions: Definitions): EventType {

@@ -15,7 +15,7 @@ export {
   NO_EVENTS,
   RETRIES,
   type ServiceEvents,
-} from "./handling.ts";
+} from "./service_events.ts";
 export { type DecoratorName, decoratorOptions, DECORATORS } from "./decorator_options.ts";
 export { eventTypeOf, misfits, shardingProblem } from "./event_types.ts";
 export {
@@ -28,5 +28,5 @@ export {
   type OptionProblem,
   optionProblems,
   type WrittenOptions,
-} from "./option_rules.ts";
+} from "./handler_options.ts";
 export { parseServiceEvents, readPeerEvents } from "./parse_events.ts";

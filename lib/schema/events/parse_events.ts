@@ -1,8 +1,7 @@
 import { toCellError } from "../../base/mod.ts";
-import { fail, namesOf, record } from "../document_fields.ts";
-import { METHOD_NAME, METHODS_MAX } from "../limits.ts";
-import { parseMethod } from "../parse.ts";
-import type { EventHandler, EventType, ServiceEvents } from "./handling.ts";
+import { fail, namesOf, parseMethod, record } from "../document/mod.ts";
+import { METHOD_NAME, METHODS_MAX } from "../types/mod.ts";
+import type { EventHandler, EventType, ServiceEvents } from "./service_events.ts";
 import {
   combinationProblems,
   EVENT_NAME,
@@ -10,7 +9,7 @@ import {
   handlingOf,
   optionProblems,
   type WrittenOptions,
-} from "./option_rules.ts";
+} from "./handler_options.ts";
 
 /** The fields of a `Handling` that are spelled like the options. */
 const PLAIN = [

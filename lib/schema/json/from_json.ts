@@ -1,19 +1,12 @@
 import { CellError, didYouMean } from "../../base/mod.ts";
-import {
-  type Alternative,
-  type Decision,
-  type Definitions,
-  resolve,
-  type ResolvedType,
-  type Type,
-  unionPlan,
-} from "../mod.ts";
-import { alternativesFor } from "./members_of_json.ts";
-import { isDate, isDecimal, isNumberWord, NUMBER_WORDS } from "./forms.ts";
+import { type Alternative, type Decision, unionPlan } from "../unions/mod.ts";
+import { type Definitions, resolve, type ResolvedType, type Type } from "../types/mod.ts";
+import { alternativesFor } from "./match_union_members.ts";
+import { isDate, isDecimal, isNumberWord, NUMBER_WORDS } from "./scalar_formats.ts";
 import { byForm, isPairs, mapsBesideLists } from "./map_forms.ts";
 import { isAbsent, readBigint, readBytes, readDate } from "./read_scalars.ts";
-import { isPlainJson, takes } from "./taken.ts";
-import { jsonOfText } from "./text.ts";
+import { isPlainJson, takes } from "./cached_type_checks.ts";
+import { jsonOfText } from "./unquoted_text.ts";
 
 /** Deeper JSON than this is refused; no codec takes it either. */
 const DEPTH_MAX = 500;

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import type { Definitions, Method } from "../mod.ts";
+import type { Definitions, Method } from "../types/mod.ts";
 import { fromJson, type FromJsonOptions } from "./from_json.ts";
 import { isAbsent } from "./read_scalars.ts";
 

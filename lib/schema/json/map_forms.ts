@@ -1,5 +1,6 @@
-import { type Alternative, type Definitions, resolve, type ResolvedType, type Type, unionPlan } from "../mod.ts";
-import { takesKeys } from "./taken.ts";
+import { type Alternative, unionPlan } from "../unions/mod.ts";
+import { type Definitions, resolve, type ResolvedType, type Type } from "../types/mod.ts";
+import { takesKeys } from "./cached_type_checks.ts";
 
 /*
  * A Map is written as an object if its keys are text, else as an array of [key, value]. In a union the form is a hint to

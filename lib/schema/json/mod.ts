@@ -18,21 +18,21 @@
  * services), and tags such as `{"$date": ...}`, which nobody wants to type or read.
  *
  * Reading converts values and leaves checking to the codec, which sees every value anyway, so one place words the
- * errors. This room refuses only values that it cannot convert, with a path in the same form (`args[0].at: expected
+ * errors. This module refuses only values that it cannot convert, with a path in the same form (`args[0].at: expected
  * ..., found ...`).
  *
  * **Invariants.** Reading a written value gives an equal value. Three exceptions: in `unknown`, and in unions that take
  * text beside a kind that is written as text, text stays text; in unions of lists and a Map whose keys are not text, an
  * array that can be a list is one. No value becomes a prototype: `__proto__` is a key like any other.
  */
-export { readArguments } from "./arguments.ts";
-export { exampleArguments, exampleWords } from "./example.ts";
+export { readArguments } from "./command_arguments.ts";
+export { exampleArguments, exampleWords } from "./example_arguments.ts";
 export { fromJson } from "./from_json.ts";
 export { assignableNames, readNames } from "./assignable_names.ts";
 export { argumentsFromJson, FROM_PROGRAM } from "./json_arguments.ts";
-export { fieldsParam, wholeType } from "./params.ts";
-export { innerType, isList, isObjectLike, namesWithin } from "./place.ts";
-export { jsonOfText } from "./text.ts";
+export { fieldsParam, wholeType } from "./param_types.ts";
+export { innerType, isList, isObjectLike, namesWithin } from "./assign_at_path.ts";
+export { jsonOfText } from "./unquoted_text.ts";
 export { parseJson } from "./parse_json.ts";
-export { type ShellQuote, shellText } from "./shell_text.ts";
+export { type ShellQuote, shellText } from "./shell_quoting.ts";
 export { toJson } from "./to_json.ts";

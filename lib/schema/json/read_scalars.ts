@@ -1,6 +1,7 @@
-import { type Definitions, nilMeaning, type Type } from "../mod.ts";
-import { isDate, isDecimal } from "./forms.ts";
-import { mismatch } from "./found.ts";
+import type { Definitions, Type } from "../types/mod.ts";
+import { nilMeaning } from "../unions/mod.ts";
+import { isDate, isDecimal } from "./scalar_formats.ts";
+import { mismatch } from "./mismatch_error.ts";
 
 /** Far more than 64 bits need. Converting a million digits takes seconds. */
 const DIGITS_MAX = 100;

@@ -1,4 +1,5 @@
-import { type Definitions, resolve, type ResolvedType, type Type, unionPlan } from "../mod.ts";
+import { type Definitions, resolve, type ResolvedType, type Type } from "../types/mod.ts";
+import { unionPlan } from "../unions/mod.ts";
 import { isText, memberOfKeys } from "./map_forms.ts";
 
 /** What `JSON.stringify` writes for a value of `type`; nothing that JSON lacks is left in it. */

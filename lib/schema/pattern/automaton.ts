@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import type { PatternNode } from "./syntax.ts";
+import type { PatternNode } from "./parse_pattern.ts";
 
 type State =
   | { kind: "character"; set: CharacterSet; next: number }

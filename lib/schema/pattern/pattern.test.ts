@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { Automaton, stateCount } from "./automaton.ts";
 import { compilePattern, samplePattern } from "./mod.ts";
-import { parsePattern } from "./syntax.ts";
+import { parsePattern } from "./parse_pattern.ts";
 
 const PATTERNS = [
   "",

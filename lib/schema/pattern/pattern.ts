@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { Automaton, stateCount } from "./automaton.ts";
-import { costOf, lengthWithin } from "./cost.ts";
-import { parsePattern, type PatternNode } from "./syntax.ts";
+import { costOf, lengthWithin } from "./match_cost.ts";
+import { parsePattern, type PatternNode } from "./parse_pattern.ts";
 
 /** Ways that the runtime's engine may try for one string: some milliseconds at worst. */
 const WAYS_MAX = 2 ** 20;

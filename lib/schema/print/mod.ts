@@ -8,8 +8,8 @@
  * The schema reader can read the printed text again. Constraints are printed as the JSDoc tags that it understands, so
  * a type that a service takes over from another service's declarations keeps them.
  */
-export { declareModule, numberFormats } from "./declare.ts";
-export { describeMethod, describeSchema, methodDocumentation } from "./describe.ts";
-export { comment, documentation } from "./documentation.ts";
-export { RESERVED_WORDS, USED_TYPES } from "./names.ts";
+export { declareModule, numberFormats } from "./declare_module.ts";
+export { describeMethod, describeSchema, methodDocumentation } from "./describe_schema.ts";
+export { comment, documentation } from "./doc_comments.ts";
+export { RESERVED_WORDS, USED_TYPES } from "./identifiers.ts";
 export { TypePrinter } from "./type_printer.ts";

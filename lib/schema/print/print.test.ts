@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type ts from "typescript";
-import type { Schema, Type } from "../schema.ts";
+import type { Schema, Type } from "../types/schema.ts";
 import {
   array,
   bigint,
@@ -28,7 +28,7 @@ import {
   union,
   unknown,
 } from "../testing/type_builders.ts";
-import { typeLine } from "../type_text.ts";
+import { typeLine } from "../types/type_text.ts";
 import { declareModule, describeMethod, describeSchema } from "./mod.ts";
 
 const CELL = readFileSync(join(import.meta.dir, "../../../sdk/cell.d.ts"), "utf8");

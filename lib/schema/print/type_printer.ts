@@ -1,7 +1,14 @@
-import type { Definition, Definitions, Method, Type } from "../schema.ts";
-import { indexType, propertyName, typeLine } from "../type_text.ts";
-import { comment, constraintTags, documentation, type Reader } from "./documentation.ts";
-import { parameterIdentifiers, typeIdentifiers } from "./names.ts";
+import {
+  type Definition,
+  type Definitions,
+  indexType,
+  type Method,
+  propertyName,
+  type Type,
+  typeLine,
+} from "../types/mod.ts";
+import { comment, constraintTags, documentation, type Reader } from "./doc_comments.ts";
+import { parameterIdentifiers, typeIdentifiers } from "./identifiers.ts";
 
 /** Lines are broken where they would be longer. */
 const LINE_LENGTH_MAX = 100;

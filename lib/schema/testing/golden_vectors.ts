@@ -1,7 +1,7 @@
 import { CellError, Writer } from "../../base/mod.ts";
-import { canonicalMethod } from "../fingerprint.ts";
+import { canonicalMethod } from "../document/fingerprint.ts";
 import { type Codec, compileCodec, compileMethod } from "../codec/mod.ts";
-import type { Method, Schema, Type } from "../schema.ts";
+import type { Method, Schema, Type } from "../types/schema.ts";
 import { toTaggedJson } from "./tagged_json.ts";
 import {
   array,
@@ -400,7 +400,7 @@ export function schemaVectors(): string {
   return document({ schemas });
 }
 
-/** All vectors of this room by the name of their file in `docs/vectors`. */
+/** All vectors of this module by the name of their file in `docs/vectors`. */
 export function goldenVectors(): { [file: string]: string } {
   return { "values.json": valueVectors(), "refused.json": refusedVectors(), "schemas.json": schemaVectors() };
 }

@@ -1,5 +1,5 @@
-import { randomValue } from "../random_value.ts";
-import type { Definitions, Type } from "../schema.ts";
+import { randomValue } from "../random/random_value.ts";
+import type { Definitions, Type } from "../types/schema.ts";
 
 /** An object with the properties of two values of a type, for tests; undefined if one of them is no plain object. */
 export function randomMixture(type: Type, definitions: Definitions, random: () => number): object | undefined {

@@ -1,7 +1,7 @@
-import { FORMATS as TEXT_FORMATS } from "../formats.ts";
-import type { Definitions, IntegerFormat, Type } from "../schema.ts";
+import { FORMATS as TEXT_FORMATS } from "../types/string_formats.ts";
+import type { Definitions, IntegerFormat, Type } from "../types/schema.ts";
 import { definitions, object, ref, tuple, union } from "./type_builders.ts";
-import { unionPlan } from "../union.ts";
+import { unionPlan } from "../unions/union_plan.ts";
 
 /** Types inside one another. */
 const DEPTH_MAX = 4;

@@ -1,5 +1,5 @@
-import { finishSchema } from "../fingerprint.ts";
-import type { Definitions, Method, Param, Schema, Type } from "../schema.ts";
+import { finishSchema } from "../document/fingerprint.ts";
+import type { Definitions, Method, Param, Schema, Type } from "../types/schema.ts";
 
 /** Types in few words, for tests: `object({ id: integer("u32"), "note?": string })`. */
 export const string: Type = { kind: "string" };

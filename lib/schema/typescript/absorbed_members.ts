@@ -1,7 +1,6 @@
 import type ts from "typescript";
 import { compileCheck } from "../codec/mod.ts";
-import type { ResolvedType } from "../resolve.ts";
-import type { TextChecks, Type } from "../schema.ts";
+import type { ResolvedType, TextChecks, Type } from "../types/mod.ts";
 import type { Constraint } from "./constraint_list.ts";
 import type { ReadContext } from "./context.ts";
 import { isContainer } from "./objects.ts";

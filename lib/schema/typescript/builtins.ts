@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { Type } from "../schema.ts";
+import type { Type } from "../types/mod.ts";
 import { inside, type Place, type ReadContext } from "./context.ts";
 import { convertType } from "./convert.ts";
 import { argument, type Written } from "./written.ts";

@@ -1,5 +1,4 @@
-import type { ResolvedType } from "../resolve.ts";
-import type { Type } from "../schema.ts";
+import type { ResolvedType, Type } from "../types/mod.ts";
 import type { ConstraintTag } from "./jsdoc.ts";
 
 /** A constraint, and whatever its tag says. */

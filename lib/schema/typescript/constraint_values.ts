@@ -1,4 +1,4 @@
-import { PATTERN_LENGTH_MAX } from "../limits.ts";
+import { PATTERN_LENGTH_MAX } from "../types/mod.ts";
 import { compilePattern } from "../pattern/mod.ts";
 import type { ConstraintTag } from "./jsdoc.ts";
 

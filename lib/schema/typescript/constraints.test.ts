@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import type { Type } from "../schema.ts";
+import type { Type } from "../types/schema.ts";
 import { problemsOf, readSource, removeFolders } from "./testing/fixture.ts";
 
 afterAll(removeFolders);

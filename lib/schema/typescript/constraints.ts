@@ -1,7 +1,4 @@
-import { formatOf, FORMATS } from "../formats.ts";
-import { resolve } from "../resolve.ts";
-import type { Definition, Type } from "../schema.ts";
-import { typeText } from "../type_text.ts";
+import { type Definition, formatOf, FORMATS, resolve, type Type, typeText } from "../types/mod.ts";
 import { BadConstraint } from "./constraint_values.ts";
 import { isOwnFile, type Place, type ReadContext } from "./context.ts";
 import { UNREADABLE } from "./convert.ts";

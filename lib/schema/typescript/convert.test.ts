@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import type { Method, Type } from "../schema.ts";
+import type { Method, Type } from "../types/schema.ts";
 import { readSource, removeFolders } from "./testing/fixture.ts";
 
 afterAll(removeFolders);

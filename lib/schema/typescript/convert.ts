@@ -1,8 +1,6 @@
 import type ts from "typescript";
-import { BIGINT_RANGES } from "../check.ts";
-import { TYPE_DEPTH_MAX } from "../limits.ts";
-import { resolve } from "../resolve.ts";
-import type { Type } from "../schema.ts";
+import { BIGINT_RANGES } from "../document/mod.ts";
+import { resolve, type Type, TYPE_DEPTH_MAX } from "../types/mod.ts";
 import { isForeign, meansUnknown, reportAny } from "./any_type.ts";
 import { constrained } from "./constraints.ts";
 import { inside, isFromLibrary, ownNode, type Place, type ReadContext } from "./context.ts";

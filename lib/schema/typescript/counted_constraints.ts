@@ -1,5 +1,5 @@
-import { BIGINT_RANGES, INTEGER_RANGES } from "../check.ts";
-import type { Type } from "../schema.ts";
+import { BIGINT_RANGES, INTEGER_RANGES } from "../document/mod.ts";
+import type { Type } from "../types/mod.ts";
 import { BadConstraint, countOf, inOrder, numberOf, patternOf } from "./constraint_values.ts";
 import type { ConstraintTag } from "./jsdoc.ts";
 

@@ -1,6 +1,11 @@
-import { DEFINITIONS_MAX, TYPE_NODES_MAX } from "../limits.ts";
-import { partsOf } from "../resolve.ts";
-import type { Definition, Definitions, Type } from "../schema.ts";
+import {
+  type Definition,
+  type Definitions,
+  DEFINITIONS_MAX,
+  partsOf,
+  type Type,
+  TYPE_NODES_MAX,
+} from "../types/mod.ts";
 
 /** What a definition is made for: a type, or the alias of a type that has no identity, such as `type Id = string`. */
 export type DefinitionKey = object;

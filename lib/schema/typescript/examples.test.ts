@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { join } from "node:path";
 import { declareModule } from "../print/mod.ts";
-import type { Schema, Type } from "../schema.ts";
+import type { Schema, Type } from "../types/schema.ts";
 import { readSource, readTwice, removeFolders } from "./testing/fixture.ts";
 
 afterAll(removeFolders);
@@ -27,7 +27,7 @@ test("the examples that call no other service are services", async () => {
   }
 });
 
-test("the catalogue of types has every kind, every number format, every constraint and every way to stream", async () => {
+test("the catalog of types has every kind, every number format, every constraint and every way to stream", async () => {
   const { schema } = await readTwice(join(examples, "types.ts"));
   const methods = Object.values(schema.methods);
   expect(methods.length).toBeGreaterThanOrEqual(25);

@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { Type } from "../schema.ts";
+import type { Type } from "../types/mod.ts";
 import { inside, isFromLibrary, type Place, type ReadContext } from "./context.ts";
 import { convertType } from "./convert.ts";
 import { isBrandName } from "./brands.ts";

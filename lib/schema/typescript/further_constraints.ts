@@ -1,4 +1,4 @@
-import type { Type } from "../schema.ts";
+import type { Type } from "../types/mod.ts";
 import { BadConstraint, countOf, inOrder, numberOf, patternOf } from "./constraint_values.ts";
 import type { ConstraintTag } from "./jsdoc.ts";
 

@@ -1,8 +1,8 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { Writer } from "../../base/mod.ts";
 import { compileMethod } from "../codec/mod.ts";
-import type { Type } from "../schema.ts";
-import { typeLine } from "../type_text.ts";
+import type { Type } from "../types/schema.ts";
+import { typeLine } from "../types/type_text.ts";
 import { problemsOf, readSource, removeFolders } from "./testing/fixture.ts";
 
 /** Loading the compiler takes seconds on a busy machine. */

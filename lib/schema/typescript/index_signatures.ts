@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { TextChecks, Type } from "../schema.ts";
+import type { TextChecks, Type } from "../types/mod.ts";
 import { meansUnknown } from "./any_type.ts";
 import { inside, ownNode, type Place, type ReadContext } from "./context.ts";
 import { convertType, UNREADABLE } from "./convert.ts";

@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { BigintFormat, IntegerFormat, Type } from "../schema.ts";
+import type { BigintFormat, IntegerFormat, Type } from "../types/mod.ts";
 import { isBrand } from "./brands.ts";
 import { inside, type Place, type ReadContext } from "./context.ts";
 import { convertType, UNREADABLE } from "./convert.ts";

@@ -1,5 +1,4 @@
-import { resolve } from "../resolve.ts";
-import type { Definitions, Type } from "../schema.ts";
+import { type Definitions, resolve, type Type } from "../types/mod.ts";
 
 /** Recursive unions of types that are alike could have very many combinations. */
 const UNIONS_MAX = 10_000;

@@ -1,6 +1,5 @@
 import type ts from "typescript";
-import { EXAMPLES_MAX } from "../limits.ts";
-import type { Annotations } from "../schema.ts";
+import { type Annotations, EXAMPLES_MAX } from "../types/mod.ts";
 
 /** The tags that say something about values and are part of fingerprints; see `constraints.ts`. */
 const COUNTED_TAGS = [

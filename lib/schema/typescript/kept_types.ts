@@ -1,5 +1,4 @@
-import { partsOf } from "../resolve.ts";
-import type { Definition, Definitions, Method, Type } from "../schema.ts";
+import { type Definition, type Definitions, type Method, partsOf, type Type } from "../types/mod.ts";
 
 /** What a reading has found, without fingerprints. */
 export interface Draft {

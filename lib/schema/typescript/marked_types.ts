@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { TextChecks, Type } from "../schema.ts";
+import type { TextChecks, Type } from "../types/mod.ts";
 import { hasComputedTypes } from "./computed_types.ts";
 import { constrained, isConstraint } from "./constraints.ts";
 import type { Place, ReadContext } from "./context.ts";

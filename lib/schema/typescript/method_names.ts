@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import { METHOD_NAME } from "../limits.ts";
+import { METHOD_NAME } from "../types/mod.ts";
 import type { ReadContext } from "./context.ts";
 import type { MethodSource } from "./exports.ts";
 

@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { Property, Type } from "../schema.ts";
+import type { Property, Type } from "../types/mod.ts";
 import { brandsOf, isBrandSymbol } from "./brands.ts";
 import { convertBuiltin, hintFor, isRefused } from "./builtins.ts";
 import { isForeign } from "./any_type.ts";

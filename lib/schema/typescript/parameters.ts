@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { Param } from "../schema.ts";
+import type { Param } from "../types/mod.ts";
 import { constrained } from "./constraints.ts";
 import { inside, ownNode, type Place, type ReadContext } from "./context.ts";
 import { convertType, UNREADABLE } from "./convert.ts";

@@ -10,7 +10,7 @@ import {
   type ServiceEvents,
   shardingProblem,
 } from "../events/mod.ts";
-import type { Definitions, Method } from "../schema.ts";
+import type { Definitions, Method } from "../types/mod.ts";
 import { constantFields, constantValue } from "./constant_values.ts";
 import { ownNode, type Place, type ReadContext } from "./context.ts";
 import { convertType } from "./convert.ts";

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import { MACRO_SIGNATURE } from "../macro_signature.ts";
+import { MACRO_SIGNATURE } from "../types/macro_signature.ts";
 import { describeSchema, finishSchema, parseSchema } from "../mod.ts";
 import { readSource, removeFolders } from "./testing/fixture.ts";
 

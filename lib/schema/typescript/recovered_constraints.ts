@@ -1,5 +1,4 @@
-import { partsOf, resolve, type ResolvedType } from "../resolve.ts";
-import type { Definitions, Type } from "../schema.ts";
+import { type Definitions, partsOf, resolve, type ResolvedType, type Type } from "../types/mod.ts";
 import { isLiteralsOf, literalsOf, refusedBy, refusesKey } from "./absorbed_members.ts";
 import {
   canBeConstrained,

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import type { Schema } from "../schema.ts";
+import type { Schema } from "../types/schema.ts";
 import { readSource, removeFolders } from "./testing/fixture.ts";
 
 afterAll(removeFolders);

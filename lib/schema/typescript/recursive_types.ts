@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { Type } from "../schema.ts";
+import type { Type } from "../types/mod.ts";
 import type { Place, ReadContext } from "./context.ts";
 import { instantiationName } from "./type_names.ts";
 

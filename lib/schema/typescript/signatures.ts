@@ -1,7 +1,6 @@
 import type ts from "typescript";
 import type { WrittenOptions } from "../events/mod.ts";
-import { MACRO_SIGNATURE } from "../macro_signature.ts";
-import type { Method } from "../schema.ts";
+import { MACRO_SIGNATURE, type Method } from "../types/mod.ts";
 import { refuseConstraints } from "./constraints.ts";
 import { inside, ownNode, type Place, type ReadContext } from "./context.ts";
 import { convertType } from "./convert.ts";

@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { TupleElement, Type } from "../schema.ts";
+import type { TupleElement, Type } from "../types/mod.ts";
 import { inside, type Place, type ReadContext } from "./context.ts";
 import { convertType, UNREADABLE } from "./convert.ts";
 import { convertOptional } from "./unions.ts";

@@ -1,6 +1,6 @@
 import type ts from "typescript";
-import { INTEGER_RANGES } from "../check.ts";
-import { formatOf } from "../formats.ts";
+import { INTEGER_RANGES } from "../document/mod.ts";
+import { formatOf } from "../types/mod.ts";
 import type { Place, ReadContext } from "./context.ts";
 import type { Doc } from "./jsdoc.ts";
 import { constraintNamed } from "./tag_names.ts";

@@ -1,8 +1,6 @@
 import { CellError } from "../../base/mod.ts";
-import { resolve, unionMembers } from "../resolve.ts";
-import type { Definitions, Type } from "../schema.ts";
-import { typeText } from "../type_text.ts";
-import { unionPlan } from "../union.ts";
+import { type Definitions, resolve, type Type, typeText, unionMembers } from "../types/mod.ts";
+import { unionPlan } from "../unions/mod.ts";
 import type { Place, ProblemList } from "./context.ts";
 import { UNREADABLE } from "./convert.ts";
 

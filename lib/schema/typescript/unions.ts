@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { Type } from "../schema.ts";
+import type { Type } from "../types/mod.ts";
 import { separateParts } from "./absorbed_members.ts";
 import { isForeign } from "./any_type.ts";
 import { inside, type Place, type ReadContext } from "./context.ts";

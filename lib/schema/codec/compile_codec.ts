@@ -1,0 +1,228 @@
+import { Writer } from "../../base/mod.ts";
+import type { Definitions, Type } from "../types/mod.ts";
+import { copyBytes, grow, matches, writeBytes } from "./bytes.ts";
+import type { Codec } from "./codec.ts";
+import { Cursor, ELEMENTS_MAX } from "./cursor.ts";
+import { DecoderSource } from "./decoder.ts";
+import { EncoderSource } from "./encoder.ts";
+import {
+  apart,
+  chosen,
+  type Decode,
+  decodeFirst,
+  decodeFirstScalar,
+  type Encode,
+  encodeFirst,
+} from "./try_union_members.ts";
+import {
+  duplicateKey,
+  failure,
+  forbiddenKey,
+  keyed,
+  mismatch,
+  patternFailure,
+  Refusal,
+  showText,
+  showValue,
+} from "./codec_failure.ts";
+import { arrayCount, bytesLength, mapCount, textLength, writeArrayHeader, writeMapHeader } from "./length_headers.ts";
+import { findValue, FORBIDDEN_KEY } from "./key_table.ts";
+import { readFloat32, readFloat64 } from "./fixed_width_numbers.ts";
+import { isNumberLead, readBigint, readNumber, writeInteger, writeNumber } from "./number_codec.ts";
+import { type KnownValues, Program, REFUSED } from "./codec_program.ts";
+import { skip } from "./skip_value.ts";
+import { readKeyText, readText, writeText } from "./text_codec.ts";
+import { readTimestamp, writeTimestamp } from "./timestamp_codec.ts";
+import { explainUnknown, NOTHING, readLiteral, readUnknown, writeUnknown } from "./unknown_codec.ts";
+import { ended, overlong, wireMismatch } from "./decode_errors.ts";
+import { isMultiple, repeatedIndex } from "./value_checks.ts";
+import type { ListShape } from "./wire_layout.ts";
+
+/** What a codec is compiled from: one type, or a list of them. */
+export type Shape = { type: Type } | { list: ListShape };
+
+/** Decoders run one at a time, to their end: they call nothing that could begin another one. */
+const cursor = new Cursor();
+
+/**
+ * A codec whose code is made when it is first needed, each direction on its own: a client never decodes arguments. The
+ * code that explains what is wrong is made when something first is. `decodesLeniently` is for results: what a service of
+ * the same species answers may differ in the constraints that are no part of fingerprints.
+ */
+export class CompiledCodec implements Codec {
+  private encoder: Encode | undefined;
+  private decoder: Decode | undefined;
+  private explainingEncoder: Encode | undefined;
+  private explainingDecoder: Decode | undefined;
+
+  constructor(
+    private readonly shape: Shape,
+    private readonly definitions: Definitions,
+    private readonly rootPath: string,
+    private readonly decodesLeniently = false,
+  ) {}
+
+  encode(value: unknown, writer: Writer): void {
+    const start = writer.length;
+    this.encoder ??= this.makeEncoder(false);
+    try {
+      writer.length = this.encoder(value, writer, start, 0);
+    } catch (error) {
+      if (error !== REFUSED) throw error;
+      writer.length = this.encodeAgain(value, writer, start);
+    }
+  }
+
+  /** Says what is wrong with a value, unless it has changed meanwhile. */
+  private encodeAgain(value: unknown, writer: Writer, start: number): number {
+    this.explainingEncoder ??= this.makeEncoder(true);
+    try {
+      return this.explainingEncoder(value, writer, start, 0, this.rootPath);
+    } catch (error) {
+      throw error instanceof Refusal ? error.toError() : error;
+    }
+  }
+
+  decode(bytes: Uint8Array, start: number, end: number): unknown {
+    this.decoder ??= this.makeDecoder(false);
+    cursor.start(bytes, start, end);
+    try {
+      const value = this.decoder(cursor, 0);
+      if (cursor.position === end) return value;
+    } catch (error) {
+      if (error !== REFUSED) throw error;
+    } finally {
+      cursor.stop();
+    }
+    return this.explain(bytes, start, end);
+  }
+
+  /** Reads a copy: what is said of a message must hold for one and the same message, and tell of no byte behind it. */
+  private explain(bytes: Uint8Array, start: number, end: number): never {
+    this.explainingDecoder ??= this.makeDecoder(true);
+    const own = copyBytes(bytes, start, end);
+    cursor.start(own, 0, own.length);
+    try {
+      this.explainingDecoder(cursor, 0, this.rootPath);
+      const left = own.length - cursor.position;
+      if (left > 0) throw failure(this.rootPath, `expected the message to end here, found ${left} more bytes`);
+      if (left < 0) throw ended(this.rootPath, "the rest of a value");
+      throw failure(this.rootPath, "the message changed while it was being read");
+    } catch (error) {
+      throw error instanceof Refusal ? error.toError() : error;
+    } finally {
+      cursor.stop();
+    }
+  }
+
+  private makeEncoder(explains: boolean): Encode {
+    return linkEncoder(new Program(this.definitions, explains), this.shape);
+  }
+
+  private makeDecoder(explains: boolean): Decode {
+    const program = new Program(this.definitions, explains, this.decodesLeniently);
+    const source = new DecoderSource(program);
+    const entry = "type" in this.shape ? source.entry(this.shape.type) : source.entryOfList(this.shape.list);
+    return program.link(entry, DECODER_RUNTIME) as Decode;
+  }
+}
+
+function linkEncoder(program: Program, shape: Shape): Encode {
+  const source = new EncoderSource(program, (items) => {
+    // Nothing is checked: the encoder has done that.
+    const codec = new CompiledCodec({ type: { kind: "array", items } }, program.definitions, "items", true);
+    return ({ bytes }, start, end) => apart(() => codec.decode(bytes, start, end) as unknown[]);
+  });
+  const entry = "type" in shape ? source.entry(shape.type) : source.entryOfList(shape.list);
+  return program.link(entry, ENCODER_RUNTIME) as Encode;
+}
+
+/**
+ * The function that says whether a type takes a value. Inside the value it passes over `known` values of unions: those
+ * that were found right before. Whether items are unique is not looked at.
+ */
+export function compileCheck(type: Type, definitions: Definitions, known: KnownValues): (value: unknown) => boolean {
+  let encoder: Encode | undefined;
+  return (value) => {
+    encoder ??= linkEncoder(new Program(definitions, false, false, known), { type });
+    try {
+      encoder(value, new Writer(), 0, 0);
+      return true;
+    } catch (error) {
+      if (error !== REFUSED) throw error;
+      return false;
+    }
+  };
+}
+
+/** What an object type without required properties must not be given. */
+function isContainer(value: unknown): boolean {
+  return Array.isArray(value) || value instanceof Map || value instanceof Set || value instanceof Date ||
+    ArrayBuffer.isView(value);
+}
+
+const ENCODER_RUNTIME = {
+  REFUSED,
+  chosen,
+  encodeFirst,
+  explainUnknown,
+  failure,
+  forbiddenKey,
+  grow,
+  isContainer,
+  isMultiple,
+  keyed,
+  mismatch,
+  patternFailure,
+  repeatedIndex,
+  showText,
+  writeArrayHeader,
+  writeBytes,
+  writeInteger,
+  writeMapHeader,
+  writeNumber,
+  writeText,
+  writeTimestamp,
+  writeUnknown,
+};
+
+const DECODER_RUNTIME = {
+  ELEMENTS_MAX,
+  FORBIDDEN_KEY,
+  NOTHING,
+  REFUSED,
+  arrayCount,
+  bytesLength,
+  chosen,
+  copyBytes,
+  decodeFirst,
+  decodeFirstScalar,
+  duplicateKey,
+  ended,
+  failure,
+  findValue,
+  forbiddenKey,
+  isMultiple,
+  isNumberLead,
+  keyed,
+  mapCount,
+  matches,
+  mismatch,
+  overlong,
+  patternFailure,
+  readBigint,
+  readFloat32,
+  readFloat64,
+  readKeyText,
+  readLiteral,
+  readNumber,
+  readText,
+  readTimestamp,
+  readUnknown,
+  repeatedIndex,
+  showText,
+  showValue,
+  skip,
+  textLength,
+  wireMismatch,
+};

@@ -1,0 +1,89 @@
+import { formatOf, type ResolvedType } from "../types/mod.ts";
+import { type Program, quote } from "./codec_program.ts";
+
+/*
+ * The constraints that are no part of fingerprints (`checks` of a type). Callers and services of one species may differ
+ * in them, so a caller that reads a result leaves them out: the service has promised nothing to it. See `Program.checks`.
+ */
+
+/** Digits that every number of a precision holds: what differs after them is rounding. */
+const DOUBLE_DIGITS = 15;
+const SINGLE_DIGITS = 6;
+
+type Of<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
+
+/** Statements that refuse a number. Written so that NaN is refused too. */
+export function furtherNumberCode(program: Program, type: Of<"number" | "integer">, value: string, at: string): string {
+  const checks = program.checks(type);
+  if (checks === undefined) return "";
+  const round = type.kind === "number" && type.format === "f32" ? Math.fround : (bound: number): number => bound;
+  const bound = (operator: string, limit: number | undefined, words: string): string =>
+    limit === undefined
+      ? ""
+      : refusal(program, `!(${value} ${operator} ${round(limit)})`, `${words} ${limit}`, value, at);
+  const { multipleOf } = checks;
+  const digits = type.kind === "number" && type.format === "f32" ? SINGLE_DIGITS : DOUBLE_DIGITS;
+  return bound(">=", checks.minimum, "at least") + bound("<=", checks.maximum, "at most") +
+    bound(">", checks.exclusiveMinimum, "more than") + bound("<", checks.exclusiveMaximum, "less than") +
+    (multipleOf === undefined
+      ? ""
+      : refusal(program, `!isMultiple(${value}, ${multipleOf}, ${digits})`, `a multiple of ${multipleOf}`, value, at));
+}
+
+/** Statements that refuse a bigint. */
+export function furtherBigintCode(program: Program, type: Of<"bigint">, value: string, at: string): string {
+  const checks = program.checks(type);
+  if (checks === undefined) return "";
+  const bound = (operator: string, limit: string | undefined, words: string): string =>
+    limit === undefined
+      ? ""
+      : refusal(program, `${value} ${operator} ${BigInt(limit)}n`, `${words} ${limit}`, value, at);
+  const { multipleOf } = checks;
+  return bound("<", checks.minimum, "at least") + bound(">", checks.maximum, "at most") +
+    bound("<=", checks.exclusiveMinimum, "more than") + bound(">=", checks.exclusiveMaximum, "less than") +
+    (multipleOf === undefined
+      ? ""
+      : refusal(program, `${value} % ${BigInt(multipleOf)}n !== 0n`, `a multiple of ${multipleOf}`, value, at));
+}
+
+/** Statements that refuse a string by its format. Lengths and patterns are in `constraint_code.ts`. */
+export function formatCode(program: Program, name: string | undefined, value: string, at: string): string {
+  const format = formatOf(name);
+  if (format === undefined) return "";
+  const constant = program.constant(`format ${name}`, () => format);
+  return program.refuseIf(
+    `!${constant}.test(${value})`,
+    () => `failure(${at}, ${quote(`expected a string of the format ${name}, found `)} + showText(${value}))`,
+  );
+}
+
+/** Statements that refuse an array with two equal elements. `items` gives an expression for these as they arrive. */
+export function uniqueCode(program: Program, type: Of<"array" | "set">, items: () => string, at: string): string {
+  if (type.kind !== "array" || !program.checks(type)?.uniqueItems) return "";
+  return `{
+const repeated = repeatedIndex(${items()});
+${
+    program.refuseIf(
+      "repeated >= 0",
+      () => `failure(${at}, "expected different items, found the one at " + repeated + " twice")`,
+    )
+  }}\n`;
+}
+
+/** Statements that refuse an object by how many of its properties are there. `count` is an expression for that. */
+export function propertyCountCode(program: Program, type: Of<"object">, count: string, at: string): string {
+  const { minProperties, maxProperties } = program.checks(type) ?? {};
+  const bound = (operator: string, limit: number | undefined, words: string): string =>
+    limit === undefined ? "" : refusal(
+      program,
+      `${count} ${operator} ${limit}`,
+      `${words} ${limit} ${limit === 1 ? "property" : "properties"}`,
+      `(${count})`,
+      at,
+    );
+  return bound("<", minProperties, "at least") + bound(">", maxProperties, "at most");
+}
+
+function refusal(program: Program, condition: string, expected: string, found: string, at: string): string {
+  return program.refuseIf(condition, () => `failure(${at}, ${quote(`expected ${expected}, found `)} + ${found})`);
+}

@@ -1,0 +1,196 @@
+import { didYouMean, jsonText, sizeBytes } from "../../base/mod.ts";
+import { type Handling, type Level, LEVELS, RETRIES } from "./service_events.ts";
+
+/** The options of `method(options, fn)`, as users write them. `sdk/cell.d.ts` describes each. */
+export interface WrittenOptions {
+  idempotent?: boolean;
+  timeoutMs?: number;
+  maxConcurrency?: number;
+  on?: string;
+  shardBy?: string;
+  only?: readonly (string | number | bigint)[];
+  ranges?: readonly number[];
+  order?: "key" | "none";
+  needs?: { cpu?: number | Level; memory?: number | string };
+  priority?: Level;
+  expectedMs?: number;
+  retries?: number;
+}
+
+/** An option that cannot be. */
+export interface OptionProblem {
+  option: string;
+  message: string;
+  /** How the option is written correctly. */
+  example: string;
+}
+
+/** An event's name is a word at a shell, in a table and in a log. */
+export const EVENT_NAME = /^[A-Za-z][A-Za-z0-9._-]{0,127}$/;
+/** `EVENT_NAME` in words. */
+export const EVENT_NAME_RULE = "a name of 1 to 128 letters, digits, dots, hyphens and underscores, a letter first";
+/** The most entries of `only` and `ranges`: they travel to every node. */
+export const LIST_LENGTH_MAX = 1024;
+/** At five minutes each, this many retries take most of the week that a dead letter is kept. */
+export const RETRIES_MAX = 1000;
+/** The cores that the words of `needs.cpu` stand for. */
+const CORES: { readonly [level in Level]: number } = { low: 0.1, medium: 0.5, high: 1, critical: 2 };
+
+/** Other tools' names for `retries`, which are too far from it to pass for misspellings. */
+const RETRIES_ELSEWHERE = /retr[yi]|attempts/i;
+
+interface Rule {
+  /** Continues "expected ". */
+  expected: string;
+  example: string;
+  /** The option without which this one means nothing. */
+  needs?: "on" | "shardBy";
+  holds(value: unknown): boolean;
+}
+
+const isPositive = (value: unknown): boolean => typeof value === "number" && value > 0 && Number.isFinite(value);
+const isLevel = (value: unknown): boolean => LEVELS.includes(value as Level);
+const isList = (value: unknown): value is unknown[] =>
+  Array.isArray(value) && value.length >= 1 && value.length <= LIST_LENGTH_MAX;
+const MILLISECONDS = "a number of milliseconds greater than 0";
+const LEVEL_WORDS = '"low", "medium", "high" or "critical"';
+
+const RULES: { readonly [Name in keyof Required<WrittenOptions>]: Rule } = {
+  idempotent: { expected: "true or false", example: "true", holds: (value) => typeof value === "boolean" },
+  timeoutMs: { expected: MILLISECONDS, example: "15_000", holds: isPositive },
+  maxConcurrency: {
+    expected: "a whole number of at least 1, or Infinity",
+    example: "4",
+    holds: (value) => typeof value === "number" && value >= 1 && (Number.isInteger(value) || value === Infinity),
+  },
+  on: {
+    expected: EVENT_NAME_RULE,
+    example: '"order-placed"',
+    holds: (value) => typeof value === "string" && EVENT_NAME.test(value),
+  },
+  shardBy: {
+    expected: "the name of a field",
+    example: '"customerId"',
+    needs: "on",
+    holds: (value) => typeof value === "string" && value.length <= 256 && !value.split(".").includes(""),
+  },
+  only: {
+    expected: `a list of 1 to ${LIST_LENGTH_MAX} texts or numbers`,
+    example: '["eu", "us"]',
+    needs: "shardBy",
+    holds: (value) => isList(value) && value.every((item) => ["string", "number", "bigint"].includes(typeof item)),
+  },
+  ranges: {
+    expected: `a list of 1 to ${LIST_LENGTH_MAX} ascending numbers`,
+    example: "[100_000, 1_000_000]",
+    needs: "shardBy",
+    holds: (value) =>
+      isList(value) &&
+      value.every((bound, at) => Number.isFinite(bound) && (at === 0 || Number(bound) > Number(value[at - 1]))),
+  },
+  order: {
+    expected: '"key" or "none"',
+    example: '"none"',
+    needs: "on",
+    holds: (value) => value === "key" || value === "none",
+  },
+  needs: {
+    expected: "an object with cpu, memory or both",
+    example: '{ cpu: 0.5, memory: "256MB" }',
+    needs: "on",
+    holds: (value) => typeof value === "object" && value !== null && !Array.isArray(value),
+  },
+  priority: { expected: LEVEL_WORDS, example: '"high"', needs: "on", holds: isLevel },
+  expectedMs: { expected: MILLISECONDS, example: "200", needs: "on", holds: isPositive },
+  retries: {
+    expected: `a whole number from 0 to ${RETRIES_MAX}`,
+    example: "5",
+    needs: "on",
+    holds: (value) => Number.isInteger(value) && (value as number) >= 0 && (value as number) <= RETRIES_MAX,
+  },
+};
+
+const NEEDS: { readonly [name: string]: Pick<Rule, "expected" | "holds"> } = {
+  cpu: {
+    expected: `a number of cores greater than 0, or ${LEVEL_WORDS}`,
+    holds: (value) => isPositive(value) || isLevel(value),
+  },
+  memory: {
+    expected: "a size with its unit, or a number of bytes",
+    holds: (value) => typeof value === "string" ? isPositive(sizeBytes(value)) : isPositive(value),
+  },
+};
+
+/** `shardBy: "customerId"`: an option as it may be written. */
+export function optionExample(option: keyof WrittenOptions): string {
+  return `${option}: ${RULES[option].example}`;
+}
+
+/** Whether an option means something to handlers only. */
+export function isHandlerOption(option: string): boolean {
+  return option === "on" || (Object.hasOwn(RULES, option) && RULES[option as keyof WrittenOptions].needs !== undefined);
+}
+
+/** The options that are unknown or out of their bounds. */
+export function optionProblems(options: object): OptionProblem[] {
+  return Object.entries(options).flatMap(([option, value]): OptionProblem[] => {
+    if (!Object.hasOwn(RULES, option)) {
+      const hint = didYouMean(RETRIES_ELSEWHERE.test(option) ? "retries" : option, Object.keys(RULES));
+      const message = `there is no option ${option}.${hint}`;
+      return [{ option, message, example: '{ on: "order-placed", shardBy: "customerId", timeoutMs: 15_000 }' }];
+    }
+    if (value === undefined) return [];
+    const name = option as keyof WrittenOptions;
+    const { expected, holds } = RULES[name];
+    const example = optionExample(name);
+    if (!holds(value)) return [{ option, message: `${option}: expected ${expected}, found ${shown(value)}`, example }];
+    return name === "needs" ? needsMessages(value as object).map((message) => ({ option, message, example })) : [];
+  });
+}
+
+/** The options that lack the one they depend on. Only all options of a method together can tell, its decorators included. */
+export function combinationProblems(options: WrittenOptions): OptionProblem[] {
+  return (Object.keys(RULES) as (keyof WrittenOptions)[]).flatMap((option) => {
+    const { needs } = RULES[option];
+    if (options[option] === undefined || needs === undefined || options[needs] !== undefined) return [];
+    const example = `${optionExample(needs)}, ${optionExample(option)}`;
+    return [{ option, message: `${option} means nothing without the option ${needs}`, example }];
+  });
+}
+
+function needsMessages(needs: object): string[] {
+  return Object.entries(needs).flatMap(([name, value]) => {
+    if (!Object.hasOwn(NEEDS, name)) return [`needs has no field ${name}.${didYouMean(name, Object.keys(NEEDS))}`];
+    const { expected, holds } = NEEDS[name]!;
+    return value === undefined || holds(value) ? [] : [`needs.${name}: expected ${expected}, found ${shown(value)}`];
+  });
+}
+
+function shown(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.slice(0, 5).map(shown).join(", ")}${value.length > 5 ? ", ..." : ""}]`;
+  if (typeof value === "string") return jsonText(value.slice(0, 200));
+  return typeof value === "object" && value !== null ? "an object" : String(value);
+}
+
+/** The options of a handler in the manifest's spelling. They must have no `optionProblems`. */
+export function handlingOf(options: WrittenOptions & { on: string }): Handling {
+  const { on, shardBy, only, ranges, expectedMs, timeoutMs, maxConcurrency = Infinity } = options;
+  const { cpu, memory } = options.needs ?? {};
+  const needs = {
+    ...(cpu !== undefined && { cpu: typeof cpu === "string" ? CORES[cpu] : cpu }),
+    ...(memory !== undefined && { memoryBytes: typeof memory === "string" ? sizeBytes(memory)! : memory }),
+  };
+  return {
+    on,
+    ...(shardBy !== undefined && { shardBy }),
+    ...(only !== undefined && { only: [...new Set(only.map(String))] }),
+    ...(ranges !== undefined && { ranges: [...ranges] }),
+    order: options.order ?? "key",
+    ...(Object.keys(needs).length > 0 && { needs }),
+    priority: options.priority ?? "medium",
+    ...(expectedMs !== undefined && { expectedMs }),
+    ...(timeoutMs !== undefined && { timeoutMs }),
+    retries: options.retries ?? RETRIES,
+    ...(maxConcurrency !== Infinity && { maxConcurrency }),
+  };
+}

@@ -1,0 +1,55 @@
+import type { Definitions, Type } from "../types/mod.ts";
+
+/** The priorities of events, from the least to the most urgent. */
+export const LEVELS = ["low", "medium", "high", "critical"] as const;
+/** One of `LEVELS`. */
+export type Level = (typeof LEVELS)[number];
+
+/** Retries after the first attempt, for a handler that names no number. */
+export const RETRIES = 5;
+
+/** How a method handles an event: its options in one spelling, with defaults filled in. Plain JSON. */
+export interface Handling {
+  /** The event's name. */
+  on: string;
+  /** The field whose value is the event's key; dots lead into nested objects. Absent: events have no key and no order. */
+  shardBy?: string;
+  /** Only events whose `shardBy` field, as text, is one of these. */
+  only?: string[];
+  /** Ascending bounds. The key of a number is the range that it falls into; a bound belongs to the range above it. */
+  ranges?: number[];
+  /** "key": a failing event holds up the later ones of its key. "none": they pass it. */
+  order: "key" | "none";
+  /** Cores and bytes that the instance's node must have free. */
+  needs?: { cpu?: number; memoryBytes?: number };
+  priority: Level;
+  expectedMs?: number;
+  timeoutMs?: number;
+  /** Attempts after the first. */
+  retries: number;
+  /** Absent: no limit. */
+  maxConcurrency?: number;
+}
+
+/** The type of an event, with the named types that it refers to. */
+export interface EventType {
+  type: Type;
+  types: Definitions;
+}
+
+/** A method that handles an event. */
+export interface EventHandler extends Handling {
+  /** The type of its parameter. Absent for a method without one, which takes every event of that name. */
+  takes?: EventType;
+}
+
+/** The events of a service, as its source declares them and its manifest lists them. */
+export interface ServiceEvents {
+  /** By method. */
+  handles: { [method: string]: EventHandler };
+  /** By event. */
+  publishes: { [event: string]: EventType };
+}
+
+/** The events of a service whose manifest lists none. */
+export const NO_EVENTS: ServiceEvents = { handles: {}, publishes: {} };

@@ -1,0 +1,208 @@
+import { orElse } from "../../base/mod.ts";
+import { compileCheck } from "../codec/mod.ts";
+import { type Definitions, type ItemBounds, type Method, type Param, resolve, type Type } from "../types/mod.ts";
+import { randomValue } from "../random/mod.ts";
+import { type UnionPlan, unionPlan } from "../unions/mod.ts";
+import { readArguments } from "./command_arguments.ts";
+import { fieldsParam } from "./param_types.ts";
+import { innerType } from "./assign_at_path.ts";
+import { shellText } from "./shell_quoting.ts";
+import { jsonOfText } from "./unquoted_text.ts";
+import { toJson } from "./to_json.ts";
+
+/** Examples are for one line: beyond this many words the rest is left to the reader. */
+const WORDS_MAX = 16;
+/** Objects inside objects are written as paths down to here. */
+const DEPTH_MAX = 4;
+/** Bytes come from a file. */
+const FILE = "@file";
+/** Bytes in JSON. */
+const BASE64 = "Ynl0ZXM=";
+/** In the middle of whatever the generator chooses from. */
+const CHANCE = 0.5;
+/** How far the next choice is from that, where values have to differ. */
+const CHANCE_STEP = 0.13;
+
+/**
+ * Words that call a method, for its help: one for everything that is required, quoted for a shell.
+ * `greet({ name }: { name: string })` gives `["name=World"]`.
+ */
+export function exampleWords(method: Method, definitions: Definitions): string[] {
+  return plainWords(method, definitions).slice(0, WORDS_MAX).map(quoted);
+}
+
+/** The same example as JSON by position, for a method without a stream parameter. Throws for types that have none. */
+export function exampleArguments(method: Method, definitions: Definitions): unknown[] {
+  const words = plainWords(method, definitions).map((word) => word.replace(/=@.*/s, `=${BASE64}`));
+  const { args } = readArguments(words, "the example", method, definitions);
+  return args.map((value, index) => toJson(value, method.params[index]!.type, definitions));
+}
+
+function plainWords(method: Method, definitions: Definitions): string[] {
+  const words: string[] = [];
+  const fieldsAt = fieldsParam(method, definitions);
+  method.params.forEach((param, index) => {
+    if (param.stream) words.push("-");
+    else if (param.optional || param.rest) return;
+    else words.push(...wordsFor(param, index === fieldsAt, definitions));
+  });
+  return words;
+}
+
+/** The fields of a parameter where these can stand alone, else the parts of the parameter by its name. */
+function wordsFor(param: Param, byField: boolean, definitions: Definitions): string[] {
+  const words = byField ? wordsOf([], param.type, definitions) : [];
+  // In a dictionary the parameter's name is a key like any other.
+  const isKey = byField && innerType(param.type, param.name, undefined, definitions) !== undefined;
+  return isKey || byField && words.every((word) => /^[A-Za-z_${]/.test(word))
+    ? words
+    : wordsOf([param.name], param.type, definitions);
+}
+
+/** The assignments that make up a value at `path`, the `nth` of those that may have to differ. */
+function wordsOf(path: readonly string[], type: Type, definitions: Definitions, nth = 0): string[] {
+  const scalar = path.length === 0 ? undefined : scalarText(path.at(-1)!, type, definitions, nth);
+  if (scalar !== undefined) return [`${path.join(".")}=${scalar}`];
+  const isInList = path.some((name) => /^\d+$/.test(name));
+  const { list, map } = oneOfEach(type, definitions);
+  if (list?.kind === "tuple" && unionPlan(type, definitions).lists !== undefined) {
+    // Its elements say which tuple it is, so text must not stand for a number.
+    const json = JSON.stringify(toJson(drawn(list, []), list, definitions));
+    return [path.length === 0 ? json : `${path.join(".")}=${json}`];
+  }
+  // One element shows what a list is made of; lists of lists, trees among them, may end there.
+  if (list !== undefined && list.kind !== "tuple" && isInList && leastOf(list) === 0) return [`${path.join(".")}=[]`];
+  if (path.length >= DEPTH_MAX) return [`${path.join(".")}=${map === undefined ? "[]" : "{}"}`];
+  const parts = partsOf(type, definitions);
+  if (parts.length === 0 && path.length > 0 && map !== undefined) return [`${path.join(".")}={}`];
+  const isDeclared = (name: string): boolean => map?.kind === "object" && Object.hasOwn(map.properties, name);
+  if (parts.some(([name]) => !isDeclared(name) && !/^[\w$-]+$/.test(name))) {
+    // Only declared names may have other characters in a path.
+    const json = JSON.stringify(jsonOfParts(parts, definitions));
+    return [path.length === 0 ? json : `${path.join(".")}=${json}`];
+  }
+  return parts.flatMap(([name, part, index]) => wordsOf([...path, name], part, definitions, index ?? nth));
+}
+
+function jsonOfParts(parts: readonly Part[], definitions: Definitions): { [name: string]: unknown } {
+  return Object.fromEntries(parts.map(([name, type, nth]) => {
+    const text = scalarText(name, type, definitions, nth);
+    const isJson = text !== undefined && text !== FILE;
+    const json = isJson
+      ? jsonOfText(text, type, definitions)
+      : toJson(drawn(type, null, nth, definitions), type, definitions);
+    return [name, json];
+  }));
+}
+
+/** The list and the object that an example is made of, if the type has any. */
+function oneOfEach(type: Type, definitions: Definitions): Pick<UnionPlan, "list" | "map"> {
+  const { list, lists, map, maps, objects } = unionPlan(type, definitions);
+  const [someList, someMap] = [lists?.members[0] ?? list, objects?.members[0]?.type ?? maps?.members[0] ?? map];
+  return { list: someList, map: someMap } as Pick<UnionPlan, "list" | "map">;
+}
+
+/** A part of a value: its name, its type, and which one it is of those that may have to differ. */
+type Part = [name: string, type: Type, nth?: number];
+
+/** What has to be given for a value in parts. */
+function partsOf(type: Type, definitions: Definitions): Part[] {
+  const { list, map: object } = oneOfEach(type, definitions);
+  if (object?.kind === "map") {
+    return several(Math.max(1, leastOf(object)), (nth) => [
+      scalarText("key", object.key, definitions, nth) ?? "key",
+      object.value,
+    ]);
+  }
+  if (object !== undefined) return propertiesOf(object);
+  if (list?.kind === "tuple") {
+    return list.items.flatMap((item, index): Part[] => (item.optional ? [] : [[String(index), item.type]]));
+  }
+  return list === undefined ? [] : several(Math.max(1, leastOf(list)), (nth) => [String(nth), list.items]);
+}
+
+/** The required properties, and as many others as the type asks for. */
+function propertiesOf({ properties, index, checks }: Extract<Type, { kind: "object" }>): Part[] {
+  const least = checks?.minProperties ?? 0;
+  const all = Object.entries(properties);
+  const required = all.filter(([, property]) => !property.optional);
+  const others = all.filter(([, property]) => property.optional).slice(0, Math.max(0, least - required.length));
+  const parts = [...required, ...others].map(([name, property]): Part => [name, property.type]);
+  if (index === undefined) return parts;
+  const missing = Math.max(parts.length === 0 ? 1 : 0, least - parts.length);
+  return [...parts, ...several(missing, (nth) => [keyFor(checks?.propertyNames, nth), index])];
+}
+
+function several(count: number, part: (nth: number) => [name: string, type: Type]): Part[] {
+  return Array.from({ length: Math.min(count, WORDS_MAX) }, (_, nth) => [...part(nth), nth]);
+}
+
+/** How many elements or entries a list or a map must have. */
+function leastOf(type: Type): number {
+  const { minItems = 0, checks } = type as ItemBounds & { checks?: ItemBounds };
+  return Math.max(minItems, checks?.minItems ?? 0);
+}
+
+/** A name for an entry of a dictionary, as simple as its constraints allow. */
+function keyFor(checks: Extract<Type, { kind: "string" }>["checks"], nth: number): string {
+  const word = `key${nth === 0 ? "" : nth + 1}`;
+  if (checks === undefined) return word;
+  const type = { kind: "string", checks } as const;
+  const isKey = compileCheck(type, {}, { has: () => false });
+  return [word, `${nth + 1}`].find(isKey) ?? textFor("key", type, nth);
+}
+
+/** An example of what is one word; undefined when the type has none. A list is one word when its element is. */
+function scalarText(name: string, type: Type, definitions: Definitions, nth = 0): string | undefined {
+  const resolved = resolve(type, definitions);
+  if (resolved.kind === "unknown") return "anything";
+  const plan = unionPlan(resolved, definitions);
+  if (plan.strings.length > 0) return plan.strings[nth % plan.strings.length];
+  if (plan.string !== undefined) return textFor(name, plan.string, nth);
+  if (plan.numbers.length > 0) return String(plan.numbers[0]);
+  if (plan.number !== undefined) return String(numberFor(plan.number, nth));
+  if (plan.bigints.length > 0) return plan.bigints[0];
+  if (plan.bigint?.checks !== undefined) return String(drawn(plan.bigint, "1"));
+  if (plan.bigint !== undefined) return plan.bigint.minimum ?? plan.bigint.maximum ?? "1";
+  if (plan.booleans.length > 0) return String(plan.booleans.at(-1));
+  if (plan.date !== undefined) return "2026-01-31";
+  if (plan.bytes !== undefined) return FILE;
+  const { list } = oneOfEach(resolved, definitions);
+  if (list !== undefined && list.kind !== "tuple" && leastOf(list) < 2) {
+    return scalarText(name, list.items, definitions);
+  }
+  const isEmpty = oneOfEach(resolved, definitions).map === undefined && list === undefined;
+  return isEmpty && plan.admitsNull ? "null" : undefined;
+}
+
+/** A value from the generator, the same one every time; `otherwise` for types that it finds none for. */
+function drawn(type: Type, otherwise: unknown, nth = 0, definitions: Definitions = {}): unknown {
+  return orElse(() => randomValue(type, definitions, () => (CHANCE + nth * CHANCE_STEP) % 1), otherwise);
+}
+
+/** A number that keeps the type's constraints. */
+function numberFor(type: Extract<Type, { kind: "number" | "integer" }>, nth: number): unknown {
+  const { minimum, maximum, checks } = type;
+  if (checks === undefined) {
+    return minimum === undefined && maximum !== undefined ? maximum - nth : (minimum ?? 1) + nth;
+  }
+  const { exclusiveMinimum = 0, multipleOf = 1 } = checks;
+  const near = Math.max(minimum ?? exclusiveMinimum, exclusiveMinimum);
+  const next = (Math.floor(near / multipleOf) + 1 + nth) * multipleOf;
+  const isBelow = next <= (checks.maximum ?? maximum ?? Infinity) && next < (checks.exclusiveMaximum ?? Infinity);
+  return isBelow && next >= (checks.minimum ?? next) ? next : drawn(type, 1);
+}
+
+/** A word of text that keeps the type's constraints. */
+function textFor(name: string, type: Extract<Type, { kind: "string" }>, nth: number): string {
+  if (type.checks !== undefined) return String(drawn(type, "text", nth));
+  const text = `${name === "name" ? "World" : "text"}${nth === 0 ? "" : nth + 1}`;
+  const { minLength = 0, maxLength = Infinity, pattern = "" } = type;
+  const fits = text.length >= minLength && text.length <= maxLength && new RegExp(pattern, "u").test(text);
+  // The generator knows how to make text for a pattern; a constant chance makes the same one every time.
+  return fits ? text : String(drawn(type, "text", nth));
+}
+
+function quoted(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${shellText(word, "'")}'`;
+}

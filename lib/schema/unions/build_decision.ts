@@ -1,0 +1,193 @@
+import { CellError } from "../../base/mod.ts";
+import { type Admission, admissionAt, areDisjoint, areEqual, asWritten, NOTHING_THERE } from "./allowed_values.ts";
+import { type Alternative, Decision, type Test } from "./decision_automaton.ts";
+import { AmbiguousEncodings, placesOf } from "./ambiguous_encodings.ts";
+import { testAt } from "./property_test_table.ts";
+import { type Definitions, partsOf, resolve, type Type, typeText, unionSize } from "../types/mod.ts";
+
+/** Members that only their contents tell apart; those with a common tag are not counted. */
+const ALTERNATIVES_MAX = 256;
+
+/** Comparing two members at so many places costs as much as one step of other work. */
+const PLACES_A_STEP = 16;
+
+type Place = string | number;
+type Pair = readonly [one: number, other: number];
+
+/**
+ * The decision between members that all begin as arrays, or all as maps. Throws INVALID_ARGUMENT with an example when two
+ * of them would read one value differently. `charge` is told how much is looked at.
+ */
+export function decide(
+  members: readonly Alternative[],
+  definitions: Definitions,
+  charge: (steps: number) => void,
+): Decision {
+  if (members.length > ALTERNATIVES_MAX) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `expected at most ${ALTERNATIVES_MAX} members without a common tag in one union, found ${members.length}`,
+    );
+  }
+  return new Alternatives(members, definitions, charge).decision();
+}
+
+class Alternatives {
+  /** What each member can have at the places that it declares. */
+  private readonly admissions: readonly ReadonlyMap<Place, Admission>[];
+  /** How well each place serves: the more members declare it, the better; of equal ones the first. */
+  private readonly ranks: ReadonlyMap<Place, number>;
+  private readonly tested = new Set<Place>();
+
+  constructor(
+    private readonly members: readonly Alternative[],
+    private readonly definitions: Definitions,
+    private readonly charge: (steps: number) => void,
+  ) {
+    this.chargeTypes();
+    const places = placesOf(...members);
+    this.admissions = members.map((member) => this.admissionsOf(member, places));
+    const counts = new Map(places.map((at) => [at, 0]));
+    for (const own of this.admissions) for (const at of own.keys()) counts.set(at, counts.get(at)! + 1);
+    this.ranks = new Map(places.map((at, index) => [at, counts.get(at)! - index / places.length]));
+  }
+
+  /** A long union may be meant at many places, and is looked at once. */
+  private chargeTypes(): void {
+    const types = new Set<Type>();
+    for (const member of this.members) {
+      const parts = partsOf(member);
+      this.charge(1 + parts.length);
+      for (const part of parts) types.add(resolve(part, this.definitions));
+    }
+    for (const type of types) this.charge(unionSize(type, this.definitions));
+  }
+
+  private admissionsOf(member: Alternative, places: readonly Place[]): ReadonlyMap<Place, Admission> {
+    const isNamed = member.kind === "object" && member.index === undefined;
+    const own = isNamed ? Object.keys(member.properties) : places;
+    this.charge(own.length);
+    const admissions = new Map<Place, Admission>();
+    for (const at of own) {
+      const admission = admissionAt(member, at, this.definitions);
+      if (admission !== undefined) admissions.set(at, admission);
+    }
+    return admissions;
+  }
+
+  decision(): Decision {
+    const { members } = this;
+    const open = this.openPairs();
+    for (const [one, other] of open) this.testDifferences(one, other);
+    const order = this.ordered(open);
+    const isCollection = (index: number): boolean => members[index]!.kind === "map" || members[index]!.kind === "set";
+    return new Decision(
+      order.map((index) => members[index]!),
+      this.tests(order),
+      order.reduce((bits, index, position) => isCollection(index) ? bits | 1n << BigInt(position) : bits, 0n),
+    );
+  }
+
+  /** The pairs that no place tells apart. For all others one is tested. */
+  private openPairs(): Pair[] {
+    const open: Pair[] = [];
+    this.members.forEach((_, one) => {
+      for (let other = one + 1; other < this.members.length; other++) {
+        this.charge((this.admissions[one]!.size + this.admissions[other]!.size) / PLACES_A_STEP);
+        if (!this.separate(one, other)) open.push([one, other]);
+      }
+    });
+    return open;
+  }
+
+  /** Goes through the places that one of two members declares, until `visit` says that it is enough. */
+  private somePlace(
+    one: number,
+    other: number,
+    visit: (at: Place, first: Admission | undefined, second: Admission | undefined) => boolean,
+  ): boolean {
+    const [left, right] = [this.admissions[one]!, this.admissions[other]!];
+    for (const [at, first] of left) if (visit(at, first, right.get(at))) return true;
+    for (const [at, second] of right) if (!left.has(at) && visit(at, undefined, second)) return true;
+    return false;
+  }
+
+  /** Has a place tested at which no value of one member looks like one of the other; false if there is none. */
+  private separate(one: number, other: number): boolean {
+    let best: Place | undefined;
+    let bestRank = -Infinity;
+    const isTested = this.somePlace(one, other, (at, first = NOTHING_THERE, second = NOTHING_THERE) => {
+      if (first === second || !areDisjoint(first, second)) return false;
+      // Some languages write every large integer like a bigint: any other difference is a better one.
+      const isSure = areDisjoint(asWritten(first), asWritten(second));
+      if (isSure && this.tested.has(at)) return true;
+      // A place that both declare also says what belongs to neither.
+      const isCommon = first !== NOTHING_THERE && second !== NOTHING_THERE;
+      const rank = this.ranks.get(at)! + this.members.length * ((isCommon ? 1 : 0) + (isSure ? 2 : 0));
+      if (rank > bestRank) [best, bestRank] = [at, rank];
+      return false;
+    });
+    if (!isTested && best !== undefined) this.tested.add(best);
+    return isTested || best !== undefined;
+  }
+
+  /** Has every place tested that leaves fewer members for some values. */
+  private testDifferences(one: number, other: number): void {
+    this.somePlace(one, other, (at, first, second) => {
+      if (this.tested.has(at)) return false;
+      if (first === undefined || second === undefined || !areEqual(first, second)) this.tested.add(at);
+      return false;
+    });
+  }
+
+  /** The members as declared, but none after one that would take a value of it for its own and change it. */
+  private ordered(open: readonly Pair[]): number[] {
+    const { members, definitions, charge } = this;
+    const ambiguities = new AmbiguousEncodings(definitions, charge);
+    const isOpen = new Set(open.map(([one, other]) => one * members.length + other));
+    const examples = new Map<number, string | undefined>();
+    const changed = (reader: number, member: number): string | undefined => {
+      if (!isOpen.has(Math.min(reader, member) * members.length + Math.max(reader, member))) return undefined;
+      const key = reader * members.length + member;
+      if (!examples.has(key)) examples.set(key, ambiguities.findAmong(members[reader]!, members[member]!));
+      return examples.get(key);
+    };
+    const order: number[] = [];
+    members.forEach((_, member) => {
+      const before = order.findIndex((reader) =>
+        changed(reader, member) !== undefined && changed(member, reader) === undefined
+      );
+      order.splice(before < 0 ? order.length : before, 0, member);
+    });
+    order.forEach((reader, index) => {
+      for (const member of order.slice(index + 1)) {
+        const example = changed(reader, member);
+        if (example !== undefined) throw this.indistinct(members[member]!, members[reader]!, example);
+      }
+    });
+    return order;
+  }
+
+  private indistinct(member: Alternative, reader: Alternative, example: string): CellError {
+    const [one, other] = [member, reader].map((type) => typeText(type, this.definitions));
+    const tag = member.kind === "object" && reader.kind === "object"
+      ? 'add a property to both that differs, such as kind: "a" and kind: "b"'
+      : `wrap each in an object with a property such as kind: "${
+        member.kind === "map" || member.kind === "object" ? "map" : "list"
+      }"`;
+    return new CellError(
+      "INVALID_ARGUMENT",
+      `a receiver cannot tell ${one} and ${other} in one union apart: ${example} of the first would arrive as a value ` +
+        `of the second; ${tag}`,
+    );
+  }
+
+  private tests(order: readonly number[]): Test[] {
+    const admissions = new Map([...this.tested].map((at) => [at, new Map<number, Admission>()]));
+    order.forEach((member, position) => {
+      for (const [at, admission] of this.admissions[member]!) admissions.get(at)?.set(position, admission);
+    });
+    const everyone = (1n << BigInt(order.length)) - 1n;
+    return [...admissions].map(([at, own]) => testAt(at, own, everyone));
+  }
+}

@@ -1,0 +1,54 @@
+import type { Admission } from "./allowed_values.ts";
+import { type Members, Row, type Test } from "./decision_automaton.ts";
+
+/**
+ * The test of one place. `admissions` are what the members that declare it can have there, `everyone` are all members.
+ */
+export function testAt(
+  at: string | number,
+  admissions: ReadonlyMap<number, Admission>,
+  everyone: Members,
+): Test {
+  const having: Members[] = new Array(Row.literals).fill(0n);
+  const literals = new Map<string | number, Members>();
+  let [declaring, numeric, rows] = [0n, 0n, 0];
+  for (const [member, admission] of admissions) {
+    const bit = 1n << BigInt(member);
+    declaring |= bit;
+    rows |= admission.rows;
+    for (let row = 0; row < Row.literals; row++) if ((admission.rows & 1 << row) !== 0) having[row]! |= bit;
+    for (const value of admission.literals) {
+      literals.set(value, (literals.get(value) ?? 0n) | bit);
+      if (typeof value === "number") numeric |= bit;
+    }
+  }
+  const lacking = everyone & ~declaring;
+  const possible: Members[] = [];
+  const keeping: Members[] = [];
+  const add = (exact: Members, otherwise: Members): void => {
+    // What no member can have there is for those to refuse that say what they expect.
+    const isKnown = (exact | otherwise) !== 0n;
+    possible.push(isKnown ? exact | otherwise | lacking : everyone);
+    keeping.push(exact !== 0n ? exact : isKnown ? otherwise : declaring);
+  };
+  // Values may be written in another form: nil for what is absent, any integer for a number or a bigint.
+  const otherwise: { [row: number]: Members } = {
+    [Row.nil]: having[Row.absent]!,
+    [Row.number]: having[Row.bigint]!,
+    [Row.bigint]: having[Row.number]! | numeric,
+  };
+  having.forEach((members, row) => add(members, otherwise[row] ?? 0n));
+  for (const [value, members] of literals) {
+    add(members | having[typeof value === "string" ? Row.string : Row.number]!, 0n);
+  }
+  const canLack = having[Row.absent]! | lacking;
+  possible[Row.absent] = canLack === 0n ? everyone : canLack;
+  keeping[Row.absent] = everyone;
+  return {
+    at,
+    literals: new Map([...literals.keys()].map((value, index) => [value, Row.literals + index])),
+    rows,
+    possible,
+    keeping,
+  };
+}
