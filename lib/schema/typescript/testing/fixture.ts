@@ -3,13 +3,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type ts from "typescript";
-import { embeddedLibrary } from "../embed.ts" with { type: "macro" };
-import { type Library, loadLibrary } from "../library.ts";
-import type { LibraryChunk } from "../library_chunks.ts";
-import { unpacked } from "../packed.ts";
+import { embeddedLibrary } from "../declarations/embed_declarations.ts" with { type: "macro" };
+import { type Library, loadLibrary } from "../declarations/standard_library.ts";
+import type { LibraryChunk } from "../declarations/library_chunks.ts";
+import { unpacked } from "../declarations/decompress_embedded.ts";
 import { type Problem, SchemaErrors } from "../problems.ts";
-import { LIBRARY_FILE } from "../virtual_files.ts";
-import { read, type ReadOptions, type ReadResult } from "../read.ts";
+import { LIBRARY_FILE } from "../program/virtual_files.ts";
+import { read, type ReadOptions, type ReadResult } from "../read_service.ts";
 
 /** Files by path; the service is `service.ts`. */
 export type Files = { [path: string]: string };

@@ -1,0 +1,72 @@
+import type ts from "typescript";
+import { compileCheck } from "../../codec/mod.ts";
+import type { ResolvedType, TextChecks, Type } from "../../types/mod.ts";
+import type { Constraint } from "../constraints/constraint_list.ts";
+import type { ReadContext } from "../read_context.ts";
+import { isContainer } from "../convert/objects.ts";
+import { unionParts, type Written } from "../convert/type_nodes.ts";
+
+/*
+ * To the checker `Digits | "none"` is a string, and so is `Digits | string`: the alias has absorbed the other member. The
+ * constraints of Digits must not hold for such a string. So the first reading does not take the alias, and the second one,
+ * in which a mark keeps the members apart, brings back both the constraints and the literals.
+ */
+
+/** The nodes of a union's members, without those that have absorbed another member. */
+export function separateParts(context: ReadContext, written: Written): ts.TypeNode[] {
+  const { checker, compiler: { TypeFlags } } = context;
+  const nodes = unionParts(context, written);
+  const absorbers = [
+    { type: checker.getStringType(), absorbs: TypeFlags.StringLike },
+    { type: checker.getNumberType(), absorbs: TypeFlags.NumberLike },
+    { type: checker.getBigIntType(), absorbs: TypeFlags.BigIntLike },
+  ];
+  const absorberOf = (part: ts.Type): ts.Type => absorbers.find(({ absorbs }) => part.flags & absorbs)?.type ?? part;
+  const partsAt = (node: ts.TypeNode): readonly ts.Type[] => {
+    const type = checker.getTypeFromTypeNode(node);
+    return type.isUnion() ? type.types : [type];
+  };
+  const owners = Map.groupBy(nodes.flatMap((node) => [...new Set(partsAt(node).map(absorberOf))]), (part) => part);
+  const isShared = (part: ts.Type): boolean => (owners.get(part)?.length ?? 0) > 1 && hidesConstraints(context, part);
+  return nodes.filter((node) => !partsAt(node).some(isShared));
+}
+
+/** Whether one type of the checker may stand for several with different constraints. */
+function hidesConstraints(context: ReadContext, type: ts.Type): boolean {
+  const { TypeFlags } = context.compiler;
+  if (type.isIntersection()) return type.types.some((part) => hidesConstraints(context, part));
+  if (type.flags & TypeFlags.Object) return isContainer(context, type);
+  return (type.flags & (TypeFlags.String | TypeFlags.Number | TypeFlags.BigInt)) !== 0;
+}
+
+/** The literals among `members` that a plain string, number or bigint absorbs. A sized one such as `u64` absorbs none. */
+export function literalsOf(type: Type, members: readonly ResolvedType[]): ResolvedType[] {
+  const kindOf = (member: ResolvedType): string => typeof valueOf(member);
+  const isPlain = /^(string|number|bigint)$/.test(type.kind) && !("format" in type);
+  return isPlain ? members.filter((member) => kindOf(member) === type.kind) : [];
+}
+
+/** Whether `members` have literals of a plain type, but not that type itself. */
+export function isLiteralsOf(type: Type, members: readonly ResolvedType[]): boolean {
+  return literalsOf(type, members).length > 0 && !members.some(({ kind }) => kind === type.kind);
+}
+
+/** Whether a constraint refuses a key that an index signature has absorbed, as in `Record<Digits | "none", T>`. */
+export function refusesKey(type: Type, partners: readonly ResolvedType[], [tag, checks]: Constraint): boolean {
+  if (tag !== "propertyNames" || type.kind !== "object") return false;
+  const keys = partners.flatMap((partner) => partner.kind === "object" ? Object.keys(partner.properties) : [])
+    .filter((key) => !Object.hasOwn(type.properties, key))
+    .map((value) => ({ kind: "literal", value } as const));
+  return refusedBy({ kind: "string", checks: checks as TextChecks }, keys).length > 0;
+}
+
+/** The literals that a type without parts refuses. */
+export function refusedBy(type: Type, literals: readonly ResolvedType[]): ResolvedType[] {
+  const takes = compileCheck(type, {}, { has: () => false });
+  return literals.filter((literal) => !takes(valueOf(literal)));
+}
+
+function valueOf(literal: ResolvedType): unknown {
+  if (literal.kind === "bigintLiteral") return BigInt(literal.value);
+  return literal.kind === "literal" ? literal.value : undefined;
+}

@@ -1,0 +1,157 @@
+import type ts from "typescript";
+import type { TextChecks, Type } from "../../types/mod.ts";
+import { hasComputedTypes } from "./computed_types.ts";
+import { constrained, isConstraint } from "../constraints/apply_constraints.ts";
+import type { Place, ReadContext } from "../read_context.ts";
+import { CONSTRAINT_TAGS, type Doc, docOf } from "../constraints/jsdoc.ts";
+import { isContainer } from "../convert/objects.ts";
+import { isVirtual, serviceOfRemoteFile } from "../program/virtual_files.ts";
+
+/*
+ * To the checker `type Slug = string` is a string, so `Page<Slug>`, `Post["slug"]` and `Awaited<Slug>` have lost the
+ * comment of Slug. In the same way `Partial<Page<string>>` and `Post["title"]` have lost the comments of properties. What
+ * the checker does not lose are the parts of an intersection. So a file with such comments is read a second time as if it
+ * said
+ *
+ *     type Slug = (string) & { readonly __cellMark0?: true };
+ *     interface Post { title: (string) & { readonly __cellMark1?: true } }
+ *
+ * where every string still is a Slug and every Slug a string, and the mark leads back to the comment wherever the type
+ * has got to. `merge_constraints.ts` takes over what the second reading knows more.
+ */
+
+const MARK = "__cellMark";
+const MENTION = new RegExp(`@(?:TJS-)?(?:check|type|asType|${CONSTRAINT_TAGS.join("|")})\\b`);
+
+/** The types with constraints that the checker forgets. */
+export interface MarkedTypes {
+  /** The new texts of the files that declare them. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** The comment for each mark. */
+  readonly docs: readonly Doc[];
+}
+
+/** Finds and marks the types; undefined if there are none, or if all of them are properties that stay where they are. */
+export function markTypes(context: ReadContext): MarkedTypes | undefined {
+  const { compiler, source } = context;
+  const texts = new Map<string, string>();
+  const docs: Doc[] = [];
+  const computing = new Set(source.ownFiles);
+  let hasAlias = false;
+  for (const file of source.program.getSourceFiles()) {
+    const { fileName, text } = file;
+    if (isVirtual(fileName) && serviceOfRemoteFile(fileName) === undefined || !MENTION.test(text)) continue;
+    const insertions: Insertion[] = [];
+    const visit = (node: ts.Node): void => {
+      const doc = isMarkable(compiler, node) ? docOf(compiler, node) : undefined;
+      if (doc?.tags.some(isConstraint) && isForgotten(context, node as Markable)) {
+        insertions.push(...marking(context, node as Markable, `{ readonly ${MARK}${docs.length}?: true }`));
+        docs.push(doc);
+        hasAlias ||= compiler.isTypeAliasDeclaration(node);
+      }
+      compiler.forEachChild(node, visit);
+    };
+    visit(file);
+    if (insertions.length === 0) continue;
+    texts.set(fileName, withInsertions(text, insertions));
+    computing.add(file);
+  }
+  const isNeeded = hasAlias || (docs.length > 0 && [...computing].some((file) => hasComputedTypes(context, file)));
+  return isNeeded ? { texts, docs } : undefined;
+}
+
+type Markable =
+  | ts.TypeAliasDeclaration
+  | ts.PropertySignature
+  | ts.PropertyDeclaration
+  | ts.ParameterPropertyDeclaration;
+
+/** What is added to a text, and where. */
+interface Insertion {
+  offset: number;
+  text: string;
+}
+
+function isMarkable(compiler: typeof ts, node: ts.Node): node is Markable {
+  return compiler.isTypeAliasDeclaration(node) || compiler.isPropertySignature(node) ||
+    compiler.isPropertyDeclaration(node) || compiler.isParameterPropertyDeclaration(node, node.parent);
+}
+
+/** An object type with properties keeps the name of its alias. */
+function isForgotten(context: ReadContext, declaration: Markable): boolean {
+  if (!context.compiler.isTypeAliasDeclaration(declaration)) return true;
+  const symbol = context.checker.getSymbolAtLocation(declaration.name);
+  const type = symbol && context.checker.getDeclaredTypeOfSymbol(symbol);
+  return type !== undefined &&
+    (type.aliasSymbol !== symbol || (type.flags & context.compiler.TypeFlags.Object) === 0 ||
+      isContainer(context, type));
+}
+
+/** Intersects the type of a declaration with a mark. A type that is inferred is written for that. */
+function marking({ compiler, checker }: ReadContext, declaration: Markable, mark: string): Insertion[] {
+  const { type, name } = declaration;
+  if (type !== undefined) {
+    return [{ offset: type.getStart(), text: "(" }, { offset: type.getEnd(), text: `) & ${mark}` }];
+  }
+  const inferred = checker.typeToString(
+    checker.getTypeAtLocation(declaration),
+    declaration,
+    compiler.TypeFormatFlags.NoTruncation,
+  );
+  const { questionToken } = declaration as { questionToken?: ts.Node };
+  return [{ offset: (questionToken ?? name).getEnd(), text: `: (${inferred}) & ${mark}` }];
+}
+
+function withInsertions(text: string, insertions: Insertion[]): string {
+  let result = "";
+  let copied = 0;
+  for (const { offset, text: added } of insertions.sort((a, b) => a.offset - b.offset)) {
+    result += text.slice(copied, offset) + added;
+    copied = offset;
+  }
+  return result + text.slice(copied);
+}
+
+/** What the parts of an intersection are beside its marks; undefined if nothing is marked. */
+export function unmarked(context: ReadContext, type: ts.IntersectionType): readonly ts.Type[] | undefined {
+  if (context.marks === undefined) return undefined;
+  const isMark = (part: ts.Type): boolean => {
+    const properties = (part.flags & context.compiler.TypeFlags.Object) === 0 ? [] : part.getProperties();
+    return properties.length > 0 && properties.every(({ name }) => name.startsWith(MARK));
+  };
+  const others = type.types.filter((part) => !isMark(part));
+  return others.length > 0 && others.length < type.types.length ? others : undefined;
+}
+
+/** Names that begin so were made for marked types that lost their own. People do not see them. */
+export const NAMELESS = "(marked)";
+
+/** A type with the constraints whose marks `from` has. */
+export function withMarks(context: ReadContext, type: Type, from: ts.IntersectionType, place: Place): Type {
+  let result = type;
+  for (const part of context.marks === undefined ? [] : from.types) {
+    if ((part.flags & context.compiler.TypeFlags.Object) === 0) continue;
+    for (const { name } of context.checker.getPropertiesOfType(part)) {
+      result = constrained(context, result, docOfMark(context.marks, name), place);
+    }
+  }
+  return result;
+}
+
+/** The constraints of the keys of an index signature, from their marks. */
+export function checksOfKey(context: ReadContext, key: ts.Type, place: Place): TextChecks {
+  return key.isIntersection() ? textChecksOf(withMarks(context, { kind: "string" }, key, place)) : {};
+}
+
+/** The comment that a property stands for; undefined for properties that are no marks. */
+export function docOfMark(marks: readonly Doc[] | undefined, property: string): Doc | undefined {
+  return property.startsWith(MARK) ? marks?.[Number(property.slice(MARK.length))] : undefined;
+}
+
+/** All constraints of a string as those that are no part of fingerprints. */
+function textChecksOf(type: Type): TextChecks {
+  if (type.kind !== "string") return {};
+  const { kind: _, pattern, checks: { patterns = [], ...checks } = {}, ...lengths } = type;
+  const all = [...(pattern === undefined ? [] : [pattern]), ...patterns];
+  return { ...lengths, ...checks, ...(all.length === 0 ? {} : { patterns: all }) };
+}

@@ -1,0 +1,245 @@
+import { type Definitions, partsOf, resolve, type ResolvedType, type Type } from "../../types/mod.ts";
+import { isLiteralsOf, literalsOf, refusedBy, refusesKey } from "./absorbed_union_members.ts";
+import {
+  canBeConstrained,
+  closest,
+  type Constraint,
+  constraintsOf,
+  isEnforced,
+  isLike,
+  sharedConstraints,
+} from "../constraints/constraint_list.ts";
+import { BadConstraint } from "../constraints/constraint_values.ts";
+import { withCheck } from "../constraints/extra_constraints.ts";
+import { NAMELESS } from "./mark_types.ts";
+import { UNREADABLE } from "../convert/convert_type.ts";
+import { UnionCache } from "./union_cache.ts";
+import { type Draft, nameTypeVersions, type Version } from "./name_type_versions.ts";
+
+/** A named type together with what the other reading takes it for. */
+interface Pair extends Version {
+  /** Whether a constraint was added to it, or to something that it refers to. */
+  isNarrowed: boolean;
+  users: Pair[];
+  /** The parameter or result that led to it first. */
+  place: Place;
+}
+
+/** A method and one of its parameters, or its result. */
+type Place = readonly [method: string, path: string];
+
+/** A draft with more constraints. */
+export interface Recovered {
+  draft: Draft;
+  /** By method where, such as `args[0]`, there are constraints that cannot be followed. */
+  lost: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+/**
+ * Adds to a reading the constraints that only a second one, with marked aliases, has found. They go into `checks`, so
+ * the fingerprints stay as they are whatever the second reading says; where it takes a type for something else, nothing
+ * is added. Only a literal that was absorbed, and that the constraints refuse, changes a fingerprint. A result whose type is inferred is left alone: nobody has promised anything there. `hasResultType` says of a
+ * method whether its result has a type that is written.
+ */
+export function withRecovered(plain: Draft, marked: Draft, hasResultType: (method: string) => boolean): Recovered {
+  const recovery = new Recovery(plain.types, marked.types);
+  const methods = Object.entries(plain.methods).map(([name, method]) => {
+    const other = marked.methods[name];
+    if (other === undefined || other.params.length !== method.params.length) return [name, method];
+    const params = method.params.map((param, index) => ({
+      ...param,
+      type: recovery.mergeAt([name, `args[${index}]`], param.type, other.params[index]!.type),
+    }));
+    const result = hasResultType(name)
+      ? recovery.mergeAt([name, "result"], method.result, other.result)
+      : method.result;
+    return [name, { ...method, params, result }];
+  });
+  return { draft: recovery.finish(plain, Object.fromEntries(methods)), lost: recovery.lost };
+}
+
+class Recovery {
+  private readonly pairs = new Map<string, Map<Type, Pair>>();
+  private readonly queue: { pair: Pair; other: Type }[] = [];
+  private readonly aliases = new Map<string, Version>();
+  private readonly joined: UnionCache;
+  private current: Pair | undefined;
+  private place: Place = ["", ""];
+  readonly lost = new Map<string, Set<string>>();
+
+  constructor(private readonly types: Definitions, private readonly otherTypes: Definitions) {
+    this.joined = new UnionCache(otherTypes);
+  }
+
+  /** The type of a parameter or result with what the other reading knows more of it. */
+  mergeAt(place: Place, type: Type, other: Type): Type {
+    this.place = place;
+    return this.merge(type, other);
+  }
+
+  private merge(type: Type, other: Type): Type {
+    if (type.kind === "ref") return this.pairOf(type.name, other).reference;
+    if (type.kind === "union") {
+      const merged = type.members.map((member) => this.merge(member, other));
+      return { ...type, members: merged.flatMap((member) => member.kind === "union" ? member.members : [member]) };
+    }
+    if (!canBeConstrained(type)) return type;
+    const members = this.membersOf(other);
+    const partners = closest(members.filter((member) => isLike(type, member)));
+    const [partner] = partners;
+    if (partner === undefined) {
+      if (members.includes(UNREADABLE as ResolvedType)) this.lose();
+      return type;
+    }
+    const inner = this.withParts(type, partners);
+    const constraints = partners.map(constraintsOf);
+    // Of `string | Slug` every string is a value; of `Slug | Uuid` each string is one or the other.
+    const shared = sharedConstraints(constraints);
+    const isKnown = (constraint: Constraint): boolean => isEnforced(type, constraint);
+    if (constraints.every((own) => own.length > shared.length && !own.every(isKnown))) this.lose();
+    const fitting = shared.filter((constraint) => !refusesKey(type, partners, constraint));
+    if (fitting.length < shared.length) this.lose();
+    const narrowed = fitting.reduce((before, constraint) => this.narrow(before, constraint), inner);
+    const name = partners.length === 1 && narrowed !== type ? this.nameOf(partner, other) : undefined;
+    const named = name === undefined || partsOf(type).length > 0 ? narrowed : this.aliasOf(name, narrowed);
+    const absorbed = narrowed === type ? [] : refusedBy(narrowed, literalsOf(type, members));
+    return absorbed.length === 0 ? named : { kind: "union", members: [named, ...absorbed] };
+  }
+
+  /** The name by which a type refers to one of its members. */
+  private nameOf(member: ResolvedType, type: Type): string | undefined {
+    const references = type.kind === "union" ? type.members : [type];
+    const found = references.find((one) => one.kind === "ref" && resolve(one, this.otherTypes) === member);
+    return found && nameOfReference(found);
+  }
+
+  /** People find the alias that they wrote, with its description. */
+  private aliasOf(name: string, type: Type): Type {
+    const key = JSON.stringify([name, type]);
+    let alias = this.aliases.get(key);
+    if (alias === undefined) {
+      const definition = { ...this.otherTypes[name]!, type };
+      alias = { definition, reference: { kind: "ref", name }, original: name, wanted: name };
+      this.aliases.set(key, alias);
+    }
+    return alias.reference;
+  }
+
+  private lose(): void {
+    const [method, path] = this.place;
+    this.lost.set(method, (this.lost.get(method) ?? new Set()).add(path));
+  }
+
+  private narrow(type: Type, constraint: Constraint): Type {
+    const [tag, value] = constraint;
+    if (isEnforced(type, constraint)) return type;
+    try {
+      const narrowed = tag === "propertyNames"
+        ? { ...type, checks: { ...(type as { checks?: object }).checks, propertyNames: value } } as Type
+        : withCheck(type, tag, String(value));
+      if (this.current !== undefined) this.current.isNarrowed = true;
+      return narrowed;
+    } catch (error) {
+      if (error instanceof BadConstraint) return type;
+      throw error;
+    }
+  }
+
+  /** The type with each of its parts merged with what that is in `partners`, which are like the type. */
+  private withParts(type: Type, partners: readonly ResolvedType[]): Type {
+    switch (type.kind) {
+      case "array":
+      case "set": {
+        const same = partners as (typeof type)[];
+        return { ...type, items: this.mergePart(type.items, same.map(({ items }) => items)) };
+      }
+      case "map": {
+        const same = partners as (typeof type)[];
+        const key = this.mergePart(type.key, same.map((other) => other.key));
+        return { ...type, key, value: this.mergePart(type.value, same.map(({ value }) => value)) };
+      }
+      case "tuple": {
+        const same = partners as (typeof type)[];
+        const items = type.items.map((item, index) => ({
+          ...item,
+          type: this.mergePart(item.type, same.map(({ items }) => items[index]!.type)),
+        }));
+        return { ...type, items, ...(type.rest && { rest: this.mergePart(type.rest, same.map(({ rest }) => rest)) }) };
+      }
+      case "object": {
+        const same = partners as (typeof type)[];
+        const properties = Object.entries(type.properties).map(([name, property]) => [
+          name,
+          { ...property, type: this.mergePart(property.type, same.map((other) => other.properties[name]!.type)) },
+        ]);
+        return {
+          ...type,
+          properties: Object.fromEntries(properties),
+          ...(type.index && { index: this.mergePart(type.index, same.map(({ index }) => index)) }),
+        };
+      }
+      default:
+        return type;
+    }
+  }
+
+  private mergePart(type: Type, others: readonly (Type | undefined)[]): Type {
+    if (others.includes(undefined)) return type;
+    // In `Page<Digits> | Page<"none">` the literal belongs to the second member alone.
+    const alike = (others as readonly Type[]).filter((other) => !isLiteralsOf(type, this.membersOf(other)));
+    if (alike.length === 0) return type;
+    const other = this.joined.of(alike);
+    if (other === undefined) this.lose();
+    return other === undefined ? type : this.merge(type, other);
+  }
+
+  private pairOf(name: string, other: Type): Pair {
+    const resolved = resolve(other, this.otherTypes);
+    const known = this.pairs.get(name) ?? new Map<Type, Pair>();
+    this.pairs.set(name, known);
+    let pair = known.get(resolved);
+    if (pair === undefined) {
+      const wanted = nameOfReference(other) ?? name;
+      const reference = { kind: "ref", name } as const;
+      pair = {
+        definition: this.types[name]!,
+        reference,
+        original: name,
+        wanted,
+        isNarrowed: false,
+        users: [],
+        place: this.place,
+      };
+      known.set(resolved, pair);
+      // Later, so that a long chain of types needs no deep stack.
+      this.queue.push({ pair, other: resolved });
+    }
+    if (this.current !== undefined) pair.users.push(this.current);
+    return pair;
+  }
+
+  /** The members of a union, those of unions inside it included; any other type is its only member. */
+  private membersOf(type: Type, seen = new Set<Type>()): ResolvedType[] {
+    const resolved = resolve(type, this.otherTypes);
+    if (seen.has(resolved)) return [];
+    seen.add(resolved);
+    return resolved.kind === "union" ? resolved.members.flatMap((member) => this.membersOf(member, seen)) : [resolved];
+  }
+
+  finish(plain: Draft, methods: Draft["methods"]): Draft {
+    for (const { pair, other } of this.queue) {
+      this.current = pair;
+      this.place = pair.place;
+      pair.definition = { ...pair.definition, type: this.merge(pair.definition.type, other) };
+    }
+    const narrowed = this.queue.map(({ pair }) => pair).filter((pair) => pair.isNarrowed);
+    const all = new Set(narrowed);
+    for (const pair of all) for (const user of pair.users) all.add(user);
+    return { methods, types: nameTypeVersions(plain, methods, [...all, ...this.aliases.values()]) };
+  }
+}
+
+/** The name by which people know a type; undefined if it has none. */
+function nameOfReference(type: Type): string | undefined {
+  return type.kind === "ref" && !type.name.startsWith(NAMELESS) ? type.name : undefined;
+}

@@ -1,0 +1,58 @@
+import { type Definition, type Definitions, type Method, partsOf, type Type } from "../../types/mod.ts";
+
+/** What a reading has found, without fingerprints. */
+export interface Draft {
+  methods: { [name: string]: Omit<Method, "gene"> };
+  types: Definitions;
+}
+
+/** A named type that got constraints. */
+export interface Version {
+  definition: Definition;
+  /** Shared by all who refer to it: its name is decided at the end. */
+  reference: Type & { kind: "ref" };
+  original: string;
+  wanted: string;
+}
+
+/**
+ * The named types of a draft after some of them got further versions. A version has the name that it wants, or the
+ * original's, where no other type that is still in use has it. Types that only went out of use by that are left out.
+ */
+export function nameTypeVersions(plain: Draft, methods: Draft["methods"], versions: readonly Version[]): Definitions {
+  const byTemporaryName = new Map(versions.map((version, index) => {
+    // No type has such a name: it is no identifier.
+    version.reference.name = `${index} ${version.original}`;
+    return [version.reference.name, version];
+  }));
+  const find = (name: string): Type => (byTemporaryName.get(name)?.definition ?? plain.types[name]!).type;
+  const before = namesIn(plain.methods, (name) => plain.types[name]!.type);
+  const after = namesIn(methods, find);
+  const types: { [name: string]: Definition } = {};
+  for (const [name, definition] of Object.entries(plain.types)) {
+    if (after.has(name) || !before.has(name)) types[name] = definition;
+  }
+  for (const [name, { definition, reference, original, wanted }] of byTemporaryName) {
+    if (!after.has(name)) continue;
+    const isFree = (candidate: string): boolean => !Object.hasOwn(types, candidate);
+    let free = [wanted, original].find(isFree);
+    for (let count = 2; free === undefined; count++) if (isFree(`${wanted}${count}`)) free = `${wanted}${count}`;
+    reference.name = free;
+    types[free] = definition;
+  }
+  return types;
+}
+
+/** The names of all types that methods refer to, directly or not. */
+function namesIn(methods: Draft["methods"], find: (name: string) => Type): Set<string> {
+  const names = new Set<string>();
+  const pending = Object.values(methods).flatMap(({ params, result }) => [result, ...params.map(({ type }) => type)]);
+  for (let type = pending.pop(); type !== undefined; type = pending.pop()) {
+    if (type.kind !== "ref") pending.push(...partsOf(type));
+    else if (!names.has(type.name)) {
+      names.add(type.name);
+      pending.push(find(type.name));
+    }
+  }
+  return names;
+}

@@ -1,0 +1,56 @@
+import { PATTERN_LENGTH_MAX } from "../../types/mod.ts";
+import { compilePattern } from "../../pattern/mod.ts";
+import type { ConstraintTag } from "./jsdoc.ts";
+
+/** A message that is shown at the tag. */
+export class BadConstraint extends Error {}
+
+/** The number behind a tag; a whole one for integers. */
+export function numberOf(tag: ConstraintTag, text: string, isWhole: boolean): number {
+  const value = /^[-+]?(\d[\d_]*\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(text) ? Number(text.replaceAll("_", "")) : NaN;
+  if (!Number.isFinite(value)) throw new BadConstraint(`@${tag} expects a number, found "${text}"`);
+  if (isWhole && !Number.isInteger(value)) {
+    throw new BadConstraint(`@${tag} of an integer expects a whole number, found "${text}"`);
+  }
+  return value;
+}
+
+/** The count behind a tag. */
+export function countOf(tag: ConstraintTag, text: string): number {
+  const value = /^\d[\d_]*$/.test(text) ? Number(text.replaceAll("_", "")) : NaN;
+  if (!Number.isSafeInteger(value)) throw new BadConstraint(`@${tag} expects a whole number from 0, found "${text}"`);
+  return value;
+}
+
+/** A regular expression that can be matched in bounded time. */
+export function patternOf(text: string): string {
+  if (text === "") throw new BadConstraint("@pattern expects a regular expression, found nothing");
+  if (/^\/.+\/[a-z]*$/.test(text)) {
+    throw new BadConstraint(`@pattern expects a regular expression without slashes around it, found ${text}`);
+  }
+  if (text.length > PATTERN_LENGTH_MAX) {
+    throw new BadConstraint(`@pattern expects at most ${PATTERN_LENGTH_MAX} characters, found ${text.length}`);
+  }
+  try {
+    new RegExp(text, "u");
+  } catch (error) {
+    throw new BadConstraint(`@pattern expects a regular expression (flag u): ${(error as Error).message}`);
+  }
+  try {
+    compilePattern(text);
+  } catch (error) {
+    throw new BadConstraint(`@pattern: ${(error as Error).message}`);
+  }
+  return text;
+}
+
+/** Refuses bounds that no value meets. */
+export function inOrder<T extends number | bigint>(
+  least: T | undefined,
+  greatest: T | undefined,
+  leastName: string,
+  greatestName: string,
+): void {
+  if (least === undefined || greatest === undefined || least <= greatest) return;
+  throw new BadConstraint(`@${leastName} ${least} is greater than @${greatestName} ${greatest}`);
+}

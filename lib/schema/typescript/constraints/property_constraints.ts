@@ -1,0 +1,66 @@
+import type ts from "typescript";
+import type { ReadContext } from "../read_context.ts";
+import { type Doc, docOf } from "./jsdoc.ts";
+
+/**
+ * The comments whose constraints a property has. One of an intersection has those of each object that declares it. One
+ * that was made from a union, as by `Omit<A | B, "id">`, has what all members say: a value may be of any of them.
+ *
+ * In a second reading there are none: marks say more (`../constraint_recovery/mark_types.ts`). `first` is the
+ * declaration that describes the property, and `doc` its comment.
+ */
+export function docsOfConstraints(
+  context: ReadContext,
+  property: ts.Symbol,
+  type: ts.Type,
+  first: ts.Declaration | undefined,
+  doc: Doc | undefined,
+): Doc[] {
+  const { compiler, marks } = context;
+  if (marks !== undefined || first === undefined) return [];
+  const others = (property.declarations ?? []).filter((declaration) => declaration !== first);
+  if (doc === undefined && others.length === 0) return [];
+  const isSame = (declaration: ts.Declaration): boolean => sameType(context, type, declaration);
+  if (isFromUnion(property)) {
+    const docs = [doc, ...others.map((other) => docOf(compiler, other))];
+    return docs.includes(undefined) || ![first, ...others].every(isSame) ? [] : [sharedDoc(docs as Doc[])];
+  }
+  const isRetyped = doc !== undefined && isMapped(context, property) && !isSame(first);
+  const docs = [isRetyped ? undefined : doc, ...others.filter(isSame).map((other) => docOf(compiler, other))];
+  return docs.filter((one) => one !== undefined);
+}
+
+/** The first of several comments, with the tags that all of them have. */
+function sharedDoc([first, ...others]: readonly Doc[]): Doc {
+  const isShared = ({ name, text }: Doc["tags"][number]): boolean =>
+    others.every(({ tags }) => tags.some((tag) => tag.name === name && tag.text === text));
+  return { ...first!, tags: first!.tags.filter(isShared) };
+}
+
+/** What the compiler knows of where it got a property from, in a field that is not public. */
+interface Origin {
+  links?: { syntheticOrigin?: ts.Symbol; containingType?: ts.Type };
+}
+
+function isFromUnion(property: ts.Symbol): boolean {
+  const { syntheticOrigin, containingType } = (property as Origin).links ?? {};
+  return syntheticOrigin === undefined ? containingType?.isUnion() === true : isFromUnion(syntheticOrigin);
+}
+
+/**
+ * Whether a mapped type made a property from another one: `{ [K in keyof T]: boolean }` keeps the comments of T, whose
+ * constraints then are about another type. The mark is in a field of the compiler that is not public.
+ */
+function isMapped(context: ReadContext, property: ts.Symbol): boolean {
+  const { getCheckFlags, CheckFlags } = context.compiler as unknown as {
+    getCheckFlags(symbol: ts.Symbol): number;
+    CheckFlags: { Mapped: number };
+  };
+  return (getCheckFlags(property) & CheckFlags.Mapped) !== 0;
+}
+
+function sameType(context: ReadContext, type: ts.Type, declaration: ts.Declaration): boolean {
+  const { checker } = context;
+  const original = checker.getTypeAtLocation(declaration);
+  return checker.getNonNullableType(type) === checker.getNonNullableType(original);
+}

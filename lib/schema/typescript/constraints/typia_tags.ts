@@ -1,0 +1,59 @@
+import type ts from "typescript";
+import { INTEGER_RANGES } from "../../document/mod.ts";
+import { formatOf } from "../../types/mod.ts";
+import type { Place, ReadContext } from "../read_context.ts";
+import type { Doc } from "./jsdoc.ts";
+import { constraintNamed } from "./tag_names.ts";
+
+/** The property by which typia's types carry constraints, as in `string & tags.Format<"uuid">`. */
+export const TYPE_TAG = "typia.tag";
+
+/**
+ * The constraints that are written as types in an intersection, as if a comment had them; undefined if there are none. They
+ * are no part of fingerprints, like `@check`.
+ */
+export function docOfTypeTags(context: ReadContext, type: ts.IntersectionType, place: Place): Doc | undefined {
+  const constraints = type.types.flatMap((part) => {
+    const tag = part.getProperty(TYPE_TAG);
+    return tag === undefined ? [] : constraintsOf(context, context.checker.getTypeOfSymbol(tag));
+  });
+  if (constraints.length === 0) return undefined;
+  const file = place.node.getSourceFile();
+  const offset = place.node.getStart(file);
+  const tags = constraints.map(([name, value]) =>
+    // A format that nobody enforces gets the warning of a comment.
+    name === "format" && formatOf(value) === undefined
+      ? { name, text: value, offset }
+      : { name: "check", text: `${name} ${value}`, offset }
+  );
+  return { description: "", tags, file };
+}
+
+/** The part of JSON Schema that a tag stands for. */
+function constraintsOf({ checker }: ReadContext, tag: ts.Type): [name: string, value: string][] {
+  const { value, schema } = propertiesOf(checker, checker.getNonNullableType(tag));
+  const range = value?.isStringLiteral() ? rangeOf(value.value) : [];
+  const keywords = schema === undefined ? {} : propertiesOf(checker, checker.getNonNullableType(schema));
+  const constraints = Object.entries(keywords).flatMap(([name, keyword]): [string, string][] => {
+    const text = keyword.isStringLiteral() || keyword.isNumberLiteral()
+      ? String(keyword.value)
+      : checker.typeToString(keyword);
+    if (name === "type") return text === "integer" ? [["multipleOf", "1"]] : [];
+    return constraintNamed(name) === name ? [[name, text]] : [];
+  });
+  return [...range, ...constraints];
+}
+
+/** The bounds of a type such as `tags.Type<"uint32">`. */
+function rangeOf(name: string): [name: string, value: string][] {
+  const format = name.replace("uint", "u").replace("int", "i");
+  if (!Object.hasOwn(INTEGER_RANGES, format)) return [];
+  const [least, greatest] = INTEGER_RANGES[format as keyof typeof INTEGER_RANGES];
+  return [["minimum", String(least)], ["maximum", String(greatest)]];
+}
+
+function propertiesOf(checker: ts.TypeChecker, type: ts.Type): { [name: string]: ts.Type } {
+  return Object.fromEntries(
+    checker.getPropertiesOfType(type).map((property) => [property.name, checker.getTypeOfSymbol(property)]),
+  );
+}

@@ -1,0 +1,28 @@
+import type ts from "typescript";
+import { privateName } from "./data_classes.ts";
+import { isFromLibrary, ownNode, type ReadContext } from "../read_context.ts";
+
+/*
+ * In one's own types an error is refused: a method throws it, or sends its message. Results of packages have errors in
+ * them, as in `{ data: null; error: AuthError }`, and their users cannot change that. Such an error is sent as its data:
+ * name, message, and what its class adds, such as a code and a status.
+ */
+
+/** Whether a type is one of the library's errors, or extends one. */
+export function isError(context: ReadContext, type: ts.Type): boolean {
+  const symbol = type.getSymbol();
+  if (symbol !== undefined && isFromLibrary(symbol)) return /Error$/.test(symbol.name);
+  const { target = type } = type as Partial<ts.TypeReference>;
+  return target.isClassOrInterface() &&
+    context.checker.getBaseTypes(target).some((base) => isError(context, base));
+}
+
+/** Whether a type is an error that a package declares, or one of the library. */
+export function isErrorOfPackage(context: ReadContext, type: ts.Type): boolean {
+  return isError(context, type) && !type.symbol.declarations?.some((declaration) => ownNode(context, declaration));
+}
+
+/** Whether a property of an error is nobody else's business: where it was thrown, what caused it, private state. */
+export function isPrivateToError(context: ReadContext, property: ts.Symbol): boolean {
+  return property.name === "stack" || property.name === "cause" || privateName(context, property) !== undefined;
+}

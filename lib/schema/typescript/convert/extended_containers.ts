@@ -1,0 +1,44 @@
+import type ts from "typescript";
+import type { Type } from "../../types/mod.ts";
+import { inside, isFromLibrary, type Place, type ReadContext } from "../read_context.ts";
+import { convertType } from "./convert_type.ts";
+import { isBrandName } from "./branded_types.ts";
+import { isContainer } from "./objects.ts";
+import type { Written } from "./type_nodes.ts";
+
+/**
+ * An interface that only gives a container a name, such as `interface JsonArray extends Array<JsonValue> {}`, as that
+ * container; undefined for any other type.
+ */
+export function convertExtended(context: ReadContext, type: ts.ObjectType, place: Place): Type | undefined {
+  const { compiler, checker } = context;
+  const base = containerBelow(context, type);
+  if (base === undefined) return undefined;
+  const isAddition = (property: ts.Symbol): boolean => !isFromLibrary(property) && !isBrandName(property.name);
+  if (checker.getPropertiesOfType(type).some(isAddition)) return undefined;
+  // The element type of a generic interface is known to the interface, not to what its declaration extends.
+  const items = checker.isArrayType(base.type)
+    ? checker.getIndexTypeOfType(type, compiler.IndexKind.Number)
+    : undefined;
+  if (items === undefined) return convertType(context, base.type, inside(place, ""), base.written);
+  const written = (base.written as ts.ExpressionWithTypeArguments).typeArguments?.[0];
+  return { kind: "array", items: convertType(context, items, inside(place, "[]"), written) };
+}
+
+/** The container that an interface extends, over other interfaces too. */
+function containerBelow(
+  context: ReadContext,
+  type: ts.Type,
+): { type: ts.Type; written: Written } | undefined {
+  const { compiler, checker } = context;
+  for (const declaration of type.getSymbol()?.declarations ?? []) {
+    if (!compiler.isInterfaceDeclaration(declaration)) continue;
+    for (const base of declaration.heritageClauses?.flatMap((clause) => [...clause.types]) ?? []) {
+      const baseType = checker.getTypeAtLocation(base);
+      if (isContainer(context, baseType)) return { type: baseType, written: base };
+      const below = containerBelow(context, baseType);
+      if (below !== undefined) return below;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,73 @@
+import type ts from "typescript";
+import type { BigintFormat, IntegerFormat, Type } from "../../types/mod.ts";
+import { isBrand } from "./branded_types.ts";
+import { inside, type Place, type ReadContext } from "../read_context.ts";
+import { convertType, UNREADABLE } from "./convert_type.ts";
+import { convertProperties, isContainer } from "./objects.ts";
+import type { Written } from "./type_nodes.ts";
+
+/** The property by which sdk/cell.d.ts tells its number types from a plain `number`. */
+const FLAVOUR_PROPERTY = "__cellNumber";
+
+/**
+ * An intersection: of a primitive or a container and a brand it is the primitive or container, of objects it is one
+ * object with all their properties.
+ */
+export function convertIntersection(
+  context: ReadContext,
+  type: ts.IntersectionType,
+  place: Place,
+  written: Written,
+): Type {
+  const { compiler, checker, problems } = context;
+  const { TypeFlags } = compiler;
+  const primitives = TypeFlags.StringLike | TypeFlags.NumberLike | TypeFlags.BigIntLike | TypeFlags.BooleanLike;
+  const primitive = type.types.find((part) => part.flags & primitives);
+  if (primitive !== undefined) {
+    return flavoured(context, type) ?? convertType(context, primitive, place);
+  }
+  const containers = type.types.filter((part) => isContainer(context, part));
+  if (containers.length === 0) return convertProperties(context, type, place);
+  const extra = type.types.find((part) => !containers.includes(part) && !isBrand(context, part));
+  if (extra !== undefined) {
+    problems.add(
+      place,
+      `${checker.typeToString(containers[0]!)} cannot carry the properties of ${
+        checker.typeToString(extra)
+      } across the wire`,
+      "put both into an object, each in its own property",
+    );
+    return UNREADABLE;
+  }
+  // `string[] & unknown[]` is string[].
+  const narrowest = containers.find((part) => containers.every((other) => checker.isTypeAssignableTo(part, other)));
+  if (narrowest !== undefined) {
+    return convertType(context, narrowest, place, containers.length === 1 ? written : undefined);
+  }
+  const items = checker.getIndexTypeOfType(type, compiler.IndexKind.Number);
+  if (items !== undefined && containers.every((part) => checker.isArrayType(part))) {
+    return { kind: "array", items: convertType(context, items, inside(place, "[]")) };
+  }
+  const texts = containers.map((part) => checker.typeToString(part));
+  problems.add(place, `no value is both ${texts.join(" and ")}`, "write the type of the values");
+  return UNREADABLE;
+}
+
+/** The number format of `import type { u8 } from "cell"`, however the type got here. */
+function flavoured(context: ReadContext, type: ts.IntersectionType): Type | undefined {
+  const property = context.checker.getPropertyOfType(type, FLAVOUR_PROPERTY);
+  if (property === undefined) return undefined;
+  const flavour = context.checker.getNonNullableType(context.checker.getTypeOfSymbol(property));
+  if (!flavour.isStringLiteral()) return undefined;
+  // A literal that was assigned to one of these types is more than its format says.
+  if (type.types.some((part) => part.isLiteral())) return undefined;
+  switch (flavour.value) {
+    case "f32":
+      return { kind: "number", format: "f32" };
+    case "i64":
+    case "u64":
+      return { kind: "bigint", format: flavour.value as BigintFormat };
+    default:
+      return { kind: "integer", format: flavour.value as IntegerFormat };
+  }
+}

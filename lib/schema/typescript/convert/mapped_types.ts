@@ -1,0 +1,31 @@
+import type ts from "typescript";
+import { isSentWhole } from "./builtin_types.ts";
+import { isFromLibrary, type ReadContext } from "../read_context.ts";
+import { isContainer } from "./objects.ts";
+
+/**
+ * The type that a mapped type was made from, if its values stay what they are. `{ [Key in keyof T]?: ... }` of a string
+ * is a string. Of `string & { readonly __brand: "Id" }` the checker makes an object with the methods of strings, and of
+ * Date one with those of dates. Utilities such as DeepPartial meet such types everywhere, and mean the values themselves.
+ * The source is in a field of the compiler that is not public, once the properties are known.
+ */
+export function mappedValue(context: ReadContext, type: ts.ObjectType): ts.Type | undefined {
+  const { compiler, checker, marks } = context;
+  const { TypeFlags } = compiler;
+  if ((type.objectFlags & compiler.ObjectFlags.Mapped) === 0) return undefined;
+  const { length } = checker.getPropertiesOfType(type);
+  const { modifiersType: source } = type as { modifiersType?: ts.Type };
+  if (source === undefined) return undefined;
+  const primitives = TypeFlags.StringLike | TypeFlags.NumberLike | TypeFlags.BigIntLike | TypeFlags.BooleanLike;
+  if (source.isIntersection()) {
+    const isKept = (part: ts.Type): boolean =>
+      (part.flags & primitives) !== 0 || (marks !== undefined && isContainer(context, part));
+    return source.types.some(isKept) ? source : undefined;
+  }
+  const symbol = source.getSymbol();
+  const isBuiltin = symbol !== undefined && isFromLibrary(symbol) && isSentWhole(symbol.name);
+  if (!isBuiltin && (source.flags & primitives) === 0) return undefined;
+  // `Omit<string, "auto">` has all that strings have; `Pick<Set<string>, "size">` is an object with a number.
+  const isWhole = checker.getPropertiesOfType(source).length === length;
+  return isWhole && checker.isTypeAssignableTo(source, type) ? source : undefined;
+}

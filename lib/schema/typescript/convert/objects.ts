@@ -1,0 +1,159 @@
+import type ts from "typescript";
+import type { Property, Type } from "../../types/mod.ts";
+import { brandsOf, isBrandSymbol } from "./branded_types.ts";
+import { convertBuiltin, hintFor, isRefused } from "./builtin_types.ts";
+import { isForeign } from "./any_type.ts";
+import { isBehaviourOfClass, isGetter, isPlainGetter, isWrittenAsText, refusalOfClass } from "./data_classes.ts";
+import { constrained } from "../constraints/apply_constraints.ts";
+import { inside, isFromLibrary, nameNode, ownNode, type Place, type ReadContext } from "../read_context.ts";
+import { convertType, UNREADABLE } from "./convert_type.ts";
+import { convertExtended } from "./extended_containers.ts";
+import { indexOf } from "./index_signatures.ts";
+import { docField, docOf } from "../constraints/jsdoc.ts";
+import { mappedValue } from "./mapped_types.ts";
+import { isError, isErrorOfPackage, isPrivateToError } from "./error_types.ts";
+import { docsOfConstraints } from "../constraints/property_constraints.ts";
+import { convertTuple } from "./tuples.ts";
+import { convertOptional } from "./unions.ts";
+import { annotationOf, argument, type Written } from "./type_nodes.ts";
+
+/** An array, a tuple, something of the library, or an object with properties. */
+export function convertObject(context: ReadContext, type: ts.ObjectType, place: Place, written: Written): Type {
+  const { checker, problems } = context;
+  const value = mappedValue(context, type);
+  if (value !== undefined) return convertType(context, value, place);
+  if (checker.isArrayType(type)) {
+    const item = checker.getTypeArguments(type as ts.TypeReference)[0]!;
+    return { kind: "array", items: convertType(context, item, inside(place, "[]"), argument(context, written, 0)) };
+  }
+  if (checker.isTupleType(type)) return convertTuple(context, type as ts.TupleTypeReference, place, written);
+  const symbol = type.getSymbol();
+  if (symbol !== undefined && isFromLibrary(symbol)) {
+    const builtin = convertBuiltin(context, symbol.name, type, place, written);
+    if (builtin !== undefined) return builtin;
+    if (isError(context, type) && isForeign(context, written)) return convertProperties(context, type, place, written);
+    if (hasBehaviour(context, type)) {
+      problems.add(place, `${symbol.name} cannot cross the wire`, hintFor(symbol.name));
+      return UNREADABLE;
+    }
+  }
+  return convertExtended(context, type, place) ?? convertProperties(context, type, place, written);
+}
+
+function isLibraryType(type: ts.Type): boolean {
+  const symbol = type.getSymbol();
+  return symbol !== undefined && isFromLibrary(symbol);
+}
+
+/** Whether a type of the library is more than data: its methods would be lost. */
+function hasBehaviour(context: ReadContext, type: ts.Type): boolean {
+  const { SymbolFlags } = context.compiler;
+  return isRefused(type.symbol.name) || type.getCallSignatures().length > 0 ||
+    type.getConstructSignatures().length > 0 ||
+    context.checker.getPropertiesOfType(type).some((property) => property.flags & SymbolFlags.Method);
+}
+
+/** Whether a type of the library is sent as something else than an object with properties. */
+export function isContainer(context: ReadContext, type: ts.Type): boolean {
+  const { checker } = context;
+  if (checker.isArrayType(type) || checker.isTupleType(type)) return true;
+  return isLibraryType(type) && hasBehaviour(context, type);
+}
+
+/** An object type, or an intersection of several, as an object with properties. */
+export function convertProperties(context: ReadContext, type: ts.Type, place: Place, written?: Written): Type {
+  const { checker, problems } = context;
+  const refuse = (message: string, hint: string): Type => {
+    problems.add(place, message, hint);
+    return UNREADABLE;
+  };
+  if (type.getCallSignatures().length > 0 || type.getConstructSignatures().length > 0) {
+    return refuse("a function cannot cross the wire", hintFor("Function"));
+  }
+  const refusal = refusalOfClass(context, type);
+  if (refusal !== undefined && isWrittenAsText(context, type)) return { kind: "string" };
+  const isFailure = (refusal !== undefined || isLibraryType(type)) && isErrorOfPackage(context, type);
+  if (refusal !== undefined && !isFailure) return refuse(refusal.message, refusal.hint);
+  const properties: { [name: string]: Property } = {};
+  const brands = brandsOf(context, type);
+  const hasData = checker.getPropertiesOfType(type).some((property) => !isBehaviourOfClass(context, property));
+  for (const property of checker.getPropertiesOfType(type)) {
+    if (brands.has(property.name) || isBrandSymbol(context, property)) continue;
+    if (isFailure && isPrivateToError(context, property)) continue;
+    const isComputed = isBehaviourOfClass(context, property);
+    if (isComputed && !isGetter(context, property)) continue;
+    const declaration = property.valueDeclaration ?? property.declarations?.[0];
+    const at = inside(
+      place,
+      step(property, declaration),
+      declaration && ownNode(context, nameNode(declaration)),
+    );
+    if (isComputed && hasData && !isPlainGetter(context, property)) {
+      if (at.node !== place.node) problems.warn(at, UNSENT_GETTER);
+      continue;
+    }
+    if (property.name === "__proto__" || String(property.escapedName).startsWith("__@")) {
+      problems.add(at, "a property with this key cannot cross the wire", "use a property with another name");
+      continue;
+    }
+    const converted = convertProperty(context, property, declaration, at, recordValue(context, written));
+    // A caller that sends the data need not compute the rest.
+    properties[property.name] = isComputed && hasData ? { ...converted, optional: true } : converted;
+  }
+  const index = indexOf(context, type, place, recordValue(context, written));
+  if (index.index === undefined && isAnyObject(context, type)) return ANY_OBJECT;
+  return { kind: "object", properties, ...index };
+}
+
+const UNSENT_GETTER = "this getter is not sent: beside data, only getters of texts, numbers, booleans, dates and " +
+  "lists of these are. Make it a property";
+
+/** An object of which no more is known. Everything in it travels. */
+export const ANY_OBJECT: Type = { kind: "object", properties: {}, index: { kind: "unknown" } };
+
+function convertProperty(
+  context: ReadContext,
+  property: ts.Symbol,
+  declaration: ts.Declaration | undefined,
+  place: Place,
+  recordValue: Written,
+): Property {
+  const { compiler, checker } = context;
+  const declared = checker.getTypeOfSymbol(property);
+  const { type, optional } = convertOptional(context, declared, place, annotationOf(declaration) ?? recordValue);
+  const isOptional = optional || (property.flags & compiler.SymbolFlags.Optional) !== 0;
+  const doc = declaration === undefined ? undefined : docOf(compiler, declaration);
+  let result = type;
+  for (const own of docsOfConstraints(context, property, declared, declaration, doc)) {
+    result = constrained(context, result, own, place);
+  }
+  return {
+    ...docField(doc),
+    type: result,
+    ...(isOptional ? { optional: true as const } : {}),
+  };
+}
+
+/** The node of T in `Record<string, T>`, which no declaration shows. */
+function recordValue(context: ReadContext, written: Written): Written {
+  const { compiler } = context;
+  const isRecord = written !== undefined && compiler.isTypeReferenceNode(written) &&
+    written.typeName.getText() === "Record";
+  return isRecord ? argument(context, written, 1) : undefined;
+}
+
+/** Whether a type was written `{}`. An interface without properties may get some later, so it is one that has none. */
+function isAnyObject({ compiler, checker }: ReadContext, type: ts.Type): boolean {
+  if (checker.getPropertiesOfType(type).length > 0 || checker.getIndexInfosOfType(type).length > 0) return false;
+  if (type.isIntersection()) return false;
+  const isLiteral = ((type.getSymbol()?.flags ?? 0) & compiler.SymbolFlags.TypeLiteral) !== 0;
+  return isLiteral && ((type as ts.ObjectType).objectFlags & compiler.ObjectFlags.Mapped) === 0;
+}
+
+/** How a property looks in a path. */
+function step(property: ts.Symbol, declaration: ts.Declaration | undefined): string {
+  if (/^[A-Za-z_$][\w$]*$/.test(property.name)) return `.${property.name}`;
+  // The compiler's name for a property with a symbol as its key says nothing to people.
+  const isSymbol = String(property.escapedName).startsWith("__@");
+  return isSymbol && declaration !== undefined ? nameNode(declaration).getText() : `[${JSON.stringify(property.name)}]`;
+}

@@ -1,0 +1,18 @@
+import type ts from "typescript";
+
+/** The names that source files use. */
+export class MentionedNames {
+  readonly identifiers = new Set<string>();
+  readonly words = new Set<string>();
+
+  add(file: ts.SourceFile): void {
+    // The parser's own table of identifiers is not public; the words, which include those in comments, would do too.
+    const { identifiers } = file as { identifiers?: ReadonlyMap<string, string> };
+    // Nothing in the comments of a declaration file is a type, and packages have megabytes of them.
+    const words = file.isDeclarationFile && identifiers !== undefined
+      ? identifiers.keys()
+      : file.text.match(/[\p{ID_Start}_$][\p{ID_Continue}$]*/gu) ?? [];
+    for (const word of words) this.words.add(word);
+    for (const name of identifiers?.keys() ?? words) this.identifiers.add(name);
+  }
+}

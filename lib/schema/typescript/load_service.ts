@@ -1,0 +1,39 @@
+import { resolve } from "node:path";
+import { findReading, storeReading } from "./schema_cache.ts";
+import type { Reading, ReadOptions, ReadResult, Reusable } from "./read_service.ts";
+
+/** How a service is read when what was read before may be used. */
+export interface LoadOptions extends Omit<ReadOptions, "texts"> {
+  /** Where readings are kept; created if it is not there. */
+  cacheDirectory: string;
+}
+
+/**
+ * Reads the exported signatures of a TypeScript file. Throws SchemaErrors with every problem, NOT_FOUND if there is no
+ * such file. Loads the compiler, which takes about 60 MB and 70 ms.
+ */
+export async function readService(file: string, options: ReadOptions): Promise<ReadResult> {
+  return (await readWithEvidence(file, options)).result;
+}
+
+/** Like `readService`, but also tells every file that was looked at. */
+export async function readWithEvidence(file: string, options: ReadOptions, reuse?: Reusable): Promise<Reading> {
+  const { read } = await import("./read_service.ts");
+  return await read(file, options, reuse);
+}
+
+/** Like `readService`, but takes the result of an earlier reading while nothing that it depends on has changed. */
+export async function loadService(file: string, options: LoadOptions): Promise<ReadResult> {
+  const path = resolve(file);
+  const known = findReading(path, options);
+  if (known !== undefined) return known;
+  const { read } = await import("./read_service.ts");
+  const reading = await read(path, options);
+  storeReading(path, options.cacheDirectory, reading);
+  return reading.result;
+}
+
+/** The result of an earlier reading; undefined if there is none or something that it depends on has changed. */
+export function loadCachedService(file: string, options: LoadOptions): ReadResult | undefined {
+  return findReading(resolve(file), options);
+}

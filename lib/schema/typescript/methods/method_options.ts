@@ -1,0 +1,143 @@
+import type ts from "typescript";
+import {
+  combinationProblems,
+  type DecoratorName,
+  decoratorOptions,
+  DECORATORS,
+  isHandlerOption,
+  optionExample,
+  type OptionProblem,
+  optionProblems,
+  type WrittenOptions,
+} from "../../events/mod.ts";
+import {
+  type ConstantField,
+  constantFields,
+  constantValue,
+  definitionOf,
+  NOT_CONSTANT,
+  unknownFields,
+} from "./constant_values.ts";
+import { ownNode, type ReadContext } from "../read_context.ts";
+import type { MethodSource } from "./find_methods.ts";
+import { sdkFunctionOf, sdkNameOf } from "./sdk_calls.ts";
+
+/** The options of a method, as far as they are written as constants. The runtime asks the function for the others. */
+export interface ReadOptionsOfMethod {
+  values: WrittenOptions;
+  /** Where each option is written. */
+  nodes: ReadonlyMap<string, ts.Node>;
+  /** The calls of `method` and of decorators that gave them. */
+  calls: readonly ts.CallExpression[];
+}
+
+const PLAIN_OPTIONS = ["idempotent", "timeoutMs", "maxConcurrency"];
+const NEEDS_CONSTANTS = "must be known without running the code";
+const CONSTANTS_HINT = "write a literal, or a const that is one";
+const DECORATOR_EXAMPLES: { readonly [name in DecoratorName]: string } = {
+  EventHandler: '@EventHandler("order-placed")',
+  ShardBy: '@ShardBy("customerId")',
+  ResourceRequirements: '@ResourceRequirements({ cpu: 0.5, memory: "256MB" })',
+};
+
+/** Reads `method({ ... }, fn)` and the decorators of a method. Options that cannot be become problems, and are left out. */
+export function methodOptions(context: ReadContext, method: MethodSource): ReadOptionsOfMethod {
+  const calls = optionCalls(context, method.declaration);
+  const fields = new Map<string, ConstantField>();
+  const refuse = (node: ts.Node, message: string, hint: string): void =>
+    context.problems.add({ ...method.place, node: ownNode(context, node) ?? method.place.node }, message, hint);
+  for (const { expression } of decoratorsOf(context, method.declaration)) {
+    const name = sdkNameOf(context, expression) as DecoratorName;
+    if (DECORATORS.includes(name)) {
+      refuse(expression, `@${name} needs its arguments. Example: ${DECORATOR_EXAMPLES[name]}`, "");
+    }
+  }
+  for (const call of calls) {
+    const found = fieldsOf(context, call);
+    if (typeof found === "string") refuse(call, found, "");
+    for (const [name, field] of typeof found === "string" ? [] : found) {
+      if (fields.has(name)) refuse(field.node, `the option ${name} is given twice`, "keep one");
+      fields.set(name, field);
+    }
+  }
+  const computed = [...fields].filter(([, { value }]) => value === NOT_CONSTANT).map(([name]) => name);
+  const unreadable = computed.filter(isHandlerOption);
+  for (const name of unreadable) {
+    const example = optionExample(name as keyof WrittenOptions);
+    const hint = name === "on" ? `${CONSTANTS_HINT}: the event's name, not the result of event()` : CONSTANTS_HINT;
+    refuse(fields.get(name)!.node, `the option ${name} ${NEEDS_CONSTANTS}. Example: ${example}`, hint);
+  }
+  const values = Object.fromEntries(
+    [...fields].map(([name, { value }]) => [name, value === NOT_CONSTANT ? undefined : value]),
+  );
+  const nodes = new Map([...fields].map(([name, { node }]) => [name, node]));
+  const problems = unreadable.length > 0 ? [] : problemsOf(values);
+  for (const problem of problems) reportOption(context, method, nodes, problem);
+  return { values: problems.length + unreadable.length === 0 ? values : {}, nodes, calls };
+}
+
+/** The limits of a plain method are left to the runtime: the program may change their object before it is used. */
+function problemsOf(values: WrittenOptions): OptionProblem[] {
+  const isHandler = Object.keys(values).some(isHandlerOption);
+  const problems = optionProblems(values).filter(({ option }) => isHandler || !PLAIN_OPTIONS.includes(option));
+  return problems.length > 0 ? problems : combinationProblems(values);
+}
+
+/** Notes a problem at the place of its option, with an example. */
+export function reportOption(
+  context: ReadContext,
+  { place }: MethodSource,
+  nodes: ReadOptionsOfMethod["nodes"],
+  { option, message, example }: OptionProblem,
+): void {
+  const node = ownNode(context, nodes.get(option)) ?? place.node;
+  context.problems.add({ ...place, node }, `${message.replace(/(?<![.?])$/, ".")} Example: ${example}`, "");
+}
+
+/** The options that one call gives, or what is wrong with its arguments. */
+function fieldsOf(context: ReadContext, call: ts.CallExpression): Map<string, ConstantField> | string {
+  const name = sdkFunctionOf(context, call);
+  if (name === "method") {
+    const [options] = call.arguments;
+    return options === undefined ? new Map() : constantFields(context, options) ?? unknownFields(context, options);
+  }
+  const args = call.arguments.flatMap((argument) =>
+    context.compiler.isSpreadElement(argument)
+      ? constantValue(context, argument.expression)
+      : [constantValue(context, argument)]
+  );
+  if (args.includes(NOT_CONSTANT)) {
+    return `the arguments of @${name} ${NEEDS_CONSTANTS}; ${CONSTANTS_HINT}. Example: ${
+      DECORATOR_EXAMPLES[name as DecoratorName]
+    }`;
+  }
+  const options = decoratorOptions(name as DecoratorName, args);
+  if (typeof options === "string") return options;
+  return new Map(Object.entries(options).map(([option, value]) => [option, { value, node: call }]));
+}
+
+/** The decorators of "cell" on a declaration, and the call of `method` that it is initialised with. */
+function optionCalls(context: ReadContext, declaration: ts.Node | undefined): ts.CallExpression[] {
+  const { compiler } = context;
+  if (declaration === undefined) return [];
+  const callOf = (expression: ts.Expression | undefined, names: readonly string[]): ts.CallExpression[] => {
+    const call = expression && definitionOf(context, expression);
+    const isCall = call !== undefined && compiler.isCallExpression(call);
+    return isCall && names.includes(sdkFunctionOf(context, call) ?? "") ? [call] : [];
+  };
+  return [
+    ...decoratorsOf(context, declaration).flatMap(({ expression }) => callOf(expression, DECORATORS)),
+    ...callOf(initializerOf(context, declaration), ["method"]),
+  ];
+}
+
+function decoratorsOf({ compiler }: ReadContext, declaration: ts.Node | undefined): readonly ts.Decorator[] {
+  return declaration && compiler.canHaveDecorators(declaration) ? compiler.getDecorators(declaration) ?? [] : [];
+}
+
+function initializerOf({ compiler }: ReadContext, declaration: ts.Node): ts.Expression | undefined {
+  if (compiler.isVariableDeclaration(declaration) || compiler.isPropertyDeclaration(declaration)) {
+    return declaration.initializer;
+  }
+  return compiler.isExportAssignment(declaration) ? declaration.expression : undefined;
+}

@@ -1,0 +1,49 @@
+import type ts from "typescript";
+import type { ReadContext } from "../read_context.ts";
+import { SDK_FILE } from "../program/virtual_files.ts";
+import { symbolOf } from "../convert/type_nodes.ts";
+
+/** The name of the function of "cell" that a call calls, however it was imported; undefined for other functions. */
+export function sdkFunctionOf(context: ReadContext, { expression }: ts.CallExpression): string | undefined {
+  return sdkNameOf(context, expression);
+}
+
+/** The name of the export of "cell" that an expression names; undefined for anything else. */
+export function sdkNameOf(context: ReadContext, expression: ts.Expression): string | undefined {
+  const symbol = symbolOf(context, expression);
+  return symbol !== undefined && isFromSdk(symbol) ? symbol.name : undefined;
+}
+
+/** Whether a type is that of `event(...)`. Such a function is exported for other files, and is no method. */
+export function isPublisher(type: ts.Type): boolean {
+  const symbol = type.getSymbol();
+  return symbol?.name === "Publisher" && isFromSdk(symbol);
+}
+
+/** The calls of functions of "cell" in the user's files, with the name of each function. */
+export function sdkCalls(context: ReadContext): Map<ts.CallExpression, string> {
+  const { compiler, source } = context;
+  const calls = new Map<ts.CallExpression, string>();
+  const files = [...source.ownFiles].filter((file) => !file.isDeclarationFile);
+  if (!files.some(({ text }) => /["']cell["']/.test(text))) return calls;
+  // Asking the checker about every call would take as long as checking the program.
+  const names = new Set(["event", "method", "EventHandler"]);
+  const candidates: ts.CallExpression[] = [];
+  const visit = (node: ts.Node): void => {
+    if (compiler.isCallExpression(node)) candidates.push(node);
+    const isRenaming = compiler.isImportSpecifier(node) || compiler.isExportSpecifier(node);
+    if (isRenaming && node.propertyName !== undefined) names.add(node.name.text);
+    compiler.forEachChild(node, visit);
+  };
+  files.forEach(visit);
+  for (const call of candidates) {
+    const callee = compiler.isPropertyAccessExpression(call.expression) ? call.expression.name : call.expression;
+    const name = compiler.isIdentifier(callee) && names.has(callee.text) ? sdkFunctionOf(context, call) : undefined;
+    if (name !== undefined) calls.set(call, name);
+  }
+  return calls;
+}
+
+function isFromSdk({ declarations = [] }: ts.Symbol): boolean {
+  return declarations.some((declaration) => declaration.getSourceFile().fileName === SDK_FILE);
+}

@@ -1,0 +1,107 @@
+import { dirname } from "node:path";
+import type ts from "typescript";
+import { CellError } from "../../../base/mod.ts";
+import { FOREIGN_SOURCE, ForeignSources } from "../../../host/file_trust/mod.ts";
+import { configFileOf } from "./find_tsconfig.ts";
+import { isExpansionFile } from "./expansion_file.ts";
+import type { WatchedFileSystem } from "./watched_file_system.ts";
+import { type RuntimeOptions, runtimeOptionsOf } from "./runtime_options.ts";
+
+/** How a service's files are compiled. */
+export interface Settings {
+  options: ts.CompilerOptions;
+  /** The tsconfig.json that applies, if there is one. */
+  configFile: string | undefined;
+  /** What of it is not for the compiler alone. */
+  runtimeOptions: RuntimeOptions | undefined;
+}
+
+/**
+ * The options of a tsconfig.json that change which file an import means, or which type an expression has. Strictness is
+ * no choice: without it, `null` and `undefined` are in no type.
+ */
+const RESPECTED_OPTIONS = [
+  "allowArbitraryExtensions",
+  "baseUrl",
+  "customConditions",
+  "exactOptionalPropertyTypes",
+  "experimentalDecorators",
+  "jsx",
+  "jsxFactory",
+  "jsxFragmentFactory",
+  "jsxImportSource",
+  "moduleSuffixes",
+  "noUncheckedIndexedAccess",
+  "paths",
+  "pathsBasePath",
+  "preserveSymlinks",
+  "rootDirs",
+  "useUnknownInCatchVariables",
+];
+
+/**
+ * Reads the tsconfig.json that applies to a file; a broken or missing one leaves the defaults. Throws PERMISSION_DENIED when it
+ * extends a file that another user has put there.
+ */
+export function readSettings(compiler: typeof ts, entry: string, files: WatchedFileSystem): Settings {
+  const options: ts.CompilerOptions = {
+    allowImportingTsExtensions: true,
+    allowJs: true,
+    customConditions: ["bun"],
+    jsx: compiler.JsxEmit.Preserve,
+    module: compiler.ModuleKind.Preserve,
+    moduleDetection: compiler.ModuleDetectionKind.Force,
+    moduleResolution: compiler.ModuleResolutionKind.Bundler,
+    noEmit: true,
+    noLib: true,
+    resolveJsonModule: true,
+    skipLibCheck: true,
+    strict: true,
+    target: compiler.ScriptTarget.ESNext,
+    types: [],
+  };
+  const configFile = configFileOf(entry);
+  if (configFile === undefined) return { options, configFile, runtimeOptions: undefined };
+  const foreign = new ForeignSources(entry);
+  let refused: string | undefined;
+  const given: ts.CompilerOptions = parseConfigFile(compiler, configFile, {
+    fileExists: (name) => files.fileExists(name),
+    readFile: (name) => {
+      if (foreign.has(name)) refused = name;
+      return files.readFile(name);
+    },
+  }).options;
+  if (refused !== undefined) {
+    throw new CellError("PERMISSION_DENIED", `reading ${refused}, which ${configFile} extends: ${FOREIGN_SOURCE}`);
+  }
+  for (const name of RESPECTED_OPTIONS) if (given[name] !== undefined) options[name] = given[name];
+  return { options, configFile, runtimeOptions: runtimeOptionsOf(compiler, given, dirname(configFile)) };
+}
+
+/** Declaration files that a tsconfig.json includes: they may declare globals that no import leads to. */
+export function includedDeclarations(compiler: typeof ts, configFile: string, files: WatchedFileSystem): string[] {
+  return parseConfigFile(compiler, configFile, files, compiler.sys.readDirectory).fileNames
+    .filter((name) =>
+      /\.d\.[cm]?ts$/.test(name) && !name.includes("/node_modules/") && !name.endsWith("/cell-env.d.ts")
+    )
+    // A file with tags brings its own along. One without must not get what is left of earlier tags.
+    .filter((name) => !isExpansionFile(name))
+    // What "cell" and "cell:NAME" mean is known without them, and twice is once too often.
+    .filter((name) => !/^\s*declare module "cell[":/]/m.test(files.readFile(name) ?? ""));
+}
+
+function parseConfigFile(
+  compiler: typeof ts,
+  path: string,
+  files: Pick<WatchedFileSystem, "fileExists" | "readFile">,
+  readDirectory: ts.ParseConfigHost["readDirectory"] = () => [],
+): ts.ParsedCommandLine {
+  const host: ts.ParseConfigHost = {
+    useCaseSensitiveFileNames: true,
+    fileExists: (name) => files.fileExists(name),
+    readFile: (name) => files.readFile(name),
+    readDirectory,
+  };
+  const { config } = compiler.readConfigFile(path, host.readFile);
+  return compiler.parseJsonConfigFileContent(config ?? {}, host, dirname(path), undefined, path);
+}

@@ -1,0 +1,29 @@
+import { dirname, join, relative } from "node:path";
+import { projectRootOf } from "../../../host/file_trust/mod.ts";
+
+/** How the name of a declaration ends that `cell expand` has written. */
+const EXPANSION_SUFFIX = ".expand.d.ts";
+
+/** Whether a path is that of such a declaration. Elsewhere than in `.cell/types` the name is the user's. */
+export function isExpansionFile(path: string): boolean {
+  return path.endsWith(EXPANSION_SUFFIX) && dirname(path).endsWith("/.cell/types");
+}
+
+/** Whether a source text may have a tag `@expand`. The word also counts outside of comments. */
+export function mayHaveTags(text: string): boolean {
+  return text.includes("@expand");
+}
+
+/**
+ * The declaration with the properties that macros add to the types of a source file: `.cell/types/shop.expand.d.ts` for
+ * `shop.ts`, `.cell/types/src+shop.expand.d.ts` for `src/shop.ts`. The folder is flat, because the tsconfig.json of
+ * `cell new` includes only `.cell/types/*.d.ts`. Undefined if the file has no project, see `projectRootOf`.
+ */
+export function expansionFileOf(source: string, project = projectRootOf(source)): string | undefined {
+  if (project === undefined) return undefined;
+  // No pattern of a tsconfig.json finds a name that begins with a dot.
+  const name = relative(project, source).replace(/\.ts$/, "")
+    .replace(/^\.|[%+]/g, (character) => `%${character.charCodeAt(0).toString(16)}`)
+    .replaceAll("/", "+");
+  return join(project, ".cell", "types", name + EXPANSION_SUFFIX);
+}

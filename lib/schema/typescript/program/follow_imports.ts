@@ -1,0 +1,61 @@
+import { dirname, resolve } from "node:path";
+import type ts from "typescript";
+import { type Evidence, WatchedFileSystem } from "./watched_file_system.ts";
+import { isRuntimeModule } from "./module_resolution.ts";
+import { readSettings } from "./compiler_settings.ts";
+
+/** The user's files that some entries lead to. Packages are left out. */
+export interface FollowedImports {
+  /** The files that each file imports. */
+  imports: ReadonlyMap<string, readonly string[]>;
+  /** For each import that leads nowhere, the first place where a file would count. */
+  missing: string[];
+  /** The places where a new file would change the meaning of an import, each with its present meaning. */
+  shadowing: ReadonlyMap<string, string>;
+  evidence: Evidence;
+}
+
+/** Follows imports as a reading does, but makes no program: the files may have mistakes. The entries are real paths. */
+export function followImports(compiler: typeof ts, entries: readonly string[]): FollowedImports {
+  const files = new WatchedFileSystem(new Set());
+  const imports = new Map<string, string[]>();
+  const missing: string[] = [];
+  const shadowing = new Map<string, string>();
+  const find = (specifier: string, importer: string, options: ts.CompilerOptions): string[] => {
+    if (/^cell(?:$|[:/])/.test(specifier) || isRuntimeModule(specifier)) return [];
+    const tried: string[] = [];
+    // Without `directoryExists` the compiler also asks for the files of folders that are not there yet.
+    const host: ts.ModuleResolutionHost = {
+      fileExists: (path) => files.fileExists(path) || (tried.push(path), false),
+      readFile: (path) => files.readFile(path),
+      realpath: (path) => files.realpath(path),
+    };
+    const found = compiler.resolveModuleName(specifier, importer, options, host).resolvedModule?.resolvedFileName;
+    const places = tried.filter(isOwnCode);
+    if (found === undefined) {
+      if (!files.fileExists(resolve(dirname(importer), specifier))) missing.push(...places.slice(0, 1));
+      return [];
+    }
+    for (const place of places) shadowing.set(place, found);
+    return [files.realpath(found)];
+  };
+  for (const entry of entries) {
+    const { options } = readSettings(compiler, entry, files);
+    const pending = [entry];
+    for (const file of pending) {
+      if (imports.has(file)) continue;
+      const { importedFiles, referencedFiles } = compiler.preProcessFile(files.readFile(file) ?? "", true, true);
+      const found = [
+        ...importedFiles.flatMap(({ fileName }) => find(fileName, file, options)),
+        ...referencedFiles.map(({ fileName }) => files.realpath(resolve(dirname(file), fileName))),
+      ].filter(isOwnCode);
+      imports.set(file, found);
+      pending.push(...found);
+    }
+  }
+  return { imports, missing, shadowing, evidence: files };
+}
+
+function isOwnCode(path: string): boolean {
+  return /\.[cm]?[jt]sx?$/.test(path) && !path.includes("/node_modules/");
+}

@@ -1,0 +1,211 @@
+import { resolve } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { HiddenPackages } from "../../host/file_trust/mod.ts";
+import type { ServiceEvents } from "../events/mod.ts";
+import { finishSchema, parseSchema } from "../document/mod.ts";
+import type { Schema } from "../types/mod.ts";
+import { type ProgramReading, readProgram } from "./read_program.ts";
+import { loadCompiler } from "./program/load_compiler.ts";
+import type { MethodOrigin } from "./methods/find_methods.ts";
+import { type Evidence, WatchedFileSystem } from "./program/watched_file_system.ts";
+import type { RemoteImports } from "./methods/remote_imports.ts";
+import type { Draft } from "./constraint_recovery/name_type_versions.ts";
+import { loadLibrary } from "./declarations/standard_library.ts";
+import { type Problem, SchemaErrors } from "./problems.ts";
+import { createProgram, type ProgramParts, type SourceProgram } from "./program/create_program.ts";
+import { type EventPlaces, finishEvents } from "./methods/read_events.ts";
+import type { RuntimeOptions } from "./program/runtime_options.ts";
+import { withRecovered } from "./constraint_recovery/merge_constraints.ts";
+import { withReducedJit } from "./program/reduced_jit.ts";
+import { loadRuntimeTypes } from "./declarations/runtime_types.ts";
+import { includedDeclarations, readSettings, type Settings } from "./program/compiler_settings.ts";
+import { isVirtual, RUNTIME_TYPES_FOLDER } from "./program/virtual_files.ts";
+
+/** How a service is read. */
+export interface ReadOptions {
+  /** The service's name. */
+  name: string;
+  /**
+   * The text of `declare module "cell:NAME" { ... }` for another service, as far as it is known. Without it everything
+   * that is imported from there is `any`.
+   */
+  remoteDeclarations: (service: string) => string | undefined;
+  /** Texts that stand for files on the disk, by absolute path. The files need not exist. @default none */
+  texts?: ReadonlyMap<string, string>;
+}
+
+/** What a file says about the service that it is. */
+export interface ReadResult {
+  /** Without methods if the file exports nothing callable. */
+  schema: Schema;
+  /** The files of the user that are involved, absolute: the entry, what it imports, their expansions, its tsconfig.json. */
+  files: string[];
+  remoteImports: RemoteImports;
+  /** Whether the default export is a class, of which the service is an instance. */
+  defaultClass: boolean;
+  /** Of a file without methods that does something when it is loaded. */
+  isProgram?: true;
+  /** Whether one of the user's files may have a tag `@expand`. */
+  mayHaveTags?: true;
+  /** Where the runtime finds the function of each method. */
+  origins: { [method: string]: MethodOrigin };
+  /** The events that it handles and publishes; undefined if there are none. */
+  events?: ServiceEvents;
+  /** Where `events` are declared. */
+  eventPlaces?: EventPlaces;
+  /** What the file says and nothing enforces; undefined if there is nothing of that kind. */
+  warnings?: Problem[];
+  /** What the runtime and the bundler need to know of the tsconfig.json that applies; undefined if that is nothing. */
+  runtimeOptions?: RuntimeOptions;
+}
+
+/** What several readings in one process may share. */
+export type Reusable = Partial<Pick<ProgramParts, "library" | "parsed">>;
+
+/** A result and everything that it was made from. */
+export interface Reading {
+  result: ReadResult;
+  /** The tsconfig.json that applied. */
+  configFile: string | undefined;
+  evidence: Evidence;
+  /** The declarations of every other service that is imported. */
+  remotes: ReadonlyMap<string, string | undefined>;
+}
+
+/** Reads a file. Throws SchemaErrors with every problem that keeps it from being a service. */
+export async function read(file: string, options: ReadOptions, reuse: Reusable = {}): Promise<Reading> {
+  const entry = resolve(file);
+  const files = new WatchedFileSystem(new HiddenPackages(entry), options.texts);
+  if (files.readFile(entry) === undefined) {
+    throw new CellError("NOT_FOUND", `cannot read ${file}: there is no such file`);
+  }
+  const compiler = await loadCompiler();
+  const { draft, about: { doc, ...others }, warnings, ownFiles, settings, remotes } = await withReducedJit(() =>
+    readTypes(compiler, entry, files, options, reuse)
+  );
+  // The syntax trees of a large package would stay while as much again is needed to fingerprint its types.
+  if (isLarge(files)) Bun.gc(true);
+  // What clients would refuse to read is refused here already.
+  const schema = parseSchema(finishSchema({ name: options.name, ...(doc === undefined ? {} : { doc }), ...draft }));
+  return {
+    result: {
+      schema,
+      ...others,
+      ...(warnings.length === 0 ? {} : { warnings }),
+      files: ownFiles,
+      ...(files.expansionFiles.size > 0 && { mayHaveTags: true }),
+      ...(settings.runtimeOptions === undefined ? {} : { runtimeOptions: settings.runtimeOptions }),
+    },
+    configFile: settings.configFile,
+    evidence: files,
+    remotes,
+  };
+}
+
+/** Source text from which on it is worth some 50 ms to give back the memory of the compiler. */
+const LARGE_SOURCE_CHARACTERS = 1_000_000;
+
+function isLarge({ texts }: WatchedFileSystem): boolean {
+  return texts.values().reduce((sum, { length }) => sum + length, 0) >= LARGE_SOURCE_CHARACTERS;
+}
+
+/** What a file says, without anything of the compiler's. */
+interface Types extends Pick<SourceProgram, "remotes"> {
+  draft: Draft;
+  about: NonNullable<ProgramReading["about"]>;
+  warnings: Problem[];
+  ownFiles: string[];
+  settings: Settings;
+}
+
+/**
+ * Reads a file in two attempts at most. The first knows only the globals that the source names, and nothing of the
+ * modules of Bun and Node, which are `any` then; nearly every service is read that way. If it finds a problem that more
+ * types may solve, the second attempt loads them. Throws SchemaErrors with every problem of the last attempt.
+ */
+async function readTypes(
+  compiler: ProgramParts["compiler"],
+  entry: string,
+  files: WatchedFileSystem,
+  { remoteDeclarations }: ReadOptions,
+  reuse: Reusable,
+): Promise<Types> {
+  const library = reuse.library ?? await loadLibrary();
+  const settings = readSettings(compiler, entry, files);
+  const parts: ProgramParts = {
+    compiler,
+    entry,
+    files,
+    settings,
+    library,
+    extraRoots: [],
+    runtimeTypes: undefined,
+    remoteDeclarations,
+    parsed: reuse.parsed ?? new Map(),
+  };
+  let reading = readParts(parts);
+  if (reading.attempt.problems.hasUnknownModule || reading.attempt.problems.hasUnknownType || reading.hidesAny) {
+    const more = await moreDeclarations(reading, parts);
+    if (more !== undefined) reading = readParts({ ...parts, ...more });
+  }
+  const { attempt: { problems, about }, remotes, files: ownFiles } = reading;
+  if (problems.size > 0 || about === undefined) throw new SchemaErrors(problems.sorted());
+  const { draft, publishes } = recoverConstraints(reading);
+  const declared = reading.attempt.events!;
+  const events = finishEvents({ ...declared, publishes }, draft);
+  if (events !== undefined) Object.assign(about, { events, eventPlaces: declared.places });
+  return { draft, about, warnings: problems.sorted(problems.warnings), ownFiles, settings, remotes };
+}
+
+/** An attempt and what is left of its program, which itself takes too much memory to be kept. */
+interface PartsReading extends Pick<SourceProgram, "remotes" | "usesRuntime" | "hidesAny"> {
+  parts: ProgramParts;
+  attempt: ProgramReading;
+  files: string[];
+}
+
+function readParts(parts: ProgramParts): PartsReading {
+  const program = createProgram(parts);
+  const { remotes, usesRuntime, hidesAny } = program;
+  const files = filesOf(program, parts.settings.configFile);
+  return { parts, attempt: readProgram(program, parts), files, remotes, usesRuntime, hidesAny };
+}
+
+/** What was read, with the constraints that only marked aliases show. */
+function recoverConstraints({ parts, attempt }: PartsReading): { draft: Draft; publishes: Draft } {
+  const { draft, marked, methods, problems } = attempt;
+  const { publishes } = attempt.events!;
+  if (marked === undefined) return { draft, publishes };
+  const program = createProgram({ ...parts, markedTexts: marked.texts, parsed: new Map(parts.parsed) });
+  const other = readProgram(program, parts, marked.docs);
+  const recovered = withRecovered(draft, other.draft, (method) => methods.get(method)!.hasResultType);
+  for (const [method, paths] of recovered.lost) {
+    const { node } = methods.get(method)!;
+    for (const path of paths) problems.warn({ path: `${method} → ${path}`, node, depth: 0 }, LOST);
+  }
+  const published = withRecovered(publishes, other.events?.publishes ?? publishes, () => false);
+  return { draft: recovered.draft, publishes: published.draft };
+}
+
+const LOST = "constraints of an alias or a property cannot be followed through this type and are not enforced; " +
+  "write them at the property or the parameter";
+
+const RUNTIME_ROOT = `${RUNTIME_TYPES_FOLDER}/bun-types/index.d.ts`;
+
+/** What a second attempt has that the first had not; undefined if there is nothing. */
+async function moreDeclarations(
+  { usesRuntime, hidesAny, attempt: { problems: { hasUnknownType } } }: PartsReading,
+  { compiler, files, settings: { configFile } }: ProgramParts,
+): Promise<Pick<ProgramParts, "runtimeTypes" | "extraRoots"> | undefined> {
+  const included = configFile === undefined ? [] : includedDeclarations(compiler, configFile, files);
+  const needsRuntime = usesRuntime && hasUnknownType || hidesAny;
+  if (included.length === 0 && !needsRuntime) return undefined;
+  if (!needsRuntime) return { runtimeTypes: undefined, extraRoots: included };
+  return { runtimeTypes: await loadRuntimeTypes(), extraRoots: [...included, RUNTIME_ROOT] };
+}
+
+function filesOf({ program }: SourceProgram, configFile: string | undefined): string[] {
+  const files = program.getSourceFiles().map((file) => file.fileName)
+    .filter((path) => !isVirtual(path) && !path.includes("/node_modules/"));
+  return [...files, ...(configFile === undefined ? [] : [configFile])].sort();
+}
