@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../base/mod.ts";
-import { Activations, WAITERS_MAX } from "./activation.ts";
+import { ActivationWaiters, WAITERS_MAX } from "./activation.ts";
 
 test("all who wait for a service are answered when it is up, and nobody else", async () => {
-  const activations = new Activations();
+  const activations = new ActivationWaiters();
   const hello = Array.from({ length: 100 }, () => activations.wait("hello", undefined));
   const other = activations.wait("other", undefined);
   activations.settle(() => ({ kind: "wait" }));
@@ -17,7 +17,7 @@ test("all who wait for a service are answered when it is up, and nobody else", a
 });
 
 test("who gives up is forgotten at once", async () => {
-  const activations = new Activations();
+  const activations = new ActivationWaiters();
   const caller = new AbortController();
   const waiting = activations.wait("hello", caller.signal);
   caller.abort();
@@ -28,7 +28,7 @@ test("who gives up is forgotten at once", async () => {
 });
 
 test("those who wait are bounded per service", async () => {
-  const activations = new Activations();
+  const activations = new ActivationWaiters();
   const waiting = Array.from({ length: WAITERS_MAX }, () => activations.wait("hello", undefined));
   expect(() => activations.wait("hello", undefined)).toThrow(`${WAITERS_MAX} callers wait`);
   void activations.wait("other", undefined);

@@ -18,7 +18,7 @@ interface Waiter {
 }
 
 /** Those who wait until a service answers calls, per service. Decides nothing: `settle` is told what is the case. */
-export class Activations {
+export class ActivationWaiters {
   readonly #waiters = new Map<string, Set<Waiter>>();
 
   /** Services that somebody waits for. */

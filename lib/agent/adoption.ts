@@ -21,10 +21,10 @@ export interface Found {
  * are left alone until they have had their time.
  */
 export function findWorkers(home: string, startingMsMax: number): Found {
-  const holding = holders().flatMap(workerOf);
-  const { workers, orphans } = findOrphans(home, new Set(holding.map(({ pid }) => pid)));
+  const named = holders().flatMap(workerOf);
+  const { workers, orphans } = findOrphans(home, new Set(named.map(({ pid }) => pid)));
   killOrphans(orphans);
-  const found = new Map(holding.map((worker) => [formatInstanceId(worker.id), worker]));
+  const found = new Map(named.map((worker) => [formatInstanceId(worker.id), worker]));
   const leaving: Promise<void>[] = [];
   for (const worker of workers) {
     const id = parseInstanceId(worker.instance);
@@ -39,7 +39,7 @@ export function findWorkers(home: string, startingMsMax: number): Found {
 
 /**
  * The worker that holds an instance's name; none for what `cell run` started, and for one that has yet to sign: until
- * then the lock tells the pid of the holder before, which may be anybody's by now.
+ * then the lock tells the pid of its previous owner, which may be anybody's by now.
  */
 export function workerOf({ service, instance, number, release, species, pid }: Holder): FoundWorker[] {
   if (number === undefined || release === undefined || pid === undefined || !mayBeWorkerOf(instance, pid)) return [];

@@ -14,22 +14,22 @@ import {
 import { BridgeProcesses, BridgeService } from "./bridge/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import { findWorkers } from "./adoption.ts";
-import { AgentEvents } from "./agent_events.ts";
+import { EventHubAdapter } from "./agent_events.ts";
 import { AgentFleet, heldBackOf } from "./agent_fleet.ts";
-import { AgentNode } from "./agent_node.ts";
+import { ClusterAdapter } from "./agent_node.ts";
 import { recoverRestore } from "./backup/mod.ts";
 import { START_TIMEOUT_MS } from "./core/mod.ts";
 import { InstallService } from "./install_service.ts";
-import { keepGateway } from "./keep_gateway.ts";
+import { autodeployGateway } from "./keep_gateway.ts";
 import { LocalRoles } from "./local_roles.ts";
 import { LocalServices } from "./local_services.ts";
-import type { RunNucleusOptions } from "./run_nucleus_options.ts";
+import type { AgentOptions } from "./run_nucleus_options.ts";
 import { reapInheritedChildren, replaceFormerAgents, Sandboxes, sweepSandboxes } from "./process/mod.ts";
-import { NucleusService } from "./nucleus_service.ts";
+import { AgentService } from "./nucleus_service.ts";
 import { RuleStore } from "./autoscaler/mod.ts";
 import { StateStore } from "./state/mod.ts";
 import { Supervisor } from "./supervisor.ts";
-import { SwapModes } from "./swap_modes.ts";
+import { SwapModeStore } from "./swap_modes.ts";
 import { assertAtHome, checkBinary, executeAgain, isResumed } from "./upgrade.ts";
 
 /** Container runtimes and service managers lose patience at some time; a drain of 12 s fits in. */
@@ -46,15 +46,15 @@ export class Agent implements Role {
   #host: RoleHost | undefined;
   #home: InitResult | undefined;
   #services: LocalServices | undefined;
-  #service: NucleusService | undefined;
+  #service: AgentService | undefined;
   #cluster: Cluster | undefined;
   #kept: AgentFleet | undefined;
-  #events: AgentEvents | undefined;
+  #events: EventHubAdapter | undefined;
   readonly #bridges: BridgeProcesses;
   #isServing = false;
   readonly #stopped = Promise.withResolvers<void>();
 
-  constructor(private readonly options: RunNucleusOptions) {
+  constructor(private readonly options: AgentOptions) {
     this.#bridges = new BridgeProcesses(options.bridgeCommand, options.log);
   }
 
@@ -82,7 +82,7 @@ export class Agent implements Role {
     for (const path of closeSecrets()) {
       log(`warn: other users could read ${path}, now closed: renew its secrets if one may have`);
     }
-    const swapModes = new SwapModes(swapsFile(), log);
+    const swapModes = new SwapModeStore(swapsFile(), log);
     const { heartbeatMs } = this;
     const roles = new LocalRoles(this.options);
     const sandboxes = sweepSandboxes();
@@ -92,11 +92,11 @@ export class Agent implements Role {
       store,
       swapModes,
       rules: new RuleStore(scalingFile(), log),
-      rolesInside: roles.inside,
+      inProcessRoles: roles.inProcess,
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
       environmentOf: (service, stored) => this.#kept!.environmentOf(service, stored),
       onEvent: (service) => this.#kept?.fleet.look(service),
-      onApplied: () => this.#events?.look(),
+      onApplied: () => this.#events?.scheduleRefresh(),
       workerCommand,
       sandboxes: confineCommand && new Sandboxes(confineCommand, log),
       heartbeatMs,
@@ -112,9 +112,9 @@ export class Agent implements Role {
   /** What answers calls: about this node, and about the others. */
   #parts(heldBack: Set<string>): readonly object[] {
     const { log, version } = this.options;
-    this.#service = new NucleusService(this.services, this);
+    this.#service = new AgentService(this.services, this);
     const parts: object[] = [this.#service];
-    const node = new AgentNode(this.services, parts, log);
+    const node = new ClusterAdapter(this.services, parts, log);
     this.#cluster = new Cluster({
       keys: keysDirectory(),
       settings: this.#home!,
@@ -123,10 +123,10 @@ export class Agent implements Role {
       tell: (isOnline) => this.#host!.claim.setOnline(isOnline),
       log,
     });
-    const around = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
-    node.kept = this.#kept = new AgentFleet({ ...around, heldBack, log });
-    parts.push(new InstallService({ ...around, isKept: (service) => this.#kept!.fleet.isKept(service) }));
-    const events = node.events = this.#events = new AgentEvents(this.services, this.#cluster, log);
+    const dependencies = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
+    node.kept = this.#kept = new AgentFleet({ ...dependencies, heldBack, log });
+    parts.push(new InstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
+    const events = node.events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
     this.services.announce = () => events.announce();
     parts.unshift(...this.#kept.parts, events);
     parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new BridgeService(this.#bridges));
@@ -141,9 +141,9 @@ export class Agent implements Role {
     supervisor.begin();
     this.#events!.begin();
     void roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log)
-      .then(() => keepGateway(this.#home!.gateway, supervisor.catalog, this.#service!, this.options));
+      .then(() => autodeployGateway(this.#home!.gateway, supervisor.deployed, this.#service!, this.options));
     this.services.prune();
-    const { size } = supervisor.catalog;
+    const { size } = supervisor.deployed;
     this.options.log(
       `nucleus is up: node ${this.#home!.id}, pid ${process.pid}, version ${this.options.version}, ` +
         `${counted(size, "service")}, home ${home()}`,

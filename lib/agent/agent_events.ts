@@ -30,13 +30,13 @@ interface EventRelease extends Omit<LocalParty, "instances"> {
 }
 
 /** Puts `lib/events` together with this agent's supervisor and network. It is loaded at the first need. */
-export class AgentEvents implements EventsApi, EventListener {
+export class EventHubAdapter implements EventsApi, EventListener {
   #opening: Promise<Opened> | undefined;
   #opened: Opened | undefined;
   #releases: { readonly revision: number; readonly all: readonly EventRelease[] } = { revision: -1, all: [] };
   /** By package. */
   #events = new Map<string, ServiceEvents | undefined>();
-  #isLooking = false;
+  #isRefreshing = false;
 
   constructor(
     private readonly local: LocalServices,
@@ -47,15 +47,15 @@ export class AgentEvents implements EventsApi, EventListener {
   /** Goes on with the events of the agent before. */
   begin(): void {
     if (existsSync(eventsFolder())) void this.#open();
-    this.look();
+    this.scheduleRefresh();
   }
 
   /** The supervisor has done something. */
-  look(): void {
-    if (this.#isLooking || (this.#opened === undefined && this.#eventReleases().length === 0)) return;
-    this.#isLooking = true;
+  scheduleRefresh(): void {
+    if (this.#isRefreshing || (this.#opened === undefined && this.#eventReleases().length === 0)) return;
+    this.#isRefreshing = true;
     void this.#open().then(({ hub }) => {
-      this.#isLooking = false;
+      this.#isRefreshing = false;
       hub.look();
     });
   }
@@ -149,7 +149,7 @@ export class AgentEvents implements EventsApi, EventListener {
 
   #wake(service: string): void {
     const { supervisor, isEnding } = this.local;
-    const deployed = supervisor.catalog.get(service);
+    const deployed = supervisor.deployed.get(service);
     if (deployed === undefined || isStopped(deployed) || isEnding) return;
     supervisor.apply(supervisor.core.demand(service, supervisor.now()));
   }
@@ -178,11 +178,11 @@ export class AgentEvents implements EventsApi, EventListener {
   }
 
   #eventReleases(): readonly EventRelease[] {
-    const { catalog } = this.local.supervisor;
-    if (this.#releases.revision === catalog.revision) return this.#releases.all;
+    const { deployed } = this.local.supervisor;
+    if (this.#releases.revision === deployed.revision) return this.#releases.all;
     const known = this.#events;
     this.#events = new Map();
-    const all = catalog.all().flatMap(({ name, releases }) =>
+    const all = deployed.all().flatMap(({ name, releases }) =>
       releases.flatMap(({ number, package: sha256, role, env, createdAt }) => {
         const events = known.has(sha256) ? known.get(sha256) : this.#read(name, sha256);
         this.#events.set(sha256, events);
@@ -193,7 +193,7 @@ export class AgentEvents implements EventsApi, EventListener {
         return [{ number, party, events, share: Number.isNaN(share) ? null : share }];
       })
     );
-    this.#releases = { revision: catalog.revision, all };
+    this.#releases = { revision: deployed.revision, all };
     return all;
   }
 

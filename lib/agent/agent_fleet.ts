@@ -6,23 +6,23 @@ import { Fleet, FleetEditor, FleetService } from "../cluster/fleet/mod.ts";
 import { type NodeSettings, recordsFile, takeoversFile } from "../host/home/mod.ts";
 import { Tenures } from "../cluster/fleet/exactly_one/mod.ts";
 import type { StoredService } from "./state/mod.ts";
-import { FleetCargo } from "./fleet_cargo.ts";
-import { KeptDeploys } from "./kept_deploys.ts";
+import { FleetArtifacts } from "./fleet_cargo.ts";
+import { DeployChecks } from "./kept_deploys.ts";
 import { keptEnvironment } from "./kept_environment.ts";
 import { markOf } from "./kept_mark.ts";
-import { KeptRouting } from "./kept_routing.ts";
-import { KeptServices } from "./kept_services.ts";
+import { RequestRouter } from "./kept_routing.ts";
+import { OrderExecutor } from "./kept_services.ts";
 import type { LocalServices } from "./local_services.ts";
-import type { NucleusService } from "./nucleus_service.ts";
+import type { AgentService } from "./nucleus_service.ts";
 import { ClusterScope, ScalingService } from "./autoscaler/mod.ts";
 import { SecretsService } from "./secrets_service.ts";
-import { Takeovers } from "./takeovers.ts";
-import { Vacancies } from "./vacancies.ts";
+import { TakeoverStore } from "./takeovers.ts";
+import { FailoverWait } from "./vacancies.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface AgentFleetOptions {
   readonly local: LocalServices;
-  readonly node: NucleusService;
+  readonly node: AgentService;
   readonly cluster: Cluster;
   readonly settings: NodeSettings;
   /** See `heldBackOf`. */
@@ -36,24 +36,24 @@ export function heldBackOf(services: readonly StoredService[], running: readonly
   return new Set(kept.map(({ name }) => name).filter((name) => !running.includes(name)));
 }
 
-/** Puts the fleet together with this agent's supervisor, network, cargo and leases. */
+/** Puts the fleet together with this agent's supervisor, network, artifacts and leases. */
 export class AgentFleet {
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
   readonly tenures: Tenures;
   /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
   readonly parts: readonly object[];
-  readonly #takeovers: Takeovers;
-  #cargo: FleetCargo | undefined;
+  readonly #takeovers: TakeoverStore;
+  #cargo: FleetArtifacts | undefined;
 
   constructor(private readonly options: AgentFleetOptions) {
     const { local, node, cluster, settings, heldBack, log } = options;
     const cargo = {
-      prepare: (...args: Parameters<FleetCargo["prepare"]>) => this.cargo.prepare(...args),
-      changesSecrets: (...args: Parameters<FleetCargo["changesSecrets"]>) => this.cargo.changesSecrets(...args),
-      endWaiting: (...args: Parameters<FleetCargo["endWaiting"]>) => this.cargo.endWaiting(...args),
-      obtain: (...args: Parameters<FleetCargo["obtain"]>) => this.cargo.obtain(...args),
-      retain: (...args: Parameters<FleetCargo["retain"]>) => this.cargo.retain(...args),
+      prepare: (...args: Parameters<FleetArtifacts["prepare"]>) => this.cargo.prepare(...args),
+      changesSecrets: (...args: Parameters<FleetArtifacts["changesSecrets"]>) => this.cargo.changesSecrets(...args),
+      endWaiting: (...args: Parameters<FleetArtifacts["endWaiting"]>) => this.cargo.endWaiting(...args),
+      obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.cargo.obtain(...args),
+      retain: (...args: Parameters<FleetArtifacts["retain"]>) => this.cargo.retain(...args),
     };
     const leases = this.tenures = new Tenures({
       node: () => cluster.name,
@@ -61,10 +61,10 @@ export class AgentFleet {
       log,
     });
     const flush = async () => await this.fleet.session?.file.flush();
-    const takeovers = this.#takeovers = new Takeovers(takeoversFile(), local, log);
-    const host = new KeptServices({ local, cargo, takeovers, heldBack, flush, log });
+    const takeovers = this.#takeovers = new TakeoverStore(takeoversFile(), local, log);
+    const host = new OrderExecutor({ local, cargo, takeovers, heldBack, flush, log });
     const sealKey = () => this.cargo.key.publicKey;
-    const { scaled, catalog } = local.supervisor;
+    const { scaled, deployed } = local.supervisor;
     const onWishes = (name?: string) => scaled.review(name);
     const fleet = this.fleet = new Fleet({
       path: recordsFile(),
@@ -77,8 +77,8 @@ export class AgentFleet {
       onWishes,
       log,
     });
-    scaled.join(new ClusterScope(fleet, catalog));
-    const deploys = new KeptDeploys(local, cluster);
+    scaled.join(new ClusterScope(fleet, deployed));
+    const deploys = new DeployChecks(local, cluster);
     const editor = this.editor = new FleetEditor({ fleet, deploys, cargo, leases });
     const service = new FleetService({
       fleet,
@@ -88,24 +88,24 @@ export class AgentFleet {
       failureText: (name, reason) => host.failures.find(name, reason),
     });
     const scaling = new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys });
-    const vacancies = new Vacancies({
+    const failover = new FailoverWait({
       fleet,
-      isHere: (name) => local.supervisor.catalog.get(name)?.stopped === false,
+      isHere: (name) => local.supervisor.deployed.get(name)?.stopped === false,
       isElsewhere: (name) => cluster.network?.neighbours.hasInstance(name) === true,
     });
     const isHeldBack = (name: string) => heldBack.has(name);
-    const isHere = (name: string) => catalog.get(name) !== undefined;
+    const isHere = (name: string) => deployed.get(name) !== undefined;
     const others = new ClusterService(cluster);
-    const routing = new KeptRouting({ node, others, fleet, editor, service, vacancies, isHeldBack, isHere });
+    const routing = new RequestRouter({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
     this.parts = [scaling, routing, service, new SecretsService(this)];
     local.sparedPackages = () =>
       fleet.shipments()?.map((one) => one.package).concat(takeovers.releases().map((one) => one.package));
   }
 
   /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */
-  get cargo(): FleetCargo {
+  get cargo(): FleetArtifacts {
     const { local, cluster, log } = this.options;
-    return this.#cargo ??= new FleetCargo({
+    return this.#cargo ??= new FleetArtifacts({
       self: () => this.fleet.session?.core.self ?? { id: "", name: cluster.name },
       nodes: () =>
         this.fleet.nodes().flatMap((node) =>

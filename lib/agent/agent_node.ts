@@ -14,7 +14,7 @@ import type { LocalServices } from "./local_services.ts";
 const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "degraded" };
 
 /** The agent as the other machines' agents need it. */
-export class AgentNode implements LocalNode {
+export class ClusterAdapter implements LocalNode {
   /** Set before the network is turned on. */
   kept: AgentFleet | undefined;
   events: LocalNode["events"];
@@ -40,7 +40,7 @@ export class AgentNode implements LocalNode {
   }
 
   has(service: string): boolean {
-    const deployed = this.services.supervisor.catalog.get(service);
+    const deployed = this.services.supervisor.deployed.get(service);
     if (deployed === undefined) return false;
     if (isStopped(deployed)) throw stoppedError(service);
     return true;
@@ -48,7 +48,7 @@ export class AgentNode implements LocalNode {
 
   startsHere(service: string): boolean {
     const { supervisor } = this.services;
-    const deployed = supervisor.catalog.get(service);
+    const deployed = supervisor.deployed.get(service);
     return deployed !== undefined && !isStopped(deployed) && supervisor.core.service(service)?.state !== "down";
   }
 
@@ -59,7 +59,7 @@ export class AgentNode implements LocalNode {
   }
 
   async schemaOf(species: string): Promise<string | undefined> {
-    const releases = this.services.supervisor.catalog.all().flatMap((service) => service.releases);
+    const releases = this.services.supervisor.deployed.all().flatMap((service) => service.releases);
     const release = releases.find((one) => one.species === species);
     return release === undefined ? undefined : JSON.stringify(await packageSchema(release.package));
   }

@@ -6,7 +6,7 @@ import { holders, home } from "../host/home/mod.ts";
 import { assertRunsHere, openPackage, packageSchema, roleOf } from "../project/package/mod.ts";
 import { whyUnloadable } from "../host/sys/mod.ts";
 import { isStopped } from "./activation.ts";
-import { type Code, type Deployment, planDeployment, type ReleaseRequest } from "./deployment.ts";
+import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deployment.ts";
 import { assertRulesFit } from "./autoscaler/mod.ts";
 import type { StateStore, StoredService } from "./state/mod.ts";
 import type { Supervisor } from "./supervisor.ts";
@@ -40,13 +40,13 @@ export async function deploy(
   refuseTaken(service);
   // A version that has never answered has no callers that another one could break.
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
-  const before = supervisor.catalog.get(service);
-  const plan = await planDeployment(before, asked, code, packageSchema);
+  const before = supervisor.deployed.get(service);
+  const plan = await planDeploy(before, asked, code, packageSchema);
   const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, env: plan.env })?.warnings ?? [];
-  const hasOtherRules = keepRules(request, code, plan, supervisor);
+  const hasOtherRules = storeRules(request, code, plan, supervisor);
   if (code.swap !== undefined) supervisor.swapModes.set(service, code.swap);
-  const release = keep(store, request, code, plan, before);
-  // Also where nothing has changed: how the deploy before ended is no news of this one.
+  const release = storePlan(store, request, code, plan, before);
+  // Also where nothing has changed: how the deploy before ended says nothing about this one.
   supervisor.reload(service);
   if (request.replicas !== undefined) supervisor.rescale(service);
   // Whoever deploys the same again means it: what had been given up is tried again.
@@ -62,14 +62,14 @@ export async function deploy(
 }
 
 /** Checks and stores the scaling rules that hold after a deploy. Says whether they have changed. */
-function keepRules(
+function storeRules(
   request: ReleaseRequest,
   { schema }: Code,
-  plan: Deployment,
-  { scaled, catalog }: Supervisor,
+  plan: DeployPlan,
+  { scaled, deployed }: Supervisor,
 ): boolean {
   const { service } = request;
-  const before = catalog.get(service);
+  const before = deployed.get(service);
   const rules = rulesAfterDeploy(before === undefined ? {} : scaled.rules.rulesOf(before), request);
   const idleMemoryBytes = plan.release === undefined ? undefined : scaled.idleMemoryBytes(service);
   assertRulesFit(rules, { schema, maxReplicas: plan.settings.maxReplicas, idleMemoryBytes });
@@ -78,11 +78,11 @@ function keepRules(
 }
 
 /** Makes a plan durable; returns the number of the release that it is about. */
-function keep(
+function storePlan(
   store: StateStore,
   { service, isUntried }: ReleaseRequest,
   { sha256, species }: Code,
-  plan: Deployment,
+  plan: DeployPlan,
   before: StoredService | undefined,
 ): number {
   const { action, settings, env, parallel, observeMs, release } = plan;
@@ -115,9 +115,9 @@ export function staysStopped(service: StoredService): boolean {
 
 /** Somebody who serves the whole name with `cell run` would keep every instance from starting. */
 export function refuseTaken(service: string): void {
-  const holder = holders().find((other) => other.service === service && other.number === undefined);
-  if (holder === undefined) return;
-  const who = holder.pid === undefined ? "a process" : `pid ${holder.pid}`;
+  const owner = holders().find((other) => other.service === service && other.number === undefined);
+  if (owner === undefined) return;
+  const who = owner.pid === undefined ? "a process" : `pid ${owner.pid}`;
   throw new CellError(
     "ALREADY_EXISTS",
     `deploying ${service}: ${who} serves this name outside of the nucleus (cell run). Stop it, or deploy under another ` +

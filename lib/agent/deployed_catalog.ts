@@ -9,7 +9,7 @@ const NUMBERS_KEPT = 8;
  * What is deployed, as the store says, and what has become of it since this program began. Kept in memory: every call that
  * wakes a service asks for it.
  */
-export class DeployedCatalog {
+export class DeployedServices {
   /** Grows with every change of a service. */
   revision = 0;
   readonly #services = new Map<string, StoredService>();

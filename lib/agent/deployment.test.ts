@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { CellError } from "../base/mod.ts";
 import { finishSchema, type Schema, type Type } from "../schema/mod.ts";
 import type { DeployRequest } from "../service/agent_api/mod.ts";
-import { type Code, planDeployment, type ReleaseRequest } from "./deployment.ts";
+import { type Code, planDeploy, type ReleaseRequest } from "./deployment.ts";
 import { settingsAfter } from "./service_settings.ts";
 import type { StoredRelease, StoredService } from "./state/mod.ts";
 
@@ -36,7 +36,7 @@ function stored(releases: StoredRelease[], other: Partial<StoredService> = {}): 
 }
 
 const plan = (existing: StoredService | undefined, of: Code, request: Partial<ReleaseRequest> = {}) =>
-  planDeployment(
+  planDeploy(
     existing,
     { ...REQUEST, ...request },
     of,

@@ -33,7 +33,7 @@ export interface ReleaseRequest extends ScaledDeployRequest {
 }
 
 /** What a deploy comes to. */
-export interface Deployment {
+export interface DeployPlan {
   readonly action: DeployAnswer["action"];
   readonly settings: Settings;
   /** Of "created" and "swapping". */
@@ -53,12 +53,12 @@ export interface Deployment {
  * they are about, when the new schema breaks callers and neither `parallel` nor `force` is set. `schemaOf` reads the
  * schema of a package.
  */
-export async function planDeployment(
+export async function planDeploy(
   existing: StoredService | undefined,
   request: ReleaseRequest,
   code: Code,
   schemaOf: (sha256: string) => Promise<Schema>,
-): Promise<Deployment> {
+): Promise<DeployPlan> {
   const settings = settingsAfter(existing, request);
   const { force = false, observeMs = OBSERVE_MS_DEFAULT } = request;
   const isBeside = request.parallel === true;

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { holderOf } from "./exclusion.ts";
+import { conflictIn } from "./exclusion.ts";
 
 const TCP = { id: { service: "web", number: 1 }, port: 8080, isUdp: false };
 const UDP = { id: { service: "log", number: 1 }, port: 514, isUdp: true };
@@ -11,7 +11,7 @@ test.each([
   ["another port", "listen EADDRINUSE: address already in use 127.0.0.1:80800", TCP, undefined],
   ["a TCP port without a number", "Error: bind EADDRINUSE 0.0.0.0", TCP, undefined],
 ])("%s", (_what, complaint, held, holder) => {
-  const found = holderOf([complaint], [held]);
+  const found = conflictIn([complaint], [held]);
   if (holder === undefined) expect(found).toBeUndefined();
   else expect(found).toEqual({ owner: 1, reason: expect.stringContaining(holder) });
 });

@@ -4,7 +4,7 @@ import { OPENING_MS } from "../service/mod.ts";
 import type { StoredService } from "./state/mod.ts";
 import { mentionsPort } from "../host/sys/mod.ts";
 import type { ExitStatus, InstanceId, InstanceView, ResourceConflict, SwapMode } from "./core/mod.ts";
-import { TAKEN } from "./failure.ts";
+import { ADDRESS_IN_USE } from "./failure.ts";
 import { errorIn, LINES_SEARCHED_MAX, readCrashLog } from "./crash_log/mod.ts";
 import { type HeldPort, heldPorts } from "./process/mod.ts";
 
@@ -13,7 +13,7 @@ import { type HeldPort, heldPorts } from "./process/mod.ts";
  * Undefined when it ended for another reason, as far as its log and the system's tables say. `upMs` is how long it had been
  * up, null for one that never was.
  */
-export function exclusionOf(
+export function portConflictOf(
   id: InstanceId,
   { code, signal }: ExitStatus,
   upMs: number | null,
@@ -22,9 +22,11 @@ export function exclusionOf(
   const hasFailed = code !== null && code !== 0 && signal === null;
   if (!hasFailed || (upMs !== null && upMs > OPENING_MS)) return undefined;
   const instance = formatInstanceId(id);
-  const complaints = errorIn(instance, readCrashLog(instance, LINES_SEARCHED_MAX)).filter((text) => TAKEN.test(text));
+  const complaints = errorIn(instance, readCrashLog(instance, LINES_SEARCHED_MAX)).filter((text) =>
+    ADDRESS_IN_USE.test(text)
+  );
   if (complaints.length === 0) return undefined;
-  return holderOf(
+  return conflictIn(
     complaints,
     heldPorts(instances.filter((other) => other.id.service === id.service && other.id.number !== id.number)),
   );
@@ -49,7 +51,7 @@ export async function endsForPort(
  * Which of the ports that others have is the one of a complaint. The complaint alone proves nothing, nor does the port. The
  * runtime does not say the number of a UDP port.
  */
-export function holderOf(complaints: readonly string[], held: readonly HeldPort[]): ResourceConflict | undefined {
+export function conflictIn(complaints: readonly string[], held: readonly HeldPort[]): ResourceConflict | undefined {
   const found = held.find(({ port, isUdp }) =>
     complaints.some((text) => mentionsPort(text, port) || (isUdp && /bind EADDRINUSE [^:]+$/.test(text)))
   );

@@ -15,7 +15,7 @@ import {
 const LOCKED =
   /\b(?:EAGAIN|EBUSY|ELOCKED|EWOULDBLOCK|SQLITE_BUSY)\b|(?:database|file|port|device) is (?:already )?(?:locked|busy|being held|in use)|resource (?:busy|temporarily unavailable)|(?:cannot|could not) (?:get |acquire )?(?:the )?lock/i;
 /** How runtimes and libraries say that an address is taken. */
-export const TAKEN =
+export const ADDRESS_IN_USE =
   /EADDRINUSE|address (?:is )?already in use|\bport \S+ (?:is )?(?:already )?in use|bind: address in use/i;
 /** What to do about something that only one process can have. */
 export const SWAP_ADVICE =
@@ -43,16 +43,16 @@ export function failureError(
 
 /** The last lines of an instance, or, where those are the end of a long error, that error from its headline on. */
 function linesAbout(instance: string): string[] {
-  const words = readCrashLog(instance, LINES_SEARCHED_MAX);
-  const error = errorIn(instance, words);
-  return error.length > LINES_SHOWN_MAX ? error.slice(0, LINES_SHOWN_MAX) : words.slice(-LINES_SHOWN_MAX);
+  const lines = readCrashLog(instance, LINES_SEARCHED_MAX);
+  const error = errorIn(instance, lines);
+  return error.length > LINES_SHOWN_MAX ? error.slice(0, LINES_SHOWN_MAX) : lines.slice(-LINES_SHOWN_MAX);
 }
 
-/** Who has the port that an instance could not have, unless `lines` say it, or else how the instance before could make room. */
+/** Who has the port that an instance could not have, unless `lines` say it, or else how the instance before could free it. */
 function adviceFor(lines: readonly string[], error: readonly string[], hasOthers: boolean): string {
-  const taken = error.filter((line) => TAKEN.test(line));
-  const holder = taken.length === 0 ? undefined : holderOfPortIn(taken.join("\n"));
-  if (holder !== undefined) return lines.includes(holder) ? "" : `\n${holder}`;
+  const taken = error.filter((line) => ADDRESS_IN_USE.test(line));
+  const owner = taken.length === 0 ? undefined : holderOfPortIn(taken.join("\n"));
+  if (owner !== undefined) return lines.includes(owner) ? "" : `\n${owner}`;
   return hasOthers && (taken.length > 0 || lines.some((line) => LOCKED.test(line))) ? `\n${SWAP_ADVICE}` : "";
 }
 

@@ -1,21 +1,21 @@
 /** So many texts are remembered. A command asks for one within seconds. */
-export const FAILURE_TEXTS_MAX = 256;
+export const RECENT_FAILURES_MAX = 256;
 
 /**
  * The whole texts of this node's latest failures of kept services. They end with a worker's last lines, which may have
  * secrets, so only managers get them. They outlive the logs of a first release that was undone.
  */
-export class FailureTexts {
+export class RecentFailures {
   /** By service and first line, the oldest first. */
   readonly #texts = new Map<string, string>();
 
-  /** Remembers a text. Returns its first line: the supervisor's own words, which all nodes may see. */
+  /** Remembers a text. Returns its first line: the supervisor's own message, which all nodes may see. */
   add(service: string, text: string): string {
     const headline = text.split("\n")[0]!;
     const key = `${service} ${headline}`;
     this.#texts.delete(key);
     this.#texts.set(key, text);
-    if (this.#texts.size > FAILURE_TEXTS_MAX) this.#texts.delete(this.#texts.keys().next().value!);
+    if (this.#texts.size > RECENT_FAILURES_MAX) this.#texts.delete(this.#texts.keys().next().value!);
     return headline;
   }
 

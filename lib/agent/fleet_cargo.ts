@@ -17,29 +17,29 @@ import { keysDirectory, sealedFolder } from "../host/home/mod.ts";
 const REASONS_MAX = 5;
 
 /** A member that has published its record. */
-export interface CargoNode extends Reader {
+export interface ArtifactNode extends Reader {
   readonly isLive: boolean;
   /** With the built-in ones. */
   readonly labels: Labels;
 }
 
-/** The cluster, as `FleetCargo` needs it. */
-export interface FleetCargoOptions extends Omit<CargoCluster, "self" | "others" | "readersOf"> {
+/** The cluster, as `FleetArtifacts` needs it. */
+export interface FleetArtifactsOptions extends Omit<CargoCluster, "self" | "others" | "readersOf"> {
   self(): { readonly id: string; readonly name: string };
   /** With this node. */
-  nodes(): readonly CargoNode[];
+  nodes(): readonly ArtifactNode[];
   /** The release that runs, or is being rolled out. */
   current(service: string): Shipment | undefined;
 }
 
 /** Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which moves and seals. */
-export class FleetCargo implements CargoSeam {
+export class FleetArtifacts implements CargoSeam {
   readonly key = SealKey.load(keysDirectory());
   readonly cargo: Cargo;
 
-  constructor(private readonly options: FleetCargoOptions) {
+  constructor(private readonly options: FleetArtifactsOptions) {
     const { self, nodes, current } = options;
-    const around = {
+    const dependencies = {
       ...options,
       self: () => ({ ...self(), sealKey: this.key.publicKey }),
       others: () => nodes().filter(({ id, isLive }) => isLive && id !== self().id),
@@ -48,7 +48,7 @@ export class FleetCargo implements CargoSeam {
         return shipment === undefined ? [] : this.#readersOf(shipment);
       },
     };
-    this.cargo = new Cargo({ around, packages: HOME_PACKAGES, folder: sealedFolder(), key: this.key });
+    this.cargo = new Cargo({ around: dependencies, packages: HOME_PACKAGES, folder: sealedFolder(), key: this.key });
   }
 
   prepare(shipment: Shipment, { env, current }: Parameters<CargoSeam["prepare"]>[1]): Promise<Prepared> {
@@ -99,13 +99,13 @@ export class FleetCargo implements CargoSeam {
     }));
   }
 
-  #readersOf({ where }: Shipment): CargoNode[] {
+  #readersOf({ where }: Shipment): ArtifactNode[] {
     return this.options.nodes().filter(({ labels }) => unmetCondition(where, labels) === undefined);
   }
 }
 
-/** A warning if fewer nodes hold a package than the cluster has room for, with the reason of each other node. */
-function shortageOf(service: string, { holders, refusals }: Spread, nodes: readonly CargoNode[]): string[] {
+/** A warning if fewer nodes hold a package than could in a cluster of this size, with the reason of each other node. */
+function shortageOf(service: string, { holders, refusals }: Spread, nodes: readonly ArtifactNode[]): string[] {
   const wanted = Math.min(HOLDERS, nodes.length);
   if (holders.length >= wanted) return [];
   const reasons = [

@@ -1,17 +1,17 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../base/mod.ts";
 import type { Progress } from "../service/agent_api/mod.ts";
-import { Followers, FOLLOWERS_MAX, NEWS_MAX, type Standing } from "./followers.ts";
+import { BACKLOG_MAX, FOLLOWERS_MAX, ProgressFollowers, type ServiceProgress } from "./followers.ts";
 
 const progress = (message: string): Progress => ({ phase: "starting", up: 0, wanted: 2, message });
 
-function standing(): { now: Standing } {
+function current(): { now: ServiceProgress } {
   return { now: { progress: { phase: "starting", up: 0, wanted: 2 }, isSettled: false, failure: undefined } };
 }
 
 test("a follower hears what happens in order, until the service has settled", async () => {
-  const followers = new Followers();
-  const state = standing();
+  const followers = new ProgressFollowers();
+  const state = current();
   const stream = followers.follow("hello", () => state.now);
   expect(await stream.next()).toEqual({ value: progress(""), done: false });
   const second = stream.next();
@@ -27,9 +27,9 @@ test("a follower hears what happens in order, until the service has settled", as
   expect(await stream.next()).toEqual({ value: undefined, done: true });
 });
 
-test("a failure ends the stream with the error, after the news that led to it", async () => {
-  const followers = new Followers();
-  const state = standing();
+test("a failure ends the stream with the error, after the messages that led to it", async () => {
+  const followers = new ProgressFollowers();
+  const state = current();
   const stream = followers.follow("hello", () => state.now);
   await stream.next();
   followers.tell("hello", progress("hello@1: exited with code 1"));
@@ -39,19 +39,19 @@ test("a failure ends the stream with the error, after the news that led to it", 
   await expect(stream.next()).rejects.toBe(error);
 });
 
-test("one that does not read keeps a bounded number of news, the newest", async () => {
-  const followers = new Followers();
-  const state = standing();
+test("one that does not read keeps a bounded number of messages, the newest", async () => {
+  const followers = new ProgressFollowers();
+  const state = current();
   const stream = followers.follow("hello", () => state.now);
   await stream.next();
-  for (let count = 0; count < NEWS_MAX + 10; count++) followers.tell("hello", progress(String(count)));
+  for (let count = 0; count < BACKLOG_MAX + 10; count++) followers.tell("hello", progress(String(count)));
   expect((await stream.next()).value).toEqual(progress("10"));
   await stream.return();
 });
 
-test("followers are bounded, and one that leaves makes room", async () => {
-  const followers = new Followers();
-  const state = standing();
+test("followers are bounded, and one that leaves frees its place", async () => {
+  const followers = new ProgressFollowers();
+  const state = current();
   const streams = Array.from({ length: FOLLOWERS_MAX }, () => followers.follow("hello", () => state.now));
   for (const stream of streams) await stream.next();
   const late = followers.follow("hello", () => state.now);

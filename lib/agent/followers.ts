@@ -3,11 +3,11 @@ import type { Progress } from "../service/agent_api/mod.ts";
 
 /** Streams that may be open at once: each is somebody who watches a deploy. */
 export const FOLLOWERS_MAX = 256;
-/** What a follower that does not read keeps; older news are dropped, the newest are what it needs. */
-export const NEWS_MAX = 256;
+/** What a follower that does not read keeps; older messages are dropped, the newest are what it needs. */
+export const BACKLOG_MAX = 256;
 
 /** What a service has come to, for those who follow it. */
-export interface Standing {
+export interface ServiceProgress {
   readonly progress: Omit<Progress, "message">;
   /** Nothing more is to come: the last item tells so. */
   readonly isSettled: boolean;
@@ -16,13 +16,13 @@ export interface Standing {
 }
 
 class Follower {
-  readonly news: Progress[] = [];
+  readonly backlog: Progress[] = [];
   #wake: (() => void) | undefined;
   #isWoken = false;
 
   tell(progress: Progress): void {
-    this.news.push(progress);
-    if (this.news.length > NEWS_MAX) this.news.shift();
+    this.backlog.push(progress);
+    if (this.backlog.length > BACKLOG_MAX) this.backlog.shift();
     this.wake();
   }
 
@@ -40,7 +40,7 @@ class Follower {
 }
 
 /** The streams of those who watch what becomes of a service. */
-export class Followers {
+export class ProgressFollowers {
   readonly #followers = new Map<string, Set<Follower>>();
   #count = 0;
 
@@ -61,7 +61,7 @@ export class Followers {
   }
 
   /** What happens from now on, until the service has settled. Throws its failure. */
-  async *follow(service: string, standing: () => Standing): AsyncGenerator<Progress, void, void> {
+  async *follow(service: string, current: () => ServiceProgress): AsyncGenerator<Progress, void, void> {
     if (this.#count >= FOLLOWERS_MAX) {
       throw new CellError(
         "RESOURCE_EXHAUSTED",
@@ -71,16 +71,16 @@ export class Followers {
     const follower = this.#add(service);
     this.#count++;
     try {
-      yield { ...standing().progress, message: "" };
+      yield { ...current().progress, message: "" };
       for (;;) {
-        const { progress, isSettled, failure } = standing();
-        yield* follower.news.splice(0);
+        const { progress, isSettled, failure } = current();
+        yield* follower.backlog.splice(0);
         if (failure !== undefined) throw failure();
         if (isSettled) {
           yield { ...progress, message: "" };
           return;
         }
-        if (follower.news.length === 0) await follower.sleep();
+        if (follower.backlog.length === 0) await follower.sleep();
       }
     } finally {
       this.#count--;

@@ -6,7 +6,7 @@ const GATEWAY = "gateway";
 const ANSWER_MS_MAX = 1 * SECOND;
 
 /** Knows the listeners that the deployed gateway could not open. It is up without them, so only its warnings tell. */
-export class GatewayPorts {
+export class ClosedGatewayPorts {
   #known: { readonly pid: InstanceStatus["pid"]; readonly lines: string[] } | undefined;
 
   /** One line a listener, none for another service. Each process is asked until it has answered once. */

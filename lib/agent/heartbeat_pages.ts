@@ -47,7 +47,7 @@ export class HeartbeatPages {
     }
   }
 
-  /** The next heartbeat of the workers of a service, or of all, shall be a call: the answer has news for them. */
+  /** The next heartbeat of the workers of a service, or of all, shall be a call: the answer tells them of a change. */
   recall(service?: string): void {
     for (const { id, page } of this.#pages.values()) {
       if (service === undefined || id.service === service) page.isRead = false;

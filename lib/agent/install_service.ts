@@ -39,13 +39,13 @@ export class InstallService implements RegistryApi {
       if (await isKept(request.name)) throw taken(request, "the cluster keeps a service of this name");
       codes.push(await installedCode(request));
     }
-    const names = new Set([...local.supervisor.catalog.all(), ...requests].map(({ name }) => name));
+    const names = new Set([...local.supervisor.deployed.all(), ...requests].map(({ name }) => name));
     if (names.size > SERVICES_MAX) {
       throw new CellError("RESOURCE_EXHAUSTED", `installing: a node holds at most ${SERVICES_MAX} services`);
     }
     const answers: DeployAnswer[] = [];
     for (const [index, request] of requests.entries()) {
-      answers.push(await local.inTurn(request.name, () => this.#install(request, codes[index]!)));
+      answers.push(await local.withLock(request.name, () => this.#install(request, codes[index]!)));
     }
     local.prune();
     await local.announce();
@@ -54,7 +54,7 @@ export class InstallService implements RegistryApi {
 
   origins(): Promise<NamedRelease[]> {
     return Promise.resolve(
-      this.options.local.supervisor.catalog.all().flatMap(({ name, releases }) =>
+      this.options.local.supervisor.deployed.all().flatMap(({ name, releases }) =>
         releases.map(({ package: sha256, species, env }) => ({
           name,
           package: sha256,
@@ -72,9 +72,9 @@ export class InstallService implements RegistryApi {
   async #install(request: InstallRequest, code: Code): Promise<DeployAnswer> {
     const { name, package: sha256, origin, parallel, env } = request;
     const { store, supervisor } = this.options.local;
-    // Another request may have taken the name since the first look.
+    // Another request may have taken the name since the first check.
     this.#assertFree(request);
-    const isNew = supervisor.catalog.get(name) === undefined;
+    const isNew = supervisor.deployed.get(name) === undefined;
     if (isNew) claimData(request);
     holdPackage(sha256);
     const isAsleep = supervisor.core.instances().every(({ id, pid }) => id.service !== name || pid === undefined);
@@ -89,7 +89,7 @@ export class InstallService implements RegistryApi {
   /** Callers without a schema reach the release with the highest number. That has to be the author's latest. */
   #putLatestLast(name: string): void {
     const { store, supervisor } = this.options.local;
-    const { releases } = supervisor.catalog.get(name)!;
+    const { releases } = supervisor.deployed.get(name)!;
     const latest = releases.toSorted((a, b) => originIn(a.env)!.release - originIn(b.env)!.release).at(-1)!;
     if (latest === releases.at(-1) || releases.some(({ role }) => role === "candidate")) return;
     const { package: sha256, species, env } = latest;
@@ -104,7 +104,7 @@ export class InstallService implements RegistryApi {
     assertUserServiceName(name);
     refuseTaken(name);
     if (roles.adviceFor(name) !== "") throw taken(request, "a role of cell has this name");
-    const releases = supervisor.catalog.get(name)?.releases;
+    const releases = supervisor.deployed.get(name)?.releases;
     for (const { env } of releases ?? []) {
       const found = originIn(env);
       if (found === undefined) throw taken(request, "a service that was deployed from files has this name here");

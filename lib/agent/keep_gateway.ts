@@ -3,8 +3,8 @@ import { toCellError } from "../base/mod.ts";
 import type { GatewaySettings } from "../host/home/mod.ts";
 import { packRole } from "../project/package/mod.ts";
 import { roleSchema } from "../service/role/mod.ts";
-import type { DeployedCatalog } from "./deployed_catalog.ts";
-import type { RunNucleusOptions } from "./run_nucleus_options.ts";
+import type { DeployedServices } from "./deployed_catalog.ts";
+import type { AgentOptions } from "./run_nucleus_options.ts";
 
 const GATEWAY = "gateway";
 /** Marks a gateway that `node.toml` asked for. Its value is a hash of the table, so other settings make a new release. */
@@ -14,14 +14,14 @@ const TABLE_VARIABLE = "GATEWAY_TABLE";
  * Deploys the role `gateway` if `node.toml` has `[gateway]`, and removes it when the table is gone or opens nothing. A gateway that was
  * deployed by a command is left alone. Failures go to the log.
  */
-export async function keepGateway(
+export async function autodeployGateway(
   table: GatewaySettings | undefined,
-  catalog: DeployedCatalog,
+  services: DeployedServices,
   agent: Pick<AgentApi, "deploy" | "remove">,
-  { roles, log }: Pick<RunNucleusOptions, "roles" | "log">,
+  { roles, log }: Pick<AgentOptions, "roles" | "log">,
 ): Promise<void> {
   const entry = roles?.find(({ name }) => name === GATEWAY);
-  const deployed = catalog.get(GATEWAY);
+  const deployed = services.get(GATEWAY);
   const current = deployed?.releases.at(-1)?.env[TABLE_VARIABLE];
   const isOff = table === undefined || !(table.http || table.consul || table.dns);
   const wanted = isOff ? undefined : Bun.hash(JSON.stringify(table)).toString(16);

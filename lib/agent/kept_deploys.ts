@@ -13,7 +13,7 @@ import { assertRulesFit } from "./autoscaler/mod.ts";
 import { checkBounds } from "./service_settings.ts";
 
 /** Checks a deploy to the cluster as one to this node is checked. */
-export class KeptDeploys implements DeploySeam {
+export class DeployChecks implements DeploySeam {
   constructor(private readonly local: LocalServices, private readonly cluster: Cluster) {}
 
   async inspect(request: KeepRequest): Promise<string> {
@@ -25,14 +25,14 @@ export class KeptDeploys implements DeploySeam {
     if (request.keep === "exactly-one" && roleOf(request.package) !== undefined) {
       throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
     }
-    await this.local.roles.assertFits(request, this.local.supervisor.catalog.get(service));
+    await this.local.roles.assertFits(request, this.local.supervisor.deployed.get(service));
     return species;
   }
 
   /** `species` names the schema of a package that this node may not hold. */
   async ruleCheck(service: string, sha256: string, species?: string): Promise<RuleCheck> {
-    const { catalog, scaled } = this.local.supervisor;
-    const isHere = catalog.get(service)?.releases.at(-1)?.package === sha256;
+    const { deployed, scaled } = this.local.supervisor;
+    const isHere = deployed.get(service)?.releases.at(-1)?.package === sha256;
     const schema = isHere || species === undefined
       ? await packageSchema(sha256)
       : parseSchema(JSON.parse(await this.cluster.overview.speciesSchema(species)));
@@ -63,7 +63,7 @@ export class KeptDeploys implements DeploySeam {
   }
 
   environmentOf(service: string): Readonly<Record<string, string>> | undefined {
-    const release = this.local.supervisor.catalog.get(service)?.releases.at(-1);
+    const release = this.local.supervisor.deployed.get(service)?.releases.at(-1);
     if (release === undefined || markOf(release) !== undefined || SEALED_VARIABLE in release.env) return undefined;
     const { [CANARY_VARIABLE]: _, [INSTALLED_VARIABLE]: _origin, ...env } = release.env;
     return env;
@@ -80,6 +80,6 @@ export class KeptDeploys implements DeploySeam {
   }
 
   names(): string[] {
-    return this.local.supervisor.catalog.all().map(({ name }) => name);
+    return this.local.supervisor.deployed.all().map(({ name }) => name);
   }
 }

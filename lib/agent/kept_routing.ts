@@ -11,18 +11,18 @@ import type {
 import { CellError } from "../base/mod.ts";
 import type { Fleet, FleetEditor, FleetService } from "../cluster/fleet/mod.ts";
 import { stoppedError } from "./activation.ts";
-import type { Vacancies } from "./vacancies.ts";
+import type { FailoverWait } from "./vacancies.ts";
 
 type Routed = Pick<
   AgentApi,
   "deploy" | "deployCanary" | "scale" | "stop" | "restart" | "remove" | "follow" | "activate"
 >;
 
-/** The two sides that `KeptRouting` chooses between. */
-export interface KeptRoutingOptions {
+/** The two sides that `RequestRouter` chooses between. */
+export interface RequestRouterOptions {
   readonly node: Routed;
   readonly others: Pick<ClusterApi, "lookup">;
-  readonly vacancies: Vacancies;
+  readonly failover: FailoverWait;
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
   readonly service: FleetService;
@@ -35,8 +35,8 @@ export interface KeptRoutingOptions {
  * Sends the agent's older methods to the cluster when they name a kept service. Done on this node alone, the fleet would take
  * them back at once, so scripts and commands of any age mean the cluster.
  */
-export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
-  constructor(private readonly options: KeptRoutingOptions) {}
+export class RequestRouter implements Routed, Pick<AgentApi, "deployScaled"> {
+  constructor(private readonly options: RequestRouterOptions) {}
 
   async deploy(request: DeployRequest): Promise<DeployAnswer> {
     if (!await this.#isKept(request.service)) return await this.options.node.deploy(request);
@@ -87,10 +87,10 @@ export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
 
   /** A caller waits while a starting node finds out which release is the current one. */
   async activate(service: string): Promise<{ instances: number }> {
-    const { node, fleet, vacancies, isHeldBack } = this.options;
+    const { node, fleet, failover, isHeldBack } = this.options;
     await fleet.until(() => !isHeldBack(service));
-    await vacancies.untilFilled(service);
-    if (!vacancies.isAway(service)) return await node.activate(service);
+    await failover.untilRunning(service);
+    if (!failover.isAway(service)) return await node.activate(service);
     throw new CellError("UNAVAILABLE", `the one instance of ${service} runs on another node`, {
       retryable: true,
       data: { started: false },
@@ -99,7 +99,7 @@ export class KeptRouting implements Routed, Pick<AgentApi, "deployScaled"> {
 
   /** A caller waits while the one instance of a service passes to another node. */
   async lookup(service: string): Promise<CatalogInstance[]> {
-    await this.options.vacancies.untilFilled(service);
+    await this.options.failover.untilRunning(service);
     return await this.options.others.lookup(service).catch((error: unknown) => {
       // The error of the lookup advises --on, which a kept name refuses.
       throw this.options.fleet.wishes(service)?.size.isStopped ? stoppedError(service) : error;

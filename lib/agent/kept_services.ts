@@ -14,11 +14,11 @@ import { home } from "../host/home/mod.ts";
 import type { StoredService, StoredSettings } from "./state/mod.ts";
 import { codeOf, refuseTaken } from "./deploy_release.ts";
 import type { Code } from "./deployment.ts";
-import { FailureTexts } from "./failure_texts.ts";
+import { RecentFailures } from "./failure_texts.ts";
 import { markOf, markVariable } from "./kept_mark.ts";
 import type { LocalServices } from "./local_services.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "./service_settings.ts";
-import { hasKeptActive, type Takeovers } from "./takeovers.ts";
+import { hasKeptActive, type TakeoverStore } from "./takeovers.ts";
 
 /** How the supervisor words a failure that is the machine's and not the code's. */
 const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
@@ -26,11 +26,11 @@ const OF_NODE = /could not be started: |since memory was short|Instances wanted 
 /** Pruning reads all services, so it is done once for many new releases. */
 const PRUNE_AFTER_MS = 1 * MINUTE;
 
-/** The surroundings of `KeptServices`. */
-export interface KeptServicesOptions {
+/** The dependencies of `OrderExecutor`. */
+export interface OrderExecutorOptions {
   readonly local: LocalServices;
   readonly cargo: CargoSeam;
-  readonly takeovers: Takeovers;
+  readonly takeovers: TakeoverStore;
   /** Services that the supervisor has not been told of since this agent began. */
   readonly heldBack: Set<string>;
   /** Resolves when the records that led to an order are on the disk. */
@@ -39,14 +39,14 @@ export interface KeptServicesOptions {
 }
 
 /** Carries the fleet's orders out with this node's store and supervisor. A kept service is a deployed one with a mark. */
-export class KeptServices implements FleetHost {
-  readonly failures = new FailureTexts();
+export class OrderExecutor implements FleetHost {
+  readonly failures = new RecentFailures();
   /** Each change waits for the disk, so many of them take turns with the agent's other work. */
-  #paced: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
 
   #pruning: Timer | undefined;
 
-  constructor(private readonly options: KeptServicesOptions) {}
+  constructor(private readonly options: OrderExecutorOptions) {}
 
   heldBack(): string[] {
     return [...this.options.heldBack];
@@ -172,7 +172,7 @@ export class KeptServices implements FleetHost {
     const { store, supervisor } = this.options.local;
     const before = this.#stored(service)!;
     const ordered = before.releases.findLast((release) => isOrdered(release, order));
-    // The supervisor has given it up meanwhile. The steward sees that, and why.
+    // The supervisor has given it up meanwhile. The fleet's reconciler sees that, and why.
     if (ordered === undefined) return;
     const isHeldBack = this.options.heldBack.has(service);
     const isTried = ordered.role === "candidate" && !order.isStopped && !isHeldBack;
@@ -189,7 +189,7 @@ export class KeptServices implements FleetHost {
         }
       });
       this.#reload(service);
-    } else if (order.isRestart || supervisor.catalog.failureOf(service) !== undefined) this.#reload(service);
+    } else if (order.isRestart || supervisor.deployed.failureOf(service) !== undefined) this.#reload(service);
     if (order.isRestart) supervisor.restart(service);
   }
 
@@ -216,15 +216,15 @@ export class KeptServices implements FleetHost {
       takeovers.forget(service);
     });
     const isOver = () =>
-      supervisor.catalog.get(service) !== undefined || supervisor.core.service(service) === undefined;
+      supervisor.deployed.get(service) !== undefined || supervisor.core.service(service) === undefined;
     await supervisor.followers.until(service, isOver);
   }
 
   async #change(service: string, change: () => void): Promise<void> {
     const { local } = this.options;
     await this.options.flush();
-    await (this.#paced = this.#paced.then(() => new Promise(setImmediate)));
-    await local.inTurn(service, () => {
+    await (this.#queue = this.#queue.then(() => new Promise(setImmediate)));
+    await local.withLock(service, () => {
       local.assertOpen(`changing ${service}`);
       return Promise.resolve(change());
     });
@@ -237,7 +237,7 @@ export class KeptServices implements FleetHost {
 
   #stored(service: string): StoredService | undefined {
     const { local, heldBack } = this.options;
-    return heldBack.has(service) ? local.store.service(service) : local.supervisor.catalog.get(service);
+    return heldBack.has(service) ? local.store.service(service) : local.supervisor.deployed.get(service);
   }
 }
 

@@ -68,11 +68,11 @@ test("with little memory roles live in the agent's process, each with its log an
   await using _home = new TestHome();
   const lines: string[] = [];
   await using _agent = await smallAgent([mirror()], lines);
-  await using nucleus = await connectNucleus();
+  await using agent = await connectNucleus();
   const request = { service: "mirror", package: await packageOf(mirror()), mode: "deploy" } as const;
-  await nucleus.deploy({ ...request, replicas: 2, env: { WORD: "hello" } });
+  await agent.deploy({ ...request, replicas: 2, env: { WORD: "hello" } });
   const instances = await until(async () => {
-    const all = await nucleus.instances();
+    const all = await agent.instances();
     return all.length === 2 && all.every(({ load }) => load !== null) ? all : undefined;
   }, "both to report");
   expect(instances.map(({ instance, state, pid }) => ({ instance, state, pid }))).toEqual([
@@ -83,18 +83,18 @@ test("with little memory roles live in the agent's process, each with its log an
   expect(await client.call("look", [])).toMatch(/^mirror@[12] hello$/);
 
   // Another environment is another release, which takes over.
-  await nucleus.deploy({ ...request, replicas: 1, env: { WORD: "bye" }, observeMs: 0 });
-  for await (const _ of nucleus.follow("mirror"));
+  await agent.deploy({ ...request, replicas: 1, env: { WORD: "bye" }, observeMs: 0 });
+  for await (const _ of agent.follow("mirror"));
   expect(await client.call("look", [])).toMatch(/^mirror@\d bye$/);
   expect(readFileSync(join(home(), "logs/mirror@1.log"), "utf8")).toContain("the mirror is covered");
 
   // One that does not begin is rolled back, and says why.
-  await nucleus.deploy({ ...request, env: { BROKEN: "1" } });
-  await expect(Array.fromAsync(nucleus.follow("mirror"))).rejects.toThrow("the mirror is broken");
+  await agent.deploy({ ...request, env: { BROKEN: "1" } });
+  await expect(Array.fromAsync(agent.follow("mirror"))).rejects.toThrow("the mirror is broken");
   expect(await client.call("look", [])).toMatch(/ bye$/);
   await client.close();
-  await nucleus.remove("mirror");
-  expect(await nucleus.instances()).toEqual([]);
+  await agent.remove("mirror");
+  expect(await agent.instances()).toEqual([]);
 });
 
 test("a role whose types have changed with the program is renewed when the agent starts", async () => {
@@ -103,17 +103,17 @@ test("a role whose types have changed with the program is renewed when the agent
   const request = { service: "mirror", package: await packageOf(mirror()), mode: "deploy" } as const;
   {
     await using _agent = await smallAgent([mirror()], lines);
-    await using nucleus = await connectNucleus();
-    await nucleus.deploy(request);
-    for await (const _ of nucleus.follow("mirror"));
+    await using agent = await connectNucleus();
+    await agent.deploy(request);
+    for await (const _ of agent.follow("mirror"));
   }
   const schema = schemaOf([{ name: "from", type: { kind: "string" } }]);
   await using _agent = await smallAgent([mirror({ schema: () => Promise.resolve(schema) })], lines);
-  await using nucleus = await connectNucleus();
+  await using agent = await connectNucleus();
   await until(async () => {
-    const [service] = (await nucleus.status()).services;
+    const [service] = (await agent.status()).services;
     const [release, ...others] = service!.releases;
     return others.length === 0 && release?.species === schema.species && release.role === "active";
   }, () => `the new release to be active:\n${lines.join("\n")}`);
-  expect((await nucleus.health()).problems).toEqual([]);
+  expect((await agent.health()).problems).toEqual([]);
 });

@@ -7,7 +7,7 @@ import type { StoredService } from "./state/mod.ts";
 import { markOf } from "./kept_mark.ts";
 import type { Supervisor } from "./supervisor.ts";
 
-/** With less memory a node has no room for a process per role. */
+/** With less memory a node has no headroom for a process per role. */
 export const APART_BYTES_MIN = 1024 * MIB;
 
 /** What an agent is told about roles. */
@@ -25,11 +25,11 @@ type Deploy = (request: DeployRequest) => Promise<unknown>;
 export class LocalRoles {
   readonly #table: readonly RoleEntry[] | undefined;
   /** Those that are played in the agent's own process. */
-  readonly inside: readonly RoleEntry[];
+  readonly inProcess: readonly RoleEntry[];
 
   constructor({ roles, memoryBytes }: RolesOptions) {
     this.#table = roles;
-    this.inside = memoryBytes < APART_BYTES_MIN ? roles?.filter(({ isApart }) => !isApart) ?? [] : [];
+    this.inProcess = memoryBytes < APART_BYTES_MIN ? roles?.filter(({ isApart }) => !isApart) ?? [] : [];
   }
 
   /** The advice for a caller of a role that is not deployed; empty for any other name. */
@@ -59,14 +59,14 @@ export class LocalRoles {
     if (newest === undefined) return;
     const held = roleOf(newest.package);
     if (held === role) return;
-    const holder = held === undefined
+    const owner = held === undefined
       ? `a service that was deployed from ${packageManifest(newest.package).entry}`
       : `the role ${held}`;
     throw new CellError(
       "ALREADY_EXISTS",
       `deploying ${
         role === undefined ? service : `the role ${role}`
-      }: ${holder} has the name ${service} here and keeps it. ` +
+      }: ${owner} has the name ${service} here and keeps it. ` +
         "Choose another one with --name.",
       { data: { service } },
     );
@@ -78,7 +78,7 @@ export class LocalRoles {
    */
   async renew(supervisor: Supervisor, deploy: Deploy, log: (line: string) => void): Promise<void> {
     if (this.#table === undefined || this.#table.length === 0) return;
-    for (const { name, stopped, releases } of supervisor.catalog.all()) {
+    for (const { name, stopped, releases } of supervisor.deployed.all()) {
       const { package: sha256 } = releases.at(-1)!;
       const role = stopped ? undefined : roleOf(sha256);
       if (role === undefined) continue;

@@ -13,7 +13,7 @@ export class LocalServices {
   sparedPackages: () => readonly string[] | undefined = () => [];
   /** Resolves when the other nodes know the event handlers that are deployed here. */
   announce: () => Promise<void> = () => Promise.resolve();
-  readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #queues = new Map<string, Promise<unknown>>();
   #isEnding = false;
 
   constructor(
@@ -38,18 +38,18 @@ export class LocalServices {
   }
 
   /** Runs changes of one service one after the other. */
-  inTurn<T>(service: string, change: () => Promise<T>): Promise<T> {
-    const turn = (this.#turns.get(service) ?? Promise.resolve()).then(change, change);
-    const done = turn.catch(() => {}).then(() => {
-      if (this.#turns.get(service) === done) this.#turns.delete(service);
+  withLock<T>(service: string, change: () => Promise<T>): Promise<T> {
+    const result = (this.#queues.get(service) ?? Promise.resolve()).then(change, change);
+    const done = result.catch(() => {}).then(() => {
+      if (this.#queues.get(service) === done) this.#queues.delete(service);
     });
-    this.#turns.set(service, done);
-    return turn;
+    this.#queues.set(service, done);
+    return result;
   }
 
   /** Resolves when the changes that have begun are done. */
   async changesDone(): Promise<void> {
-    await Promise.all(this.#turns.values());
+    await Promise.all(this.#queues.values());
   }
 
   /** Removes packages that no release needs. A failure is logged: it must not fail the change that called this. */
@@ -68,8 +68,8 @@ export class LocalServices {
   }
 
   statuses(): ServiceStatus[] {
-    const { core, catalog, scaled } = this.supervisor;
-    return catalog.all().flatMap((stored) => {
+    const { core, deployed, scaled } = this.supervisor;
+    return deployed.all().flatMap((stored) => {
       const view = core.service(stored.name);
       if (view === undefined) return [];
       // The number that the load has led to is the one that was asked for.
@@ -81,11 +81,11 @@ export class LocalServices {
   }
 
   instances(): InstanceStatus[] {
-    const { core, workers, catalog } = this.supervisor;
+    const { core, workers, deployed } = this.supervisor;
     const now = this.supervisor.now();
     return core.instances().map((view) => ({
       ...instanceStatus(view, { load: workers.loadOf(view), uptimeMs: workers.uptimeMs(view, now) }),
-      release: catalog.shownNumber(view.id.service, view.release),
+      release: deployed.shownNumber(view.id.service, view.release),
     }));
   }
 }

@@ -2,10 +2,10 @@ import { MS, SECOND } from "../base/mod.ts";
 import { formatInstanceId } from "../host/home/mod.ts";
 import { mentionsPort, openPorts } from "../host/sys/mod.ts";
 import type { Effect, InstanceId, InstanceView, SupervisorCore } from "./core/mod.ts";
-import { SWAP_ADVICE, TAKEN } from "./failure.ts";
+import { ADDRESS_IN_USE, SWAP_ADVICE } from "./failure.ts";
 import { LINES_SEARCHED_MAX, readCrashLog } from "./crash_log/mod.ts";
 import { countProcesses, heldPorts } from "./process/mod.ts";
-import type { SwapModes } from "./swap_modes.ts";
+import type { SwapModeStore } from "./swap_modes.ts";
 
 /** Servers that find their port taken usually try again after a second. */
 const REOPENING_MS = 1.5 * SECOND;
@@ -20,7 +20,7 @@ interface Change {
   /** Of how many processes the largest replaced instance consisted. */
   processesMax: number;
   /** The instances were started again because of these ports. */
-  readonly turnedFor: readonly number[];
+  readonly restartedFor: readonly number[];
   /** Since when all instances are as they were asked for. */
   settledAt: number | undefined;
   /** An instance has printed that a port was taken. */
@@ -38,13 +38,13 @@ interface Change {
  *   the old ones. That is not done if somebody has said how they are replaced.
  * - If a new instance only has fewer processes than the old one had, people are told.
  */
-export class LostPorts {
+export class LostPortDetector {
   readonly #changes = new Map<string, Change>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
     private readonly core: SupervisorCore,
-    private readonly swapModes: SwapModes,
+    private readonly swapModes: SwapModeStore,
     private readonly apply: (effects: readonly Effect[]) => void,
   ) {}
 
@@ -64,9 +64,11 @@ export class LostPorts {
     this.#changes.set(service, change);
   }
 
-  /** Looks at the services whose change may be done by now. */
-  look(now: number): void {
-    for (const [service, change] of this.#changes) if (change.lost === undefined) this.#lookAt(service, change, now);
+  /** Checks the services whose change may be done by now. */
+  check(now: number): void {
+    for (const [service, change] of this.#changes) {
+      if (change.lost === undefined) this.#checkService(service, change, now);
+    }
   }
 
   /** Whether it is not known yet if the last change has cost a service a port. */
@@ -84,12 +86,12 @@ export class LostPorts {
   }
 
   /** What people should know about the ports of a service after its last change. */
-  newsOf(service: string): string | undefined {
-    const { turnedFor = [] } = this.#changes.get(service) ?? {};
-    return this.lossOf(service) ?? (turnedFor.length === 0 ? undefined : turnedText(turnedFor));
+  warningOf(service: string): string | undefined {
+    const { restartedFor = [] } = this.#changes.get(service) ?? {};
+    return this.lossOf(service) ?? (restartedFor.length === 0 ? undefined : restartMessage(restartedFor));
   }
 
-  #lookAt(service: string, change: Change, now: number): void {
+  #checkService(service: string, change: Change, now: number): void {
     const view = this.core.service(service);
     if (view !== undefined && view.phase !== "settled") {
       change.settledAt = undefined;
@@ -100,26 +102,26 @@ export class LostPorts {
     change.settledAt ??= now;
     const instances = this.#instancesOf(service);
     const isEarly = now - change.settledAt < REOPENING_MS;
-    if (isEarly && isClosing(change.before, instances)) return this.#lookAgain();
+    if (isEarly && isClosing(change.before, instances)) return this.#scheduleCheck();
     const lost = lostPorts(change.before, instances);
     if (lost.length > 0) {
       change.hasComplained ||= instances.some(({ id }) => complainsOf(lost, formatInstanceId(id)));
-      if (isEarly) return this.#lookAgain();
+      if (isEarly) return this.#scheduleCheck();
       if (change.hasComplained && this.swapModes.of(service) === "auto") {
-        return this.#turnRound(service, lost, change.processesMax, now);
+        return this.#restartStopFirst(service, lost, change.processesMax, now);
       }
     }
     const isChildGone = Math.max(...instances.map(countProcesses)) < change.processesMax;
     change.lost = change.hasComplained || isChildGone ? lost : [];
   }
 
-  #turnRound(service: string, lost: readonly number[], processesMax: number, now: number): void {
+  #restartStopFirst(service: string, lost: readonly number[], processesMax: number, now: number): void {
     // The instances that end now do not have these ports, but their successors should.
     this.#changes.set(service, begin(lost, processesMax));
-    this.apply(this.core.restartStopFirst(service, turnedText(lost), now));
+    this.apply(this.core.restartStopFirst(service, restartMessage(lost), now));
   }
 
-  #lookAgain(): void {
+  #scheduleCheck(): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       this.apply([]);
@@ -131,11 +133,11 @@ export class LostPorts {
   }
 }
 
-function begin(turnedFor: readonly number[], processesMax: number): Change {
+function begin(restartedFor: readonly number[], processesMax: number): Change {
   return {
-    before: new Set(turnedFor),
+    before: new Set(restartedFor),
     processesMax,
-    turnedFor,
+    restartedFor,
     settledAt: undefined,
     hasComplained: false,
     lost: undefined,
@@ -169,11 +171,11 @@ function closed(ports: readonly number[]): number[] {
 
 function complainsOf(ports: readonly number[], instance: string): boolean {
   return readCrashLog(instance, LINES_SEARCHED_MAX).some((text) =>
-    TAKEN.test(text) && (!NAMES_PORT.test(text) || ports.some((port) => mentionsPort(text, port)))
+    ADDRESS_IN_USE.test(text) && (!NAMES_PORT.test(text) || ports.some((port) => mentionsPort(text, port)))
   );
 }
 
-function turnedText(ports: readonly number[]): string {
+function restartMessage(ports: readonly number[]): string {
   return `${
     nameOf(ports)
   } was taken when the new instance began beside the old one. The service is replaced once more, and ` +

@@ -17,7 +17,7 @@ test("a worker that somebody killed is not taken for one that the kernel ended f
   const pass = (times: number) => {
     for (; times > 0; times--) {
       clock.nowMs += 6 * SECOND;
-      watch.look();
+      watch.poll();
     }
   };
   const killed = { code: null, signal: "SIGKILL" };

@@ -7,7 +7,7 @@ const START_BYTES = 24 * MIB;
 /** What is left to the agent, to commands, and to what runs already. */
 const SPARE_BYTES = 24 * MIB;
 /** The end of a worker is noticed much sooner. */
-const LOOK_MS = 5 * SECOND;
+const POLL_MS = 5 * SECOND;
 
 /**
  * Keeps workers from being started into a want of memory, in which the kernel would end one process after the other, and
@@ -17,29 +17,29 @@ export class MemoryWatch {
   #kills: number;
   /** Processes that the kernel has ended lately, and of which nobody has asked yet. */
   #unclaimed = 0;
-  #lookedAtMs = performance.now();
+  #polledAtMs = performance.now();
 
   /** `root` is the folder in which /proc and /sys lie. */
   constructor(private readonly root?: string) {
     this.#kills = outOfMemoryKills(root);
   }
 
-  /** How many workers have room to start beside each other. */
-  roomForStarts(): number {
+  /** How many workers have headroom to start beside each other. */
+  startHeadroom(): number {
     return Math.floor((roomIn(tightestMemory()) - SPARE_BYTES) / START_BYTES);
   }
 
   /** Throws what is missing for one more worker. */
-  assertRoom(): void {
-    if (this.roomForStarts() > 0) return;
+  assertHeadroom(): void {
+    if (this.startHeadroom() > 0) return;
     const { bytes, availableBytes } = tightestMemory();
     const [available, all] = [availableBytes, bytes].map((amount) => Math.floor(amount / MIB));
     throw new Error(`memory is short: ${available} of ${all} MiB are left`);
   }
 
   /** To be called now and then: what the kernel ended before was another program's process. */
-  look(): void {
-    if (performance.now() - this.#lookedAtMs < LOOK_MS) return;
+  poll(): void {
+    if (performance.now() - this.#polledAtMs < POLL_MS) return;
     this.#unclaimed = this.#count();
   }
 
@@ -51,11 +51,11 @@ export class MemoryWatch {
     return true;
   }
 
-  /** How many processes the kernel has ended since the last look. */
+  /** How many processes the kernel has ended since the last poll. */
   #count(): number {
     const before = this.#kills;
     this.#kills = outOfMemoryKills(this.root);
-    this.#lookedAtMs = performance.now();
+    this.#polledAtMs = performance.now();
     // The count begins anew when the agent moves into a control group of its own.
     return Math.max(0, this.#kills - before);
   }

@@ -23,7 +23,7 @@
  * goes on. The next agent adopts the workers as they are (`adoption.ts`), after a crash as well as after an upgrade,
  * which executes the new binary in the place of the old one (`upgrade.ts`).
  *
- * **The agent is a service.** `NucleusService` answers its API, whose schema is in `lib/service/agent_api`, and it is hosted as
+ * **The agent is a service.** `AgentService` answers its API, whose schema is in `lib/service/agent_api`, and it is hosted as
  * a role (`lib/service/role`).
  */
 

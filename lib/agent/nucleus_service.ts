@@ -33,22 +33,22 @@ import type { InstanceId } from "./core/mod.ts";
 import { codeOf, deploy, staysStopped } from "./deploy_release.ts";
 import type { ReleaseRequest } from "./deployment.ts";
 import { endsForPort } from "./exclusion.ts";
-import type { Standing } from "./followers.ts";
+import type { ServiceProgress } from "./followers.ts";
 import { diskProblems } from "./disk_problems.ts";
-import { GatewayPorts } from "./gateway_ports.ts";
+import { ClosedGatewayPorts } from "./gateway_ports.ts";
 import type { LocalServices } from "./local_services.ts";
 import { assertCount, assertTogether } from "./service_settings.ts";
 import type { StoredService } from "./state/mod.ts";
 import { healthOf, withError } from "./service_status.ts";
 import { storeProblems } from "./store_problems.ts";
-import { takeName } from "./take_name.ts";
-import { unknownService } from "./unknown_service.ts";
+import { claimInstanceName } from "./take_name.ts";
+import { unknownServiceError } from "./unknown_service.ts";
 
 /** Every service has a row, a schema and at least a release: this many fit into any machine's memory. */
 export const SERVICES_MAX = 1000;
 
 /** What followers of a service see that was removed. */
-const GONE: Standing = {
+const GONE: ServiceProgress = {
   progress: { phase: "settled", up: 0, wanted: 0 },
   isSettled: true,
   failure: undefined,
@@ -68,8 +68,8 @@ export interface AgentProcess {
  * What the agent answers calls with. Everything that changes something checks what it is asked, stores it, and only then
  * tells the supervisor: what was acknowledged survives, and what could not be stored has changed nothing.
  */
-export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">, ReadingsApi {
-  readonly #gatewayPorts = new GatewayPorts();
+export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, ReadingsApi {
+  readonly #gatewayPorts = new ClosedGatewayPorts();
 
   constructor(private readonly local: LocalServices, private readonly agent: AgentProcess) {}
 
@@ -119,8 +119,8 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
     assertUserServiceName(service);
     const code = await codeOf(request);
     // Two deploys of one service come after each other: the second one sees what the first one stored.
-    return await this.local.inTurn(service, async () => {
-      const before = this.#catalog.get(service);
+    return await this.local.withLock(service, async () => {
+      const before = this.#deployed.get(service);
       if (before === undefined) this.#assertNew(service, mode);
       await this.local.roles.assertFits(request, before);
       const answer = await deploy(request, code, this.local.store, this.#supervisor);
@@ -176,13 +176,13 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
     });
     const { followers, core } = this.#supervisor;
     // Somebody else may deploy it anew meanwhile.
-    const isBack = () => this.#catalog.get(service) !== undefined;
+    const isBack = () => this.#deployed.get(service) !== undefined;
     await followers.until(service, () => isBack() || core.service(service) === undefined);
   }
 
   async *follow(service: string): AsyncGenerator<Progress, void, void> {
     this.#find(`following ${service}`, service);
-    yield* this.#supervisor.followers.follow(service, () => this.#standing(service));
+    yield* this.#supervisor.followers.follow(service, () => this.#progressOf(service));
   }
 
   async shutdown(): Promise<void> {
@@ -198,7 +198,7 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
 
   async activate(service: string): Promise<{ instances: number }> {
     this.local.assertOpen(`waking ${service}`);
-    const stored = this.#catalog.get(service);
+    const stored = this.#deployed.get(service);
     if (stored === undefined) throw this.#unknown("", service, this.local.roles.adviceFor(service));
     if (isStopped(stored)) throw stoppedError(service);
     return { instances: await this.#supervisor.wake(service, currentCall()?.signal) };
@@ -218,20 +218,20 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
   async portNews(service: string): Promise<string | null> {
     this.#find(`asking for the ports of ${service}`, service);
     const closed = await this.#gatewayPorts.closed(service, this.local.instances());
-    return closed.length > 0 ? closed.join(" ") : this.#supervisor.lostPorts.newsOf(service) ?? null;
+    return closed.length > 0 ? closed.join(" ") : this.#supervisor.lostPorts.warningOf(service) ?? null;
   }
 
   takeName(registration: Registration): Promise<number> {
-    return takeName(this.#supervisor, registration, currentCall()?.caller.pid);
+    return claimInstanceName(this.#supervisor, registration, currentCall()?.caller.pid);
   }
 
   async awaitTurn(registration: Registration): Promise<void> {
-    const id = this.#meet(registration);
-    await this.#supervisor.awaitTurn(id, registration.pid, currentCall()?.signal);
+    const id = this.#identifyWorker(registration);
+    await this.#supervisor.awaitStartPermission(id, registration.pid, currentCall()?.signal);
   }
 
   register(registration: Registration): Promise<RegistrationAnswer> {
-    this.#supervisor.onRegistered(this.#meet(registration), registration.pid, registration.species);
+    this.#supervisor.onRegistered(this.#identifyWorker(registration), registration.pid, registration.species);
     const sampling = this.#supervisor.scaled.onRegistered(registration);
     return Promise.resolve({ heartbeatMs: this.agent.heartbeatMs, ...sampling && { sampling } });
   }
@@ -260,14 +260,14 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
     return this.local.supervisor;
   }
 
-  get #catalog() {
-    return this.local.supervisor.catalog;
+  get #deployed() {
+    return this.local.supervisor.deployed;
   }
 
   /** Changes what is wanted of a service that exists: `store` makes it durable or throws. */
   async #change(what: string, service: string, store: (stored: StoredService) => void): Promise<void> {
     this.local.assertOpen(what);
-    await this.local.inTurn(service, () => {
+    await this.local.withLock(service, () => {
       store(this.#find(what, service));
       this.#supervisor.reload(service);
       return Promise.resolve();
@@ -275,7 +275,7 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
   }
 
   /** A worker speaks of itself: it is looked after from now on if it was not before. */
-  #meet({ service, number, release, species, pid }: Registration): InstanceId {
+  #identifyWorker({ service, number, release, species, pid }: Registration): InstanceId {
     assertOwnSandbox("registering as another service", service);
     if (!SPECIES_PATTERN.test(species)) throw new CellError("INVALID_ARGUMENT", `registering ${service}: no species`);
     const id = { service, number };
@@ -288,7 +288,7 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
     return id;
   }
 
-  #standing(service: string): Standing {
+  #progressOf(service: string): ServiceProgress {
     const { core, lostPorts } = this.#supervisor;
     const view = core.service(service);
     if (this.local.isEnding) return { ...GONE, failure: () => endingError(`following ${service}`) };
@@ -307,19 +307,19 @@ export class NucleusService implements Omit<AgentApi, "reach" | "deployScaled">,
   }
 
   #find(what: string, service: string): StoredService {
-    const stored = this.#catalog.get(service);
+    const stored = this.#deployed.get(service);
     if (stored === undefined) throw this.#unknown(`${what}: `, service);
     return stored;
   }
 
   #assertNew(service: string, mode: DeployRequest["mode"]): void {
     if (mode === "swap") throw this.#unknown(`swapping ${service}: `, service, ` Deploy it first: cell deploy FILE`);
-    if (this.#catalog.size < SERVICES_MAX) return;
+    if (this.#deployed.size < SERVICES_MAX) return;
     throw new CellError("RESOURCE_EXHAUSTED", `deploying ${service}: ${SERVICES_MAX} services are deployed already`);
   }
 
   #unknown(attempted: string, service: string, advice = ""): CellError {
-    return unknownService(attempted, service, this.#catalog, advice);
+    return unknownServiceError(attempted, service, this.#deployed, advice);
   }
 }
 

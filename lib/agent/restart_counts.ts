@@ -3,7 +3,7 @@ import { formatInstanceId } from "../host/home/mod.ts";
 import type { InstanceView } from "./core/mod.ts";
 import type { StateStore } from "./state/mod.ts";
 
-/** Keeps how often instances were started again across the agent's own lives. */
+/** Keeps how often instances were started again across restarts of the agent. */
 export class RestartCounts {
   /** What is stored, by instance. */
   readonly #stored = new Map<string, number>();

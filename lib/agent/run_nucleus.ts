@@ -5,8 +5,8 @@ import { hostRole } from "../service/role/mod.ts";
 import type { RunningService } from "../service/mod.ts";
 import { releaseSignals } from "../host/sys/mod.ts";
 import { Agent } from "./agent.ts";
-import type { RunNucleusOptions } from "./run_nucleus_options.ts";
-import { signAliveWeekly } from "./sign_alive_weekly.ts";
+import type { AgentOptions } from "./run_nucleus_options.ts";
+import { startRegistryKeepalive } from "./sign_alive_weekly.ts";
 import { ENDING_SIGNALS, takeClaim } from "./upgrade.ts";
 
 /** A shell's exit code for a process that signal n ended is 128 + n. */
@@ -17,7 +17,7 @@ const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
  * once, and then the workers go on), SIGHUP executes its binary anew. Throws ALREADY_EXISTS, which says who it is, when
  * the home has an agent.
  */
-export async function runNucleus(options: RunNucleusOptions): Promise<void> {
+export async function runNucleus(options: AgentOptions): Promise<void> {
   const agent = new Agent(options);
   // A signal that comes while the agent starts is not to be lost.
   let hosted: Promise<RunningService> | undefined;
@@ -41,7 +41,7 @@ export async function runNucleus(options: RunNucleusOptions): Promise<void> {
     const { log } = options;
     hosted = hostRole(agent, { schema: NUCLEUS_SCHEMA, log, ...(claim === undefined ? {} : { claim }) });
     const service = await hosted;
-    using _alive = signAliveWeekly(options);
+    using _alive = startRegistryKeepalive(options);
     await service.stopped;
     if (service.lost !== undefined) throw service.lost;
   } catch (error) {

@@ -1,7 +1,7 @@
 import type { RolesOptions } from "./local_roles.ts";
 
 /** What the agent's process gives the agent. */
-export interface RunNucleusOptions extends RolesOptions {
+export interface AgentOptions extends RolesOptions {
   /** Of this binary, for `status`. */
   readonly version: string;
   /** Takes the agent's own lines: stderr in the foreground, `logs/nucleus.log` when detached. */

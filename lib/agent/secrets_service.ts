@@ -2,13 +2,13 @@ import type { KeepAnswer, SecretsApi, SecretStatus } from "../service/agent_api/
 import type { Reader } from "../cluster/fleet/artifacts/mod.ts";
 import type { Fleet, FleetEditor } from "../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../host/home/mod.ts";
-import type { FleetCargo } from "./fleet_cargo.ts";
+import type { FleetArtifacts } from "./fleet_cargo.ts";
 
 /** The parts of the agent that secrets pass through. */
 export interface SecretsParts {
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
-  readonly cargo: FleetCargo;
+  readonly cargo: FleetArtifacts;
 }
 
 /** Answers the agent's methods for secrets. */

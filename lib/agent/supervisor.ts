@@ -5,26 +5,26 @@ import type { StoredSandbox } from "../host/sandbox/mod.ts";
 import type { Variables } from "../cluster/fleet/artifacts/mod.ts";
 import { formatInstanceId, runDirectory } from "../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../host/logs/mod.ts";
-import { Activations, type Availability, endingError, isStopped, stoppedError } from "./activation.ts";
+import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation.ts";
 import type { FoundWorker } from "./adoption.ts";
-import { DeployedCatalog } from "./deployed_catalog.ts";
+import { DeployedServices } from "./deployed_catalog.ts";
 import { type Effect, type ExitStatus, type InstanceId, type ServiceSpec, SupervisorCore } from "./core/mod.ts";
-import { exclusionOf } from "./exclusion.ts";
+import { portConflictOf } from "./exclusion.ts";
 import { failureError } from "./failure.ts";
-import { Followers } from "./followers.ts";
+import { ProgressFollowers } from "./followers.ts";
 import { HeartbeatPages } from "./heartbeat_pages.ts";
-import { LostPorts } from "./lost_ports.ts";
+import { LostPortDetector } from "./lost_ports.ts";
 import { MemoryWatch } from "./memory_watch.ts";
 import { ping, type Pong, ProcessManager, type Sandboxes } from "./process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
 import { type RuleStore, ScaledServices } from "./autoscaler/mod.ts";
 import type { RoleEntry } from "../service/role/mod.ts";
 import { type StateStore, type StoredService, survivingReleases } from "./state/mod.ts";
-import type { SwapModes } from "./swap_modes.ts";
+import type { SwapModeStore } from "./swap_modes.ts";
 import { TickTimer } from "./tick_timer.ts";
-import { WorkerTurns } from "./worker_turns.ts";
-import { recordVerdict, type Verdict } from "./verdict.ts";
-import { WorkerFacts } from "./worker_facts.ts";
+import { HeldWorkers } from "./worker_turns.ts";
+import { recordRolloutResult, type ResultEffect } from "./verdict.ts";
+import { WorkerStats } from "./worker_facts.ts";
 
 /** What could not be written, because the disk is full, is tried again after this time. */
 const STORE_RETRY_MS = 5 * SECOND;
@@ -34,10 +34,10 @@ const KILLED_MS_MAX = 2 * SECOND;
 /** What the supervisor works with. */
 export interface SupervisorOptions {
   readonly store: StateStore;
-  readonly swapModes: SwapModes;
+  readonly swapModes: SwapModeStore;
   readonly rules: RuleStore;
   /** Roles that are played in this process. */
-  readonly rolesInside: readonly RoleEntry[];
+  readonly inProcessRoles: readonly RoleEntry[];
   /** Services that are left alone as if they were not deployed. */
   readonly isOff: (service: StoredService) => boolean;
   /** The variables of a worker, from those that are stored with its release. An error fails its start. */
@@ -59,17 +59,17 @@ type EffectOf<Kind extends Effect["kind"]> = Extract<Effect, { kind: Kind }>;
  * One timer, one queue of effects: nothing is done while the core is being asked.
  */
 export class Supervisor {
-  readonly catalog: DeployedCatalog;
+  readonly deployed: DeployedServices;
   readonly core: SupervisorCore;
   readonly processes: ProcessManager;
-  readonly activations = new Activations();
-  readonly followers = new Followers();
-  readonly workers = new WorkerFacts();
-  readonly turns = new WorkerTurns();
+  readonly activations = new ActivationWaiters();
+  readonly followers = new ProgressFollowers();
+  readonly workers = new WorkerStats();
+  readonly heldWorkers = new HeldWorkers();
   readonly pages: HeartbeatPages;
-  readonly swapModes: SwapModes;
+  readonly swapModes: SwapModeStore;
   readonly sandboxes: Sandboxes | undefined;
-  readonly lostPorts: LostPorts;
+  readonly lostPorts: LostPortDetector;
   readonly scaled: ScaledServices;
   /** Services whose logs stay when they end here: nobody has removed them. */
   readonly sparedLogs = new Set<string>();
@@ -82,20 +82,20 @@ export class Supervisor {
   #onAllEnded: (() => void) | undefined;
 
   constructor(private readonly options: SupervisorOptions) {
-    const { store, rolesInside, isOff, workerCommand, heartbeatMs, log } = options;
+    const { store, inProcessRoles, isOff, workerCommand, heartbeatMs, log } = options;
     this.swapModes = options.swapModes;
     this.sandboxes = options.sandboxes;
-    this.catalog = new DeployedCatalog(store, isOff);
+    this.deployed = new DeployedServices(store, isOff);
     this.#restarts = new RestartCounts(store, log);
-    this.core = new SupervisorCore({ heartbeatMs }, Math.random, () => this.#memory.roomForStarts());
-    for (const { name } of this.catalog.all()) this.core.setRestarts(name, this.#restarts.read(name));
+    this.core = new SupervisorCore({ heartbeatMs }, Math.random, () => this.#memory.startHeadroom());
+    for (const { name } of this.deployed.all()) this.core.setRestarts(name, this.#restarts.read(name));
     this.pages = new HeartbeatPages(heartbeatMs, (id, pid, load, ageMs) => this.#onIdleHeartbeat(id, pid, load, ageMs));
-    this.lostPorts = new LostPorts(this.core, this.swapModes, (effects) => this.apply(effects));
+    this.lostPorts = new LostPortDetector(this.core, this.swapModes, (effects) => this.apply(effects));
     this.scaled = new ScaledServices(this, options.rules, heartbeatMs, log);
     this.processes = new ProcessManager({
       workerCommand,
       sandboxes: this.sandboxes,
-      inProcessRoles: rolesInside,
+      inProcessRoles,
       log,
       onExit: (id, pid, status) => this.#onExit(id, pid, status),
     });
@@ -116,13 +116,13 @@ export class Supervisor {
   /** Begins: what is wanted and does not run is started. */
   begin(): void {
     this.scaled.review();
-    for (const service of this.catalog.all()) this.apply(this.core.setSpec(this.#specOf(service), this.now()));
+    for (const service of this.deployed.all()) this.apply(this.core.setSpec(this.#specOf(service), this.now()));
     this.tick();
   }
 
   /** The settings of a service have just been stored, or it was removed. */
   reload(name: string): void {
-    const service = this.catalog.reload(name);
+    const service = this.deployed.reload(name);
     this.scaled.review(name);
     if (service !== undefined) this.sparedLogs.delete(name);
     if (service !== undefined) return this.apply(this.core.setSpec(this.#specOf(service), this.now()));
@@ -152,15 +152,15 @@ export class Supervisor {
   }
 
   /** A process is ready to run the code of its service: resolves when it may. */
-  async awaitTurn(id: InstanceId, pid: number, signal: AbortSignal | undefined): Promise<void> {
-    const turn = this.turns.await(pid, signal);
+  async awaitStartPermission(id: InstanceId, pid: number, signal: AbortSignal | undefined): Promise<void> {
+    const permission = this.heldWorkers.wait(pid, signal);
     this.apply(this.core.onHeld(id, pid, this.now()));
-    await turn;
+    await permission;
   }
 
   onRegistered(id: InstanceId, pid: number, species: string): void {
     this.processes.showSocket(id);
-    this.catalog.hasAnswered(id.service);
+    this.deployed.hasAnswered(id.service);
     this.apply(this.core.onRegistered(id, pid, species, this.now()));
   }
 
@@ -171,19 +171,19 @@ export class Supervisor {
     this.workers.reported(id, pid, load);
     this.processes.watchLog(id);
     this.sandboxes?.followResolver(this.processes.planOf(id));
-    this.#memory.look();
+    this.#memory.poll();
     this.apply(effects);
     return this.scaled.onHeartbeat(id.service, pid, load) === "known" ? "known" : "unknown";
   }
 
   /** False for a service that fails to start and has never done otherwise, as far as this program knows. */
   mayHaveCallers(service: string): boolean {
-    return this.catalog.isKnownToAnswer(service) || this.core.service(service)?.state !== "down";
+    return this.deployed.isKnownToAnswer(service) || this.core.service(service)?.state !== "down";
   }
 
   /** Why the last thing that was asked for has failed; what was undone has failed when all is as it was before. */
   failureOf(service: string, isSettled: boolean): CellError | undefined {
-    const undone = isSettled ? this.catalog.failureOf(service) ?? this.scaled.failureOf(service) : undefined;
+    const undone = isSettled ? this.deployed.failureOf(service) ?? this.scaled.failureOf(service) : undefined;
     const blockage = this.#blockageOf(service);
     return undone ?? (blockage === undefined ? undefined : this.#failure("ABORTED", service, blockage));
   }
@@ -199,7 +199,7 @@ export class Supervisor {
     }
     this.#isApplying = false;
     this.#attempt("answering who waits", () => this.activations.settle((service) => this.#availability(service)));
-    this.#attempt("looking for lost ports", () => this.lostPorts.look(this.now()));
+    this.#attempt("looking for lost ports", () => this.lostPorts.check(this.now()));
     this.followers.wake();
     this.options.onApplied?.();
     this.#timer.set(this.core.nextTickAt() - this.now());
@@ -247,7 +247,7 @@ export class Supervisor {
       case "spawn":
         return this.#spawn(effect);
       case "proceed":
-        return this.turns.come(this.processes.pidOf(effect.id));
+        return this.heldWorkers.proceed(this.processes.pidOf(effect.id));
       case "drain":
         this.lostPorts.ending(effect.id);
         return this.processes.drain(effect.id);
@@ -269,11 +269,11 @@ export class Supervisor {
   }
 
   #spawn({ id, release, isHeld }: EffectOf<"spawn">): void {
-    const code = this.catalog.get(id.service)?.releases.find(({ number }) => number === release);
+    const code = this.deployed.get(id.service)?.releases.find(({ number }) => number === release);
     let pid: number;
     try {
       if (code === undefined) throw new Error(`release ${release} is gone`);
-      this.#memory.assertRoom();
+      this.#memory.assertHeadroom();
       const env = this.options.environmentOf?.(id.service, code.env) ?? code.env;
       pid = this.processes.spawn(id, { release, package: code.package, env, isHeld });
     } catch (error) {
@@ -291,20 +291,20 @@ export class Supervisor {
     if (pid === undefined || this.processes.pidOf(id) !== pid) return;
     this.#attempt("ping", () => {
       if (pong?.hello.pid !== pid) return this.apply(this.core.onPingFailed(id, this.now()));
-      this.catalog.hasAnswered(id.service);
+      this.deployed.hasAnswered(id.service);
       this.apply(this.core.onPingAnswered(id, pong!.counts, this.now()));
     });
   }
 
   /** Durable first: the core hears of it when the store has it. */
-  #settle(effect: Verdict): void {
+  #settle(effect: ResultEffect): void {
     const { service } = effect;
     try {
-      if (!recordVerdict(effect, this.catalog, this.options.store)) return;
-      const undone = this.catalog.failureOf(service);
+      if (!recordRolloutResult(effect, this.deployed, this.options.store)) return;
+      const undone = this.deployed.failureOf(service);
       this.reload(service);
       // A release may take over with fewer instances than were asked for with it.
-      if (undone !== undefined) this.catalog.failed(service, undone);
+      if (undone !== undefined) this.deployed.failed(service, undone);
     } catch (error) {
       const seconds = STORE_RETRY_MS / SECOND;
       this.options.log(`error: ${service}: ${toCellError(error).message}; trying again in ${seconds} s`);
@@ -316,7 +316,7 @@ export class Supervisor {
 
   /** Its log is read now: the instance that failed may have a successor soon. */
   #undone(service: string, reason: string): void {
-    this.catalog.failed(service, this.#failure("ABORTED", service, reason));
+    this.deployed.failed(service, this.#failure("ABORTED", service, reason));
   }
 
   #failure(code: Code, service: string, reason: string): CellError {
@@ -340,9 +340,9 @@ export class Supervisor {
     this.pages.close(id);
     this.scaled.onExit(id.service, pid);
     this.#attempt("the end of a worker", () => {
-      const exclusion = exclusionOf(id, status, upMs, this.core.instances());
+      const conflict = portConflictOf(id, status, upMs, this.core.instances());
       const isOutOfMemory = this.#memory.hasEnded(status);
-      this.apply(this.core.onExit(id, pid, { ...status, conflict: exclusion, isOutOfMemory }, this.now()));
+      this.apply(this.core.onExit(id, pid, { ...status, conflict, isOutOfMemory }, this.now()));
     });
     this.#forget(id.service);
     if (this.processes.size === 0) this.#onAllEnded?.();
@@ -370,7 +370,7 @@ export class Supervisor {
 
   /** Nothing is kept of a service that was removed and whose last instance has ended, but its data. */
   #forget(service: string): void {
-    if (this.catalog.get(service) !== undefined || this.core.service(service) !== undefined) return;
+    if (this.deployed.get(service) !== undefined || this.core.service(service) !== undefined) return;
     if (!this.sparedLogs.has(service)) this.#attempt(`removing the logs of ${service}`, () => removeLogs(service));
   }
 
@@ -383,7 +383,7 @@ export class Supervisor {
 
   /** Why nothing of a service will come up. */
   #refusal(service: string): CellError | undefined {
-    const stored = this.catalog.get(service);
+    const stored = this.deployed.get(service);
     if (stored === undefined) return new CellError("NOT_FOUND", `${service} was removed`);
     if (isStopped(stored)) return stoppedError(service);
     if (this.#isEnding) return endingError(`waking ${service}`);
@@ -393,7 +393,7 @@ export class Supervisor {
 
   /** What ails the release that runs is in nobody's way while another one is coming to take its place. */
   #blockageOf(service: string): string | undefined {
-    return this.catalog.hasCandidate(service) ? undefined : this.core.service(service)?.failure;
+    return this.deployed.hasCandidate(service) ? undefined : this.core.service(service)?.failure;
   }
 
   /** What goes wrong with one thing is told, and ends neither the agent nor what else it does. */

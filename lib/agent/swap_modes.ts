@@ -6,7 +6,7 @@ import type { SwapMode } from "./core/mod.ts";
  * `swaps.json` of the home: how the releases of a service replace each other, where that was said or found out. All others
  * are "auto". A file that cannot be read is told of and begun anew: what it said is found out again.
  */
-export class SwapModes {
+export class SwapModeStore {
   readonly #modes: Map<string, SwapMode>;
 
   constructor(private readonly path: string, log: (line: string) => void) {

@@ -8,7 +8,7 @@ import type { Supervisor } from "./supervisor.ts";
  * one in the registration is of the worker's namespace. Throws FAILED_PRECONDITION
  * for every process but the instance's worker, and ALREADY_EXISTS like `claimInstance`.
  */
-export async function takeName(
+export async function claimInstanceName(
   supervisor: Supervisor,
   { service, number, release, species }: Registration,
   pid: number | undefined,

@@ -2,7 +2,7 @@ import { afterEach, expect, test } from "bun:test";
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { claimName, holders } from "../host/home/mod.ts";
-import type { RunNucleusOptions } from "./run_nucleus_options.ts";
+import type { AgentOptions } from "./run_nucleus_options.ts";
 import { LOCK_VARIABLE } from "../service/agent_client/mod.ts";
 import { assertAtHome, checkBinary, executeAgain, takeClaim } from "./upgrade.ts";
 import { eachInHome } from "../base/testing/mod.ts";
@@ -19,7 +19,7 @@ afterEach(() => {
 });
 
 /** The options of an agent whose binary is a script of sh. */
-function binary(text: string, mode = 0o755): RunNucleusOptions {
+function binary(text: string, mode = 0o755): AgentOptions {
   const path = join(folder, "cell");
   rmSync(path, { force: true });
   writeFileSync(path, text, { mode });

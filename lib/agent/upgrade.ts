@@ -2,7 +2,7 @@ import { LOCK_VARIABLE, TITLE } from "../service/agent_client/mod.ts";
 import { CellError, SECOND } from "../base/mod.ts";
 import { type Claim, home, NUCLEUS, resumeClaim } from "../host/home/mod.ts";
 import { execute, inheritable } from "../host/sys/mod.ts";
-import type { RunNucleusOptions } from "./run_nucleus_options.ts";
+import type { AgentOptions } from "./run_nucleus_options.ts";
 
 /** Whoever wants the agent to end while its program is replaced is heard by the next one. */
 export const ENDING_SIGNALS = ["SIGTERM", "SIGINT"] as const;
@@ -16,7 +16,7 @@ let resumedLockFd: number | undefined;
 /**
  * Makes sure that the binary at the agent's path runs; returns its version. Throws FAILED_PRECONDITION with what it said.
  */
-export async function checkBinary({ versionCommand }: RunNucleusOptions): Promise<string> {
+export async function checkBinary({ versionCommand }: AgentOptions): Promise<string> {
   const [path = ""] = versionCommand;
   let output: string;
   let exitCode: number | null;
@@ -58,7 +58,7 @@ export function assertAtHome(what: string, claim: Claim): void {
  * agent; the lock of its name stays held throughout; workers are adopted as after a crash. Returns only by throwing, and
  * then this program goes on.
  */
-export function executeAgain({ command }: RunNucleusOptions, { lockFd }: Claim): never {
+export function executeAgain({ command }: AgentOptions, { lockFd }: Claim): never {
   // The runtime closes even a lock that the program before this one has left open.
   const copy = inheritable(lockFd);
   try {

@@ -1,21 +1,21 @@
-import type { DeployedCatalog } from "./deployed_catalog.ts";
+import type { DeployedServices } from "./deployed_catalog.ts";
 import type { Effect } from "./core/mod.ts";
 import { ALWAYS_ALL } from "./service_settings.ts";
 import type { StateStore } from "./state/mod.ts";
 
 type Limit = Extract<Effect, { kind: "limit" }>;
 /** What the core wants recorded of a candidate, or of the number of instances. */
-export type Verdict = Extract<Effect, { kind: "promote" | "abort" }> | Limit;
+export type ResultEffect = Extract<Effect, { kind: "promote" | "abort" }> | Limit;
 
-/** Makes a verdict durable. False when something else was asked for meanwhile; throws what the store throws. */
-export function recordVerdict(verdict: Verdict, catalog: DeployedCatalog, store: StateStore): boolean {
-  if (verdict.kind === "limit") return recordLimit(verdict, store);
-  const { kind, service, release } = verdict;
-  if (!catalog.hasCandidate(service, release)) return false;
+/** Makes a rollout result durable. False when something else was asked for meanwhile; throws what the store throws. */
+export function recordRolloutResult(result: ResultEffect, deployed: DeployedServices, store: StateStore): boolean {
+  if (result.kind === "limit") return recordLimit(result, store);
+  const { kind, service, release } = result;
+  if (!deployed.hasCandidate(service, release)) return false;
   // It may have been stored the last time, and only not been read.
   const stored = store.service(service);
   if (stored?.releases.find(({ number }) => number === release)?.role !== "candidate") return true;
-  if (kind === "abort") store.abort(service, release, verdict.reason);
+  if (kind === "abort") store.abort(service, release, result.reason);
   else {
     store.atomically(() => {
       store.promote(service, release);

@@ -4,7 +4,7 @@ import type { InstanceId, InstanceView } from "./core/mod.ts";
 import { processEntry } from "./process/mod.ts";
 
 /** What callers of the agent want to know of a worker and the core does not. */
-export class WorkerFacts {
+export class WorkerStats {
   /** Full reports of the last heartbeats. */
   readonly #loads = new Map<string, InstanceLoad>();
   /** When adopted workers began, on the caller's clock. */

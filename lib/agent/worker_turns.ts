@@ -1,11 +1,11 @@
 import { CellError } from "../base/mod.ts";
 
 /** Workers that wait until they may run the code of their services, by pid. */
-export class WorkerTurns {
+export class HeldWorkers {
   readonly #waiting = new Map<number, () => void>();
 
-  /** Resolves with `come`. A worker that asks again waits once; one that has gone waits no more. */
-  await(pid: number, signal: AbortSignal | undefined): Promise<void> {
+  /** Resolves with `proceed`. A worker that asks again waits once; one that has gone waits no more. */
+  wait(pid: number, signal: AbortSignal | undefined): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const onAbort = () => {
       if (this.#waiting.get(pid) === resolve) this.#waiting.delete(pid);
@@ -17,7 +17,7 @@ export class WorkerTurns {
   }
 
   /** The worker with this pid may go on. */
-  come(pid: number | undefined): void {
+  proceed(pid: number | undefined): void {
     if (pid === undefined) return;
     this.#waiting.get(pid)?.();
     this.#waiting.delete(pid);

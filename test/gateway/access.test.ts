@@ -44,7 +44,7 @@ async function documented(headers: Record<string, string> = {}): Promise<string[
 }
 
 test("on a small board the gateway keeps a process of its own: inside the agent it would pass every access list", () => {
-  const inside = new LocalRoles({ roles: ROLES, memoryBytes: 1 }).inside.map(({ name }) => name);
+  const inside = new LocalRoles({ roles: ROLES, memoryBytes: 1 }).inProcess.map(({ name }) => name);
   expect([inside.includes("vivaldi"), inside.includes("gateway")]).toEqual([true, false]);
 });
 

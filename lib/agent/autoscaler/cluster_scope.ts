@@ -2,7 +2,7 @@ import { decodeDemand, encodeDemand, type Member, type Outcome } from "./core/mo
 import { decodeRules } from "../../service/scaling_rules/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
 import { type Fleet, type Plan, scoreOf, sha256OfText } from "../../cluster/fleet/mod.ts";
-import type { DeployedCatalog } from "../deployed_catalog.ts";
+import type { DeployedServices } from "../deployed_catalog.ts";
 import type { ScalingSettings } from "./effective_policy.ts";
 import { modeOf } from "./rule_store.ts";
 import type { NodePosition, Scope } from "./scaling_scope.ts";
@@ -22,7 +22,7 @@ export class ClusterScope implements Scope {
   /** Of the services whose load decides. */
   readonly #own = new Map<string, Own>();
 
-  constructor(private readonly fleet: Fleet, private readonly catalog: DeployedCatalog) {}
+  constructor(private readonly fleet: Fleet, private readonly deployed: DeployedServices) {}
 
   self(): string {
     return this.fleet.session?.core.self.id ?? "";
@@ -61,7 +61,7 @@ export class ClusterScope implements Scope {
     if (this.#own.has(service)) return;
     // The instances of a copy that is being taken over are no demand.
     const isFirst = plan.trial !== undefined && plan.releases.length === 1;
-    const found = isFirst ? 0 : this.catalog.get(service)?.replicas ?? 0;
+    const found = isFirst ? 0 : this.deployed.get(service)?.replicas ?? 0;
     this.#own.set(service, { extra: this.#beyondBase(plan, found), blockedUntil: 0, told: "" });
     this.#tellExtras(service);
   }
@@ -71,7 +71,7 @@ export class ClusterScope implements Scope {
     const own = this.#own.get(service);
     if (plan === undefined) return { members: [], extra: 0, isBlocked: true };
     if (own !== undefined && plan.reports.get(this.self())?.holding.attempt?.state === "skipped") {
-      own.extra = Math.min(own.extra, this.#beyondBase(plan, this.catalog.get(service)?.replicas ?? 0));
+      own.extra = Math.min(own.extra, this.#beyondBase(plan, this.deployed.get(service)?.replicas ?? 0));
       own.blockedUntil = performance.now() + BLOCKED_MS;
     }
     return {

@@ -3,7 +3,7 @@ import { Autoscaler, burstOf, type Decision, type Policy, TICK_MS } from "./core
 import { type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { privateMemoryBytesOf } from "../../host/sys/mod.ts";
 import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
-import type { DeployedCatalog } from "../deployed_catalog.ts";
+import type { DeployedServices } from "../deployed_catalog.ts";
 import { adviceOf } from "./scaling_advice.ts";
 import { NodeHeadroom } from "./node_headroom.ts";
 import { effectivePolicy, type ScalingSettings } from "./effective_policy.ts";
@@ -16,7 +16,7 @@ import { NodeScope, type Scope } from "./scaling_scope.ts";
 /** The supervisor as far as scaling needs it. */
 export interface ScalingHost {
   readonly core: SupervisorCore;
-  readonly catalog: DeployedCatalog;
+  readonly deployed: DeployedServices;
   readonly pages: { recall(service?: string): void };
   apply(effects: readonly Effect[]): void;
   now(): number;
@@ -44,7 +44,7 @@ export class ScaledServices {
     private readonly heartbeatMs: number,
     private readonly log: (line: string) => void,
   ) {
-    this.#node = new NodeScope(host.catalog, rules);
+    this.#node = new NodeScope(host.deployed, rules);
   }
 
   /** Kept services are scaled in this scope from now on. */
@@ -123,7 +123,7 @@ export class ScaledServices {
 
   /** The memory of a fresh instance of a service's newest release, if one runs. */
   idleMemoryBytes(service: string): number | undefined {
-    return this.#workers.get(service)?.idleMemoryBytes(this.host.catalog.get(service)?.releases.at(-1)?.number);
+    return this.#workers.get(service)?.idleMemoryBytes(this.host.deployed.get(service)?.releases.at(-1)?.number);
   }
 
   /** The error that fails a deploy whose fresh instances exceed its memory target. */

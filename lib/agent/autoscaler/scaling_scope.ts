@@ -1,5 +1,5 @@
 import type { Member, Outcome } from "./core/mod.ts";
-import type { DeployedCatalog } from "../deployed_catalog.ts";
+import type { DeployedServices } from "../deployed_catalog.ts";
 import { ALWAYS_ALL } from "../service_settings.ts";
 import type { ScalingSettings } from "./effective_policy.ts";
 import type { RuleStore } from "./rule_store.ts";
@@ -41,18 +41,18 @@ const SELF = "self";
 
 /** The scope of services that were deployed on this node by hand. Nobody else has to hear of them. */
 export class NodeScope implements Scope {
-  constructor(private readonly catalog: DeployedCatalog, private readonly rules: RuleStore) {}
+  constructor(private readonly deployed: DeployedServices, private readonly rules: RuleStore) {}
 
   self(): string {
     return SELF;
   }
 
   names(): string[] {
-    return this.catalog.all().map(({ name }) => name);
+    return this.deployed.all().map(({ name }) => name);
   }
 
   settingsOf(service: string): ScalingSettings | undefined {
-    const stored = this.catalog.get(service);
+    const stored = this.deployed.get(service);
     if (stored === undefined) return undefined;
     const { replicas, minReplicas, maxReplicas } = stored;
     return {
@@ -65,7 +65,7 @@ export class NodeScope implements Scope {
   }
 
   isMeasured(service: string): boolean {
-    const stored = this.catalog.get(service);
+    const stored = this.deployed.get(service);
     return stored !== undefined && !stored.stopped && this.rules.modeOf(stored) !== "manual";
   }
 

@@ -5,10 +5,10 @@ import type { Fleet, FleetEditor } from "../../cluster/fleet/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { assertOwnSandbox } from "../../service/mod.ts";
 import { packageSchema, roleOf } from "../../project/package/mod.ts";
-import type { KeptDeploys } from "../kept_deploys.ts";
+import type { DeployChecks } from "../kept_deploys.ts";
 import type { LocalServices } from "../local_services.ts";
 import { checkBounds, settingsAfter } from "../service_settings.ts";
-import { unknownService } from "../unknown_service.ts";
+import { unknownServiceError } from "../unknown_service.ts";
 import { assertRulesFit } from "./rule_checks.ts";
 import { modeOf } from "./rule_store.ts";
 
@@ -17,7 +17,7 @@ export interface ScalingDependencies {
   ownName(): string;
   readonly fleet: Pick<Fleet, "isKept" | "plan">;
   readonly editor: Pick<FleetEditor, "free">;
-  readonly deploys: Pick<KeptDeploys, "ruleCheck">;
+  readonly deploys: Pick<DeployChecks, "ruleCheck">;
 }
 
 /** The agent's methods about scaling by load. For a kept service they mean the cluster. */
@@ -25,11 +25,11 @@ export class ScalingService implements ScalingApi {
   constructor(private readonly local: LocalServices, private readonly cluster: ScalingDependencies) {}
 
   async scaling(service: string): Promise<ScalingReport> {
-    const { scaled, catalog } = this.local.supervisor;
+    const { scaled, deployed } = this.local.supervisor;
     // A starting node first hears the cluster's records.
     await this.cluster.fleet.isKept(service);
     const report = scaled.report(service, this.cluster.ownName());
-    if (report === undefined) throw unknownService(`asking how ${service} scales: `, service, catalog);
+    if (report === undefined) throw unknownServiceError(`asking how ${service} scales: `, service, deployed);
     return report;
   }
 
@@ -75,10 +75,10 @@ export class ScalingService implements ScalingApi {
 
   async #free(what: string, service: string, change: ScalingChange): Promise<void> {
     const { local } = this;
-    const { scaled, catalog } = local.supervisor;
-    await local.inTurn(service, async () => {
-      const stored = catalog.get(service);
-      if (stored === undefined) throw unknownService(`${what}: `, service, catalog);
+    const { scaled, deployed } = local.supervisor;
+    await local.withLock(service, async () => {
+      const stored = deployed.get(service);
+      if (stored === undefined) throw unknownServiceError(`${what}: `, service, deployed);
       const { package: sha256 } = stored.releases.at(-1)!;
       if (roleOf(sha256) !== undefined) throw new CellError("FAILED_PRECONDITION", `${what}: it is a role`);
       const { rules: given, ...bounds } = change;

@@ -119,8 +119,8 @@ function spanText(spanMs: number): string {
 /** Undefined without an agent that answers in time. An agent that cannot read who it is says nothing else of the cluster. */
 async function askCondition(): Promise<NetworkCondition | undefined> {
   try {
-    await using nucleus = await connectNucleus({ timeoutMs: AGENT_MS_MAX });
-    return (await nucleus.status()).network;
+    await using agent = await connectNucleus({ timeoutMs: AGENT_MS_MAX });
+    return (await agent.status()).network;
   } catch {
     return undefined;
   }
@@ -129,8 +129,8 @@ async function askCondition(): Promise<NetworkCondition | undefined> {
 /** Undefined without an agent that answers in time. */
 async function askCluster(): Promise<{ status: ClusterStatus; members: Member[] } | undefined> {
   try {
-    await using nucleus = await connectNucleus({ timeoutMs: AGENT_MS_MAX });
-    const [status, members] = await Promise.all([nucleus.cluster(), nucleus.members()]);
+    await using agent = await connectNucleus({ timeoutMs: AGENT_MS_MAX });
+    const [status, members] = await Promise.all([agent.cluster(), agent.members()]);
     return { status, members };
   } catch {
     return undefined;
