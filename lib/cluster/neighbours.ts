@@ -56,7 +56,7 @@ export class Neighbours {
 
   /** Ids of those that have instances of a species. */
   holdersOf(species: string): string[] {
-    const holders = new Set(this.gossip().catalog.holdersOf(species).map(({ node }) => node));
+    const holders = new Set(this.gossip().catalog.entriesOfSpecies(species).map(({ node }) => node));
     holders.delete(this.gossip().id);
     return [...holders];
   }

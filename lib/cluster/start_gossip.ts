@@ -1,5 +1,5 @@
 import { toCellError } from "../base/mod.ts";
-import { LAN, LOCAL, WAN } from "./gossip/core/mod.ts";
+import { LAN, LOCAL, WAN } from "./gossip/membership/mod.ts";
 import { type ClusterMember, type GossipEvents, GossipNode, type GossipStreams } from "./gossip/mod.ts";
 import { GOSSIP_PORT, type NodeSettings } from "../host/home/mod.ts";
 import type { NodeIdentity, RevocationSet } from "../net/identity/mod.ts";

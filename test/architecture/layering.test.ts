@@ -75,7 +75,7 @@ const PURE = [
   "lib/base/sim",
   "lib/net/wire",
   "lib/agent/core",
-  "lib/cluster/gossip/core",
+  "lib/cluster/gossip/membership",
   "lib/cluster/gossip/catalog",
   "lib/raft/quorum",
   "lib/raft/membership",

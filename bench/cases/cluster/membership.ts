@@ -1,6 +1,6 @@
 import { KIB, SECOND } from "../../../lib/base/mod.ts";
-import { LAN } from "../../../lib/cluster/gossip/core/mod.ts";
-import { runCrash } from "../../../lib/cluster/gossip/core/testing/crash.ts";
+import { LAN } from "../../../lib/cluster/gossip/membership/mod.ts";
+import { runCrash } from "../../../lib/cluster/gossip/membership/testing/crash_experiment.ts";
 import { type Case, compare, type Comparison, interleave } from "../../harness/mod.ts";
 
 const ROUNDS = { warmUps: 0, rounds: 9 };

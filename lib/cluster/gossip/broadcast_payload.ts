@@ -16,7 +16,7 @@ export type BroadcastPayload =
   /** That there is a key, by its id and time; never the key. */
   | { readonly kind: "key"; readonly id: number; readonly createdAtMs: number };
 
-/** A record of the catalogue. */
+/** A record of the catalog. */
 export function catalogPayload(record: Uint8Array): Uint8Array {
   return new ByteWriter(record.length + 1).uint8(Kind.CATALOG).raw(record).finish();
 }

@@ -37,7 +37,7 @@ const identityVectors = JSON.parse(
 ) as { identities: { uri: string; service: string; instance: string }[]; refusedIdentities: string[] };
 const bytesOf = Uint8Array.fromHex;
 
-/** A catalogue of somebody else that knows the nodes of the vectors. */
+/** A catalog of somebody else that knows the nodes of the vectors. */
 async function observer(): Promise<Catalog> {
   const { ada, bob } = await vectorWorld();
   const keys = new Map([ada, bob].map(({ nodeId, publicKey }) => [nodeId, publicKey]));
@@ -55,7 +55,7 @@ test("catalog.json is what the code makes; `make vectors` writes it again", asyn
   expect(await catalogDocument()).toBe(text);
 });
 
-test("the catalogue has the names that certificates can have, and no others", () => {
+test("the catalog has the names that certificates can have, and no others", () => {
   const { identities, refusedIdentities } = identityVectors;
   for (const { uri, service, instance } of identities) expect(areNames(service, instance), uri).toBe(true);
   // Of those refused, the ones in which nothing but the names is wrong.

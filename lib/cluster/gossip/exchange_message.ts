@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
 import { REVOCATION_BYTES, REVOCATIONS_MAX } from "../../net/identity/mod.ts";
 import { SYNC_BYTES_MAX } from "./catalog/mod.ts";
-import { DIGEST_BYTES, STATE_BYTES_MAX } from "./core/mod.ts";
+import { DIGEST_BYTES, STATE_BYTES_MAX } from "./membership/mod.ts";
 import { type ClusterKey, KEYS_MAX, readKeys, writeKeys } from "./seal/mod.ts";
 
 const VERSION = 1;
@@ -35,7 +35,7 @@ export function digestOf(bytes: Uint8Array): Uint8Array {
 
 /**
  * version (1), flags (1: wants state), sender (16), keys (1 + 42 each), digests of revocations and members (8 each), then
- * revocations, state and catalogue, each behind its length (4).
+ * revocations, state and catalog, each behind its length (4).
  */
 export function encodeExchange(message: ExchangeMessage): Uint8Array {
   const { revocations, state, catalog } = message;

@@ -135,7 +135,7 @@ test("a large state is sent only after it was asked for, a small one at once", (
   expect(text(decodeExchange(new Exchanger(small, 0).begin()).state).trim()).toBe("x");
 });
 
-test("the catalogue is compared only when both know the same members", () => {
+test("the catalog is compared only when both know the same members", () => {
   const [ada, bob] = [new FakeState(ADA, ["x", "y"], ["e"], 5000), new FakeState(BOB, ["z"], ["f"], 5000)];
   const answer = decodeExchange(new Exchanger(bob, 0).answer(new Exchanger(ada, 0).begin(), ADA, 0));
   expect([answer.wantsState, answer.catalog.length]).toEqual([true, 0]);
@@ -213,7 +213,7 @@ test("mutated exchanges are refused with INVALID_ARGUMENT or read; nothing else 
   }
 });
 
-test("a catalogue that did not fit into a message is asked for on, until nothing is missing", () => {
+test("a catalog that did not fit into a message is asked for on, until nothing is missing", () => {
   const [ada, bob] = [new FakeState(ADA, ["x", "y"], []), new FakeState(BOB, ["x", "y"], ["e"])];
   const usual = exchange(ada, bob);
   const cut = new FakeState(ADA, ["x", "y"], []);

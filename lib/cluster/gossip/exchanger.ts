@@ -31,7 +31,7 @@ export interface ExchangeState {
  * The two ends of an exchange, as functions of bytes. Who answers keeps nothing between two messages, so a caller that goes
  * away in between leaves nothing behind.
  *
- * The first request has digests; the answer has what differs, and asks for the state if members differ. The catalogue waits
+ * The first request has digests; the answer has what differs, and asks for the state if members differ. The catalog waits
  * until both know the same members, since entries of unknown nodes cannot be verified.
  */
 export class Exchanger {

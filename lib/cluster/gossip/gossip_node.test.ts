@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
 import { join } from "node:path";
 import { MINUTE } from "../../base/mod.ts";
-import { encodeMessage, PACKET_VERSION } from "./core/packet.ts";
+import { encodeMessage, PACKET_VERSION } from "./membership/packet.ts";
 import { decodeKeys } from "./key_keeper.ts";
 import { DatagramKind, DatagramSeal, KeyRing } from "./seal/mod.ts";
 import { HELLO_ENTRY } from "./testing/hello_entry.ts";

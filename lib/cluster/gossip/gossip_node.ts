@@ -6,7 +6,7 @@ import type { ClockSkew } from "./clock_skew.ts";
 import { COPIED_KEY_TOLD_MS, type CopiedKey } from "./copied_key.ts";
 import { contactOf, formatContact } from "./contact.ts";
 import { REMEMBERED_MAX } from "./contact_book.ts";
-import type { MembershipStats } from "./core/mod.ts";
+import type { MembershipStats } from "./membership/mod.ts";
 import { type MulticastOptions, validateMulticast } from "./discovery/mod.ts";
 import { Exchanger } from "./exchanger.ts";
 import { type ClusterMember, type GossipOptions, validateGossip, type ValidGossipOptions } from "./gossip_options.ts";
@@ -126,7 +126,7 @@ export class GossipNode {
   }
 
   /** Instances of all live nodes, to be read. */
-  get catalog(): Pick<Catalog, "services" | "servicesOf" | "entries" | "holdersOf" | "all" | "revision"> {
+  get catalog(): Pick<Catalog, "services" | "servicesOf" | "entries" | "entriesOfSpecies" | "all" | "revision"> {
     return this.#state.catalog;
   }
 

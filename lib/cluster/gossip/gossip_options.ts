@@ -1,7 +1,7 @@
 import { optionError, PORT_MAX } from "../../base/mod.ts";
 import type { NodeId, NodeIdentity, RevocationSet, RootBook } from "../../net/identity/mod.ts";
 import type { CatalogOptions } from "./catalog/mod.ts";
-import { type Change, LAN, type MembershipOptions, type MemberState } from "./core/mod.ts";
+import { type Change, LAN, type MembershipOptions, type MemberState } from "./membership/mod.ts";
 import { DEFAULT_MULTICAST, type MulticastOptions } from "./discovery/mod.ts";
 import type { NodeFacts, NodeRecord } from "./node_record.ts";
 import { DEFAULT_KEY_RING_OPTIONS, type KeyRingOptions } from "./seal/mod.ts";

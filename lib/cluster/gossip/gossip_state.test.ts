@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
 import { type NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
-import { encodeMessage, PACKET_VERSION } from "./core/packet.ts";
+import { encodeMessage, PACKET_VERSION } from "./membership/packet.ts";
 import { Exchanger } from "./exchanger.ts";
 import type { GossipOptions } from "./gossip_options.ts";
 import { encodeKeys } from "./key_keeper.ts";

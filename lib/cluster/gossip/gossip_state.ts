@@ -13,7 +13,7 @@ import { ClusterKeys } from "./cluster_keys.ts";
 import { type Contact, contactOf } from "./contact.ts";
 import { Cooldown } from "./cooldown.ts";
 import type { CopiedKey } from "./copied_key.ts";
-import { type Change, type Effect, isLive, Membership, type MemberView, type RecordFacts } from "./core/mod.ts";
+import { type Change, type Effect, isLive, Membership, type MemberView, type RecordFacts } from "./membership/mod.ts";
 import type { ExchangeState } from "./exchanger.ts";
 import type { ClusterMember, ValidGossipOptions } from "./gossip_options.ts";
 import { decodeKeys } from "./key_keeper.ts";
@@ -46,7 +46,7 @@ export interface Hands {
 }
 
 /**
- * All that a node knows, and what it makes of what comes: membership, catalogue, keys, revocations and records, each of which
+ * All that a node knows, and what it makes of what comes: membership, catalog, keys, revocations and records, each of which
  * has its own file or room, tied together. Does no I/O but through `Hands`, `events` and the clocks.
  */
 export class GossipState implements ExchangeState {

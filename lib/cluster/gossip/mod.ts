@@ -2,7 +2,7 @@
  * The cluster's members and the instances that run on them, known to every node without a master. Three cores without
  * I/O, and a driver that connects them with the network:
  *
- *     core/       who is a member: SWIM with Lifeguard. Gives packets, and says when two nodes are to compare everything
+ *     membership/ who is a member: SWIM with Lifeguard. Gives packets, and says when two nodes are to compare everything
  *     catalog/    which instances there are: signed entries that merge without conflict
  *     seal/       datagrams under a secret of the cluster, each to be opened once
  *     discovery/  the local network: hello of members, seek of machines that want to join

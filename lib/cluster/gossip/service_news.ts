@@ -5,7 +5,7 @@ export class ServiceNews {
 
   constructor(private readonly tell: (service: string) => void) {}
 
-  /** Told a moment later, outside of the catalogue's own functions, so that who is told may ask it. */
+  /** Told a moment later, outside of the catalog's own functions, so that who is told may ask it. */
   note(service: string): void {
     if (this.#changed.size === 0) queueMicrotask(() => this.#tellAll());
     this.#changed.add(service);

@@ -1,5 +1,5 @@
 import type { NodeId } from "./entry.ts";
-import type { Owner } from "./owner.ts";
+import type { OwnerRecords } from "./owner_records.ts";
 import type { CatalogRecord } from "./record.ts";
 import type { RecordStore } from "./record_store.ts";
 import { type Digest, DIGEST_OWNERS_MAX, NO_NODE, type Outlined, type SyncMessage } from "./sync_message.ts";
@@ -94,11 +94,11 @@ export class AntiEntropy {
   }
 }
 
-function sendAll({ records }: Owner, writer: SyncWriter): boolean {
+function sendAll({ records }: OwnerRecords, writer: SyncWriter): boolean {
   for (const record of records.values()) if (!writer.record(record)) return false;
   return true;
 }
 
-function recordsByHash(owner: Owner | undefined): Map<number, CatalogRecord> {
+function recordsByHash(owner: OwnerRecords | undefined): Map<number, CatalogRecord> {
   return new Map([...owner?.records.values() ?? []].map((record) => [record.keyHash, record]));
 }

@@ -3,7 +3,7 @@ import { generateKeyPairSync, sign, verify } from "node:crypto";
 import { Catalog } from "./catalog.ts";
 import { OWNER_GONE_MS, TOMBSTONE_MS, VERSION_AHEAD_MS_MAX } from "./catalog_options.ts";
 import { nodeId } from "./testing/fake_keys.ts";
-import { catalogOf, entryOf, pushPull, recordOf, START_MS } from "./testing/samples.ts";
+import { catalogOf, entryOf, pushPull, recordOf, START_MS } from "./testing/sample_entries.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -44,9 +44,9 @@ test("entries are found by service and by species, and a new species replaces th
   a.put(entryOf("shop"), START_MS);
   expect(a.services()).toEqual(["hello", "shop"]);
   expect(a.entries("hello").map(({ instance }) => instance)).toEqual(["hello@1", "hello@2"]);
-  expect(a.holdersOf("a7474d0577529b8c").map(({ instance }) => instance)).toEqual(["hello@1", "shop"]);
+  expect(a.entriesOfSpecies("a7474d0577529b8c").map(({ instance }) => instance)).toEqual(["hello@1", "shop"]);
   a.put(entryOf("hello@1", { species: "00000000000000bb" }), START_MS);
-  expect(a.holdersOf("00000000000000bb").map(({ instance }) => instance)).toEqual(["hello@2", "hello@1"]);
+  expect(a.entriesOfSpecies("00000000000000bb").map(({ instance }) => instance)).toEqual(["hello@2", "hello@1"]);
   expect(a.entries("nobody")).toEqual([]);
 });
 
@@ -69,7 +69,7 @@ test("a node that is no member is not seen until it is, and hidden when it fails
   expect(b.all().length).toBe(1);
   for (const ends of ["nodeFailed", "nodeLeft"] as const) {
     b[ends](nodeId(1), START_MS);
-    expect([b.all(), b.holdersOf("a7474d0577529b8c"), b.services()]).toEqual([[], [], []]);
+    expect([b.all(), b.entriesOfSpecies("a7474d0577529b8c"), b.services()]).toEqual([[], [], []]);
     b.nodeJoined(nodeId(1), START_MS);
     expect(b.all().length, "back without being sent again").toBe(1);
   }

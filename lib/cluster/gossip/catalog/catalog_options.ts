@@ -28,7 +28,7 @@ export const OWNER_GONE_MS = 1 * HOUR;
  */
 export const VERSION_AHEAD_MS_MAX = 24 * HOUR;
 
-/** The bounds of a catalogue. All nodes of a cluster should agree on the numbers of entries and tombstones per owner. */
+/** The bounds of a catalog. All nodes of a cluster should agree on the numbers of entries and tombstones per owner. */
 export interface CatalogOptions {
   /** Entries of one owner; what it has beyond pushes out its own oldest. @default 1024 */
   readonly entriesPerOwnerMax: number;

@@ -1,15 +1,15 @@
 import type { CatalogEntry } from "./entry.ts";
 
 /** The visible entries of one service. */
-interface Shelf {
+interface ServiceEntries {
   readonly entries: Set<CatalogEntry>;
   /** Of its last change. */
   revision: number;
 }
 
 /** The entries that are to be seen, found by service and by species in the time that it takes to read the result. */
-export class View {
-  readonly #services = new Map<string, Shelf>();
+export class CatalogView {
+  readonly #services = new Map<string, ServiceEntries>();
   readonly #species = new Map<string, Set<CatalogEntry>>();
   readonly #changed = new Set<string>();
   #revision = 0;
@@ -17,26 +17,26 @@ export class View {
   size = 0;
 
   add(entry: CatalogEntry): void {
-    const shelf = this.#services.get(entry.service) ?? { entries: new Set(), revision: 0 };
-    if (shelf.entries.has(entry)) return;
-    this.#services.set(entry.service, shelf);
-    shelf.entries.add(entry);
-    const holders = this.#species.get(entry.species) ?? new Set();
-    this.#species.set(entry.species, holders.add(entry));
+    const group = this.#services.get(entry.service) ?? { entries: new Set(), revision: 0 };
+    if (group.entries.has(entry)) return;
+    this.#services.set(entry.service, group);
+    group.entries.add(entry);
+    const ofSpecies = this.#species.get(entry.species) ?? new Set();
+    this.#species.set(entry.species, ofSpecies.add(entry));
     this.size++;
-    this.#touch(entry.service, shelf);
+    this.#touch(entry.service, group);
   }
 
   /** Takes an entry away; one that is not seen is none to take. */
   remove(entry: CatalogEntry): void {
-    const shelf = this.#services.get(entry.service);
-    if (shelf === undefined || !shelf.entries.delete(entry)) return;
-    if (shelf.entries.size === 0) this.#services.delete(entry.service);
-    const holders = this.#species.get(entry.species)!;
-    holders.delete(entry);
-    if (holders.size === 0) this.#species.delete(entry.species);
+    const group = this.#services.get(entry.service);
+    if (group === undefined || !group.entries.delete(entry)) return;
+    if (group.entries.size === 0) this.#services.delete(entry.service);
+    const ofSpecies = this.#species.get(entry.species)!;
+    ofSpecies.delete(entry);
+    if (ofSpecies.size === 0) this.#species.delete(entry.species);
     this.size--;
-    this.#touch(entry.service, shelf);
+    this.#touch(entry.service, group);
   }
 
   services(): string[] {
@@ -47,7 +47,7 @@ export class View {
     return [...this.#services.get(service)?.entries ?? []];
   }
 
-  holdersOf(species: string): CatalogEntry[] {
+  entriesOfSpecies(species: string): CatalogEntry[] {
     return [...this.#species.get(species) ?? []];
   }
 
@@ -68,8 +68,8 @@ export class View {
     return changed;
   }
 
-  #touch(service: string, shelf: Shelf): void {
-    shelf.revision = ++this.#revision;
+  #touch(service: string, group: ServiceEntries): void {
+    group.revision = ++this.#revision;
     this.#changed.add(service);
   }
 }

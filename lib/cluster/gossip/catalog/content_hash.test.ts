@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { hash64 } from "./content_hash.ts";
-import { Owner } from "./owner.ts";
+import { OwnerRecords } from "./owner_records.ts";
 import { nodeId } from "./testing/fake_keys.ts";
-import { recordOf, START_MS } from "./testing/samples.ts";
+import { recordOf, START_MS } from "./testing/sample_entries.ts";
 
 test("every bit of a record changes about half of the bits of either half of its hash", () => {
   const { bytes } = recordOf(1, START_MS, "hello@2", {});
@@ -37,7 +37,7 @@ test("a hash of a part is the hash of its bytes", () => {
 
 test("an owner's sums are those of what it has, whatever it had before, in both halves", () => {
   const records = [1, 2, 3].map((number) => recordOf(1, START_MS + number, `hello@${number}`, {}));
-  const [one, other] = [new Owner(nodeId(1), 0), new Owner(nodeId(1), 0)];
+  const [one, other] = [new OwnerRecords(nodeId(1), 0), new OwnerRecords(nodeId(1), 0)];
   for (const record of records) one.put(record);
   one.put(recordOf(1, START_MS + 9, "hello@2"));
   one.remove(one.records.get("hello/hello@3")!);

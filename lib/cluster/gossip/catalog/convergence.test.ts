@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
 import { Chance, forEachSeed } from "../../../base/sim/mod.ts";
 import { checkProperty } from "./testing/check_property.ts";
-import { Cluster, type Step } from "./testing/cluster.ts";
+import { SimulatedCluster, type Step } from "./testing/simulated_cluster.ts";
 
 const FILE = "lib/cluster/gossip/catalog/convergence";
 
@@ -33,7 +33,7 @@ test("whatever was lost, doubled, reordered, parted or restarted, all live nodes
     { file: FILE, test: "whatever was lost", count: soakSize(400, 20_000) },
     fc.property(fc.integer({ min: 2, max: 4 }), fc.array(step, { maxLength: 60, size: "max" }), (nodes, steps) => {
       runs++;
-      const cluster = new Cluster(nodes);
+      const cluster = new SimulatedCluster(nodes);
       for (const step of steps) cluster.take(step);
       cluster.settle();
     }),
@@ -47,7 +47,7 @@ test("long histories of many nodes end in agreement as well", () => {
   forEachSeed(options, (seed) => {
     runs++;
     const chance = new Chance(seed);
-    const cluster = new Cluster(chance.whole(5, 12));
+    const cluster = new SimulatedCluster(chance.whole(5, 12));
     for (let count = chance.whole(200, 800); count > 0; count--) cluster.take(randomStep(chance));
     cluster.settle();
   });

@@ -28,7 +28,7 @@ export interface OwnEntry {
   readonly access: boolean;
 }
 
-/** One instance in the catalogue. */
+/** One instance in the catalog. */
 export interface CatalogEntry extends OwnEntry {
   /** Who owns it, and alone may change it. */
   readonly node: NodeId;

@@ -4,7 +4,7 @@ import type { Catalog } from "./catalog.ts";
 import type { CatalogRecord } from "./record.ts";
 import { checkProperty } from "./testing/check_property.ts";
 import { nodeId } from "./testing/fake_keys.ts";
-import { catalogOf, pushPull, recordOf, START_MS } from "./testing/samples.ts";
+import { catalogOf, pushPull, recordOf, START_MS } from "./testing/sample_entries.ts";
 
 /** Few owners, instances and versions: most records meet others of their key, many one with their version. */
 const record: fc.Arbitrary<CatalogRecord> = fc.tuple(fc.nat(2), fc.nat(3), fc.nat(5), fc.option(fc.nat(2)))
@@ -22,7 +22,7 @@ function holding(...groups: CatalogRecord[][]): Catalog {
   return catalog;
 }
 
-/** All that a catalogue holds, hidden things and tombstones included: its digest has a hash of it. */
+/** All that a catalog holds, hidden things and tombstones included: its digest has a hash of it. */
 const digestOf = (catalog: Catalog) => sorted(catalog.digest().toHex().slice(2 * 37).match(/.{50}/g) ?? []);
 const ascending = (one: number, other: number) => one - other;
 const sorted = (texts: string[]) => texts.sort();

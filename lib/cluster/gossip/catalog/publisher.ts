@@ -9,7 +9,7 @@ export const CORRECTIONS_MAX = 1_024;
 export const CORRECTIONS_WINDOW_MS = 10 * SECOND;
 
 /** When an instance was published last, and what is held back since. */
-interface Pace {
+interface LoadThrottle {
   publishedAtMs: number;
   heldBack: OwnEntry | undefined;
 }
@@ -17,7 +17,7 @@ interface Pace {
 /** Makes this node's own records: gives versions, holds back what is not worth a broadcast, and bounds corrections. */
 export class Publisher {
   /** By key; one for each own entry at most. */
-  readonly #paces = new Map<string, Pace>();
+  readonly #throttles = new Map<string, LoadThrottle>();
   #heldBack = 0;
   #lastVersion: number;
   #corrections = 0;
@@ -35,32 +35,32 @@ export class Publisher {
 
   /** How many instances of this node are published. */
   get count(): number {
-    return this.#paces.size;
+    return this.#throttles.size;
   }
 
   /** When `due` gives something; Infinity while nothing is held back. */
   get nextAtMs(): number {
     if (this.#heldBack === 0) return Infinity;
-    const waiting = [...this.#paces.values()].filter(({ heldBack }) => heldBack !== undefined);
+    const waiting = [...this.#throttles.values()].filter(({ heldBack }) => heldBack !== undefined);
     return Math.min(...waiting.map(({ publishedAtMs }) => publishedAtMs)) + LOAD_INTERVAL_MS;
   }
 
   /** Whether an entry is to be published now, in place of `published`. What it says of the load may wait. */
   isWorthIt(entry: OwnEntry, published: OwnEntry | undefined, nowMs: number): boolean {
     if (published === undefined || !sayTheSame(entry, published)) return true;
-    const pace = this.#paces.get(keyOf(entry.service, entry.instance))!;
-    this.#holdBack(pace, undefined);
+    const throttle = this.#throttles.get(keyOf(entry.service, entry.instance))!;
+    this.#holdBack(throttle, undefined);
     if (Math.abs(entry.load - published.load) < LOAD_STEP) return false;
-    if (this.#isDue(pace, nowMs)) return true;
-    this.#holdBack(pace, entry);
+    if (this.#isDue(throttle, nowMs)) return true;
+    this.#holdBack(throttle, entry);
     return false;
   }
 
   /** What was held back and may be published now. */
   due(nowMs: number): OwnEntry[] {
     if (this.#heldBack === 0) return [];
-    return [...this.#paces.values()].flatMap((pace) =>
-      pace.heldBack !== undefined && this.#isDue(pace, nowMs) ? [pace.heldBack] : []
+    return [...this.#throttles.values()].flatMap((throttle) =>
+      throttle.heldBack !== undefined && this.#isDue(throttle, nowMs) ? [throttle.heldBack] : []
     );
   }
 
@@ -97,19 +97,19 @@ export class Publisher {
   }
 
   #remember(key: string, isThere: boolean, nowMs: number): void {
-    const pace = this.#paces.get(key);
-    if (pace !== undefined) this.#holdBack(pace, undefined);
-    if (isThere) this.#paces.set(key, { publishedAtMs: nowMs, heldBack: undefined });
-    else this.#paces.delete(key);
+    const throttle = this.#throttles.get(key);
+    if (throttle !== undefined) this.#holdBack(throttle, undefined);
+    if (isThere) this.#throttles.set(key, { publishedAtMs: nowMs, heldBack: undefined });
+    else this.#throttles.delete(key);
   }
 
-  #holdBack(pace: Pace, entry: OwnEntry | undefined): void {
-    this.#heldBack += (entry === undefined ? 0 : 1) - (pace.heldBack === undefined ? 0 : 1);
-    pace.heldBack = entry;
+  #holdBack(throttle: LoadThrottle, entry: OwnEntry | undefined): void {
+    this.#heldBack += (entry === undefined ? 0 : 1) - (throttle.heldBack === undefined ? 0 : 1);
+    throttle.heldBack = entry;
   }
 
   /** A clock that was set back makes it due, or it would be silent until the old time comes again. */
-  #isDue({ publishedAtMs }: Pace, nowMs: number): boolean {
+  #isDue({ publishedAtMs }: LoadThrottle, nowMs: number): boolean {
     const elapsedMs = nowMs - publishedAtMs;
     return elapsedMs >= LOAD_INTERVAL_MS || elapsedMs < 0;
   }

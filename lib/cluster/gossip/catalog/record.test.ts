@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { HEALTHS, type OwnEntry, SERVICE_LENGTH_MAX } from "./entry.ts";
 import { decodeRecord, isAbove, isSigned, ITEM_BYTES_MAX, makeRecord, RECORD_BYTES_MAX } from "./record.ts";
 import { fakeSigner, fakeVerifier, nodeId } from "./testing/fake_keys.ts";
-import { entryOf, recordOf } from "./testing/samples.ts";
+import { entryOf, recordOf } from "./testing/sample_entries.ts";
 
 const port = fc.nat(0xffff);
 const said = fc.record({

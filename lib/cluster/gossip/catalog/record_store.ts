@@ -1,6 +1,6 @@
 import type { NodeId } from "./entry.ts";
 import type { CatalogOptions } from "./catalog_options.ts";
-import { kindOf, Owner, type RecordKind } from "./owner.ts";
+import { kindOf, OwnerRecords, type RecordKind } from "./owner_records.ts";
 import type { CatalogRecord } from "./record.ts";
 
 /** What became of a record that was filed. */
@@ -15,30 +15,30 @@ export interface Filed {
 
 /** The records of all owners, within their bounds. This node's own records never make way for others'. */
 export class RecordStore {
-  readonly owners = new Map<NodeId, Owner>();
-  readonly own: Owner;
+  readonly owners = new Map<NodeId, OwnerRecords>();
+  readonly own: OwnerRecords;
   entries = 0;
   tombstones = 0;
   bytes = 0;
 
   constructor(self: NodeId, private readonly options: CatalogOptions) {
-    this.own = new Owner(self, 0);
+    this.own = new OwnerRecords(self, 0);
     this.own.isAlive = true;
     this.owners.set(self, this.own);
   }
 
   /** The owner with this id, a new one if need be; undefined when there are too many who are alive. */
-  admit(id: NodeId, nowMs: number): Owner | undefined {
+  admit(id: NodeId, nowMs: number): OwnerRecords | undefined {
     const known = this.owners.get(id);
     if (known !== undefined) return known;
     if (this.owners.size >= this.options.ownersMax && !this.#dropLongestGone()) return undefined;
-    const owner = new Owner(id, nowMs);
+    const owner = new OwnerRecords(id, nowMs);
     this.owners.set(id, owner);
     return owner;
   }
 
   /** Files a record of an owner that is in the store. */
-  put(owner: Owner, record: CatalogRecord): Filed {
+  put(owner: OwnerRecords, record: CatalogRecord): Filed {
     const dropped: CatalogRecord[] = [];
     this.#count(owner, () => {
       const previous = owner.put(record);
@@ -55,12 +55,12 @@ export class RecordStore {
   }
 
   /** Takes a record away, if it is still there. */
-  remove(owner: Owner, record: CatalogRecord): void {
+  remove(owner: OwnerRecords, record: CatalogRecord): void {
     if (owner.records.get(record.key) === record) this.#count(owner, () => owner.remove(record));
   }
 
   /** Forgets an owner with all that it has. */
-  drop(owner: Owner): void {
+  drop(owner: OwnerRecords): void {
     this.owners.delete(owner.id);
     this.entries -= owner.entries;
     this.tombstones -= owner.tombstones;
@@ -68,7 +68,7 @@ export class RecordStore {
   }
 
   /** Who has to give up a record of this kind, now that `owner` has one more, and why. */
-  #victim(owner: Owner, kind: RecordKind): [Owner | undefined, Filed["bound"]] {
+  #victim(owner: OwnerRecords, kind: RecordKind): [OwnerRecords | undefined, Filed["bound"]] {
     const { entriesPerOwnerMax, tombstonesPerOwnerMax, entriesMax, tombstonesMax } = this.options;
     if (owner[kind] > (kind === "entries" ? entriesPerOwnerMax : tombstonesPerOwnerMax)) return [owner, "owner_full"];
     if (this[kind] <= (kind === "entries" ? entriesMax : tombstonesMax)) return [undefined, undefined];
@@ -76,8 +76,8 @@ export class RecordStore {
   }
 
   /** Whoever makes way before all others; this node only where there is nobody else. */
-  #firstToMakeWay(kind: RecordKind): Owner {
-    let first: Owner | undefined;
+  #firstToMakeWay(kind: RecordKind): OwnerRecords {
+    let first: OwnerRecords | undefined;
     for (const owner of this.owners.values()) {
       if (owner === this.own || owner[kind] === 0) continue;
       if (first === undefined || makesWayBefore(owner, first, kind)) first = owner;
@@ -86,7 +86,7 @@ export class RecordStore {
   }
 
   #dropLongestGone(): boolean {
-    let longest: Owner | undefined;
+    let longest: OwnerRecords | undefined;
     for (const owner of this.owners.values()) {
       if (!owner.isAlive && (longest === undefined || owner.goneAtMs < longest.goneAtMs)) longest = owner;
     }
@@ -94,7 +94,7 @@ export class RecordStore {
     return longest !== undefined;
   }
 
-  #count(owner: Owner, change: () => void): void {
+  #count(owner: OwnerRecords, change: () => void): void {
     this.entries -= owner.entries;
     this.tombstones -= owner.tombstones;
     this.bytes -= owner.bytes;
@@ -109,7 +109,7 @@ export class RecordStore {
  * Who is gone before who is alive, for nobody can call it; then who has more. Equals are told apart by their ids, the same
  * everywhere: so all keep the same records, and no two push each other out in turns.
  */
-function makesWayBefore(one: Owner, other: Owner, kind: RecordKind): boolean {
+function makesWayBefore(one: OwnerRecords, other: OwnerRecords, kind: RecordKind): boolean {
   if (one.isAlive !== other.isAlive) return !one.isAlive;
   if (one[kind] !== other[kind]) return one[kind] > other[kind];
   return one.id > other.id;

@@ -1,6 +1,6 @@
 import { assert, ByteWriter } from "../../../base/mod.ts";
 import type { NodeId } from "./entry.ts";
-import type { Owner } from "./owner.ts";
+import type { OwnerRecords } from "./owner_records.ts";
 import type { CatalogRecord } from "./record.ts";
 import {
   CUT_BIT,
@@ -46,7 +46,7 @@ export class SyncWriter {
     this.#writer.uint8(SYNC_FORMAT).uint8(0);
   }
 
-  digest(from: NodeId, until: NodeId, owners: readonly Owner[]): void {
+  digest(from: NodeId, until: NodeId, owners: readonly OwnerRecords[]): void {
     this.#writer.uint8(SECTION.digest).hex(from).hex(until).uint16(owners.length);
     for (const { id, isAlive, hashHigh, hashLow } of owners) {
       this.#writer.hex(id).uint8(isAlive ? 1 : 0).uint32(hashLow).uint32(hashHigh);
@@ -71,7 +71,7 @@ export class SyncWriter {
 
   /** Appends a record; false when it did not fit. */
   record({ bytes }: CatalogRecord): boolean {
-    if (!this.#hasRoom(RECORD_HEAD_BYTES + bytes.length)) return false;
+    if (!this.#fits(RECORD_HEAD_BYTES + bytes.length)) return false;
     this.#writer.uint8(SECTION.record).uint16(bytes.length).raw(bytes);
     return true;
   }
@@ -85,12 +85,12 @@ export class SyncWriter {
   }
 
   #head(section: number, owner: NodeId, count: number, itemBytes: number): boolean {
-    if (!this.#hasRoom(LIST_HEAD_BYTES + count * itemBytes)) return false;
+    if (!this.#fits(LIST_HEAD_BYTES + count * itemBytes)) return false;
     this.#writer.uint8(section).hex(owner).uint16(count);
     return true;
   }
 
-  #hasRoom(bytes: number): boolean {
+  #fits(bytes: number): boolean {
     if (this.#writer.length + bytes <= SYNC_BYTES_MAX) return true;
     this.isCut = true;
     return false;

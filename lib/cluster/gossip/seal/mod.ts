@@ -18,7 +18,7 @@
  * **Replay.** Each start of a node is an epoch (its boot) with sequence numbers from 1. A receiver remembers a sender's
  * newest boot and a window of 992 numbers (RFC 6479). Clocks may be 10 minutes off.
  * - A receiver that restarts remembers nothing. So datagrams of the last 10 minutes can be played to it once.
- *   Membership and catalogue take no harm, because their owners signed the versions that order them.
+ *   Membership and catalog take no harm, because their owners signed the versions that order them.
  * - A node that steps its clock by more than a minute begins a new boot. So a machine whose clock was wrong at its
  *   start is heard as soon as the clock is set.
  * - A boot looks older than the one before when the clock was set back in between. It is accepted from the moment at

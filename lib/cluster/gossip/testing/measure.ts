@@ -1,6 +1,6 @@
 /** What sealing, records and gossip at rest cost, in processor time: `bun lib/cluster/gossip/testing/measure.ts`. */
 import { SECOND } from "../../../base/mod.ts";
-import { LAN } from "../core/mod.ts";
+import { LAN } from "../membership/mod.ts";
 import { encodeRecord, type NodeFacts } from "../node_record.ts";
 import { RecordBook } from "../record_book.ts";
 import { DATAGRAM_OVERHEAD_BYTES, DatagramKind, DatagramSeal, KeyRing, PAYLOAD_BYTES_MAX } from "../seal/mod.ts";

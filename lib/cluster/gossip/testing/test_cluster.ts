@@ -6,7 +6,7 @@ import {
   RevocationSet,
 } from "../../../net/identity/mod.ts";
 import type { Authority } from "../../../net/identity/mod.ts";
-import { type Change, LOCAL, type MembershipOptions } from "../core/mod.ts";
+import { type Change, LOCAL, type MembershipOptions } from "../membership/mod.ts";
 import { GossipNode } from "../gossip_node.ts";
 import type { Clocks, ClusterMember, GossipOptions } from "../gossip_options.ts";
 import type { StreamTarget } from "../stream_target.ts";

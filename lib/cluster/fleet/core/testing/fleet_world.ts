@@ -1,5 +1,5 @@
 import { MINUTE, MS, SECOND } from "../../../../base/mod.ts";
-import { SimulatedCluster } from "../../../gossip/core/testing/simulated_cluster.ts";
+import { SimulatedCluster } from "../../../gossip/membership/testing/simulated_cluster.ts";
 import type { LinkOptions, Skew } from "../../../../base/sim/mod.ts";
 import type { FleetLeases } from "../mod.ts";
 import type { FakeInstance } from "./fake_host.ts";

@@ -1,7 +1,7 @@
 import type { KeptService } from "../../../../service/agent_api/mod.ts";
 import { assert, MS, SECOND } from "../../../../base/mod.ts";
-import { type Effect, isLive } from "../../../gossip/core/mod.ts";
-import type { SimulatedNode } from "../../../gossip/core/testing/simulated_cluster.ts";
+import { type Effect, isLive } from "../../../gossip/membership/mod.ts";
+import type { SimulatedNode } from "../../../gossip/membership/testing/simulated_cluster.ts";
 import { sha256OfText } from "../../sha256_of_text.ts";
 import {
   type Change,
@@ -73,7 +73,7 @@ export class SimulatedAgent {
   /** Turns the machine on, and has it look for the others. */
   start(): void {
     const incarnation = (this.gossip.core?.incarnation ?? 0) + 1;
-    this.gossip.passenger = undefined;
+    this.gossip.hostedCore = undefined;
     this.gossip.start(incarnation);
     this.board(incarnation);
     this.gossip.join(() =>
@@ -97,7 +97,7 @@ export class SimulatedAgent {
           this.#step();
         },
         exchange: (node, request, done) =>
-          gossip.askPassenger(this.isMute ? "" : world.byId(node).gossip.address, request, (answer) => {
+          gossip.askHostedCore(this.isMute ? "" : world.byId(node).gossip.address, request, (answer) => {
             done(answer);
             this.#wake();
           }),
@@ -118,7 +118,7 @@ export class SimulatedAgent {
       random: world.gossip.random,
     });
     this.changes = new ServiceChanges(this.core, () => world.newId(), () => this.#nowMs);
-    gossip.passenger = {
+    gossip.hostedCore = {
       onEffect: (effect) => this.#onEffect(effect),
       answer: (request) => (this.isMute ? undefined : this.core.spreader.answer(request)),
     };

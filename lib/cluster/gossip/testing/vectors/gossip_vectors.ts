@@ -1,6 +1,6 @@
 import { VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "../../../../net/identity/testing/mod.ts";
 import { catalogPayload, keyPayload, revocationPayload } from "../../broadcast_payload.ts";
-import { digestOf as membershipDigestOf, encodeState } from "../../core/state_document.ts";
+import { digestOf as membershipDigestOf, encodeState } from "../../membership/push_pull_state.ts";
 import { digestOf, encodeExchange, type ExchangeMessage } from "../../exchange_message.ts";
 import { encodeHello } from "../../hello_payload.ts";
 import { encodeRecord } from "../../node_record.ts";

@@ -1,7 +1,7 @@
 import { VECTOR_TIME_MS, type VectorWorld } from "../../../../net/identity/testing/mod.ts";
-import type { Message } from "../../core/message.ts";
-import { encodeMessage, PACKET_VERSION } from "../../core/packet.ts";
-import { digestOf, encodeState, type StateEntry } from "../../core/state_document.ts";
+import type { Message } from "../../membership/message.ts";
+import { encodeMessage, PACKET_VERSION } from "../../membership/packet.ts";
+import { digestOf, encodeState, type StateEntry } from "../../membership/push_pull_state.ts";
 import { encodeRecord, type NodeFacts } from "../../node_record.ts";
 import type { NodeIdentity } from "../../../../net/identity/mod.ts";
 

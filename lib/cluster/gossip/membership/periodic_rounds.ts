@@ -1,0 +1,77 @@
+import type { MemberStates } from "./member_states.ts";
+import type { PacketBuilder } from "./packet_builder.ts";
+import { isLive, type Member } from "./member.ts";
+import type { MembershipOptions } from "./membership_options.ts";
+import { pushPullMs } from "./cluster_size_scaling.ts";
+
+/** A newcomer compares again within so many gossip intervals: some of what was told while it came has passed it by. */
+const NEWCOMER_INTERVALS = 25;
+
+/** What is done in turns with others drawn at random: telling rumours, comparing everything, trying the failed again. */
+export class PeriodicRounds {
+  /** When rumours may be told again. */
+  gossipAtMs = 0;
+  #pushPullAtMs = 0;
+  #reconnectAtMs = 0;
+
+  constructor(
+    private readonly options: MembershipOptions,
+    private readonly random: () => number,
+    private readonly states: MemberStates,
+    private readonly packets: PacketBuilder,
+  ) {}
+
+  /** When a comparison is due. */
+  get nextAtMs(): number {
+    return Math.min(this.#pushPullAtMs, this.#reconnectAtMs);
+  }
+
+  /** Begins at random times, so that nodes started together do not do everything together. */
+  restart(nowMs: number): void {
+    const { gossipIntervalMs, pushPullIntervalMs, reconnectIntervalMs } = this.options;
+    this.#pushPullAtMs = nowMs + this.random() * Math.min(pushPullIntervalMs, NEWCOMER_INTERVALS * gossipIntervalMs);
+    this.#reconnectAtMs = nowMs + this.random() * reconnectIntervalMs;
+  }
+
+  extend(lostMs: number): void {
+    this.#pushPullAtMs += lostMs;
+    this.#reconnectAtMs += lostMs;
+  }
+
+  tick(nowMs: number): void {
+    if (this.#pushPullAtMs <= nowMs) this.#pushPull(nowMs);
+    if (this.#reconnectAtMs <= nowMs) this.#reconnect(nowMs);
+  }
+
+  gossip(nowMs: number): void {
+    const { gossipIntervalMs, gossipNodes, gossipToTheDeadMs } = this.options;
+    this.gossipAtMs = nowMs + gossipIntervalMs;
+    // A goodbye has a few tellings and no second chance, so none goes to a failed member while others live.
+    const deadMsMax = this.states.isLeaving && this.states.table.live > 0 ? 0 : gossipToTheDeadMs;
+    const hears = (member: Member) =>
+      isLive(member) || (member.state === "failed" && nowMs - member.sinceMs < deadMsMax);
+    for (const member of this.states.table.draw(gossipNodes, hears)) {
+      if (!this.packets.gossip(member)) return;
+    }
+  }
+
+  /** Forgets who is gone for long, too. */
+  #pushPull(nowMs: number): void {
+    const { table, live } = this.states;
+    const { pushPullIntervalMs, goneKeptMs } = this.options;
+    this.#pushPullAtMs = nowMs + pushPullMs(pushPullIntervalMs, live);
+    for (const member of [...table.goneSince(nowMs - goneKeptMs)]) this.states.forget(member);
+    for (const { id, address } of table.draw(1, ({ state }) => state === "alive")) {
+      this.packets.push({ kind: "push_pull", with: id, address });
+    }
+  }
+
+  /** A partition that is over shows itself only to those who try. */
+  #reconnect(nowMs: number): void {
+    const { table, live } = this.states;
+    this.#reconnectAtMs = nowMs + this.options.reconnectIntervalMs;
+    if (this.random() * live >= table.failed) return;
+    const member = table.anyFailed();
+    if (member !== undefined) this.packets.push({ kind: "push_pull", with: member.id, address: member.address });
+  }
+}
