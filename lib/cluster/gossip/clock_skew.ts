@@ -1,7 +1,7 @@
 import { MINUTE } from "../../base/mod.ts";
 import { CLOCK_TOLERANCE_MS, type NodeId } from "../../net/identity/mod.ts";
 
-/** For how long it is told that a node was ignored for its clock; one that is alone knocks every 30 seconds. */
+/** For how long it is told that a node was ignored for its clock; one that is alone dials its seeds every 30 seconds. */
 export const SKEW_TOLD_MS = 2 * MINUTE;
 
 /** A node whose datagrams are ignored, since its clock and this one's differ by more than is tolerated. */

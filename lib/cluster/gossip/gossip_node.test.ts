@@ -2,11 +2,11 @@ import { afterEach, beforeEach, expect, test } from "bun:test";
 import { join } from "node:path";
 import { MINUTE } from "../../base/mod.ts";
 import { encodeMessage, PACKET_VERSION } from "./membership/packet.ts";
-import { decodeKeys } from "./key_keeper.ts";
+import { decodeKeys } from "./keys/key_rotation_policy.ts";
 import { DatagramKind, DatagramSeal, KeyRing } from "./seal/mod.ts";
-import { HELLO_ENTRY } from "./testing/hello_entry.ts";
+import { HELLO_ENTRY } from "./testing/sample_catalog_entry.ts";
 import { FAST, livingOf, TestCluster, type TestNode } from "./testing/test_cluster.ts";
-import { until } from "./testing/until.ts";
+import { waitUntil } from "./testing/wait_until.ts";
 
 let cluster: TestCluster;
 
@@ -25,7 +25,7 @@ async function startNodes(count: number): Promise<TestNode[]> {
 
 async function untilAllKnow(nodes: readonly TestNode[]): Promise<void> {
   const names = nodes.map(({ identity }) => identity.name).sort().join();
-  await until(`all know ${names}`, () => nodes.every((node) => livingOf(node).join() === names));
+  await waitUntil(`all know ${names}`, () => nodes.every((node) => livingOf(node).join() === names));
 }
 
 test("five nodes find each other by one seed", async () => {
@@ -40,11 +40,14 @@ test("an entry of one node appears on all, and goes when it is withdrawn", async
   const nodes = await startNodes(5);
   await untilAllKnow(nodes);
   nodes[1]!.gossip.publish(HELLO_ENTRY);
-  await until("all have the entry", () => nodes.every(({ gossip }) => gossip.catalog.entries("hello").length === 1));
+  await waitUntil(
+    "all have the entry",
+    () => nodes.every(({ gossip }) => gossip.catalog.entries("hello").length === 1),
+  );
   expect(nodes[4]!.gossip.catalog.entries("hello")[0]).toMatchObject({ ...HELLO_ENTRY, node: nodes[1]!.gossip.id });
   expect(nodes[4]!.services).toContain("hello");
   nodes[1]!.gossip.withdraw("hello", "hello@1");
-  await until("nobody has it", () => nodes.every(({ gossip }) => gossip.catalog.entries("hello").length === 0));
+  await waitUntil("nobody has it", () => nodes.every(({ gossip }) => gossip.catalog.entries("hello").length === 0));
 });
 
 test("a node that joins later gets the entries that are there", async () => {
@@ -54,18 +57,21 @@ test("a node that joins later gets the entries that are there", async () => {
     nodes[0]!.gossip.publish({ ...HELLO_ENTRY, instance: `hello@${number}` });
   }
   const late = await cluster.join("late", nodes[1]!);
-  await until("it has all", () => late.gossip.catalog.entries("hello").length === 50);
+  await waitUntil("it has all", () => late.gossip.catalog.entries("hello").length === 50);
 });
 
 test("a node that is gone is noticed by all, and its entries are hidden", async () => {
   const nodes = await startNodes(5);
   await untilAllKnow(nodes);
   nodes[2]!.gossip.publish(HELLO_ENTRY);
-  await until("all have the entry", () => nodes.every(({ gossip }) => gossip.catalog.entries("hello").length === 1));
+  await waitUntil(
+    "all have the entry",
+    () => nodes.every(({ gossip }) => gossip.catalog.entries("hello").length === 1),
+  );
   cluster.kill(nodes[2]!);
   const left = nodes.filter((node) => node !== nodes[2]);
   const { id } = nodes[2]!.gossip;
-  await until("all know", () => left.every(({ gossip }) => gossip.member(id)?.state === "failed"));
+  await waitUntil("all know", () => left.every(({ gossip }) => gossip.member(id)?.state === "failed"));
   expect(left.every(({ gossip }) => gossip.catalog.entries("hello").length === 0)).toBe(true);
   expect(left.map(livingOf)).toEqual(Array(4).fill(["n0", "n1", "n3", "n4"]));
 });
@@ -76,7 +82,7 @@ test("a node that leaves is known to have left, not to have failed", async () =>
   const leaver = nodes[3]!;
   await leaver.gossip.leave();
   const others = nodes.slice(0, 3);
-  await until("all know", () => others.every(({ gossip }) => gossip.member(leaver.gossip.id)?.state === "left"));
+  await waitUntil("all know", () => others.every(({ gossip }) => gossip.member(leaver.gossip.id)?.state === "left"));
   for (const { changes } of others) {
     const heard = changes.filter(({ member }) => member.id === leaver.gossip.id).map(({ change }) => change);
     expect(heard).not.toContain("failed");
@@ -95,7 +101,7 @@ test("a node that was killed comes back with the contacts that it remembered, un
     remembered: contacts,
   });
   await untilAllKnow([nodes[0]!, nodes[2]!, back]);
-  await until(
+  await waitUntil(
     "all have its new port",
     () => [nodes[0]!, nodes[2]!].every(({ gossip }) => gossip.member(id)?.record.gossipPort === back.gossip.port),
   );
@@ -106,7 +112,7 @@ test("what a node says of itself later is heard by all", async () => {
   await untilAllKnow(nodes);
   const { gossip } = nodes[1]!;
   gossip.describe({ region: "elsewhere" });
-  await until(
+  await waitUntil(
     "all have heard",
     () => nodes.every((node) => node.gossip.member(gossip.id)?.record.region === "elsewhere"),
   );
@@ -125,11 +131,11 @@ test("a day later there is a new key, which all have, and nobody was taken for f
   const [before] = decodeKeys(first.gossip.keys());
   passedMs = 25.5 * 60 * MINUTE;
   const newest = () => nodes.map(({ gossip }) => decodeKeys(gossip.keys())[0]!.id);
-  await until("all have one new key", () => newest().every((id) => id === newest()[0] && id !== before!.id));
+  await waitUntil("all have one new key", () => newest().every((id) => id === newest()[0] && id !== before!.id));
   await untilAllKnow(nodes);
   expect(nodes.flatMap(({ changes }) => changes).filter(({ change }) => change === "failed")).toEqual([]);
   nodes[2]!.gossip.publish(HELLO_ENTRY);
-  await until("news come through", () => nodes.every(({ gossip }) => gossip.catalog.entries("hello").length === 1));
+  await waitUntil("news come through", () => nodes.every(({ gossip }) => gossip.catalog.entries("hello").length === 1));
   expect(decodeKeys(nodes[1]!.keys).map(({ id }) => id)).toContain(newest()[0]!);
 });
 
@@ -139,7 +145,7 @@ test("a node whose key was copied to another process is reported", async () => {
   const { identity, gossip } = nodes[1]!;
   await cluster.join("n1", nodes[0]!, { identity });
   const line = `node ${gossip.id.slice(0, 8)} is at 127.0.0.1:`;
-  await until("somebody says so", () => nodes.some(({ lines }) => lines.some((text) => text.startsWith(line))));
+  await waitUntil("somebody says so", () => nodes.some(({ lines }) => lines.some((text) => text.startsWith(line))));
   expect(nodes.map((node) => node.gossip.copiedKey?.node)).toContain(gossip.id);
 });
 
@@ -198,12 +204,12 @@ test("a node that leaves while others know it already, and it does not know them
       probe: () => Promise.reject(new Error("no stream")),
     },
   });
-  await until("it is met", () => first.gossip.member(leaver.gossip.id)?.state === "alive");
+  await waitUntil("it is met", () => first.gossip.member(leaver.gossip.id)?.state === "alive");
   expect(leaver.gossip.members()).toHaveLength(1);
   const leaving = leaver.gossip.leave();
   answered.resolve();
   await leaving;
-  await until("it is known to have left", () => first.gossip.member(leaver.gossip.id)?.state === "left");
+  await waitUntil("it is known to have left", () => first.gossip.member(leaver.gossip.id)?.state === "left");
 });
 
 test("a node leaves when its goodbye was told often enough, though an answer to somebody was what told it last", async () => {
@@ -259,9 +265,9 @@ test("a member whose best address is not reached is heard at its other one", asy
   const other = await cluster.join("n1", first, { facts });
   await untilAllKnow([first, other]);
   const probed = () => first.gossip.stats().membership.probes - first.gossip.stats().membership.probesFailed;
-  await until("probes are answered", () => probed() > 5);
+  await waitUntil("probes are answered", () => probed() > 5);
   first.gossip.publish(HELLO_ENTRY);
-  await until("news come through", () => other.gossip.catalog.entries("hello").length === 1);
+  await waitUntil("news come through", () => other.gossip.catalog.entries("hello").length === 1);
   expect(first.changes.map(({ change }) => change)).not.toContain("failed");
 });
 
@@ -287,13 +293,13 @@ test("round trips come with the answering node's sample, and coordinates reach t
       log: () => {},
     },
   });
-  await until("a round trip", () => samples.length > 0);
+  await waitUntil("a round trip", () => samples.length > 0);
   expect(samples[0]).toEqual([first.gossip.id, undefined]);
   first.gossip.answerPingsWith(Uint8Array.of(7, 8));
-  await until("a sample", () => samples.at(-1)![1] !== undefined);
+  await waitUntil("a sample", () => samples.at(-1)![1] !== undefined);
   expect(samples.at(-1)).toEqual([first.gossip.id, [7, 8]]);
   await untilAllKnow([first, second]);
   first.gossip.tellCoordinate(first.gossip.id, Uint8Array.of(9));
-  await until("a statement", () => statements.length > 0);
+  await waitUntil("a statement", () => statements.length > 0);
   expect(statements[0]).toEqual([9]);
 });

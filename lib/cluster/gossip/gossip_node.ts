@@ -3,27 +3,27 @@ import type { NodeId, NodeIdentity } from "../../net/identity/mod.ts";
 import { samplePayload } from "./broadcast_payload.ts";
 import type { Catalog, OwnEntry } from "./catalog/mod.ts";
 import type { ClockSkew } from "./clock_skew.ts";
-import { COPIED_KEY_TOLD_MS, type CopiedKey } from "./copied_key.ts";
-import { contactOf, formatContact } from "./contact.ts";
-import { REMEMBERED_MAX } from "./contact_book.ts";
+import { COPIED_KEY_TOLD_MS, type CopiedNodeKey } from "./node_record/copied_node_key.ts";
+import { contactOf, formatContact } from "./bootstrap/contact.ts";
+import { REMEMBERED_MAX } from "./bootstrap/contact_list.ts";
 import type { MembershipStats } from "./membership/mod.ts";
 import { type MulticastOptions, validateMulticast } from "./discovery/mod.ts";
-import { Exchanger } from "./exchanger.ts";
+import { Exchanger } from "./push_pull/exchanger.ts";
 import { type ClusterMember, type GossipOptions, validateGossip, type ValidGossipOptions } from "./gossip_options.ts";
 import { GossipState } from "./gossip_state.ts";
-import { Greeter, type Greeting } from "./greeter.ts";
-import { Inbox } from "./inbox.ts";
-import { encodeKeys } from "./key_keeper.ts";
-import { Knocker } from "./knocker.ts";
-import { Lan } from "./lan.ts";
-import type { NodeFacts } from "./node_record.ts";
-import { Outbox } from "./outbox.ts";
-import { Resolver } from "./resolver.ts";
+import { type HelloAction, HelloHandler } from "./bootstrap/hello_handler.ts";
+import { DatagramDispatcher } from "./datagram_dispatcher.ts";
+import { encodeKeys } from "./keys/key_rotation_policy.ts";
+import { SeedDialer } from "./bootstrap/seed_dialer.ts";
+import { LanDiscovery } from "./bootstrap/lan_discovery.ts";
+import type { NodeFacts } from "./node_record/node_record.ts";
+import { DatagramSender } from "./datagram_sender.ts";
+import { DnsResolver } from "./transport/dns_resolver.ts";
 import { DatagramKind, type Refusal } from "./seal/mod.ts";
-import type { SocketAddress } from "./socket_address.ts";
-import { StreamCalls } from "./stream_calls.ts";
-import { type StreamTarget, targetOf } from "./stream_target.ts";
-import { openUsual, type UdpSocket } from "./udp_socket.ts";
+import type { SocketAddress } from "./transport/socket_address.ts";
+import { StreamClient } from "./push_pull/stream_client.ts";
+import { type StreamTarget, targetOf } from "./push_pull/stream_target.ts";
+import { openGossipSocket, type UdpSocket } from "./transport/udp_socket.ts";
 
 /** Members are told of a departure for this long at most. */
 const LEAVE_MS_MAX = 3 * SECOND;
@@ -37,57 +37,57 @@ export interface GossipStats {
   readonly exchanges: number;
 }
 
-/** This machine as a member of a cluster: a UDP socket, one timer, and everything in this room behind them. */
+/** This machine as a member of a cluster: a UDP socket, one timer, and everything in this module behind them. */
 export class GossipNode {
   readonly #options: ValidGossipOptions;
   readonly #socket: UdpSocket;
   readonly #state: GossipState;
-  readonly #inbox: Inbox;
+  readonly #dispatcher: DatagramDispatcher;
   readonly #exchanger: Exchanger;
-  readonly #calls: StreamCalls;
-  readonly #outbox: Outbox;
-  readonly #greeter: Greeter;
-  readonly #knocker: Knocker;
+  readonly #calls: StreamClient;
+  readonly #datagramSender: DatagramSender;
+  readonly #helloHandler: HelloHandler;
+  readonly #seedDialer: SeedDialer;
   readonly #timer: DeadlineTimer;
-  #lan: Lan | undefined;
+  #lan: LanDiscovery | undefined;
   #isStopped = false;
   #isNoting = false;
   #left: PromiseWithResolvers<void> | undefined;
   #leaveUntilMs = Infinity;
 
-  private constructor(options: ValidGossipOptions, socket: UdpSocket, resolver: Resolver) {
+  private constructor(options: ValidGossipOptions, socket: UdpSocket, resolver: DnsResolver) {
     this.#options = options;
     this.#socket = socket;
     const { clocks, random, seeds, remembered } = options;
     const exchange = (target: StreamTarget) => this.#calls.exchange(target);
     this.#timer = new DeadlineTimer(clocks.steadyMs, () => this.#tick());
     this.#state = new GossipState(options, socket.port, {
-      send: (to, packet) => this.#outbox.send(to, DatagramKind.MEMBERSHIP, packet),
+      send: (to, packet) => this.#datagramSender.send(to, DatagramKind.MEMBERSHIP, packet),
       exchange,
       probe: (id, target, timeoutMs) => this.#probe(id, target, timeoutMs),
       onChanged: () => this.#noteMembers(),
     });
     this.#exchanger = new Exchanger(this.#state, clocks.steadyMs());
     const schedule = () => this.#schedule();
-    this.#calls = new StreamCalls(this.#exchanger, options.streams, clocks, this.#state.quietLog, schedule);
-    this.#outbox = new Outbox(this.#state, clocks, socket);
-    this.#greeter = new Greeter((record) => this.#state.isKnown(record), random);
-    this.#inbox = new Inbox(this.#state, clocks, {
-      onHello: (heard) => this.#greeter.hear(heard, this.#state.membership.live, clocks.steadyMs()),
+    this.#calls = new StreamClient(this.#exchanger, options.streams, clocks, this.#state.limitedLog, schedule);
+    this.#datagramSender = new DatagramSender(this.#state, clocks, socket);
+    this.#helloHandler = new HelloHandler((record) => this.#state.isKnown(record), random);
+    this.#dispatcher = new DatagramDispatcher(this.#state, clocks, {
+      onHello: (heard) => this.#helloHandler.hear(heard, this.#state.membership.live, clocks.steadyMs()),
       exchange,
-      tellRevoked: (revocation, to) => this.#outbox.send(to, DatagramKind.REVOCATION, revocation),
-      tellSkewed: (to) => this.#outbox.sayHello(to, false),
+      tellRevoked: (revocation, to) => this.#datagramSender.send(to, DatagramKind.REVOCATION, revocation),
+      tellSkewed: (to) => this.#datagramSender.sayHello(to, false),
     });
-    const knocking = {
+    const dialerDeps = {
       isAlone: () => this.#isAlone,
       hasKey: () => !this.#state.keyring.ring.isEmpty,
       isMemberAt: (address: string) => this.#isMemberAt(address),
-      sayHello: (to: SocketAddress) => this.#outbox.sayHello(to, true),
+      sayHello: (to: SocketAddress) => this.#datagramSender.sayHello(to, true),
       exchange,
       random,
       steadyMs: clocks.steadyMs,
     };
-    this.#knocker = new Knocker(knocking, resolver, seeds, remembered);
+    this.#seedDialer = new SeedDialer(dialerDeps, resolver, seeds, remembered);
   }
 
   /**
@@ -97,13 +97,13 @@ export class GossipNode {
   static async start(given: GossipOptions): Promise<GossipNode> {
     const options = validateGossip(given);
     const multicast = options.multicast === false ? undefined : validateMulticast(options.multicast);
-    const resolver = new Resolver(options.clocks.steadyMs);
+    const resolver = new DnsResolver(options.clocks.steadyMs);
     let node: GossipNode | undefined;
     // Until the node is there, what comes is lost, as it would have been before.
     const onDatagram = (datagram: Uint8Array, from: string) => {
       if (node !== undefined) node.#onDatagram(datagram, from);
     };
-    const socket = await openUsual(options.port, { host: options.host, onDatagram, resolver });
+    const socket = await openGossipSocket(options.port, { host: options.host, onDatagram, resolver });
     socket.unref();
     try {
       node = new GossipNode(options, socket, resolver);
@@ -146,7 +146,7 @@ export class GossipNode {
   }
 
   /** A node that was heard from two addresses at once lately; undefined where there is none. */
-  get copiedKey(): CopiedKey | undefined {
+  get copiedKey(): CopiedNodeKey | undefined {
     const last = this.#state.copiedKey;
     return last !== undefined && this.#options.clocks.steadyMs() - last.atMs <= COPIED_KEY_TOLD_MS ? last : undefined;
   }
@@ -240,8 +240,8 @@ export class GossipNode {
   }
 
   /** Forgets a node whose root was demoted without it. Other nodes do so when they hear of the demotion. */
-  oust(node: NodeId): void {
-    this.#state.oust(node);
+  evict(node: NodeId): void {
+    this.#state.evict(node);
     this.#schedule();
   }
 
@@ -275,7 +275,7 @@ export class GossipNode {
     this.#timer.stop();
     this.#calls.stop();
     this.#state.stop();
-    this.#knocker.stop();
+    this.#seedDialer.stop();
     this.#lan?.close();
     this.#socket.close();
     this.#left?.resolve();
@@ -286,14 +286,14 @@ export class GossipNode {
     this.#tick();
   }
 
-  async #openLan(multicast: MulticastOptions): Promise<Lan> {
+  async #openLan(multicast: MulticastOptions): Promise<LanDiscovery> {
     const { clocks, random, events, joinAddresses, seekKeys } = this.#options;
-    return await Lan.open({
+    return await LanDiscovery.open({
       multicast,
       seekKeys,
       addresses: joinAddresses,
       onDatagram: (datagram, from) => {
-        const isOurs = this.#inbox.onMulticast(datagram, from);
+        const isOurs = this.#dispatcher.onMulticast(datagram, from);
         this.#schedule();
         return isOurs;
       },
@@ -306,15 +306,15 @@ export class GossipNode {
 
   #onDatagram(datagram: Uint8Array, from: string): void {
     if (this.#isStopped) return;
-    this.#inbox.onDatagram(datagram, from);
+    this.#dispatcher.onDatagram(datagram, from);
     this.#schedule();
   }
 
-  #greet({ kind, heard }: Greeting): void {
+  #actOnHello({ kind, heard }: HelloAction): void {
     const { record, from, isMulticast } = heard;
     if (kind === "connect") return this.#calls.exchange(targetOf(record, from.host));
     // What was sent to all came from a socket that only sends.
-    this.#outbox.sayHello(isMulticast ? { host: from.host, port: record.gossipPort } : from, false);
+    this.#datagramSender.sayHello(isMulticast ? { host: from.host, port: record.gossipPort } : from, false);
   }
 
   #probe(id: NodeId, target: StreamTarget, timeoutMs: number): void {
@@ -333,18 +333,18 @@ export class GossipNode {
     if (this.#left !== undefined) {
       if (steadyMs >= this.#leavesAtMs) return this.stop();
     } else {
-      for (const greeting of this.#greeter.take(steadyMs)) this.#greet(greeting);
+      for (const action of this.#helloHandler.take(steadyMs)) this.#actOnHello(action);
       if (this.#lan !== undefined && steadyMs >= this.#lan.nextHelloAtMs) {
-        this.#lan.sayHello(this.#outbox.helloToAll(), this.#isAlone);
+        this.#lan.sayHello(this.#datagramSender.helloToAll(), this.#isAlone);
       }
-      if (steadyMs >= this.#knocker.nextAtMs) this.#knocker.knockAround();
+      if (steadyMs >= this.#seedDialer.nextAtMs) this.#seedDialer.dialAll();
     }
     this.#schedule();
   }
 
   #schedule(): void {
     const others = this.#left === undefined
-      ? Math.min(this.#greeter.nextAtMs, this.#lan?.nextHelloAtMs ?? Infinity, this.#knocker.nextAtMs)
+      ? Math.min(this.#helloHandler.nextAtMs, this.#lan?.nextHelloAtMs ?? Infinity, this.#seedDialer.nextAtMs)
       : this.#leavesAtMs;
     this.#timer.setFor(Math.min(this.#state.nextAtMs, others));
   }
@@ -379,10 +379,12 @@ export class GossipNode {
   }
 
   #rememberMembers(): void {
-    const { book } = this.#knocker;
-    if (book.meet(this.#state.liveContacts(REMEMBERED_MAX))) this.#options.events.onContacts?.(book.remembered());
+    const { contactList } = this.#seedDialer;
+    if (contactList.meet(this.#state.liveContacts(REMEMBERED_MAX))) {
+      this.#options.events.onContacts?.(contactList.remembered());
+    }
     if (!this.#isAlone) return;
-    this.#knocker.hurry();
+    this.#seedDialer.hurry();
     this.#lan?.hurry();
     this.#schedule();
   }

@@ -2,11 +2,11 @@ import { beforeAll, expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
 import { type NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
 import { encodeMessage, PACKET_VERSION } from "./membership/packet.ts";
-import { Exchanger } from "./exchanger.ts";
+import { Exchanger } from "./push_pull/exchanger.ts";
 import type { GossipOptions } from "./gossip_options.ts";
-import { encodeKeys } from "./key_keeper.ts";
-import { HELLO_ENTRY } from "./testing/hello_entry.ts";
-import { converse, meet, Stage } from "./testing/stage.ts";
+import { encodeKeys } from "./keys/key_rotation_policy.ts";
+import { HELLO_ENTRY } from "./testing/sample_catalog_entry.ts";
+import { converse, GossipStateHarness, meet } from "./testing/gossip_state_harness.ts";
 import { TestCluster } from "./testing/test_cluster.ts";
 
 let cluster: TestCluster;
@@ -17,36 +17,39 @@ beforeAll(async () => {
   identities = await Promise.all(["ada", "bob", "eve"].map((name) => cluster.identity(name)));
 });
 
-function stages(options: Partial<GossipOptions> = {}): [Stage, Stage] {
+function harnesses(options: Partial<GossipOptions> = {}): [GossipStateHarness, GossipStateHarness] {
   const key = cluster.authority.key.publicKey;
-  const [ada, bob] = [new Stage(identities[0]!, key, 7001, options), new Stage(identities[1]!, key, 7002, options)];
+  const [ada, bob] = [
+    new GossipStateHarness(identities[0]!, key, 7001, options),
+    new GossipStateHarness(identities[1]!, key, 7002, options),
+  ];
   meet(ada, bob);
   return [ada, bob];
 }
 
 test("one exchange makes two nodes members of each other, with the same key", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   expect(ada.state.member(bob.state.self)?.state).toBe("alive");
   expect(bob.state.member(ada.state.self)?.state).toBe("alive");
   expect(ada.state.keys()).toEqual(bob.state.keys());
 });
 
 test("an entry is heard over packets alone", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   ada.state.publish(HELLO_ENTRY);
   converse(ada, bob, 2000);
   expect(bob.state.catalog.entries("hello")).toHaveLength(1);
 });
 
 test("a thousand entries, more than fit into one message, come with one exchange", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   for (let number = 1; number <= 1000; number++) ada.state.publish({ ...HELLO_ENTRY, instance: `hello@${number}` });
   meet(bob, ada);
   expect(bob.state.catalog.entries("hello")).toHaveLength(1000);
 });
 
-test("the word of a new key makes a node fetch it from who said so", () => {
-  const [ada, bob] = stages();
+test("the announcement of a new key makes a node fetch it from who said so", () => {
+  const [ada, bob] = harnesses();
   ada.state.keyring.rotate(ada.nowMs);
   const before = bob.exchanges.length;
   converse(ada, bob, 1000);
@@ -59,7 +62,7 @@ test("the word of a new key makes a node fetch it from who said so", () => {
 });
 
 test("an expired certificate of its own does not end a node, and the others refuse it", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   const years = 365 * 24 * 3_600_000;
   ada.nowMs += years;
   expect(() => ada.state.describe({ region: "later" })).not.toThrow();
@@ -70,7 +73,7 @@ test("an expired certificate of its own does not end a node, and the others refu
 });
 
 test("packets of a hostile member, random or real ones with wrong bytes, throw nothing and believe nothing", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   const eve = identities[2]!;
   ada.state.publish(HELLO_ENTRY);
   const random = seededRandom(21);
@@ -93,7 +96,7 @@ test("packets of a hostile member, random or real ones with wrong bytes, throw n
 });
 
 test("exchanges of a hostile member, real ones with wrong bytes, throw INVALID_ARGUMENT at most", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   for (let number = 1; number <= 20; number++) ada.state.publish({ ...HELLO_ENTRY, instance: `hello@${number}` });
   const request = new Exchanger(ada.state, 0).begin();
   const answer = new Exchanger(ada.state, 0).answer(new Exchanger(bob.state, 0).begin(), bob.state.self, 0);
@@ -113,7 +116,7 @@ test("exchanges of a hostile member, real ones with wrong bytes, throw INVALID_A
 });
 
 test("after a revocation the key of before opens for a minute, on every node", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   const [before] = ada.state.keys();
   ada.state.revoke(cluster.authority.revoke(identities[2]!.nodeId, ada.state.self, ada.nowMs));
   meet(bob, ada);
@@ -124,13 +127,13 @@ test("after a revocation the key of before opens for a minute, on every node", (
 });
 
 test("a node that starts again after a removal opens the key of before for no longer than the others", () => {
-  const [ada] = stages();
+  const [ada] = harnesses();
   const [before] = ada.state.keys();
   ada.advance(1000);
   ada.state.revoke(cluster.authority.revoke(identities[2]!.nodeId, ada.state.self, ada.nowMs));
   const revocations = new RevocationSet(cluster.authority.key.publicKey);
   revocations.merge(ada.state.revocations(), ada.nowMs);
-  const again = new Stage(identities[0]!, cluster.authority.key.publicKey, 7001, {
+  const again = new GossipStateHarness(identities[0]!, cluster.authority.key.publicKey, 7001, {
     clocks: { wallMs: () => ada.nowMs, steadyMs: () => ada.nowMs },
     keys: encodeKeys(ada.state.keys()),
     revocations,
@@ -143,7 +146,7 @@ test("a node that starts again after a removal opens the key of before for no lo
 });
 
 test("where who has removed a node is gone before its key has got around, another makes one", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   const [before] = ada.state.keys();
   bob.state.takeRevocations(cluster.authority.revoke(identities[2]!.nodeId, ada.state.self, ada.nowMs));
   for (let minute = 0; minute < 10; minute++) bob.advance(60_000);
@@ -154,7 +157,7 @@ test("where who has removed a node is gone before its key has got around, anothe
 
 test("a revocation is given to the owner to be kept, on every node", () => {
   const kept: Uint8Array[] = [];
-  const [ada, bob] = stages({ events: { log: () => {}, onRevocations: (bytes) => kept.push(bytes) } });
+  const [ada, bob] = harnesses({ events: { log: () => {}, onRevocations: (bytes) => kept.push(bytes) } });
   ada.state.revoke(cluster.authority.revoke(identities[2]!.nodeId, ada.state.self, ada.nowMs));
   expect(kept).toEqual([ada.state.revocations()]);
   meet(bob, ada);
@@ -163,8 +166,8 @@ test("a revocation is given to the owner to be kept, on every node", () => {
 
 test("a node that publishes too much is told of in the log", () => {
   const lines: string[] = [];
-  const [ada, bob] = stages();
-  const strict = new Stage(identities[2]!, cluster.authority.key.publicKey, 7003, {
+  const [ada, bob] = harnesses();
+  const strict = new GossipStateHarness(identities[2]!, cluster.authority.key.publicKey, 7003, {
     catalog: { entriesPerOwnerMax: 2 },
     events: { log: (line) => lines.push(line) },
   });
@@ -177,7 +180,7 @@ test("a node that publishes too much is told of in the log", () => {
 });
 
 test("a member that is silent at its best address is tried at the next", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   bob.state.describe({ addresses: ["127.0.0.1", "127.0.0.2"] });
   meet(ada, bob);
   const addresses = () => new Set(ada.sent.splice(0).map(({ to }) => to));
@@ -190,7 +193,7 @@ test("a member that is silent at its best address is tried at the next", () => {
 });
 
 test("a member that is held for gone hears so when it speaks, once a second, and is a member again", () => {
-  const [ada, bob] = stages();
+  const [ada, bob] = harnesses();
   const { incarnation } = bob.state.membership;
   const left = encodeMessage({ kind: "left", id: bob.state.self, incarnation });
   ada.state.receive(ada.state.self, "127.0.0.1:7009", new Uint8Array([PACKET_VERSION, ...left]));
@@ -204,7 +207,7 @@ test("a member that is held for gone hears so when it speaks, once a second, and
 });
 
 test("a member behind a router is pinged at its mapping before the router forgets it, however seldom it is probed", () => {
-  const [ada, bob] = stages({ membership: { probeIntervalMs: 600_000 } });
+  const [ada, bob] = harnesses({ membership: { probeIntervalMs: 600_000 } });
   meet(ada, bob);
   converse(ada, bob, 5000);
   ada.state.routes.heard(bob.state.self, "203.0.113.1:40000", ada.nowMs);

@@ -9,32 +9,32 @@ import {
 import { catalogPayload, coordinatePayload, keyPayload, readPayload, recordPayload } from "./broadcast_payload.ts";
 import { Catalog, hasMore, type Item, type OwnEntry } from "./catalog/mod.ts";
 import { ClockSkews } from "./clock_skew.ts";
-import { ClusterKeys } from "./cluster_keys.ts";
-import { type Contact, contactOf } from "./contact.ts";
+import { KeyManager } from "./keys/key_manager.ts";
+import { type Contact, contactOf } from "./bootstrap/contact.ts";
 import { Cooldown } from "./cooldown.ts";
-import type { CopiedKey } from "./copied_key.ts";
+import type { CopiedNodeKey } from "./node_record/copied_node_key.ts";
 import { type Change, type Effect, isLive, Membership, type MemberView, type RecordFacts } from "./membership/mod.ts";
-import type { ExchangeState } from "./exchanger.ts";
+import type { ExchangeState } from "./push_pull/exchanger.ts";
 import type { ClusterMember, ValidGossipOptions } from "./gossip_options.ts";
-import { decodeKeys } from "./key_keeper.ts";
-import type { NodeFacts, NodeRecord } from "./node_record.ts";
-import { QuietLog } from "./quiet_log.ts";
-import { RecordBook } from "./record_book.ts";
-import { Routes } from "./routes.ts";
+import { decodeKeys } from "./keys/key_rotation_policy.ts";
+import type { NodeFacts, NodeRecord } from "./node_record/node_record.ts";
+import { RateLimitedLog } from "./rate_limited_log.ts";
+import { NodeRecordVerifier } from "./node_record/node_record_verifier.ts";
+import { RouteTable } from "./transport/route_table.ts";
 import { type ClusterKey, DatagramSeal, PAYLOAD_BYTES_MAX } from "./seal/mod.ts";
-import { SelfDescription } from "./self_description.ts";
-import { ServiceNews } from "./service_news.ts";
-import { ShuttingOut } from "./shutting_out.ts";
-import { type StreamTarget, targetOf } from "./stream_target.ts";
+import { LocalNodeRecord } from "./node_record/local_node_record.ts";
+import { CatalogChangeBatcher } from "./catalog_change_batcher.ts";
+import { RevocationHandler } from "./keys/revocation_handler.ts";
+import { type StreamTarget, targetOf } from "./push_pull/stream_target.ts";
 
 /** How often a node that is held for gone, and speaks, is told so. */
 const TELL_GONE_MS = 1 * SECOND;
 const TOLD_GONE_KEPT_MAX = 256;
 /** How often the mappings of routers are looked at, while there are any. */
-const MAPPINGS_LOOK_MS = 5 * SECOND;
+const MAPPINGS_CHECK_MS = 5 * SECOND;
 
 /** What only the driver can do. */
-export interface Hands {
+export interface GossipDriver {
   /** Sends a packet of membership to an address, sealed. */
   send(to: string, packet: Uint8Array): void;
   /** Exchanges everything with this node. */
@@ -47,39 +47,39 @@ export interface Hands {
 
 /**
  * All that a node knows, and what it makes of what comes: membership, catalog, keys, revocations and records, each of which
- * has its own file or room, tied together. Does no I/O but through `Hands`, `events` and the clocks.
+ * has its own file or module, tied together. Does no I/O but through `GossipDriver`, `events` and the clocks.
  */
 export class GossipState implements ExchangeState {
   readonly self: NodeId;
   readonly membership: Membership;
   readonly catalog: Catalog;
-  readonly keyring: ClusterKeys;
+  readonly keyring: KeyManager;
   readonly seal: DatagramSeal;
-  readonly book: RecordBook;
-  readonly description: SelfDescription;
-  readonly routes = new Routes();
+  readonly verifier: NodeRecordVerifier;
+  readonly description: LocalNodeRecord;
+  readonly routes = new RouteTable();
   readonly skews = new ClockSkews();
-  readonly quietLog: QuietLog;
+  readonly limitedLog: RateLimitedLog;
   /** The last one that was noticed. */
-  copiedKey: CopiedKey | undefined;
+  copiedKey: CopiedNodeKey | undefined;
   /** Whose packet is being looked at. */
   #sender: NodeId | undefined;
   /** The sample in that packet. */
   #sample: Uint8Array | undefined;
   #mappingsAtMs = 0;
-  readonly #news: ServiceNews;
+  readonly #catalogChanges: CatalogChangeBatcher;
   readonly #toldGone = new Cooldown(TELL_GONE_MS, TOLD_GONE_KEPT_MAX);
-  readonly #shuttingOut: ShuttingOut;
+  readonly #revocationHandler: RevocationHandler;
 
-  constructor(private readonly options: ValidGossipOptions, gossipPort: number, private readonly hands: Hands) {
+  constructor(private readonly options: ValidGossipOptions, gossipPort: number, private readonly driver: GossipDriver) {
     const { identity, revocations, events, random, keyRing } = options;
     const [wallMs, steadyMs] = this.#now();
-    this.#news = new ServiceNews((service) => events.onCatalog?.(service));
+    this.#catalogChanges = new CatalogChangeBatcher((service) => events.onCatalog?.(service));
     this.self = identity.nodeId;
-    this.description = new SelfDescription(identity, { ...options.facts, gossipPort });
-    this.quietLog = new QuietLog((line) => events.log(line));
+    this.description = new LocalNodeRecord(identity, { ...options.facts, gossipPort });
+    this.limitedLog = new RateLimitedLog((line) => events.log(line));
     const roots = options.roots ?? identity.trust.roots;
-    this.book = new RecordBook({ ...identity.trust, roots, isRevoked: (node) => revocations.has(node) });
+    this.verifier = new NodeRecordVerifier({ ...identity.trust, roots, isRevoked: (node) => revocations.has(node) });
     const keys = {
       kept: decodeKeys(options.keys),
       waits: options.waitsForKeys,
@@ -88,16 +88,16 @@ export class GossipState implements ExchangeState {
       announce: (key: ClusterKey) => this.#broadcast("key", keyPayload(key)),
       onKeys: (bytes: Uint8Array) => events.onKeys?.(bytes),
     };
-    this.keyring = new ClusterKeys(keys, wallMs, steadyMs);
-    const shutOutHands = {
+    this.keyring = new KeyManager(keys, wallMs, steadyMs);
+    const revocationDeps = {
       forget: (node: NodeId) => this.#shutOut(node),
       broadcast: (key: string, payload: Uint8Array) => this.#broadcast(key, payload),
     };
-    this.#shuttingOut = new ShuttingOut(
+    this.#revocationHandler = new RevocationHandler(
       revocations,
       this.keyring,
       events,
-      shutOutHands,
+      revocationDeps,
       wallMs,
     );
     this.seal = new DatagramSeal(this.self, this.keyring.ring, wallMs);
@@ -115,7 +115,7 @@ export class GossipState implements ExchangeState {
       verify: (node, bytes, signature) => this.isSignedBy(node, bytes, signature),
       firstVersion: wallMs,
       options: options.catalog,
-      onChange: (service) => this.#news.note(service),
+      onChange: (service) => this.#catalogChanges.note(service),
     });
   }
 
@@ -181,7 +181,7 @@ export class GossipState implements ExchangeState {
 
   /** The owner is told of no service any more. */
   stop(): void {
-    this.#news.stop();
+    this.#catalogChanges.stop();
   }
 
   leave(): void {
@@ -190,11 +190,11 @@ export class GossipState implements ExchangeState {
 
   /** Shuts a node out, with a revocation that was decided here. Throws INVALID_ARGUMENT, RESOURCE_EXHAUSTED. */
   revoke(bytes: Uint8Array): void {
-    this.#shuttingOut.revoke(bytes, this.options.clocks.wallMs());
+    this.#revocationHandler.revoke(bytes, this.options.clocks.wallMs());
   }
 
   /** Forgets a node whose certificate counts no more. It knows the keys, so another one will follow. */
-  oust(node: NodeId): void {
+  evict(node: NodeId): void {
     const [wallMs] = this.#now();
     this.keyring.ring.retire(wallMs, wallMs);
     this.#shutOut(node);
@@ -213,7 +213,7 @@ export class GossipState implements ExchangeState {
   /** Where live members gossip, at most `max`: those that were met last, the last one at the end. */
   liveContacts(max: number): Contact[] {
     return this.membership.newestLive(max).reverse().flatMap((id) => {
-      const record = this.book.of(id);
+      const record = this.verifier.of(id);
       return record === undefined ? [] : [contactOf(record)];
     });
   }
@@ -226,21 +226,21 @@ export class GossipState implements ExchangeState {
 
   /** How another node is reached over a stream; undefined for one of which no record was read. */
   target(id: NodeId): StreamTarget | undefined {
-    const record = this.book.of(id);
+    const record = this.verifier.of(id);
     return record === undefined || id === this.self ? undefined : targetOf(record);
   }
 
   isSignedBy(node: NodeId, bytes: Uint8Array, signature: Uint8Array): boolean {
     const { publicKey } = this.description.identity;
     if (node === this.self) return verifyNodeSignature(publicKey, bytes, signature);
-    return !this.isRevoked(node) && this.book.isSignedBy(node, bytes, signature);
+    return !this.isRevoked(node) && this.verifier.isSignedBy(node, bytes, signature);
   }
 
   isRevoked(node: NodeId): boolean {
     return this.options.revocations.has(node);
   }
 
-  /** The authority's word that a node was revoked. */
+  /** A node's revocation, as the authority signed it. */
   revocationOf(node: NodeId): Uint8Array | undefined {
     return this.options.revocations.bytesOf(node);
   }
@@ -258,7 +258,7 @@ export class GossipState implements ExchangeState {
   }
 
   takeRevocations(bytes: Uint8Array): void {
-    this.#shuttingOut.take(bytes, this.options.clocks.wallMs());
+    this.#revocationHandler.take(bytes, this.options.clocks.wallMs());
   }
 
   membershipDigest(): Uint8Array {
@@ -297,16 +297,16 @@ export class GossipState implements ExchangeState {
   #readRecord(id: NodeId, incarnation: number, bytes: Uint8Array): RecordFacts | undefined {
     // Not even an expired certificate keeps this node from knowing itself.
     if (id === this.self && bytes === this.description.record) return addressOf(this.description.facts);
-    const record = this.book.read(id, bytes, this.options.clocks.wallMs());
+    const record = this.verifier.read(id, bytes, this.options.clocks.wallMs());
     if (record?.incarnation === incarnation) return addressOf(record);
-    const why = () => `the record of node ${shortId(id)} is refused: ${this.book.lastRefusal}`;
-    if (record === undefined) this.quietLog.say(`record ${id}`, this.options.clocks.steadyMs(), why);
+    const why = () => `the record of node ${shortId(id)} is refused: ${this.verifier.lastRefusal}`;
+    if (record === undefined) this.limitedLog.say(`record ${id}`, this.options.clocks.steadyMs(), why);
     return undefined;
   }
 
   #memberOf({ id, state, sinceMs, incarnation }: MemberView): ClusterMember | undefined {
     const isSelf = id === this.self;
-    const record = isSelf ? this.description.at(incarnation) : this.book.of(id);
+    const record = isSelf ? this.description.at(incarnation) : this.verifier.of(id);
     if (record === undefined) return undefined;
     const isHeardDirectly = isSelf || this.routes.isHeardDirectly(id);
     return { id, state, isSelf, isHeardDirectly, record, forMs: this.options.clocks.steadyMs() - sinceMs };
@@ -319,12 +319,12 @@ export class GossipState implements ExchangeState {
   #do(effect: Effect): void {
     switch (effect.kind) {
       case "send":
-        return this.hands.send(this.#addressOf(effect.member) ?? effect.to, effect.packet);
+        return this.driver.send(this.#addressOf(effect.member) ?? effect.to, effect.packet);
       case "push_pull":
-        return this.#withTarget(effect.with, (target) => this.hands.exchange(target));
+        return this.#withTarget(effect.with, (target) => this.driver.exchange(target));
       case "probe_stream":
         this.options.events.onUnanswered?.(effect.id);
-        return this.#withTarget(effect.id, (target) => this.hands.probe(effect.id, target, effect.timeoutMs));
+        return this.#withTarget(effect.id, (target) => this.driver.probe(effect.id, target, effect.timeoutMs));
       case "change":
         return this.#changed(effect.change, effect.member);
       case "broadcast":
@@ -334,7 +334,7 @@ export class GossipState implements ExchangeState {
         return;
       case "conflict":
         this.copiedKey = { node: effect.id, addresses: effect.addresses, atMs: this.options.clocks.steadyMs() };
-        return this.quietLog.say(
+        return this.limitedLog.say(
           `conflict ${effect.id}`,
           this.options.clocks.steadyMs(),
           () =>
@@ -352,7 +352,7 @@ export class GossipState implements ExchangeState {
 
   /** Keeps the routers of members from forgetting the way to them. */
   #refreshMappings(steadyMs: number): void {
-    this.#mappingsAtMs = steadyMs + MAPPINGS_LOOK_MS;
+    this.#mappingsAtMs = steadyMs + MAPPINGS_CHECK_MS;
     for (const id of this.routes.sweepMappings(steadyMs)) this.ping(id);
   }
 
@@ -364,11 +364,11 @@ export class GossipState implements ExchangeState {
   #changed(change: Change, view: MemberView): void {
     const { id } = view;
     const member = this.#memberOf(view);
-    const record = this.book.of(id);
+    const record = this.verifier.of(id);
     if (record !== undefined) this.routes.set(id, record.addresses, record.gossipPort);
     this.#follow(change, id, isLive(view));
     if (member !== undefined) this.options.events.onMember?.(change, member);
-    this.hands.onChanged();
+    this.driver.onChanged();
   }
 
   /** What a change of a member means for the rest. */
@@ -393,7 +393,7 @@ export class GossipState implements ExchangeState {
   #forget(id: NodeId, wallMs: number): void {
     this.catalog.nodeRemoved(id, wallMs);
     this.routes.delete(id);
-    this.book.forget(id);
+    this.verifier.forget(id);
   }
 
   #heard(payload: Uint8Array): void {
@@ -406,7 +406,7 @@ export class GossipState implements ExchangeState {
     if (read?.kind === "record") this.options.events.onRecord?.(read.bytes);
     const isNewKey = read?.kind === "key" && this.keyring.ring.lacks(read, wallMs);
     // Who tells of a key has it, and is nearer than whoever made it.
-    if (isNewKey) this.#withTarget(this.#sender, (target) => this.hands.exchange(target));
+    if (isNewKey) this.#withTarget(this.#sender, (target) => this.driver.exchange(target));
   }
 
   #tell(items: readonly Item[]): void {

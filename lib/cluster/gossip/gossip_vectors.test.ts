@@ -7,15 +7,15 @@ import { catalogPayload, keyPayload, readPayload, revocationPayload } from "./br
 import type { Message } from "./membership/message.ts";
 import { decodePacket, encodeMessage } from "./membership/packet.ts";
 import { decodeState, digestOf, encodeState, type StateEntry } from "./membership/push_pull_state.ts";
-import { SeekAnswerer, seekKeyOf } from "./discovery/mod.ts";
+import { seekKeyOf, SeekResponder } from "./discovery/mod.ts";
 import { sealingKeyOf } from "./discovery/seek_key.ts";
 import { readAnswer, readQuestion } from "./discovery/seek_message.ts";
-import { decodeExchange, encodeExchange } from "./exchange_message.ts";
-import { decodeHello, encodeHello } from "./hello_payload.ts";
-import { decodeKeys, encodeKeys } from "./key_keeper.ts";
-import { RecordBook } from "./record_book.ts";
+import { decodeExchange, encodeExchange } from "./push_pull/exchange_message.ts";
+import { decodeHello, encodeHello } from "./bootstrap/hello_payload.ts";
+import { decodeKeys, encodeKeys } from "./keys/key_rotation_policy.ts";
+import { NodeRecordVerifier } from "./node_record/node_record_verifier.ts";
 import { type DatagramHeader, DatagramSeal, KeyRing, SealingKey } from "./seal/mod.ts";
-import { sealWith } from "./testing/vectors/fixed_seal.ts";
+import { sealWith } from "./testing/vectors/fixed_nonce_seal.ts";
 import { gossipDocument } from "./testing/vectors/gossip_vectors.ts";
 import { messageVector } from "./testing/vectors/membership_vectors.ts";
 
@@ -122,19 +122,19 @@ test("a node with the token answers the question, and the answer is what stands 
   expect(sealing.id).toBe(keyId);
   expect(hexOf(readQuestion(sealing.open(bytesOf(question.datagram))!)!)).toBe(challenge);
   expect(readAnswer(sealing.open(bytesOf(answer.datagram))!, bytesOf(challenge))).toEqual(addresses);
-  const answerer = new SeekAnswerer({ seekKeys: () => [seekKey], addresses: () => addresses }, 0);
-  const answered = answerer.answer(bytesOf(question.datagram), 0)!;
+  const responder = new SeekResponder({ seekKeys: () => [seekKey], addresses: () => addresses }, 0);
+  const answered = responder.answer(bytesOf(question.datagram), 0)!;
   expect(hexOf(sealing.open(answered)!)).toBe(answer.text);
 });
 
 test("records of nodes are read and checked as what stands beside them, and nothing else is one", () => {
   const trust = createTrust(formatPem("CERTIFICATE", bytesOf(vectors.authority)));
   for (const { record, id, ...said } of vectors.records) {
-    const read = new RecordBook(trust).read(id, bytesOf(record), vectors.timeMs);
+    const read = new NodeRecordVerifier(trust).read(id, bytesOf(record), vectors.timeMs);
     expect(read).toMatchObject({ ...said, nodeId: id });
   }
   for (const { name, id, record } of vectors.refusedRecords) {
-    expect(new RecordBook(trust).read(id, bytesOf(record), vectors.timeMs), name).toBeUndefined();
+    expect(new NodeRecordVerifier(trust).read(id, bytesOf(record), vectors.timeMs), name).toBeUndefined();
   }
 });
 

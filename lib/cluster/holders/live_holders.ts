@@ -138,7 +138,7 @@ export class Holders implements Disposable {
     this.#logChanges();
     if (revocations.dropVoid()) onRevocations();
     for (const node of this.book.takeOusted(Date.now()).filter((node) => node !== this.#identity.nodeId)) {
-      gossip()?.oust(node);
+      gossip()?.evict(node);
       onOusted(node);
     }
     onChange();

@@ -8,7 +8,7 @@
  *   not know it gets in touch with it over an authenticated stream. A lost hello costs only time, and a false one is
  *   impossible without the key.
  * - **seek** (`seekCluster`): a machine that has nothing but a token asks where to join. It seals the question under a
- *   key made from the token's secret. Nodes that know the token (`SeekAnswerer`) answer to the asking socket alone,
+ *   key made from the token's secret. Nodes that know the token (`SeekResponder`) answer to the asking socket alone,
  *   under the same key. The key's id is made from the secret too, so a recorded question does not even say which token
  *   it was.
  *
@@ -30,10 +30,10 @@
  * one question. An answer is never longer than its question. Interfaces that come later are joined with the next hello.
  */
 export { helloDelayMs } from "./hello_schedule.ts";
-export { ownInterfaces } from "./interfaces.ts";
+export { ownInterfaces } from "./network_interfaces.ts";
 export { DEFAULT_MULTICAST, type MulticastOptions, validateMulticast } from "./multicast_options.ts";
 export { MulticastReceiver } from "./multicast_receiver.ts";
 export { MulticastSender } from "./multicast_sender.ts";
-export { SeekAnswerer, type SeekKnowledge } from "./seek_answerer.ts";
+export { type SeekKnowledge, SeekResponder } from "./seek_responder.ts";
 export { seekCluster } from "./seek_cluster.ts";
 export { seekKeyOf } from "./seek_key.ts";

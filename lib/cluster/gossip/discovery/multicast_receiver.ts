@@ -1,8 +1,8 @@
 import { createSocket, type Socket } from "node:dgram";
 import { errorCode, formatAddress } from "../../../base/mod.ts";
 import { FloodGate } from "../../../net/mod.ts";
-import type { DatagramReceiver } from "../udp_socket.ts";
-import { ownInterfaces } from "./interfaces.ts";
+import type { DatagramReceiver } from "../transport/udp_socket.ts";
+import { ownInterfaces } from "./network_interfaces.ts";
 import type { MulticastOptions } from "./multicast_options.ts";
 
 /**

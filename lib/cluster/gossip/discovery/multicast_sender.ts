@@ -1,7 +1,7 @@
 import { errorCode, formatAddress } from "../../../base/mod.ts";
-import { parseAddress } from "../socket_address.ts";
-import type { DatagramReceiver } from "../udp_socket.ts";
-import { ownInterfaces } from "./interfaces.ts";
+import { parseAddress } from "../transport/socket_address.ts";
+import type { DatagramReceiver } from "../transport/udp_socket.ts";
+import { ownInterfaces } from "./network_interfaces.ts";
 import type { MulticastOptions } from "./multicast_options.ts";
 
 /** Stays on the links of this machine. */

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { ByteReader, ByteWriter, ifWellFormed, MalformedError } from "../../../base/mod.ts";
-import { parseAddress } from "../socket_address.ts";
+import { parseAddress } from "../transport/socket_address.ts";
 
 /** Join addresses in one answer. */
 export const SEEK_ADDRESSES_MAX = 8;

@@ -64,8 +64,8 @@ export class KeyRing {
   /** Takes over keys of another node's ring; returns those that are new here. */
   merge(keys: readonly ClusterKey[], nowMs: number): ClusterKey[] {
     this.#forget(nowMs);
-    const news = keys.filter((key) => this.#isWelcome(key, nowMs)).sort(compareKeys).slice(-KEYS_MAX);
-    return news.filter((key) => this.#add(key, nowMs));
+    const added = keys.filter((key) => this.#isWelcome(key, nowMs)).sort(compareKeys).slice(-KEYS_MAX);
+    return added.filter((key) => this.#add(key, nowMs));
   }
 
   /** Takes back keys that this node has kept itself: a clock that is wrong at the start must not cost them. */

@@ -1,5 +1,5 @@
 import { MulticastReceiver, MulticastSender, validateMulticast } from "../discovery/mod.ts";
-import { until } from "./until.ts";
+import { waitUntil } from "./wait_until.ts";
 
 /** Where tests speak: loopback only, on a port that no other test uses at the same time. */
 export const TEST_MULTICAST = { port: 30_000 + process.pid % 10_000, interfaces: ["127.0.0.1"] };
@@ -13,7 +13,7 @@ export async function hasMulticast(): Promise<boolean> {
     const sender = await MulticastSender.open(options, () => {});
     try {
       sender.send(new Uint8Array([1]));
-      await until("it came", () => hasCome, 5000);
+      await waitUntil("it came", () => hasCome, 5000);
       return true;
     } finally {
       receiver.close();

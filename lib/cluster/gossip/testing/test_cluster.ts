@@ -9,8 +9,8 @@ import type { Authority } from "../../../net/identity/mod.ts";
 import { type Change, LOCAL, type MembershipOptions } from "../membership/mod.ts";
 import { GossipNode } from "../gossip_node.ts";
 import type { Clocks, ClusterMember, GossipOptions } from "../gossip_options.ts";
-import type { StreamTarget } from "../stream_target.ts";
-import { PatientClock } from "./patient_clock.ts";
+import type { StreamTarget } from "../push_pull/stream_target.ts";
+import { StallTolerantClock } from "./stall_tolerant_clock.ts";
 
 /** LOCAL, made faster: nothing is lost on loopback. */
 export const FAST: Partial<MembershipOptions> = {
@@ -51,7 +51,7 @@ interface Agent {
 export class TestCluster {
   readonly nodes: TestNode[] = [];
   readonly #agents = new Map<number, Agent>();
-  #clock: PatientClock | undefined;
+  #clock: StallTolerantClock | undefined;
   #lastPort = 1000;
 
   private constructor(readonly authority: Authority) {}
@@ -61,8 +61,8 @@ export class TestCluster {
   }
 
   /** What all nodes go by, unless they are given others. */
-  get clock(): PatientClock {
-    return this.#clock ??= new PatientClock();
+  get clock(): StallTolerantClock {
+    return this.#clock ??= new StallTolerantClock();
   }
 
   /** A new machine that the authority has certified. */

@@ -1,9 +1,9 @@
 import { VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "../../../../net/identity/testing/mod.ts";
 import { catalogPayload, keyPayload, revocationPayload } from "../../broadcast_payload.ts";
 import { digestOf as membershipDigestOf, encodeState } from "../../membership/push_pull_state.ts";
-import { digestOf, encodeExchange, type ExchangeMessage } from "../../exchange_message.ts";
-import { encodeHello } from "../../hello_payload.ts";
-import { encodeRecord } from "../../node_record.ts";
+import { digestOf, encodeExchange, type ExchangeMessage } from "../../push_pull/exchange_message.ts";
+import { encodeHello } from "../../bootstrap/hello_payload.ts";
+import { encodeRecord } from "../../node_record/node_record.ts";
 import { entryRecord } from "./catalog_vectors.ts";
 import { ADA_FACTS, packetVectors, recordVectors, stateVectors } from "./membership_vectors.ts";
 import { datagramVectors, keyVectors, seekVectors, VECTOR_KEY } from "./seal_vectors.ts";

@@ -2,7 +2,7 @@ import { VECTOR_TIME_MS, type VectorWorld } from "../../../../net/identity/testi
 import type { Message } from "../../membership/message.ts";
 import { encodeMessage, PACKET_VERSION } from "../../membership/packet.ts";
 import { digestOf, encodeState, type StateEntry } from "../../membership/push_pull_state.ts";
-import { encodeRecord, type NodeFacts } from "../../node_record.ts";
+import { encodeRecord, type NodeFacts } from "../../node_record/node_record.ts";
 import type { NodeIdentity } from "../../../../net/identity/mod.ts";
 
 /** What a node says of itself in the vectors. */
@@ -101,7 +101,7 @@ export function packetVectors(world: VectorWorld) {
   };
 }
 
-/** Two nodes' beliefs as a document, with the digest of those who live. */
+/** Two nodes' member states as a document, with the digest of those who live. */
 export function stateVectors({ ada, bob, foreign }: VectorWorld) {
   const entries: StateEntry[] = [
     { id: ada.nodeId, incarnation: INCARNATION, state: "alive", record: encodeRecord(ADA_FACTS, INCARNATION, ada) },

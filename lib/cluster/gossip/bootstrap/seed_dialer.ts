@@ -1,0 +1,82 @@
+import { formatAddress } from "../../../base/mod.ts";
+import type { Contact } from "./contact.ts";
+import { ContactList, dialDelayMs } from "./contact_list.ts";
+import { GOSSIP_PORT, NODE_PORT } from "../../../host/home/mod.ts";
+import type { DnsResolver } from "../transport/dns_resolver.ts";
+import type { SocketAddress } from "../transport/socket_address.ts";
+import type { StreamTarget } from "../push_pull/stream_target.ts";
+
+/** Addresses of one name that are dialed. */
+const DIALS_PER_NAME_MAX = 4;
+/** Rounds of dialing before a stream is tried where nobody answers a datagram: keys may have changed while we were away. */
+const DATAGRAM_ONLY_ROUNDS = 2;
+
+/** The shortest time from one round to the next, however many reasons there are to hurry. */
+export const HURRY_MS = 500;
+
+/** The dependencies of `SeedDialer`. */
+export interface SeedDialerDependencies {
+  /** Nobody else is known. */
+  isAlone(): boolean;
+  /** Whether datagrams can be sealed. */
+  hasKey(): boolean;
+  /** Whether a living member, or this node itself, is at this address. */
+  isMemberAt(address: string): boolean;
+  sayHello(to: SocketAddress): void;
+  exchange(target: StreamTarget): void;
+  random(): number;
+  steadyMs(): number;
+}
+
+/** Dials the configured seeds, and the nodes that this node has met before, to find the cluster. */
+export class SeedDialer {
+  readonly contactList: ContactList;
+  /** When `dialAll` wants to be called. */
+  nextAtMs: number;
+  #rounds = 0;
+  #dialedAtMs = -Infinity;
+  #isStopped = false;
+
+  constructor(
+    private readonly deps: SeedDialerDependencies,
+    private readonly resolver: DnsResolver,
+    seeds: readonly string[],
+    remembered: readonly string[],
+  ) {
+    this.contactList = new ContactList(seeds, remembered);
+    this.nextAtMs = deps.steadyMs();
+  }
+
+  /** Dials all contacts, and plans the next round. */
+  dialAll(): void {
+    const isAlone = this.deps.isAlone();
+    this.#rounds++;
+    this.#dialedAtMs = this.deps.steadyMs();
+    this.nextAtMs = this.#dialedAtMs + dialDelayMs(this.#rounds, isAlone, this.deps.random());
+    for (const contact of this.contactList.contacts(isAlone)) void this.#dial(contact);
+  }
+
+  /** Nobody else is there any more: begins anew. */
+  hurry(): void {
+    this.#rounds = 0;
+    this.nextAtMs = Math.max(this.deps.steadyMs(), this.#dialedAtMs + HURRY_MS);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Says hello to a node of which an address is known, at what its name means now. */
+  async #dial({ gossip, nodePort }: Contact): Promise<void> {
+    const hosts = (await this.resolver.fresh(gossip.host)).slice(0, DIALS_PER_NAME_MAX);
+    for (const host of hosts) {
+      const address = { host, port: gossip.port };
+      if (this.#isStopped || this.deps.isMemberAt(formatAddress(address.host, address.port))) continue;
+      this.deps.sayHello(address);
+      const isImpatient = this.deps.isAlone() && (this.#rounds > DATAGRAM_ONLY_ROUNDS || !this.deps.hasKey());
+      const port = nodePort ?? (gossip.port === GOSSIP_PORT ? NODE_PORT : undefined);
+      if (!isImpatient || port === undefined) continue;
+      this.deps.exchange({ node: undefined, hosts: [host], nodePort: port, tlsPort: port });
+    }
+  }
+}

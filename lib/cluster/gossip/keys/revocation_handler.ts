@@ -1,0 +1,63 @@
+import { CellError } from "../../../base/mod.ts";
+import type { NodeId, Revocation, RevocationSet } from "../../../net/identity/mod.ts";
+import { revocationPayload } from "../broadcast_payload.ts";
+import type { KeyManager } from "./key_manager.ts";
+import type { GossipEvents } from "../gossip_options.ts";
+
+/** The most new revocations of one exchange that are rebroadcast at once; the rest goes with further exchanges. */
+const REVOCATIONS_TOLD_MAX = 16;
+
+/** The dependencies of `RevocationHandler`. */
+export interface RevocationHandlerDependencies {
+  /** Nothing of this node is to be left. */
+  forget(node: NodeId): void;
+  /** Tells everybody. */
+  broadcast(key: string, payload: Uint8Array): void;
+}
+
+/** Applies signed revocations: forgets the revoked node, retires the keys that it knows, and tells the other nodes. */
+export class RevocationHandler {
+  constructor(
+    private readonly set: RevocationSet,
+    private readonly keyring: KeyManager,
+    private readonly events: GossipEvents,
+    private readonly deps: RevocationHandlerDependencies,
+    wallMs: number,
+  ) {
+    // What was removed before this start knows keys that were kept, too.
+    for (const node of set.nodes()) keyring.ring.recallRemoval(set.get(node)!.revokedAtMs, wallMs);
+  }
+
+  /** Shuts a node out that was revoked here. Throws INVALID_ARGUMENT, RESOURCE_EXHAUSTED. */
+  revoke(bytes: Uint8Array, wallMs: number): void {
+    const revocation = this.set.read(bytes);
+    if (revocation === undefined) {
+      throw new CellError(
+        "INVALID_ARGUMENT",
+        "revoking a node: the revocation is not signed by this cluster's authority",
+      );
+    }
+    this.set.add(bytes, wallMs);
+    this.#shutOut([revocation], wallMs);
+    this.keyring.rotate(wallMs);
+  }
+
+  /** Takes what another node says; what the authority did not sign is passed over. */
+  take(bytes: Uint8Array, wallMs: number): void {
+    const added = this.set.merge(bytes, wallMs);
+    if (added.length > 0) this.#shutOut(added, wallMs);
+  }
+
+  #shutOut(revocations: readonly Revocation[], wallMs: number): void {
+    this.events.onRevocations?.(this.set.encode());
+    for (const { node, revokedAtMs } of revocations) {
+      this.keyring.ring.retire(revokedAtMs, wallMs);
+      this.deps.forget(node);
+      this.events.onRevoked?.(node);
+    }
+    for (const { node } of revocations.slice(0, REVOCATIONS_TOLD_MAX)) {
+      const bytes = this.set.bytesOf(node);
+      if (bytes !== undefined) this.deps.broadcast(`revocation ${node}`, revocationPayload(bytes));
+    }
+  }
+}
