@@ -26,8 +26,12 @@ export const ROLES: readonly RoleEntry[] = [{
   ],
   admit: async (service) => (await import("../lib/store/mod.ts")).admitStore(service),
   settle: async (service, instances) => (await import("../lib/store/mod.ts")).settleStore(service, instances),
-  dismiss: async (nodeId, staying) =>
-    (await import("./store/consensus/dismiss_members.ts")).dismissMembers({ roles: ROLES }, nodeId, staying),
+  dismiss: async (nodeId, remaining) =>
+    (await import("./store/consensus/decommission_members.ts")).decommissionMembers(
+      { roles: ROLES },
+      nodeId,
+      remaining,
+    ),
   schema: async () => (await import("../lib/store/role_schema.json")).default as never,
   load: async () => new (await import("../lib/store/mod.ts")).ConsensusRole(),
 }, {

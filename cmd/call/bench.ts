@@ -5,7 +5,7 @@ import { connectService } from "../../lib/service/mod.ts";
 import { isFailure, type TransportInUse } from "../../lib/rpc/routing/mod.ts";
 import { BenchTable } from "./bench_table.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { durationWithin } from "../options/duration_text.ts";
+import { durationWithin } from "../options/duration.ts";
 import { markAnswered } from "../cli/exit_code.ts";
 import { Invocation } from "./invocation.ts";
 import { priorityOption, routingOf, strategyOption } from "../options/routing_flags.ts";
@@ -13,7 +13,7 @@ import { parseCalledName } from "../options/service_name.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { parseTransportOption, TRANSPORT_OPTION_TEXT } from "../options/transport_option.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { whichMethod, whichService } from "./which.ts";
+import { whichMethod, whichService } from "./missing_operand_errors.ts";
 
 const CALLERS_DEFAULT = [1, 8, 64, 512];
 const CALLERS_MAX = 4096;

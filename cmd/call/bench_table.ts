@@ -2,7 +2,7 @@ import { SECOND } from "../../lib/base/mod.ts";
 import type { LoadResult } from "../../lib/rpc/load_generator/mod.ts";
 import type { TransportInUse } from "../../lib/rpc/routing/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { formatDuration, formatMicros } from "../options/duration_text.ts";
+import { formatDuration, formatMicros } from "../options/duration.ts";
 import { say } from "../terminal/stderr.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { type Column, table } from "../terminal/table.ts";

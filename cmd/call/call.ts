@@ -1,10 +1,10 @@
-import { attemptTeller } from "./attempt_lines.ts";
+import { attemptReporter } from "./attempt_reporter.ts";
 import { callAndPrint } from "./call_and_print.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { parseDuration } from "../options/duration_text.ts";
+import { parseDuration } from "../options/duration.ts";
 import { priorityOption, routingOf, strategyOption } from "../options/routing_flags.ts";
 import { parseCalledName } from "../options/service_name.ts";
-import { whichMethod, whichService } from "./which.ts";
+import { whichMethod, whichService } from "./missing_operand_errors.ts";
 
 const NOTES = `How arguments are written:
   key=value        text; where the type has no room for text, a number, true,
@@ -66,7 +66,7 @@ export function command(): AnyCommand {
       await callAndPrint(serviceName, methodName, words, {
         timeoutMs: timeout,
         raw,
-        tellerOf: verbose && attemptTeller,
+        reporterOf: verbose && attemptReporter,
         ...routingOf(flags),
       });
     });

@@ -14,7 +14,7 @@ export interface CallFlags {
   readonly timeoutMs?: number | undefined;
   readonly raw?: true | undefined;
   /** Makes the function that is told of each attempt. */
-  readonly tellerOf?: ((service: RemoteService) => (report: AttemptReport) => void) | undefined;
+  readonly reporterOf?: ((service: RemoteService) => (report: AttemptReport) => void) | undefined;
   readonly routing?: RoutingOptions;
 }
 
@@ -28,7 +28,7 @@ export async function callAndPrint(
   serviceName: string,
   methodName: string,
   words: readonly string[],
-  { timeoutMs, raw, tellerOf, routing = {} }: CallFlags,
+  { timeoutMs, raw, reporterOf, routing = {} }: CallFlags,
 ): Promise<void> {
   const deadline = new Deadline(timeoutMs);
   const service = await deadline.within(
@@ -38,11 +38,14 @@ export async function callAndPrint(
   try {
     const prepared = Invocation.prepare(service, methodName, words);
     const invocation = await deadline.within(prepared, `asking ${serviceName} for its types`);
-    await call(invocation, raw === true, { ...deadline.options, ...(tellerOf && { onAttempt: tellerOf(service) }) });
+    await call(invocation, raw === true, {
+      ...deadline.options,
+      ...(reporterOf && { onAttempt: reporterOf(service) }),
+    });
   } catch (error) {
     // A refusal by the method itself, or by a service that it calls, is not about its signature.
     if (!(error instanceof CellError) || error.code !== "INVALID_ARGUMENT" || isAnswered(error)) throw error;
-    await (await import("./explain_refusal.ts")).explainRefusal(error, service, methodName);
+    await (await import("./explain_invalid_argument.ts")).explainInvalidArgument(error, service, methodName);
     process.exitCode = exitCodeOf(error);
   } finally {
     await service.close();

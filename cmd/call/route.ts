@@ -3,14 +3,14 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { Invocation } from "./invocation.ts";
 import { routeLines } from "./route_lines.ts";
-import { routeLooks } from "./route_looks.ts";
+import { routeSamples } from "./route_samples.ts";
 import { routingOf, strategyOption } from "../options/routing_flags.ts";
 import { parseCalledName } from "../options/service_name.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { stdoutWidth } from "../terminal/terminal.ts";
+import { stdoutWidth } from "../terminal/tty.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { watchFrames } from "../terminal/watch_frames.ts";
-import { whichService } from "./which.ts";
+import { whichService } from "./missing_operand_errors.ts";
 
 /** A table of more instances helps nobody. */
 const SHOWN_MAX = 64;
@@ -45,13 +45,13 @@ export function command(): AnyCommand {
         if (invocation !== undefined && invocation.stdin !== "unused") {
           throw new UsageError('"-" reads stdin once; give the arguments themselves');
         }
-        const values = routeLooks(service, invocation?.repeated());
+        const values = routeSamples(service, invocation?.repeated());
         if (watch) {
           return await watchFrames({ values, lines: routeLines, changeKey: JSON.stringify, asJson: json === true });
         }
-        const { value: look } = await values.next();
+        const { value: sample } = await values.next();
         await values.return();
-        await (json ? printJson(look) : printLines(routeLines(look!, stdoutWidth(), stdoutStyle())));
+        await (json ? printJson(sample) : printLines(routeLines(sample!, stdoutWidth(), stdoutStyle())));
       } finally {
         await service.close();
       }

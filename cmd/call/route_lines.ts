@@ -1,6 +1,6 @@
 import type { Style } from "../terminal/color.ts";
-import { formatDuration, formatMicros } from "../options/duration_text.ts";
-import type { InstanceLook, RouteLook } from "./route_looks.ts";
+import { formatDuration, formatMicros } from "../options/duration.ts";
+import type { InstanceSample, RouteSample } from "./route_samples.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -19,8 +19,8 @@ const COLUMNS: readonly Column[] = [
 const NOTHING = "-";
 
 /** The output of `cell route`: a row for each instance that is connected or cannot be, and a line on the whole. */
-export function routeLines(look: RouteLook, width: number | undefined, style: Style): string[] {
-  const { service, strategy, listed, instances, unreachable, shareOf, counters } = look;
+export function routeLines(sample: RouteSample, width: number | undefined, style: Style): string[] {
+  const { service, strategy, listed, instances, unreachable, shareOf, counters } = sample;
   const rows = [
     ...instances.map((instance) => rowOf(instance, style)),
     ...unreachable.map((id) => [id, NOTHING, NOTHING, NOTHING, NOTHING, style.red("no answer")]),
@@ -37,8 +37,8 @@ export function routeLines(look: RouteLook, width: number | undefined, style: St
   return [...titledTable(COLUMNS, rows, style, width), style.dim(notes.join("; "))];
 }
 
-function rowOf(look: InstanceLook, style: Style): string[] {
-  const { instance, transport, latencyMs, inFlight, load, health, weight, share, isOnTrial } = look;
+function rowOf(sample: InstanceSample, style: Style): string[] {
+  const { instance, transport, latencyMs, inFlight, load, health, weight, share, isOnTrial } = sample;
   return [
     instance + (isOnTrial ? " (on trial)" : ""),
     transport,
@@ -46,14 +46,14 @@ function rowOf(look: InstanceLook, style: Style): string[] {
     String(inFlight),
     String(load),
     health === "up" ? health : style.red(health),
-    breakerText(look, style),
+    breakerText(sample, style),
     String(weight),
-    ...[look.callsPerSecond, look.errorsPerSecond].map((rate) => rate?.toLocaleString("en-US") ?? NOTHING),
+    ...[sample.callsPerSecond, sample.errorsPerSecond].map((rate) => rate?.toLocaleString("en-US") ?? NOTHING),
     `${(100 * share).toFixed(1)} %`,
   ];
 }
 
-function breakerText({ breaker, ejectedUntil, ejectedFor }: InstanceLook, style: Style): string {
+function breakerText({ breaker, ejectedUntil, ejectedFor }: InstanceSample, style: Style): string {
   if (ejectedUntil === null) return breaker;
   return style.red(`open for ${formatDuration(Math.max(0, ejectedUntil - Date.now()))}: ${ejectedFor}`);
 }

@@ -51,7 +51,7 @@ export interface CommandEntry {
   readonly operands: readonly Operand[];
   readonly operandsRepeat?: true;
   /** The process goes on when the action has returned, until nothing is left to do. */
-  readonly lingers?: true;
+  readonly keepsRunning?: true;
   load(): Promise<CommandModule>;
 }
 
@@ -64,7 +64,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "run FILE",
     summary: "serve what a file exports, or run a script",
     operands: ["file"],
-    lingers: true,
+    keepsRunning: true,
     load: () => import("../run/run.ts"),
   },
   {
@@ -150,7 +150,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "rollback SERVICE",
     summary: "bring back an earlier release of a kept service",
     operands: ["kept"],
-    load: () => import("../deploy/kept/rollback.ts"),
+    load: () => import("../deploy/rollback.ts"),
   },
   {
     name: "move",
@@ -158,7 +158,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "move SERVICE FROM TO",
     summary: "move a kept service to another node",
     operands: ["kept", "node", "node"],
-    load: () => import("../deploy/kept/move.ts"),
+    load: () => import("../deploy/move.ts"),
   },
   {
     name: "top",
@@ -327,7 +327,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "drain NODE",
     summary: "move all kept services off a node",
     operands: ["node"],
-    load: () => import("../deploy/kept/drain.ts"),
+    load: () => import("../cluster/drain.ts"),
   },
   {
     name: "leave",
@@ -343,7 +343,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "secret set|ls|rm SERVICE",
     summary: "give a kept service passwords and keys",
     operands: ["action"],
-    load: () => import("../deploy/secret/secret.ts"),
+    load: () => import("../secret/secret.ts"),
   },
   {
     name: "kv",
@@ -414,7 +414,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "run tests, with mocks of other services",
     operands: ["file"],
     operandsRepeat: true,
-    load: () => import("../project/run_tests.ts"),
+    load: () => import("../project/test.ts"),
   },
   {
     name: "new",
@@ -456,15 +456,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "completions bash|zsh|fish",
     summary: "print tab completion for a shell",
     operands: ["shell"],
-    load: () => import("./completions.ts"),
+    load: () => import("../completions/completions.ts"),
   },
 ];
 
 /** Commands below that of a role, by its name. */
-const ROLE_ACTIONS: { readonly [role: string]: () => Promise<(program: Program) => AnyCommand[]> } = {
-  consensus: async () => (await import("../store/consensus/actions.ts")).actions,
-  dht: async () => (await import("../dht/actions.ts")).actions,
-  gateway: async () => (await import("../gateway/actions.ts")).actions,
+const ROLE_SUBCOMMANDS: { readonly [role: string]: () => Promise<(program: Program) => AnyCommand[]> } = {
+  consensus: async () => (await import("../store/consensus/subcommands.ts")).subcommands,
+  dht: async () => (await import("../dht/subcommands.ts")).subcommands,
+  gateway: async () => (await import("../gateway/subcommands.ts")).subcommands,
 };
 
 /** Every command of a program. */
@@ -479,8 +479,8 @@ export function commandsOf({ roles }: Pick<Program, "roles">): readonly CommandE
       operands: ["action"],
       load: async () => {
         const { roleCommand } = await import("./role_command.ts");
-        const actions = await ROLE_ACTIONS[role.name]?.();
-        return { command: (program) => roleCommand(role, actions?.(program) ?? []) };
+        const subcommands = await ROLE_SUBCOMMANDS[role.name]?.();
+        return { command: (program) => roleCommand(role, subcommands?.(program) ?? []) };
       },
     })),
   ];

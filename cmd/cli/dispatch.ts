@@ -1,23 +1,23 @@
 import type { Program } from "./command.ts";
 import { postponeCompiling } from "./jit_policy.ts";
-import { noteHome } from "./note_home.ts";
+import { noteHome } from "./default_home_note_loader.ts";
 
 /** What the binary starts itself with; not for people, and in no help. */
 const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {
   __bridge: () => import("../hidden/bridge.ts"),
-  __build: () => import("../hidden/build_apart.ts"),
+  __build: () => import("../hidden/build.ts"),
   __complete: () => import("../hidden/complete.ts"),
   __confine: () => import("../hidden/confine.ts"),
-  __expand: () => import("../hidden/expand_for_parent.ts"),
-  __macros: () => import("../hidden/bundle_macros.ts"),
-  __schema: () => import("../hidden/cache_schema.ts"),
-  __serve: () => import("../hidden/serve_watched.ts"),
+  __expand: () => import("../hidden/expand.ts"),
+  __macros: () => import("../hidden/macros.ts"),
+  __schema: () => import("../hidden/schema.ts"),
+  __serve: () => import("../hidden/serve.ts"),
   __trial: () => import("../hidden/trial.ts"),
   __worker: () => import("../hidden/worker.ts"),
 };
 
 /** Those of them that go on when their own part is done. */
-const LINGERING: ReadonlySet<string> = new Set(["__serve", "__worker"]);
+const LONG_RUNNING: ReadonlySet<string> = new Set(["__serve", "__worker"]);
 
 /**
  * Runs the command that the first argument names, and ends the process with its exit code. The list of commands, the parser
@@ -25,8 +25,8 @@ const LINGERING: ReadonlySet<string> = new Set(["__serve", "__worker"]);
  */
 export async function dispatch(program: Program, name: string | undefined, args: string[]): Promise<void> {
   try {
-    const lingers = await run(program, name, args);
-    if (lingers) return;
+    const keepsRunning = await run(program, name, args);
+    if (keepsRunning) return;
   } catch (thrown) {
     (await import("./exit_with_error.ts")).exitWithError(thrown, program, name);
   }
@@ -37,11 +37,11 @@ export async function dispatch(program: Program, name: string | undefined, args:
 async function run(program: Program, name: string | undefined, args: string[]): Promise<boolean> {
   if (name !== undefined && Object.hasOwn(HIDDEN, name)) {
     await (await HIDDEN[name]!()).main(args, program);
-    return LINGERING.has(name);
+    return LONG_RUNNING.has(name);
   }
   // A script gets its arguments as under any other runtime.
   if (name !== "run" && args.some((word) => word.includes("\uFFFD"))) {
-    (await import("./lost_letters.ts")).refuseLostLetters(args.length + 1);
+    (await import("./non_utf8_arguments.ts")).refuseNonUtf8Arguments(args.length + 1);
   }
   if (name === "call") postponeCompiling();
   // A command without options needs no parser. Loading it takes a tenth of a call's time, and a tenth of a service's memory.
@@ -57,5 +57,5 @@ async function run(program: Program, name: string | undefined, args: string[]): 
     await (await import("../run/serve_file.ts")).serveFile(file, { args: scriptArgs });
     return true;
   }
-  return await (await import("./run_listed.ts")).runListed(program, name, args);
+  return await (await import("./run_command.ts")).runCommand(program, name, args);
 }

@@ -1,7 +1,7 @@
 import { CommanderError } from "@commander-js/extra-typings";
 import type { AnyCommand } from "./command.ts";
 import { EXIT } from "./exit_code.ts";
-import { didYouMeanWord } from "./meant_word.ts";
+import { didYouMeanWord } from "./did_you_mean.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { UsageError } from "./usage_error.ts";
 
@@ -26,7 +26,7 @@ export async function parse(command: AnyCommand, args: readonly string[]): Promi
     if (error.exitCode === EXIT.ok) return await printLines(help);
     if (error.code === "commander.help") throw new UsageError(`what shall it do? ${names.join(", ")}`);
     const about = command.commands.find((one) => one.name() === action) ?? command;
-    throw new UsageError(inOurWords(error, about), action);
+    throw new UsageError(rephrase(error, about), action);
   }
 }
 
@@ -36,7 +36,7 @@ function withActions(command: AnyCommand): AnyCommand[] {
 }
 
 /** What the parser says, with what was likely meant, or with the arguments that the command takes. */
-function inOurWords({ code, message }: CommanderError, command: AnyCommand): string {
+function rephrase({ code, message }: CommanderError, command: AnyCommand): string {
   const text = message.replace(/^error: /, "").replace(/\n\(Did you mean (.*)\?\)$/, ". Did you mean $1?");
   const [, word, choices] = /^command-argument value '(.*)' is invalid .*Allowed choices are (.*)\.$/s.exec(text) ?? [];
   if (word !== undefined && choices !== undefined) {

@@ -3,13 +3,13 @@ import { hostRole, type RoleEntry, roleSchema } from "../../lib/service/role/mod
 import { drainOnSignals } from "../../lib/service/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { addRoleOptions, roleVariables } from "../options/role_options.ts";
-import { announce, endWith } from "../run/served.ts";
+import { announce, endWith } from "../run/foreground_service.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "./usage_error.ts";
 
-/** `cell ROLE`. `actions` are commands below it, such as `cell consensus status`. */
-export function roleCommand(entry: RoleEntry, actions: readonly AnyCommand[]): AnyCommand {
+/** `cell ROLE`. `subcommands` are commands below it, such as `cell consensus status`. */
+export function roleCommand(entry: RoleEntry, subcommands: readonly AnyCommand[]): AnyCommand {
   const { name: role, summary } = entry;
   const command = createCommand(role, {
     description: `Run the role ${role} in the foreground: ${summary}.`,
@@ -35,7 +35,7 @@ export function roleCommand(entry: RoleEntry, actions: readonly AnyCommand[]): A
       await endWith(service, log);
     });
   addRoleOptions(command, entry);
-  for (const action of actions) command.addCommand(action);
+  for (const action of subcommands) command.addCommand(action);
   return command;
 }
 

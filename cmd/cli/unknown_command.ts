@@ -1,6 +1,6 @@
 import { servedNames } from "../../lib/host/home/mod.ts";
 import type { CommandEntry } from "./commands.ts";
-import { didYouMeanWord } from "./meant_word.ts";
+import { didYouMeanWord } from "./did_you_mean.ts";
 import { UsageError } from "./usage_error.ts";
 
 /** What may stand in a command's place. */

@@ -5,16 +5,16 @@ import { CellError, didYouMean } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseKeyText } from "../dht/open_dht.ts";
-import { formatRtt } from "./estimate_text.ts";
-import { formatLoad, styleHealth } from "./instance_health.ts";
-import { placeText } from "./members.ts";
+import { formatRtt } from "./rtt_format.ts";
+import { formatLoad, styleHealth } from "./health_format.ts";
+import { locationText } from "./members.ts";
 import { pollValues, watchValues } from "./poll_values.ts";
-import { traceHome, traceSearch } from "./search_trace.ts";
+import { traceHome, traceSearch } from "./discover_debug_log.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { stdoutWidth } from "../terminal/terminal.ts";
+import { stdoutWidth } from "../terminal/tty.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { watchFrames } from "../terminal/watch_frames.ts";
 
@@ -62,27 +62,27 @@ export function command(): AnyCommand {
     .action(async (service, { wide, near, watch, cluster, json }) => {
       if (cluster !== undefined) {
         if (service === undefined) throw new UsageError("--cluster: which service? The DHT cannot list them");
-        const { discoverForeign } = await import("./discover_foreign.ts");
+        const { discoverForeign } = await import("./discover_foreign_cluster.ts");
         return await discoverForeign({ service, cluster }, json === true);
       }
       traceHome();
-      await using nucleus = await connectNucleus();
-      await traceSearch(nucleus);
+      await using agent = await connectNucleus();
+      await traceSearch(agent);
       const lines = (found: readonly Discovered[], width: number | undefined, style: Style): string[] =>
         discoverLines(found, wide === true, width, style);
       if (watch) {
         // Estimates change while the catalog does not.
         const values = near === undefined
           ? watchValues(async function* () {
-            for await (const found of nucleus.watch(service)) yield withoutRtt(found);
+            for await (const found of agent.watch(service)) yield withoutRtt(found);
           })
-          : pollValues(async () => await sortedNear(nucleus, await nucleus.discover(service), near, "member"));
+          : pollValues(async () => await sortedNear(agent, await agent.discover(service), near, "member"));
         const changeKey = (found: readonly Discovered[]): string => JSON.stringify(found);
         return await watchFrames({ values, lines, changeKey, asJson: json === true });
       }
-      const found = await nucleus.discover(service);
-      if (found.length === 0 && service !== undefined) found.push(...await sleepingOrNew(nucleus, service));
-      const shown = near === undefined ? withoutRtt(found) : await sortedNear(nucleus, found, near, "source");
+      const found = await agent.discover(service);
+      if (found.length === 0 && service !== undefined) found.push(...await sleepingOrNew(agent, service));
+      const shown = near === undefined ? withoutRtt(found) : await sortedNear(agent, found, near, "source");
       if (json) return await printJson(shown);
       if (found.length === 0) {
         return say("no instance in the cluster can be called; `cell deploy FILE` starts a service");
@@ -112,13 +112,13 @@ function withoutRtt(found: readonly CatalogInstance[]): Discovered[] {
 
 /** Sorted by nearness to a node. A watch takes any `member`, since it goes on while that node has no coordinate. */
 async function sortedNear(
-  nucleus: NucleusClient,
+  agent: NucleusClient,
   found: readonly CatalogInstance[],
   node: string,
   find: "member" | "source",
 ): Promise<Discovered[]> {
-  const atlas = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).Atlas.of(nucleus);
-  return atlas.nearest(withoutRtt(found), atlas[find](node)).map(({ instance, estimate }) => ({
+  const coordinates = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).Atlas.of(agent);
+  return coordinates.nearest(withoutRtt(found), coordinates[find](node)).map(({ instance, estimate }) => ({
     ...instance,
     estimatedMs: estimate?.rttMs ?? null,
     error: estimate?.error ?? null,
@@ -131,7 +131,7 @@ function row(found: Discovered, style: Style): string[] {
     service,
     instance,
     node,
-    placeText(found),
+    locationText(found),
     species,
     styleHealth(found, style),
     formatLoad(load),
@@ -144,8 +144,8 @@ function row(found: Discovered, style: Style): string[] {
  * Of a service without instances: none when it is deployed here and sleeps or is stopped, and those that have come
  * since. Throws NOT_FOUND, with near names, where it is neither.
  */
-async function sleepingOrNew(nucleus: NucleusClient, service: string): Promise<CatalogInstance[]> {
-  const [{ services }, all] = await Promise.all([nucleus.status(), nucleus.discover()]);
+async function sleepingOrNew(agent: NucleusClient, service: string): Promise<CatalogInstance[]> {
+  const [{ services }, all] = await Promise.all([agent.status(), agent.discover()]);
   const come = all.filter((instance) => instance.service === service);
   if (come.length > 0 || services.some(({ name }) => name === service)) return come;
   const names = new Set([...services.map(({ name }) => name), ...all.map((instance) => instance.service)]);

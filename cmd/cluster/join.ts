@@ -5,10 +5,10 @@ import { decodeText, KIB, MS, SECOND } from "../../lib/base/mod.ts";
 import { home, NETWORK_DEFAULTS, readNodeFile } from "../../lib/host/home/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import type { Invitation } from "./join_words.ts";
-import { placeOf, REGION, ZONE } from "../options/place_options.ts";
+import type { JoinArguments } from "./join_arguments.ts";
+import { locationOf, REGION, ZONE } from "../options/location_options.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
-import { ensureNucleus } from "../node/start_nucleus.ts";
+import { ensureAgent } from "../node/start_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
@@ -16,7 +16,7 @@ import { UsageError } from "../cli/usage_error.ts";
 /** Every address in a token may be one that does not answer, and then the LAN is asked. */
 const JOIN_MS_MAX = 90 * SECOND;
 /** How long the first other node is waited for, so that it can be named. */
-const MEET_MS_MAX = 3 * SECOND;
+const FIRST_PEER_MS_MAX = 3 * SECOND;
 const POLL_MS = 50 * MS;
 /** More than the longest token. */
 const STDIN_BYTES_MAX = 16 * KIB;
@@ -46,13 +46,13 @@ export function command(): AnyCommand {
     .option("--region <region>", REGION)
     .option("--zone <zone>", ZONE)
     .option("--json", "print { cluster, nodeId, node, ... }")
-    .action(async (words, { json, ...place }) => {
-      const invitation = words.length === 0 ? undefined : await read(words);
-      await ensureNucleus(placeOf(place));
-      const { before, status, members } = await join(invitation);
+    .action(async (words, { json, ...location }) => {
+      const joinArguments = words.length === 0 ? undefined : await read(words);
+      await ensureAgent(locationOf(location));
+      const { before, status, members } = await join(joinArguments);
       if (json) return await printJson(status);
       const style = stderrStyle();
-      if (invitation !== undefined && status.node !== before.node) {
+      if (joinArguments !== undefined && status.node !== before.node) {
         say(
           `another node is called ${before.node}, so this one is ${status.node}. To choose: id in node.toml, before joining`,
         );
@@ -69,29 +69,29 @@ export function command(): AnyCommand {
     });
 }
 
-async function read(words: readonly string[]): Promise<Invitation> {
-  const { readInvitation } = await import("./join_words.ts");
-  return readInvitation(words[0] === "-" ? [await tokenFromStdin(), ...words.slice(1)] : words);
+async function read(words: readonly string[]): Promise<JoinArguments> {
+  const { readJoinArguments } = await import("./join_arguments.ts");
+  return readJoinArguments(words[0] === "-" ? [await tokenFromStdin(), ...words.slice(1)] : words);
 }
 
 /** Joins, and gives the status of this node from before and after. */
-async function join(invitation: Invitation | undefined): Promise<Joined> {
-  await using nucleus = await connectNucleus({ timeoutMs: JOIN_MS_MAX });
+async function join(joinArguments: JoinArguments | undefined): Promise<Joined> {
+  await using agent = await connectNucleus({ timeoutMs: JOIN_MS_MAX });
   const line = new ProgressLine();
-  line.update(planOf(invitation));
+  line.update(planOf(joinArguments));
   try {
-    const before = await nucleus.cluster();
-    const status = await nucleus.join(invitation?.token, invitation?.address);
-    return { before, status, members: await membersSoon(nucleus) };
+    const before = await agent.cluster();
+    const status = await agent.join(joinArguments?.token, joinArguments?.address);
+    return { before, status, members: await membersSoon(agent) };
   } finally {
     line.clear();
   }
 }
 
 /** What is being done, for people. */
-function planOf(invitation: Invitation | undefined): string {
-  if (invitation === undefined) return "coming back to the cluster";
-  const { address, addresses } = invitation;
+function planOf(joinArguments: JoinArguments | undefined): string {
+  if (joinArguments === undefined) return "coming back to the cluster";
+  const { address, addresses } = joinArguments;
   if (address !== undefined) return `asking ${address} to be let in`;
   const { isMulticast } = readNodeFile(joinPath(home(), "node.toml"))?.network ?? NETWORK_DEFAULTS;
   if (addresses.length === 0) return `looking for the cluster${isMulticast ? " on the LAN" : ""}`;
@@ -99,10 +99,10 @@ function planOf(invitation: Invitation | undefined): string {
 }
 
 /** The others are known a moment after they have been met; who is alone is not kept waiting for long. */
-async function membersSoon(nucleus: NucleusClient): Promise<Member[]> {
+async function membersSoon(agent: NucleusClient): Promise<Member[]> {
   for (const startedAt = performance.now();;) {
-    const members = await nucleus.members();
-    if (members.length > 1 || performance.now() - startedAt > MEET_MS_MAX) return members;
+    const members = await agent.members();
+    if (members.length > 1 || performance.now() - startedAt > FIRST_PEER_MS_MAX) return members;
     await Bun.sleep(POLL_MS);
   }
 }

@@ -1,7 +1,7 @@
 import { shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { dismissRole } from "../deploy/dismiss_role.ts";
+import { decommissionRole } from "../deploy/decommission_role.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** `cell leave` */
@@ -17,13 +17,13 @@ export function command(program: Program): AnyCommand {
     notes: "A machine that is only restarted need not leave: the others notice both.",
   })
     .action(async () => {
-      await using nucleus = await connectNucleus();
-      const { cluster, node, network, state, problem } = await nucleus.cluster();
+      await using agent = await connectNucleus();
+      const { cluster, node, network, state, problem } = await agent.cluster();
       if (!network && state !== "failed") {
         return say(problem ?? `node ${node} is in no cluster with others: its network is off`);
       }
-      for (const { name } of program.roles) await dismissRole(program, nucleus, name, undefined);
-      await nucleus.leave();
+      for (const { name } of program.roles) await decommissionRole(program, agent, name, undefined);
+      await agent.leave();
       say(`node ${node} has left cluster ${shortNodeId(cluster)}; \`cell join\` brings it back`);
     });
 }

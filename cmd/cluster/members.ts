@@ -4,15 +4,15 @@ import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
 import { SECOND } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { formatDuration, parseDuration } from "../options/duration_text.ts";
-import { MEMBERS_ACTIONS } from "./members_actions.ts";
-import { networkNotes } from "../node/network_notes.ts";
+import { formatDuration, parseDuration } from "../options/duration.ts";
+import { MEMBERS_SUBCOMMANDS } from "./members_subcommands.ts";
+import { networkNotes } from "../node/network_status_notes.ts";
 import { pollValues } from "./poll_values.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { stdoutWidth } from "../terminal/terminal.ts";
+import { stdoutWidth } from "../terminal/tty.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { watchFrames } from "../terminal/watch_frames.ts";
@@ -39,7 +39,7 @@ const MISSING = {
   recovery: "which file is the key to be written to? - prints it",
 };
 
-type Action = typeof MEMBERS_ACTIONS[number]["value"];
+type Action = typeof MEMBERS_SUBCOMMANDS[number]["value"];
 
 interface MembersOptions {
   watch?: true | undefined;
@@ -71,7 +71,7 @@ export function command(program: Program): AnyCommand {
       "more than half of all holders: each runs the same command within a day. A node\n" +
       "that is no holder asks one that has it among its managers.",
   })
-    .addArgument(new Argument("[action]", "what to do").choices(MEMBERS_ACTIONS.map(({ value }) => value)))
+    .addArgument(new Argument("[action]", "what to do").choices(MEMBERS_SUBCOMMANDS.map(({ value }) => value)))
     .argument("[node]", "its name or id; for recovery, the new file")
     .option("-w, --watch", "go on showing them as they change")
     .option("--json", "print an array of objects; with --watch one line for each change")
@@ -83,17 +83,17 @@ export function command(program: Program): AnyCommand {
       if (action === "remove") return await remove(program, node!, options.recovery);
       if (action !== undefined) return await act(action, node!, options);
       if (!watch) {
-        await using nucleus = await connectNucleus();
-        const members = await nucleus.members();
+        await using agent = await connectNucleus();
+        const members = await agent.members();
         if (json) return await printJson(members);
         await printLines(memberLines(members, stdoutWidth(), stdoutStyle()));
-        const notes = networkNotes(await nucleus.status());
+        const notes = networkNotes(await agent.status());
         if (notes.length === 0 && members.length === 1) notes.push(aloneAdvice(members[0]!));
         for (const note of notes) say(note);
         return;
       }
-      await using nucleus = await connectNucleus();
-      const values = pollValues(() => nucleus.members());
+      await using agent = await connectNucleus();
+      const values = pollValues(() => agent.members());
       await watchFrames({ values, lines: memberLines, changeKey, asJson: json === true });
     });
 }
@@ -126,19 +126,19 @@ async function act(
   operand: string,
   { json, recovery, wait }: MembersOptions,
 ): Promise<void> {
-  const { demote, listHolders, makeRecoveryKey, promote } = await import("./holders.ts");
-  if (action === "holders") return await listHolders(json === true);
+  const { demote, listAuthorities, makeRecoveryKey, promote } = await import("./members_authorities.ts");
+  if (action === "holders") return await listAuthorities(json === true);
   await { promote, demote, recovery: makeRecoveryKey }[action](operand, { recovery, waitMs: wait ?? WAIT_MS });
 }
 
 async function remove(program: Program, node: string, recovery: string | undefined): Promise<void> {
   const key = recovery === undefined
     ? undefined
-    : await (await import("./recovery_file.ts")).readRecoveryFile(recovery);
-  await using nucleus = await connectNucleus();
-  const warningsFor = await (await import("../store/consensus/member_loss.ts")).lossWarnings(program);
+    : await (await import("./recovery_key_file.ts")).readRecoveryFile(recovery);
+  await using agent = await connectNucleus();
+  const warningsFor = await (await import("../store/consensus/member_loss_warnings.ts")).lossWarnings(program);
   const { name, id, isAuthority } =
-    await (key === undefined ? nucleus.removeMember(node) : nucleus.removeWithKey(node, key));
+    await (key === undefined ? agent.removeMember(node) : agent.removeWithKey(node, key));
   say(
     `node ${name} (${shortNodeId(id)}) is removed: the others end its connections and take none again`,
   );
@@ -154,7 +154,7 @@ export function memberLines(members: readonly Member[], width: number | undefine
 }
 
 /** A place as it is shown: the zone only where somebody has given it a name. */
-export function placeText({ region, zone }: { region: string; zone: string }): string {
+export function locationText({ region, zone }: { region: string; zone: string }): string {
   return zone === "default" ? region : `${region}/${zone}`;
 }
 
@@ -166,7 +166,7 @@ function row(member: Member, style: Style): string[] {
     shortNodeId(id),
     styleState(state, style),
     address === "" ? "-" : address,
-    placeText(member),
+    locationText(member),
     version,
     String(instances),
     formatDuration(sinceMs),

@@ -1,6 +1,6 @@
 import type { Placed } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { principalPlane } from "../../lib/vivaldi/mod.ts";
-import { formatRtt } from "./estimate_text.ts";
+import { formatRtt } from "./rtt_format.ts";
 
 /** The output of `cell topology --map --json`: the nodes by the first two principal components of their coordinates. */
 export interface NodeMap {

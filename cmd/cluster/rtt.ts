@@ -5,11 +5,11 @@ import { Atlas, type Estimate } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { nearestOf } from "../../lib/vivaldi/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { formatError, formatRtt } from "./estimate_text.ts";
+import { formatError, formatRtt } from "./rtt_format.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { stdoutWidth } from "../terminal/terminal.ts";
+import { stdoutWidth } from "../terminal/tty.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 /** The output of `cell rtt --json` for two nodes. */
@@ -51,28 +51,31 @@ export function command(): AnyCommand {
     .option("--json", "print an object; without a node an array")
     .action(async (node, other, { probe, json }) => {
       if (probe && node === undefined) throw new UsageError("--probe: which node? `cell members` lists them");
-      await using nucleus = await connectNucleus();
-      const atlas = await Atlas.of(nucleus);
-      if (node === undefined) return await printAll(atlas, json === true);
-      const [from, to] = [atlas.member(other === undefined ? undefined : node), atlas.member(other ?? node)];
+      await using agent = await connectNucleus();
+      const coordinates = await Atlas.of(agent);
+      if (node === undefined) return await printAll(coordinates, json === true);
+      const [from, to] = [
+        coordinates.member(other === undefined ? undefined : node),
+        coordinates.member(other ?? node),
+      ];
       const trip = probe
-        ? { ...tripOf(from, to, atlas.between(from, to)), measuredMs: await measure(nucleus, from, to) }
-        : tripOf(from, to, atlas.estimate(from, to));
+        ? { ...tripOf(from, to, coordinates.between(from, to)), measuredMs: await measure(agent, from, to) }
+        : tripOf(from, to, coordinates.estimate(from, to));
       await (json ? printJson(trip) : printTable([trip]));
     });
 }
 
-async function printAll(atlas: Atlas, asJson: boolean): Promise<void> {
-  const self = atlas.member();
-  const others = atlas.members.filter(({ isSelf, state }) => !isSelf && state !== "left");
-  const all = others.map((member) => tripOf(self, member, atlas.between(self, member)));
+async function printAll(coordinates: Atlas, asJson: boolean): Promise<void> {
+  const self = coordinates.member();
+  const others = coordinates.members.filter(({ isSelf, state }) => !isSelf && state !== "left");
+  const all = others.map((member) => tripOf(self, member, coordinates.between(self, member)));
   const trips = nearestOf(all, Infinity, ({ estimatedMs }) => estimatedMs ?? Infinity);
   if (asJson) return await printJson(trips);
   if (trips.length === 0) return say("this node knows no other one yet; `cell token create` lets one join");
   await printTable(trips);
   const failed = others.filter(({ state }) => state === "failed").map(({ name }) => name);
   if (failed.length > 0) say(`failed: ${failed.join(", ")}`);
-  say(countersLine(atlas.coordinates));
+  say(countersLine(coordinates.coordinates));
 }
 
 function printTable(trips: readonly RoundTrip[]): Promise<void> {

@@ -4,13 +4,13 @@ import { connectNucleus, type NucleusClient } from "../../lib/service/agent_clie
 import { SECOND } from "../../lib/base/mod.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { parseCount } from "../options/count.ts";
-import { durationWithin, formatDuration } from "../options/duration_text.ts";
-import { ensureNucleus } from "../node/start_nucleus.ts";
+import { parseCount } from "../options/parse_count.ts";
+import { durationWithin, formatDuration } from "../options/duration.ts";
+import { ensureAgent } from "../node/start_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { print, printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { isTerminal, STDOUT } from "../terminal/terminal.ts";
+import { isTerminal, STDOUT } from "../terminal/tty.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 const ACTIONS = ["create", "ls", "revoke"] as const;
@@ -22,7 +22,7 @@ const COLUMNS: readonly Column[] = [
   { title: "EXPIRES IN", align: "right" },
 ];
 
-const HOLDER: Column = { title: "HOLDER", align: "left" };
+const AUTHORITY_COLUMN: Column = { title: "HOLDER", align: "left" };
 
 interface TokenOptions {
   ttl?: number | undefined;
@@ -54,29 +54,29 @@ export function command(): AnyCommand {
       assertFits(action, id, options);
       if (action === "create") return await create(options);
       if (action === "ls") return await list(options.json);
-      await using nucleus = await connectNucleus();
-      await nucleus.revokeToken(id!);
+      await using agent = await connectNucleus();
+      await agent.revokeToken(id!);
       say(`token ${id} is worthless from now on; who has joined with it stays`);
     });
 }
 
 async function create({ ttl, uses, json }: TokenOptions): Promise<void> {
-  await ensureNucleus();
-  await using nucleus = await connectNucleus();
-  const { state: before, cluster: left } = await nucleus.cluster();
-  const issued = await nucleus.createToken({
+  await ensureAgent();
+  await using agent = await connectNucleus();
+  const { state: before, cluster: left } = await agent.cluster();
+  const issued = await agent.createToken({
     ...(ttl === undefined ? {} : { ttlMs: ttl }),
     ...(uses === undefined ? {} : { uses }),
   });
-  if (before === "left" || before === "removed") await tellOfFounding(nucleus, left);
+  if (before === "left" || before === "removed") await tellOfFounding(agent, left);
   if (json) return await printJson(issued);
   await print(`${issued.token}\n`);
   for (const line of hint(issued, isTerminal(STDOUT))) say(stderrStyle().dim(line));
 }
 
-/** A node that is out of its cluster, and no holder, founds a new one with its next token. */
-async function tellOfFounding(nucleus: NucleusClient, before: string): Promise<void> {
-  const { cluster } = await nucleus.cluster();
+/** A node that is out of its cluster, and is no authority, founds a new one with its next token. */
+async function tellOfFounding(agent: NucleusClient, before: string): Promise<void> {
+  const { cluster } = await agent.cluster();
   if (cluster === before) return;
   say(`this node was out of cluster ${shortNodeId(before)}, and has founded cluster ${shortNodeId(cluster)}`);
   say("other nodes of the old one follow with cell leave, then cell join TOKEN");
@@ -104,13 +104,13 @@ function isLoopback(address: string): boolean {
 }
 
 async function list(json: true | undefined): Promise<void> {
-  await using nucleus = await connectNucleus();
-  const tokens = await nucleus.tokens();
+  await using agent = await connectNucleus();
+  const tokens = await agent.tokens();
   if (json) return await printJson(tokens);
   if (tokens.length === 0) return say("no token can be used; `cell token create` makes one");
   const isAllHere = tokens.every(({ holder }) => holder === undefined);
   const rows = tokens.map((token) => [...row(token, Date.now()), ...isAllHere ? [] : [token.holder ?? "this node"]]);
-  await printLines(titledTable(isAllHere ? COLUMNS : [...COLUMNS, HOLDER], rows, stdoutStyle()));
+  await printLines(titledTable(isAllHere ? COLUMNS : [...COLUMNS, AUTHORITY_COLUMN], rows, stdoutStyle()));
 }
 
 function row({ id, usesLeft, expiresAt }: OpenToken, nowMs: number): string[] {

@@ -3,7 +3,7 @@ import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
 import { counted } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { formatLoad, styleHealth } from "./instance_health.ts";
+import { formatLoad, styleHealth } from "./health_format.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
@@ -44,12 +44,12 @@ export function command(): AnyCommand {
     .action(async ({ map, svg, json }) => {
       if (svg === "" || svg?.startsWith("--")) throw new UsageError(`--svg: expected a file or -, found "${svg}"`);
       if (svg === "-" && (map || json)) throw new UsageError("--svg - prints the picture: leave out --map and --json");
-      await using nucleus = await connectNucleus();
+      await using agent = await connectNucleus();
       if (map || svg !== undefined) {
-        const { showMap } = await import("./show_map.ts");
-        return await showMap(nucleus, { isDrawn: map === true, svgFile: svg, asJson: json === true });
+        const { showTopologyMap } = await import("./topology_map.ts");
+        return await showTopologyMap(agent, { isDrawn: map === true, svgFile: svg, asJson: json === true });
       }
-      const [cluster, members, found] = await Promise.all([nucleus.cluster(), nucleus.members(), nucleus.discover()]);
+      const [cluster, members, found] = await Promise.all([agent.cluster(), agent.members(), agent.discover()]);
       const topology = topologyOf(cluster, members, found);
       if (json) return await printJson(topology);
       await printLines(topologyLines(topology, stdoutStyle()));

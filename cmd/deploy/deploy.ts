@@ -1,13 +1,13 @@
 import { Option } from "@commander-js/extra-typings";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { parseCount } from "../options/count.ts";
+import { parseCount } from "../options/parse_count.ts";
 import { addReleaseOptions, type ReleaseOptions } from "./deploy_options.ts";
 import { deploySource } from "./deploy_source.ts";
 import { addKeepOptions, assertKeepable, assertNoKeepOptions, type KeepOptions } from "./kept/keep_options.ts";
 import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
 import { parseServiceName } from "../options/service_name.ts";
-import { SPREADS } from "./spread.ts";
+import { SPREADS } from "./spread_placement.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 interface DeployOptions extends ReleaseOptions, KeepOptions {
@@ -49,26 +49,26 @@ export function command({ roles }: Program): AnyCommand {
       const forCluster = { ...options, ...(replicas === undefined ? {} : { instances: replicas }) };
       assertKeepable(forCluster);
       const source = deploySource(path, roles);
-      const { isForCluster, keepRelease } = await import("./kept/keep_release.ts");
+      const { isForCluster, releaseToCluster } = await import("./kept/release_to_cluster.ts");
       const release = { mode: "deploy", source, name } as const;
-      if (await isForCluster(release, options)) return await keepRelease(release, forCluster);
+      if (await isForCluster(release, options)) return await releaseToCluster(release, forCluster);
       assertNoKeepOptions(options);
       if (options.leaveData) throw new UsageError("--leave-data is for a service that the cluster keeps");
       if (spread === undefined) {
         if (replicas !== undefined) {
           throw new UsageError("--replicas belongs to --spread; on one node it is --instances");
         }
-        const { admitRole, isSpreadByItself } = await import("./settle_role.ts");
+        const { admitRole, isSpreadByItself } = await import("./role_deploy_hooks.ts");
         await admitRole(source, name, options);
         if (options.on === undefined && await isSpreadByItself(source, options.instances)) {
           const { spreadRelease } = await import("./spread_release.ts");
           return await spreadRelease({ source, name, by: "node", replicas: options.instances! }, options);
         }
-        const { releaseFile } = await import("./release_file.ts");
-        return await releaseFile(release, options);
+        const { releaseToNode } = await import("./release_to_node.ts");
+        return await releaseToNode(release, options);
       }
       const count = replicasOf(replicas, options);
-      const { admitRole } = await import("./settle_role.ts");
+      const { admitRole } = await import("./role_deploy_hooks.ts");
       await admitRole(source, name, options);
       const { spreadRelease } = await import("./spread_release.ts");
       await spreadRelease({ source, name, by: spread, replicas: count }, options);

@@ -3,9 +3,9 @@ import { IDLE_MS_MIN } from "../../lib/service/agent_api/mod.ts";
 import { MINUTE, shareOf, TIMER_MS_MAX } from "../../lib/base/mod.ts";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
-import { parseCount, parseInstances } from "../options/count.ts";
-import { durationWithin } from "../options/duration_text.ts";
-import { ON_NODE } from "../options/on_node.ts";
+import { parseCount, parseInstances } from "../options/parse_count.ts";
+import { durationWithin } from "../options/duration.ts";
+import { ON_NODE } from "../options/on_node_option.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 /** What `cell deploy` and `cell swap` are told beside the file. */

@@ -16,20 +16,20 @@ import {
 import { type RoleEntry, roleSchema } from "../../lib/service/role/mod.ts";
 import type { Change } from "../../lib/schema/mod.ts";
 import { findAbove } from "../../lib/host/file_trust/mod.ts";
-import { changeLine } from "../terminal/change_line.ts";
+import { schemaChangeLine } from "../project/schema_change_line.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
-import { assertKnowsEvents } from "../events/ask_events.ts";
+import { assertKnowsEvents } from "../events/agent_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { dependenciesOfSource } from "../registry/dependencies.ts";
-import { scalingCall } from "./scaling_call.ts";
-import { selfCommand } from "../cli/self.ts";
+import { callScalingRpc } from "./scaling_rpc.ts";
+import { selfCommand } from "../cli/self_command.ts";
 import { say } from "../terminal/stderr.ts";
-import { unreadConfig } from "./unread_config.ts";
+import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnOfOthers } from "../terminal/warn_of_others.ts";
+import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 
 /** A canary gets few calls, so it is watched for longer than other releases. */
 const CANARY_OBSERVE_MS = 1 * MINUTE;
@@ -55,15 +55,15 @@ export async function buildRelease(
 ): Promise<BuiltRelease> {
   const built = typeof source === "string" ? await build(source, name, node) : await pack(source, name);
   warn([...built.warnings, ...(env === undefined ? unreadEnvFiles(built) : [])]);
-  if (typeof source === "string" && built.folder !== undefined) warn(unreadConfig(source, built.folder));
+  if (typeof source === "string" && built.folder !== undefined) warn(ignoredConfigWarning(source, built.folder));
   for (const note of built.notes) say(stderrStyle().dim(note));
   return { built, env };
 }
 
 /** Sends the package to the agent of another node. Throws FAILED_PRECONDITION if that is too old for its events. */
-export async function sendPackage(nucleus: NucleusClient, { sha256, service, events }: BuiltPackage): Promise<void> {
-  if (events !== undefined) await assertKnowsEvents(nucleus, service);
-  await nucleus.storePackage(sha256, readArchive(sha256));
+export async function sendPackage(agent: NucleusClient, { sha256, service, events }: BuiltPackage): Promise<void> {
+  if (events !== undefined) await assertKnowsEvents(agent, service);
+  await agent.storePackage(sha256, readArchive(sha256));
 }
 
 /** The command line wins over cell.toml; what neither says stays as it is. A cell.toml replaces all scaling rules. */
@@ -90,17 +90,17 @@ export function requestOf(
 
 /** Deploys on one node. Throws like `namingBreaks`. */
 export function deployPackage(
-  nucleus: NucleusClient,
+  agent: NucleusClient,
   request: ScaledDeployRequest,
   { canary }: Pick<ReleaseOptions, "canary">,
   tell?: (lines: readonly string[]) => void,
 ): Promise<DeployAnswer> {
   const { scaling, ...plain } = request;
-  const deployPlain = () => canary === undefined ? nucleus.deploy(plain) : nucleus.deployCanary(plain, canary);
+  const deployPlain = () => canary === undefined ? agent.deploy(plain) : agent.deployCanary(plain, canary);
   const deploy = () =>
-    scaling === undefined ? deployPlain() : scalingCall(
+    scaling === undefined ? deployPlain() : callScalingRpc(
       `deploying ${request.service} with its scaling rules`,
-      () => nucleus.deployScaled(request, canary),
+      () => agent.deployScaled(request, canary),
       // An agent that cannot scale has no rules to remove.
       Object.keys(scaling).length === 0 ? deployPlain : undefined,
     );
@@ -122,7 +122,7 @@ export async function namingBreaks<Answer>(
     if (refusal === undefined) throw error;
     const { changes, release } = refusal;
     const style = stderrStyle();
-    tell(changes.map((change) => changeLine(change, style)));
+    tell(changes.map((change) => schemaChangeLine(change, style)));
     const breaking = changes.filter(({ compatible }) => !compatible).length;
     throw new CellError(
       "FAILED_PRECONDITION",
@@ -161,7 +161,7 @@ async function pack(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> 
 }
 
 async function build(path: string, name: string | undefined, node: string | undefined): Promise<BuiltPackage> {
-  warnOfOthers([path]);
+  warnUntrustedFiles([path]);
   await dependenciesOfSource(path, name, { install: "yes", node });
   const { file } = sourceEntry(path, name);
   warn(await verifyPins([file]));

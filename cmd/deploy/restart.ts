@@ -3,17 +3,17 @@ import { connectNucleus, type NucleusClient } from "../../lib/service/agent_clie
 import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { holderOf, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { meansCluster } from "./kept/ask_fleet.ts";
-import { restartKept } from "./kept/change_kept.ts";
-import { followService } from "./follow_service.ts";
-import { gapNote, gapOf } from "./gap_note.ts";
-import { warnOfNetwork, withNetwork } from "../node/network_notes.ts";
-import { ON_NODE, onNode } from "../options/on_node.ts";
-import { warnOfPorts } from "./port_news.ts";
-import { runningNucleus } from "../node/running_nucleus.ts";
+import { meansCluster } from "./kept/fleet_queries.ts";
+import { restartKept } from "./kept/change_service.ts";
+import { followProgress } from "./follow_progress.ts";
+import { downtimeNote, downtimeOf } from "./downtime_note.ts";
+import { warnOfNetwork, withNetwork } from "../node/network_status_notes.ts";
+import { ON_NODE, onNode } from "../options/on_node_option.ts";
+import { warnOfPorts } from "./port_warnings.ts";
+import { runningAgent } from "../node/running_agent.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { sayingWhere } from "../node/where_else.ts";
+import { sayingWhere } from "../cluster/service_locations.ts";
 
 /** How long the agent may take to execute its binary anew and to adopt what runs. */
 const EXECUTE_MS_MAX = 30 * SECOND;
@@ -35,21 +35,21 @@ export function command(): AnyCommand {
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
     .action(async (service, { detach, on }) => {
-      await using nucleus = await connectNucleus({ node: on });
-      if (service === NUCLEUS) return await restartNucleus(nucleus, on, detach === true);
-      if (await meansCluster(nucleus, service, on)) return await restartKept(nucleus, service, detach);
-      await sayingWhere(service, on, () => nucleus.restart(service));
+      await using agent = await connectNucleus({ node: on });
+      if (service === NUCLEUS) return await restartAgent(agent, on, detach === true);
+      if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
+      await sayingWhere(service, on, () => agent.restart(service));
       if (detach) return say(`${service}: restarting${onNode(on)}`);
-      const last = await followService(nucleus, service);
-      const gap = await gapNote(nucleus, service, await gapOf(nucleus, service));
+      const last = await followProgress(agent, service);
+      const gap = await downtimeNote(agent, service, await downtimeOf(agent, service));
       say(`${service}: restarted, ${counted(last?.up ?? 0, "instance")} up${onNode(on)}${gap}`);
-      await warnOfPorts(nucleus, service);
+      await warnOfPorts(agent, service);
     });
 }
 
-async function restartNucleus(nucleus: NucleusClient, node: string | undefined, detach: boolean): Promise<void> {
-  const before = await nucleus.status();
-  await nucleus.restart(NUCLEUS);
+async function restartAgent(agent: NucleusClient, node: string | undefined, detach: boolean): Promise<void> {
+  const before = await agent.status();
+  await agent.restart(NUCLEUS);
   if (detach) return say(`nucleus: restarting${onNode(node)}`);
   const status = await withNetwork(await successorOf(before, node), node);
   const { pid, version, services } = status;
@@ -61,7 +61,7 @@ async function restartNucleus(nucleus: NucleusClient, node: string | undefined, 
 /** The status of the agent after it has started anew. */
 async function successorOf(before: NodeStatus, node: string | undefined): Promise<NodeStatus> {
   for (const startedAt = performance.now(); performance.now() - startedAt < EXECUTE_MS_MAX;) {
-    const status = await runningNucleus(node).catch(notYet);
+    const status = await runningAgent(node).catch(notYet);
     if (status !== undefined && status.startedAt.getTime() !== before.startedAt.getTime()) return status;
     // The lock stays held while the binary is executed anew.
     if (node === undefined && holderOf({ service: NUCLEUS, number: undefined }) === undefined) {

@@ -1,14 +1,14 @@
 import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
 import { SPECIES_PATTERN } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { dismissRole } from "./dismiss_role.ts";
-import { meansCluster } from "./kept/ask_fleet.ts";
-import { removeKept } from "./kept/change_kept.ts";
-import { ON_NODE, onNode } from "../options/on_node.ts";
+import { decommissionRole } from "./decommission_role.ts";
+import { meansCluster } from "./kept/fleet_queries.ts";
+import { removeKept } from "./kept/change_service.ts";
+import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { sayingWhere } from "../node/where_else.ts";
+import { sayingWhere } from "../cluster/service_locations.ts";
 
 /** `cell rm` */
 export function command(program: Program): AnyCommand {
@@ -26,10 +26,10 @@ export function command(program: Program): AnyCommand {
     .option("--species <species>", "only the releases of this species, see `cell status`", parseSpecies)
     .option("--on <node>", ON_NODE)
     .action(async (service, { species, on }) => {
-      await using nucleus = await connectNucleus({ node: on });
-      if (await meansCluster(nucleus, service, on)) return await removeKept(nucleus, service, species);
-      if (species === undefined) await dismissRole(program, nucleus, service, on);
-      await sayingWhere(service, on, () => nucleus.remove(service, species));
+      await using agent = await connectNucleus({ node: on });
+      if (await meansCluster(agent, service, on)) return await removeKept(agent, service, species);
+      if (species === undefined) await decommissionRole(program, agent, service, on);
+      await sayingWhere(service, on, () => agent.remove(service, species));
       say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);
     });
 }

@@ -3,19 +3,19 @@ import { connectNucleus, type NucleusClient } from "../../lib/service/agent_clie
 import { counted } from "../../lib/base/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { parseInstances } from "../options/count.ts";
-import { dismissRole } from "./dismiss_role.ts";
-import { meansCluster } from "./kept/ask_fleet.ts";
-import { scaleKept } from "./kept/change_kept.ts";
-import { followService } from "./follow_service.ts";
-import { ON_NODE, onNode, onOption } from "../options/on_node.ts";
-import { scalingCall } from "./scaling_call.ts";
+import { parseInstances } from "../options/parse_count.ts";
+import { decommissionRole } from "./decommission_role.ts";
+import { meansCluster } from "./kept/fleet_queries.ts";
+import { scaleKept } from "./kept/change_service.ts";
+import { followProgress } from "./follow_progress.ts";
+import { ON_NODE, onNode, onOption } from "../options/on_node_option.ts";
+import { callScalingRpc } from "./scaling_rpc.ts";
 import { boundsText, scalingLines } from "./scaling_lines.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { sayingWhere } from "../node/where_else.ts";
+import { sayingWhere } from "../cluster/service_locations.ts";
 
 /** `cell scale` */
 export function command(program: Program): AnyCommand {
@@ -47,41 +47,41 @@ export function command(program: Program): AnyCommand {
       if (asked > 1) throw new UsageError("a count, --auto and --why exclude each other: give one of them");
       if (json && !why) throw new UsageError("--json belongs to --why");
       if (count === undefined) return await (why ? explain(service, on, json) : free(service, on));
-      await using nucleus = await connectNucleus({ node: on });
-      if (await meansCluster(nucleus, service, on)) {
-        await scaleKept(nucleus, service, count, detach);
-        return await tellIfFixed(nucleus, service, on);
+      await using agent = await connectNucleus({ node: on });
+      if (await meansCluster(agent, service, on)) {
+        await scaleKept(agent, service, count, detach);
+        return await tellIfFixed(agent, service, on);
       }
       // With none, a role is only stopped: its instances come back.
-      if (count > 0) await dismissRole(program, nucleus, service, on, count);
-      await sayingWhere(service, on, () => nucleus.scale(service, count));
-      if (!detach) await followService(nucleus, service);
+      if (count > 0) await decommissionRole(program, agent, service, on, count);
+      await sayingWhere(service, on, () => agent.scale(service, count));
+      if (!detach) await followProgress(agent, service);
       say(`${service}: ${counted(count, "instance")}${detach ? " wanted" : ""}${onNode(on)}`);
-      await tellIfFixed(nucleus, service, on);
+      await tellIfFixed(agent, service, on);
     });
 }
 
 async function explain(service: string, on: string | undefined, isJson: boolean | undefined): Promise<void> {
-  await using nucleus = await connectNucleus({ node: on });
+  await using agent = await connectNucleus({ node: on });
   const report = await sayingWhere(
     service,
     on,
-    () => scalingCall(`asking how ${service} scales`, () => nucleus.scaling(service)),
+    () => callScalingRpc(`asking how ${service} scales`, () => agent.scaling(service)),
   );
   await (isJson ? printJson(report) : printLines(scalingLines(report, stdoutStyle(), new Date())));
 }
 
 async function free(service: string, on: string | undefined): Promise<void> {
-  await using nucleus = await connectNucleus({ node: on });
-  await sayingWhere(service, on, () => scalingCall(`scaling ${service}`, () => nucleus.scaleByLoad(service)));
-  const report = await nucleus.scaling(service);
+  await using agent = await connectNucleus({ node: on });
+  await sayingWhere(service, on, () => callScalingRpc(`scaling ${service}`, () => agent.scaleByLoad(service)));
+  const report = await agent.scaling(service);
   say(`${service} follows its load${onNode(on)}: ${boundsText(report)}`);
   if (report.notes.includes(STOPPED_NOTE)) say(`It stays stopped. To start it: cell restart ${service}${onOption(on)}`);
 }
 
 /** An agent of an earlier version has no answer, and scales nothing by load. */
-async function tellIfFixed(nucleus: NucleusClient, service: string, on: string | undefined): Promise<void> {
-  const report = await nucleus.scaling(service).catch(() => undefined);
+async function tellIfFixed(agent: NucleusClient, service: string, on: string | undefined): Promise<void> {
+  const report = await agent.scaling(service).catch(() => undefined);
   if (report?.mode === "fixed") {
     say(`The number is fixed. To follow the load again: cell scale ${service} --auto${onOption(on)}`);
   }

@@ -1,9 +1,9 @@
 import type { ScalingReport } from "../../lib/service/agent_api/mod.ts";
 import { isScaling } from "../../lib/service/scaling_rules/mod.ts";
 import type { Style } from "../terminal/color.ts";
-import { formatDuration } from "../options/duration_text.ts";
+import { formatDuration } from "../options/duration.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { onOneLine } from "../terminal/without_controls.ts";
+import { onOneLine } from "../terminal/escape_controls.ts";
 
 const left = (title: string): Column => ({ title, align: "left" });
 const right = (title: string): Column => ({ title, align: "right" });

@@ -1,7 +1,7 @@
 import { CellError, type Code, counted } from "../../lib/base/mod.ts";
 import type { Style } from "../terminal/color.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { placeText } from "../cluster/members.ts";
+import { locationText } from "../cluster/members.ts";
 import { nameList, nodesText } from "../terminal/name_list.ts";
 import { OutcomeError } from "../cli/outcome_error.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
@@ -34,7 +34,7 @@ const COLUMNS: readonly Column[] = [
 export function outcomeLines(outcomes: readonly Outcome[], style: Style): string[] {
   const rows = outcomes.map((outcome) => [
     outcome.node,
-    placeText(outcome),
+    locationText(outcome),
     String(outcome.replicas),
     outcome.release === null ? "-" : String(outcome.release),
     resultOf(outcome, style),

@@ -6,7 +6,7 @@ import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
 import { checkEvents } from "../events/check_events.ts";
-import { progressText } from "./follow_service.ts";
+import { progressText } from "./follow_progress.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import {
   buildRelease,
@@ -16,8 +16,8 @@ import {
   requestOf,
   sendPackage,
 } from "./release_steps.ts";
-import { settleRole } from "./settle_role.ts";
-import { spread } from "./spread.ts";
+import { settleRole } from "./role_deploy_hooks.ts";
+import { spread } from "./spread_placement.ts";
 import { assertAll, assertNoneSkipped, type Outcome, outcomeLines } from "./spread_outcome.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -49,8 +49,8 @@ export async function spreadRelease(
   options: ReleaseOptions,
 ): Promise<void> {
   const env = environmentFor({ ...options, instances: replicas });
-  await using nucleus = await connectNucleus();
-  const members = await nucleus.members();
+  await using agent = await connectNucleus();
+  const members = await agent.members();
   const alive = members.filter(({ state }) => state === "alive");
   const away = members.filter(({ state }) => state === "suspect" || state === "failed");
   if (away.length > 0) {
@@ -68,7 +68,7 @@ export async function spreadRelease(
   if (options.json) await printJson({ service, species, package: sha256, nodes: outcomes, skipped });
   else await printLines(outcomeLines(outcomes, stdoutStyle()));
   assertAll(service, outcomes);
-  const others = await nodesWithout(nucleus, service, shares);
+  const others = await nodesWithout(agent, service, shares);
   if (others.length > 0) {
     const style = stderrStyle();
     say(
@@ -165,13 +165,13 @@ async function deployShare(
     oldRelease: null,
   };
   try {
-    await using nucleus = await connectNucleus({ node: id });
+    await using agent = await connectNucleus({ node: id });
     tell(`sending ${release.built.service}`);
-    await sendPackage(nucleus, release.built);
-    const answer = await deployPackage(nucleus, requestFor(release, share, options), options, once);
+    await sendPackage(agent, release.built);
+    const answer = await deployPackage(agent, requestFor(release, share, options), options, once);
     outcome.release = answer.release;
     outcome.action = answer.action;
-    if (!options.detach) outcome.up = await settle(nucleus, answer.service, tell);
+    if (!options.detach) outcome.up = await settle(agent, answer.service, tell);
   } catch (error) {
     if (!(error instanceof CellError)) throw error;
     outcome.error = { code: error.code, message: error.message };
@@ -182,7 +182,7 @@ async function deployShare(
 
 /** The release that answers on a node where `failed` did not take over; null if none does, or the node does not say. */
 async function oldReleaseOn(member: Member, service: string, failed: number | null): Promise<number | null> {
-  const [answer] = await askNodes([member], (nucleus) => nucleus.status());
+  const [answer] = await askNodes([member], (agent) => agent.status());
   const found = answer?.value?.services.find(({ name, up, state }) => name === service && (up > 0 || state === "idle"));
   return found?.releases.findLast(({ role, number }) => role === "active" && number !== failed)?.number ?? null;
 }
@@ -199,9 +199,9 @@ function requestFor(
   };
 }
 
-async function settle(nucleus: NucleusClient, service: string, tell: (text: string) => void): Promise<number> {
+async function settle(agent: NucleusClient, service: string, tell: (text: string) => void): Promise<number> {
   let up = 0;
-  for await (const progress of nucleus.follow(service)) {
+  for await (const progress of agent.follow(service)) {
     up = progress.up;
     if (progress.phase !== "settled") tell(progressText(service, progress));
   }
@@ -209,8 +209,8 @@ async function settle(nucleus: NucleusClient, service: string, tell: (text: stri
 }
 
 /** Names of other nodes on which the service runs: what they have is as before. */
-async function nodesWithout(nucleus: NucleusClient, service: string, shares: readonly Share[]): Promise<string[]> {
-  const found = await nucleus.discover(service);
+async function nodesWithout(agent: NucleusClient, service: string, shares: readonly Share[]): Promise<string[]> {
+  const found = await agent.discover(service);
   const given = new Set(shares.map(({ member }) => member.id));
   return [...new Set(found.filter(({ nodeId }) => !given.has(nodeId)).map(({ node }) => node))];
 }

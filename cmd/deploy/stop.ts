@@ -1,12 +1,12 @@
 import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { meansCluster } from "./kept/ask_fleet.ts";
-import { stopKept } from "./kept/change_kept.ts";
-import { followService } from "./follow_service.ts";
-import { ON_NODE, onNode } from "../options/on_node.ts";
+import { meansCluster } from "./kept/fleet_queries.ts";
+import { stopKept } from "./kept/change_service.ts";
+import { followProgress } from "./follow_progress.ts";
+import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { sayingWhere } from "../node/where_else.ts";
+import { sayingWhere } from "../cluster/service_locations.ts";
 
 /** `cell stop` */
 export function command(): AnyCommand {
@@ -25,10 +25,10 @@ export function command(): AnyCommand {
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
     .action(async (service, { detach, on }) => {
-      await using nucleus = await connectNucleus({ node: on });
-      if (await meansCluster(nucleus, service, on)) return await stopKept(nucleus, service, detach);
-      await sayingWhere(service, on, () => nucleus.stop(service));
-      if (!detach) await followService(nucleus, service);
+      await using agent = await connectNucleus({ node: on });
+      if (await meansCluster(agent, service, on)) return await stopKept(agent, service, detach);
+      await sayingWhere(service, on, () => agent.stop(service));
+      if (!detach) await followProgress(agent, service);
       say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}`);
     });
 }

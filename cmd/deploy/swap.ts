@@ -19,9 +19,9 @@ export function command(): AnyCommand {
     .argument("<path>");
   return addReleaseOptions(swap).action(async (name: string, path: string, options: ReleaseOptions) => {
     const release = { mode: "swap", source: path, name } as const;
-    const { isForCluster, keepRelease } = await import("./kept/keep_release.ts");
-    if (await isForCluster(release, options)) return await keepRelease(release, options);
-    const { releaseFile } = await import("./release_file.ts");
-    await releaseFile(release, options);
+    const { isForCluster, releaseToCluster } = await import("./kept/release_to_cluster.ts");
+    if (await isForCluster(release, options)) return await releaseToCluster(release, options);
+    const { releaseToNode } = await import("./release_to_node.ts");
+    await releaseToNode(release, options);
   });
 }

@@ -1,7 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { counted, SECOND } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
-import { parseCount } from "../options/count.ts";
+import { parseCount } from "../options/parse_count.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { parseName } from "../store/kv/store_options.ts";
 import { OutcomeError } from "../cli/outcome_error.ts";

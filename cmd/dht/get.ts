@@ -2,11 +2,11 @@ import { Option } from "@commander-js/extra-typings";
 import { CellError, jsonText, MINUTE, SECOND } from "../../lib/base/mod.ts";
 import type { Found, Wanted } from "../../lib/dht/role_api.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
-import { durationWithin } from "../options/duration_text.ts";
-import { valueText } from "../store/kv/item_text.ts";
+import { durationWithin } from "../options/duration.ts";
+import { valueText } from "../store/kv/item_format.ts";
 import { noKey, parseName } from "../store/kv/store_options.ts";
 import { printData, printJson, StreamOutput } from "../terminal/stdout.ts";
-import { untilUnwanted } from "../terminal/until_unwanted.ts";
+import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
 
 /** A watch whose role has gone looks for it again so often, a second apart: it may be restarting. */
@@ -67,7 +67,7 @@ export function watchCommand(program: Program): AnyCommand {
     .option("--json", "print an object for each change")
     .action(async (key, { author, interval, bootstrap, json }) => {
       const output = new StreamOutput();
-      const unwanted = new Promise((resolve) => untilUnwanted().addEventListener("abort", resolve));
+      const aborted = new Promise((resolve) => outputAbortSignal().addEventListener("abort", resolve));
       let shown: string | undefined;
       let failures = 0;
       const follow = async (values: AsyncIterable<Found | null>): Promise<void> => {
@@ -85,12 +85,12 @@ export function watchCommand(program: Program): AnyCommand {
       const request = { key, ...given({ author, interval_secs: interval && interval / SECOND }) };
       for (let isEnded = false; !isEnded;) {
         try {
-          await withDht(program, bootstrap, (dht) => Promise.race([follow(dht.watch(request)), unwanted]));
+          await withDht(program, bootstrap, (dht) => Promise.race([follow(dht.watch(request)), aborted]));
           isEnded = true;
         } catch (error) {
           const isAway = error instanceof CellError && (error.code === "UNAVAILABLE" || error.code === "NOT_FOUND");
           if (!isAway || shown === undefined || ++failures > RECONNECTS_MAX) throw error;
-          isEnded = await Promise.race([Bun.sleep(SECOND).then(() => false), unwanted.then(() => true)]);
+          isEnded = await Promise.race([Bun.sleep(SECOND).then(() => false), aborted.then(() => true)]);
         }
       }
       await output.end();

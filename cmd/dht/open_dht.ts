@@ -13,7 +13,7 @@ import type * as Api from "../../lib/dht/role_api.ts";
 import { findRole, roleSchema } from "../../lib/service/role/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import type { Program } from "../cli/command.ts";
-import { durationWithin } from "../options/duration_text.ts";
+import { durationWithin } from "../options/duration.ts";
 import { markAnswered } from "../cli/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";

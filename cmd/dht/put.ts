@@ -1,7 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { CellError, counted, SECOND } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
-import { valueOf } from "../store/kv/item_text.ts";
+import { valueOf } from "../store/kv/item_format.ts";
 import { conditionFailed, noKey, parseName, parseRevision } from "../store/kv/store_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

@@ -6,8 +6,8 @@ import { type Handling, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { type Problem, problemLines, SchemaErrors } from "../../lib/schema/typescript/mod.ts";
 import { type DeclaredEvents, eventBreaks, readParties } from "../../lib/service/mod.ts";
 import { warn } from "../terminal/warn.ts";
-import { askEvents } from "./ask_events.ts";
-import { needsAboveLimits } from "./needs_above_limits.ts";
+import { askEvents } from "./agent_query.ts";
+import { needsAboveLimits } from "./handler_limit_check.ts";
 import { backlogWarnings, knownParties } from "./release_warnings.ts";
 
 /** A node that takes longer to tell its size counts as one of unknown size. */
@@ -22,17 +22,17 @@ export async function checkEvents(
   { force }: { force?: true | undefined },
 ): Promise<void> {
   if (events === undefined || eventPlaces === undefined) {
-    await using nucleus = await connectNucleus();
-    return warn(await backlogWarnings(nucleus, { service, ...NO_EVENTS }, await knownParties(nucleus)));
+    await using agent = await connectNucleus();
+    return warn(await backlogWarnings(agent, { service, ...NO_EVENTS }, await knownParties(agent)));
   }
   const declared = { service, events, eventPlaces };
-  const problems = await askEvents(`deploying ${service}`, async (nucleus) => {
-    const parties = readParties(await nucleus.eventParties());
-    warn(await backlogWarnings(nucleus, { service, ...events }, parties));
+  const problems = await askEvents(`deploying ${service}`, async (agent) => {
+    const parties = readParties(await agent.eventParties());
+    warn(await backlogWarnings(agent, { service, ...events }, parties));
     return [
       ...eventBreaks(declared, parties),
       ...needsAboveLimits(declared, config),
-      ...await needsProblems(nucleus, declared),
+      ...await needsProblems(agent, declared),
     ];
   });
   if (force) return warn(problemLines(problems));
@@ -41,11 +41,11 @@ export async function checkEvents(
   }
 }
 
-async function needsProblems(nucleus: NucleusClient, { events, eventPlaces }: DeclaredEvents): Promise<Problem[]> {
-  const own = await nucleus.capacity();
+async function needsProblems(agent: NucleusClient, { events, eventPlaces }: DeclaredEvents): Promise<Problem[]> {
+  const own = await agent.capacity();
   const large = Object.entries(events.handles).filter(([, handler]) => !fits(handler, own));
   if (large.length === 0) return [];
-  const others = (await nucleus.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
+  const others = (await agent.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
   const answers = await Promise.all(others.map(capacityOf));
   const nodes = [own, ...answers.filter((answer) => answer !== undefined)];
   const problems = large.filter(([, handler]) => !nodes.some((node) => fits(handler, node))).map((

@@ -3,10 +3,10 @@ import { jsonText } from "../../lib/base/mod.ts";
 import { toJson } from "../../lib/schema/json/mod.ts";
 import { unknownCodec } from "../../lib/schema/mod.ts";
 import type { Style } from "../terminal/color.ts";
-import { formatDuration } from "../options/duration_text.ts";
+import { formatDuration } from "../options/duration.ts";
 import { type Column, table, titledTable } from "../terminal/table.ts";
-import { onOneLine } from "../terminal/without_controls.ts";
-import type { ExplainedStatus } from "./wait_reasons.ts";
+import { onOneLine } from "../terminal/escape_controls.ts";
+import type { ExplainedStatus } from "./backlog_reasons.ts";
 
 /** An error in a table is cut here; `cell events dead ID` shows all of it. */
 const ERROR_LENGTH_MAX = 80;

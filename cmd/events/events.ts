@@ -6,9 +6,9 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
-import { askEvents } from "./ask_events.ts";
+import { askEvents } from "./agent_query.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./event_lines.ts";
-import { withReasons } from "./wait_reasons.ts";
+import { withReasons } from "./backlog_reasons.ts";
 
 /** `cell events` */
 export function command(): AnyCommand {
@@ -33,9 +33,9 @@ export function command(): AnyCommand {
 }
 
 async function showStatus(json: boolean): Promise<void> {
-  const { handlers, silent, parties } = await askEvents("listing events", async (nucleus) => {
-    const [{ handlers, silent }, parties] = await Promise.all([nucleus.eventsStatus(), nucleus.eventParties()]);
-    return { handlers: await withReasons(nucleus, handlers, parties), silent, parties };
+  const { handlers, silent, parties } = await askEvents("listing events", async (agent) => {
+    const [{ handlers, silent }, parties] = await Promise.all([agent.eventsStatus(), agent.eventParties()]);
+    return { handlers: await withReasons(agent, handlers, parties), silent, parties };
   });
   const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
@@ -57,7 +57,7 @@ function deadCommand(): AnyCommand {
     .argument("[id]", "the id of an event")
     .option("--json", "print [{ id, event, handler, attempts, code, error, ... }]")
     .action(async (id, _, dead) => {
-      const letters = await askEvents("listing dead letters", (nucleus) => nucleus.deadLetters(id));
+      const letters = await askEvents("listing dead letters", (agent) => agent.deadLetters(id));
       if (id !== undefined && letters.length === 0) {
         throw new CellError("NOT_FOUND", `there is no dead letter ${id}: cell events dead lists them`);
       }
@@ -93,7 +93,7 @@ function settleCommand(action: keyof typeof SETTLE): AnyCommand {
       const { json } = settle.optsWithGlobals();
       const settled = [];
       for (const id of new Set(ids)) {
-        const handlers = await askEvents(`cell events ${action}`, (nucleus) => nucleus[`${action}Event`](id));
+        const handlers = await askEvents(`cell events ${action}`, (agent) => agent[`${action}Event`](id));
         settled.push({ id, handlers });
         if (!json) say(`${id} ${done} ${handlers.join(", ")}`);
       }

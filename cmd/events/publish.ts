@@ -9,7 +9,7 @@ import { stdinJson } from "../terminal/stdin_json.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
-import { eventOfJson, eventOfWords } from "./event_words.ts";
+import { eventOfArguments, eventOfJson } from "./parse_event.ts";
 
 /** `cell publish` */
 export function command(): AnyCommand {
@@ -44,7 +44,7 @@ export function command(): AnyCommand {
       try {
         if (isStdin) await publishStdin(publisher, name, show);
         else {await show(
-            await publisher.publish(name, eventOfWords(name, words, await publisher.known(name), warnOnce)),
+            await publisher.publish(name, eventOfArguments(name, words, await publisher.known(name), warnOnce)),
           );}
       } finally {
         await agent.close();

@@ -7,11 +7,11 @@ import { keyRuleOf, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { breaksOfArrivals, type Party, readParties, withoutEvents } from "../../lib/service/mod.ts";
 
 /** The events of the cluster's releases; none if the agent has never met an event, or is too old for them. */
-export async function knownParties(nucleus: NucleusClient): Promise<Party[]> {
+export async function knownParties(agent: NucleusClient): Promise<Party[]> {
   // The question would make the agent load its code for events.
   if (!existsSync(eventsFolder())) return [];
   try {
-    return readParties(await nucleus.eventParties());
+    return readParties(await agent.eventParties());
   } catch (error) {
     if (withoutEvents("", error) === undefined) throw error;
     return [];
@@ -19,14 +19,14 @@ export async function knownParties(nucleus: NucleusClient): Promise<Party[]> {
 }
 
 /** One line for each handler with waiting events that the release `next` removes, renames or gives other keys. */
-export async function backlogWarnings(nucleus: NucleusClient, next: Party, parties: Party[]): Promise<string[]> {
+export async function backlogWarnings(agent: NucleusClient, next: Party, parties: Party[]): Promise<string[]> {
   const changed = parties.filter(({ service }) => service === next.service)
     .flatMap(({ handles }) => Object.entries(handles))
     .map(([method, before]) => ({ name: `${next.service}.${method}`, before, after: next.handles[method] }))
     .filter(({ before, after }) => after?.on !== before.on || keyRuleOf(before) !== keyRuleOf(after));
   if (changed.length === 0) return [];
   return await orReason(async () =>
-    (await nucleus.eventsStatus()).handlers.flatMap(({ event, handler, waiting }) => {
+    (await agent.eventsStatus()).handlers.flatMap(({ event, handler, waiting }) => {
       const change = changed.find(({ name, before }) => name === handler && before.on === event);
       if (change === undefined || waiting === 0) return [];
       const subject = `${handler} of ${event}, which has ${waiting} waiting`;
@@ -40,7 +40,7 @@ export async function backlogWarnings(nucleus: NucleusClient, next: Party, parti
 
 /** The same for a rollback to a package of this node, with the event types that it breaks. `parties` are those from before. */
 export function rollbackWarnings(
-  nucleus: NucleusClient,
+  agent: NucleusClient,
   service: string,
   sha256: string,
   parties: Party[],
@@ -50,7 +50,7 @@ export function rollbackWarnings(
     const next = { service, ...packageManifest(sha256).events ?? NO_EVENTS };
     const breaks = breaksOfArrivals([next], parties)
       .map((line) => `${line}. Such events become dead letters: see cell events dead`);
-    return [...breaks, ...await backlogWarnings(nucleus, next, parties)];
+    return [...breaks, ...await backlogWarnings(agent, next, parties)];
   });
 }
 

@@ -1,6 +1,6 @@
 import { runBridge } from "../../lib/agent/bridge/mod.ts";
 
-/** `cell __bridge CALLER SERVICE [SPECIES]`: carries frames from a Unix socket to other nodes, as the nucleus starts it. */
+/** `cell __bridge CALLER SERVICE [SPECIES]`: carries frames from a Unix socket to other nodes, as the agent starts it. */
 export async function main(args: string[]): Promise<void> {
   await runBridge(args);
 }

@@ -1,9 +1,9 @@
 import { type ShellQuote, shellText } from "../../lib/schema/json/mod.ts";
 import type { Program } from "../cli/command.ts";
-import { type Candidate, complete } from "../cli/completion.ts";
+import { type Candidate, complete } from "../completions/candidates.ts";
 import { printData } from "../terminal/stdout.ts";
-import { readTypedLine } from "../cli/typed_line.ts";
-import { onOneLine } from "../terminal/without_controls.ts";
+import { readTypedLine } from "../completions/typed_line_parser.ts";
+import { onOneLine } from "../terminal/escape_controls.ts";
 
 /**
  * What the shells' scripts ask. Prints `files` or `words` (whether file names fit, too), then what fits. Users save these

@@ -2,7 +2,7 @@ import { examineMachine, type FindingStatus } from "../../lib/agent/doctor/mod.t
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { fleetChecks } from "../deploy/kept/fleet_checks.ts";
+import { fleetChecks } from "./doctor_fleet_checks.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 
 /** `cell doctor` */

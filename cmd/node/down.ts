@@ -4,7 +4,7 @@ import { type Holder, holders, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { isRunning, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
-import { isAbsent } from "./running_nucleus.ts";
+import { isAbsent } from "./running_agent.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** The agent gives its workers 12 s before it kills them; this is how long all of it may take. */
@@ -25,15 +25,15 @@ export function command(): AnyCommand {
     notes: "What `cell run` started goes on. Nothing to stop is no error.",
   })
     .action(async () => {
-      const nucleus = await connectOrAbsent();
-      const deployed = deployedHolders();
-      if (nucleus === undefined) return await endOrphans(deployed);
+      const agent = await connectOrAbsent();
+      const deployed = deployedOwners();
+      if (agent === undefined) return await endOrphans(deployed);
       if (deployed.length > 0) say(`draining ${listed(deployed)}`);
-      await using _ = nucleus;
+      await using _ = agent;
       const hold = (): Holder[] =>
         holders().filter(({ service, number }) => number !== undefined || service === NUCLEUS);
       const ending = processesOf(hold());
-      await shutDown(nucleus);
+      await shutDown(agent);
       await untilGone(ending, hold);
       say(`nucleus is down${deployed.length === 0 ? "" : `, ${counted(deployed.length, "instance")} drained`}`);
     });
@@ -49,9 +49,9 @@ async function connectOrAbsent(): Promise<NucleusClient | undefined> {
 }
 
 /** The agent may end before its answer has left. */
-async function shutDown(nucleus: NucleusClient): Promise<void> {
+async function shutDown(agent: NucleusClient): Promise<void> {
   try {
-    await nucleus.shutdown();
+    await agent.shutdown();
   } catch (error) {
     if (!(error instanceof CellError) || error.code !== "UNAVAILABLE") throw error;
   }
@@ -63,7 +63,7 @@ async function endOrphans(instances: readonly Holder[]): Promise<void> {
   say(`nucleus is not running; draining what it left: ${listed(instances)}`);
   const ending = processesOf(instances);
   for (const { pid } of instances) if (pid !== undefined) signalEnd(pid);
-  await untilGone(ending, deployedHolders);
+  await untilGone(ending, deployedOwners);
   say(`${counted(instances.length, "instance")} drained`);
 }
 
@@ -83,9 +83,9 @@ interface Ending {
 }
 
 function processesOf(named: readonly Holder[]): Ending[] {
-  return named.flatMap((holder) => {
-    const { pid } = holder;
-    return pid === undefined ? [] : [{ holder, pid, startTicks: processEntry(pid)?.startTicks }];
+  return named.flatMap((owner) => {
+    const { pid } = owner;
+    return pid === undefined ? [] : [{ holder: owner, pid, startTicks: processEntry(pid)?.startTicks }];
   });
 }
 
@@ -118,7 +118,7 @@ async function untilGone(ending: readonly Ending[], hold: () => Holder[]): Promi
   line.clear();
 }
 
-function deployedHolders(): Holder[] {
+function deployedOwners(): Holder[] {
   return holders().filter(({ number }) => number !== undefined);
 }
 

@@ -1,7 +1,7 @@
 import { initHome, keysDirectory } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { placeOf, REGION, sayUnread, ZONE } from "../options/place_options.ts";
-import { runningNucleus } from "./running_nucleus.ts";
+import { locationOf, REGION, sayUnread, ZONE } from "../options/location_options.ts";
+import { runningAgent } from "./running_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 
@@ -23,12 +23,12 @@ export function command(): AnyCommand {
     .option("--region <region>", REGION)
     .option("--zone <zone>", ZONE)
     .option("--json", "print { home, id, isNew, nodeId, cluster, region, ... }")
-    .action(async ({ nodeId: name, json, ...place }) => {
+    .action(async ({ nodeId: name, json, ...location }) => {
       const result = initHome({
         ...(name === undefined ? {} : { nodeId: name }),
-        ...placeOf(place),
+        ...locationOf(location),
       });
-      if (result.isMoved) sayUnread(result, await runningNucleus() !== undefined);
+      if (result.isMoved) sayUnread(result, await runningAgent() !== undefined);
       const { initIdentity, shortId } = await import("../../lib/net/identity/mod.ts");
       const { node } = await initIdentity(keysDirectory(), result.id, Date.now());
       const { nodeId, clusterId: cluster } = node;

@@ -3,12 +3,12 @@ import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
 import { counted } from "../../lib/base/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { formatDuration } from "../options/duration_text.ts";
-import { keptNames } from "../deploy/kept/ask_fleet.ts";
+import { formatDuration } from "../options/duration.ts";
+import { keptNames } from "../deploy/kept/fleet_queries.ts";
 import { nameList } from "../terminal/name_list.ts";
-import { warnOfNetwork, withNetwork } from "./network_notes.ts";
-import { placeOf, REGION, ZONE } from "../options/place_options.ts";
-import { startNucleus } from "./start_nucleus.ts";
+import { warnOfNetwork, withNetwork } from "./network_status_notes.ts";
+import { locationOf, REGION, ZONE } from "../options/location_options.ts";
+import { startAgent } from "./start_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 
@@ -27,8 +27,8 @@ export function command(): AnyCommand {
     .option("--region <region>", REGION)
     .option("--zone <zone>", ZONE)
     .option("--json", "print the agent's status")
-    .action(async ({ json, ...place }) => {
-      const { status, isNew } = await startNucleus(placeOf(place));
+    .action(async ({ json, ...location }) => {
+      const { status, isNew } = await startAgent(locationOf(location));
       await report(await withNetwork(status), isNew, json);
     });
 }
@@ -55,8 +55,8 @@ function sayUp(status: NodeStatus, isNew: boolean): void {
 
 /** An agent that has just started lists no kept service before it has heard the other nodes. */
 async function sayWhatComes(): Promise<void> {
-  await using nucleus = await connectNucleus();
-  const kept = await keptNames(nucleus);
+  await using agent = await connectNucleus();
+  const kept = await keptNames(agent);
   if (kept.length > 0) say(`the cluster keeps ${nameList(kept)}; this node starts its share: cell status --all`);
   else say(stderrStyle().dim("Try: cell deploy hello.ts --instances 3"));
 }

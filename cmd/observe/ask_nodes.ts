@@ -25,7 +25,7 @@ export function answeringMembers(members: readonly Member[]): Member[] {
  */
 export async function askNodes<T>(
   members: readonly Member[],
-  ask: (nucleus: NucleusClient, member: Member) => Promise<T>,
+  ask: (agent: NucleusClient, member: Member) => Promise<T>,
   timeoutMs: number = ANSWER_MS_MAX,
   connect: (node: string) => Promise<NucleusClient> = (node) => connectNucleus({ node, timeoutMs }),
 ): Promise<NodeAnswer<T>[]> {
@@ -53,19 +53,19 @@ export function sayUnanswered(answers: readonly NodeAnswer<unknown>[]): boolean 
 
 async function askOne<T>(
   member: Member,
-  ask: (nucleus: NucleusClient, member: Member) => Promise<T>,
+  ask: (agent: NucleusClient, member: Member) => Promise<T>,
   timeoutMs: number,
   connect: (node: string) => Promise<NucleusClient>,
 ): Promise<NodeAnswer<T>> {
   const deadline = new Deadline(timeoutMs);
   const connecting = connect(member.id);
   try {
-    const nucleus = await deadline.within(connecting, `connecting to node ${member.name}`);
-    return { member, value: await deadline.within(ask(nucleus, member), `asking node ${member.name}`) };
+    const agent = await deadline.within(connecting, `connecting to node ${member.name}`);
+    return { member, value: await deadline.within(ask(agent, member), `asking node ${member.name}`) };
   } catch (error) {
     return { member, error: toCellError(error) };
   } finally {
     // One that comes late is closed as well; nobody waits for that.
-    void connecting.then((nucleus) => nucleus.close()).catch(() => {});
+    void connecting.then((agent) => agent.close()).catch(() => {});
   }
 }

@@ -39,9 +39,9 @@ interface NodeProcesses {
  * UNAVAILABLE without an agent here, NOT_FOUND for an unknown node. `isWide` adds the sandboxes.
  */
 export async function clusterProcesses(near?: string, isWide = false): Promise<ClusterProcesses> {
-  await using nucleus = await connectNucleus();
-  const [members, catalog] = await Promise.all([nucleus.members(), nucleus.discover()]);
-  const sorted = near === undefined ? undefined : await sorterNear(nucleus, near);
+  await using agent = await connectNucleus();
+  const [members, catalog] = await Promise.all([agent.members(), agent.discover()]);
+  const sorted = near === undefined ? undefined : await sorterNear(agent, near);
   const answers = await askNodes<NodeProcesses>(
     answeringMembers(members),
     async (remote, { isSelf, id }) => {
@@ -69,30 +69,30 @@ export async function clusterProcesses(near?: string, isWide = false): Promise<C
 }
 
 async function sorterNear(
-  nucleus: NucleusClient,
+  agent: NucleusClient,
   node: string,
 ): Promise<(processes: PlacedProcess[]) => PlacedProcess[]> {
-  const atlas = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).Atlas.of(nucleus);
-  const member = atlas.source(node);
-  return (processes) => atlas.nearest(processes, member).map(({ instance }) => instance);
+  const coordinates = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).Atlas.of(agent);
+  const member = coordinates.source(node);
+  return (processes) => coordinates.nearest(processes, member).map(({ instance }) => instance);
 }
 
 /** What runs on one other node: what was deployed there, and from the catalog what `cell run` serves. */
 export async function nodeProcesses(node: string, isWide = false): Promise<ServiceProcess[]> {
-  await using nucleus = await connectNucleus({ node });
+  await using agent = await connectNucleus({ node });
   const [statuses, { nodeId }, catalog] = await Promise.all([
-    nucleus.instances(),
-    nucleus.cluster(),
-    nucleus.discover(),
+    agent.instances(),
+    agent.cluster(),
+    agent.discover(),
   ]);
   const processes = remoteProcesses(statuses, catalog.filter((instance) => instance.nodeId === nodeId));
-  return withSandboxes(processes, isWide ? await sandboxesOn(nucleus) : undefined);
+  return withSandboxes(processes, isWide ? await sandboxesOn(agent) : undefined);
 }
 
 /** An agent of an older version has neither the method nor sandboxes. */
-async function sandboxesOn(nucleus: NucleusClient): Promise<InstanceSandbox[]> {
+async function sandboxesOn(agent: NucleusClient): Promise<InstanceSandbox[]> {
   try {
-    return await nucleus.sandboxes();
+    return await agent.sandboxes();
   } catch (error) {
     if (error instanceof CellError && error.code === "UNIMPLEMENTED") return [];
     throw error;

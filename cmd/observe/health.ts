@@ -5,7 +5,7 @@ import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { Deadline } from "../options/deadline.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { isAbsent } from "../node/running_nucleus.ts";
+import { isAbsent } from "../node/running_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
@@ -43,11 +43,11 @@ export function command({ roles }: Program): AnyCommand {
 
 /** The cluster cannot be judged without the agent of this node: its silence is the verdict then. */
 async function askCluster(roles: readonly string[]): Promise<Health & { warnings: string[] }> {
-  const { clusterHealth } = await import("../deploy/kept/cluster_health.ts");
+  const { clusterHealth } = await import("./cluster_health.ts");
   try {
-    await using nucleus = await new Deadline(ANSWER_MS_MAX)
+    await using agent = await new Deadline(ANSWER_MS_MAX)
       .within(connectNucleus({ timeoutMs: ANSWER_MS_MAX }), "connecting to the nucleus");
-    return await clusterHealth(nucleus, roles);
+    return await clusterHealth(agent, roles);
   } catch (error) {
     return unanswered(error);
   }
@@ -57,19 +57,19 @@ async function askCluster(roles: readonly string[]): Promise<Health & { warnings
 async function askHealth(node: string | undefined): Promise<Health & { warnings: string[] }> {
   const deadline = new Deadline(ANSWER_MS_MAX);
   try {
-    const nucleus = await deadline.within(
+    const agent = await deadline.within(
       connectNucleus({ timeoutMs: ANSWER_MS_MAX, node }),
       "connecting to the nucleus",
     );
     try {
-      const asking = Promise.all([nucleus.health(), nucleus.status()]);
+      const asking = Promise.all([agent.health(), agent.status()]);
       const [health, { network: { warning } }] = await deadline.within(asking, "asking the nucleus");
       return {
         ...health,
         warnings: [...(health.healthy ? health.problems : []), ...(warning === null ? [] : [warning])],
       };
     } finally {
-      void nucleus.close();
+      void agent.close();
     }
   } catch (error) {
     return unanswered(error);

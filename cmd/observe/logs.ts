@@ -10,12 +10,12 @@ import {
 } from "../../lib/host/logs/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { parseCount } from "../options/count.ts";
-import { durationWithin } from "../options/duration_text.ts";
+import { parseCount } from "../options/parse_count.ts";
+import { durationWithin } from "../options/duration.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";
-import { untilUnwanted } from "../terminal/until_unwanted.ts";
+import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 const LINES_DEFAULT = 100;
@@ -58,7 +58,7 @@ export function command(): AnyCommand {
       const output = new StreamOutput();
       if (!follow) await output.writeData(readLogs(service, wanted).map(format).join(""));
       else {
-        for await (const line of followLogs(service, { ...wanted, signal: untilUnwanted() })) {
+        for await (const line of followLogs(service, { ...wanted, signal: outputAbortSignal() })) {
           await output.writeData(format(line));
         }
       }
@@ -80,17 +80,17 @@ function jsonLine(line: LogLine): string {
 /** Why there is nothing to show; throws NOT_FOUND, which says on which nodes there is, when there is no such service. */
 async function nothingLogged(service: string): Promise<void> {
   const running = holders();
-  const own = running.filter((holder) => holder.service === service);
+  const own = running.filter((owner) => owner.service === service);
   const bare = own.find(({ number }) => number === undefined && service !== NUCLEUS);
   if (bare !== undefined) return say(`${service} prints into the terminal that runs it (pid ${bare.pid ?? "unknown"})`);
   if (own.length > 0) return say(`${service} has printed nothing yet`);
-  const { otherNodesWith } = await import("../node/where_else.ts");
+  const { otherNodesWith } = await import("../cluster/service_locations.ts");
   const elsewhere = await otherNodesWith(service);
   if (elsewhere.length > 0) {
     const commands = elsewhere.slice(0, NODES_SHOWN_MAX).map((node) => `cell logs ${node}/${service}`).join(", ");
     throw new CellError("NOT_FOUND", `${service} runs on other nodes only, and logs there: ${commands}`);
   }
-  const near = didYouMean(service, new Set([...loggedServices(), ...running.map((holder) => holder.service)]));
+  const near = didYouMean(service, new Set([...loggedServices(), ...running.map((owner) => owner.service)]));
   throw new CellError("NOT_FOUND", `there is no log of a service named ${service}.${near}`);
 }
 
@@ -102,8 +102,8 @@ async function printRemote(
   format: (line: LogLine) => string,
 ): Promise<void> {
   const { connectNucleus } = await import("../../lib/service/agent_client/mod.ts");
-  await using nucleus = await connectNucleus({ node });
-  const lines = nucleus.logs({
+  await using agent = await connectNucleus({ node });
+  const lines = agent.logs({
     service,
     last,
     follow,
@@ -111,8 +111,8 @@ async function printRemote(
     ...(instance === undefined ? {} : { instance }),
   });
   const output = new StreamOutput();
-  const unwanted = untilUnwanted();
-  unwanted.addEventListener("abort", () => void lines.return());
+  const aborted = outputAbortSignal();
+  aborted.addEventListener("abort", () => void lines.return());
   for await (const line of lines) await output.writeData(format(line));
   await output.end();
 }

@@ -1,7 +1,7 @@
 import { MIB } from "../../lib/base/mod.ts";
 import type { RecentProcess, ServiceProcess } from "../../lib/service/inspect/mod.ts";
 import type { Style } from "../terminal/color.ts";
-import { formatDuration, formatMicros } from "../options/duration_text.ts";
+import { formatDuration, formatMicros } from "../options/duration.ts";
 import { SANDBOX_COLUMNS, sandboxCells, type WithSandbox } from "./sandbox_columns.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { type Column, titledTable } from "../terminal/table.ts";

@@ -17,9 +17,9 @@ import { gapNotes, withSandboxes } from "./sandbox_columns.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { stdoutWidth } from "../terminal/terminal.ts";
+import { stdoutWidth } from "../terminal/tty.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { withoutNumbers } from "../terminal/without_numbers.ts";
+import { maskInstanceNumbers } from "../terminal/mask_instance_numbers.ts";
 
 /** `cell ps` */
 export function command(): AnyCommand {
@@ -118,7 +118,7 @@ async function assertKnown(service: string, { processes, node }: Snapshot): Prom
   const deployed = node?.services.map(({ name }) => name) ?? [];
   if (deployed.includes(service)) return;
   const near = didYouMean(service, new Set([...deployed, ...processes.map((process) => process.service)]));
-  const { otherNodesWith, runsOn } = await import("../node/where_else.ts");
+  const { otherNodesWith, runsOn } = await import("../cluster/service_locations.ts");
   const elsewhere = node === null ? [] : await otherNodesWith(service);
   const advice = elsewhere.length === 0 ? near : runsOn(elsewhere, "--all");
   throw new CellError("NOT_FOUND", `no service named ${service} runs or is deployed here.${advice}`);
@@ -147,7 +147,7 @@ async function complaints(processes: readonly ServiceProcess[], style: Style): P
 
 /** The same for instances of a service that do not run for the same reason: one of them is shown for all. */
 function troubleOf({ service, state, reason }: ServiceProcess): string {
-  return `${service} ${state} ${withoutNumbers(reason ?? "")}`;
+  return `${service} ${state} ${maskInstanceNumbers(reason ?? "")}`;
 }
 
 function idleAdvice(state: ServiceStatus["state"]): string {

@@ -13,7 +13,7 @@ export interface WithSandbox {
 export const SANDBOX_COLUMNS: readonly Column[] = ["SANDBOX", "FILES", "NETWORK", "LIMITS"]
   .map((title) => ({ title, align: "left" }));
 
-const KEEPERS: { readonly [keeper in InstanceLimit["keeper"]]: string } = {
+const ENFORCERS: { readonly [keeper in InstanceLimit["keeper"]]: string } = {
   cgroup: "cgroup",
   agent: "watched",
   nobody: "not kept",
@@ -33,7 +33,7 @@ export function withSandboxes<T extends { readonly instance: string }>(
 export function sandboxCells({ pid, sandbox }: WithSandbox): string[] {
   if (!sandbox) return pid === null ? ["-", "-", "-", "-"] : ["none", "machine", "all", "-"];
   const limit = (found: InstanceLimit | null, format: (value: number) => string): string[] =>
-    found === null ? [] : [`${format(found.value)} (${KEEPERS[found.keeper]})`];
+    found === null ? [] : [`${format(found.value)} (${ENFORCERS[found.keeper]})`];
   const limits = [
     ...limit(sandbox.memoryBytes, (bytes) => `${Math.round(bytes / MIB)} MiB`),
     ...limit(sandbox.cpuShare, (share) => `${Number((share * 100).toFixed(1))}% CPU`),

@@ -2,16 +2,16 @@ import type { NodeStatus, ServiceStatus } from "../../lib/service/agent_api/mod.
 import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { formatDuration } from "../options/duration_text.ts";
-import { askFleet, keptNames } from "../deploy/kept/ask_fleet.ts";
-import { fleetLines } from "../deploy/kept/fleet_lines.ts";
+import { formatDuration } from "../options/duration.ts";
+import { askFleet, keptNames } from "../deploy/kept/fleet_queries.ts";
+import { fleetLines } from "./fleet_status_lines.ts";
 import { nameList } from "../terminal/name_list.ts";
-import { networkNotes } from "../node/network_notes.ts";
+import { networkNotes } from "../node/network_status_notes.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { stdoutWidth } from "../terminal/terminal.ts";
+import { stdoutWidth } from "../terminal/tty.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left" },
@@ -44,21 +44,21 @@ export function command(): AnyCommand {
     .option("--on <node>", "the agent of another node of the cluster: its name or id")
     .option("--json", "print one object")
     .action(async ({ all, on, json }) => {
-      await using nucleus = await connectNucleus({ node: on });
-      if (all) return await showFleet(nucleus, json);
-      const status = await nucleus.status();
+      await using agent = await connectNucleus({ node: on });
+      if (all) return await showFleet(agent, json);
+      const status = await agent.status();
       if (json) return await printJson(status);
       const style = stdoutStyle();
       await printLines(statusLines(status, stdoutWidth(), style));
       if (status.services.length > 0) return;
-      const kept = await keptNames(nucleus);
+      const kept = await keptNames(agent);
       if (kept.length > 0) say(`nothing is deployed here; the cluster keeps ${nameList(kept)}: cell status --all`);
       else say("nothing is deployed; `cell deploy FILE` deploys a service");
     });
 }
 
-async function showFleet(nucleus: NucleusClient, json: true | undefined): Promise<void> {
-  const fleet = await askFleet(nucleus);
+async function showFleet(agent: NucleusClient, json: true | undefined): Promise<void> {
+  const fleet = await askFleet(agent);
   if (json) return await printJson(fleet);
   await printLines(fleetLines(fleet, stdoutStyle()));
   if (fleet.services.length === 0) say("no service is kept; `cell deploy FILE --keep 2` keeps one");

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { CommandMachine, until } from "../../test/harness/mod.ts";
-import { OnTerminal } from "../testing/on_terminal.ts";
+import { PtyCommand } from "../testing/pty_command.ts";
 
 const ENTER = "\x1b[?1049h";
 const LEAVE = "\x1b[?25h\x1b[?1049l";
@@ -16,7 +16,7 @@ afterAll(async () => {
 
 test("top shows the instances, follows the size of the terminal, and gives it back on q and Ctrl-C", async () => {
   for (const key of ["q", "\x03"]) {
-    await using top = new OnTerminal(machine, ["top"]);
+    await using top = new PtyCommand(machine, ["top"]);
     await top.shows("hello");
     expect(top.sent).toStartWith(ENTER);
     expect(top.isRaw).toBe(true);
@@ -34,7 +34,7 @@ test("top shows the instances, follows the size of the terminal, and gives it ba
 });
 
 test("top counts the errors of the last seconds", async () => {
-  await using top = new OnTerminal(machine, ["top"]);
+  await using top = new PtyCommand(machine, ["top"]);
   await top.shows("hello");
   const fails = "export function fail(): void { throw new Error('down'); }\n";
   const service = await machine.serve("broken.ts", fails);
@@ -47,7 +47,7 @@ test("top counts the errors of the last seconds", async () => {
 
 test("a signal gives the terminal back, too", async () => {
   for (const [name, exit] of [["SIGTERM", 143], ["SIGINT", 130], ["SIGHUP", 129]] as const) {
-    await using top = new OnTerminal(machine, ["top"]);
+    await using top = new PtyCommand(machine, ["top"]);
     await top.shows("hello");
     top.signal(name);
     expect(await top.exited(), name).toBe(exit);
@@ -59,7 +59,7 @@ test("a signal gives the terminal back, too", async () => {
 test("an error gives the terminal back before it is shown", async () => {
   await using other = new CommandMachine();
   await other.bash('mkdir -p "$CELL_HOME" && chmod 777 "$CELL_HOME"');
-  await using top = new OnTerminal(other, ["top"]);
+  await using top = new PtyCommand(other, ["top"]);
   expect(await top.exited()).not.toBe(0);
   await top.shows("error:");
   expect(top.sent.indexOf(LEAVE)).toBeGreaterThan(-1);
@@ -74,7 +74,7 @@ test("without a terminal that moves its cursor there is one frame with --once, a
   expect(once.stdout).toMatch(/^hello +hello +\d+ +up /m);
   expect(once.stdout).not.toContain("\x1b");
   expect((await machine.cell(["top"])).stderr).toContain("stdout is no terminal");
-  await using dumb = new OnTerminal(machine, ["top"], { term: "dumb" });
+  await using dumb = new PtyCommand(machine, ["top"], { term: "dumb" });
   expect(await dumb.exited()).toBe(2);
   await dumb.shows("`--once` prints one frame");
 });

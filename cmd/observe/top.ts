@@ -10,13 +10,13 @@ import {
 } from "../../lib/service/inspect/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { EventInbox } from "../terminal/event_inbox.ts";
+import { EventQueue } from "../terminal/event_queue.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { printLines } from "../terminal/stdout.ts";
-import { hasCursor, isTerminal, STDOUT, stdoutWidth } from "../terminal/terminal.ts";
+import { hasCursor, isTerminal, STDOUT, stdoutWidth } from "../terminal/tty.ts";
 import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "../terminal/terminal_events.ts";
 import { topFrame } from "./top_frame.ts";
-import { keysIn, startState, type TopState, withKey, withSnapshot } from "../terminal/top_state.ts";
+import { keysIn, startState, type TopState, withKey, withSnapshot } from "./top_state.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 const REFRESH_MS = 1 * SECOND;
@@ -60,36 +60,36 @@ async function snapshotOf(service: string | undefined): Promise<Snapshot> {
 }
 
 async function watch(service: string | undefined): Promise<void> {
-  const inbox = new EventInbox<Event>();
-  using screen = openScreen(inbox);
+  const queue = new EventQueue<Event>();
+  using screen = openScreen(queue);
   const work = new RecentWork();
-  const look = async (): Promise<void> => {
+  const refresh = async (): Promise<void> => {
     try {
       const [snapshot] = await Promise.all([
         snapshotOf(service),
         readProcesses().then((readings) => work.add(readings, performance.now())),
       ]);
-      inbox.push({
+      queue.push({
         kind: "snapshot",
         snapshot: { ...snapshot, processes: withRecentFigures(snapshot.processes, work.last()) },
       });
     } catch (error) {
-      inbox.push({ kind: "failure", error });
+      queue.push({ kind: "failure", error });
     }
   };
-  void look();
+  void refresh();
   let state: TopState | undefined;
   const draw = (): void => {
     const { width, height } = screen.size;
     if (state !== undefined) screen.draw(topFrame(state, width, height, stdoutStyle()));
   };
   for (;;) {
-    const event = await inbox.next();
+    const event = await queue.next();
     switch (event.kind) {
       case "snapshot":
         state = state === undefined ? startState(event.snapshot) : withSnapshot(state, event.snapshot);
         draw();
-        setTimeout(() => void look(), REFRESH_MS);
+        setTimeout(() => void refresh(), REFRESH_MS);
         break;
       case "keys": {
         const next = pressed(state, event.text);

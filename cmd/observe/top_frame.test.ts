@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import type { ServiceProcess, Snapshot } from "../../lib/service/inspect/mod.ts";
 import { styleFor } from "../terminal/color.ts";
 import { topFrame } from "./top_frame.ts";
-import { keysIn, startState, type TopState, withKey, withSnapshot } from "../terminal/top_state.ts";
+import { keysIn, startState, type TopState, withKey, withSnapshot } from "./top_state.ts";
 
 const PLAIN = styleFor(false, {});
 const COLORS = styleFor(true, {});

@@ -1,9 +1,9 @@
 import type { RecentProcess, Snapshot } from "../../lib/service/inspect/mod.ts";
 import type { Style } from "../terminal/color.ts";
-import { formatDuration } from "../options/duration_text.ts";
+import { formatDuration } from "../options/duration.ts";
 import { formatMemory, formatRate, formatShare, processTable } from "./process_table.ts";
-import { sorted, SORTS, type TopState } from "../terminal/top_state.ts";
-import { cutToWidth } from "../terminal/without_controls.ts";
+import { sorted, SORTS, type TopState } from "./top_state.ts";
+import { cutToWidth } from "../terminal/escape_controls.ts";
 
 const BARS = "▁▂▃▄▅▆▇█";
 /** A curve of fewer points says nothing. */
@@ -24,10 +24,10 @@ export function topFrame(
 ): string[] {
   const { snapshot, offset } = state;
   const processes = sorted(snapshot.processes, state.sort);
-  const room = height === undefined ? processes.length : Math.max(1, height - OTHER_LINES);
-  const first = Math.max(0, Math.min(offset, processes.length - room));
+  const rowsMax = height === undefined ? processes.length : Math.max(1, height - OTHER_LINES);
+  const first = Math.max(0, Math.min(offset, processes.length - rowsMax));
   const [titles = "", ...rows] = processTable(processes, width, style, height !== undefined);
-  const shown = rows.slice(first, first + room);
+  const shown = rows.slice(first, first + rowsMax);
   const lines = [
     agentLine(snapshot, style),
     countsLine(snapshot, style),

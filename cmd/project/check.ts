@@ -9,7 +9,7 @@ import { dependenciesToCheck } from "../registry/dependencies.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnOfOthers } from "../terminal/warn_of_others.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell check` */
 export function command(): AnyCommand {
@@ -29,7 +29,7 @@ export function command(): AnyCommand {
     .option("--offline", "do not ask running services; use what .cell/types has")
     .option("--json", "print { files, services, problems, warnings }")
     .action(async (files, { offline, json }) => {
-      warnOfOthers(files);
+      warnUntrustedFiles(files);
       const report = await checkFiles(
         files,
         offline ? { offline, expand: verifyPins } : { dependenciesOf: dependenciesToCheck, expand: expandStale },

@@ -3,12 +3,12 @@ import { isFile } from "../../lib/project/mod.ts";
 import { describeSchema } from "../../lib/schema/mod.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { readReference } from "./read_reference.ts";
+import { readReference } from "./read_schema_reference.ts";
 import { styleSignatures } from "../terminal/signature_style.ts";
 import { say } from "../terminal/stderr.ts";
 import { print, printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnOfOthers } from "../terminal/warn_of_others.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell describe` */
 export function command(): AnyCommand {
@@ -24,7 +24,7 @@ export function command(): AnyCommand {
     .argument("<service|file>", "the name of a running service, a .ts file or a schema's .json file")
     .option("--json", "print the schema document")
     .action(async (reference, { json }) => {
-      warnOfOthers([reference].filter(isFile));
+      warnUntrustedFiles([reference].filter(isFile));
       const { kind, schema, warnings = [] } = await readReference(reference).catch(async (error: unknown) => {
         throw reference === "codegen" ? await withBuiltInMacros(error) : error;
       });

@@ -1,15 +1,15 @@
 import { counted } from "../../lib/base/mod.ts";
 import { isFile } from "../../lib/project/mod.ts";
 import { compareSchemas } from "../../lib/schema/mod.ts";
-import { changeLine } from "../terminal/change_line.ts";
+import { schemaChangeLine } from "./schema_change_line.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { readReference } from "./read_reference.ts";
+import { readReference } from "./read_schema_reference.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnOfOthers } from "../terminal/warn_of_others.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell diff` */
 export function command(): AnyCommand {
@@ -27,14 +27,14 @@ export function command(): AnyCommand {
     .argument("<new>", "what would answer them")
     .option("--json", "print { compatible, changes: [{ path, compatible, message }] }")
     .action(async (oldReference, newReference, { json }) => {
-      warnOfOthers([oldReference, newReference].filter(isFile));
+      warnUntrustedFiles([oldReference, newReference].filter(isFile));
       const [before, after] = await Promise.all([readReference(oldReference), readReference(newReference)]);
       warn([before, after].flatMap(({ warnings = [] }) => warnings));
       const changes = compareSchemas(before.schema, after.schema);
       const breaking = changes.filter((change) => !change.compatible);
       if (json) await printJson({ compatible: breaking.length === 0, changes });
       else {
-        await printLines(changes.map((change) => changeLine(change, stdoutStyle())));
+        await printLines(changes.map((change) => schemaChangeLine(change, stdoutStyle())));
         say(summary(changes.length, breaking.length));
       }
       if (breaking.length > 0) process.exitCode = EXIT.failed;

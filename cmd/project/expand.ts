@@ -5,7 +5,7 @@ import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnOfOthers } from "../terminal/warn_of_others.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell expand` */
 export function command(): AnyCommand {
@@ -32,7 +32,7 @@ export function command(): AnyCommand {
         const advice = "Name files, or run `cell expand` without any in the project's folder";
         throw new CellError("INVALID_ARGUMENT", `expanding ${folder}: it is a folder. ${advice}`);
       }
-      warnOfOthers(files);
+      warnUntrustedFiles(files);
       const report = await expand(files, { update, force });
       if (json) return await printJson(report);
       warn(report.warnings);

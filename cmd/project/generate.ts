@@ -10,15 +10,15 @@ import {
 } from "../../lib/project/codegen/mod.ts";
 import { isFile } from "../../lib/project/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
-import { ClientFile } from "./client_file.ts";
+import { ClientFile } from "./generated_client_file.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { readReference } from "./read_reference.ts";
+import { readReference } from "./read_schema_reference.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printData } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnOfOthers } from "../terminal/warn_of_others.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 const NAMES = LANGUAGES.map(({ name }) => name);
 
@@ -52,7 +52,7 @@ export function command(): AnyCommand {
       }
       const file = output === undefined ? undefined : new ClientFile(output);
 
-      warnOfOthers([reference].filter(isFile));
+      warnUntrustedFiles([reference].filter(isFile));
       const { schema, path, warnings = [] } = await readReference(reference);
       if (path !== undefined) file?.assertIsNot(path);
       if (!force) file?.assertGenerated();

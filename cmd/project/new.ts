@@ -4,7 +4,7 @@ import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnOfOthers } from "../terminal/warn_of_others.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell new` */
 export function command(): AnyCommand {
@@ -25,7 +25,7 @@ export function command(): AnyCommand {
       for (const path of created) say(`created ${shown(path)}`);
       for (const path of kept) say(`kept    ${shown(path)}, which was there already`);
       if (advice !== undefined) warn([advice]);
-      warnOfOthers([file]);
+      warnUntrustedFiles([file]);
       say(`\nNext:\n  cell run ${shown(file)} --watch\n  cell call ${name} greet name=World`);
     });
 }

@@ -12,7 +12,10 @@ export function aliveCommand(): AnyCommand {
     .addOption(mirrorOption("push here, beside the mirrors of earlier releases"))
     .option("--json", "print { authority, lines, mirrors }")
     .action(async (options) => {
-      const [{ amend }, registry] = await Promise.all([import("./amend.ts"), import("../../lib/registry/mod.ts")]);
+      const [{ amend }, registry] = await Promise.all([
+        import("./amend_history.ts"),
+        import("../../lib/registry/mod.ts"),
+      ]);
       await amend(
         "signing alive",
         options,

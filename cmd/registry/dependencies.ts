@@ -77,8 +77,8 @@ interface Source {
 async function provideAndTell(source: Source, options: Options): Promise<ReadonlyMap<string, Schema>> {
   if (source.config.dependencies === undefined) return new Map();
   const { schemas, installed } = await provide(source, options);
-  const { installedLines } = await import("./installed_lines.ts");
-  for (const line of installedLines(installed.filter(({ action }) => action !== "unchanged"), options.node)) say(line);
+  const { installReport } = await import("./install_report.ts");
+  for (const line of installReport(installed.filter(({ action }) => action !== "unchanged"), options.node)) say(line);
   return schemas;
 }
 

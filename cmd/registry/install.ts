@@ -1,5 +1,5 @@
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
-import { ON_NODE } from "../options/on_node.ts";
+import { ON_NODE } from "../options/on_node_option.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
@@ -30,7 +30,7 @@ export function installCommand(): AnyCommand {
     .option("--on <node>", ON_NODE)
     .option("--json", "print [{ name, authority, release, action, from, ... }]")
     .action(async (service, { update, force, on, json, ...given }) => {
-      const { installedLines } = await import("./installed_lines.ts");
+      const { installReport } = await import("./install_report.ts");
       if (service === undefined) {
         if (Object.keys(given).length > 0) throw new UsageError("which service? Name it: cell registry install NAME");
         const { installOfFolder } = await import("./dependencies.ts");
@@ -39,7 +39,7 @@ export function installCommand(): AnyCommand {
         return await printLines(
           installed.length === 0
             ? ["all dependencies are installed, as cell.lock has them"]
-            : installedLines(installed, on),
+            : installReport(installed, on),
         );
       }
       if (update) {
@@ -55,7 +55,7 @@ export function installCommand(): AnyCommand {
         isForced: force,
         warn: (line) => warn([line]),
       });
-      await (json ? printJson(installed) : printLines(installedLines(installed, on)));
+      await (json ? printJson(installed) : printLines(installReport(installed, on)));
     });
 }
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { PORT_MAX } from "../../lib/base/mod.ts";
 import { home, isHost, NETWORK_DEFAULTS, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
-import { parseCount } from "../options/count.ts";
+import { parseCount } from "../options/parse_count.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
 

@@ -35,7 +35,7 @@ export function trustCommand(): AnyCommand {
         throw new UsageError(`give the author a name first: cell registry trust NAME ${text}`);
       }
       const registry = await import("../../lib/registry/mod.ts");
-      const { asUsage, usableKey } = await import("./usable_key.ts");
+      const { asUsage, parsePublicKey } = await import("./parse_public_key.ts");
       const name = asUsage(() => registry.authorNameOf(text));
       const mirrors = asUsage(() => mirror.map((one) => registry.mirrorText(one)));
       if (remove && key !== undefined) throw new UsageError("--remove takes the name alone");
@@ -53,7 +53,7 @@ export function trustCommand(): AnyCommand {
         throw new UsageError(`"${name}" is the author for whom this machine publishes. Choose another name`);
       }
       const known = registry.trustedAuthors().find((author) => author.name === name);
-      const authority = key === undefined ? known?.authority : usableKey(key);
+      const authority = key === undefined ? known?.authority : parsePublicKey(key);
       if (authority === undefined) throw new UsageError(`which key? Run: cell registry trust ${name} KEY`);
       const author = await registry.trustAuthor({ name, authority, mirrors });
       if (json) return await printJson(author);

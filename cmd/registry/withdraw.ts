@@ -1,5 +1,5 @@
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
-import { parseCount } from "../options/count.ts";
+import { parseCount } from "../options/parse_count.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
@@ -16,7 +16,10 @@ export function withdrawCommand(): AnyCommand {
     .addOption(mirrorOption("push here, beside the mirrors of earlier releases"))
     .option("--json", "print { authority, lines, mirrors }")
     .action(async (service, release, options) => {
-      const [{ amend }, registry] = await Promise.all([import("./amend.ts"), import("../../lib/registry/mod.ts")]);
+      const [{ amend }, registry] = await Promise.all([
+        import("./amend_history.ts"),
+        import("../../lib/registry/mod.ts"),
+      ]);
       await amend(
         `withdrawing ${service} ${release}`,
         options,

@@ -3,10 +3,10 @@ import { dirname, join, resolve } from "node:path";
 import { serviceNameOf } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { reportError } from "../cli/report_error.ts";
-import { selfCommand } from "../cli/self.ts";
+import { selfCommand } from "../cli/self_command.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { warnOfOthers } from "../terminal/warn_of_others.ts";
+import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 
 /** `cell run` */
 export function command(): AnyCommand {
@@ -47,7 +47,7 @@ export function command(): AnyCommand {
         log: (line) => say(line),
         report: (error) => {
           // What is served has said it itself.
-          warnOfOthers([file]);
+          warnUntrustedFiles([file]);
           reportError(error);
         },
       });

@@ -10,13 +10,13 @@ import {
   runFile,
   type RunningService,
 } from "../../lib/service/mod.ts";
-import { selfCommand } from "../cli/self.ts";
-import { announce, endWith } from "./served.ts";
+import { selfCommand } from "../cli/self_command.ts";
+import { announce, endWith } from "./foreground_service.ts";
 import { say } from "../terminal/stderr.ts";
-import { warnOfOthers } from "../terminal/warn_of_others.ts";
+import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 
 /** The start is over by then. It leaves half a megabyte of garbage, which an idle service would keep for hours. */
-const TIDY_AFTER_MS = 2 * SECOND;
+const COLLECT_AFTER_MS = 2 * SECOND;
 
 /** How `serveFile` differs from serving under the file's own name. */
 export interface ServeOptions {
@@ -38,7 +38,7 @@ export interface Parent {
 export async function serveFile(file: string, { name, parent, args = [] }: ServeOptions): Promise<void> {
   process.argv.splice(1, Infinity, resolve(file), ...args);
   const log = (line: string): void => say(line);
-  warnOfOthers([file]);
+  warnUntrustedFiles([file]);
   const { allow, isPublic, routing, env = {}, dependencies } = await configBeside(resolve(file));
   if (dependencies !== undefined) {
     await (await import("../registry/dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
@@ -52,7 +52,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
     isPublic,
     routing,
     sdk: await import("../../sdk/mod.ts"),
-    threadPreload: (await import("../hidden/thread_modules.ts")).url,
+    threadPreload: (await import("./service_thread_preload.ts")).url,
     schemaCommand: selfCommand("__schema"),
     // A parent has expanded the file already.
     expand: async (path) => parent === undefined && (await import("./expand_in_child.ts")).expandInChild(path),
@@ -64,9 +64,9 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
       announce(service, { allow });
       setTimeout(() => {
         if (service.inFlight === 0) Bun.gc(true);
-      }, TIDY_AFTER_MS).unref();
+      }, COLLECT_AFTER_MS).unref();
     },
-  }).catch(async (error) => (await import("./explain_macro.ts")).failWith(error, resolve(file)));
+  }).catch(async (error) => (await import("./explain_macro_failure.ts")).failWith(error, resolve(file)));
   if (outcome.kind === "script") return;
   await endWith(outcome.service, log);
 }
@@ -74,7 +74,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
 /** What the cell.toml beside the file says; reading one is not loaded for the many files that have none. */
 async function configBeside(file: string): Promise<ServiceConfig> {
   if (!existsSync(join(dirname(file), "cell.toml"))) return {};
-  const { configOf } = await import("./file_config.ts");
+  const { configOf } = await import("./lazy_config_reader.ts");
   return configOf(file);
 }
 

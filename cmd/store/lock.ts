@@ -2,7 +2,7 @@ import { hostname } from "node:os";
 import { SECOND } from "../../lib/base/mod.ts";
 import { KeptLease, type StoreClient, takeLock } from "../../lib/store/client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { formatDuration, parseDuration } from "../options/duration_text.ts";
+import { formatDuration, parseDuration } from "../options/duration.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { withStore } from "./kv/open_store.ts";
 import { parseName } from "./kv/store_options.ts";
@@ -67,8 +67,8 @@ async function waitForLock(
       lease,
       holder: `pid ${process.pid} on ${hostname()}`,
       signal: AbortSignal.any([given.signal, lease.lost]),
-      onWait: (holder) => {
-        first = holder;
+      onWait: (owner) => {
+        first = owner;
         if (waitMs === 0) return giveUp(`taken by ${first}`, EXIT.lockTaken);
         say(`lock ${name}: waiting for ${first}`);
         // A lock that is free is taken, however short the time.

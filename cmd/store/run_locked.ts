@@ -2,7 +2,7 @@ import { isatty } from "node:tty";
 import { errorCode, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { OutcomeError } from "../cli/outcome_error.ts";
-import { ProcessFamily } from "../cli/process_family.ts";
+import { ProcessTree } from "../cli/process_tree.ts";
 import { signalExitCode, type SignalRelay } from "../cli/signal_relay.ts";
 
 /** A terminal sends these to every process in front of it: the command has got them already. */
@@ -11,8 +11,8 @@ const FROM_TERMINAL: ReadonlySet<string> = new Set(["SIGINT", "SIGQUIT"]);
 const ENDING: ReadonlySet<string> = new Set(["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"]);
 /** What a command leaves behind when it was asked to end is killed after so long. */
 const REST_MS_MAX = 10 * SECOND;
-/** How often it is looked whether it has gone. */
-const LOOK_MS = 20 * MS;
+/** How often the process tree is checked for processes that still run. */
+const POLL_MS = 20 * MS;
 
 /** Tells that a lock cannot be relied on any more, and how long its holder has to stop. */
 export interface Hold {
@@ -32,31 +32,31 @@ export async function runLocked(
   signals: SignalRelay,
 ): Promise<number> {
   const child = start(command, fence);
-  const family = new ProcessFamily(child);
+  const tree = new ProcessTree(child);
   const isOnTerminal = [0, 1, 2].some(isatty);
   signals.onSignal = (signal) => {
     if (isOnTerminal && FROM_TERMINAL.has(signal)) return;
-    if (ENDING.has(signal)) family.signal(signal);
+    if (ENDING.has(signal)) tree.signal(signal);
     else child.kill(signal);
   };
   let killing: Timer | undefined;
   const killAfter = (graceMs: number): void => {
     clearTimeout(killing);
     killing = setTimeout(() => {
-      family.signal("SIGKILL");
+      tree.signal("SIGKILL");
       // One of them may have started another one just before.
-      killAfter(LOOK_MS);
+      killAfter(POLL_MS);
     }, graceMs);
   };
   const end = (): void => {
-    family.signal("SIGTERM");
+    tree.signal("SIGTERM");
     killAfter(hold.graceMs);
   };
   if (hold.lost.aborted) end();
   else hold.lost.addEventListener("abort", end, { once: true });
   await child.exited;
   if (!hold.lost.aborted) killAfter(REST_MS_MAX);
-  while (family.look() > 0) await Bun.sleep(LOOK_MS);
+  while (tree.scan() > 0) await Bun.sleep(POLL_MS);
   clearTimeout(killing);
   if (hold.lost.aborted) {
     const why = toCellError(hold.lost.reason).message;

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { styleFor } from "./color.ts";
-import { withoutControls, withStyles } from "./without_controls.ts";
+import { escapeControls, withStyles } from "./escape_controls.ts";
 
 test("colours are for terminals, unless NO_COLOR, TERM=dumb or FORCE_COLOR say otherwise", () => {
   const isColoured = (terminal: boolean, env: Record<string, string>): boolean =>
@@ -17,6 +17,6 @@ test("colours are for terminals, unless NO_COLOR, TERM=dumb or FORCE_COLOR say o
 
 test("a style ends where its text ends", () => {
   const style = styleFor(true, {});
-  expect(withStyles(withoutControls(style.bold("a") + style.green("b")))).toBe("\x1b[1ma\x1b[22m\x1b[32mb\x1b[39m");
+  expect(withStyles(escapeControls(style.bold("a") + style.green("b")))).toBe("\x1b[1ma\x1b[22m\x1b[32mb\x1b[39m");
   expect(style.dim("")).toBe("");
 });

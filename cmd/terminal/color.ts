@@ -1,5 +1,5 @@
-import { isTerminal, STDERR, STDOUT } from "./terminal.ts";
-import { styleMark } from "./without_controls.ts";
+import { isTerminal, STDERR, STDOUT } from "./tty.ts";
+import { styleMark } from "./escape_controls.ts";
 
 /** Wraps text in the marks of a style, or gives it back as it is where colours are unwanted. */
 export interface Style {

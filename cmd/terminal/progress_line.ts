@@ -1,6 +1,6 @@
 import { say, writeStderr } from "./stderr.ts";
-import { hasCursor, isTerminal, STDERR } from "./terminal.ts";
-import { cutToWidth, withStyles } from "./without_controls.ts";
+import { hasCursor, isTerminal, STDERR } from "./tty.ts";
+import { cutToWidth, withStyles } from "./escape_controls.ts";
 
 const CLEAR_LINE = "\r\x1b[K";
 
@@ -13,13 +13,13 @@ export class ProgressLine {
   readonly #said = new Set<string>();
   #shown = "";
 
-  /** Shows what is going on now, in the place of what was shown before. A log gets one line for the same `news`. */
-  update(text: string, news = text): void {
+  /** Shows what is going on now, in the place of what was shown before. A log gets one line for the same `warning`. */
+  update(text: string, key = text): void {
     if (text === this.#shown) return;
     this.#shown = text;
     if (!this.#rewrites) {
-      if (!this.#said.has(news)) say(text);
-      this.#said.add(news);
+      if (!this.#said.has(key)) say(text);
+      this.#said.add(key);
       return;
     }
     // A line that wraps could not be written over.

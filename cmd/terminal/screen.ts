@@ -1,6 +1,6 @@
 import { writeSync } from "node:fs";
-import { STDOUT } from "./terminal.ts";
-import { onOneLine, withStyles } from "./without_controls.ts";
+import { STDOUT } from "./tty.ts";
+import { onOneLine, withStyles } from "./escape_controls.ts";
 
 const ENTER = "\x1b[?1049h\x1b[?25l\x1b[H\x1b[2J";
 const LEAVE = "\x1b[?25h\x1b[?1049l";

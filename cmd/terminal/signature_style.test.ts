@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { styleFor } from "./color.ts";
 import { styleSignatures } from "./signature_style.ts";
-import { withStyles } from "./without_controls.ts";
+import { withStyles } from "./escape_controls.ts";
 
 const TEXT = `/** Greets. */
 greet(input: { name: string }): Promise<string>

@@ -1,5 +1,5 @@
 import { writeSync } from "node:fs";
-import { withoutControls, withStyles } from "./without_controls.ts";
+import { escapeControls, withStyles } from "./escape_controls.ts";
 
 const STDERR_FD = 2;
 
@@ -8,12 +8,12 @@ const STDERR_FD = 2;
  * `process.stderr` takes milliseconds to make. A reader that has gone, or does not keep up, misses the line.
  */
 export function say(line: string): void {
-  writeStderr(`${withStyles(withoutControls(line))}\n`);
+  writeStderr(`${withStyles(escapeControls(line))}\n`);
 }
 
 /** Writes a question without a line end: the answer is typed behind it. */
 export function prompt(question: string): void {
-  writeStderr(withoutControls(question));
+  writeStderr(escapeControls(question));
 }
 
 /** Writes text as it is: the caller has removed control characters that are not its own. */

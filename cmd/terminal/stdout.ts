@@ -1,13 +1,13 @@
 import { jsonText } from "../../lib/base/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { isTerminal, STDOUT } from "./terminal.ts";
-import { withoutControls, withStyles } from "./without_controls.ts";
+import { isTerminal, STDOUT } from "./tty.ts";
+import { escapeControls, withStyles } from "./escape_controls.ts";
 
 /**
  * Writes text for people to stdout, whole. Control characters in it are shown, also in a pipe: it may end in a pager.
  */
 export async function print(text: string): Promise<void> {
-  await writeAll(withStyles(withoutControls(text)));
+  await writeAll(withStyles(escapeControls(text)));
 }
 
 /**
@@ -59,7 +59,7 @@ export class StreamOutput {
 
   /** Writes text as `print` does. Resolves when there is room for more. */
   async write(text: string): Promise<void> {
-    await this.#write(withStyles(withoutControls(text)));
+    await this.#write(withStyles(escapeControls(text)));
   }
 
   /** Writes data as `printData` does. Resolves when there is room for more. */
@@ -69,14 +69,14 @@ export class StreamOutput {
 
   async #write(data: string | Uint8Array): Promise<void> {
     this.#throwFailure();
-    let hasRoom = true;
+    let canWriteMore = true;
     this.#last = new Promise((resolve) => {
-      hasRoom = process.stdout.write(data, (error) => {
+      canWriteMore = process.stdout.write(data, (error) => {
         if (error) this.#fail(error);
         resolve();
       });
     });
-    if (!hasRoom) await this.#last;
+    if (!canWriteMore) await this.#last;
   }
 
   /** Resolves when everything has left the process. */
@@ -97,7 +97,7 @@ export class StreamOutput {
 
 function dataForStdout(data: string | Uint8Array): string | Uint8Array {
   if (!isTerminal(STDOUT)) return typeof data === "string" ? withStyles(data) : data;
-  return withStyles(withoutControls(typeof data === "string" ? data : new TextDecoder().decode(data)));
+  return withStyles(escapeControls(typeof data === "string" ? data : new TextDecoder().decode(data)));
 }
 
 /** Ends the process when the error says that nobody reads stdout any more. */

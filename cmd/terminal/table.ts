@@ -1,5 +1,5 @@
 import type { Style } from "./color.ts";
-import { onOneLine } from "./without_controls.ts";
+import { onOneLine } from "./escape_controls.ts";
 
 /** One column: its title and which side its cells lean to. */
 export interface Column {

@@ -10,16 +10,16 @@ export type TerminalEvent =
   | { kind: "signal"; name: keyof typeof SIGNAL_EXIT_CODES }
   | { kind: "failure"; error: unknown };
 
-/** Opens the terminal's other screen; `inbox` gets its events from then on, and errors that nobody caught. */
-export function openScreen(inbox: { push(event: TerminalEvent): void }): Screen {
-  process.stdout.on("resize", () => inbox.push({ kind: "redraw" }));
+/** Opens the terminal's other screen; `queue` gets its events from then on, and errors that nobody caught. */
+export function openScreen(queue: { push(event: TerminalEvent): void }): Screen {
+  process.stdout.on("resize", () => queue.push({ kind: "redraw" }));
   // Back from Ctrl-Z: the shell has written over the screen.
-  process.on("SIGCONT", () => inbox.push({ kind: "redraw" }));
+  process.on("SIGCONT", () => queue.push({ kind: "redraw" }));
   for (const name of ["SIGHUP", "SIGINT", "SIGTERM"] as const) {
-    process.on(name, () => inbox.push({ kind: "signal", name }));
+    process.on(name, () => queue.push({ kind: "signal", name }));
   }
   // An error ends the command's loop, so that the terminal is given back before the error is shown.
-  process.on("uncaughtException", (error) => inbox.push({ kind: "failure", error }));
-  process.on("unhandledRejection", (error) => inbox.push({ kind: "failure", error }));
-  return new Screen((text) => inbox.push({ kind: "keys", text }));
+  process.on("uncaughtException", (error) => queue.push({ kind: "failure", error }));
+  process.on("unhandledRejection", (error) => queue.push({ kind: "failure", error }));
+  return new Screen((text) => queue.push({ kind: "keys", text }));
 }

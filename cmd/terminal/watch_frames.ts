@@ -1,12 +1,12 @@
 import { jsonText } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
-import { EventInbox } from "./event_inbox.ts";
+import { EventQueue } from "./event_queue.ts";
 import { StreamOutput } from "./stdout.ts";
-import { hasCursor, isTerminal, STDOUT } from "./terminal.ts";
+import { hasCursor, isTerminal, STDOUT } from "./tty.ts";
 import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "./terminal_events.ts";
-import { keysIn } from "./top_state.ts";
-import { untilUnwanted } from "./until_unwanted.ts";
-import { cutToWidth } from "./without_controls.ts";
+import { keysIn } from "../observe/top_state.ts";
+import { outputAbortSignal } from "./output_abort_signal.ts";
+import { cutToWidth } from "./escape_controls.ts";
 
 const CTRL_C = "\x03";
 
@@ -36,8 +36,8 @@ export async function watchFrames<T>(frames: WatchedFrames<T>): Promise<void> {
 async function print<T>({ values, lines, changeKey, asJson }: WatchedFrames<T>): Promise<void> {
   const output = new StreamOutput();
   let shown: string | undefined;
-  const unwanted = untilUnwanted();
-  const ended = new Promise<undefined>((resolve) => unwanted.addEventListener("abort", () => resolve(undefined)));
+  const aborted = outputAbortSignal();
+  const ended = new Promise<undefined>((resolve) => aborted.addEventListener("abort", () => resolve(undefined)));
   for (;;) {
     const next = await Promise.race([values.next(), ended]);
     if (next === undefined || next.done === true) break;
@@ -52,15 +52,15 @@ async function print<T>({ values, lines, changeKey, asJson }: WatchedFrames<T>):
 }
 
 async function draw<T>(frames: WatchedFrames<T>): Promise<void> {
-  const inbox = new EventInbox<Event<T>>();
-  using screen = openScreen(inbox);
-  void pump(frames.values, inbox);
+  const queue = new EventQueue<Event<T>>();
+  using screen = openScreen(queue);
+  void pump(frames.values, queue);
   let last: { value: T } | undefined;
   const redraw = (): void => {
     if (last !== undefined) screen.draw(frame(frames.lines(last.value, screen.size.width, stdoutStyle()), screen.size));
   };
   for (;;) {
-    const event = await inbox.next();
+    const event = await queue.next();
     switch (event.kind) {
       case "value":
         last = event;
@@ -86,20 +86,20 @@ async function draw<T>(frames: WatchedFrames<T>): Promise<void> {
 
 /** As many of the lines as fit, and how to leave. */
 function frame(lines: readonly string[], { width, height }: { width: number; height: number }): string[] {
-  const room = Math.max(1, height - 1);
-  const hidden = lines.length - room;
-  const fitting = lines.slice(0, hidden > 0 ? room - 1 : room).map((line) => cutToWidth(line, width));
+  const rowsMax = Math.max(1, height - 1);
+  const hidden = lines.length - rowsMax;
+  const fitting = lines.slice(0, hidden > 0 ? rowsMax - 1 : rowsMax).map((line) => cutToWidth(line, width));
   const style = stdoutStyle();
   const more = hidden > 0 ? [style.dim(`... ${hidden + 1} more lines`)] : [];
-  const blank = new Array<string>(Math.max(0, room - fitting.length - more.length)).fill("");
+  const blank = new Array<string>(Math.max(0, rowsMax - fitting.length - more.length)).fill("");
   return [...fitting, ...more, ...blank, style.dim("q quit")];
 }
 
-async function pump<T>(values: AsyncIterable<T>, inbox: EventInbox<Event<T>>): Promise<void> {
+async function pump<T>(values: AsyncIterable<T>, queue: EventQueue<Event<T>>): Promise<void> {
   try {
-    for await (const value of values) inbox.push({ kind: "value", value });
-    inbox.push({ kind: "end" });
+    for await (const value of values) queue.push({ kind: "value", value });
+    queue.push({ kind: "end" });
   } catch (error) {
-    inbox.push({ kind: "failure", error });
+    queue.push({ kind: "failure", error });
   }
 }

@@ -7,7 +7,7 @@ const root = join(import.meta.dir, "../..");
 const transpiler = new Bun.Transpiler({ loader: "ts", target: "bun" });
 
 /** The files that a start imports on demand, and always. */
-const COMMON = ["main.ts", "cmd/cli/dispatch.ts", "cmd/hidden/thread_modules.ts", "sdk/mod.ts"];
+const COMMON = ["main.ts", "cmd/cli/dispatch.ts", "cmd/run/service_thread_preload.ts", "sdk/mod.ts"];
 const STARTS = { "a worker": "cmd/hidden/worker.ts", "cell run FILE": "cmd/run/serve_file.ts" };
 
 /** The modules of the runtime that are cheap. `node:stream` alone would cost 2 MB. */

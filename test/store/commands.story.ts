@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { OnTerminal } from "../../cmd/testing/on_terminal.ts";
+import { PtyCommand } from "../../cmd/testing/pty_command.ts";
 import { BINARY, Machine, until } from "../harness/mod.ts";
 import { StoreMachine } from "./store_machine.ts";
 
@@ -52,7 +52,7 @@ test.concurrent("a transaction is read as editors save it, and refused where its
 test.concurrent("a terminal is shown what it would obey", async () => {
   await kv("put", "shown/\x1b[31m", "\x1b]0;title\x07");
   for (const args of [["get", "shown/\x1b[31m"], ["ls", "shown/"], ["txn", "ls shown/"]]) {
-    await using terminal = new OnTerminal(machine, ["kv", ...args], { command: [BINARY] });
+    await using terminal = new PtyCommand(machine, ["kv", ...args], { command: [BINARY] });
     expect(await terminal.exited()).toBe(0);
     await terminal.shows("\\u001b]0;title\\u0007");
     expect(terminal.sent).not.toContain("\x1b]0");

@@ -4,8 +4,8 @@ import { type AnyCommand, createSubcommand, type Program } from "../../cli/comma
 import { withStore } from "../kv/open_store.ts";
 import { printJson, printLines } from "../../terminal/stdout.ts";
 import { type Column, titledTable } from "../../terminal/table.ts";
-import { stdoutWidth } from "../../terminal/terminal.ts";
-import { membersWithNodes } from "./member_named.ts";
+import { stdoutWidth } from "../../terminal/tty.ts";
+import { membersWithNodes } from "./resolve_member.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "MEMBER", align: "left" },

@@ -1,7 +1,7 @@
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
-import { memberNamed } from "./member_named.ts";
+import { resolveMember } from "./resolve_member.ts";
 import { removeMember } from "./remove_member.ts";
 
 /** `cell consensus remove` */
@@ -17,7 +17,7 @@ export function removeCommand(program: Program): AnyCommand {
     .argument("<member>", "its name, or that of its node")
     .action(async (name) => {
       await withStore(program, async (store) => {
-        const member = await memberNamed(store, name);
+        const member = await resolveMember(store, name);
         await removeMember(store, member);
         say(`${member} is removed`);
       });

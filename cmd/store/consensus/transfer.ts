@@ -3,7 +3,7 @@ import type { MemberStatus } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
-import { memberNamed } from "./member_named.ts";
+import { resolveMember } from "./resolve_member.ts";
 
 /** `cell consensus transfer` */
 export function transferCommand(program: Program): AnyCommand {
@@ -17,7 +17,7 @@ export function transferCommand(program: Program): AnyCommand {
     .argument("[member]", "who shall lead: its name, or that of its node")
     .action(async (name) => {
       await withStore(program, async (store) => {
-        const to = name === undefined ? anotherVoter(await store.ask("members")) : await memberNamed(store, name);
+        const to = name === undefined ? anotherVoter(await store.ask("members")) : await resolveMember(store, name);
         await store.ask("transfer", { to });
         say(`${to} leads`);
       });

@@ -5,7 +5,7 @@ import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { withStore } from "./open_store.ts";
-import { selectedKeys } from "./selected_keys.ts";
+import { selectedKeys } from "./key_selection.ts";
 import { noKey, parseName, timeoutOption } from "./store_options.ts";
 
 /** `cell kv del` */

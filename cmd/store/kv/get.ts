@@ -1,6 +1,6 @@
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";
-import { itemJson } from "./item_text.ts";
+import { itemJson } from "./item_format.ts";
 import { withStore } from "./open_store.ts";
 import { consistencyOption, noKey, parseName, parseRevision, timeoutOption } from "./store_options.ts";
 

@@ -3,9 +3,9 @@ import { jsonText } from "../../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { say } from "../../terminal/stderr.ts";
 import { StreamOutput } from "../../terminal/stdout.ts";
-import { stdoutWidth } from "../../terminal/terminal.ts";
-import { cutToWidth, onOneLine } from "../../terminal/without_controls.ts";
-import { itemJson, valueText } from "./item_text.ts";
+import { stdoutWidth } from "../../terminal/tty.ts";
+import { cutToWidth, onOneLine } from "../../terminal/escape_controls.ts";
+import { itemJson, valueText } from "./item_format.ts";
 import { withStore } from "./open_store.ts";
 import { consistencyOption, parseRevision, timeoutOption } from "./store_options.ts";
 

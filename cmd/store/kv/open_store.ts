@@ -3,12 +3,12 @@ import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts";
 import type { Program } from "../../cli/command.ts";
 import { markAnswered } from "../../cli/exit_code.ts";
-import { runningNucleus } from "../../node/running_nucleus.ts";
+import { runningAgent } from "../../node/running_agent.ts";
 
 /** The store's service. */
 export const STORE = "consensus";
 /** How often it is looked whether a member is there. */
-const LOOK_MS = 200 * MS;
+const POLL_MS = 200 * MS;
 
 /**
  * A client of the cluster's store. Throws NOT_FOUND, with the command that makes a store, if there is none. One that is
@@ -28,12 +28,12 @@ export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = S
       }
       if (performance.now() > untilMs) throw error;
     }
-    await Bun.sleep(LOOK_MS);
+    await Bun.sleep(POLL_MS);
   }
 }
 
 async function isDeployedHere(): Promise<boolean> {
-  return (await runningNucleus())?.services.some(({ name }) => name === STORE) === true;
+  return (await runningAgent())?.services.some(({ name }) => name === STORE) === true;
 }
 
 /** Does something with the cluster's store. What the store refuses has the exit code of an answer. */

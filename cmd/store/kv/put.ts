@@ -2,10 +2,10 @@ import { Option } from "@commander-js/extra-typings";
 import { MINUTE, SECOND } from "../../../lib/base/mod.ts";
 import type { Condition, StoreClient, Value } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
-import { parseCount } from "../../options/count.ts";
-import { durationWithin } from "../../options/duration_text.ts";
+import { parseCount } from "../../options/parse_count.ts";
+import { durationWithin } from "../../options/duration.ts";
 import { printJson } from "../../terminal/stdout.ts";
-import { valueOf } from "./item_text.ts";
+import { valueOf } from "./item_format.ts";
 import { withStore } from "./open_store.ts";
 import { conditionFailed, parseName, parseRevision, timeoutOption } from "./store_options.ts";
 

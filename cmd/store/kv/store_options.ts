@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
-import { parseCount } from "../../options/count.ts";
-import { parseDuration } from "../../options/duration_text.ts";
+import { parseCount } from "../../options/parse_count.ts";
+import { parseDuration } from "../../options/duration.ts";
 import { EXIT } from "../../cli/exit_code.ts";
 import { OutcomeError } from "../../cli/outcome_error.ts";
 import { UsageError } from "../../cli/usage_error.ts";

@@ -11,11 +11,11 @@ import {
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";
 import { UsageError } from "../../cli/usage_error.ts";
-import { onOneLine } from "../../terminal/without_controls.ts";
-import { itemJson, valueText } from "./item_text.ts";
+import { onOneLine } from "../../terminal/escape_controls.ts";
+import { itemJson, valueText } from "./item_format.ts";
 import { withStore } from "./open_store.ts";
 import { conditionFailed, timeoutOption } from "./store_options.ts";
-import { readTxnText } from "./txn_text.ts";
+import { readTxnText } from "./txn_parser.ts";
 
 type Txn = Omit<Parameters<typeof txnMethod>[0], "request">;
 

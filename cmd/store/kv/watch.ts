@@ -2,11 +2,11 @@ import { jsonText } from "../../../lib/base/mod.ts";
 import { type Change, watchKeys } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { StreamOutput } from "../../terminal/stdout.ts";
-import { untilUnwanted } from "../../terminal/until_unwanted.ts";
-import { onOneLine } from "../../terminal/without_controls.ts";
-import { itemJson, valueText } from "./item_text.ts";
+import { outputAbortSignal } from "../../terminal/output_abort_signal.ts";
+import { onOneLine } from "../../terminal/escape_controls.ts";
+import { itemJson, valueText } from "./item_format.ts";
 import { withStore } from "./open_store.ts";
-import { selectedKeys } from "./selected_keys.ts";
+import { selectedKeys } from "./key_selection.ts";
 import { parseName, parseRevision } from "./store_options.ts";
 
 /** `cell kv watch` */
@@ -28,7 +28,7 @@ export function watchCommand(program: Program): AnyCommand {
       const keys = selectedKeys(key, prefix);
       await withStore(program, async (store) => {
         const output = new StreamOutput();
-        const signal = untilUnwanted();
+        const signal = outputAbortSignal();
         for await (const change of watchKeys(store, keys, { fromRevision, signal })) {
           await output.write(`${json ? jsonText(changeJson(change)) : changeText(change)}\n`);
         }

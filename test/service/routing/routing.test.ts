@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import type { RouteLook } from "../../../cmd/call/route_looks.ts";
+import type { RouteSample } from "../../../cmd/call/route_samples.ts";
 import { until } from "../../harness/mod.ts";
 import { Load, NodeMachine } from "../../agent/harness/mod.ts";
 
@@ -22,10 +22,10 @@ beforeAll(async () => {
 afterAll(() => machine[Symbol.asyncDispose]());
 
 /** Looks until all three instances are connected and `holds`. */
-function untilRoute(args: string[], what: string, holds: (look: RouteLook) => boolean): Promise<RouteLook> {
-  let last: RouteLook | undefined;
+function untilRoute(args: string[], what: string, holds: (look: RouteSample) => boolean): Promise<RouteSample> {
+  let last: RouteSample | undefined;
   return until(async () => {
-    last = await machine.json<RouteLook>(["route", "mixed", ...args, "--json"]);
+    last = await machine.json<RouteSample>(["route", "mixed", ...args, "--json"]);
     return last.instances.length === 3 && holds(last) ? last : undefined;
   }, () => `${what}; the last look was ${JSON.stringify(last)}`);
 }

@@ -1,0 +1,52 @@
+import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
+import type { Program } from "./command.ts";
+import { type CommandEntry, commandsOf } from "./commands.ts";
+import { EXIT } from "./exit_code.ts";
+import { noteHome } from "./default_home_note_loader.ts";
+import { say } from "../terminal/stderr.ts";
+import { printLines } from "../terminal/stdout.ts";
+
+/** Runs a command of the list, or shows help. Returns true when the process goes on after the command's own part is done. */
+export async function runCommand(program: Program, name: string | undefined, args: string[]): Promise<boolean> {
+  if (name === undefined) {
+    const { helpText } = await import("./help.ts");
+    say(helpText(program.version, stderrStyle()));
+    await noteHome();
+    process.exitCode = EXIT.usage;
+    return false;
+  }
+  const commands = commandsOf(program);
+  if (name === "help") return await help(program, commands, args);
+  const entry = await find(commands, name, args);
+  if (entry.group !== "Development" && !args.includes("--help")) await noteHome();
+  const { command } = await entry.load();
+  const { parse } = await import("./parse_command.ts");
+  await parse(command(program), args);
+  return entry.keepsRunning === true;
+}
+
+async function help(program: Program, commands: readonly CommandEntry[], args: string[]): Promise<boolean> {
+  const [topic, ...actions] = args;
+  const { commandsText, ENVIRONMENT_TEXT, EXIT_CODES_TEXT, helpText, TOPICS } = await import("./help.ts");
+  if (topic === undefined) await printLines([helpText(program.version, stdoutStyle())]);
+  else if (topic === "commands") await printLines([commandsText(commands, stdoutStyle())]);
+  else if (topic === "environment") await printLines([ENVIRONMENT_TEXT]);
+  else if (topic === "exit-codes") await printLines([EXIT_CODES_TEXT]);
+  else {
+    const { name } = await find(commands, topic, actions, TOPICS);
+    return await runCommand(program, name, [...actions, "--help"]);
+  }
+  return false;
+}
+
+async function find(
+  commands: readonly CommandEntry[],
+  name: string,
+  args: readonly string[],
+  topics: readonly string[] = [],
+): Promise<CommandEntry> {
+  const entry = commands.find((candidate) => candidate.name === name);
+  if (entry !== undefined) return entry;
+  const { unknownCommand } = await import("./unknown_command.ts");
+  throw unknownCommand(name, args, commands, topics);
+}

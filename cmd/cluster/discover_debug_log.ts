@@ -1,0 +1,35 @@
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { home } from "../../lib/host/home/mod.ts";
+import { say } from "../terminal/stderr.ts";
+import { escapeControls } from "../terminal/escape_controls.ts";
+
+/** Whether `CELL_LOG=debug` asks commands to say what they do. */
+const isEnabled = (): boolean => process.env["CELL_LOG"] === "debug";
+
+/** Says in which home a command looks for the agent. */
+export function traceHome(): void {
+  const why = process.env["CELL_HOME"] ? "by CELL_HOME" : "CELL_HOME is not set";
+  if (isEnabled()) trace(`looking for the nucleus in ${home()}/run (${why})`);
+}
+
+/** Says where the agent knows instances from: its own node, and what the others have announced. */
+export async function traceSearch(agent: NucleusClient): Promise<void> {
+  if (!isEnabled()) return;
+  const [{ node, pid, version, network }, { addresses, nodePort, gossipPort }, members] = await Promise.all([
+    agent.status(),
+    agent.cluster(),
+    agent.members(),
+  ]);
+  trace(`asked the nucleus: node ${node}, pid ${pid}, version ${version}`);
+  if (nodePort === null) return trace(`the network is ${network.state}: only this node was looked at`);
+  trace(`listening at ${addresses.join(", ")}, port ${nodePort}, gossip port ${gossipPort}`);
+  for (const { name, address, state, isSelf } of members) {
+    trace(
+      isSelf ? `${name}: this node's own instances` : `${name} at ${address}: ${state}, by its gossip`,
+    );
+  }
+}
+
+function trace(text: string): void {
+  say(`debug: ${escapeControls(text)}`);
+}

@@ -1,0 +1,65 @@
+import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { ProgressLine } from "../terminal/progress_line.ts";
+import { say } from "../terminal/stderr.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
+import { connectFleet } from "../deploy/kept/fleet_queries.ts";
+
+const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after.";
+
+/** `cell drain` */
+export function command(): AnyCommand {
+  return createCommand("drain", {
+    description: "Move all kept services off a node, without losing a call. The node stays a member, and takes " +
+      "no kept service until --undo, also after a reboot.",
+    examples: [
+      ["cell drain pi", "returns when pi may be switched off"],
+      ["cell drain pi --undo", "pi takes its share again"],
+    ],
+    notes: "Exit code 1, and nothing moves, when a service has no other node to go to.\n" +
+      "Services that were deployed on the node by hand stay there.",
+  })
+    .argument("<node>", "its name or id")
+    .option("--undo", "let the node take kept services again")
+    .option("--leave-data", "also move services with files in data/; they start without them")
+    .option("-d, --detach", "do not wait until it is done")
+    .action(async (node, { undo, leaveData, detach }) => {
+      if (undo && leaveData) throw new UsageError("--undo moves no data: leave out --leave-data");
+      await using agent = await connectFleet(node).catch((error: unknown) => {
+        if (!undo && error instanceof CellError && error.code === "UNAVAILABLE") error.message += OFF_ADVICE;
+        throw error;
+      });
+      const { node: name } = await agent.cluster();
+      if (undo) {
+        await agent.undrain();
+        return say(`${name} takes kept services again`);
+      }
+      const { remaining, byHand } = await drain(agent, name, leaveData === true, detach === true);
+      say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
+      if (byHand.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(byHand)}`]);
+    });
+}
+
+/** Returns the last step, or with `isDetached` the first. */
+async function drain(
+  agent: NucleusClient,
+  node: string,
+  leaveData: boolean,
+  isDetached: boolean,
+): Promise<DrainProgress> {
+  const line = new ProgressLine();
+  let last: DrainProgress = { remaining: [], byHand: [] };
+  try {
+    for await (last of agent.drain(leaveData)) {
+      if (isDetached) break;
+      if (last.remaining.length > 0) line.update(`draining ${node}: moving ${nameList(last.remaining)}`);
+    }
+  } finally {
+    line.clear();
+  }
+  return last;
+}

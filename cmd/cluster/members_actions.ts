@@ -1,8 +1,0 @@
-/** The first operand of `cell members`, as its parser and tab completion know it. */
-export const MEMBERS_ACTIONS = [
-  { value: "remove", about: "cut a node off" },
-  { value: "promote", about: "give a node a key that admits others" },
-  { value: "demote", about: "take such a key back" },
-  { value: "recovery", about: "make such a key for paper" },
-  { value: "holders", about: "list these keys" },
-] as const;

@@ -1,0 +1,135 @@
+import { rmSync } from "node:fs";
+import { type KeyHolder, type Member, type Promotion, shortNodeId } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { type Code, MS, toCellError } from "../../lib/base/mod.ts";
+import { stdoutStyle, type Style } from "../terminal/color.ts";
+import { ProgressLine } from "../terminal/progress_line.ts";
+import { createRecoveryFile, newRecoveryKey, readRecoveryFile } from "./recovery_key_file.ts";
+import { styleState } from "../terminal/state_color.ts";
+import { say } from "../terminal/stderr.ts";
+import { print, printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+
+/** How often the agent is asked again while a promotion waits. */
+const POLL_MS = 500 * MS;
+
+/** The errors of an agent that has refused a promotion. After any other one, such as a timeout, it may have happened. */
+const REFUSALS: ReadonlySet<Code> = new Set([
+  "FAILED_PRECONDITION",
+  "INVALID_ARGUMENT",
+  "NOT_FOUND",
+  "PERMISSION_DENIED",
+  "RESOURCE_EXHAUSTED",
+  "UNIMPLEMENTED",
+]);
+
+const COLUMNS: readonly Column[] = [
+  { title: "HOLDER", align: "left" },
+  { title: "KEY", align: "left" },
+  { title: "STATE", align: "left" },
+  { title: "PROMOTED BY", align: "left" },
+  { title: "VOTES AGAINST", align: "left" },
+];
+
+/** The options of the actions of `cell members` that change the authorities. */
+export interface AuthorityOptions {
+  /** The file of a recovery key that signs. */
+  readonly recovery?: string | undefined;
+  /** How long a promotion waits for outdated agents and workers, in milliseconds. */
+  readonly waitMs: number;
+}
+
+/** `cell members holders` */
+export async function listAuthorities(json: boolean): Promise<void> {
+  await using agent = await connectNucleus();
+  const authorities = await agent.holders();
+  if (json) return await printJson(authorities);
+  const [members, style] = [await agent.members(), stdoutStyle()];
+  await printLines(titledTable(COLUMNS, authorities.map((authority) => row(authority, members, style)), style));
+  if (members.length > 1) adviseOn(authorities);
+}
+
+/** `cell members promote NODE` */
+export async function promote(node: string, { recovery, waitMs }: AuthorityOptions): Promise<void> {
+  const signer = await readRecoveryFile(recovery);
+  await using agent = await connectNucleus();
+  const { holder, isNew } = await whenUnderstood(() => agent.promote(node, signer), waitMs);
+  if (!isNew) return say(`${holder.name} is a holder already`);
+  say(
+    `${holder.name} is a holder, promoted by ${holder.promotedBy}: it admits, removes and renews nodes with its own key`,
+  );
+  adviseOn(await agent.holders());
+}
+
+/** `cell members demote HOLDER` */
+export async function demote(name: string, { recovery }: AuthorityOptions): Promise<void> {
+  const signer = await readRecoveryFile(recovery);
+  await using agent = await connectNucleus();
+  const { holder, promoted } = await agent.demote(name, signer);
+  say(`${holder.name} is no holder any more; members that it admitted stay, and are certified anew`);
+  if (promoted.length > 0) say(`the holders that it promoted stay, too: ${promoted.join(", ")}`);
+  if (holder.nodeId !== null) say(`it is still a member. If it was stolen: cell members remove ${holder.name}`);
+}
+
+/** `cell members recovery FILE`; "-" prints the key. */
+export async function makeRecoveryKey(file: string, { recovery, waitMs }: AuthorityOptions): Promise<void> {
+  const signer = await readRecoveryFile(recovery);
+  await using agent = await connectNucleus();
+  const { publicKey, text } = newRecoveryKey((await agent.cluster()).cluster);
+  // The file comes first: an authority whose key nobody has would count in every vote.
+  if (file !== "-") createRecoveryFile(file, text);
+  const where = file === "-" ? "on stdout" : `in ${file}`;
+  const add = () => agent.addRecoveryKey(publicKey, signer);
+  const { holder } = await whenUnderstood(add, waitMs).catch(async (error) => {
+    if (!isRefusal(error)) {
+      if (file === "-") await print(text);
+      say(
+        `the key ${where} may have become a holder. Keep it if cell members holders lists the name in its first line`,
+      );
+    } else if (file !== "-") rmSync(file, { force: true });
+    throw error;
+  });
+  if (file === "-") await print(text);
+  say(`${holder.name} is a holder; its key is ${where}, and nowhere else`);
+  say("print it or move it to a safe place, and leave no copy on a node");
+}
+
+function isRefusal(error: unknown): boolean {
+  const { code, data } = toCellError(error);
+  return REFUSALS.has(code) || (data as { started?: unknown } | undefined)?.started === false;
+}
+
+/** Asks again while agents or workers are outdated, and says which. */
+async function whenUnderstood(ask: () => Promise<Promotion>, waitMs: number): Promise<Promotion> {
+  const line = new ProgressLine();
+  try {
+    for (const untilMs = performance.now() + waitMs;; await Bun.sleep(POLL_MS)) {
+      try {
+        return await ask();
+      } catch (error) {
+        const { waitsFor } = (toCellError(error).data ?? {}) as { waitsFor?: unknown };
+        if (!Array.isArray(waitsFor) || performance.now() >= untilMs) throw error;
+        line.update(`waiting: ${waitsFor[0]}`);
+      }
+    }
+  } finally {
+    line.clear();
+  }
+}
+
+/** Says which loss the cluster would not survive. */
+function adviseOn(authorities: readonly KeyHolder[]): void {
+  const [first] = authorities;
+  if (authorities.length === 1) {
+    say(`without ${first!.name} no node joins, is removed or is renewed. Add a holder: cell members promote NODE`);
+  } else if (authorities.length === 2) {
+    const how = authorities.some(({ nodeId }) => nodeId === null) ? "promote NODE" : "recovery FILE";
+    say(`demoting a stolen ${first!.name} would take the votes of two other holders. Add one: cell members ${how}`);
+  }
+}
+
+function row({ name, key, nodeId, promotedBy, votes }: KeyHolder, members: readonly Member[], style: Style): string[] {
+  const member = members.find(({ id }) => id === nodeId);
+  const state = member === undefined ? "-" : styleState(member.state, style);
+  return [name, shortNodeId(key), state, promotedBy ?? "-", votes.join(", ") || "-"];
+}

@@ -1,0 +1,358 @@
+import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { counted, SECOND } from "../../lib/base/mod.ts";
+import { assignableNames, readNames } from "../../lib/schema/json/mod.ts";
+import { describeMethod, type Method, type Schema } from "../../lib/schema/mod.ts";
+import type { StoreClient } from "../../lib/store/client/mod.ts";
+import type { AnyCommand, Program } from "../cli/command.ts";
+import { type CommandEntry, commandsOf, type Operand } from "../cli/commands.ts";
+import { Deadline } from "../options/deadline.ts";
+import { TOPICS } from "../cli/help.ts";
+import { MEMBERS_SUBCOMMANDS } from "../cluster/members_subcommands.ts";
+
+/** Somebody waits with a finger on the key: what is not known by then is left out. */
+const ANSWER_TIMEOUT_MS = 3 * SECOND;
+
+const TOKEN_ACTIONS = ["create", "ls", "revoke"];
+
+const KEEP_CANDIDATES: Candidate[] = [
+  { value: "every-node", about: "one on each node" },
+  { value: "exactly-one", about: "never two at a time" },
+];
+
+/** More keys than this help nobody to choose. */
+const KEYS_MAX = 100;
+
+/** One thing that fits at the cursor. */
+export interface Candidate {
+  value: string;
+  about?: string | undefined;
+}
+
+/** What fits at the cursor. */
+export interface Completion {
+  candidates: Candidate[];
+  /** Whether names of files fit as well. */
+  files: boolean;
+}
+
+/** What may stand in a command's place. */
+const OTHERS: readonly Candidate[] = [{ value: "help", about: "show help" }, { value: "--help" }, {
+  value: "--version",
+}];
+const NOTHING: Completion = { candidates: [], files: false };
+
+/** What fits in the place of the last word, given those before it. Candidates need not begin with it. */
+export async function complete(words: readonly string[], program: Program): Promise<Completion> {
+  const commands = commandsOf(program);
+  const [name, ...rest] = words;
+  if (name === undefined || rest.length === 0) {
+    return { candidates: [...commands.map(aboutCommand), ...OTHERS], files: false };
+  }
+  if (name === "help") {
+    return rest.length === 1
+      ? { candidates: [...commands.map(aboutCommand), ...TOPICS.map((value) => ({ value }))], files: false }
+      : NOTHING;
+  }
+  const entry = commands.find((candidate) => candidate.name === name);
+  if (entry === undefined) return NOTHING;
+  const word = rest.at(-1) ?? "";
+  const command = (await entry.load()).command(program);
+  const action = command.commands.find((each) => rest.length > 1 && each.name() === rest[0]);
+  const { options, operands, choices, valueOf } = parseWords(action ?? command, rest.slice(action ? 1 : 0, -1));
+  if (choices !== undefined) return { candidates: choices.map((value) => ({ value })), files: false };
+  if (valueOf === "node") return { candidates: await nodeCandidates(), files: false };
+  if (valueOf === "count|mode") return { candidates: KEEP_CANDIDATES, files: false };
+  if (valueOf === "label=value") return { candidates: await labelCandidates(), files: false };
+  if (valueOf === "release") return { candidates: await releaseCandidates(operands[0]), files: false };
+  if (valueOf !== undefined) return { candidates: [], files: valueOf === "folder" || valueOf === "file" };
+  if (word.startsWith("-") && word !== "-") return { candidates: options, files: false };
+  const allowed = action?.registeredArguments[operands.length]?.argChoices;
+  if (allowed !== undefined) return { candidates: allowed.map((value) => ({ value })), files: false };
+  const kinds = action === undefined ? entry.operands : operandsOf(action);
+  const kind = kinds[operands.length] ?? (entry.operandsRepeat ? kinds.at(-1) : undefined);
+  if (kind === "action") return { candidates: command.commands.map(aboutAction), files: false };
+  if (kind === "source") return { candidates: program.roles.map(aboutCommand), files: true };
+  return kind === undefined
+    ? { candidates: options, files: false }
+    : await operandCandidates(kind, operands, word, program);
+}
+
+function aboutCommand({ name, summary }: Pick<CommandEntry, "name" | "summary">): Candidate {
+  return { value: name, about: summary };
+}
+
+function aboutAction(action: AnyCommand): Candidate {
+  return { value: action.name(), about: action.summary() };
+}
+
+/** The operands of a command below another one, by the names that its help has for them. */
+function operandsOf({ registeredArguments }: AnyCommand): Operand[] {
+  return registeredArguments.map((argument): Operand => {
+    const name = argument.name();
+    if (name === "service") return "kept";
+    return name === "key" || name === "prefix" ? "key" : name === "file" || name === "member" ? name : "word";
+  });
+}
+
+/** What the words before the cursor are: operands, and whether the last is an option that still wants its value. */
+function parseWords(command: AnyCommand, words: readonly string[]) {
+  const flags = command.options.flatMap((option) =>
+    [option.long, option.short].flatMap((flag) => (flag ? [{ flag, option }] : []))
+  );
+  const operands: string[] = [];
+  let wanting: AnyCommand["options"][number] | undefined;
+  for (const word of words) {
+    if (wanting !== undefined) wanting = undefined;
+    else if (word.startsWith("-") && word !== "-") {
+      const option = flags.find(({ flag }) => flag === word)?.option;
+      if (option?.required) wanting = option;
+    } else operands.push(word);
+  }
+  const valueOf = wanting === undefined ? undefined : /<(.*)>/.exec(wanting.flags)?.[1] ?? "";
+  const options = command.options.flatMap((
+    { long, description },
+  ) => (long ? [{ value: long, about: description }] : []));
+  return {
+    options: [...options, { value: "--help", about: "show help" }],
+    operands,
+    choices: wanting?.argChoices,
+    valueOf,
+  };
+}
+
+async function operandCandidates(
+  kind: Exclude<Operand, "source" | "action">,
+  operands: readonly string[],
+  word: string,
+  program: Program,
+): Promise<Completion> {
+  switch (kind) {
+    case "file":
+      return { candidates: [], files: true };
+    case "reference":
+      return { candidates: await serviceCandidates(), files: true };
+    case "service":
+      return { candidates: await serviceCandidates(), files: false };
+    case "deployed":
+      return { candidates: await deployedCandidates(), files: false };
+    case "kept":
+      return { candidates: await keptCandidates(), files: false };
+    case "supervised":
+      return { candidates: [...await deployedCandidates(), { value: "nucleus", about: "the agent" }], files: false };
+    case "count":
+      return { candidates: await countCandidates(operands[0]), files: false };
+    case "method":
+      return { candidates: methodCandidates(await schemaOf(operands[0])), files: false };
+    case "argument":
+      return { candidates: argumentCandidates(await schemaOf(operands[0]), operands, word), files: false };
+    case "shell":
+      return { candidates: ["bash", "zsh", "fish"].map((value) => ({ value })), files: false };
+    case "placed":
+      return { candidates: await placedCandidates(), files: false };
+    case "discovered":
+      return { candidates: await discoveredCandidates(), files: false };
+    case "token action":
+      return { candidates: TOKEN_ACTIONS.map((value) => ({ value })), files: false };
+    case "token":
+      return { candidates: operands[0] === "revoke" ? await tokenCandidates() : [], files: false };
+    case "members action":
+      return { candidates: [...MEMBERS_SUBCOMMANDS], files: false };
+    case "members operand":
+      return await memberCompletion(operands[0]);
+    case "node":
+      return { candidates: await nodeCandidates(), files: false };
+    case "key":
+      return { candidates: await keyCandidates(program, word), files: false };
+    case "member":
+      return { candidates: await memberCandidates(program), files: false };
+    case "event":
+      return { candidates: await eventCandidates(), files: false };
+    case "new":
+    case "word":
+      return NOTHING;
+  }
+}
+
+/** What runs here, what is deployed here, and what runs on other nodes. */
+async function serviceCandidates(): Promise<Candidate[]> {
+  const { servedNames } = await import("../../lib/host/home/mod.ts");
+  const [deployed, anywhere] = await Promise.all([deployedServices(), ask((agent) => agent.services())]);
+  const running = servedNames().map((value): Candidate => ({ value }));
+  const elsewhere = (anywhere ?? []).map((value): Candidate => ({ value, about: "on another node" }));
+  const byName = new Map<string, Candidate>();
+  for (const candidate of [...running, ...deployed.map(aboutDeployed), ...elsewhere]) {
+    if (!byName.has(candidate.value)) byName.set(candidate.value, candidate);
+  }
+  return [...byName.values()];
+}
+
+/** What has logs: what is deployed here, the agent, and what runs on other nodes. */
+async function placedCandidates(): Promise<Candidate[]> {
+  const here = [...await deployedCandidates(), { value: "nucleus", about: "the agent" }];
+  const found = await ask((agent) => Promise.all([agent.cluster(), agent.discover()]));
+  if (found === undefined) return here;
+  const [{ nodeId }, instances] = found;
+  const elsewhere = instances.filter((instance) => instance.nodeId !== nodeId);
+  return [...here, ...new Set(elsewhere.map(({ node, service }) => `${node}/${service}`))]
+    .map((candidate) => (typeof candidate === "string" ? { value: candidate } : candidate));
+}
+
+async function discoveredCandidates(): Promise<Candidate[]> {
+  const instances = await ask((agent) => agent.discover()) ?? [];
+  return [...Map.groupBy(instances, ({ service }) => service)].map(([value, { length }]) => ({
+    value,
+    about: counted(length, "instance"),
+  }));
+}
+
+/** The operand behind an action of `cell members`. */
+async function memberCompletion(action: string | undefined): Promise<{ candidates: Candidate[]; files: boolean }> {
+  if (action === "recovery" || action === "holders") return { candidates: [], files: action === "recovery" };
+  if (action !== "demote") return { candidates: await nodeCandidates(), files: false };
+  const holders = await ask((agent) => agent.holders()) ?? [];
+  return { candidates: holders.map(({ name }) => ({ value: name })), files: false };
+}
+
+async function eventCandidates(): Promise<Candidate[]> {
+  const { readParties } = await import("../../lib/service/mod.ts");
+  const parties = readParties(await ask((agent) => agent.eventParties()) ?? []);
+  const names = parties.flatMap(({ handles }) => Object.values(handles).map(({ on }) => on));
+  return [...new Set(names)].map((value) => ({ value }));
+}
+
+async function nodeCandidates(): Promise<Candidate[]> {
+  const members = await ask((agent) => agent.members()) ?? [];
+  return members.map(({ name, state, isSelf }) => ({ value: name, about: isSelf ? "this node" : state }));
+}
+
+async function tokenCandidates(): Promise<Candidate[]> {
+  const tokens = await ask((agent) => agent.tokens()) ?? [];
+  return tokens.map(({ id, usesLeft }) => ({
+    value: id,
+    about: `${counted(usesLeft, "use")} left`,
+  }));
+}
+
+/** Services of this node, and those that the cluster keeps on any node. */
+async function deployedCandidates(): Promise<Candidate[]> {
+  const [here, kept] = await Promise.all([deployedServices(), keptCandidates()]);
+  return [...here.filter(({ name }) => !kept.some(({ value }) => value === name)).map(aboutDeployed), ...kept];
+}
+
+async function keptCandidates(): Promise<Candidate[]> {
+  const services = (await ask((agent) => agent.fleet()))?.services ?? [];
+  return services.map(({ name, up, wanted }) => ({ value: name, about: `kept, ${up} of ${wanted} up` }));
+}
+
+async function labelCandidates(): Promise<Candidate[]> {
+  const nodes = (await ask((agent) => agent.fleet()))?.nodes ?? [];
+  const labels = nodes.flatMap(({ labels }) => Object.entries(labels).map(([key, value]) => `${key}=${value}`));
+  return [...new Set(labels)].sort().map((value) => ({ value }));
+}
+
+async function releaseCandidates(service = ""): Promise<Candidate[]> {
+  const kept = await ask((agent) => agent.kept(service));
+  return (kept?.releases ?? []).filter(({ number }) => number !== kept?.release)
+    .map(({ number, createdAt }) => ({ value: String(number), about: createdAt.toISOString() }));
+}
+
+/** What a service has, none, one less, one more and twice as many instances: what people scale to. */
+async function countCandidates(name: string | undefined): Promise<Candidate[]> {
+  const service = (await deployedServices()).find((candidate) => candidate.name === name);
+  if (service === undefined) return [];
+  const { replicas } = service;
+  const counts = new Set([0, replicas - 1, replicas, replicas + 1, 2 * replicas].filter((count) => count >= 0));
+  return [...counts].sort((a, b) => a - b)
+    .map((count) => ({ value: String(count), about: count === replicas ? "as it is" : undefined }));
+}
+
+function aboutDeployed({ name, state, replicas }: ServiceStatus): Candidate {
+  return { value: name, about: `${state}, ${replicas} wanted` };
+}
+
+/** Empty without an agent, or with one that does not answer in time. */
+async function deployedServices(): Promise<ServiceStatus[]> {
+  return (await ask((agent) => agent.status()))?.services ?? [];
+}
+
+/** Undefined without an agent, or with one that does not answer in time. */
+async function ask<T>(question: (agent: NucleusClient) => Promise<T>): Promise<T | undefined> {
+  try {
+    const { connectNucleus } = await import("../../lib/service/agent_client/mod.ts");
+    const deadline = new Deadline(ANSWER_TIMEOUT_MS);
+    const agent = await deadline.within(connectNucleus({ timeoutMs: ANSWER_TIMEOUT_MS }), "connecting");
+    try {
+      return await deadline.within(question(agent), "asking the agent");
+    } finally {
+      await agent.close();
+    }
+  } catch {
+    return undefined;
+  }
+}
+
+/** Keys of the store that begin with a word: some of them, as the nearest member has them. */
+async function keyCandidates(program: Program, word: string): Promise<Candidate[]> {
+  const range = { prefix: word, limit: KEYS_MAX, keys_only: true, consistency: "stale" } as const;
+  return (await askStore(program, (store) => store.range(range)))?.items.map(({ key }) => ({ value: key })) ?? [];
+}
+
+async function memberCandidates(program: Program): Promise<Candidate[]> {
+  const members = await askStore(program, (store) => store.ask("members")) ?? [];
+  return members.map(({ member, role, node }) => ({ value: member, about: `${role} on ${node ?? "an unknown node"}` }));
+}
+
+/** Undefined without a store, or with one that does not answer in time. */
+async function askStore<T>(program: Program, question: (store: StoreClient) => Promise<T>): Promise<T | undefined> {
+  try {
+    const { openStore } = await import("../store/kv/open_store.ts");
+    const deadline = new Deadline(ANSWER_TIMEOUT_MS);
+    await using store = await deadline.within(openStore(program), "connecting");
+    return await deadline.within(question(store), "asking the store");
+  } catch {
+    return undefined;
+  }
+}
+
+async function schemaOf(name: string | undefined): Promise<Schema | undefined> {
+  const { connectService } = await import("../../lib/service/mod.ts");
+  try {
+    const deadline = new Deadline(ANSWER_TIMEOUT_MS);
+    const service = await deadline.within(connectService(name ?? ""), "connecting");
+    try {
+      return await deadline.within(service.schema(), "asking for types");
+    } finally {
+      await service.close();
+    }
+  } catch {
+    return undefined;
+  }
+}
+
+function methodCandidates(schema: Schema | undefined): Candidate[] {
+  return Object.entries(schema?.methods ?? {}).map(([value, method]) => ({ value, about: firstLine(value, method) }));
+}
+
+function firstLine(name: string, method: Method): string {
+  return (method.doc ?? describeMethod(name, method)).split("\n")[0] ?? "";
+}
+
+/** `name=` for what the method takes, without what is there already; below a dot, the parts of that part. */
+function argumentCandidates(schema: Schema | undefined, operands: readonly string[], word: string): Candidate[] {
+  const [, methodName = "", ...words] = operands;
+  const method = schema !== undefined && Object.hasOwn(schema.methods, methodName)
+    ? schema.methods[methodName]
+    : undefined;
+  if (schema === undefined || method === undefined) return [];
+  const namesOf = (text: string) => readNames(text, method, schema.types);
+  const given = new Set(words.map((text) => namesOf(text).path.join(".")));
+  const { path: names, rest } = namesOf(word);
+  const path = /^:?=/.test(rest) ? names.slice(0, -1) : names;
+  return assignableNames(method, path, schema.types)
+    .map(({ name, values }) => ({ key: [...path, name].join("."), values }))
+    .filter(({ key }) => !given.has(key))
+    .flatMap(({ key, values }) =>
+      word.startsWith(`${key}=`) ? values.map((value) => ({ value: `${key}=${value}` })) : [{ value: `${key}=` }]
+    );
+}

@@ -1,0 +1,33 @@
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { CellError, toCellError } from "../../lib/base/mod.ts";
+import type { Program } from "../cli/command.ts";
+import { onNode, onOption } from "../options/on_node_option.ts";
+
+/**
+ * Sees to it that a role can do without the instances of a node that are about to be removed, all but `remaining`. Throws why
+ * they have to stay: nothing has ended then. `agent` is the node's agent, `on` what the user calls the node.
+ */
+export async function decommissionRole(
+  { roles }: Pick<Program, "roles">,
+  agent: NucleusClient,
+  service: string,
+  on: string | undefined,
+  remaining = 0,
+): Promise<void> {
+  const role = roles.find(({ name }) => name === service);
+  if (role?.dismiss === undefined) return;
+  const [{ services }, { nodeId }] = await Promise.all([agent.status(), agent.cluster()]);
+  const deployed = services.find(({ name }) => name === service);
+  if (deployed === undefined || deployed.up <= remaining) return;
+  // Somebody's own service may have the name.
+  const { species } = await role.schema();
+  if (!deployed.releases.some((release) => release.species === species)) return;
+  try {
+    await role.dismiss(nodeId, remaining);
+  } catch (error) {
+    const { code, message, data, retryable } = toCellError(error);
+    const advice = `${service} still runs${onNode(on)}. To end it all the same, first: ` +
+      `cell stop ${service}${onOption(on)}`;
+    throw new CellError(code, `${message}\n${advice}`, { data, retryable, cause: error });
+  }
+}

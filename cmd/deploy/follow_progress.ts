@@ -1,0 +1,33 @@
+import type { Progress } from "../../lib/service/agent_api/mod.ts";
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { ProgressLine } from "../terminal/progress_line.ts";
+import { maskInstanceNumbers } from "../terminal/mask_instance_numbers.ts";
+
+/**
+ * Shows on stderr what becomes of a service until it is as it was asked for; returns the last that was said of it. Throws
+ * ABORTED when that failed.
+ */
+export async function followProgress(agent: NucleusClient, service: string): Promise<Progress | undefined> {
+  const line = new ProgressLine();
+  let last: Progress | undefined;
+  try {
+    for await (const progress of agent.follow(service)) {
+      last = progress;
+      if (progress.phase !== "settled") line.update(progressText(service, progress), progressKeyOf(progress));
+    }
+  } finally {
+    line.clear();
+  }
+  return last;
+}
+
+/** One line of progress: `hello: starting, 1 of 3 up: hello@1 is up`. */
+export function progressText(service: string, { phase, up, wanted, message }: Progress): string {
+  const about = message === "" ? "" : `: ${message.replaceAll("\n", " ")}`;
+  return `${service}: ${phase}, ${up} of ${wanted} up${about}`;
+}
+
+/** When 30 instances fail for one reason, a log needs it once. */
+function progressKeyOf({ phase, up, message }: Progress): string {
+  return `${phase} ${up} ${maskInstanceNumbers(message)}`;
+}

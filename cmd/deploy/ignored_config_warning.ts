@@ -1,0 +1,30 @@
+import { existsSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { CellError } from "../../lib/base/mod.ts";
+import { CONFIG_FILE, readServiceConfig } from "../../lib/project/package/mod.ts";
+import { findAbove } from "../../lib/host/file_trust/mod.ts";
+
+/**
+ * A warning for a `cell.toml` above the `folder` of a source that has none, if it would confine or close the service.
+ * `source` is the file or folder that is deployed.
+ */
+export function ignoredConfigWarning(source: string, folder: string): string[] {
+  if (existsSync(join(folder, CONFIG_FILE))) return [];
+  const { path } = findAbove(folder, CONFIG_FILE);
+  if (path === undefined) return [];
+  const root = dirname(path);
+  const unread = `${relative(process.cwd(), path)} is not read, because it does not stand beside the source`;
+  try {
+    const { capsid, allow, entry } = readServiceConfig(root);
+    const tables = [...capsid === undefined ? [] : ["[cell.capsid]"], ...allow === undefined ? [] : ["[cell.access]"]];
+    const isOfAnother = entry !== undefined && !`${resolve(root, entry)}/`.startsWith(`${resolve(source)}/`);
+    if (tables.length === 0 || isOfAnother) return [];
+    const remedy = entry === undefined
+      ? "Move it there, or name the source in it as [cell] entry and deploy"
+      : "Deploy";
+    return [`${unread}: the service runs without its ${tables.join(" and ")}. ${remedy} the folder ${root}`];
+  } catch (error) {
+    if (!(error instanceof CellError)) throw error;
+    return [unread];
+  }
+}

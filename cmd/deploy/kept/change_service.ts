@@ -1,0 +1,57 @@
+/** `cell scale`, `stop`, `restart` and `rm` of a kept service: each records its change, and follows it on all nodes. */
+import type { NucleusClient } from "../../../lib/service/agent_client/mod.ts";
+import { EXIT } from "../../cli/exit_code.ts";
+import { nameList } from "../../terminal/name_list.ts";
+import { OutcomeError } from "../../cli/outcome_error.ts";
+import { say } from "../../terminal/stderr.ts";
+import { warn } from "../../terminal/warn.ts";
+import { followRollout, settleKept } from "./follow_rollout.ts";
+import { answeringNodes, nodeReasonText, upText } from "./status_text.ts";
+
+/** Sets the number of replicas in the whole cluster. */
+export async function scaleKept(agent: NucleusClient, service: string, count: number, detach?: true): Promise<void> {
+  const before = await agent.kept(service);
+  await agent.scale(service, count);
+  if (before?.keep === "every-node") {
+    warn([`${service} is no longer kept on every node; cell deploy FILE --keep every-node brings that back`]);
+  }
+  if (detach) return say(`${service}: ${count} wanted in the cluster`);
+  const kept = await settleKept(agent, service);
+  if (kept.wanted === 0) return say(`${service} is kept without replicas; the next call starts one`);
+  const nodes = answeringNodes(kept);
+  say(`${service} is kept: ${upText(kept)}${nodes.length === 0 ? "" : `, on ${nameList(nodes)}`}`);
+}
+
+/** Ends all replicas; the service stays kept. */
+export async function stopKept(agent: NucleusClient, service: string, detach?: true): Promise<void> {
+  await agent.stop(service);
+  if (detach) return say(`${service}: stopping on all nodes`);
+  const kept = await followRollout(agent, service);
+  const running = kept?.holders.filter(({ up }) => up > 0) ?? [];
+  if (running.length > 0) {
+    const lines = running.map((nodeStatus) => `\n  ${nodeReasonText(nodeStatus)}`).join("");
+    throw new OutcomeError(`${service} is recorded as stopped, but still runs on:${lines}`, EXIT.failed);
+  }
+  say(`${service}: stopped on all nodes${await lateNote(agent)}`);
+}
+
+/** Replaces all replicas by fresh ones, and starts a service that was stopped. */
+export async function restartKept(agent: NucleusClient, service: string, detach?: true): Promise<void> {
+  await agent.restart(service);
+  if (detach) return say(`${service}: restarting on all nodes`);
+  say(`${service}: restarted, ${upText(await settleKept(agent, service))}`);
+}
+
+/** Forgets the service on all nodes. The agent refuses a `species`: a kept service has only one. */
+export async function removeKept(agent: NucleusClient, service: string, species?: string): Promise<void> {
+  await agent.remove(service, species);
+  await followRollout(agent, service);
+  say(`${service}: removed from all nodes${await lateNote(agent)}`);
+}
+
+/** Names the nodes that are off: they learn of the change later. */
+async function lateNote(agent: NucleusClient): Promise<string> {
+  const off = (await agent.fleet()).nodes.filter(({ isLive }) => !isLive).map(({ name }) => name);
+  if (off.length === 0) return "";
+  return `; ${nameList(off)} ${off.length === 1 ? "is off, and follows" : "are off, and follow"} when back`;
+}

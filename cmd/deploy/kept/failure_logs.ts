@@ -1,0 +1,43 @@
+import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
+import { connectNucleus } from "../../../lib/service/agent_client/mod.ts";
+import { answerWithin, SECOND, toCellError } from "../../../lib/base/mod.ts";
+
+/** The lines are asked of so many nodes, and each has this long. */
+const ASKED_MAX = 5;
+const ANSWER_MS_MAX = 10 * SECOND;
+
+/**
+ * Adds the last lines of the failed instances to the reasons of a kept service. Records have only a first line. The rest comes
+ * from the node itself, which gives it to its managers only.
+ */
+export async function withFailureLogs(kept: KeptService, release?: number): Promise<KeptService> {
+  const { name, undone } = kept;
+  const asked = kept.holders.filter(({ state, reason }) => state === "failed" && reason !== null).slice(0, ASKED_MAX);
+  const holders = Promise.all(
+    kept.holders.map(async (nodeStatus) =>
+      asked.includes(nodeStatus)
+        ? { ...nodeStatus, reason: await wholeReason(name, nodeStatus.node, nodeStatus.reason!) }
+        : nodeStatus
+    ),
+  );
+  const isOwn = undone !== null && undone.release === release;
+  return {
+    ...kept,
+    undone: isOwn ? { ...undone, reason: await wholeReason(name, undone.node, undone.reason) } : undone,
+    holders: await holders,
+  };
+}
+
+async function wholeReason(service: string, node: string, reason: string): Promise<string> {
+  const ask = async (): Promise<string> => {
+    await using agent = await connectNucleus({ node, timeoutMs: ANSWER_MS_MAX });
+    return await agent.keptFailure(service, reason) ?? reason;
+  };
+  const silent = `${reason}\nIts last lines are on ${node}, which does not answer`;
+  try {
+    return await answerWithin(ask(), ANSWER_MS_MAX) ?? silent;
+  } catch (error) {
+    if (toCellError(error).code !== "PERMISSION_DENIED") return silent;
+    return `${reason}\nIts last lines are shown only on ${node} and on the managers of ${node}`;
+  }
+}

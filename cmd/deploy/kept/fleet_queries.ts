@@ -1,0 +1,81 @@
+import type { FleetStatus, KeptService } from "../../../lib/service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../../lib/service/agent_client/mod.ts";
+import { answerWithin, CellError, didYouMean, MS } from "../../../lib/base/mod.ts";
+import { UsageError } from "../../cli/usage_error.ts";
+
+/** An agent that has just started listens to the others for seconds before it tells of kept services. */
+const HINT_MS_MAX = 300 * MS;
+
+/** The kept service of this name; null if the name is not kept, or the agent is too old to keep any. */
+export async function findKept(agent: NucleusClient, service: string): Promise<KeptService | null> {
+  try {
+    return await agent.kept(service);
+  } catch (error) {
+    if (isTooOld(error)) return null;
+    throw error;
+  }
+}
+
+/**
+ * Whether a command about `service` means the cluster. `agent` is the agent that it goes to. Throws UsageError for a kept
+ * service with `--on`: the command would act on all nodes, and the user has named one.
+ */
+export async function meansCluster(agent: NucleusClient, service: string, on: string | undefined): Promise<boolean> {
+  if (await findKept(agent, service) === null) return false;
+  if (on === undefined) return true;
+  throw new UsageError(
+    `${service} is kept by the cluster, so this is done on all nodes: leave out --on. ` +
+      `To take it off one node: cell move ${service} ${on} NODE, or cell drain ${on}`,
+  );
+}
+
+/** The kept service of this name. Throws NOT_FOUND with near names, or with the way to keep one that was deployed by hand. */
+export async function requireKept(agent: NucleusClient, service: string): Promise<KeptService> {
+  const { services } = await askFleet(agent);
+  const found = services.find(({ name }) => name === service);
+  if (found !== undefined) return found;
+  const [status, running] = await Promise.all([agent.status(), agent.services()]);
+  const advice = running.includes(service) || status.services.some(({ name }) => name === service)
+    ? ` It was deployed by hand; cell deploy FILE --name ${service} --keep COUNT hands it to the cluster.`
+    : didYouMean(service, services.map(({ name }) => name)) || " cell status --all lists those that it keeps.";
+  throw new CellError("NOT_FOUND", `the cluster keeps no service named ${service}.${advice}`);
+}
+
+/** All kept services and nodes. Throws FAILED_PRECONDITION if the agent is too old to keep any. */
+export async function askFleet(agent: NucleusClient): Promise<FleetStatus> {
+  try {
+    return await agent.fleet();
+  } catch (error) {
+    throw isTooOld(error) ? tooOldError(await agent.status()) : error;
+  }
+}
+
+/** The names of the kept services, for a hint: none if the agent does not tell them at once. */
+export async function keptNames(agent: NucleusClient): Promise<string[]> {
+  const fleet = await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX);
+  return fleet?.services.map(({ name }) => name) ?? [];
+}
+
+/** Connects to the agent of this node, or of `node`, and sees that it can keep services. Throws like `askFleet`. */
+export async function connectFleet(node?: string): Promise<NucleusClient> {
+  const agent = await connectNucleus({ node });
+  try {
+    await askFleet(agent);
+    return agent;
+  } catch (error) {
+    await agent.close();
+    throw error;
+  }
+}
+
+/** An agent of an earlier version has no such method. */
+function isTooOld(error: unknown): boolean {
+  return error instanceof CellError && (error.code === "NOT_FOUND" || error.code === "UNIMPLEMENTED");
+}
+
+function tooOldError({ node }: { node: string }): CellError {
+  return new CellError(
+    "FAILED_PRECONDITION",
+    `the agent of ${node} is too old for kept services. Install this binary there, then: cell restart nucleus`,
+  );
+}

@@ -1,0 +1,143 @@
+import type { KeepAnswer, KeptService } from "../../../lib/service/agent_api/mod.ts";
+import type { NucleusClient } from "../../../lib/service/agent_client/mod.ts";
+import { CellError } from "../../../lib/base/mod.ts";
+import { EXIT } from "../../cli/exit_code.ts";
+import { nameList } from "../../terminal/name_list.ts";
+import { OutcomeError } from "../../cli/outcome_error.ts";
+import { ProgressLine } from "../../terminal/progress_line.ts";
+import { say } from "../../terminal/stderr.ts";
+import { printJson } from "../../terminal/stdout.ts";
+import { warn } from "../../terminal/warn.ts";
+import { withFailureLogs } from "./failure_logs.ts";
+import { nodeReasonText, nodesIn, resizedText, stepText, survivorText, upText } from "./status_text.ts";
+
+/** Shows on stderr the steps of a kept service until it has settled, and returns it as it is then; null once it is removed. */
+export async function followRollout(agent: NucleusClient, service: string): Promise<KeptService | null> {
+  const line = new ProgressLine();
+  let last: KeptService | null = null;
+  try {
+    for await (const step of agent.followKept(service)) {
+      last = step.service;
+      if (!step.isSettled && last !== null) line.update(`${service}: ${upText(last)}${stepText(last)}`, stepText(last));
+    }
+  } finally {
+    line.clear();
+  }
+  return last;
+}
+
+/** Follows a change that makes no release. Throws unless every chosen node has done its part. */
+export async function settleKept(agent: NucleusClient, service: string): Promise<KeptService> {
+  const kept = await followRollout(agent, service);
+  if (kept === null) throw removedError(service);
+  assertComplete(await withFailureLogs(kept));
+  return kept;
+}
+
+/**
+ * Follows a deploy or a rollback, and prints its outcome if `json` asks. Throws unless the release runs on every chosen node.
+ * Undefined when nothing is left to say: the outcome was printed, or nobody waits for it.
+ */
+export async function settleRelease(
+  agent: NucleusClient,
+  answer: KeepAnswer,
+  { detach, json }: { detach?: true | undefined; json?: true | undefined },
+  before: KeptService | null = null,
+): Promise<KeptService | undefined> {
+  const { service, release } = answer;
+  warn(answer.warnings);
+  const found = detach ? await agent.kept(service) : await followRollout(agent, service);
+  if (found === null) throw removedError(service);
+  const kept = detach ? found : await withFailureLogs(found, release);
+  const absent = await absentNodes(agent, kept);
+  if (json) await printJson(outcomeOf(answer, kept, absent, detach === true));
+  if (detach) {
+    say(`${service}: release ${release} is recorded; see cell status --all`);
+    return undefined;
+  }
+  assertCurrent(answer, kept, before);
+  for (const note of kept.notes) say(`${service}: ${note}`);
+  for (const { node, reason } of absent) say(`${node} ${reason}`);
+  assertComplete(kept);
+  return json ? undefined : kept;
+}
+
+/** A node that took no part in a roll-out. */
+interface AbsentNode {
+  readonly node: string;
+  /** Continues the node's name. */
+  readonly reason: string;
+}
+
+/** Nodes that report no status for the service because they are off or too old. The first kind catches up by itself. */
+async function absentNodes(agent: NucleusClient, { holders }: KeptService): Promise<AbsentNode[]> {
+  const { nodes } = await agent.fleet();
+  return nodes.filter(({ id }) => !holders.some(({ nodeId }) => nodeId === id)).flatMap(({ name, isLive, canKeep }) => {
+    if (!isLive) return [{ node: name, reason: "is off; it catches up when it is back" }];
+    return canKeep ? [] : [{ node: name, reason: "gets no replica: its cell is too old for kept services" }];
+  });
+}
+
+function outcomeOf(
+  { id, ...answer }: KeepAnswer,
+  kept: KeptService,
+  absent: readonly AbsentNode[],
+  isDetached: boolean,
+): object {
+  const { keep, wanted, up, holders, undone, releases, notes } = kept;
+  return {
+    ...answer,
+    package: releases.find((release) => release.id === id)?.package ?? null,
+    keep,
+    wanted,
+    up: isDetached ? null : up,
+    nodes: holders,
+    skipped: nodesIn(kept, "skipped", "missing")
+      .map(({ node, nodeId, state, reason }) => ({ node, nodeId, reason: reason ?? state })),
+    absent,
+    notes,
+    undone: undone?.release === answer.release ? undone : null,
+  };
+}
+
+/** Throws if the release was undone, or another one has taken its place. */
+function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: KeptService | null): void {
+  const { name, undone } = kept;
+  if (undone?.release === release) {
+    const log = `\nIts log: cell logs ${undone.node}/${name}`;
+    throw new OutcomeError(
+      `${name}: release ${release} was undone on all nodes; ${survivorText(kept)}.${resizedText(before, kept)}\n` +
+        `It failed on ${undone.node}: ${undone.reason}${log}`,
+      EXIT.failed,
+    );
+  }
+  if (kept.releases[0]?.id === id) return;
+  const other = kept.release === release ? "another release of this number" : `release ${kept.release}`;
+  const found = `${kept.release === null ? "no release" : other} runs`;
+  throw new OutcomeError(`${name}: another change has overtaken release ${release}; ${found}`, EXIT.failed);
+}
+
+/** Throws if a chosen node was skipped or has failed, or too few nodes fit: which, why, and what runs. */
+function assertComplete(kept: KeptService): void {
+  const behind = nodesIn(kept, "skipped", "missing", "failed");
+  const { name, release, problems } = kept;
+  if (behind.length === 0 && (problems.length === 0 || kept.isStopped || kept.up >= kept.wanted)) return;
+  const failed = nodesIn(kept, "failed");
+  const nodes = nameList((failed.length > 0 ? failed : behind).map(({ node }) => node));
+  const how = failed.length > 0 ? `it fails on ${nodes}` : `it skipped ${nodes}`;
+  const lines = behind.length === 0 ? problems : behind.map(nodeReasonText);
+  throw new OutcomeError(
+    [
+      `${name}: ${release === null ? "" : `release ${release}, `}${upText(kept)}${
+        behind.length === 0 ? "" : `, but ${how}`
+      }`,
+      ...lines.map((line) => `  ${line}`),
+      "The cluster goes on trying; cell status --all shows how far it is.",
+    ].join("\n"),
+    EXIT.failed,
+  );
+}
+
+function removedError(service: string): CellError {
+  return new CellError("ABORTED", `${service} was removed meanwhile`);
+}

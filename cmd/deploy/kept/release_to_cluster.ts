@@ -1,0 +1,126 @@
+import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../../lib/service/agent_client/mod.ts";
+import { orElse } from "../../../lib/base/mod.ts";
+import { type ServiceConfig, sourceEntry } from "../../../lib/project/package/mod.ts";
+import { validationChanges } from "../validation_changes.ts";
+import { schemaChangeLine } from "../../project/schema_change_line.ts";
+import { stderrStyle } from "../../terminal/color.ts";
+import type { ReleaseOptions } from "../deploy_options.ts";
+import { checkEvents } from "../../events/check_events.ts";
+import { firstExample } from "../../call/example_call.ts";
+import { nameList } from "../../terminal/name_list.ts";
+import type { Release } from "../release_to_node.ts";
+import { buildRelease, environmentFor, namingBreaks, requestOf } from "../release_steps.ts";
+import { isAbsent } from "../../node/running_agent.ts";
+import { withScalingWarnings } from "../scaling_warnings.ts";
+import { say } from "../../terminal/stderr.ts";
+import { UsageError } from "../../cli/usage_error.ts";
+import { warn } from "../../terminal/warn.ts";
+import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
+import { settleRelease } from "./follow_rollout.ts";
+import { type KeepOptions, sizeOf } from "./keep_options.ts";
+import { upText } from "./status_text.ts";
+
+/** Whether a deploy goes to the cluster: by `--keep`, because the name is kept already, or by its cell.toml. */
+export async function isForCluster(release: Release, options: KeepOptions & ReleaseOptions): Promise<boolean> {
+  if (options.keep !== undefined) return true;
+  const entry = entryOf(release);
+  if (entry === undefined) return false;
+  const { name, config: { cluster } } = entry;
+  if (await isKeptAlready(name, options.on)) return true;
+  if (cluster === undefined) return false;
+  if (cluster.keep !== undefined && options.on === undefined) return true;
+  const why = options.on === undefined ? "it has no keep" : "--on names the node";
+  warn([`[cell.cluster] of cell.toml is not used, because ${why}: the cluster does not keep ${name}`]);
+  return false;
+}
+
+/** Builds a package, records it for the whole cluster, and shows the roll-out until it has settled. */
+export async function releaseToCluster(
+  { mode, source, name }: Release,
+  options: KeepOptions & ReleaseOptions & { leaveData?: true },
+): Promise<void> {
+  const { instances: _countsAsKeep, ...settings } = options;
+  const env = environmentFor(options);
+  assertOneRelease(options);
+  if (typeof source !== "string" && source.dismiss !== undefined) {
+    throw new UsageError(`${source.name} chooses its members itself, and cannot be kept. Give --instances COUNT`);
+  }
+  const config = entryOf({ mode, source, name })?.config;
+  const size = sizeOf(options, config?.cluster);
+  assertWithinBounds(
+    size.keep ?? size.replicas,
+    options.min ?? config?.minReplicas,
+    options.max ?? config?.maxReplicas,
+  );
+  await using agent = await connectFleet();
+  const release = await buildRelease(source, name, env);
+  await checkEvents(release.built, options);
+  const { built } = release;
+  const changes = await validationChanges(agent, built);
+  const request = { ...requestOf(mode, release, settings), ...size, ...(options.leaveData && { leaveData: true }) };
+  const before = await findKept(agent, built.service);
+  const keep = () => namingBreaks(built.service, () => agent.keep(request), "--force replaces it all the same");
+  const answer = await withScalingWarnings(agent, request, undefined, keep);
+  const { service, action } = answer;
+  const style = stderrStyle();
+  if (action === "swapping") {
+    say(`${service}: release ${answer.release} rolls out`);
+    for (const change of changes) say(`  ${schemaChangeLine(change, style)}`);
+  }
+  if (action === "configured") say(`${service} has this code already: release ${answer.release} gets its new settings`);
+  if (action === "unchanged") say(`${service} has this code and these settings already`);
+  if (options.keep === undefined && size.keep !== undefined && before !== null && before.keep !== size.keep) {
+    say(`${service}: keep goes from ${before.keep} to ${size.keep}, as cell.toml says`);
+  }
+  const kept = await settleRelease(agent, answer, options, before);
+  if (kept === undefined) return;
+  say(`${style.bold(style.green(service))} is kept: release ${answer.release}, ${upText(kept)}`);
+  if (action === "created" && request.env === undefined) await warnOfLostVariables(agent, kept);
+  const example = firstExample(service, built.schema, typeof source === "string" ? built.config : { role: source });
+  if (example !== undefined && action === "created") say(style.dim(`Try: ${example}`));
+}
+
+/** A take-over reads the variables of this node's deployment only: no node tells another its own. */
+async function warnOfLostVariables(agent: NucleusClient, { name, byHand }: KeptService): Promise<void> {
+  if (byHand.length === 0 || byHand.includes((await agent.cluster()).node)) return;
+  warn([`if ${name} had variables on ${nameList(byHand)}, they were not taken over: deploy it again with --env`]);
+}
+
+/** False without an agent: the deploy tells its wrong usage first, and then that none runs. Throws like `meansCluster`. */
+async function isKeptAlready(service: string, on: string | undefined): Promise<boolean> {
+  try {
+    await using agent = await connectNucleus();
+    return await meansCluster(agent, service, on);
+  } catch (error) {
+    if (isAbsent(error)) return false;
+    throw error;
+  }
+}
+
+/** The name and the cell.toml of a source; undefined if they cannot be read. The build then says why. */
+function entryOf({ source, name }: Release): { name: string; config: ServiceConfig } | undefined {
+  if (typeof source !== "string") return { name: name ?? source.name, config: {} };
+  return orElse(() => sourceEntry(source, name), name === undefined ? undefined : { name, config: {} });
+}
+
+function assertOneRelease({ parallel, canary }: ReleaseOptions): void {
+  if (parallel) {
+    throw new UsageError("--parallel: a kept service has one release. Deploy the new species under another --name");
+  }
+  if (canary === undefined) return;
+  throw new UsageError("--canary: a kept service tries each release on one node first. --observe makes that longer");
+}
+
+function assertWithinBounds(keep: KeepOptions["keep"], min: number | undefined, max: number | undefined): void {
+  if (keep === "exactly-one" && Math.max(min ?? 1, max ?? 1) > 1) {
+    throw new UsageError("--keep exactly-one allows no minimum or maximum above 1");
+  }
+  if (typeof keep !== "number") return;
+  if (min !== undefined && keep < min) {
+    throw new UsageError(
+      `--keep ${keep} is less than the minimum, ${min}, of --min or of min_replicas in cell.toml: give --keep ${min}`,
+    );
+  }
+  if (max !== undefined && keep > max) throw new UsageError(`--keep ${keep} is more than the maximum, ${max}`);
+}

@@ -1,0 +1,66 @@
+import type { HolderState, KeptHolder, KeptService } from "../../../lib/service/agent_api/mod.ts";
+import { nameList, nodesText } from "../../terminal/name_list.ts";
+
+/** `2 of 3 up`, or `3 up, 2 wanted` while surplus instances wait for their end. */
+export function upText({ up, wanted }: KeptService): string {
+  return up > wanted ? `${up} up, ${wanted} wanted` : `${up} of ${wanted} up`;
+}
+
+/** The service's nodes that are in one of these states. */
+export function nodesIn({ holders }: KeptService, ...states: HolderState[]): KeptHolder[] {
+  return holders.filter(({ state }) => states.includes(state));
+}
+
+/** The names of the nodes on which instances answer. */
+export function answeringNodes({ holders }: KeptService): string[] {
+  return holders.filter(({ up }) => up > 0).map(({ node }) => node);
+}
+
+/** The end of a line of progress: `, 1 of 3 nodes done, starting on bob and cid`. */
+export function stepText(kept: KeptService): string {
+  const chosen = kept.holders.filter(({ wanted }) => wanted > 0);
+  const where = (state: HolderState): string[] => {
+    const nodes = nodesIn(kept, state).map(({ node }) => node);
+    return nodes.length === 0 ? [] : [`${state} on ${nameList(nodes)}`];
+  };
+  if (kept.isStopped) return ", stopping";
+  const parts = [
+    ...(kept.isRollingOut ? [`${nodesIn(kept, "up").length} of ${chosen.length} nodes done`] : []),
+    ...where("starting"),
+    ...where("leaving"),
+  ];
+  return parts.map((part) => `, ${part}`).join("");
+}
+
+/** A sentence about what answers after a release was undone. */
+export function survivorText(kept: KeptService): string {
+  const nodes = answeringNodes(kept);
+  const total = kept.holders.filter(({ wanted, up }) => wanted > 0 || up > 0).length;
+  if (kept.release === null && kept.byHand.length > 0) {
+    return `it is not kept, and its deployment by hand stays on ${nameList(kept.byHand)}`;
+  }
+  if (nodes.length > 0) return `the old release answers on ${nodesText(nodes, total)}`;
+  if (kept.release === null) return "it has no earlier release, so nothing of it runs";
+  if (kept.isStopped) return `release ${kept.release} stays stopped`;
+  const isAsleep = nodesIn(kept, "up").length > 0;
+  return `release ${kept.release} ${isAsleep ? "sleeps until it is called" : "does not answer yet"}`;
+}
+
+/** A line on the size and place that outlive an undone release; empty if they are as `before`. */
+export function resizedText(before: KeptService | null, kept: KeptService): string {
+  if (before === null) return "";
+  const [old, now] = [sizeOptionsOf(before), sizeOptionsOf(kept)];
+  const changed = (options: string[]) => options.filter((_, index) => old[index] !== now[index]).join(" ");
+  if (changed(now) === "") return "";
+  return `\nOnly the code was undone: ${changed(now)} stays. To go back, deploy again with ${changed(old)}`;
+}
+
+function sizeOptionsOf({ keep, spread, where }: KeptService): string[] {
+  const conditions = (where.length === 0 ? ["any"] : where).map((condition) => `--where ${condition}`);
+  return [`--keep ${keep}`, `--spread ${spread}`, conditions.join(" ")];
+}
+
+/** Why a node does not run the current release: `cid: the disk is full`. */
+export function nodeReasonText({ node, state, reason }: KeptHolder): string {
+  return `${node}: ${reason ?? (state === "missing" ? "it does not answer" : state)}`;
+}

@@ -1,0 +1,44 @@
+import { findMember } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { requireKept } from "./kept/fleet_queries.ts";
+import { settleKept } from "./kept/follow_rollout.ts";
+import { upText } from "./kept/status_text.ts";
+
+/** `cell move` */
+export function command(): AnyCommand {
+  return createCommand("move", {
+    description: "Move the replicas of a kept service from one node to another, with its settings and secrets. " +
+      "The old instances end when the new ones answer: no call fails.",
+    examples: [
+      ["cell move hello pi vps", "from pi to vps"],
+      ["cell move notes pi vps --leave-data", "its files stay on pi"],
+    ],
+    notes: "Files in data/ never travel. To empty a whole node: `cell drain`.",
+  })
+    .argument("<service>", "a kept service", parseDeployedName)
+    .argument("<from>", "the node that runs it: its name or id")
+    .argument("<to>", "the node that shall run it")
+    .option("--leave-data", "move although it has files in data/; it starts without them")
+    .option("-d, --detach", "do not wait until it is done")
+    .action(async (service, fromNode, toNode, { leaveData, detach }) => {
+      await using agent = await connectNucleus();
+      await requireKept(agent, service);
+      const members = await agent.members();
+      const [from, to] = [findMember(members, fromNode), findMember(members, toNode)];
+      if (from.id === to.id) {
+        throw new UsageError(`moving ${service} from ${from.name} to ${to.name}: that is one node`);
+      }
+      await agent.move(service, from.id, to.id, leaveData === true);
+      // The move has asked the source, so its word on data is fresh now.
+      const holders = (await agent.kept(service))?.holders ?? [];
+      if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);
+      say(`${service} has moved from ${from.name} to ${to.name}: ${upText(await settleKept(agent, service))}`);
+      if (holders.some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
+        say(`its files stay on ${from.name}, in data/${service}`);
+      }
+    });
+}

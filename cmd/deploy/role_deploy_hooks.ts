@@ -1,0 +1,47 @@
+import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { stderrStyle } from "../terminal/color.ts";
+import type { ReleaseOptions } from "./deploy_options.ts";
+import type { DeploySource } from "./deploy_source.ts";
+import { decommissionRole } from "./decommission_role.ts";
+import { say } from "../terminal/stderr.ts";
+
+/**
+ * Sees to it that a role can do without the instances that a deployment with fewer of them ends. Throws like `decommissionRole`.
+ */
+export async function decommissionSurplus(
+  agent: NucleusClient,
+  source: DeploySource,
+  service: string,
+  { instances, on }: Pick<ReleaseOptions, "instances" | "on">,
+): Promise<void> {
+  if (typeof source === "string" || instances === undefined || instances === 0) return;
+  await decommissionRole({ roles: [source] }, agent, service, on, instances);
+}
+
+/** Asks a role whether it can be deployed from this node. Throws before anything has begun. */
+export async function admitRole(
+  source: DeploySource,
+  name: string | undefined,
+  { instances, on, detach }: Pick<ReleaseOptions, "instances" | "on" | "detach">,
+): Promise<void> {
+  // Another node may have what this one lacks, and nobody waits for the end of a deployment in the background.
+  if (typeof source === "string" || on !== undefined || detach || instances === 0) return;
+  await source.admit?.(name ?? source.name);
+}
+
+/** Finishes the deployment of a role that asks for it, and says what its operator should know. */
+export async function settleRole(source: DeploySource, service: string, instances: number): Promise<void> {
+  if (typeof source === "string" || source.settle === undefined || instances === 0) return;
+  for (const warning of await source.settle(service, instances)) say(`${stderrStyle().yellow("warning:")} ${warning}`);
+}
+
+/** Whether instances of a role go to several nodes without being told: where there are others. */
+export async function isSpreadByItself(source: DeploySource, instances: number | undefined): Promise<boolean> {
+  if (typeof source === "string" || source.isSpread !== true || instances === undefined || instances < 2) return false;
+  await using agent = await connectNucleus();
+  const alive = (await agent.members()).filter(({ state }) => state === "alive").length;
+  if (alive > 1 && alive < instances) {
+    say(`${stderrStyle().yellow("warning:")} there are ${alive} nodes for ${instances} instances: some share one`);
+  }
+  return alive > 1;
+}

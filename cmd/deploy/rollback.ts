@@ -1,0 +1,81 @@
+import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { stdoutStyle } from "../terminal/color.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { parseCount } from "../options/parse_count.ts";
+import { formatDuration } from "../options/duration.ts";
+import { knownParties, rollbackWarnings } from "../events/release_warnings.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { requireKept } from "./kept/fleet_queries.ts";
+import { settleRelease } from "./kept/follow_rollout.ts";
+import { upText } from "./kept/status_text.ts";
+
+const RELEASE_NUMBER_MAX = 2 ** 31;
+/** A package is shown by this many digits of its hash. */
+const HASH_DIGITS = 12;
+
+const COLUMNS: readonly Column[] = [
+  { title: "RELEASE", align: "right" },
+  { title: "AGE", align: "right" },
+  { title: "SPECIES", align: "left" },
+  { title: "PACKAGE", align: "left" },
+  { title: "NOTE", align: "left" },
+];
+
+/** `cell rollback` */
+export function command(): AnyCommand {
+  return createCommand("rollback", {
+    description: "Bring back an earlier release of a kept service: on all nodes at once, under a new number, " +
+      "without losing a call. The cluster remembers five releases.",
+    examples: [
+      ["cell rollback hello", "the release before the one that runs"],
+      ["cell rollback hello --list", "the releases to choose from"],
+      ["cell rollback hello --to 4", "that one"],
+    ],
+    notes: "Code and environment go back. The number of replicas and the secrets stay.",
+  })
+    .argument("<service>", "a kept service", parseDeployedName)
+    .option("--to <release>", "its number", (text) => parseCount(text, 1, RELEASE_NUMBER_MAX))
+    .option("-l, --list", "only list the releases")
+    .option("-d, --detach", "do not wait until it is done")
+    .option("--json", "print { service, release, again, skipped, ... }, or the list")
+    .action(async (service, { to, list, ...options }) => {
+      if (list && to !== undefined) throw new UsageError("--list changes nothing, --to does: give one of them");
+      await using agent = await connectNucleus();
+      const before = await requireKept(agent, service);
+      if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
+      const parties = await knownParties(agent);
+      const answer = await agent.rollback(service, to);
+      // A rollback is never refused for its events: a publisher and its handler go back one after the other.
+      const earlier = before.releases.find(({ number }) => number === answer.again);
+      if (earlier !== undefined && answer.action !== "unchanged") {
+        answer.warnings.push(...await rollbackWarnings(agent, service, earlier.package, parties));
+      }
+      const kept = await settleRelease(agent, answer, options);
+      if (kept === undefined) return;
+      const what = answer.action === "unchanged" ? "runs already" : `is release ${answer.again} again`;
+      say(`${service}: release ${answer.release} ${what}, ${upText(kept)}`);
+    });
+}
+
+function releaseLines(kept: KeptService, nowMs: number): string[] {
+  const rows = kept.releases.map((release) => [
+    String(release.number),
+    formatDuration(Math.max(0, nowMs - release.createdAt.getTime())),
+    release.species,
+    release.package.slice(0, HASH_DIGITS),
+    noteOf(release, kept),
+  ]);
+  return titledTable(COLUMNS, rows, stdoutStyle());
+}
+
+function noteOf({ number, again }: KeptRelease, { release, isRollingOut }: KeptService): string {
+  return [
+    number === release && (isRollingOut ? "rolls out" : "current"),
+    again !== null && `release ${again} again`,
+  ].filter(Boolean).join(", ");
+}

@@ -1,0 +1,19 @@
+import { CellError } from "../../lib/base/mod.ts";
+
+/** Calls one of the agent's methods about scaling. An agent that is too old for it gets `instead`, else FAILED_PRECONDITION is thrown. */
+export async function callScalingRpc<T>(
+  attempted: string,
+  call: () => Promise<T>,
+  instead?: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await call();
+  } catch (error) {
+    if (!(error instanceof CellError) || !error.message.includes("nucleus has no method")) throw error;
+    if (instead !== undefined) return await instead();
+    const advice = "Install this binary there, then: cell restart nucleus";
+    throw new CellError("FAILED_PRECONDITION", `${attempted}: the agent is too old to scale by load. ${advice}`, {
+      cause: error,
+    });
+  }
+}

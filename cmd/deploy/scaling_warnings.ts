@@ -1,0 +1,39 @@
+import type { ScaledDeployRequest, ScalingReport } from "../../lib/service/agent_api/mod.ts";
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { isScaling } from "../../lib/service/scaling_rules/mod.ts";
+import { onOption } from "../options/on_node_option.ts";
+import { boundsText } from "./scaling_lines.ts";
+import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+
+/** Runs a deploy, and says where the service's scaling does something that its author may not expect. */
+export async function withScalingWarnings<Answer>(
+  agent: NucleusClient,
+  { service, scaling, replicas }: ScaledDeployRequest,
+  on: string | undefined,
+  deploy: () => Promise<Answer>,
+): Promise<Answer> {
+  // A new service has no report, and neither has an agent of an earlier version.
+  const report = () => agent.scaling(service).catch(() => undefined);
+  const before = scaling === undefined && replicas === undefined ? undefined : await report();
+  const answer = await deploy();
+  const after = scaling === undefined && before === undefined ? undefined : await report();
+  if (after === undefined) return answer;
+  if (before !== undefined && isScaling(before.rules) && !isScaling(after.rules)) {
+    say(`${service} no longer follows its load: cell.toml has no target`);
+  }
+  if (after.mode === "auto" && replicas !== undefined && after.wanted > replicas) {
+    say(`${service} follows its load, ${boundsText(after)}: ${after.wanted} instances stay until that falls.`);
+    say(`To fix the number: cell scale ${service} ${replicas}${onOption(on)}`);
+  }
+  warn(warningsOf(after));
+  return answer;
+}
+
+function warningsOf({ service, mode, min, rules }: ScalingReport): string[] {
+  if (mode === "manual" && isScaling(rules)) return [`every-node and exactly-one ignore the targets of ${service}`];
+  if (mode !== "auto" || min > 0 || rules.metric === undefined) return [];
+  return [
+    `${rules.metric} is not measured while ${service} sleeps: only a call wakes it. min_replicas = 1 keeps it awake`,
+  ];
+}

@@ -1,0 +1,35 @@
+import type { AnyCommand, Program } from "../cli/command.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { announceCommand, peersCommand } from "./announce.ts";
+import { getCommand, watchCommand } from "./get.ts";
+import { joinCommand } from "./join.ts";
+import { keyCommand } from "./key.ts";
+import { lookupCommand } from "./lookup.ts";
+import { putCommand, rmCommand } from "./put.ts";
+import { statsCommand } from "./stats.ts";
+
+/** The subcommands of `cell dht`. */
+export function subcommands(program: Program): AnyCommand[] {
+  return [
+    putCommand,
+    getCommand,
+    watchCommand,
+    rmCommand,
+    announceCommand,
+    peersCommand,
+    lookupCommand,
+    statsCommand,
+    joinCommand,
+    keyCommand,
+  ].map((create) => create(program).hook("preAction", refuseRoleOptions));
+}
+
+/** Options before the action's name are the role's. They would have no effect. */
+function refuseRoleOptions(action: AnyCommand): void {
+  const role = action.parent!;
+  const stray = role.options.find((option) => role.getOptionValueSource(option.attributeName()) === "cli");
+  if (stray === undefined) return;
+  throw new UsageError(
+    `${stray.long} before \`${action.name()}\` is for starting a node; its own options come after it`,
+  );
+}

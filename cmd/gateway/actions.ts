@@ -1,7 +1,0 @@
-import type { AnyCommand } from "../cli/command.ts";
-import { tokenCommand } from "./token.ts";
-
-/** The subcommands of `cell gateway`. */
-export function actions(): AnyCommand[] {
-  return [tokenCommand()];
-}

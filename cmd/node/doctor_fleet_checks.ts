@@ -1,0 +1,60 @@
+import type { FleetNode, FleetStatus } from "../../lib/service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { type Check, type Finding, ok, warn } from "../../lib/agent/doctor/mod.ts";
+import { answeringMembers, askNodes } from "../observe/ask_nodes.ts";
+import { MIXED_ADVICE, mixedReleases, mixedText } from "../observe/mixed_releases.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { askFleet } from "../deploy/kept/fleet_queries.ts";
+import { refusedText, tooOldText } from "../observe/fleet_status_lines.ts";
+
+/** An agent that takes longer is silent; another check says so. */
+const AGENT_MS_MAX = 2 * SECOND;
+
+/** The checks of `cell doctor` that compare the nodes of the cluster. `roles` differ between versions, and are not compared. */
+export function fleetChecks(roles: readonly string[]): Check[] {
+  return [
+    { name: "presets", run: () => withFleet(({ nodes }) => examinePresets(nodes)) },
+    { name: "kept services", run: () => withFleet(examineKept) },
+    { name: "same code", run: () => withFleet((fleet, agent) => examineCode(fleet, agent, roles)) },
+  ];
+}
+
+async function withFleet(
+  examine: (fleet: FleetStatus, agent: NucleusClient) => Finding | Promise<Finding>,
+): Promise<Finding> {
+  try {
+    await using agent = await connectNucleus({ timeoutMs: AGENT_MS_MAX });
+    return await examine(await askFleet(agent), agent);
+  } catch (error) {
+    if (error instanceof CellError) return ok("not checked: no agent of this version answers");
+    throw error;
+  }
+}
+
+/** Nodes with shorter timings take those with longer ones for dead. */
+function examinePresets(nodes: readonly FleetNode[]): Finding {
+  const groups = [...Map.groupBy(nodes.filter(({ canKeep }) => canKeep), ({ preset }) => preset)];
+  if (groups.length <= 1) return ok(groups.length === 0 ? "none is published" : `"${groups[0]![0]}" on every node`);
+  const found = groups.map(([preset, same]) => `"${preset}" on ${nameList(same.map(({ name }) => name))}`);
+  return warn(
+    `the preset differs: ${found.join("; ")}`,
+    "write the same `preset` below [network] in every node.toml, then `cell restart nucleus`",
+  );
+}
+
+function examineKept(fleet: FleetStatus): Finding {
+  const troubled = fleet.services.filter(({ problems }) => problems.length > 0).map(({ name }) => name);
+  if (troubled.length > 0) return warn(`not as asked for: ${nameList(troubled)}`, "`cell health --all` says why");
+  const [tooOld, refused] = [tooOldText(fleet), refusedText(fleet)];
+  if (tooOld !== undefined) return warn(tooOld, "install this binary there, then `cell restart nucleus --on NODE`");
+  if (refused !== undefined) return warn(refused, "compare the clocks and versions of the nodes");
+  return ok(fleet.services.length === 0 ? "none" : `${fleet.services.length}, as asked for`);
+}
+
+async function examineCode(fleet: FleetStatus, agent: NucleusClient, roles: readonly string[]): Promise<Finding> {
+  const answers = await askNodes(answeringMembers(await agent.members()), (remote) => remote.status(), AGENT_MS_MAX);
+  const mixed = mixedReleases(answers, new Set([...roles, ...fleet.services.map(({ name }) => name)]));
+  if (mixed.length > 0) return warn(mixed.map(mixedText).join("; "), MIXED_ADVICE);
+  return ok("no service differs between the nodes that answer");
+}

@@ -1,0 +1,75 @@
+import {
+  type FleetStatus,
+  type Health,
+  isClusterFault,
+  type Member,
+  type NodeStatus,
+} from "../../lib/service/agent_api/mod.ts";
+import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { answeringMembers, askNodes, type NodeAnswer } from "./ask_nodes.ts";
+import { MIXED_ADVICE, mixedReleases, mixedText } from "./mixed_releases.ts";
+import { askFleet } from "../deploy/kept/fleet_queries.ts";
+import { refusedText, tooOldText } from "./fleet_status_lines.ts";
+
+/** The verdict of `cell health --all`. Warnings do not make a cluster unhealthy. */
+export interface ClusterHealth extends Health {
+  warnings: string[];
+}
+
+/** A node's own verdict, and what is deployed on it. */
+type NodeReport = NodeStatus & { readonly health: Health };
+
+/** Asks every node, and adds what only the cluster knows. `roles` differ between versions, and are not compared. */
+export async function clusterHealth(agent: NucleusClient, roles: readonly string[]): Promise<ClusterHealth> {
+  const [fleet, members] = await Promise.all([askFleet(agent), agent.members()]);
+  const answers = await askNodes(answeringMembers(members), async (remote) => {
+    const [health, status] = await Promise.all([remote.health(), remote.status()]);
+    return { ...status, health };
+  });
+  return healthOf(fleet, members, answers, roles);
+}
+
+function healthOf(
+  fleet: FleetStatus,
+  members: readonly Member[],
+  answers: readonly NodeAnswer<NodeReport>[],
+  roles: readonly string[],
+): ClusterHealth {
+  const isDrained = ({ id }: Member): boolean => fleet.nodes.some((node) => node.id === id && node.isDrained);
+  const failed = members.filter(({ state }) => state === "failed");
+  const ignored = new Set([
+    ...roles,
+    ...fleet.services.filter(({ release }) => release !== null).map(({ name }) => name),
+  ]);
+  const problems = [
+    ...failed.filter((member) => !isDrained(member)).map(({ name }) => `node ${name} has failed`),
+    ...fleet.services.flatMap(({ name, problems }) => problems.map((problem) => `${name}: ${problem}`)),
+    ...answers.flatMap(({ member: { name }, value, error }) => {
+      if (error !== undefined) return isClosed(error) ? [] : [`node ${name} does not answer: ${error.message}`];
+      const own = [...(value.health.healthy ? [] : value.health.problems), ...warningsOf(value).filter(isClusterFault)];
+      return own.map((problem) => `node ${name}: ${problem}`);
+    }),
+    ...mixedReleases(answers, ignored).map((mixed) => `${mixedText(mixed)}: ${MIXED_ADVICE}`),
+  ];
+  const warnings = [
+    ...failed.filter(isDrained).map(({ name }) => `node ${name} is drained and off`),
+    ...fleet.services.flatMap(({ name, notes }) => notes.map((note) => `${name}: ${note}`)),
+    ...answers.flatMap(({ member: { name }, value, error }) => {
+      if (error !== undefined) return isClosed(error) ? [`node ${name} refuses to be asked from here`] : [];
+      return warningsOf(value).filter((warning) => !isClusterFault(warning)).map((warning) =>
+        `node ${name}: ${warning}`
+      );
+    }),
+    ...[tooOldText(fleet), refusedText(fleet)].filter((text) => text !== undefined),
+  ];
+  return { healthy: problems.length === 0, problems, warnings };
+}
+
+function warningsOf({ health, network }: NodeReport): string[] {
+  return [...(health.healthy ? health.problems : []), network.warning].filter((warning) => warning !== null);
+}
+
+/** The `managers` of that node leave this one out: a choice, and no failure. */
+function isClosed({ code }: { code: string }): boolean {
+  return code === "PERMISSION_DENIED";
+}

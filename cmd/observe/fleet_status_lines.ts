@@ -1,0 +1,74 @@
+import type { FleetNode, FleetStatus, KeptService } from "../../lib/service/agent_api/mod.ts";
+import type { Style } from "../terminal/color.ts";
+import { nameCell, nameList } from "../terminal/name_list.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+
+const SERVICE_COLUMNS: readonly Column[] = ["SERVICE", "KEEP", "UP", "RELEASE", "NODES", "NOTE"]
+  .map((title) => ({ title, align: "left" }));
+
+const NODE_COLUMNS: readonly Column[] = ["NODE", "CAPACITY", "REPLICAS", "LABELS", "NOTE"]
+  .map((title) => ({ title, align: "left" }));
+
+/** The lines of `cell status --all`: kept services, nodes, and dropped records if there are any. */
+export function fleetLines(fleet: FleetStatus, style: Style): string[] {
+  const { services, nodes } = fleet;
+  const refused = refusedText(fleet);
+  const parts = [
+    services.length === 0 ? [] : titledTable(SERVICE_COLUMNS, services.map((kept) => serviceRow(kept, style)), style),
+    titledTable(NODE_COLUMNS, nodes.map((node) => nodeRow(node, services, style)), style),
+    refused === undefined ? [] : [refused],
+  ];
+  return parts.filter(({ length }) => length > 0).flatMap((lines, index) => index === 0 ? lines : ["", ...lines]);
+}
+
+/** `this node has dropped records: 2 forged, 1 future`; undefined if it has dropped none. */
+export function refusedText({ refused }: FleetStatus): string | undefined {
+  const counts = Object.entries(refused).filter(([, count]) => count > 0).map(([why, count]) => `${count} ${why}`);
+  return counts.length === 0 ? undefined : `this node has dropped records: ${counts.join(", ")}`;
+}
+
+/** Names the live nodes that are too old for kept services; undefined if there is none, or nothing is kept. */
+export function tooOldText({ services, nodes }: FleetStatus): string | undefined {
+  const names = nodes.filter(({ isLive, canKeep }) => isLive && !canKeep).map(({ name }) => name);
+  if (names.length === 0 || services.length === 0) return undefined;
+  return `too old for kept services, and without replicas: ${nameList(names)}`;
+}
+
+function serviceRow(kept: KeptService, style: Style): string[] {
+  const { name, keep, up, release, holders, problems, notes } = kept;
+  const nodes = holders.filter(({ state, up }) => up > 0 || state === "up" || state === "starting");
+  const remarks = [
+    ...(kept.isStopped ? ["stopped"] : []),
+    ...problems.map((problem) => style.yellow(firstLine(problem))),
+    ...notes.map(firstLine),
+  ];
+  return [
+    name,
+    String(keep),
+    String(up),
+    String(release ?? "-"),
+    nameCell(nodes.map(({ node }) => node)),
+    remarks.join("; "),
+  ];
+}
+
+function nodeRow(node: FleetNode, services: readonly KeptService[], style: Style): string[] {
+  const { name, id, isLive, canKeep, isDrained, capacity, labels } = node;
+  const replicas = services.flatMap(({ holders }) => holders).filter(({ nodeId }) => nodeId === id);
+  const remarks = [
+    !isLive && style.red("off"),
+    isLive && !canKeep && style.yellow("too old for kept services"),
+    isDrained && "drained",
+  ];
+  return [
+    name,
+    canKeep ? String(Number(capacity.toPrecision(3))) : "-",
+    String(replicas.reduce((sum, { up }) => sum + up, 0)),
+    Object.entries(labels).map(([key, value]) => `${key}=${value}`).join(",") || "-",
+    remarks.filter(Boolean).join("; "),
+  ];
+}
+
+function firstLine(text: string): string {
+  return text.split("\n")[0]!;
+}

@@ -1,0 +1,16 @@
+import { existsSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { verifyPins } from "../../lib/project/macros/mod.ts";
+import { sourceEntry } from "../../lib/project/package/mod.ts";
+import { isFile, schemaOf, type SchemaSource } from "../../lib/project/mod.ts";
+import { selfCommand } from "../cli/self_command.ts";
+import { warn } from "../terminal/warn.ts";
+
+/** Like `schemaOf`, and throws for a file whose pins do not fit: its types would lack what macros add. */
+export async function readReference(reference: string): Promise<SchemaSource> {
+  if (isFile(reference) && existsSync(reference)) {
+    const isFolder = statSync(reference).isDirectory();
+    warn(await verifyPins([isFolder ? sourceEntry(reference, undefined).file : resolve(reference)]));
+  }
+  return await schemaOf(reference, selfCommand("__schema"));
+}

@@ -1,0 +1,19 @@
+import { toCellError } from "../../lib/base/mod.ts";
+import { authorityOf, isUsableKey, type PublicKey } from "../../lib/registry/mod.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** A key from the command line as records have it. Throws `UsageError` unless it can verify signatures. */
+export function parsePublicKey(text: string): PublicKey {
+  const key = asUsage(() => authorityOf(text));
+  if (isUsableKey(key)) return key;
+  throw new UsageError(`${key} is no key that can verify a signature. Check its digits`);
+}
+
+/** Runs `read`, and makes a `UsageError` of its error. */
+export function asUsage<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw new UsageError(toCellError(error).message);
+  }
+}

@@ -1,0 +1,77 @@
+import { CellError, decodeText, KIB } from "../../lib/base/mod.ts";
+import { prompt, say } from "../terminal/stderr.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** A variable has 128 KiB at most; in UTF-16 its text takes twice as many bytes. */
+const INPUT_BYTES_MAX = 256 * KIB;
+const ERASING = new Set(["\x7f", "\b"]);
+const ENDING = new Set(["\r", "\n", "\x04"]);
+const CTRL_C = "\x03";
+const CTRL_U = "\x15";
+
+/** The value of a secret: asked for without echo at a terminal, else all of stdin. Throws UsageError for an empty one. */
+export async function readSecret(name: string): Promise<string> {
+  const value = process.stdin.isTTY ? await askUnseen(`Value of ${name} (not shown): `) : valueIn(await readInput());
+  if (value !== "") return value;
+  throw new UsageError(`the value of ${name} is empty. It is read from stdin: cell secret set SERVICE ${name} < FILE`);
+}
+
+/**
+ * The text in UTF-8 or UTF-16. A single line loses its line end, which `echo` and editors add. Several lines, such as a PEM
+ * file, stay as they are. Throws INVALID_ARGUMENT for other bytes, and names none of them.
+ */
+export function valueIn(bytes: Uint8Array): string {
+  let text: string;
+  try {
+    text = decodeText(bytes, "the value");
+  } catch {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      "the value is no text in UTF-8 or UTF-16. Encode it first, such as with base64",
+    );
+  }
+  const line = text.replace(/\r?\n$/, "");
+  return line.includes("\n") ? text : line;
+}
+
+async function readInput(): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let byteCount = 0;
+  for await (const chunk of Bun.stdin.stream()) {
+    chunks.push(chunk);
+    byteCount += chunk.length;
+    if (byteCount > INPUT_BYTES_MAX) {
+      throw new CellError("INVALID_ARGUMENT", "the value is too long: expected at most 128 KiB");
+    }
+  }
+  return Buffer.concat(chunks);
+}
+
+async function askUnseen(question: string): Promise<string> {
+  process.stdin.setRawMode(true);
+  process.stdin.setEncoding("utf8");
+  prompt(question);
+  let typed: string[] = [];
+  try {
+    for await (const keys of process.stdin.iterator({ destroyOnReturn: false }) as AsyncIterable<string>) {
+      for (const [index, key] of [...keys].entries()) {
+        if (key === CTRL_C) throw new CellError("CANCELLED", "no secret was set");
+        if (ENDING.has(key)) return assertOneLine([...keys].slice(index + 1).join(""), typed.join(""));
+        if (ERASING.has(key)) typed.pop();
+        else if (key === CTRL_U) typed = [];
+        else typed.push(key);
+      }
+    }
+    return typed.join("");
+  } finally {
+    process.stdin.setRawMode(false);
+    process.stdin.pause();
+    say("");
+  }
+}
+
+/** A key that was pasted must not be cut off after its first line. */
+function assertOneLine(rest: string, line: string): string {
+  if (rest.trim() === "") return line;
+  throw new UsageError("the value has several lines. Give it as a file: cell secret set SERVICE NAME < FILE");
+}

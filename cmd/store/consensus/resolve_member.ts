@@ -1,0 +1,44 @@
+import { type Member, shortNodeId } from "../../../lib/service/agent_api/mod.ts";
+import { connectNucleus } from "../../../lib/service/agent_client/mod.ts";
+import { CellError } from "../../../lib/base/mod.ts";
+import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts";
+import { isAbsent } from "../../node/running_agent.ts";
+
+/**
+ * The member that an operator means: by its own name, or by that of its node where that has one member. Throws FAILED_PRECONDITION
+ * if it has several. A name that is neither is given back: the store says who there is.
+ */
+export async function resolveMember(store: StoreClient, name: string): Promise<string> {
+  const members = (await store.ask("members")).map(({ member }) => member);
+  if (members.includes(name)) return name;
+  // A new machine may have the name of one that is gone: then both are meant.
+  const nodes = (await knownNodes()).filter((node) => node.name === name);
+  const meant = members.filter((member) => nodes.some((node) => isOnNode(member, node)));
+  if (meant.length <= 1) return meant[0] ?? name;
+  throw new CellError("FAILED_PRECONDITION", `${name} has ${meant.length} members: write which, ${meant.join(" or ")}`);
+}
+
+/** The members, each with the name of its node. The store knows that name only while the member answers. */
+export async function membersWithNodes(store: StoreClient): Promise<MemberStatus[]> {
+  const [members, nodes] = await Promise.all([store.ask("members"), knownNodes()]);
+  return members.map((status) => {
+    const node = status.node ?? nodes.find((node) => isOnNode(status.member, node))?.name;
+    return node === undefined ? status : { ...status, node };
+  });
+}
+
+/** Whether a member of the store belongs to a node. */
+export function isOnNode(member: string, { id }: Pick<Member, "id">): boolean {
+  return member.startsWith(`${shortNodeId(id)}.`);
+}
+
+/** All nodes that the agent remembers; none where no agent runs. */
+async function knownNodes(): Promise<Member[]> {
+  try {
+    await using agent = await connectNucleus();
+    return await agent.members();
+  } catch (error) {
+    if (isAbsent(error)) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,12 @@
+import type { AnyCommand, Program } from "../../cli/command.ts";
+import { membersCommand } from "./members.ts";
+import { removeCommand } from "./remove.ts";
+import { snapshotCommand } from "./snapshot.ts";
+import { statusCommand } from "./status.ts";
+import { transferCommand } from "./transfer.ts";
+
+/** What `cell consensus` does beside playing the role: looking after the store. */
+export function subcommands(program: Program): AnyCommand[] {
+  return [statusCommand, membersCommand, transferCommand, removeCommand, snapshotCommand]
+    .map((create) => create(program));
+}

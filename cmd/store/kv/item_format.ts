@@ -1,0 +1,19 @@
+import { orElse } from "../../../lib/base/mod.ts";
+import type { Item, Value } from "../../../lib/store/client/mod.ts";
+import { onOneLine } from "../../terminal/escape_controls.ts";
+
+/** An item as JSON: `value` if it is text, else `base64`. */
+export function itemJson({ value, ...item }: Item): object {
+  const { key, ...rest } = item;
+  return typeof value === "string" ? { key, value, ...rest } : { key, base64: value.toBase64(), ...rest };
+}
+
+/** A value on one line, for people. */
+export function valueText(value: Value): string {
+  return onOneLine(typeof value === "string" ? value : new TextDecoder().decode(value));
+}
+
+/** Bytes that are text are kept as text, so that listings can show them. Either way they come back as they are. */
+export function valueOf(bytes: Uint8Array): Value {
+  return orElse(() => new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes), bytes);
+}

@@ -1,0 +1,21 @@
+/** Events in their order, for a loop that handles one after the other. */
+export class EventQueue<Event> {
+  readonly #waiting: Event[] = [];
+  #wake: (() => void) | undefined;
+
+  /** Adds an event. */
+  push(event: Event): void {
+    this.#waiting.push(event);
+    this.#wake?.();
+  }
+
+  /** Resolves to the next event. */
+  async next(): Promise<Event> {
+    for (;;) {
+      const event = this.#waiting.shift();
+      if (event !== undefined) return event;
+      await new Promise<void>((resolve) => (this.#wake = resolve));
+      this.#wake = undefined;
+    }
+  }
+}

@@ -1,0 +1,15 @@
+import { MS } from "../../lib/base/mod.ts";
+import { isHungUp } from "../../lib/host/sys/mod.ts";
+import { STDOUT } from "./tty.ts";
+
+/** How often a command that follows and prints nothing checks whether there is still a reader. */
+const READER_CHECK_MS = 250 * MS;
+
+/** Aborted by Ctrl-C, and when nobody reads any more: a service that prints nothing must not keep `| head -1` waiting. */
+export function outputAbortSignal(): AbortSignal {
+  const controller = new AbortController();
+  process.once("SIGINT", () => controller.abort());
+  const timer = setInterval(() => isHungUp(STDOUT) && controller.abort(), READER_CHECK_MS);
+  timer.unref();
+  return controller.signal;
+}

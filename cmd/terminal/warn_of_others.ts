@@ -1,7 +1,0 @@
-import { passedOver } from "../../lib/host/file_trust/mod.ts";
-import { warn } from "./warn.ts";
-
-/** Says which files around the sources, files or folders, do not count because others can write them. */
-export function warnOfOthers(sources: readonly string[]): void {
-  warn(new Set(sources.flatMap(passedOver)));
-}

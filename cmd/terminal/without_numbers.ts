@@ -1,4 +1,0 @@
-/** What messages about several instances have in common: `hello@4 ended` and `hello@5 ended` are the same. */
-export function withoutNumbers(message: string): string {
-  return message.replaceAll(/\d+(\.\d+)?/g, "#");
-}
