@@ -3,17 +3,17 @@
  * clients do not speak Cell's protocol and have no certificate. `docs/gateway.md`, `docs/monitoring.md` and
  * `docs/discovery.md` are the manuals.
  *
- *     access/     the gate: Host, Origin and tokens
- *     http/       the listener, and calls as `/SERVICE/METHOD`, with their streams
- *     openapi/    `/openapi.json`, made from the schemas
- *     catalog/    the cluster's services for Consul's API, DNS and Prometheus's discovery
- *     survey/     readings of the processes of all nodes, for the next two
- *     metrics/    `/metrics`: this node's processes
- *     dashboard/  the page at `/`: all nodes, and their troubles
- *
- * **Parts around one frame.** The role reads its settings, follows the agent (`ClusterView`) and starts its parts
- * (`gateway_parts.ts`). Each part gets the same `Gateway`: it adds routes to the HTTP listener, or opens a listener of its
- * own. A port that is taken costs only its own listener.
+ *     http_mapping/  how arguments and errors are written in HTTP
+ *     cluster/       the gateway's view of the nodes and their services
+ *     access/        the gate: Host, Origin and tokens
+ *     context/       the `Gateway` that each serving part gets: routes, listeners, request counts
+ *     openapi/       `/openapi.json`, made from the schemas
+ *     http/          the listener, and calls as `/SERVICE/METHOD`, with their streams
+ *     catalog/       the cluster's services for Consul's API, DNS and Prometheus's discovery
+ *     poller/        readings of the processes of all nodes, for the next two
+ *     metrics/       `/metrics`: this node's processes
+ *     dashboard/     the page at `/`: all nodes, and their troubles
+ *     role/          reads the settings and starts the other parts
  *
  * **Every request passes the gate** before a route sees it. The gate gives the route a `Grant`: the services that the
  * request may call and see.
@@ -28,4 +28,4 @@
  *   access list.
  */
 export { listTokens, newToken, revokeToken, storeToken, type TokenRecord } from "./access/mod.ts";
-export { GatewayRole } from "./gateway_role.ts";
+export { GatewayRole } from "./role/mod.ts";

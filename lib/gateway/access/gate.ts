@@ -1,6 +1,6 @@
-import { quoted, refusal } from "../error_response.ts";
-import { type Grant, OPEN_GRANT } from "../grant.ts";
-import type { KnownHosts } from "./known_hosts.ts";
+import { quoted, refusal } from "../http_mapping/mod.ts";
+import { type Grant, OPEN_GRANT } from "./grant.ts";
+import type { AllowedHosts } from "./allowed_hosts.ts";
 import type { TokenGrants } from "./token_grants.ts";
 
 /** A listed page without a token calls, and reads no logs. */
@@ -16,7 +16,7 @@ const BROWSER = /^Mozilla\/.*Gecko/;
 
 /** The parts of a gate. */
 export interface GateOptions {
-  readonly hosts: Pick<KnownHosts, "serviceIn">;
+  readonly hosts: Pick<AllowedHosts, "serviceIn">;
   readonly tokens: Pick<TokenGrants, "use">;
   /** Origins of the pages that may call. */
   readonly origins: readonly string[];

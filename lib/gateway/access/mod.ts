@@ -11,6 +11,7 @@
  * page's requests too; signed tokens, which need a list of revoked ones anyway.
  */
 export { Gate } from "./gate.ts";
-export { KnownHosts } from "./known_hosts.ts";
+export { AllowedHosts } from "./allowed_hosts.ts";
 export { listTokens, newToken, revokeToken, storeToken, type TokenRecord } from "./token_files.ts";
 export { TokenGrants } from "./token_grants.ts";
+export { assertObserves, EMPTY_GRANT, type Grant } from "./grant.ts";

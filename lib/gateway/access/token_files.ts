@@ -13,7 +13,7 @@ const FILE = /^gateway-([0-9a-f]{8})\.token$/;
 export interface TokenTerms {
   /** The services that it may call; "*" stands for all. */
   readonly services: readonly string[];
-  /** Whether it may read the dashboard, logs, metrics and the catalogue: of its services, or of all if it has none. */
+  /** Whether it may read the dashboard, logs, metrics and the catalog: of its services, or of all if it has none. */
   readonly observes: boolean;
   /** Requests a second, and also the largest burst. */
   readonly rate: number;

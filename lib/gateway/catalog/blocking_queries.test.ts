@@ -5,7 +5,7 @@ import { BlockingQueries, REMEMBERED_MAX } from "./blocking_queries.ts";
 const HELD_MAX = 100;
 
 /** Answers whose bodies are the values of a map. */
-function catalogue() {
+function catalog() {
   const [changed, stopping, bodies] = [new Notifier(), new AbortController(), new Map<string, string>()];
   const queries = new BlockingQueries(changed, stopping.signal, HELD_MAX);
   const counts = { rendered: 0 };
@@ -25,7 +25,7 @@ function catalogue() {
 }
 
 test("a change wakes the clients of its answer with a higher index, and no others", async () => {
-  using all = catalogue();
+  using all = catalog();
   const [hello, shop] = [all.read("hello"), all.read("shop")];
   const [forHello, forShop] = [all.next("hello", hello.index), all.next("shop", shop.index)];
   all.set("hello", "[1]");
@@ -37,20 +37,20 @@ test("a change wakes the clients of its answer with a higher index, and no other
 });
 
 test("another index, lower or higher, is answered at once", async () => {
-  using all = catalogue();
+  using all = catalog();
   const answer = all.read("hello");
   expect([await all.next("hello", 1), await all.next("hello", answer.index + 1)]).toEqual([answer, answer]);
 });
 
 test("a change between two requests is not missed", async () => {
-  using all = catalogue();
+  using all = catalog();
   const { index } = all.read("hello");
   all.set("hello", "[1]");
   expect((await all.next("hello", index))!.body).toBe("[1]");
 });
 
 test("the end of the wait, and the gateway's end, give the same answer again", async () => {
-  const all = catalogue();
+  const all = catalog();
   const answer = all.read("hello");
   expect(await all.next("hello", answer.index, 1)).toEqual(answer);
   const held = all.next("hello", answer.index);
@@ -59,7 +59,7 @@ test("the end of the wait, and the gateway's end, give the same answer again", a
 });
 
 test("a client that leaves frees its place", async () => {
-  using all = catalogue();
+  using all = catalog();
   const leaving = new AbortController();
   const held = all.next("hello", all.read("hello").index, MINUTE, leaving.signal);
   leaving.abort();
@@ -67,7 +67,7 @@ test("a client that leaves frees its place", async () => {
 });
 
 test("held requests are bounded, and a change renders their answer once", async () => {
-  using all = catalogue();
+  using all = catalog();
   const { index } = all.read("hello");
   const held = Array.from({ length: HELD_MAX }, () => all.next("hello", index));
   expect(await all.next("hello", index).catch((error: unknown) => error)).toMatchObject({ code: "RESOURCE_EXHAUSTED" });
@@ -79,7 +79,7 @@ test("held requests are bounded, and a change renders their answer once", async 
 });
 
 test("an answer that was forgotten gets a higher index, and one that is awaited is not forgotten", () => {
-  using all = catalogue();
+  using all = catalog();
   const [hello, shop] = [all.read("hello"), all.read("shop")];
   void all.next("shop", shop.index);
   for (let count = 0; count < REMEMBERED_MAX; count++) all.read(`other-${count}`);

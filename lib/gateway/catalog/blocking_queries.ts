@@ -36,7 +36,7 @@ export class BlockingQueries {
   #held = 0;
   #lastIndex = 0;
 
-  /** `changed` rings when any answer may have changed. */
+  /** `changed` notifies when any answer may have changed. */
   constructor(
     private readonly changed: Notifier,
     private readonly stopping: AbortSignal,

@@ -1,12 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { answerWithin, CellError, KIB, SECOND, toCellError } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
-import { HTTP_STATUS } from "../error_response.ts";
-import type { Gateway } from "../gateway.ts";
-import { assertObserves, type Grant } from "../grant.ts";
-import type { Listener } from "../listeners.ts";
+import { HTTP_STATUS } from "../http_mapping/mod.ts";
+import type { Gateway, Listener } from "../context/mod.ts";
+import { assertObserves, type Grant } from "../access/mod.ts";
 import { BlockingQueries, type Indexed } from "./blocking_queries.ts";
-import { answererOf, SelectedListing } from "./consul_answers.ts";
+import { answererOf, SelectedListing } from "./consul_responses.ts";
 import { readConsulQuery } from "./consul_query.ts";
 import type { LiveListing } from "./live_listing.ts";
 import { prometheusTargets, TARGETS_PATH } from "./prometheus_targets.ts";

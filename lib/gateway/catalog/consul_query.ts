@@ -1,5 +1,5 @@
 import { CellError, durationMs, MINUTE } from "../../base/mod.ts";
-import { DATACENTER } from "./listing.ts";
+import { DATACENTER } from "./service_listing.ts";
 
 /** As in Consul. */
 export const WAIT_MS_DEFAULT = 5 * MINUTE;

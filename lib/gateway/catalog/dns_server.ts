@@ -1,7 +1,7 @@
 import { errorCode, KIB, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
-import { isLoopback, type Listener } from "../listeners.ts";
+import { isLoopback, type Listener } from "../context/mod.ts";
 import {
   PLAIN_BYTES_MAX,
   type Query,

@@ -2,9 +2,9 @@ import { expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
 import { type Answer, RCODE, TYPE } from "./dns_message.ts";
 import { DnsZone } from "./dns_zone.ts";
-import { listed, type PaperNode } from "./testing/cluster_states.ts";
+import { type FakeNode, listed } from "./testing/cluster_states.ts";
 
-const NODES: PaperNode[] = [
+const NODES: FakeNode[] = [
   { name: "pi", runs: ["hello", "shop"] },
   { name: "Rack.Two", address: "[2001:db8::2]:9043", region: "US", runs: ["hello"] },
   { name: "sick", runs: [{ service: "hello", health: "degraded" }, { service: "slow", health: "degraded" }] },

@@ -11,7 +11,7 @@ import {
   type Reply,
   TYPE,
 } from "./dns_message.ts";
-import { DATACENTER, type Entry, type ListedNode, type Listing, statusOf } from "./listing.ts";
+import { DATACENTER, type Entry, type ListedNode, type Listing, statusOf } from "./service_listing.ts";
 
 const ZONES = ["cell", "consul"];
 

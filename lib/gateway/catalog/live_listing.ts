@@ -1,17 +1,17 @@
 import { Notifier } from "../../base/mod.ts";
-import type { Gateway } from "../gateway.ts";
-import { type Listing, listingOf } from "./listing.ts";
-import { OtherGateways } from "./other_gateways.ts";
+import type { Gateway } from "../context/mod.ts";
+import { type Listing, listingOf } from "./service_listing.ts";
+import { PeerGateways } from "./peer_gateways.ts";
 
-/** The listing of this moment. It is computed when it is read, so a catalogue that nobody asks costs little. */
+/** The listing of this moment. It is computed when it is read, so a catalog that nobody asks costs little. */
 export class LiveListing {
-  /** Rings when the listing may have changed. */
+  /** Notifies when the listing may have changed. */
   readonly changed: Notifier = new Notifier();
-  readonly #others: OtherGateways;
+  readonly #others: PeerGateways;
   #last: { readonly listing: Listing; readonly version: string } | undefined;
 
   constructor(private readonly gateway: Gateway) {
-    this.#others = new OtherGateways(gateway, () => this.changed.notify());
+    this.#others = new PeerGateways(gateway, () => this.changed.notify());
     void this.#follow();
   }
 

@@ -1,11 +1,12 @@
 /**
- * The cluster's catalogue for tools that know Consul, DNS or Prometheus's HTTP discovery. All three read one listing.
+ * The cluster's catalog for tools that know Consul, DNS or Prometheus's HTTP discovery. All three read one listing.
  *
- * **An entry is a service at a gateway** (`listing.ts`). Instances speak Cell's protocol, which these tools do not. So the
- * address of an entry is that of its node's gateway, and a node has one entry for all its instances of a service. A node may
- * have no gateway that others can reach. Its instances are then listed under the gateway that answers, which reaches them too.
+ * **An entry is a service at a gateway** (`service_listing.ts`). Instances speak Cell's protocol, which these tools do
+ * not. So the address of an entry is that of its node's gateway, and a node has one entry for all its instances of a
+ * service. A node may have no gateway that others can reach. Its instances are then listed under the gateway that
+ * answers, which reaches them too.
  *
- * **Gateways ask each other for their addresses** (`other_gateways.ts`), once for each process. Turned down: a port in the
+ * **Gateways ask each other for their addresses** (`peer_gateways.ts`), once for each process. Turned down: a port in the
  * gossip record, which released nodes would refuse.
  *
  * **Each answer has its own index** (`blocking_queries.ts`). A change of the cluster renders each awaited answer once, and

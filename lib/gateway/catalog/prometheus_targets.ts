@@ -1,5 +1,5 @@
 import { formatAddress } from "../../base/mod.ts";
-import { GATEWAYS_SERVICE, type Listing, statusOf } from "./listing.ts";
+import { GATEWAYS_SERVICE, type Listing, statusOf } from "./service_listing.ts";
 
 /** The path of Prometheus's HTTP discovery, on both HTTP listeners. */
 export const TARGETS_PATH = "/sd/prometheus";

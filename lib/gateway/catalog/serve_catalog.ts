@@ -1,6 +1,6 @@
 import { SECOND } from "../../base/mod.ts";
-import type { Gateway } from "../gateway.ts";
-import { assertObserves } from "../grant.ts";
+import type { Gateway } from "../context/mod.ts";
+import { assertObserves } from "../access/mod.ts";
 import { listenConsul } from "./consul_api.ts";
 import { listenDns } from "./dns_server.ts";
 import { DnsZone } from "./dns_zone.ts";

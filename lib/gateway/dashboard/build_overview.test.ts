@@ -2,15 +2,15 @@ import { expect, test } from "bun:test";
 import type { KeptService, MemberState } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { type FakeCalls, fakeReading, withoutBuckets } from "../../service/inspect/testing/fake_reading.ts";
-import type { NodeReport } from "../survey/mod.ts";
-import { NodeSurvey } from "../survey/node_survey.ts";
-import { fakeKept, fakeMember, fakeReport } from "../survey/testing/fake_node.ts";
+import type { NodeReport } from "../poller/mod.ts";
+import { NodeReportTracker } from "../poller/node_report_tracker.ts";
+import { fakeKept, fakeMember, fakeReport } from "../poller/testing/fake_node.ts";
 import { buildOverview } from "./build_overview.ts";
 import type { Overview } from "./overview_types.ts";
 
 /** The nodes pi and vps, which report once a second. */
 class Scene {
-  readonly surveys = { pi: new NodeSurvey(), vps: new NodeSurvey() };
+  readonly surveys = { pi: new NodeReportTracker(), vps: new NodeReportTracker() };
   vpsState: MemberState = "alive";
   kept: KeptService[] = [];
   usualP99Micros: number | undefined;
@@ -126,7 +126,7 @@ test("an instance that crashes is told with its error, and one that came back fo
   expect(scene.run(60, { pi: IDLE, vps: back }).troubles()).toEqual([]);
 });
 
-test("a process may miss one look; one that misses three hangs", () => {
+test("a process may miss one poll; one that misses three hangs", () => {
   const hung = () => fakeReport([{ ...fakeReading({}), counters: null }]);
   const scene = new Scene().run(2, { pi: IDLE, vps: hung });
   expect(scene.troubles()).toEqual([]);

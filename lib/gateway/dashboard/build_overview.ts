@@ -1,7 +1,7 @@
 import type { CatalogInstance, KeptService } from "../../service/agent_api/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Work } from "../../service/inspect/mod.ts";
-import type { NodeFacts } from "../survey/mod.ts";
+import type { NodeFacts } from "../poller/mod.ts";
 import { callRows, methodRows, ratesOf } from "./call_rows.ts";
 import { callTroubles, type InstanceWork } from "./call_troubles.ts";
 import { instanceTroubles, keptTroubles, nodeTroubles, stopTroubles } from "./find_troubles.ts";
@@ -24,9 +24,9 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
   const { nodes, catalog } = sources;
   const kept = new Map(sources.kept.filter(({ name }) => maySee(name)).map((service) => [service.name, service]));
   const isShown = ({ service }: { service: string }) => service !== NUCLEUS && maySee(service);
-  // The cluster has replaced the replicas of a failed node once that node is no holder any more.
+  // The cluster has replaced the replicas of a failed node once the service no longer lists that node.
   const isReplaced = ({ service, node, state }: Place | PlacedInstance) =>
-    state === "lost" && kept.get(service)?.holders.every((holder) => holder.node !== node) === true;
+    state === "lost" && kept.get(service)?.holders.every((nodeStatus) => nodeStatus.node !== node) === true;
   const perNode = nodes.map((facts) => {
     const rows = instanceRows(facts, catalog).filter(isShown);
     return { facts, rows, places: placesOf(facts, rows).filter(isShown) };

@@ -1,6 +1,6 @@
 import { DurationSum, figuresOf, type Work } from "../../service/inspect/mod.ts";
 import type { Durations } from "../../net/wire/mod.ts";
-import type { Call } from "../survey/mod.ts";
+import type { Call } from "../poller/mod.ts";
 import { FAULT_SHARE_WARN } from "./call_troubles.ts";
 import type { CallRow, Level, MethodRow, Rates } from "./overview_types.ts";
 

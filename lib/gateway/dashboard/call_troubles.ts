@@ -1,6 +1,6 @@
 import { figuresOf, RECENT_MS_MAX, type Work } from "../../service/inspect/mod.ts";
 import type { Trouble } from "./overview_types.ts";
-import { durationText, microsText, percentText } from "./page/figure_text.ts";
+import { durationText, microsText, percentText } from "./page/number_format.ts";
 
 /**
  * Codes that say that the server is at fault: OpenTelemetry's list, and shed load. The others are answers to a wrong request,

@@ -1,9 +1,9 @@
 import type { KeptService } from "../../service/agent_api/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
-import type { NodeFacts } from "../survey/mod.ts";
+import type { NodeFacts } from "../poller/mod.ts";
 import type { Place, PlacedInstance } from "./instance_rows.ts";
 import type { Trouble } from "./overview_types.ts";
-import { countText, durationText } from "./page/figure_text.ts";
+import { countText, durationText } from "./page/number_format.ts";
 
 /** An instance that crashed and came back is worth a look for this long. */
 const RESTART_SHOWN_MS = 1 * MINUTE;

@@ -1,6 +1,6 @@
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { figuresOf } from "../../service/inspect/mod.ts";
-import type { NodeFacts, NodeReport } from "../survey/mod.ts";
+import type { NodeFacts, NodeReport } from "../poller/mod.ts";
 import type { InstanceRow, Level, PlaceRow } from "./overview_types.ts";
 
 const LEVELS: { readonly [state: string]: Level } = {
@@ -30,9 +30,9 @@ export function instanceRows(facts: NodeFacts, catalog: readonly CatalogInstance
       release,
     }))
     : reportedRows(facts, report);
-  const fate = fateOf(facts);
-  if (fate === undefined) return rows;
-  return rows.map(({ service, instance, release }) => ({ ...unmeasured(service, instance, node, fate), release }));
+  const endState = endStateOf(facts);
+  if (endState === undefined) return rows;
+  return rows.map(({ service, instance, release }) => ({ ...unmeasured(service, instance, node, endState), release }));
 }
 
 /** The services of one node: the deployed ones, asleep or not, and the ones of `cell run`. */
@@ -45,7 +45,7 @@ export function placesOf(facts: NodeFacts, rows: readonly PlacedInstance[]): Pla
     const [status, own] = [deployed.get(service), running.get(service) ?? []];
     const up = own.filter(({ state }) => state === "up").length;
     const isResting = status?.state === "idle" || status?.state === "stopped";
-    const state = (isResting ? undefined : fateOf(facts)) ?? status?.state ?? own[0]!.state;
+    const state = (isResting ? undefined : endStateOf(facts)) ?? status?.state ?? own[0]!.state;
     const releases = status?.releases.map(({ number }) => number) ??
       [...new Set(own.flatMap((row) => row.release ?? []))];
     const wanted = isResting ? 0 : Math.max(status?.replicas ?? own.length, Math.min(1, own.length));
@@ -63,7 +63,7 @@ export function placesOf(facts: NodeFacts, rows: readonly PlacedInstance[]): Pla
 }
 
 /** The state of everything on a node whose report does not hold any more. */
-function fateOf({ member: { state }, isSilent }: NodeFacts): "lost" | "unknown" | undefined {
+function endStateOf({ member: { state }, isSilent }: NodeFacts): "lost" | "unknown" | undefined {
   return state === "failed" ? "lost" : isSilent ? "unknown" : undefined;
 }
 

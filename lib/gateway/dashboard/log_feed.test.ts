@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import type { LogQuery, RemoteLogLine } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { fakeReading } from "../../service/inspect/testing/fake_reading.ts";
-import { fakeMember, fakeReport } from "../survey/testing/fake_node.ts";
-import { lineStream } from "./line_stream.ts";
+import { fakeMember, fakeReport } from "../poller/testing/fake_node.ts";
+import { jsonLinesStream } from "./json_lines_stream.ts";
 import { BATCH_ROWS_MAX, FOLLOWED_MAX, LogFeed, type LogFilter, type LogSource } from "./log_feed.ts";
 import type { LogBatch } from "./overview_types.ts";
 
@@ -103,7 +103,7 @@ test("a stream of lines ends its source once, when the client leaves or its toke
     let [lines, ends] = [0, 0];
     const revoked = new AbortController();
     const source = { next: () => ({ line: ++lines }), [Symbol.dispose]: () => void ends++ };
-    const reader = lineStream(source, 1, [revoked.signal]).body!.getReader();
+    const reader = jsonLinesStream(source, 1, [revoked.signal]).body!.getReader();
     for (const line of [1, 2]) expect(new TextDecoder().decode((await reader.read()).value)).toBe(`{"line":${line}}\n`);
     if (how === "leaves") await reader.cancel();
     revoked.abort();

@@ -1,7 +1,7 @@
 import type { LogQuery, Member, RemoteLogLine } from "../../service/agent_api/mod.ts";
 import { CONTROLS, escapeControl, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import type { NodeFacts } from "../survey/mod.ts";
+import type { NodeFacts } from "../poller/mod.ts";
 import type { LogBatch, LogRow } from "./overview_types.ts";
 
 /** Lines are sent this often. */

@@ -1,7 +1,7 @@
 /**
  * The dashboard at `/`: a person sees within five seconds that something is wrong, and where.
  *
- * **The gateway judges, the page draws.** Every second the gateway turns its survey into an `Overview`
+ * **The gateway judges, the page draws.** Every second the gateway turns the nodes' reports into an `Overview`
  * (`build_overview.ts`) with a list of troubles (`find_troubles.ts`). Both are pure functions. The page puts the troubles
  * first, and marks their service and node in every picture.
  *
@@ -10,7 +10,7 @@
  * token may see. The files of the page hold no data and need no token.
  *
  * **The page is plain modules** (`page/`), type-checked against the DOM. A macro strips their types while Cell is built.
- * `page/elements.ts` is the one place that touches the document, and it writes text and attributes only. The page's policy
+ * `page/virtual_dom.ts` is the one place that touches the document, and it writes text and attributes only. The page's policy
  * forbids HTML from strings, so a name or a log line cannot become markup.
  */
 export { serveDashboard } from "./serve_dashboard.ts";

@@ -2,12 +2,12 @@ import { extname } from "node:path";
 import { CellError, SECOND } from "../../base/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import { RECENT_MS_MAX } from "../../service/inspect/mod.ts";
-import type { Gateway } from "../gateway.ts";
-import { assertObserves, type Grant } from "../grant.ts";
-import type { Survey } from "../survey/mod.ts";
+import type { Gateway } from "../context/mod.ts";
+import { assertObserves, type Grant } from "../access/mod.ts";
+import type { ClusterPoller } from "../poller/mod.ts";
 import { buildOverview } from "./build_overview.ts";
 import { pageFiles } from "./embed_page.ts" with { type: "macro" };
-import { type LineSource, lineStream } from "./line_stream.ts";
+import { jsonLinesStream, type LineSource } from "./json_lines_stream.ts";
 import { BATCH_MS, LogFeed } from "./log_feed.ts";
 import type { LiveLine, Overview } from "./overview_types.ts";
 import { ServiceHistory, STEP_MS } from "./service_history.ts";
@@ -30,10 +30,10 @@ const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
 /** Adds the page at `/` and its streams, and keeps the history until the gateway stops. */
-export function serveDashboard({ routes, view, requests, stopping }: Gateway, survey: Survey): void {
+export function serveDashboard({ routes, view, requests, stopping }: Gateway, poller: ClusterPoller): void {
   const files = new Map(pageFiles());
   const history = new ServiceHistory();
-  const timer = setInterval(() => history.add(survey.nodes().flatMap(({ work }) => work(STEP_MS))), STEP_MS);
+  const timer = setInterval(() => history.add(poller.nodes().flatMap(({ work }) => work(STEP_MS))), STEP_MS);
   stopping.addEventListener("abort", () => clearInterval(timer));
 
   const streams = new Set<{ readonly grant: Grant }>();
@@ -49,7 +49,7 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, su
       streams.delete(place);
       source[Symbol.dispose]();
     };
-    return lineStream({ next: source.next, [Symbol.dispose]: dispose }, everyMs, [grant.revoked, stopping]);
+    return jsonLinesStream({ next: source.next, [Symbol.dispose]: dispose }, everyMs, [grant.revoked, stopping]);
   };
 
   // Pages with one token share an overview: making one holds up the gateway's calls.
@@ -57,17 +57,17 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, su
   const overviewFor = (grant: Grant): Overview => {
     const known = overviews.get(grant);
     if (known !== undefined && performance.now() - known.atMs < SHARED_MS) return known.overview;
-    const { kept, rttMs } = survey;
+    const { kept, rttMs } = poller;
     const usualP99Micros = (service: string) => history.usualP99Micros(service);
     const missed = requests.missed(RECENT_MS_MAX);
-    const sources = { nodes: survey.nodes(), catalog: view.state.instances, kept, missed, rttMs, usualP99Micros };
+    const sources = { nodes: poller.nodes(), catalog: view.state.instances, kept, missed, rttMs, usualP99Micros };
     const overview = buildOverview(sources, (service) => grant.maySee(service));
     overviews.set(grant, { overview, atMs: performance.now() });
     return overview;
   };
 
   const live = (grant: Grant): LineSource => {
-    const watching = survey.watch();
+    const watching = poller.watch();
     let steps = 0;
     const next = (): LiveLine => {
       const part = history.since(steps, (service) => grant.maySee(service));
@@ -83,8 +83,8 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, su
     assertObserves(grant);
     // The body of an answer to HEAD is never read, and never cancelled.
     if (req.raw.method === "HEAD") return new Response();
-    // The last look may be seconds old. A look that fails is among the troubles.
-    await survey.lookHere().catch(() => {});
+    // The last poll may be seconds old. A poll that fails is among the troubles.
+    await poller.pollHere().catch(() => {});
     if (req.raw.signal.aborted) return new Response();
     return stream(grant, SECOND, () => live(grant));
   });
@@ -103,7 +103,7 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, su
     }
     if (req.raw.method === "HEAD") return new Response();
     const maySee = (name: string) => grant.maySee(name);
-    return stream(grant, BATCH_MS, () => batchesOf(new LogFeed(survey, { service, match, maySee })));
+    return stream(grant, BATCH_MS, () => batchesOf(new LogFeed(poller, { service, match, maySee })));
   });
 }
 

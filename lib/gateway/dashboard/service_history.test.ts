@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Work } from "../../service/inspect/mod.ts";
-import { type Graphs, withHistory } from "./page/graph_points.ts";
+import { type Graphs, withHistory } from "./page/history_points.ts";
 import { POINTS_MAX, ServiceHistory } from "./service_history.ts";
 
 const ALL = () => true;

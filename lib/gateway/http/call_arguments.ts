@@ -10,8 +10,7 @@ import {
   wholeType,
 } from "../../schema/json/mod.ts";
 import type { Definitions, Method, Type } from "../../schema/mod.ts";
-import { bodyForms } from "../argument_forms.ts";
-import { quoted, refusal } from "../error_response.ts";
+import { bodyForms, quoted, refusal } from "../http_mapping/mod.ts";
 import { parseBody } from "./parse_body.ts";
 
 /** The gate's token, and the name with which browsers' libraries get past caches. */

@@ -1,12 +1,11 @@
 import { CellError, didYouMean, succeeds } from "../../base/mod.ts";
 import type { Tracer } from "../../rpc/mod.ts";
-import { takesStream } from "../argument_forms.ts";
-import { HttpError, JSON_HEADERS, quoted, refusal } from "../error_response.ts";
-import type { Grant } from "../grant.ts";
+import { HttpError, JSON_HEADERS, quoted, refusal, takesStream } from "../http_mapping/mod.ts";
+import type { Grant } from "../access/mod.ts";
 import { argumentsOfBody, argumentsOfQuery, valuesOfQuery } from "./call_arguments.ts";
-import { PLAIN_TIMEOUT_MS, termsOf } from "./call_terms.ts";
+import { PLAIN_TIMEOUT_MS, readCallHeaders } from "./call_headers.ts";
 import { responseOf } from "./compression.ts";
-import { watchedLines } from "./held_up.ts";
+import { withStallTimeout } from "./stall_timeout.ts";
 import {
   assertArguments,
   beginStreaming,
@@ -19,7 +18,7 @@ import {
 import { parseBody } from "./parse_body.ts";
 import { linesOf, RequestBodies } from "./request_body.ts";
 import type { ServiceClients } from "./service_clients.ts";
-import { SocketCall, STREAMS_PER_SOCKET } from "./socket_call.ts";
+import { STREAMS_PER_SOCKET, WebSocketCall } from "./websocket_call.ts";
 import { itemsOf } from "./stream_items.ts";
 import { END_ID, JSON_LINES, serverSentEvents, streamResponse } from "./stream_response.ts";
 
@@ -29,7 +28,7 @@ const RESULT_HEADERS = new Headers(JSON_HEADERS);
 /** A request for `/SERVICE/METHOD` that has passed the gate. */
 export interface CallRequest {
   readonly request: Request;
-  readonly server: Bun.Server<SocketCall>;
+  readonly server: Bun.Server<WebSocketCall>;
   readonly grant: Grant;
   readonly service: string;
   readonly method: string;
@@ -70,7 +69,7 @@ export class HttpCalls {
   async #call({ request, server }: CallRequest, target: Target, args: unknown[]): Promise<Response> {
     const { method, service, name } = target;
     if ((method.timeoutMs ?? 0) > PLAIN_TIMEOUT_MS) server.timeout(request, 0);
-    const { options, span } = termsOf(request, target, this.tracer);
+    const { options, span } = readCallHeaders(request, target, this.tracer);
     let result: unknown;
     try {
       if (this.#inFlight++ > 0) await this.#endOfTurn();
@@ -128,11 +127,11 @@ export class HttpCalls {
       const body = hasItems || request.method === "GET" ? "" : await this.#bodies.text(request);
       const args = checkedArguments(body, query, target);
       if (hasItems) server.timeout(request, 0);
-      const texts = watchedLines(hasItems ? await this.#itemTexts(request) : [], (error) => call.cancel(error));
-      const terms = termsOf(request, target, this.tracer);
-      const place = this.clients.placeForStream(target.service, target.grant);
+      const texts = withStallTimeout(hasItems ? await this.#itemTexts(request) : [], (error) => call.cancel(error));
+      const context = readCallHeaders(request, target, this.tracer);
+      const place = this.clients.slotForStream(target.service, target.grant);
       const both = { client: place.client, release: (): void => (place.release(), release()) };
-      const call = beginStreaming(target, withItems(args, texts, "line", target), terms, both, this.stopping);
+      const call = beginStreaming(target, withItems(args, texts, "line", target), context, both, this.stopping);
       return call;
     } catch (error) {
       release();
@@ -151,10 +150,10 @@ export class HttpCalls {
 
   /** Browsers hide the status of a failed handshake, so wrong arguments are told on the open socket. */
   #upgrade({ request, server, query }: CallRequest, target: Target): undefined {
-    const { options, span } = termsOf(request, target, this.tracer);
-    const data = new SocketCall(takesStream(target.method), (messages, signal) => {
+    const { options, span } = readCallHeaders(request, target, this.tracer);
+    const data = new WebSocketCall(takesStream(target.method), (messages, signal) => {
       const args = withItems(checkedArguments("", query, target), messages, "message", target);
-      const place = this.clients.placeForStream(target.service, target.grant, STREAMS_PER_SOCKET);
+      const place = this.clients.slotForStream(target.service, target.grant, STREAMS_PER_SOCKET);
       return beginStreaming(target, args, { options: { ...options, signal }, span }, place, this.stopping);
     });
     if (!server.upgrade(request, { data })) throw refusal("INVALID_ARGUMENT", "the WebSocket handshake is not valid");

@@ -1,12 +1,11 @@
 import { CellError, type Code, jsonText, toCellError, Writer } from "../../base/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
 import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
-import { exampleBody } from "../argument_forms.ts";
-import { HttpError } from "../error_response.ts";
-import type { Grant } from "../grant.ts";
-import type { CallTerms } from "./call_terms.ts";
-import { nestedError, unstartedError } from "./outage.ts";
-import type { StreamPlace } from "./service_clients.ts";
+import { exampleBody, HttpError } from "../http_mapping/mod.ts";
+import type { Grant } from "../access/mod.ts";
+import type { CallContext } from "./call_headers.ts";
+import { nestedError, unstartedError } from "./outage_errors.ts";
+import type { StreamSlot } from "./service_clients.ts";
 
 const codecs = new WeakMap<Method, MethodCodec>();
 
@@ -42,8 +41,8 @@ export function assertArguments(args: readonly unknown[], { name, method, schema
 export function beginStreaming(
   target: Target,
   args: readonly unknown[],
-  { options, span }: CallTerms,
-  { client, release }: StreamPlace,
+  { options, span }: CallContext,
+  { client, release }: StreamSlot,
   stopping: AbortSignal,
 ): StreamingCall {
   const { name, method, grant } = target;

@@ -40,11 +40,11 @@ function withMarks(text: string): string {
 function withBigints(json: unknown): unknown {
   const root = [json];
   const open: object[] = [root];
-  for (let holder; (holder = open.pop() as Record<string | number, unknown> | undefined) !== undefined;) {
-    for (const key of Array.isArray(holder) ? holder.keys() : Object.keys(holder)) {
-      const value = holder[key];
+  for (let container; (container = open.pop() as Record<string | number, unknown> | undefined) !== undefined;) {
+    for (const key of Array.isArray(container) ? container.keys() : Object.keys(container)) {
+      const value = container[key];
       if (typeof value === "object" && value !== null) open.push(value);
-      else if (typeof value === "string" && value.startsWith(MARK)) holder[key] = BigInt(value.slice(MARK.length));
+      else if (typeof value === "string" && value.startsWith(MARK)) container[key] = BigInt(value.slice(MARK.length));
     }
   }
   return root[0];

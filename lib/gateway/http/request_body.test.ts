@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { watchedLines } from "./held_up.ts";
+import { withStallTimeout } from "./stall_timeout.ts";
 import { BODY_BYTES_MAX, linesOf, RECEIVING_BYTES_MAX, RequestBodies } from "./request_body.ts";
 
 const LONGEST = Buffer.alloc(BODY_BYTES_MAX, " ");
@@ -59,6 +59,6 @@ test("other work goes on between the lines of a long body", async () => {
 
 test("a method that stops reading its body is found out", async () => {
   const { promise: heldUp, resolve } = Promise.withResolvers<unknown>();
-  await watchedLines(["1", "2"], resolve, 10).next();
+  await withStallTimeout(["1", "2"], resolve, 10).next();
   expect(await heldUp).toMatchObject({ code: "DEADLINE_EXCEEDED" });
 });

@@ -11,7 +11,7 @@ import {
   MINUTE,
   textEncodingOf,
 } from "../../base/mod.ts";
-import { HttpError, quoted, refusal } from "../error_response.ts";
+import { HttpError, quoted, refusal } from "../http_mapping/mod.ts";
 
 /** The longest body, or line of a stream. */
 export const BODY_BYTES_MAX = 16 * MIB;

@@ -1,17 +1,16 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
 import { openTracer } from "../../rpc/tracing/mod.ts";
-import type { Gate } from "../access/mod.ts";
-import { errorResponse, HttpError, quoted, refusal } from "../error_response.ts";
-import type { Gateway, StartedPart } from "../gateway.ts";
-import { EMPTY_GRANT } from "../grant.ts";
+import { EMPTY_GRANT, type Gate } from "../access/mod.ts";
+import { errorResponse, HttpError, quoted, refusal } from "../http_mapping/mod.ts";
+import type { Gateway, StartedPart } from "../context/mod.ts";
 import { serveOpenApi } from "../openapi/mod.ts";
 import { finishRoute } from "./compression.ts";
 import { allowOrigin, preflightResponse } from "./cors.ts";
 import { HttpCalls } from "./http_calls.ts";
-import { Outage } from "./outage.ts";
-import { probeResponse } from "./probes.ts";
+import { Outage } from "./outage_errors.ts";
+import { probeResponse } from "./health_probes.ts";
 import { ServiceClients } from "./service_clients.ts";
-import { SOCKET_HANDLER, type SocketCall } from "./socket_call.ts";
+import { SOCKET_HANDLER, type WebSocketCall } from "./websocket_call.ts";
 
 /** Longer than the 60 s for which proxies keep an idle connection: the proxy closes first, and loses no request. */
 const IDLE_SECONDS = 65;
@@ -20,7 +19,7 @@ const DRAIN_MS_MAX = 8 * SECOND;
 const UPGRADED = 101;
 const CALL_PATH = /^\/([a-z][a-z0-9-]*)\/([^/]+)\/?$/i;
 
-type Server = Bun.Server<SocketCall>;
+type Server = Bun.Server<WebSocketCall>;
 
 /** Opens the HTTP listener. */
 export async function serveHttp(gateway: Gateway): Promise<StartedPart> {

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { TestHome } from "../../service/testing/mod.ts";
-import { OPEN_GRANT } from "../grant.ts";
+import { OPEN_GRANT } from "../access/grant.ts";
 import { SEARCHES_MAX, ServiceClients, STREAMS_MAX, STREAMS_PER_GRANT_MAX } from "./service_clients.ts";
 
 function clientsOf(...names: string[]): ServiceClients {
@@ -11,15 +11,15 @@ test("streams are bounded for each token and in all, and no connection gets more
   await using _home = new TestHome();
   const clients = clientsOf();
   const [first, second, third] = [{ ...OPEN_GRANT }, { ...OPEN_GRANT }, { ...OPEN_GRANT }];
-  const places = Array.from({ length: STREAMS_PER_GRANT_MAX }, () => clients.placeForStream("shop", first));
-  expect(() => clients.placeForStream("shop", first)).toThrow("too many streams");
-  while (places.length < STREAMS_MAX) places.push(clients.placeForStream("shop", second));
-  expect(() => clients.placeForStream("shop", third)).toThrow("too many streams");
+  const places = Array.from({ length: STREAMS_PER_GRANT_MAX }, () => clients.slotForStream("shop", first));
+  expect(() => clients.slotForStream("shop", first)).toThrow("too many streams");
+  while (places.length < STREAMS_MAX) places.push(clients.slotForStream("shop", second));
+  expect(() => clients.slotForStream("shop", third)).toThrow("too many streams");
   const byClient = Map.groupBy(places, ({ client }) => client);
   expect(Math.max(...byClient.values().map(({ length }) => length))).toBeLessThan(1024);
   expect(byClient.has(clients.clientOf("shop"))).toBe(false);
   places[0]!.release();
-  expect(clients.placeForStream("shop", third).client).toBe(places[0]!.client);
+  expect(clients.slotForStream("shop", third).client).toBe(places[0]!.client);
   await clients.close();
 });
 

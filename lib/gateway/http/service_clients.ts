@@ -3,10 +3,10 @@ import { isServiceName, NUCLEUS } from "../../host/home/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { openService } from "../../service/mod.ts";
-import { quoted, refusal } from "../error_response.ts";
-import type { Grant } from "../grant.ts";
-import type { UserServices } from "../user_services.ts";
-import { unstartedError } from "./outage.ts";
+import { quoted, refusal } from "../http_mapping/mod.ts";
+import type { Grant } from "../access/mod.ts";
+import type { UserServices } from "../cluster/mod.ts";
+import { unstartedError } from "./outage_errors.ts";
 
 /** Each search for an unknown name asks the whole cluster. */
 export const SEARCHES_MAX = 16;
@@ -18,7 +18,7 @@ export const STREAMS_MAX = 8000;
 export const STREAMS_PER_GRANT_MAX = 4000;
 
 /** A client with room for one stream. */
-export interface StreamPlace {
+export interface StreamSlot {
   readonly client: RemoteService;
   release(): void;
 }
@@ -55,7 +55,7 @@ export class ServiceClients {
   }
 
   /** Throws RESOURCE_EXHAUSTED when too many streams are open. This one counts as `weight` of them. */
-  placeForStream(service: string, grant: Grant, weight: number = 1): StreamPlace {
+  slotForStream(service: string, grant: Grant, weight: number = 1): StreamSlot {
     const ofGrant = this.#streams.get(grant) ?? 0;
     const ofAll = this.#streams.values().reduce((sum, n) => sum + n, 0);
     if (ofGrant + weight > STREAMS_PER_GRANT_MAX || ofAll + weight > STREAMS_MAX) {

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { fakeReading } from "../../service/inspect/testing/fake_reading.ts";
-import { fakeKept, fakeMember, fakeReport } from "../survey/testing/fake_node.ts";
+import { fakeKept, fakeMember, fakeReport } from "../poller/testing/fake_node.ts";
 import { exposition, type Family, formatFor } from "./exposition.ts";
-import { TotalsLedger } from "./totals_ledger.ts";
+import { ServiceTotals } from "./service_totals.ts";
 import { metricFamilies } from "./metric_families.ts";
 
 const CPU: Family = {
@@ -39,11 +39,11 @@ test.each(
 
 test("the metrics have OpenTelemetry's names, buckets from 1 µs on, and no label that Prometheus renames", () => {
   const report = fakeReport([fakeReading({ OK: { 0: 1, 15: 2, 5119: 4 }, NOT_FOUND: { 63: 1 } }, { cpuMs: 250 })]);
-  const ledger = new TotalsLedger(0);
-  ledger.enter(report, [], 0);
+  const totals = new ServiceTotals(0);
+  totals.enter(report, [], 0);
   const self = fakeMember("pi");
   const cluster = { self, members: [self, fakeMember("vps", "failed")], hasAgent: true };
-  const sources = { accounts: ledger.accounts, kept: [fakeKept()], answered: [], report, cluster };
+  const sources = { accounts: totals.accounts, kept: [fakeKept()], answered: [], report, cluster };
   const text = exposition(metricFamilies(sources), "text");
   const labels = 'rpc_system_name="cell",rpc_method="hello/greet",rpc_response_status_code="OK",service="hello"';
   const buckets = text.split("\n").filter((line) => line.includes(`_bucket{${labels},`));

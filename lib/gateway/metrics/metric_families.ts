@@ -2,11 +2,11 @@ import type { KeptService, MemberState } from "../../service/agent_api/mod.ts";
 import { SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { ProcessState } from "../../service/inspect/mod.ts";
-import type { ClusterState } from "../cluster_view.ts";
-import type { RequestCount } from "../request_tally.ts";
-import type { NodeReport } from "../survey/mod.ts";
+import type { ClusterState } from "../cluster/mod.ts";
+import type { RequestCount } from "../context/mod.ts";
+import type { NodeReport } from "../poller/mod.ts";
 import { boundText, type Family, type Sample } from "./exposition.ts";
-import { type Account, BOUNDS_MICROS } from "./totals_ledger.ts";
+import { BOUNDS_MICROS, type ServiceCounters } from "./service_totals.ts";
 
 const MICROS_PER_SECOND = 1_000_000;
 const BOUNDS = [...BOUNDS_MICROS.map((micros) => boundText(micros / MICROS_PER_SECOND)), "+Inf"];
@@ -16,7 +16,7 @@ const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "failed", "le
 
 /** The sources of one answer. `accounts`, `kept` and `answered` have only the services that the request may see. */
 export interface MetricSources {
-  readonly accounts: readonly Account[];
+  readonly accounts: readonly ServiceCounters[];
   readonly kept: readonly KeptService[];
   readonly answered: readonly RequestCount[];
   readonly report: NodeReport;
@@ -40,7 +40,7 @@ function requestFamily({ answered }: MetricSources): Family {
 function serviceFamilies({ accounts, report }: MetricSources): Family[] {
   // The agent's calls are Cell's own talk, in which NOT_FOUND and CANCELLED are normal answers.
   const called = accounts.filter(({ service }) => service !== NUCLEUS);
-  const each = (value: (account: Account) => number, some = accounts): Sample[] =>
+  const each = (value: (account: ServiceCounters) => number, some = accounts): Sample[] =>
     some.map((account) => ({ labels: { service: account.service }, value: value(account) }));
   const readings = Map.groupBy(report.readings, ({ service }) => service);
   const sum = (service: string, value: (reading: NodeReport["readings"][number]) => number | null | undefined) =>
@@ -130,7 +130,7 @@ function clusterFamilies({ kept, cluster: { self, members, hasAgent } }: MetricS
   }];
 }
 
-function durationSamples({ service, outcomes }: Account): Sample[] {
+function durationSamples({ service, outcomes }: ServiceCounters): Sample[] {
   return Object.keys(outcomes).sort().flatMap((key) => {
     const { method, code, counts, sumMicros } = outcomes[key]!;
     const labels = {

@@ -1,21 +1,21 @@
 import { join } from "node:path";
 import { toCellError } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
-import type { Gateway, StartedPart } from "../gateway.ts";
-import { assertObserves } from "../grant.ts";
-import type { Survey } from "../survey/mod.ts";
+import type { Gateway, StartedPart } from "../context/mod.ts";
+import { assertObserves } from "../access/mod.ts";
+import type { ClusterPoller } from "../poller/mod.ts";
 import { CONTENT_TYPES, exposition, formatFor } from "./exposition.ts";
-import { readLedger, writeLedger } from "./ledger_file.ts";
+import { readTotals, writeTotals } from "./totals_file.ts";
 import { metricFamilies } from "./metric_families.ts";
 
 /** Adds `GET /metrics`. Each request looks at the processes anew. */
-export function serveMetrics({ name, routes, view, requests, log }: Gateway, survey: Survey): StartedPart {
+export function serveMetrics({ name, routes, view, requests, log }: Gateway, poller: ClusterPoller): StartedPart {
   const path = join(cacheDirectory(), `${name}-totals.json`);
-  const ledger = readLedger(path, performance.now());
+  const totals = readTotals(path, performance.now());
   let warning = "";
   const save = (): void => {
     try {
-      writeLedger(path, ledger);
+      writeTotals(path, totals);
     } catch (error) {
       const { message } = toCellError(error);
       if (message !== warning) log(`warn: the totals of /metrics will begin again with the gateway: ${message}`);
@@ -24,8 +24,8 @@ export function serveMetrics({ name, routes, view, requests, log }: Gateway, sur
   };
 
   let pids: number[] = [];
-  survey.onReport((report, ended, nowMs) => {
-    ledger.enter(report, ended, nowMs);
+  poller.onReport((report, ended, nowMs) => {
+    totals.enter(report, ended, nowMs);
     const before = pids;
     pids = report.readings.map(({ pid }) => pid);
     // A live process can tell its counters again, so only an end is worth a write.
@@ -35,9 +35,9 @@ export function serveMetrics({ name, routes, view, requests, log }: Gateway, sur
   routes.get("/metrics", async (c) => {
     const { grant } = c.env;
     assertObserves(grant);
-    const report = await survey.lookHere();
-    const accounts = ledger.accounts.filter(({ service }) => grant.maySee(service));
-    const kept = survey.kept.filter(({ name }) => grant.maySee(name));
+    const report = await poller.pollHere();
+    const accounts = totals.accounts.filter(({ service }) => grant.maySee(service));
+    const kept = poller.kept.filter(({ name }) => grant.maySee(name));
     const format = formatFor(c.req.header("accept"));
     const answered = requests.counts.filter(({ service }) => grant.maySee(service));
     const text = exposition(metricFamilies({ accounts, kept, answered, report, cluster: view.state }), format);

@@ -1,6 +1,6 @@
 import { CODES } from "../../base/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { HTTP_STATUS } from "../error_response.ts";
+import { HTTP_STATUS } from "../http_mapping/mod.ts";
 import { JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
 import { pathItem } from "./operations.ts";
 

@@ -1,6 +1,6 @@
 import { fieldsParam, isList, isObjectLike, wholeType } from "../../schema/json/mod.ts";
 import { type Method, type Param, resolve, type Type, unionMembers } from "../../schema/mod.ts";
-import { bodyForms, exampleBody, takesStream } from "../argument_forms.ts";
+import { bodyForms, exampleBody, takesStream } from "../http_mapping/mod.ts";
 import type { JsonSchema, JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
 
 /** The operations at the path of one method: POST, and GET if it is idempotent. */

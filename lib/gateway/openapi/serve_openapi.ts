@@ -1,8 +1,8 @@
 import { answerWithin, jsonText, SECOND, toCellError } from "../../base/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { JSON_HEADERS, quoted, refusal } from "../error_response.ts";
-import type { Gateway } from "../gateway.ts";
-import type { Grant } from "../grant.ts";
+import { JSON_HEADERS, quoted, refusal } from "../http_mapping/mod.ts";
+import type { Gateway } from "../context/mod.ts";
+import type { Grant } from "../access/mod.ts";
 import { openApiDocument } from "./openapi_document.ts";
 
 /** A service that does not answer within this is left out. */

@@ -1,11 +1,11 @@
-/** Clusters on paper, for the tests of the catalogue. Their addresses are those reserved for documentation. */
+/** Made-up cluster states, for the tests of the catalog. Their addresses are those reserved for documentation. */
 import type { CatalogInstance, Member } from "../../../service/agent_api/mod.ts";
 import type { ListenAddress } from "../../../host/home/mod.ts";
-import type { ClusterState } from "../../cluster_view.ts";
-import { type Listing, listingOf } from "../listing.ts";
+import type { ClusterState } from "../../cluster/cluster_view.ts";
+import { type Listing, listingOf } from "../service_listing.ts";
 
 /** A node, and the services of its instances. */
-export interface PaperNode extends Partial<Member> {
+export interface FakeNode extends Partial<Member> {
   readonly name: string;
   /** Of its gateway. @default 8080 at the node's address */
   readonly gateway?: ListenAddress | false;
@@ -13,7 +13,7 @@ export interface PaperNode extends Partial<Member> {
 }
 
 /** The listing at the first of the nodes. Node N has the address 192.0.2.N unless it says otherwise. */
-export function listed(nodes: readonly PaperNode[], state: Partial<ClusterState> = {}): Listing {
+export function listed(nodes: readonly FakeNode[], state: Partial<ClusterState> = {}): Listing {
   const members = nodes.map((node, index): Member => ({
     id: (index + 1).toString(16).padStart(32, "0"),
     address: `192.0.2.${index + 1}:9043`,

@@ -120,26 +120,28 @@ function arrange(layers: Slot[][], gap: number): void {
   for (let sweep = 0; sweep < 2 * SWEEPS; sweep++) {
     const [isDown, sorts] = [sweep % 2 === 0, sweep < SWEEPS];
     for (const layer of isDown ? layers : layers.toReversed()) {
-      const wish = ({ before, after, across }: Slot): number => {
+      const preferred = ({ before, after, across }: Slot): number => {
         const neighbours = sorts ? (isDown ? before : after) : [...before, ...after];
         return neighbours.length === 0
           ? across
           : neighbours.reduce((sum, one) => sum + one.across, 0) / neighbours.length;
       };
-      if (sorts) layer.sort((a, b) => wish(a) - wish(b));
-      place(layer, layer.map(wish), gap);
+      if (sorts) layer.sort((a, b) => preferred(a) - preferred(b));
+      place(layer, layer.map(preferred), gap);
     }
   }
 }
 
-/** Puts the slots as near to their wishes as their order and room allow: neighbours that collide move as one. */
-function place(layer: readonly Slot[], wishes: readonly number[], gap: number): void {
+/**
+ * Puts the slots as near to their preferred positions as their order and the space allow: neighbours that collide move as one.
+ */
+function place(layer: readonly Slot[], preferences: readonly number[], gap: number): void {
   const offsets = layer.map((slot, at) =>
     layer.slice(0, at).reduce((sum, { size }) => sum + size.across + gap, slot.size.across / 2)
   );
   const groups: { count: number; shift: number }[] = [];
-  for (const [at, wish] of wishes.entries()) {
-    let group = { count: 1, shift: wish - offsets[at]! };
+  for (const [at, preferred] of preferences.entries()) {
+    let group = { count: 1, shift: preferred - offsets[at]! };
     while (groups.length > 0 && groups.at(-1)!.shift > group.shift) {
       const { count, shift } = groups.pop()!;
       group = {

@@ -1,6 +1,6 @@
 import type { LogBatch, LogRow } from "../overview_types.ts";
-import { type Child, h, type Shape } from "./elements.ts";
-import { countText } from "./figure_text.ts";
+import { type Child, h, type Shape } from "./virtual_dom.ts";
+import { countText } from "./number_format.ts";
 import type { LogState, PageState } from "./page_state.ts";
 
 /** Older lines are for `cell logs`. */

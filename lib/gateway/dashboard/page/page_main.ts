@@ -1,13 +1,13 @@
 /** The page's state and its events. Every event changes the state and draws all of it again. */
 import type { LiveLine, LogBatch } from "../overview_types.ts";
-import { show } from "./elements.ts";
-import { type Graphs, withHistory } from "./graph_points.ts";
-import { iconUrl } from "./level_marks.ts";
-import { followLines } from "./live_lines.ts";
+import { show } from "./virtual_dom.ts";
+import { type Graphs, withHistory } from "./history_points.ts";
+import { iconUrl } from "./status_icons.ts";
+import { followLines } from "./json_lines_reader.ts";
 import { withBatch } from "./log_view.ts";
 import type { PageState } from "./page_state.ts";
 import { pageView } from "./page_view.ts";
-import { needsToken, verdictOf } from "./verdict_view.ts";
+import { needsToken, summaryOf } from "./status_summary.ts";
 
 const [TOKEN_KEY, THEME_KEY] = ["cell-token", "cell-theme"];
 /** The gateway sends an overview every second, and a batch of logs at least every ten. */
@@ -55,7 +55,7 @@ function stored(storage: "localStorage" | "sessionStorage", key: string, value?:
 }
 
 function draw(): void {
-  const { level, text } = verdictOf(state);
+  const { level, text } = summaryOf(state);
   document.title = `${text} · Cell`;
   const icon = find<HTMLLinkElement>("link[rel=icon]")!;
   if (icon.href !== iconUrl(level)) icon.href = iconUrl(level);

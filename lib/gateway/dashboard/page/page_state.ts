@@ -1,6 +1,6 @@
 import type { LogBatch, Overview } from "../overview_types.ts";
-import type { Shape } from "./elements.ts";
-import type { Graphs } from "./graph_points.ts";
+import type { Shape } from "./virtual_dom.ts";
+import type { Graphs } from "./history_points.ts";
 
 /** Why the page shows nothing new. */
 export interface Outage {

@@ -1,18 +1,18 @@
 import type { Overview } from "../overview_types.ts";
-import { callPicture } from "./call_picture.ts";
-import { type Child, h, type Shape } from "./elements.ts";
+import { callGraph } from "./call_graph.ts";
+import { type Child, h, type Shape } from "./virtual_dom.ts";
 import { logView } from "./log_view.ts";
-import { nodePicture } from "./node_picture.ts";
+import { nodeDiagram } from "./node_diagram.ts";
 import type { PageState } from "./page_state.ts";
 import { serviceTable } from "./service_table.ts";
-import { needsToken, tokenView, verdictView } from "./verdict_view.ts";
+import { needsToken, statusSummary, tokenView } from "./status_summary.ts";
 
 /** The whole page. */
 export function pageView(state: PageState): Child {
   const { overview, outage } = state;
   const content = needsToken(outage)
     ? tokenView(state)
-    : [verdictView(state), overview && clusterView(state, overview)];
+    : [statusSummary(state), overview && clusterView(state, overview)];
   return [topBar(state), h("main", { class: outage && "stale" }, content)];
 }
 
@@ -45,13 +45,13 @@ function clusterView(state: PageState, overview: Overview): Child {
         "section",
         { id: "calls", class: "card" },
         heading("Calls", "median time in the called service"),
-        callPicture(overview, selected, pictureWidth),
+        callGraph(overview, selected, pictureWidth),
       ),
       h(
         "section",
         { id: "nodes", class: "card" },
         heading("Nodes", "one sign for each instance"),
-        h("div", { class: "regions" }, nodePicture(overview, selected)),
+        h("div", { class: "regions" }, nodeDiagram(overview, selected)),
       ),
     ),
     h("section", { key: "services", id: "services", class: "card" }, serviceTable(state, overview.services)),

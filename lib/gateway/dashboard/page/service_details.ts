@@ -1,7 +1,7 @@
 import type { CallRow, Rates, ServiceRow } from "../overview_types.ts";
-import { type Child, h, type Shape } from "./elements.ts";
-import { bytesText, durationText, microsText, NONE, percentText, rateText } from "./figure_text.ts";
-import { mark } from "./level_marks.ts";
+import { type Child, h, type Shape } from "./virtual_dom.ts";
+import { bytesText, durationText, microsText, NONE, percentText, rateText } from "./number_format.ts";
+import { mark } from "./status_icons.ts";
 
 const RATES = ["Calls/s", "Errors/s", "p50", "p99"];
 

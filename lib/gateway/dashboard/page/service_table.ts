@@ -1,7 +1,7 @@
 import type { Point, Rates, ServiceRow } from "../overview_types.ts";
-import { type Child, h, type Shape } from "./elements.ts";
-import { durationText, microsText, NONE, rateText } from "./figure_text.ts";
-import { linkTo, mark } from "./level_marks.ts";
+import { type Child, h, type Shape } from "./virtual_dom.ts";
+import { durationText, microsText, NONE, rateText } from "./number_format.ts";
+import { linkTo, mark } from "./status_icons.ts";
 import type { PageState } from "./page_state.ts";
 import { serviceDetails } from "./service_details.ts";
 import { sparkline } from "./sparkline.ts";

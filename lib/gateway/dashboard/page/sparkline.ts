@@ -1,4 +1,4 @@
-import { h, type Shape } from "./elements.ts";
+import { h, type Shape } from "./virtual_dom.ts";
 
 const [WIDTH, HEIGHT, PADDING] = [360, 30, 2];
 

@@ -1,0 +1,34 @@
+import { CellError } from "../../base/mod.ts";
+
+/** The rights of a request that has passed the gate. */
+export interface Grant {
+  /** Whether it may read the dashboard, logs, metrics and the catalog. */
+  readonly observes: boolean;
+  /** Whether the service appears in these. */
+  maySee(service: string): boolean;
+  mayCall(service: string): boolean;
+  /** The reason that a refused call is told. */
+  readonly callLimit?: string;
+  /** Aborts when its token is revoked or expires: streams that were opened with it end. */
+  readonly revoked: AbortSignal;
+}
+
+/** The rights of a request that needs no token. */
+export const OPEN_GRANT: Grant = {
+  observes: true,
+  maySee: () => true,
+  mayCall: () => true,
+  revoked: new AbortController().signal,
+};
+
+/** The rights of a request for the dashboard's own files, which hold no data. */
+export const EMPTY_GRANT: Grant = { ...OPEN_GRANT, observes: false, maySee: () => false, mayCall: () => false };
+
+/** Throws PERMISSION_DENIED unless the request may read the dashboard, logs, metrics and the catalog. */
+export function assertObserves(grant: Grant): void {
+  if (grant.observes) return;
+  throw new CellError(
+    "PERMISSION_DENIED",
+    "this request may only call. The dashboard, logs, metrics and the catalogue need a token from: cell gateway token create --observe",
+  );
+}

@@ -1,0 +1,92 @@
+import type { CatalogInstance } from "../../service/agent_api/mod.ts";
+import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
+import { type ListenAddress, parseHostPort } from "../../host/home/mod.ts";
+import { createClient } from "../../rpc/mod.ts";
+import type { Directory } from "../../rpc/routing/mod.ts";
+import { directoryFor } from "../../service/mod.ts";
+import type { ClusterState } from "../cluster/mod.ts";
+import type { Gateway } from "../context/mod.ts";
+import type { Status } from "../role_api.ts";
+
+const ASKED_AT_ONCE = 8;
+const ASK_MS_MAX = 5 * SECOND;
+/** The pause after a failure doubles from the first to the second. */
+const RETRY_MS_MIN = 100;
+const RETRY_MS_MAX = 1 * MINUTE;
+
+/** The gateway of another node, as one process. */
+interface Other {
+  readonly instance: CatalogInstance;
+  address?: ListenAddress | undefined;
+  retryMs: number;
+}
+
+/**
+ * The HTTP addresses of the other nodes' gateways. A gateway is an instance in the cluster's catalog like any other, and its
+ * address holds for the life of its process. So each process is asked for its `status` once, and nothing is gossiped.
+ */
+export class PeerGateways {
+  /** By instance and endpoints: a new process has new ports. */
+  #known = new Map<string, Other>();
+  readonly #due = new Set<string>();
+  #asking = 0;
+  #directory: Directory | undefined;
+
+  constructor(private readonly gateway: Pick<Gateway, "name" | "stopping">, private readonly onLearned: () => void) {
+    gateway.stopping.addEventListener("abort", () => this.#directory?.close?.(), { once: true });
+  }
+
+  /** By node id. */
+  addresses(): Map<string, ListenAddress> {
+    const known = [...this.#known.values()];
+    return new Map(known.flatMap(({ instance, address }) => address === undefined ? [] : [[instance.nodeId, address]]));
+  }
+
+  /** Forgets the gateways that are gone, and asks the new ones. */
+  update({ instances, self }: ClusterState): void {
+    const before = this.#known;
+    this.#known = new Map();
+    for (const instance of instances) {
+      if (instance.service !== this.gateway.name || instance.nodeId === self.id) continue;
+      const key = [instance.nodeId, instance.instance, ...instance.endpoints.toSorted()].join(" ");
+      this.#known.set(key, before.get(key) ?? { instance, retryMs: RETRY_MS_MIN });
+      if (!before.has(key)) this.#schedule(key);
+    }
+  }
+
+  #schedule(key: string): void {
+    this.#due.add(key);
+    if (this.#asking < ASKED_AT_ONCE) void this.#askDue();
+  }
+
+  async #askDue(): Promise<void> {
+    this.#asking++;
+    for (const key of this.#due) {
+      this.#due.delete(key);
+      const other = this.#known.get(key);
+      if (other === undefined || this.gateway.stopping.aborted) continue;
+      try {
+        other.address = await this.#ask(other.instance);
+        this.onLearned();
+      } catch {
+        // Meanwhile its node's services are listed under this gateway.
+        setTimeout(() => this.#schedule(key), other.retryMs).unref();
+        other.retryMs = Math.min(2 * other.retryMs, RETRY_MS_MAX);
+      }
+    }
+    this.#asking--;
+  }
+
+  async #ask({ service, nodeId, instance }: CatalogInstance): Promise<ListenAddress | undefined> {
+    this.#directory ??= directoryFor(service, "auto");
+    const endpoint = (await this.#directory.list(service)).find(({ id }) => id === `${nodeId}/${instance}`);
+    if (endpoint === undefined) throw new CellError("UNAVAILABLE", `${instance} is not in the directory yet`);
+    const client = createClient(await endpoint.dial("auto"), { timeoutMs: ASK_MS_MAX });
+    try {
+      const { http } = await client.call("status", []) as Status;
+      return parseHostPort(http ?? "");
+    } finally {
+      await client.close();
+    }
+  }
+}

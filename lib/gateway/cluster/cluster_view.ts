@@ -1,0 +1,151 @@
+import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
+import { Notifier, SECOND } from "../../base/mod.ts";
+import { holderOf, holders, type NodeSettings, NUCLEUS } from "../../host/home/mod.ts";
+
+/** Members have no stream of changes, and neither has a node without an agent: both are polled this often. */
+const POLL_MS = 1 * SECOND;
+const ASK_MS_MAX = 5 * SECOND;
+/** The id of a node whose agent does not run. */
+const NO_ID = "0".repeat(32);
+
+/** The cluster at one moment. Never changed: a change makes a new object. */
+export interface ClusterState {
+  /** False while no agent answers. The state then has this node alone, with the instances that hold a name here. */
+  readonly hasAgent: boolean;
+  readonly self: Member;
+  /** Sorted by name, this node included. */
+  readonly members: readonly Member[];
+  /** Of all nodes, roles included, sorted by service, node and instance. */
+  readonly instances: readonly CatalogInstance[];
+  /** Services that are deployed on this node and not stopped. They may have no instance until a call starts one. */
+  readonly deployed: readonly string[];
+  /** The deployed services that have no instance because nobody calls them. */
+  readonly sleeping: readonly string[];
+}
+
+/** The one view of the cluster that all parts of the gateway read. */
+export class ClusterView {
+  /** Notifies when `state` is another one. The age of a member's state (`sinceMs`) does not count as a change. */
+  readonly changed: Notifier = new Notifier();
+  #state: ClusterState;
+  #text = "";
+  #agent: NucleusClient | undefined;
+  /** The last list of the agent's stream. */
+  #watched: readonly CatalogInstance[] | undefined;
+  readonly #wake = new Notifier();
+
+  constructor(private readonly node: NodeSettings, private readonly stopping: AbortSignal) {
+    this.#state = this.#alone();
+  }
+
+  get state(): ClusterState {
+    return this.#state;
+  }
+
+  /** The connection to this node's agent, shared by all parts; undefined while none answers. Never offered to clients. */
+  get agent(): NucleusClient | undefined {
+    return this.#agent;
+  }
+
+  /** Resolves after the first poll, and goes on polling until the gateway stops. */
+  async follow(): Promise<void> {
+    let seen = this.#wake.count;
+    await this.#poll();
+    void (async () => {
+      while (!this.stopping.aborted) {
+        await this.#wake.after(seen, this.stopping, POLL_MS);
+        seen = this.#wake.count;
+        if (!this.stopping.aborted) await this.#poll();
+      }
+      await this.#agent?.close();
+    })();
+  }
+
+  async #poll(): Promise<void> {
+    try {
+      const agent = this.#agent ??= await this.#connect();
+      this.#publish(agent === undefined ? this.#alone() : await this.#ask(agent));
+    } catch {
+      // An agent that restarts or hangs leaves the last state standing; the next poll tells whether it has ended.
+      void this.#agent?.close();
+      this.#agent = undefined;
+    }
+  }
+
+  async #connect(): Promise<NucleusClient | undefined> {
+    if (holderOf({ service: NUCLEUS, number: undefined }) === undefined) return undefined;
+    const agent = await connectNucleus({ timeoutMs: ASK_MS_MAX });
+    this.#watched = undefined;
+    void this.#watch(agent);
+    return agent;
+  }
+
+  async #watch(agent: NucleusClient): Promise<void> {
+    try {
+      for await (const instances of agent.watch()) {
+        this.#watched = instances;
+        this.#wake.notify();
+      }
+    } catch {
+      // The next poll connects again.
+    }
+    if (this.#agent === agent) this.#agent = undefined;
+    await agent.close();
+  }
+
+  async #ask(agent: NucleusClient): Promise<ClusterState> {
+    const [members, { services }] = await Promise.all([agent.members(), agent.status()]);
+    const self = members.find(({ isSelf }) => isSelf)!;
+    // While the network is off, instances tell the agent nothing, and its stream is up to five seconds late.
+    const watched = self.address === "" ? undefined : this.#watched;
+    return {
+      hasAgent: true,
+      self,
+      members,
+      instances: watched ?? await agent.discover(),
+      deployed: services.filter(({ state }) => state !== "stopped").map(({ name }) => name),
+      sleeping: services.filter(({ state }) => state === "idle").map(({ name }) => name),
+    };
+  }
+
+  #alone(): ClusterState {
+    const { id: node, region, zone } = this.node;
+    const nodeId = this.#state?.self.id ?? NO_ID;
+    const instances = holders().filter(({ service }) => service !== NUCLEUS).map((owner): CatalogInstance => ({
+      service: owner.service,
+      instance: owner.instance,
+      species: owner.species ?? "",
+      release: owner.release ?? null,
+      node,
+      nodeId,
+      region,
+      zone,
+      health: owner.broken === undefined ? "up" : "down",
+      load: 0,
+      endpoints: [`uds:${owner.socket}`],
+    }));
+    const self: Member = {
+      name: node,
+      id: nodeId,
+      address: "",
+      state: "alive",
+      sinceMs: 0,
+      region,
+      zone,
+      version: "",
+      instances: instances.length,
+      isAuthority: false,
+      isSelf: true,
+    };
+    return { hasAgent: false, self, members: [self], instances, deployed: [], sleeping: [] };
+  }
+
+  #publish(state: ClusterState): void {
+    const text = JSON.stringify(state, (key, value: unknown) => key === "sinceMs" ? undefined : value);
+    if (text === this.#text) return;
+    this.#text = text;
+    this.#state = state;
+    this.changed.notify();
+  }
+}

@@ -1,0 +1,39 @@
+import { NUCLEUS } from "../../host/home/mod.ts";
+import type { RoleEntry } from "../../service/role/mod.ts";
+import type { ClusterState, ClusterView } from "./cluster_view.ts";
+
+/**
+ * The services of the cluster that are no roles, for lists. A role is known here by its name or its species. Calls do not
+ * rely on this: they look at the schema of the instance itself.
+ */
+export class UserServices {
+  #last: { readonly state: ClusterState; readonly names: ReadonlySet<string> } | undefined;
+
+  private constructor(
+    private readonly view: Pick<ClusterView, "state">,
+    private readonly roleNames: ReadonlySet<string>,
+    private readonly roleSpecies: ReadonlySet<string>,
+  ) {}
+
+  /** `ownName` is the name of this gateway's service. */
+  static async of(
+    view: Pick<ClusterView, "state">,
+    roles: readonly RoleEntry[],
+    ownName: string,
+  ): Promise<UserServices> {
+    const species = await Promise.all(roles.map(async (role) => (await role.schema()).species));
+    return new UserServices(view, new Set([NUCLEUS, ownName, ...roles.map(({ name }) => name)]), new Set(species));
+  }
+
+  /** Services that run anywhere, or sleep on this node; sorted. */
+  get names(): ReadonlySet<string> {
+    const { state } = this.view;
+    if (this.#last?.state !== state) {
+      const { instances, deployed } = state;
+      const roles = instances.filter(({ species }) => this.roleSpecies.has(species)).map(({ service }) => service);
+      const all = new Set([...instances.map(({ service }) => service), ...deployed].sort());
+      this.#last = { state, names: all.difference(this.roleNames).difference(new Set(roles)) };
+    }
+    return this.#last.names;
+  }
+}

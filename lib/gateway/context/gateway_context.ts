@@ -1,0 +1,45 @@
+import type { Hono } from "hono";
+import type { ListenAddress } from "../../host/home/mod.ts";
+import type { RoleHost } from "../../service/role/mod.ts";
+import type { Gate, Grant } from "../access/mod.ts";
+import type { ClusterView, UserServices } from "../cluster/mod.ts";
+import type { Listeners } from "./listeners.ts";
+import type { RequestCounter } from "./request_counter.ts";
+
+/** The context of a route: `c.env.grant` and `c.env.server`. */
+export interface RouteEnv {
+  Bindings: { readonly grant: Grant; readonly server: Bun.Server<unknown> };
+}
+
+/** Everything that a part of the gateway works with. */
+export interface Gateway {
+  /** The service's name under which the gateway calls. */
+  readonly name: string;
+  readonly env: RoleHost["env"];
+  readonly view: ClusterView;
+  /** The services of the view that are no roles. */
+  readonly services: UserServices;
+  /**
+   * The routes of the HTTP listener, beside the calls. A path has one segment, or begins with `/_cell/`, which is no service's
+   * name. A thrown CellError becomes an answer with its status.
+   */
+  readonly routes: Hono<RouteEnv>;
+  readonly listeners: Listeners;
+  readonly requests: RequestCounter;
+  /** Aborts when the gateway begins to stop: timers end, and requests that are held get their answer. */
+  readonly stopping: AbortSignal;
+  /** The gate for an HTTP server at this address. */
+  gateAt(address: ListenAddress): Gate;
+  log(line: string): void;
+}
+
+/** The result of starting a part. */
+export interface StartedPart {
+  /** Answers the part's methods in `../role_api.ts`. */
+  readonly methods?: object;
+  /** Called after the listeners have closed. Ends within a bound of its own. */
+  stop?(): Promise<void> | void;
+}
+
+/** Starts one part of the gateway. */
+export type GatewayPart = (gateway: Gateway) => Promise<StartedPart | void> | StartedPart | void;

@@ -1,0 +1,40 @@
+import type { Level } from "../overview_types.ts";
+import { h, type Shape } from "./virtual_dom.ts";
+
+/** Each level has a shape of its own, so that nobody has to tell red from green. Drawn in 12 by 12. */
+const OUTLINES: { readonly [level in Level]: string } = {
+  ok: "M6 1.5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 0 0 0-9z",
+  off: "M6 1.5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 0 0 0-9zm0 1.5a3 3 0 1 1 0 6a3 3 0 0 1 0-6z",
+  warn: "M6 .3 12 11.3H0zM5.3 4v3.8h1.4V4zm0 4.7V10h1.4V8.7z",
+  bad: "M2.3.3 6 4 9.7.3l2 2L8 6l3.7 3.7-2 2L6 8l-3.7 3.7-2-2L4 6 .3 2.3z",
+};
+const WORDS: { readonly [level in Level]: string } = {
+  ok: "well",
+  off: "not running",
+  warn: "warning",
+  bad: "failing",
+};
+
+/** The outline of a level, for a picture that places it itself. */
+export function outline(level: Level, transform?: string): Shape {
+  return h("path", { class: `outline ${level}`, d: OUTLINES[level], transform });
+}
+
+/** The sign of a level in a line of text. */
+export function mark(level: Level, title: string = WORDS[level]): Shape {
+  return h("svg", { class: "mark", viewBox: "0 0 12 12", role: "img" }, h("title", {}, title), outline(level));
+}
+
+/** The icon of the browser's tab, which shows a trouble while the page is behind others. */
+export function iconUrl(level: Level): string {
+  const fill = { ok: "#1f9d55", off: "#888", warn: "#e09b00", bad: "#e5383b" }[level];
+  const path = `<path fill="${fill}" fill-rule="evenodd" d="${OUTLINES[level]}"/>`;
+  return `data:image/svg+xml,${
+    encodeURIComponent(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 12 12">${path}</svg>`)
+  }`;
+}
+
+/** The address that selects a service, or gives up the selection if it has it. */
+export function linkTo(service: string, selected?: string): string {
+  return service === selected ? "#/" : `#/${encodeURIComponent(service)}`;
+}

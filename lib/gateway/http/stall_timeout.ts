@@ -1,0 +1,28 @@
+import { CellError, MINUTE } from "../../base/mod.ts";
+
+/** A client's goodbye waits behind its unread data, so a method that has stopped reading would never learn of it. */
+const STALL_MS_MAX = 5 * MINUTE;
+
+/** Passes lines on. Calls `onStall` when the method has not asked for the next one for a long time. */
+export async function* withStallTimeout(
+  lines: AsyncIterable<string> | Iterable<string>,
+  onStall: (error: CellError) => void,
+  stallMsMax: number = STALL_MS_MAX,
+): AsyncGenerator<string, void, void> {
+  let givenAtMs = Infinity;
+  const timer = setInterval(() => {
+    if (performance.now() - givenAtMs < stallMsMax) return;
+    const message = `the method has read nothing of the body for ${STALL_MS_MAX / MINUTE} minutes`;
+    onStall(new CellError("DEADLINE_EXCEEDED", message));
+    clearInterval(timer);
+  }, stallMsMax / 10).unref();
+  try {
+    for await (const line of lines) {
+      givenAtMs = performance.now();
+      yield line;
+      givenAtMs = Infinity;
+    }
+  } finally {
+    clearInterval(timer);
+  }
+}

@@ -1,0 +1,62 @@
+import { CellError, type Code, jsonText, SECOND, toCellError } from "../../base/mod.ts";
+import { toJson } from "../../schema/json/mod.ts";
+
+/** The HTTP status of each code, as in google/rpc/code.proto. */
+export const HTTP_STATUS: { readonly [code in Code]: number } = {
+  CANCELLED: 499,
+  UNKNOWN: 500,
+  INVALID_ARGUMENT: 400,
+  DEADLINE_EXCEEDED: 504,
+  NOT_FOUND: 404,
+  ALREADY_EXISTS: 409,
+  PERMISSION_DENIED: 403,
+  RESOURCE_EXHAUSTED: 429,
+  FAILED_PRECONDITION: 400,
+  ABORTED: 409,
+  OUT_OF_RANGE: 400,
+  UNIMPLEMENTED: 501,
+  INTERNAL: 500,
+  UNAVAILABLE: 503,
+  DATA_LOSS: 500,
+  UNAUTHENTICATED: 401,
+};
+
+/** The headers of every JSON answer. */
+export const JSON_HEADERS = {
+  "Content-Type": "application/json",
+  "Cache-Control": "no-store",
+  "X-Content-Type-Options": "nosniff",
+} as const;
+
+/** A refusal for which HTTP has a more exact status than that of its code, such as 405 and 413. */
+export class HttpError extends CellError {
+  constructor(readonly status: number, code: Code, message: string, readonly headers: Record<string, string> = {}) {
+    super(code, message, { data: { started: false } });
+  }
+}
+
+/** The error for a request that reached no method. */
+export function refusal(code: Code, message: string, data: object = {}): CellError {
+  return new CellError(code, message, { data: { started: false, ...data } });
+}
+
+/** An error as clients get it. */
+export function errorBody({ code, message, data }: CellError): { code: Code; message: string; data: unknown } {
+  return { code, message, data: toJson(data, { kind: "unknown" }, {}) };
+}
+
+/** The answer for anything that was thrown: its status, and `{code, message, data}`. */
+export function errorResponse(thrown: unknown): Response {
+  const error = toCellError(thrown, "INTERNAL");
+  const headers = new Headers({ ...JSON_HEADERS, ...(error instanceof HttpError && error.headers) });
+  const waitMs = (error.data as { retryAfterMs?: unknown } | null | undefined)?.retryAfterMs;
+  if (Number.isFinite(waitMs)) headers.set("Retry-After", String(Math.max(1, Math.ceil(Number(waitMs) / SECOND))));
+  if (error.code === "UNAUTHENTICATED") headers.set("WWW-Authenticate", 'Bearer realm="cell"');
+  const status = error instanceof HttpError ? error.status : HTTP_STATUS[error.code];
+  return new Response(`${jsonText(errorBody(error))}\n`, { status, headers });
+}
+
+/** Text of a request, quoted and cut, for a message. */
+export function quoted(text: string): string {
+  return JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}...` : text);
+}

@@ -1,0 +1,29 @@
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { ServiceTotals, type TotalsState } from "./service_totals.ts";
+
+/** A file of another format is a cache like any other: the totals begin again. */
+const FORMAT = 1;
+
+/** The totals in the file. A missing or damaged file gives empty totals. */
+export function readTotals(path: string, nowMs: number): ServiceTotals {
+  try {
+    const { format, hash, text } = JSON.parse(readFileSync(path, "utf8")) as {
+      format: number;
+      hash: number;
+      text: string;
+    };
+    if (format === FORMAT && hash === Bun.hash.crc32(text)) {
+      return new ServiceTotals(nowMs, JSON.parse(text) as TotalsState);
+    }
+  } catch {
+    // Prometheus sees counters that begin again, as after the restart of any program.
+  }
+  return new ServiceTotals(nowMs);
+}
+
+/** Not synced, since that would stall the calls of the gateway. Throws the errors of the file system. */
+export function writeTotals(path: string, totals: ServiceTotals): void {
+  const text = JSON.stringify(totals.state);
+  writeFileSync(`${path}.new`, JSON.stringify({ format: FORMAT, hash: Bun.hash.crc32(text), text }), { mode: 0o600 });
+  renameSync(`${path}.new`, path);
+}

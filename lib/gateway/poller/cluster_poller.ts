@@ -1,0 +1,190 @@
+import type { KeptService, LogQuery, Member, ProcessReading, RemoteLogLine } from "../../service/agent_api/mod.ts";
+import { answerWithin, CellError, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { followLogs } from "../../host/logs/mod.ts";
+import { distanceMs } from "../../vivaldi/mod.ts";
+import type { ClusterView } from "../cluster/mod.ts";
+import { askDeployed, type Deployed, type NodeReport, NOTHING_DEPLOYED, readHere } from "./node_report.ts";
+import { type NodeFacts, NodeReportTracker, SILENT_MS } from "./node_report_tracker.ts";
+import { RemoteNode } from "./remote_node.ts";
+
+/** Between two polls of a node while a dashboard is open. */
+const WATCHED_MS = 1 * SECOND;
+/** Between two polls of this node otherwise. A process that is killed takes the calls of this time with it. */
+const HERE_MS = 5 * SECOND;
+/** Between two polls of another node otherwise: one point of the graphs. */
+const THERE_MS = 10 * SECOND;
+/** Each costs a connection. Further nodes are shown as gossip knows them, without figures. */
+const SURVEYED_NODES_MAX = 64;
+/** The counters of this node's processes do not wait longer for an agent that hangs. */
+const AGENT_MS_MAX = 1 * SECOND;
+const AGENT_SILENT = "Its agent does not answer: cell logs nucleus";
+const AGENT_ABSENT = "Its agent does not run, so nothing starts its instances again: cell up";
+
+/** Hears of every report of this node. `ended` are the last readings of processes that are gone. */
+export type ReportListener = (report: NodeReport, ended: readonly ProcessReading[], nowMs: number) => void;
+
+interface Other {
+  readonly remote: RemoteNode;
+  readonly survey: NodeReportTracker;
+  askedAtMs: number;
+  isAsked: boolean;
+}
+
+/** Polls all nodes again and again until the gateway stops. */
+export class ClusterPoller {
+  /** The services that the cluster keeps. */
+  kept: readonly KeptService[] = [];
+  /** By node id, the estimated round trip from this node. */
+  rttMs: ReadonlyMap<string, number> = new Map();
+  readonly #here = new NodeReportTracker();
+  readonly #others = new Map<string, Other>();
+  readonly #listeners: ReportListener[] = [];
+  readonly #wake = new Notifier();
+  #members: readonly Member[] = [];
+  #watchers = 0;
+  #hadAgent = false;
+  /** Since when this node's agent has not answered. */
+  #agentAwayAtMs: number | undefined;
+  #polling: Promise<NodeReport> | undefined;
+  #nextPoll: Promise<NodeReport> | undefined;
+
+  constructor(private readonly view: ClusterView, private readonly stopping: AbortSignal) {}
+
+  onReport(listener: ReportListener): void {
+    this.#listeners.push(listener);
+  }
+
+  begin(): void {
+    void this.#run();
+  }
+
+  /** Polls every node each second until the result is disposed of. */
+  watch(): Disposable {
+    if (this.#watchers++ === 0) this.#wake.notify();
+    return { [Symbol.dispose]: () => void this.#watchers-- };
+  }
+
+  /** Every member, sorted by name. */
+  nodes(): NodeFacts[] {
+    const nowMs = performance.now();
+    // The view keeps the age that a member's state had when it changed.
+    const fresh = new Map(this.#members.map((member) => [`${member.id} ${member.state}`, member]));
+    return this.view.state.members.map((member) => {
+      const poller = member.isSelf ? this.#here : this.#others.get(member.id)?.survey ?? new NodeReportTracker();
+      return poller.facts(fresh.get(`${member.id} ${member.state}`) ?? member, nowMs);
+    });
+  }
+
+  /** A report of this node that begins after this call. Callers share it, so any number of them costs two polls at most. */
+  pollHere(): Promise<NodeReport> {
+    if (this.#polling === undefined) return this.#polling = this.#pollHere().finally(() => this.#polling = undefined);
+    return this.#nextPoll ??= this.#polling.catch(() => {}).then(() => {
+      this.#nextPoll = undefined;
+      return this.#polling ?? this.pollHere();
+    });
+  }
+
+  /** Follows the log of a service on one node until `signal` aborts. */
+  logs({ id, name, isSelf }: Member, query: LogQuery, signal: AbortSignal): AsyncIterable<RemoteLogLine> {
+    const { service, last, since } = query;
+    if (isSelf) return followLogs(service, { last, signal, ...(since !== undefined && { sinceMs: since.getTime() }) });
+    const other = this.#others.get(id);
+    if (other === undefined) throw new CellError("UNAVAILABLE", `node ${name} is not surveyed`);
+    return other.remote.logs(query, signal);
+  }
+
+  async #run(): Promise<void> {
+    let hereAtMs = -Infinity;
+    while (!this.stopping.aborted) {
+      const seen = this.#wake.count;
+      const nowMs = performance.now();
+      const isWatched = this.#watchers > 0;
+      // Timers come a little early or late.
+      const isDue = (atMs: number, everyMs: number) =>
+        nowMs - atMs > (isWatched ? WATCHED_MS : everyMs) - WATCHED_MS / 2;
+      if (isDue(hereAtMs, HERE_MS)) {
+        hereAtMs = nowMs;
+        this.#here.onAsked(nowMs);
+        this.pollHere().catch((error: unknown) => this.#here.onError(toCellError(error)));
+      }
+      for (const other of this.#reachable()) {
+        if (!other.isAsked && isDue(other.askedAtMs, THERE_MS)) void this.#pollThere(other, nowMs);
+      }
+      await this.#wake.after(seen, this.stopping, isWatched ? WATCHED_MS : HERE_MS);
+    }
+    for (const { remote } of this.#others.values()) remote.close();
+  }
+
+  /** Brings the list of other nodes up to date. A failed one stays in it: its last report tells what was lost. */
+  #reachable(): Other[] {
+    const members = this.view.state.members.filter(({ isSelf, state }) => !isSelf && state !== "left");
+    for (const [id, { remote }] of this.#others) {
+      const member = members.find((one) => one.id === id);
+      if (member === undefined || member.state === "failed") remote.close();
+      if (member === undefined) this.#others.delete(id);
+    }
+    return members.filter(({ state }) => state !== "failed").flatMap(({ id }) => {
+      if (!this.#others.has(id) && this.#others.size < SURVEYED_NODES_MAX) {
+        const poller = new NodeReportTracker();
+        this.#others.set(id, { remote: new RemoteNode(id), survey: poller, askedAtMs: -Infinity, isAsked: false });
+      }
+      return this.#others.get(id) ?? [];
+    });
+  }
+
+  async #pollThere(other: Other, nowMs: number): Promise<void> {
+    other.isAsked = true;
+    other.askedAtMs = nowMs;
+    other.survey.onAsked(nowMs);
+    try {
+      other.survey.onReport(await other.remote.report(), [], performance.now());
+    } catch (error) {
+      other.survey.onError(toCellError(error));
+    } finally {
+      other.isAsked = false;
+    }
+  }
+
+  async #pollHere(): Promise<NodeReport> {
+    const asked = answerWithin(this.#askAgent().catch(() => undefined), AGENT_MS_MAX);
+    const { live, ended } = await readHere();
+    const nowMs = performance.now();
+    const deployed = await asked;
+    const { hasAgent } = this.view.state;
+    // A node may do with `cell run` alone.
+    this.#hadAgent ||= hasAgent || live.some(({ service, instance }) => instance !== service);
+    this.#agentAwayAtMs = deployed === undefined && this.#hadAgent ? this.#agentAwayAtMs ?? nowMs : undefined;
+    const isAway = nowMs - (this.#agentAwayAtMs ?? nowMs) >= SILENT_MS;
+    // An agent that hangs or restarts leaves its last word standing.
+    const { services, instances, problems } = deployed ?? (hasAgent ? this.#here.report : undefined) ??
+      NOTHING_DEPLOYED;
+    const away = hasAgent ? AGENT_SILENT : AGENT_ABSENT;
+    const report = { services, instances, problems: isAway ? [away] : problems, readings: live };
+    this.#here.onReport(report, ended, nowMs);
+    for (const listener of this.#listeners) listener(report, ended, nowMs);
+    return report;
+  }
+
+  /** Undefined while no agent is connected. */
+  async #askAgent(): Promise<Deployed | undefined> {
+    const { agent, state } = this.view;
+    if (!state.hasAgent) this.kept = [];
+    if (agent === undefined) return undefined;
+    const [deployed] = await Promise.all([
+      askDeployed(agent),
+      // An older agent lacks the last two.
+      Promise.allSettled([
+        agent.members().then((members) => this.#members = members),
+        agent.fleet().then(({ services }) => this.kept = services),
+        agent.coordinates().then(({ nodes }) => {
+          const own = nodes.find(({ isSelf }) => isSelf)?.coordinate;
+          const others = own === undefined ? [] : nodes.filter(({ isSelf }) => !isSelf);
+          this.rttMs = new Map(
+            others.map((node) => [node.nodeId, node.measuredMs ?? distanceMs(own!, node.coordinate)]),
+          );
+        }),
+      ]),
+    ]);
+    return deployed;
+  }
+}

@@ -1,0 +1,60 @@
+import type { InstanceStatus, NucleusApi, ProcessReading, ServiceStatus } from "../../service/agent_api/mod.ts";
+import { toCellError } from "../../base/mod.ts";
+import { readProcesses } from "../../service/inspect/mod.ts";
+import { takeLastReadings } from "../../service/mod.ts";
+
+/** The part of a report that a node's agent gives. */
+export interface Deployed {
+  readonly services: readonly ServiceStatus[];
+  readonly instances: readonly InstanceStatus[];
+  /** The lines of `cell health`. */
+  readonly problems: readonly string[];
+}
+
+/** One node at one moment. */
+export interface NodeReport extends Deployed {
+  readonly readings: readonly ProcessReading[];
+}
+
+/** A node without an agent. */
+export const NOTHING_DEPLOYED: Deployed = { services: [], instances: [], problems: [] };
+
+/** Asks with methods that agents of every version have. */
+export async function askDeployed(agent: NucleusApi): Promise<Deployed> {
+  const [{ services }, instances, { problems }] = await Promise.all([
+    agent.status(),
+    agent.instances(),
+    agent.health(),
+  ]);
+  return { services, instances, problems };
+}
+
+/** This machine's live processes, and the ones that have ended since the last poll. */
+export async function readHere(): Promise<{ live: ProcessReading[]; ended: ProcessReading[] }> {
+  const live = await readProcesses();
+  const ended = takeLastReadings();
+  // A role inside the agent has a successor of the same name and pid. That one waits for the next poll.
+  const hasEnded = (one: ProcessReading) =>
+    ended.some(({ instance, pid }) => instance === one.instance && pid === one.pid);
+  return { live: live.filter((one) => !hasEnded(one)), ended };
+}
+
+/** The readings of another node; undefined if its agent is too old for them. */
+export async function askReadings(agent: NucleusApi): Promise<ProcessReading[] | undefined> {
+  try {
+    return await agent.readings();
+  } catch (error) {
+    if (["NOT_FOUND", "FAILED_PRECONDITION"].includes(toCellError(error).code)) return undefined;
+    throw error;
+  }
+}
+
+/** The readings that the last heartbeats stand for. */
+export function readingsOfHeartbeats(instances: readonly InstanceStatus[]): ProcessReading[] {
+  return instances.flatMap(({ service, instance, pid, uptimeMs, load }) => {
+    if (pid === null || load === null) return [];
+    const { inFlight, calls, errors, memoryBytes } = load;
+    const counters = { uptimeMs: uptimeMs ?? 0, inFlight, calls: calls - inFlight, errors, totals: null };
+    return [{ service, instance, pid, cpuMs: null, memoryBytes, counters }];
+  });
+}

@@ -1,0 +1,81 @@
+import { Hono } from "hono";
+import { formatAddress } from "../../base/mod.ts";
+import { initHome } from "../../host/home/mod.ts";
+import type { Role, RoleEntry, RoleHost } from "../../service/role/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import { setOwnService } from "../../service/mod.ts";
+import { AllowedHosts, Gate, TokenGrants } from "../access/mod.ts";
+import { ClusterView, UserServices } from "../cluster/mod.ts";
+import {
+  type Gateway,
+  isLoopback,
+  type ListenerName,
+  Listeners,
+  RequestCounter,
+  type RouteEnv,
+  type StartedPart,
+} from "../context/mod.ts";
+import { GATEWAY_PARTS } from "./gateway_parts.ts";
+import { gatewaySettings } from "./gateway_settings.ts";
+import type { Status } from "../role_api.ts";
+
+/** The role `gateway`. */
+export class GatewayRole implements Role {
+  readonly #stopping = new AbortController();
+  readonly #started: StartedPart[] = [];
+  #listeners: Listeners | undefined;
+
+  /** `roles` are all that this program has. */
+  constructor(private readonly roles: readonly RoleEntry[]) {}
+
+  start(host: RoleHost): Promise<readonly object[]> {
+    return outsideCalls(() => this.#start(host)).catch(async (error: unknown) => {
+      await this.stop();
+      throw error;
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#listeners?.close();
+    await Promise.all(this.#started.map((part) => part.stop?.()));
+  }
+
+  async #start({ claim, env, log }: RoleHost): Promise<readonly object[]> {
+    const node = initHome();
+    const settings = gatewaySettings(env, node.gateway);
+    // Other nodes know a caller by the service in its certificate.
+    setOwnService(claim.name, claim.instance);
+    const stopping = this.#stopping.signal;
+    const listeners = this.#listeners = new Listeners(settings, log);
+    const view = new ClusterView(node, stopping);
+    await view.follow();
+    const services = await UserServices.of(view, this.roles, claim.name);
+    const hosts = new AllowedHosts(settings.hosts, view, services);
+    const tokens = new TokenGrants(stopping);
+    const gateway: Gateway = {
+      name: claim.name,
+      env,
+      view,
+      services,
+      routes: new Hono<RouteEnv>(),
+      listeners,
+      requests: new RequestCounter(services),
+      stopping,
+      gateAt: ({ host }) =>
+        new Gate({ hosts, tokens, origins: settings.origins, needsToken: settings.tokens || !isLoopback(host) }),
+      log,
+    };
+    for (const start of GATEWAY_PARTS) this.#started.push(await start(gateway) ?? {});
+    listeners.assertAny();
+    return [{ status: () => statusOf(listeners) }, ...this.#started.flatMap(({ methods }) => methods ?? [])];
+  }
+}
+
+function statusOf(listeners: Listeners): Status {
+  const at = (name: ListenerName): string | null => {
+    const address = listeners.addressOf(name);
+    return address === undefined ? null : formatAddress(address.host, address.port);
+  };
+  return { http: at("http"), consul: at("consul"), dns: at("dns"), warnings: listeners.warnings };
+}

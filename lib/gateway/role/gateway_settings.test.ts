@@ -1,0 +1,61 @@
+import { expect, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { GATEWAY_DEFAULTS, type GatewaySettings, initHome } from "../../host/home/mod.ts";
+import { TestHome } from "../../service/testing/mod.ts";
+import { gatewaySettings } from "./gateway_settings.ts";
+import { Listeners } from "../context/listeners.ts";
+
+async function tableOf(text: string): Promise<GatewaySettings | undefined> {
+  await using _home = new TestHome();
+  writeFileSync(join(initHome().home, "node.toml"), `[node]\nid = "pi"\n${text}`);
+  return initHome().gateway;
+}
+
+test.each([
+  ["9000", "127.0.0.1", 9000],
+  [":9000", "127.0.0.1", 9000],
+  ["LocalHost:9000", "127.0.0.1", 9000],
+  ["http://127.0.0.1:9000/", "127.0.0.1", 9000],
+  ["0.0.0.0", "0.0.0.0", 8080],
+  ["[::]:0", "::", 0],
+  ["::1", "::1", 8080],
+])("the address %s is read; without a host it is loopback", (text, host, port) => {
+  expect(gatewaySettings({ GATEWAY_HTTP: text }).http).toEqual({ host, port });
+});
+
+test("the gateway is off without its table, and options win over the table", async () => {
+  expect(await tableOf("")).toBeUndefined();
+  expect(await tableOf("[gateway]")).toEqual(GATEWAY_DEFAULTS);
+  const table = await tableOf(
+    '[gateway]\nhttp = 9000\ndns = false\norigins = "HTTPS://App.example.com:443/"\ntokens = true',
+  );
+  expect(gatewaySettings({ GATEWAY_CONSUL: "false", GATEWAY_HOSTS: "A.example.com,b:80" }, table)).toEqual({
+    http: { host: "127.0.0.1", port: 9000 },
+    consul: false,
+    dns: false,
+    hosts: ["a.example.com", "b"],
+    origins: ["https://app.example.com"],
+    tokens: true,
+  });
+});
+
+test("a wrong setting is refused with its name and what is expected", async () => {
+  await expect(tableOf('[gateway]\nhttp = "example.com:80"')).rejects.toThrow(
+    "node.toml:4: gateway.http: expected an IP address",
+  );
+  await expect(tableOf("[gateway]\norigin = []")).rejects.toThrow("Did you mean origins?");
+  for (const origin of ["*", "https://*.example.com", "example.com", "https://example.com/app"]) {
+    expect(() => gatewaySettings({ GATEWAY_ORIGINS: origin })).toThrow("--origins (GATEWAY_ORIGINS): expected");
+  }
+  expect(() => gatewaySettings({ GATEWAY_DNS: "70000" })).toThrow("--dns");
+});
+
+test("an address that other machines reach is a warning; a gateway without any listener fails", async () => {
+  const listeners = new Listeners(gatewaySettings({ GATEWAY_HTTP: "192.0.2.7" }), () => {});
+  expect(() => listeners.assertAny()).toThrow("starting the gateway");
+  for (const name of ["http", "consul"] as const) await listeners.open(name, ({ port }) => ({ port, close: () => {} }));
+  expect(listeners.warnings).toEqual([
+    expect.stringContaining("http at 192.0.2.7:8080 is open to other machines and has no TLS"),
+  ]);
+});

@@ -1,0 +1,25 @@
+import { optionError, truthOf } from "../../base/mod.ts";
+import { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings } from "../../host/home/mod.ts";
+import type { RoleHost } from "../../service/role/mod.ts";
+
+/** The settings of `node.toml`, overridden by the variables `GATEWAY_*` that options set. Throws INVALID_ARGUMENT. */
+export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = GATEWAY_DEFAULTS): GatewaySettings {
+  const setting = <Key extends keyof GatewaySettings>(key: Key, valueOf: (words: string[]) => unknown) => {
+    const variable = `GATEWAY_${key.toUpperCase()}`;
+    const words = (env[variable] ?? "").split(/[\s,]+/).filter((word) => word !== "");
+    if (words.length === 0) return inFile[key];
+    const { read, expected } = GATEWAY_KEYS[key];
+    const value = read(valueOf(words));
+    if (value !== undefined) return value;
+    throw optionError(`--${key} (${variable})`, expected, JSON.stringify(words.join(",").slice(0, 80)));
+  };
+  const last = (words: string[]): string => words.at(-1)!;
+  return {
+    http: setting("http", last),
+    consul: setting("consul", last),
+    dns: setting("dns", last),
+    hosts: setting("hosts", (words) => words),
+    origins: setting("origins", (words) => words),
+    tokens: setting("tokens", (words) => truthOf(last(words))),
+  };
+}
