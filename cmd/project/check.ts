@@ -1,7 +1,7 @@
 import { counted } from "../../lib/base/mod.ts";
 import { expand, pinsFit, reportLines, verifyPins } from "../../lib/project/macros/mod.ts";
 import { checkFiles, type Problem } from "../../lib/project/mod.ts";
-import { shownPath } from "../../lib/host/sys/mod.ts";
+import { displayPath } from "../../lib/host/sys/mod.ts";
 import { stderrStyle, stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
@@ -53,7 +53,7 @@ async function expandStale(files: readonly string[]): Promise<string[]> {
 
 function problemLines(problem: Problem, style: Style): string[] {
   const { file, line, column, code, message, hint, excerpt } = problem;
-  const place = file === undefined ? "" : `${shownPath(file)}:${line}:${column}: `;
+  const place = file === undefined ? "" : `${displayPath(file)}:${line}:${column}: `;
   return [
     `${style.bold(place)}${message}${code === undefined ? "" : style.dim(` (${code})`)}`,
     ...(hint === undefined ? [] : [style.cyan(`    ${hint}`)]),

@@ -1,5 +1,5 @@
 import { MIB, SECOND } from "../base/mod.ts";
-import { outOfMemoryKills, roomIn, tightestMemory } from "../host/sys/mod.ts";
+import { headroomIn, outOfMemoryKills, tightestMemory } from "../host/sys/mod.ts";
 import type { ExitStatus } from "./core/mod.ts";
 
 /** What a worker may take until it is up: it loads the service's code, and collects what that left behind later. */
@@ -26,7 +26,7 @@ export class MemoryWatch {
 
   /** How many workers have headroom to start beside each other. */
   startHeadroom(): number {
-    return Math.floor((roomIn(tightestMemory()) - SPARE_BYTES) / START_BYTES);
+    return Math.floor((headroomIn(tightestMemory()) - SPARE_BYTES) / START_BYTES);
   }
 
   /** Throws what is missing for one more worker. */

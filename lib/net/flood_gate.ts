@@ -1,5 +1,5 @@
 import { MS } from "../base/mod.ts";
-import { type Dispensable, dropDatagrams } from "../host/sys/mod.ts";
+import { dropDatagrams, type DroppedDatagrams } from "../host/sys/mod.ts";
 
 /** For so long one socket's datagrams may keep everything else waiting. Shorter takes bursts for floods. */
 export const HELD_MS_MAX = 50 * MS;
@@ -23,7 +23,7 @@ export class FloodGate {
   /** `port` is that of the socket. A larger `datagramsMin` suits datagrams that take little time. */
   constructor(
     private readonly port: () => number,
-    private readonly dispensable: Dispensable,
+    private readonly dispensable: DroppedDatagrams,
     private readonly datagramsMin: number = DATAGRAMS_MIN,
   ) {}
 

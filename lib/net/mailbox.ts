@@ -1,5 +1,12 @@
 import { chmodSync, closeSync, lstatSync, rmSync } from "node:fs";
-import { bindForLetters, knock, type Letter, receiveLetter, sendLetter, unlessReadOnly } from "../host/sys/mod.ts";
+import {
+  bindMessageSocket,
+  type DescriptorMessage,
+  receiveDescriptors,
+  sendDescriptors,
+  unlessReadOnly,
+  wakeListener,
+} from "../host/sys/mod.ts";
 import { socketPath } from "./socket_path.ts";
 
 /** A sender that keeps a mailbox full cannot keep its owner reading. The kernel queues 10 letters, under systemd 512. */
@@ -16,7 +23,7 @@ export class Mailbox {
   /** Replaces a file that lies at `path`. The folder is closed to other users. */
   constructor(private readonly path: string) {
     rmSync(path, { force: true });
-    this.#fd = withShortPath(path, bindForLetters);
+    this.#fd = withShortPath(path, bindMessageSocket);
     try {
       chmodSync(path, 0o600);
       this.#inode = lstatSync(path).ino;
@@ -27,9 +34,9 @@ export class Mailbox {
   }
 
   /** Gives each waiting letter to `read`, and closes its descriptors afterwards. */
-  empty(read: (letter: Letter) => void): void {
+  empty(read: (letter: DescriptorMessage) => void): void {
     for (let count = 0; count < LETTERS_AT_ONCE_MAX; count++) {
-      const letter = receiveLetter(this.#fd);
+      const letter = receiveDescriptors(this.#fd);
       if (letter === undefined) return;
       try {
         read(letter);
@@ -48,13 +55,13 @@ export class Mailbox {
 }
 
 /** Leaves a letter in the mailbox at `path`. False while that is full; throws when there is none. */
-export function postLetter(path: string, letter: Letter): boolean {
-  return withShortPath(path, (short) => sendLetter(short, letter));
+export function postLetter(path: string, letter: DescriptorMessage): boolean {
+  return withShortPath(path, (short) => sendDescriptors(short, letter));
 }
 
 /** Wakes the process that listens at `path`, without the event loop. False when nobody accepts there now. */
 export function knockAt(path: string): boolean {
-  return withShortPath(path, knock);
+  return withShortPath(path, wakeListener);
 }
 
 function withShortPath<T>(path: string, use: (path: string) => T): T {

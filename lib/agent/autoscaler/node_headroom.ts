@@ -1,6 +1,6 @@
 import { availableParallelism, cpus } from "node:os";
 import { MIB } from "../../base/mod.ts";
-import { roomIn, tightestMemory } from "../../host/sys/mod.ts";
+import { headroomIn, tightestMemory } from "../../host/sys/mod.ts";
 
 /** Memory that is left to the agent, to commands, and to the growth of running instances. */
 const SPARE_BYTES = 64 * MIB;
@@ -19,7 +19,7 @@ export class NodeHeadroom {
   measure(): void {
     const [before, now] = [this.#times, cpuTimes()];
     this.#times = now;
-    this.#freeBytes = Math.max(0, roomIn(tightestMemory()) - SPARE_BYTES);
+    this.#freeBytes = Math.max(0, headroomIn(tightestMemory()) - SPARE_BYTES);
     if (now.all <= before.all) return;
     const share = Math.max(0, Math.min(1, (now.idle - before.idle) / (now.all - before.all)));
     this.#idleShare = this.#idleShare === undefined ? share : this.#idleShare + (share - this.#idleShare) * TICK_WEIGHT;

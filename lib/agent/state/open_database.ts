@@ -2,7 +2,7 @@ import { Database } from "bun:sqlite";
 import { chmodSync, linkSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError, KIB, MIB, SECOND } from "../../base/mod.ts";
-import { closeToOthers, syncPath } from "../../host/sys/mod.ts";
+import { restrictToOwner, syncPath } from "../../host/sys/mod.ts";
 import { assertOwnLog } from "./wal_change_marks.ts";
 import { verified } from "./checksum.ts";
 import { damaged, notAState, stateError } from "./state_errors.ts";
@@ -37,7 +37,7 @@ export function openDatabase(path: string, options: OpenOptions = {}): Database 
     if (checkFile(path) === "missing") createDatabase(path);
     assertOwnLog(path);
     // Services' environments, with secrets, are in it; a copy that was put in its place may have come with another mode.
-    for (const suffix of SUFFIXES) closeToOthers(path + suffix);
+    for (const suffix of SUFFIXES) restrictToOwner(path + suffix);
     const busyMs = options.busyMs ?? BUSY_MS_MAX;
     inspect(path, busyMs);
     return connect(path, { pagesMax: options.pagesMax ?? STATE_BYTES_MAX / PAGE_BYTES, busyMs });

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
-import { closeToOthers, effectiveUserId } from "../sys/mod.ts";
+import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { home, keysDirectory } from "./home.ts";
 
 /** It has no secrets, and people decide who reads it. */
@@ -16,6 +16,6 @@ export function closeSecrets(): string[] {
     const found = lstatSync(path, { throwIfNoEntry: false });
     // What a link leads to may be meant for others, and another user's file is refused by whoever opens it.
     const isOurs = found?.isFile() === true && found.uid === effectiveUserId();
-    return isOurs && basename(path) !== NODE_FILE && closeToOthers(path);
+    return isOurs && basename(path) !== NODE_FILE && restrictToOwner(path);
   });
 }

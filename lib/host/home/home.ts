@@ -2,7 +2,7 @@ import { mkdirSync, type Stats, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { CellError, errorCode } from "../../base/mod.ts";
-import { closeToOthers, effectiveUserId } from "../sys/mod.ts";
+import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
 import { commandAs } from "./command_as.ts";
 
@@ -186,7 +186,7 @@ function inspect(path: string, forbiddenBits: number, homePath: string = home())
   }
   if ((found.mode & forbiddenBits) !== 0) {
     if (forbiddenBits === INNER_FORBIDDEN_BITS && !couldOthersWrite(found, homePath)) {
-      closeToOthers(path);
+      restrictToOwner(path);
       return "fine";
     }
     throw new CellError(

@@ -14,6 +14,8 @@
  * - Abandoning a TCP connect that nobody answers, and resending lost segments sooner.
  * - Sending many datagrams as one, and receiving them through io_uring.
  *
+ * The files stand in `files/`, `process/`, `memory/`, `sockets/` and `confinement/`; `ffi/` opens libc for all of them.
+ *
  * **Locks** are `flock`s. Such a lock belongs to the open file: it ends when the last descriptor is closed, and the
  * kernel closes the descriptors of a process that dies in any way. Turned down: lock files with a pid inside, because a
  * crash leaves them behind and pids are used again; `fcntl` locks, because any `close` of the same file in the process
@@ -39,62 +41,67 @@
  *
  * **libc** is reached through bun:ffi. The first call that needs it opens it, so a command that asks the kernel nothing
  * pays neither the start-up time (0.5 ms) nor the memory (200 KB). Differences between platforms stand in one table,
- * `platform.ts`; no struct layout and no constant appears anywhere else, except in the files that only Linux needs:
+ * `ffi/platform_table.ts`; no struct layout and no constant appears anywhere else, except in the files that only Linux needs:
  * io_uring, confinement, and the passing of descriptors.
  */
-export { anonymousFile } from "./anonymous_file.ts";
-export { closeToOthers } from "./close_to_others.ts";
-export { controlGroups } from "./control_group.ts";
-export { bootMs, dieAt } from "./death_timer.ts";
-export { ignoreDatagramErrors } from "./datagram_errors.ts";
-export { type Dispensable, dropDatagrams } from "./datagram_filter.ts";
-export { loseNextDatagram } from "./datagram_loss.ts";
-export { DatagramRing } from "./datagram_ring.ts";
-export { datagramDescriptors, enlargeReceiveBuffer, setSegmentBytes } from "./datagram_tuning.ts";
-export { abandonConnect, canAbandonConnect, nextDescriptor, resendSooner, tcpBacklog } from "./tcp_tuning.ts";
-export { RawDatagramSocket } from "./raw_datagram_socket.ts";
+export { anonymousFile } from "./files/anonymous_file.ts";
+export { restrictToOwner } from "./files/restrict_to_owner.ts";
+export { controlGroups } from "./process/control_group.ts";
+export { bootMs, dieAt } from "./process/kill_timer.ts";
+export { ignoreDatagramErrors } from "./sockets/ignore_datagram_errors.ts";
+export { dropDatagrams, type DroppedDatagrams } from "./sockets/datagram_filter.ts";
+export { loseNextDatagram } from "./sockets/lose_next_datagram.ts";
+export { DatagramRing } from "./sockets/io_uring_datagram_ring.ts";
+export { datagramDescriptors, enlargeReceiveBuffer, setSegmentBytes } from "./sockets/datagram_tuning.ts";
+export { abandonConnect, canAbandonConnect, nextDescriptor, resendSooner, tcpBacklog } from "./sockets/tcp_tuning.ts";
+export { RawDatagramSocket } from "./sockets/raw_datagram_socket.ts";
 export {
-  bindForLetters,
+  bindMessageSocket,
   canPassDescriptors,
-  knock,
-  type Letter,
-  receiveLetter,
-  sendLetter,
+  type DescriptorMessage,
+  receiveDescriptors,
+  sendDescriptors,
   sendNow,
   socketPair,
-} from "./descriptor_passing.ts";
-export { canOpenMemfdOf, createMemfd, receiveMemfd } from "./memfd.ts";
-export { drainMicrotasks } from "./microtasks.ts";
-export { leaveProcessor, runnableThreads, yieldProcessor } from "./processor.ts";
-export type { SharedMemoryKind } from "./platform.ts";
-export { createSharedMemory, openSharedMemory, type SharedMemory, type SharedMemoryHandle } from "./shared_memory.ts";
-export { execute, inheritable, releaseSignals } from "./execute.ts";
-export { isHungUp, isReadableWithin } from "./hang_up.ts";
-export { namesIfReadable, textIfReadable } from "./if_readable.ts";
-export { inheritedMark, markWithDescendants } from "./inherited_mark.ts";
-export { reapChild, reapChildren } from "./reap.ts";
-export { leadSession } from "./lead_session.ts";
-export { tryLockExclusive } from "./lock.ts";
-export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./open_ports.ts";
-export { type ProcessEntry, processEntry } from "./process_entry.ts";
-export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process_texts.ts";
-export { redirect } from "./redirect.ts";
-export { type Credentials, hasPeerEnded, peerCredentials } from "./peer.ts";
-export { carriesSandboxMark, isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./sandbox_mark.ts";
-export { syncPath } from "./sync_path.ts";
+  wakeListener,
+} from "./sockets/descriptor_passing.ts";
+export { canOpenMemfdOf, createMemfd, receiveMemfd } from "./memory/memfd.ts";
+export { drainMicrotasks } from "./process/drain_microtasks.ts";
+export { leaveProcessor, runnableThreads, yieldProcessor } from "./process/cpu_scheduling.ts";
+export type { SharedMemoryKind } from "./ffi/platform_table.ts";
 export {
+  createSharedMemory,
+  openSharedMemory,
+  type SharedMemory,
+  type SharedMemoryHandle,
+} from "./memory/shared_memory.ts";
+export { execute, inheritable, releaseSignals } from "./process/execve.ts";
+export { isHungUp, isReadableWithin } from "./files/poll_descriptor.ts";
+export { namesIfReadable, textIfReadable } from "./files/read_if_readable.ts";
+export { inheritedMark, markWithDescendants } from "./process/inherited_rlimit_mark.ts";
+export { reapChild, reapChildren } from "./process/reap_children.ts";
+export { leadSession } from "./process/session_leader.ts";
+export { tryLockExclusive } from "./files/file_lock.ts";
+export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./sockets/open_ports.ts";
+export { type ProcessEntry, processEntry } from "./process/process_table_entry.ts";
+export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process/process_list.ts";
+export { redirect } from "./files/redirect_descriptor.ts";
+export { type Credentials, hasPeerEnded, peerCredentials } from "./sockets/peer_credentials.ts";
+export { carriesSandboxMark, isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./confinement/sandbox_mark.ts";
+export { syncPath } from "./files/sync_path.ts";
+export {
+  headroomIn,
   machineMemory,
   type Memory,
   memoryLimits,
   outOfMemoryKills,
-  roomIn,
   tightestMemory,
   tightestOf,
-} from "./memory_limits.ts";
-export { isReadOnly, unlessReadOnly } from "./read_only.ts";
-export { effectiveUserId } from "./user.ts";
-export { createFile, replaceFile } from "./whole_file.ts";
-export { privateMemoryBytes, privateMemoryBytesOf } from "./private_memory.ts";
+} from "./memory/memory_limits.ts";
+export { isReadOnly, unlessReadOnly } from "./files/read_only_disk.ts";
+export { effectiveUserId } from "./process/effective_user.ts";
+export { createFile, replaceFile } from "./files/atomic_write.ts";
+export { privateMemoryBytes, privateMemoryBytesOf } from "./memory/private_memory_usage.ts";
 export {
   LANDLOCK_ALL_THREADS_ABI,
   landlockAbi,
@@ -103,10 +110,10 @@ export {
   restrictByLandlock,
   restrictSignals,
   scopeOwnSignals,
-} from "./landlock.ts";
-export { type Capability, dropPrivileges } from "./privileges.ts";
-export { restrictBySeccomp, seccompFilter } from "./seccomp.ts";
-export { hasMarkOf, markStart } from "./start_mark.ts";
-export { shownPath } from "./shown_path.ts";
-export { whyUnloadable } from "./loadable_path.ts";
-export { makeTemporaryFolder } from "./make_temporary_folder.ts";
+} from "./confinement/landlock.ts";
+export { type Capability, dropPrivileges } from "./confinement/drop_privileges.ts";
+export { restrictBySeccomp, seccompFilter } from "./confinement/seccomp.ts";
+export { hasMarkOf, markStart } from "./process/child_rlimit_mark.ts";
+export { displayPath } from "./files/display_path.ts";
+export { whyUnloadable } from "./files/loadable_path.ts";
+export { makeTemporaryFolder } from "./files/make_temporary_folder.ts";

@@ -1,10 +1,11 @@
 /**
  * Datagrams for gossip, its probes and the DHT: one interface (`DatagramSocket`), two ways to receive, one suite.
  *
- * **Receiving.** "runtime" is Bun's socket. "uring" is a socket of our own that io_uring reads (`lib/host/sys/datagram_ring.ts`).
- * `CELL_UDP` chooses. The ring is not the default, because it is no faster on any kernel that was measured (`make bench
- * CASES=udp`). Where it is asked for and forbidden, as in most containers, the runtime's socket takes its place. Both ask for a
- * receive buffer of 4 MiB, and neither lets a flood keep the event loop.
+ * **Receiving.** "runtime" is Bun's socket. "uring" is a socket of our own that io_uring reads
+ * (`lib/host/sys/sockets/io_uring_datagram_ring.ts`). `CELL_UDP` chooses. The ring is not the default, because it is no
+ * faster on any kernel that was measured (`make bench CASES=udp`). Where it is asked for and forbidden, as in most
+ * containers, the runtime's socket takes its place. Both ask for a receive buffer of 4 MiB, and neither lets a flood
+ * keep the event loop.
  *
  * **Sending** (`send_batch.ts`). The datagrams of one turn of the event loop leave together. Datagrams of one size to
  * one receiver are joined, and the kernel splits them (`UDP_SEGMENT`): that is the one thing that makes sending several

@@ -1,6 +1,6 @@
 import { join, relative } from "node:path";
 import type { MacroInput } from "../../schema/mod.ts";
-import { shownPath } from "../../host/sys/mod.ts";
+import { displayPath } from "../../host/sys/mod.ts";
 import { addedProperties, type AddedProperty } from "./added_properties.ts";
 import type { Pin } from "./lock_file.ts";
 import type { ExpandScope } from "./expand_scope.ts";
@@ -73,14 +73,14 @@ async function answerTo(
     return found !== null && !pins.some(({ files }) => files[path] === found);
   });
   if (changed !== undefined) {
-    const shown = shownPath(join(project, changed));
+    const shown = displayPath(join(project, changed));
     throw tagError(tag, `${shown} of ${tag.macro} was changed by hand. To replace it: ${command} --force`);
   }
   const unfit = pinned[0] === undefined ? undefined : unfitFile(project, pinned[0]);
   const why = fitting !== undefined
     ? "--update calls every macro"
     : unfit !== undefined
-    ? `${shownPath(join(project, unfit))} is missing or has changed since ${tag.macro} wrote it`
+    ? `${displayPath(join(project, unfit))} is missing or has changed since ${tag.macro} wrote it`
     : earlier.length === 0
     ? `${tag.macro} has not been applied to ${tag.on.name}`
     : `${tag.on.name}, a comment in it or its tag has changed since ${tag.macro} was applied`;

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { shownPath } from "../../host/sys/mod.ts";
+import { displayPath } from "../../host/sys/mod.ts";
 import { projectRootOf } from "../../host/file_trust/mod.ts";
 import { expansionFileOf } from "../../schema/typescript/mod.ts";
 import { LOCK_FILE } from "./text_digest.ts";
@@ -32,9 +32,9 @@ export function reportLines({ expanded, written, removed }: ExpandReport): strin
   return [
     ...expanded.flatMap(({ type, macro, properties, files }) => [
       ...(properties.length === 0 ? [] : [`${type}: ${properties.join(", ")} from ${macro}`]),
-      ...files.map((path) => `${shownPath(path)}: from ${macro}`),
+      ...files.map((path) => `${displayPath(path)}: from ${macro}`),
     ]),
-    ...written.filter((path) => !told.has(path)).map((path) => `${shownPath(path)}: written`),
-    ...removed.map((path) => `${shownPath(path)}: removed`),
+    ...written.filter((path) => !told.has(path)).map((path) => `${displayPath(path)}: written`),
+    ...removed.map((path) => `${displayPath(path)}: removed`),
   ];
 }

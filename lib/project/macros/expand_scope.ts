@@ -5,7 +5,7 @@ import { CellError } from "../../base/mod.ts";
 import { projectFolder } from "../workspace/mod.ts";
 import { type FollowedImports, followImports, loadCompiler } from "../../schema/typescript/mod.ts";
 import { sourceFile } from "../../service/mod.ts";
-import { shownPath } from "../../host/sys/mod.ts";
+import { displayPath } from "../../host/sys/mod.ts";
 import { markedRootOf } from "../../host/file_trust/mod.ts";
 import type { ExpandOptions } from "./expand.ts";
 import { type ExpandLock, readLock } from "./lock_file.ts";
@@ -103,11 +103,11 @@ export function readScope(
   const types = found.flatMap(({ types }) => types);
   const outsideProject = types.find(({ file }) => !isBelow(file, projects.get(file)!));
   if (outsideProject !== undefined) {
-    const folder = shownPath(dirname(outsideProject.file));
+    const folder = displayPath(dirname(outsideProject.file));
     throw new CellError(
       "INVALID_ARGUMENT",
       `expanding ${
-        shownPath(outsideProject.file)
+        displayPath(outsideProject.file)
       }: other users can write to ${folder}. Move the file to a folder of your own`,
     );
   }
@@ -120,7 +120,7 @@ export function readScope(
       warnings.push(`${error.message}. The tag does nothing`);
     }
   }
-  const command = ["cell expand", ...named.map((file) => shownPath(sourceFile(file)))].join(" ");
+  const command = ["cell expand", ...named.map((file) => displayPath(sourceFile(file)))].join(" ");
   const order = orderTags(compiler, types, followed.imports, parse);
   return { compiler, sources, locks, followed, command, types, order, warnings };
 }

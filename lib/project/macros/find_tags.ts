@@ -1,7 +1,7 @@
 import type ts from "typescript";
 import { CellError, type Code } from "../../base/mod.ts";
 import { locate } from "../../schema/typescript/mod.ts";
-import { shownPath } from "../../host/sys/mod.ts";
+import { displayPath } from "../../host/sys/mod.ts";
 import { tagHints } from "./tag_prescan.ts";
 
 const EXAMPLE = "@expand audit.pydantic out=models/order.py";
@@ -56,7 +56,7 @@ export function findTags(compiler: typeof ts, source: ts.SourceFile): FoundTags 
     for (const { offset, word, macro } of hints) {
       if (offset < readUntil || offset >= end || isInCode(source.text.slice(pos, offset))) continue;
       const { line, column } = locate(source.text, offset, 1);
-      const place = `${shownPath(source.fileName)}:${line}:${column}`;
+      const place = `${displayPath(source.fileName)}:${line}:${column}`;
       if (macro === undefined) {
         if (!compiler.isInterfaceDeclaration(node) && !compiler.isClassDeclaration(node)) continue;
         warnings.push(`${place}: expected SERVICE.MACRO after @expand, so it does nothing. Write: ${EXAMPLE}`);

@@ -1,7 +1,7 @@
 import { join, normalize } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import type { MacroInput } from "../../schema/mod.ts";
-import { shownPath } from "../../host/sys/mod.ts";
+import { displayPath } from "../../host/sys/mod.ts";
 import { digestOf, LOCK_FILE, readPlainText } from "./text_digest.ts";
 import { isObject, isTexts } from "./check_macro_answer.ts";
 import { pathObjection, placeObjection } from "./output_paths.ts";
@@ -46,11 +46,11 @@ export function readLock(project: string, force: boolean): ExpandLock {
   const lock: ExpandLock = { pins: [], declarations: [] };
   const objection = placeObjection(project, LOCK_FILE);
   if (objection !== undefined && readPlainText(path) !== undefined) {
-    throw new CellError("INVALID_ARGUMENT", `reading ${shownPath(path)}: ${objection}`);
+    throw new CellError("INVALID_ARGUMENT", `reading ${displayPath(path)}: ${objection}`);
   }
   for (const [index, line] of (readPlainText(path) ?? "").split("\n").entries()) {
     if (line.trim() === "" || line.startsWith("#") || CONFLICT_MARK.test(line)) continue;
-    const refuse = (why: string) => new CellError("INVALID_ARGUMENT", `${shownPath(path)}:${index + 1}: ${why}`);
+    const refuse = (why: string) => new CellError("INVALID_ARGUMENT", `${displayPath(path)}:${index + 1}: ${why}`);
     const entry = parseObject(line);
     if (typeof entry["format"] === "number") {
       if (entry["format"] !== FORMAT) throw refuse(`its format is ${entry["format"]}, not ${FORMAT}. Use a newer cell`);

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { expansionFileOf } from "../../schema/typescript/mod.ts";
-import { shownPath } from "../../host/sys/mod.ts";
+import { displayPath } from "../../host/sys/mod.ts";
 import type { AppliedTag } from "./apply_tags.ts";
 import { declarationText } from "./declaration_text.ts";
 import { type ExpandLock, lockText, type Pin } from "./lock_file.ts";
@@ -112,7 +112,7 @@ class Planner {
     if (current === undefined) {
       const hidden = this.scope.followed.shadowing.get(whole) ?? hiddenSource(whole);
       return hidden &&
-        `that file would take the place of ${shownPath(hidden)} in imports. Let the macro write elsewhere`;
+        `that file would take the place of ${displayPath(hidden)} in imports. Let the macro write elsewhere`;
     }
     if (isSource(path, current)) {
       return "that is a source file, which no macro replaces. Move it, or let the macro write elsewhere";
@@ -168,7 +168,7 @@ class Planner {
   }
 
   #shown(path: string): string {
-    return shownPath(join(this.project, path));
+    return displayPath(join(this.project, path));
   }
 }
 

@@ -4,7 +4,7 @@ import { CellError } from "../../base/mod.ts";
 import { projectFolder, recordServices, setUpEditorTypes } from "../workspace/mod.ts";
 import { SchemaErrors } from "../../schema/typescript/mod.ts";
 import { connectService, findPinnedSchema, sourceFile } from "../../service/mod.ts";
-import { shownPath } from "../../host/sys/mod.ts";
+import { displayPath } from "../../host/sys/mod.ts";
 import { realPath } from "../../host/file_trust/mod.ts";
 import { type AnswerSource, type AppliedTag, applyTags } from "./apply_tags.ts";
 import type { ExpandOptions } from "./expand.ts";
@@ -83,7 +83,7 @@ export async function runVerification(named: readonly string[]): Promise<string[
     planChanges(root, scope, applied.filter(({ project }) => project === root), { force: false, tidy: false })
   );
   for (const { project, changes: [first] } of plans) {
-    if (first !== undefined) throw stale(`${shownPath(join(project, first.path))} does not fit the tags`);
+    if (first !== undefined) throw stale(`${displayPath(join(project, first.path))} does not fit the tags`);
   }
   recordStamp(files, scope, types, plans);
   return scope.warnings;
@@ -145,6 +145,6 @@ function changesOf(
     written,
     removed: changes.filter(({ text }) => text === undefined).map(({ path }) => path),
     difference: changes.filter(({ isLock }) => update && !isLock)
-      .flatMap(({ path, before, text }) => lineDifference(shownPath(path), before, text && plainText(text))),
+      .flatMap(({ path, before, text }) => lineDifference(displayPath(path), before, text && plainText(text))),
   };
 }

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { shownPath } from "../../host/sys/mod.ts";
+import { displayPath } from "../../host/sys/mod.ts";
 
 /** More problems than this are counted, not listed. */
 const PROBLEMS_SHOWN_MAX = 100;
@@ -116,5 +116,5 @@ function alsoAt(first: Problem, others: readonly Problem[]): string {
 }
 
 function placeText({ file, line, column }: Pick<Problem, "file" | "line" | "column">): string {
-  return `${shownPath(file)}:${line}:${column}`;
+  return `${displayPath(file)}:${line}:${column}`;
 }

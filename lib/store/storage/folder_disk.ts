@@ -2,7 +2,7 @@ import { closeSync, existsSync, mkdirSync, openSync } from "node:fs";
 import { constants, type FileHandle, open, readdir, rm, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { closeToOthers, syncPath, tryLockExclusive } from "../../host/sys/mod.ts";
+import { restrictToOwner, syncPath, tryLockExclusive } from "../../host/sys/mod.ts";
 import type { Disk, DiskFile } from "./disk.ts";
 import { refusedByDisk } from "./disk_errors.ts";
 
@@ -84,7 +84,7 @@ export class FolderDisk implements Disk {
 function openLock(path: string): number {
   try {
     makeFolder(path);
-    closeToOthers(path);
+    restrictToOwner(path);
     return openSync(join(path, LOCK_FILE), "a", FILE_MODE);
   } catch (error) {
     throw refusedByDisk(`opening ${path}`, error);

@@ -4,7 +4,7 @@
  * `LineQuality`, as JSON. It says "ready" when the devices exist, and ends with its stdin.
  */
 import { openSync, readSync, writeSync } from "node:fs";
-import { openLibrary } from "../../../lib/host/sys/open_library.ts";
+import { openLibrary } from "../../../lib/host/sys/ffi/open_library.ts";
 import type { LineQuality } from "./wan.ts";
 
 const TUNSETIFF = 0x400454ca;

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { MIB } from "../../../base/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
-import { type Memory, roomIn, tightestMemory } from "../../../host/sys/mod.ts";
+import { headroomIn, type Memory, tightestMemory } from "../../../host/sys/mod.ts";
 
 /** A service and the type checker beside each other fit into this. */
 const FREE_BYTES_MIN = 128 * MIB;
@@ -32,7 +32,7 @@ export function examineMemory(memory: Memory, machineBytes: number): Finding {
   const shown = isLimited
     ? `${found}, the limit of its control group (the machine has ${mebibytes(machineBytes)})`
     : found;
-  if (roomIn(memory) >= FREE_BYTES_MIN) return ok(shown);
+  if (headroomIn(memory) >= FREE_BYTES_MIN) return ok(shown);
   return warn(
     shown,
     isLimited ? "raise the container's or the unit's limit, or stop something" : "stop something, or add swap",

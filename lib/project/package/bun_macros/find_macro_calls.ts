@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import type ts from "typescript";
 import { macroImports } from "../../../schema/typescript/mod.ts";
-import { shownPath } from "../../../host/sys/mod.ts";
+import { displayPath } from "../../../host/sys/mod.ts";
 import { isRefusedMacro } from "../bundler/run_bundler.ts";
 
 /** A source file that calls Bun's macros. */
@@ -29,7 +29,7 @@ export function macroCalls(path: string, text: string): string[] {
     // The bundler reports the other mistakes.
     const errors: unknown[] = thrown instanceof AggregateError ? thrown.errors : [thrown];
     return errors.filter((error) => error instanceof BuildMessage).filter(isRefusedMacro)
-      .map(({ position }) => `${shownPath(path)}:${position?.line ?? 1}`);
+      .map(({ position }) => `${displayPath(path)}:${position?.line ?? 1}`);
   }
 }
 

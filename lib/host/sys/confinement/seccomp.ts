@@ -1,0 +1,131 @@
+import { libc } from "../ffi/libc.ts";
+import { systemCall } from "../ffi/system_call.ts";
+
+/** A processor that a binary is built for. Each also runs programs of its 32-bit predecessor, with other call numbers. */
+export type Processor = "x64" | "arm64";
+
+/** The sandbox that a filter is for. */
+export interface FilterOptions {
+  /** The sandbox has no pid namespace, so the filter also keeps it from the resource limits of other processes. @default false */
+  readonly sharesPids?: boolean;
+  /** @default this machine's */
+  readonly processor?: Processor;
+}
+
+/** Something that differs between x64, arm64, i386 and arm, in this order; null where one lacks it. */
+type PerAbi = readonly [number | null, number | null, number | null, number | null];
+
+/** `AUDIT_ARCH_*` of linux/audit.h. */
+const ARCHITECTURES = [0xc000003e, 0xc00000b7, 0x40000003, 0x40000028] as const;
+const ABIS_OF: { readonly [processor in Processor]: readonly (0 | 1 | 2 | 3)[] } = { x64: [0, 2], arm64: [1, 3] };
+
+/** Calls since Linux 5.1 have one number everywhere. */
+const everywhere = (number: number): PerAbi => [number, number, number, number];
+
+/** The calls that fail with EPERM whatever their arguments are. */
+const REFUSED: { readonly [name: string]: PerAbi } = {
+  mount: [165, 40, 21, 21],
+  umount: [null, null, 22, null],
+  umount2: [166, 39, 52, 52],
+  pivot_root: [155, 41, 217, 218],
+  open_tree: everywhere(428),
+  move_mount: everywhere(429),
+  fsopen: everywhere(430),
+  fsconfig: everywhere(431),
+  fsmount: everywhere(432),
+  fspick: everywhere(433),
+  mount_setattr: everywhere(442),
+  open_tree_attr: everywhere(467),
+  ptrace: [101, 117, 26, 26],
+  bpf: [321, 280, 357, 386],
+  perf_event_open: [298, 241, 336, 364],
+  keyctl: [250, 219, 288, 311],
+  add_key: [248, 217, 286, 309],
+  request_key: [249, 218, 287, 310],
+  init_module: [175, 105, 128, 128],
+  finit_module: [313, 273, 350, 379],
+  delete_module: [176, 106, 129, 129],
+  kexec_load: [246, 104, 283, 347],
+  kexec_file_load: [320, 294, null, 401],
+  userfaultfd: [323, 282, 374, 388],
+  io_uring_setup: everywhere(425),
+  io_uring_enter: everywhere(426),
+  io_uring_register: everywhere(427),
+};
+
+/** `clone` and `unshare`: their first argument may ask for a user namespace. */
+const WITH_CLONE_FLAGS: readonly PerAbi[] = [[56, 220, 120, 120], [272, 97, 310, 337]];
+const CLONE_NEWUSER = 0x10000000;
+/** Its first argument may name any process of the same user. Landlock does not restrict that. */
+const PRLIMIT64: PerAbi = [302, 261, 340, 369];
+/** Its flags lie in memory, which a filter cannot read. After ENOSYS every libc uses `clone`. */
+const CLONE3 = 435;
+/** x32 programs count as x64 and set this bit. No distribution ships them. */
+const X32_CALLS = 0x40000000;
+
+// Classic BPF (linux/filter.h), and the offsets in `struct seccomp_data`.
+const [LOAD, IF_EQUAL, IF_ANY_BIT, RETURN] = [0x20, 0x15, 0x45, 0x06];
+const [NUMBER_AT, ARCHITECTURE_AT, FIRST_ARGUMENT_AT] = [0, 4, 16];
+const [ALLOW, EPERM, ENOSYS] = [0x7fff0000, 0x00050000 | 1, 0x00050000 | 38];
+const PR_SET_SECCOMP = 22;
+const SECCOMP_MODE_FILTER = 2;
+const INSTRUCTION_BYTES = 8;
+
+/** `struct sock_filter`; a condition that does not hold skips `skipped` instructions. */
+type Instruction = readonly [code: number, operand: number, skipped?: number];
+
+/**
+ * The filter of a sandbox, as bubblewrap reads it. It refuses mounts, ptrace, bpf, perf, the kernel's keys, modules, kexec,
+ * userfaultfd, io_uring and new user namespaces with EPERM. All other calls pass. Linux 5.11 and later skip the filter for every
+ * call that is allowed whatever its arguments are.
+ */
+export function seccompFilter(options: FilterOptions = {}): Uint8Array {
+  const { sharesPids = false, processor = process.arch === "arm64" ? "arm64" : "x64" } = options;
+  const program: Instruction[] = [
+    [LOAD, ARCHITECTURE_AT],
+    ...ABIS_OF[processor].flatMap((abi) => when(IF_EQUAL, ARCHITECTURES[abi], rulesOf(abi, sharesPids))),
+    [RETURN, ENOSYS],
+  ];
+  const view = new DataView(new ArrayBuffer(program.length * INSTRUCTION_BYTES));
+  for (const [index, [code, operand, skipped = 0]] of program.entries()) {
+    view.setUint16(index * INSTRUCTION_BYTES, code, true);
+    view.setUint8(index * INSTRUCTION_BYTES + 3, skipped);
+    view.setUint32(index * INSTRUCTION_BYTES + 4, operand, true);
+  }
+  return new Uint8Array(view.buffer);
+}
+
+/** Puts this thread, and all that it executes or starts, under `seccompFilter`. Call `dropPrivileges` first. */
+export function restrictBySeccomp(): void {
+  const filter = seccompFilter({ sharesPids: true });
+  // struct sock_fprog { u16 len; struct sock_filter *filter; }
+  const program = BigUint64Array.of(BigInt(filter.length / INSTRUCTION_BYTES), libc().addressOf(filter));
+  systemCall("applying a seccomp filter", "prctl", PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program);
+}
+
+function rulesOf(abi: 0 | 1 | 2 | 3, sharesPids: boolean): Instruction[] {
+  const numbersOf = (calls: readonly PerAbi[]): number[] => calls.flatMap((numbers) => numbers[abi] ?? []);
+  const unlessUserNamespace: Instruction[] = [
+    [LOAD, FIRST_ARGUMENT_AT],
+    ...when(IF_ANY_BIT, CLONE_NEWUSER, [[RETURN, EPERM]]),
+    [RETURN, ALLOW],
+  ];
+  const ifOwnProcess: Instruction[] = [[LOAD, FIRST_ARGUMENT_AT], ...when(IF_EQUAL, 0, [[RETURN, ALLOW]]), [
+    RETURN,
+    EPERM,
+  ]];
+  return [
+    [LOAD, NUMBER_AT],
+    ...when(IF_ANY_BIT, X32_CALLS, [[RETURN, ENOSYS]]),
+    ...when(IF_EQUAL, CLONE3, [[RETURN, ENOSYS]]),
+    ...numbersOf(Object.values(REFUSED)).flatMap((number) => when(IF_EQUAL, number, [[RETURN, EPERM]])),
+    ...numbersOf(WITH_CLONE_FLAGS).flatMap((number) => when(IF_EQUAL, number, unlessUserNamespace)),
+    ...numbersOf(sharesPids ? [PRLIMIT64] : []).flatMap((number) => when(IF_EQUAL, number, ifOwnProcess)),
+    [RETURN, ALLOW],
+  ];
+}
+
+/** Runs `block`, which must end by returning, if the loaded word meets a condition. */
+function when(condition: number, operand: number, block: readonly Instruction[]): Instruction[] {
+  return [[condition, operand, block.length], ...block];
+}

@@ -1,0 +1,12 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { orElse } from "../../../base/mod.ts";
+
+/** The text of a file; undefined if it cannot be read for any reason. Files of /proc come and go, or are another user's. */
+export function textIfReadable(path: string, encoding: BufferEncoding = "utf8"): string | undefined {
+  return orElse(() => readFileSync(path, encoding), undefined);
+}
+
+/** The names in a folder; none if it cannot be read for any reason. */
+export function namesIfReadable(folder: string): string[] {
+  return orElse(() => readdirSync(folder), []);
+}

@@ -1,0 +1,13 @@
+import { KIB } from "../../../base/mod.ts";
+import { textIfReadable } from "../files/read_if_readable.ts";
+
+/** The anonymous memory of this process; what is resident where there is no /proc. */
+export function privateMemoryBytes(): number {
+  return privateMemoryBytesOf("self") ?? process.memoryUsage.rss();
+}
+
+/** The anonymous memory of a process; undefined where /proc does not tell. */
+export function privateMemoryBytesOf(pid: number | "self"): number | undefined {
+  const [, kibibytes] = /^RssAnon:\s+(\d+) kB$/m.exec(textIfReadable(`/proc/${pid}/status`) ?? "") ?? [];
+  return kibibytes === undefined ? undefined : Number(kibibytes) * KIB;
+}

@@ -1,0 +1,67 @@
+import { SECOND } from "../../../base/mod.ts";
+import { lastError } from "../ffi/errno.ts";
+import { type Errno, openLibrary } from "../ffi/open_library.ts";
+import { currentPlatform, SIGNAL_EVENT, TIMER_ABSOLUTE } from "../ffi/platform_table.ts";
+
+const SIGKILL = 9;
+const NANOSECONDS_PER_MS = 1_000_000;
+
+interface ClockFunctions {
+  clock_gettime(clock: number, time: BigInt64Array): number;
+  timer(seconds: number): number;
+}
+
+interface TimerFunctions {
+  timer_create(clock: number, event: Uint8Array, timer: BigUint64Array): number;
+  timer_settime(timer: bigint, flags: number, times: BigInt64Array, old: null): number;
+}
+
+let clockFunctions: (ClockFunctions & Errno) | undefined;
+let setTimer: ((atMs: number) => void) | undefined;
+
+/** Milliseconds since the machine started, with the time that it slept. All processes see the same, and nobody can set it. */
+export function bootMs(): number {
+  const time = new BigInt64Array(2);
+  if (clock().clock_gettime(currentPlatform().bootClock, time) !== 0) {
+    throw lastError("reading the clock", clock().errno());
+  }
+  return Number(time[0]) * SECOND + Number(time[1]) / NANOSECONDS_PER_MS;
+}
+
+/**
+ * Has the kernel kill this process at a time of `bootMs`, also if it is busy or stopped then. A later call replaces the time.
+ * macOS has no such timer: there SIGALRM comes up to a second earlier, and code that handles that signal survives it.
+ */
+export function dieAt(atMs: number): void {
+  (setTimer ??= makeTimer())(atMs);
+}
+
+function makeTimer(): (atMs: number) => void {
+  const { timerLibraries, bootClock } = currentPlatform();
+  if (timerLibraries === undefined) {
+    return (atMs) => void clock().timer(Math.max(1, Math.floor((atMs - bootMs()) / SECOND)));
+  }
+  const functions = openLibrary<TimerFunctions>(timerLibraries, {
+    timer_create: { args: ["int", "ptr", "ptr"], returns: "int" },
+    timer_settime: { args: ["u64", "int", "ptr", "ptr"], returns: "int" },
+  });
+  const event = new Uint8Array(SIGNAL_EVENT.bytes);
+  new DataView(event.buffer).setInt32(SIGNAL_EVENT.signalAt, SIGKILL, true);
+  const timer = new BigUint64Array(1);
+  if (functions.timer_create(bootClock, event, timer) !== 0) throw lastError("making a timer", functions.errno());
+  return (atMs) => {
+    // A time of zero would stop the timer.
+    const ms = Math.max(1, Math.floor(atMs));
+    const times = BigInt64Array.from([0, 0, Math.floor(ms / SECOND), ms % SECOND * NANOSECONDS_PER_MS], BigInt);
+    if (functions.timer_settime(timer[0]!, TIMER_ABSOLUTE, times, null) !== 0) {
+      throw lastError("setting a timer", functions.errno());
+    }
+  };
+}
+
+function clock(): ClockFunctions & Errno {
+  return clockFunctions ??= openLibrary<ClockFunctions>(currentPlatform().libraries, {
+    clock_gettime: { args: ["int", "ptr"], returns: "int" },
+    alarm: { args: ["u32"], returns: "u32" },
+  });
+}

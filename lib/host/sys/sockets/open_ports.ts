@@ -1,0 +1,47 @@
+import { readlinkSync } from "node:fs";
+import { orElse } from "../../../base/mod.ts";
+import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
+
+/** A socket that takes connections, in /proc/net/tcp. */
+const LISTENING = "0A";
+const SOCKET_TABLES = ["tcp", "tcp6", "udp", "udp6"];
+const EPHEMERAL_PORTS = "/proc/sys/net/ipv4/ip_local_port_range";
+
+/** A port that somebody listens at. */
+export interface OpenPort {
+  readonly port: number;
+  readonly isUdp: boolean;
+}
+
+/**
+ * The ports that processes of this machine listen at, by the inode of the socket, without UDP ports that the system chose.
+ * Empty where the kernel shows no such tables.
+ */
+export function openPorts(): Map<string, OpenPort> {
+  const found = new Map<string, OpenPort>();
+  const [chosenFrom = Infinity, chosenTo = -Infinity] = (textIfReadable(EPHEMERAL_PORTS) ?? "").split(/\s+/).map(
+    Number,
+  );
+  for (const table of SOCKET_TABLES) {
+    const isUdp = table.startsWith("udp");
+    for (const line of textIfReadable(`/proc/net/${table}`)?.split("\n").slice(1) ?? []) {
+      const [, local = "", , state, , , , , , inode = ""] = line.trim().split(/\s+/);
+      const port = parseInt(local.slice(local.lastIndexOf(":") + 1), 16);
+      const isChosen = port >= chosenFrom && port <= chosenTo;
+      if (isUdp ? port > 0 && !isChosen : state === LISTENING) found.set(inode, { port, isUdp });
+    }
+  }
+  return found;
+}
+
+/** Whether a text, such as an error's message, names a port. */
+export function mentionsPort(text: string, port: number): boolean {
+  return new RegExp(`(?<![\\w.])${port}(?!\\w)`).test(text);
+}
+
+/** The inodes of the sockets that a process has open; none of one that cannot be looked into. */
+export function socketsOf(pid: number): string[] {
+  return namesIfReadable(`/proc/${pid}/fd`).flatMap((fd) => {
+    return orElse(() => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? [], []);
+  });
+}

@@ -1,0 +1,69 @@
+import { closeSync } from "node:fs";
+import { cInt } from "./datagram_socket_lookup.ts";
+import { libc } from "../ffi/libc.ts";
+import { currentPlatform } from "../ffi/platform_table.ts";
+
+/** `SHUT_RDWR` of shutdown(2). */
+const BOTH_WAYS = 2;
+/** `struct sockaddr_in` and `sockaddr_in6` begin with the family and the port, in network order. */
+const PORT_AT = 2;
+const PORT_END = 4;
+const STDERR = 2;
+
+/** Lets the kernel resend a lost segment after `waitMs` instead of 200 ms. Without effect before Linux 6.15. */
+export function resendSooner(fd: number, waitMs: number): void {
+  const asked = currentPlatform().tcp?.resendMicrosMin;
+  if (asked !== undefined) libc().setsockopt(fd, asked.level, asked.option, cInt(waitMs * 1000), 4);
+}
+
+/** Where `struct tcp_info` has these fields, and its size since Linux 5.4. */
+const INFO = { segmentBytes: 16, acked: 120, notSent: 144, sent: 200, resent: 208, peerWindow: 228, size: 232 };
+
+/** The bytes that the kernel has taken for a peer, and that the peer's machine has not acknowledged. */
+export interface TcpBacklog {
+  readonly bytes: number;
+  /** Whether they wait because the peer has no room for them. */
+  readonly isPeerFull: boolean;
+}
+
+/** The backlog of a TCP socket. Undefined for other descriptors, and where the kernel does not tell. */
+export function tcpBacklog(fd: number): TcpBacklog | undefined {
+  const { tcp } = currentPlatform();
+  const info = tcp && readOption(fd, tcp.info, INFO.size);
+  if (info === undefined) return undefined;
+  const count = (at: number) => Number(info.readBigUInt64LE(at));
+  // The side that has connected counts its SYN as an acknowledged byte.
+  const onTheWay = Math.max(0, count(INFO.sent) - count(INFO.resent) - count(INFO.acked));
+  const notSent = info.readUInt32LE(INFO.notSent);
+  const isPeerFull = notSent > 0 && info.readUInt32LE(INFO.peerWindow) < info.readUInt32LE(INFO.segmentBytes);
+  return { bytes: onTheWay + notSent, isPeerFull };
+}
+
+/** Whether `abandonConnect` works on this platform. */
+export function canAbandonConnect(): boolean {
+  return currentPlatform().tcp !== undefined;
+}
+
+/** The descriptor that the next socket gets, unless another thread is faster: the lowest free one. Negative if unknown. */
+export function nextDescriptor(): number {
+  const fd = libc().dup(STDERR);
+  if (fd >= 0) closeSync(fd);
+  return fd;
+}
+
+/** Makes a connect fail at once. Does nothing unless `fd` is a TCP socket that still waits for an answer from `port`. */
+export function abandonConnect(fd: number, port: number): void {
+  const { tcp } = currentPlatform();
+  if (tcp === undefined) return;
+  const isMeant = readOption(fd, tcp.info, 1)?.[0] === tcp.info.connecting &&
+    readOption(fd, tcp.peerName, PORT_END)?.readUInt16BE(PORT_AT) === port;
+  if (isMeant) libc().shutdown(fd, BOTH_WAYS);
+}
+
+/** The first bytes of a socket option; undefined if `fd` does not have so many. */
+function readOption(fd: number, name: { level: number; option: number }, byteCount: number): Buffer | undefined {
+  const value = Buffer.alloc(byteCount);
+  const length = Buffer.from(cInt(byteCount));
+  const isRead = libc().getsockopt(fd, name.level, name.option, value, length) === 0;
+  return isRead && length.readInt32LE() === byteCount ? value : undefined;
+}
