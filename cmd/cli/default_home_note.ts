@@ -1,5 +1,5 @@
 import { orElse } from "../../lib/base/mod.ts";
-import { holders, home, systemHomes } from "../../lib/host/home/mod.ts";
+import { home, nameOwners, systemHomes } from "../../lib/host/home/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
@@ -21,5 +21,5 @@ export function noteDefaultHome(): void {
 
 /** A home that cannot be looked into is for the command to complain of. */
 function isInUse(): boolean {
-  return orElse(() => holders().length > 0, false);
+  return orElse(() => nameOwners().length > 0, false);
 }

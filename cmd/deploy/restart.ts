@@ -1,7 +1,7 @@
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
-import { holderOf, NUCLEUS } from "../../lib/host/home/mod.ts";
+import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { meansCluster } from "./kept/fleet_queries.ts";
 import { restartKept } from "./kept/change_service.ts";
@@ -64,7 +64,7 @@ async function successorOf(before: NodeStatus, node: string | undefined): Promis
     const status = await runningAgent(node).catch(notYet);
     if (status !== undefined && status.startedAt.getTime() !== before.startedAt.getTime()) return status;
     // The lock stays held while the binary is executed anew.
-    if (node === undefined && holderOf({ service: NUCLEUS, number: undefined }) === undefined) {
+    if (node === undefined && ownerOf({ service: NUCLEUS, number: undefined }) === undefined) {
       throw new CellError("UNAVAILABLE", "restarting the nucleus: it has ended. See why: cell logs nucleus");
     }
     await Bun.sleep(POLL_MS);

@@ -1,6 +1,6 @@
 import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
-import { type Holder, holders, NUCLEUS } from "../../lib/host/home/mod.ts";
+import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { isRunning, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
@@ -30,8 +30,8 @@ export function command(): AnyCommand {
       if (agent === undefined) return await endOrphans(deployed);
       if (deployed.length > 0) say(`draining ${listed(deployed)}`);
       await using _ = agent;
-      const hold = (): Holder[] =>
-        holders().filter(({ service, number }) => number !== undefined || service === NUCLEUS);
+      const hold = (): NameOwner[] =>
+        nameOwners().filter(({ service, number }) => number !== undefined || service === NUCLEUS);
       const ending = processesOf(hold());
       await shutDown(agent);
       await untilGone(ending, hold);
@@ -58,7 +58,7 @@ async function shutDown(agent: NucleusClient): Promise<void> {
 }
 
 /** Instances whose agent has died end as they would with one: they drain on SIGTERM. */
-async function endOrphans(instances: readonly Holder[]): Promise<void> {
+async function endOrphans(instances: readonly NameOwner[]): Promise<void> {
   if (instances.length === 0) return say("nucleus is not running, and nothing that it deployed");
   say(`nucleus is not running; draining what it left: ${listed(instances)}`);
   const ending = processesOf(instances);
@@ -77,12 +77,12 @@ function signalEnd(pid: number): void {
 
 /** A process that is to end, and a name that it has. */
 interface Ending {
-  readonly holder: Holder;
+  readonly holder: NameOwner;
   readonly pid: number;
   readonly startTicks: number | undefined;
 }
 
-function processesOf(named: readonly Holder[]): Ending[] {
+function processesOf(named: readonly NameOwner[]): Ending[] {
   return named.flatMap((owner) => {
     const { pid } = owner;
     return pid === undefined ? [] : [{ holder: owner, pid, startTicks: processEntry(pid)?.startTicks }];
@@ -93,10 +93,10 @@ function processesOf(named: readonly Holder[]): Ending[] {
  * Waits until no name is held and no process is left, and shows how many there are still. A process gives its name up
  * first and ends when it has answered its calls.
  */
-async function untilGone(ending: readonly Ending[], hold: () => Holder[]): Promise<void> {
+async function untilGone(ending: readonly Ending[], hold: () => NameOwner[]): Promise<void> {
   const line = new ProgressLine();
   const startedAt = performance.now();
-  const left = (): Holder[] => {
+  const left = (): NameOwner[] => {
     const held = hold();
     const nameless = ending.filter(({ pid, startTicks }) => isRunning(pid, startTicks)).map(({ holder }) => holder)
       .filter(({ instance }) => held.every((other) => other.instance !== instance));
@@ -118,12 +118,12 @@ async function untilGone(ending: readonly Ending[], hold: () => Holder[]): Promi
   line.clear();
 }
 
-function deployedOwners(): Holder[] {
-  return holders().filter(({ number }) => number !== undefined);
+function deployedOwners(): NameOwner[] {
+  return nameOwners().filter(({ number }) => number !== undefined);
 }
 
 /** `hello (3 instances), shop (1 instance)` */
-function listed(instances: readonly Holder[]): string {
+function listed(instances: readonly NameOwner[]): string {
   const counts = Map.groupBy(instances, ({ service }) => service);
   const names = [...counts].map(([service, group]) => `${service} (${counted(group.length, "instance")})`);
   return names.slice(0, LISTED_MAX).join(", ") +

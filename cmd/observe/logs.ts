@@ -1,5 +1,5 @@
 import { CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
-import { holders, INSTANCE_NUMBER_MAX, NUCLEUS } from "../../lib/host/home/mod.ts";
+import { INSTANCE_NUMBER_MAX, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   assertInstanceLogged,
   followLogs,
@@ -79,7 +79,7 @@ function jsonLine(line: LogLine): string {
 
 /** Why there is nothing to show; throws NOT_FOUND, which says on which nodes there is, when there is no such service. */
 async function nothingLogged(service: string): Promise<void> {
-  const running = holders();
+  const running = nameOwners();
   const own = running.filter((owner) => owner.service === service);
   const bare = own.find(({ number }) => number === undefined && service !== NUCLEUS);
   if (bare !== undefined) return say(`${service} prints into the terminal that runs it (pid ${bare.pid ?? "unknown"})`);

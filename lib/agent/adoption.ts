@@ -1,4 +1,4 @@
-import { formatInstanceId, type Holder, holders, parseInstanceId } from "../host/home/mod.ts";
+import { formatInstanceId, type NameOwner, nameOwners, parseInstanceId } from "../host/home/mod.ts";
 import type { FoundInstance, InstanceId } from "./core/mod.ts";
 import { awaitDrain, findOrphans, killOrphans, mayBeWorkerOf } from "./process/mod.ts";
 
@@ -21,7 +21,7 @@ export interface Found {
  * are left alone until they have had their time.
  */
 export function findWorkers(home: string, startingMsMax: number): Found {
-  const named = holders().flatMap(workerOf);
+  const named = nameOwners().flatMap(workerOf);
   const { workers, orphans } = findOrphans(home, new Set(named.map(({ pid }) => pid)));
   killOrphans(orphans);
   const found = new Map(named.map((worker) => [formatInstanceId(worker.id), worker]));
@@ -41,7 +41,7 @@ export function findWorkers(home: string, startingMsMax: number): Found {
  * The worker that holds an instance's name; none for what `cell run` started, and for one that has yet to sign: until
  * then the lock tells the pid of its previous owner, which may be anybody's by now.
  */
-export function workerOf({ service, instance, number, release, species, pid }: Holder): FoundWorker[] {
+export function workerOf({ service, instance, number, release, species, pid }: NameOwner): FoundWorker[] {
   if (number === undefined || release === undefined || pid === undefined || !mayBeWorkerOf(instance, pid)) return [];
   return [{ id: { service, number }, release, species, pid }];
 }

@@ -6,7 +6,7 @@ import { until } from "../../test/harness/until.ts";
 import { type InstanceStatus, NUCLEUS_SCHEMA } from "../service/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../service/agent_client/mod.ts";
 import { CellError } from "../base/mod.ts";
-import { holders } from "../host/home/mod.ts";
+import { nameOwners } from "../host/home/mod.ts";
 import { hostRole } from "../service/role/mod.ts";
 import { Agent } from "./agent.ts";
 import { FOLLOWERS_MAX } from "./followers.ts";
@@ -258,6 +258,6 @@ test("an agent that ends leaves no process and no name", async () => {
   const pids = (await test.nucleus.instances()).map(({ pid }) => pid!);
   await test[Symbol.asyncDispose]();
   for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow();
-  expect(holders()).toEqual([]);
+  expect(nameOwners()).toEqual([]);
   expect(test.lines.at(-1)).toBe("nucleus is down");
 });

@@ -2,11 +2,11 @@ import { type NodeStatus, SANDBOX_METHODS } from "../service/agent_api/mod.ts";
 import { answerWithin, CellError, counted, SECOND, toCellError } from "../base/mod.ts";
 import { Cluster, ClusterService, HolderService } from "../cluster/mod.ts";
 import {
-  closeSecrets,
   home,
   initHome,
   type InitResult,
   keysDirectory,
+  restrictSecretFiles,
   scalingFile,
   stateFile,
   swapsFile,
@@ -79,7 +79,7 @@ export class Agent implements Role {
     if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
     this.#home = initHome();
     const store = StateStore.open(stateFile());
-    for (const path of closeSecrets()) {
+    for (const path of restrictSecretFiles()) {
       log(`warn: other users could read ${path}, now closed: renew its secrets if one may have`);
     }
     const swapModes = new SwapModeStore(swapsFile(), log);

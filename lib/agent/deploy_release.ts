@@ -2,7 +2,7 @@ import { realpathSync } from "node:fs";
 import type { DeployAnswer, DeployRequest } from "../service/agent_api/mod.ts";
 import { isScaling, rulesAfterDeploy } from "../service/scaling_rules/mod.ts";
 import { CellError } from "../base/mod.ts";
-import { holders, home } from "../host/home/mod.ts";
+import { home, nameOwners } from "../host/home/mod.ts";
 import { assertRunsHere, openPackage, packageSchema, roleOf } from "../project/package/mod.ts";
 import { whyUnloadable } from "../host/sys/mod.ts";
 import { isStopped } from "./activation.ts";
@@ -115,7 +115,7 @@ export function staysStopped(service: StoredService): boolean {
 
 /** Somebody who serves the whole name with `cell run` would keep every instance from starting. */
 export function refuseTaken(service: string): void {
-  const owner = holders().find((other) => other.service === service && other.number === undefined);
+  const owner = nameOwners().find((other) => other.service === service && other.number === undefined);
   if (owner === undefined) return;
   const who = owner.pid === undefined ? "a process" : `pid ${owner.pid}`;
   throw new CellError(

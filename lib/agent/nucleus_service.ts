@@ -19,9 +19,9 @@ import { CellError, SPECIES_PATTERN } from "../base/mod.ts";
 import {
   assertUserServiceName,
   formatInstanceId,
-  holders,
   home,
   isHomeReadOnly,
+  nameOwners,
   NUCLEUS,
   parseInstanceId,
 } from "../host/home/mod.ts";
@@ -325,7 +325,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
 
 /** Whether a process holds the lock of an instance: then it is a worker, whatever it says of itself. */
 function holds(id: InstanceId, pid: number): boolean {
-  return holders().flatMap(workerOf).some((worker) =>
+  return nameOwners().flatMap(workerOf).some((worker) =>
     worker.pid === pid && worker.id.service === id.service && worker.id.number === id.number
   );
 }

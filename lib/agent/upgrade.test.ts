@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from "bun:test";
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { claimName, holders } from "../host/home/mod.ts";
+import { claimName, nameOwners } from "../host/home/mod.ts";
 import type { AgentOptions } from "./run_nucleus_options.ts";
 import { LOCK_VARIABLE } from "../service/agent_client/mod.ts";
 import { assertAtHome, checkBinary, executeAgain, takeClaim } from "./upgrade.ts";
@@ -65,9 +65,9 @@ test("a binary that is gone is refused", async () => {
 test("an execution that fails leaves this program with its name", async () => {
   const claim = await claimName("nucleus");
   expect(() => executeAgain({ ...binary(""), command: ["/nonexistent/cell"] }, claim)).toThrow("ENOENT");
-  expect(holders()).toMatchObject([{ service: "nucleus", pid: process.pid }]);
+  expect(nameOwners()).toMatchObject([{ service: "nucleus", pid: process.pid }]);
   claim.release();
-  expect(holders()).toEqual([]);
+  expect(nameOwners()).toEqual([]);
 });
 
 test("the claim that was left open is taken up once, and nothing that is started sees it", async () => {
@@ -89,7 +89,7 @@ test("an agent whose home was moved is not executed anew, and one whose run/ was
   const claim = await claimName("nucleus");
   rmSync(join(home, "run"), { recursive: true });
   assertAtHome("executing", claim);
-  expect(holders()).toMatchObject([{ service: "nucleus", pid: process.pid }]);
+  expect(nameOwners()).toMatchObject([{ service: "nucleus", pid: process.pid }]);
   renameSync(home, aside);
   expect(() => assertAtHome("executing", claim)).toThrow(`executing: ${home} was removed or moved`);
   expect(existsSync(home)).toBe(false);

@@ -47,7 +47,7 @@ export async function checkBinary({ versionCommand }: AgentOptions): Promise<str
  * none of its services. Where another agent has its place, the next program notices that and ends.
  */
 export function assertAtHome(what: string, claim: Claim): void {
-  const standing = claim.standing();
+  const standing = claim.state();
   if (standing === "removed") claim.retake();
   if (standing === "held" || standing === "removed" || standing === "taken") return;
   throw new CellError("FAILED_PRECONDITION", `${what}: ${home()} was removed or moved. The agent that runs ends soon.`);

@@ -1,12 +1,12 @@
 import { Notifier } from "../base/mod.ts";
 import { expect, test } from "bun:test";
 import { eachInHome } from "../base/testing/mod.ts";
-import type { Holder } from "../host/home/mod.ts";
+import type { NameOwner } from "../host/home/mod.ts";
 import { type LocalFacts, localInstances, LocalLook, UNTOLD } from "./local_instances.ts";
 import { Presences } from "./presences.ts";
 
 const who = { name: "one", id: "a".repeat(32), region: "r", zone: "z" };
-const holder = (service: string, instance: string) => ({ service, instance, socket: `/run/${instance}` }) as Holder;
+const holder = (service: string, instance: string) => ({ service, instance, socket: `/run/${instance}` }) as NameOwner;
 
 eachInHome(() => {});
 

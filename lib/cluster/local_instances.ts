@@ -1,6 +1,6 @@
 import { formatAddress, type Notifier } from "../base/mod.ts";
 import type { CatalogInstance, Member } from "../service/agent_api/mod.ts";
-import { type Holder, holders, NUCLEUS } from "../host/home/mod.ts";
+import { type NameOwner, nameOwners, NUCLEUS } from "../host/home/mod.ts";
 import type { Condition, LocalNode } from "./local_node.ts";
 import type { Presences } from "./presences.ts";
 
@@ -11,7 +11,7 @@ const LOOK_MS = 1000;
 
 /** The instances on this node, and how they do. */
 export interface LocalFacts {
-  readonly holders: readonly Holder[];
+  readonly holders: readonly NameOwner[];
   readonly conditions: ReadonlyMap<string, Condition>;
 }
 
@@ -32,7 +32,7 @@ export class LocalLook {
   /** The instances that run now. */
   now(): LocalFacts {
     const facts = {
-      holders: holders().filter(({ service }) => service !== NUCLEUS),
+      holders: nameOwners().filter(({ service }) => service !== NUCLEUS),
       conditions: this.node.conditions(),
     };
     this.#last = { facts, seen: this.changed.count, atMs: performance.now() };

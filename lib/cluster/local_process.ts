@@ -1,5 +1,5 @@
 import { CellError, COMMAND_SERVICE } from "../base/mod.ts";
-import { formatInstanceId, holdersOf, instanceOfProcess, NUCLEUS, serviceOfProcess } from "../host/home/mod.ts";
+import { formatInstanceId, instanceOfProcess, NUCLEUS, ownersOf, serviceOfProcess } from "../host/home/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import { isSandboxed } from "../service/mod.ts";
 import { processEntry } from "../host/sys/mod.ts";
@@ -69,7 +69,7 @@ export class LocalProcess {
     const found = instanceOfProcess(this.pid);
     if (found?.service === service && formatInstanceId(found) === instance) return true;
     return found?.service === NUCLEUS &&
-      holdersOf(service).some((holder) => holder.instance === instance && holder.pid === this.pid);
+      ownersOf(service).some((holder) => holder.instance === instance && holder.pid === this.pid);
   }
 }
 

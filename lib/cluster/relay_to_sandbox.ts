@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, openSync } from "node:fs";
 import { CellError } from "../base/mod.ts";
 import { storedSandboxes } from "../host/sandbox/mod.ts";
-import { holderOf, parseInstanceId, relaySocket } from "../host/home/mod.ts";
+import { ownerOf, parseInstanceId, relaySocket } from "../host/home/mod.ts";
 import { pipeToTcp } from "../net/tls/mod.ts";
 
 /** Of open(2) on Linux: names a file of any kind without opening it. */
@@ -10,7 +10,7 @@ const O_PATH = 0o10000000;
 /** The socket of an instance whose sandbox has no network; undefined for every other instance. */
 export function sandboxSocketOf(instance: string): string | undefined {
   const id = parseInstanceId(instance);
-  const pid = id && holderOf(id)?.pid;
+  const pid = id && ownerOf(id)?.pid;
   const found = storedSandboxes().find(({ plan, worker }) => plan.instance === instance && worker?.pid === pid);
   return found === undefined || found.plan.network === "all" ? undefined : relaySocket(found.plan.ownFolder);
 }

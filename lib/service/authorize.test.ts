@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { Peer } from "../net/mod.ts";
 import { authorizer } from "./authorize.ts";
-import { claimName } from "../host/home/claim.ts";
+import { claimName } from "../host/home/service_names/claim_name.ts";
 import { connectService } from "./remote.ts";
 import { InstanceProcesses, serveHandlers, TestHome } from "./testing/mod.ts";
 

@@ -1,5 +1,5 @@
 import { answerWithin, SECOND } from "../base/mod.ts";
-import { type Holder, holders } from "../host/home/mod.ts";
+import { type NameOwner, nameOwners } from "../host/home/mod.ts";
 import { dialUnix } from "../net/mod.ts";
 import { createClient, type Hello, type ServerStats } from "../rpc/mod.ts";
 
@@ -7,7 +7,7 @@ import { createClient, type Hello, type ServerStats } from "../rpc/mod.ts";
 const ANSWER_MS_MAX = 2 * SECOND;
 
 /** One live process that holds the name of a service, or of an instance of one, on this machine. */
-export interface Instance extends Holder {
+export interface Instance extends NameOwner {
   /** What it says about itself; undefined when it does not answer: it starts, stops or blocks its event loop. */
   readonly answer: { readonly hello: Hello; readonly stats: ServerStats } | undefined;
 }
@@ -22,10 +22,10 @@ export interface ListOptions {
 
 /** The live instances, sorted by service and number. What crashed processes left behind is removed on the way. */
 export function listInstances(options: ListOptions = {}): Promise<Instance[]> {
-  return Promise.all(holders().map((holder) => instanceOf(holder, options)));
+  return Promise.all(nameOwners().map((holder) => instanceOf(holder, options)));
 }
 
-async function instanceOf(holder: Holder, options: ListOptions): Promise<Instance> {
+async function instanceOf(holder: NameOwner, options: ListOptions): Promise<Instance> {
   const answer = await ask(holder.socket, options);
   return { ...holder, pid: answer?.hello.pid ?? holder.pid, answer };
 }

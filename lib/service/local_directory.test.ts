@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { utimesSync } from "node:fs";
 import { LocalDirectory } from "./local_directory.ts";
-import { runDirectory } from "../host/home/home.ts";
+import { runDirectory } from "../host/home/home_paths.ts";
 import { InstanceProcesses, TestHome } from "./testing/mod.ts";
 
 const processes = new InstanceProcesses();

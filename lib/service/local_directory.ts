@@ -3,14 +3,14 @@ import { assert, CellError, didYouMean, errorCode } from "../base/mod.ts";
 import {
   assertServiceName,
   existingRunDirectory,
-  type Holder,
-  holderOf,
-  holdersOf,
   home,
   type InstanceId,
   isListening,
   localSecret,
+  type NameOwner,
   NUCLEUS,
+  ownerOf,
+  ownersOf,
   servedNames,
   stateFile,
 } from "../host/home/mod.ts";
@@ -32,17 +32,17 @@ export type Activate = (service: string) => Promise<boolean>;
 export interface MachineAccess {
   /** The absolute path of the home that the others look into. */
   home(): string;
-  holdersOf(service: string): Holder[];
-  holderOf(id: InstanceId): Holder | undefined;
+  holdersOf(service: string): NameOwner[];
+  holderOf(id: InstanceId): NameOwner | undefined;
   servedNames(): string[];
-  dial(holder: Holder, transport: LocalTransport): Promise<Link>;
+  dial(holder: NameOwner, transport: LocalTransport): Promise<Link>;
 }
 
 /** That of the binary: it asks the locks, and may share memory. */
 export const NATIVE_ACCESS: MachineAccess = {
   home,
-  holdersOf,
-  holderOf,
+  holdersOf: ownersOf,
+  holderOf: ownerOf,
   servedNames,
   dial: (holder, transport) => dialLocal(holder.socket, { transport, secret: localSecret }),
 };
@@ -50,7 +50,7 @@ export const NATIVE_ACCESS: MachineAccess = {
 /** The services of this user on this machine: whoever holds the lock of a name in the run directory serves it. */
 export class MachineDirectory implements Directory {
   readonly #listed = new DirectoryMemory<readonly Endpoint[]>();
-  readonly #endpointOf = (holder: Holder): Endpoint => endpointOf(this.access, holder);
+  readonly #endpointOf = (holder: NameOwner): Endpoint => endpointOf(this.access, holder);
 
   /** Without `activate` nothing is ever started. */
   constructor(
@@ -92,7 +92,7 @@ export class MachineDirectory implements Directory {
     throw wasActivated ? goneAgain(service) : notRunning(this.access, service);
   }
 
-  #holdersOf(service: string): Holder[] {
+  #holdersOf(service: string): NameOwner[] {
     try {
       return this.access.holdersOf(service);
     } catch (error) {
@@ -114,7 +114,7 @@ export class LocalDirectory extends MachineDirectory {
   }
 }
 
-function endpointOf(access: MachineAccess, holder: Holder): Endpoint {
+function endpointOf(access: MachineAccess, holder: NameOwner): Endpoint {
   return {
     id: holder.instance,
     species: holder.species,
@@ -124,7 +124,7 @@ function endpointOf(access: MachineAccess, holder: Holder): Endpoint {
   };
 }
 
-async function dial(access: MachineAccess, holder: Holder, transport: TransportChoice): Promise<Link> {
+async function dial(access: MachineAccess, holder: NameOwner, transport: TransportChoice): Promise<Link> {
   assert(transport !== "quic" && transport !== "tls", "who insists on the network finds nobody by a lock");
   if (transport === "shm" && !holder.sharesMemory) throw cannotShare(holder);
   try {
@@ -136,7 +136,7 @@ async function dial(access: MachineAccess, holder: Holder, transport: TransportC
   }
 }
 
-function notAccepting(holder: Holder, cause?: CellError): CellError {
+function notAccepting(holder: NameOwner, cause?: CellError): CellError {
   const { instance, pid, broken } = holder;
   if (broken !== undefined) return brokenFile(instance, pid, broken);
   const who = pid === undefined ? "its process" : `its process (pid ${pid})`;
@@ -147,7 +147,7 @@ function notAccepting(holder: Holder, cause?: CellError): CellError {
 }
 
 /** The error for a client that insists on shared memory. Without a pid the holder has yet to say what it offers. */
-function cannotShare(holder: Holder): CellError {
+function cannotShare(holder: NameOwner): CellError {
   if (holder.pid === undefined) return notAccepting(holder);
   const { instance, pid } = holder;
   return new CellError(

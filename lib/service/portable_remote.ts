@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { home as ownHome, UnlockedHolders } from "../host/home/mod.ts";
+import { home as ownHome, LocklessOwners } from "../host/home/mod.ts";
 import { dialNodeSocket } from "../net/mod.ts";
 import {
   checkedRouting,
@@ -16,7 +16,7 @@ import { type MachineAccess, MachineDirectory } from "./local_directory.ts";
 
 /** This machine as Node can reach it: without locks, shared memory or anything else of libc. */
 function portableAccess(home: () => string): MachineAccess {
-  const holders = new UnlockedHolders(home);
+  const holders = new LocklessOwners(home);
   return {
     home,
     holdersOf: (service) => holders.all().filter((holder) => holder.service === service),

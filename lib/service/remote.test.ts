@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { rejection } from "../base/testing/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
-import { claimName } from "../host/home/claim.ts";
-import { runDirectory } from "../host/home/home.ts";
+import { claimName } from "../host/home/service_names/claim_name.ts";
+import { runDirectory } from "../host/home/home_paths.ts";
 import { connectService, openService } from "./remote.ts";
 import { serveHandlers, TestHome } from "./testing/mod.ts";
 

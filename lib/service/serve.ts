@@ -1,5 +1,5 @@
 import { type CellError, SECOND } from "../base/mod.ts";
-import { type Claim, markProcess, NameKeeper, NUCLEUS } from "../host/home/mod.ts";
+import { type Claim, ClaimMonitor, markProcess, NUCLEUS } from "../host/home/mod.ts";
 import type { Listener } from "../net/mod.ts";
 import { createServer, type Handler, type RpcServer, type ServerStats } from "../rpc/mod.ts";
 import type { Canary } from "../rpc/routing/mod.ts";
@@ -157,7 +157,7 @@ class Served implements RunningService {
   readonly stopped: Promise<void>;
   readonly #resolveStopped: () => void;
   readonly #stopSurviving: () => void;
-  readonly #keeper: NameKeeper;
+  readonly #keeper: ClaimMonitor;
   /** Another one after somebody has removed the socket. */
   #listener: Listener | undefined;
   #listening: Promise<void> = Promise.resolve();
@@ -171,7 +171,7 @@ class Served implements RunningService {
     this.#resolveStopped = resolve;
     this.#stopSurviving = surviveUserFailures(log);
     this.#listener = listener;
-    this.#keeper = new NameKeeper({
+    this.#keeper = new ClaimMonitor({
       claim,
       needs,
       listen: () => this.#listenAgain(),

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { chmodSync, copyFileSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { holderOf, NUCLEUS } from "../../lib/host/home/mod.ts";
+import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import { BINARY, processesOf, until } from "../harness/mod.ts";
 import { HAS_PROC, isAlive, NodeMachine, zombiesOf } from "./harness/mod.ts";
 
@@ -27,7 +27,7 @@ test("an agent that is executed anew again and again keeps pid, lock, workers, a
   const { pid } = await machine.status();
   const openFiles: number[] = [];
   let wasFree = false;
-  const looking = setInterval(() => wasFree ||= holderOf({ service: NUCLEUS, number: undefined }) === undefined, 2);
+  const looking = setInterval(() => wasFree ||= ownerOf({ service: NUCLEUS, number: undefined }) === undefined, 2);
   using _looking = { [Symbol.dispose]: () => clearInterval(looking) };
   for (let count = 0; count < EXECUTIONS; count++) {
     const { startedAt } = await machine.status();

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
-import { parseNodeFile } from "../../lib/host/home/node_file.ts";
+import { parseNodeFile } from "../../lib/host/home/node_config/node_file.ts";
 import { CLUSTER_KEYS } from "../../lib/project/package/config/cluster_config.ts";
 import { parseServiceConfig } from "../../lib/project/package/config/service_config.ts";
 

@@ -1,7 +1,7 @@
 import { readdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { type Claim, claimName, holders, home, NUCLEUS } from "../../host/home/mod.ts";
+import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { eventsOnlyIn } from "./stores/events.ts";
 import { recoverRestore, replaceHome, stageIn } from "./replace_home.ts";
@@ -74,7 +74,7 @@ async function restore(file: string): Promise<RestoredBackup> {
 
 /** Takes the agent's name, so that none starts meanwhile. */
 async function claimIdleHome(): Promise<Claim> {
-  const running = holders().filter(({ service, number }) => service === NUCLEUS || number !== undefined);
+  const running = nameOwners().filter(({ service, number }) => service === NUCLEUS || number !== undefined);
   if (running.length === 0) return await claimName(NUCLEUS);
   const names = running.slice(0, 5).map(({ instance }) => instance).join(", ");
   throw new CellError(

@@ -10,8 +10,8 @@
  * negotiation and goaways pass unchanged. The client makes calls again, as it does for an instance of its own machine.
  *
  * **A bridge calls as its clients would.** There is one for each calling service, target and species. It carries the mark
- * of the calling service (`lib/host/home/descent.ts`), is certified as that service, and refuses the processes of others. So
- * access lists hold as they do without it.
+ * of the calling service (`lib/host/home/service_names/process_ancestry.ts`), is certified as that service, and refuses
+ * the processes of others. So access lists hold as they do without it.
  *
  * **A bridge holds no name.** Its standard input is a pipe from the agent. It stops listening when that pipe closes or when
  * it has had no client for a minute, and it ends with its last connection. So connections survive a crash or an upgrade of

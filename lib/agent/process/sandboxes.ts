@@ -10,6 +10,7 @@ import {
   landlockGaps,
   type Launch,
   Limiter,
+  linkPackageAliases,
   localPathProblem,
   makeOwnFolder,
   planSandbox,
@@ -17,7 +18,6 @@ import {
   replacedFiles,
   type SandboxPlan,
   type SandboxView,
-  shelvePackage,
   viewOf,
 } from "../../host/sandbox/mod.ts";
 import {
@@ -101,7 +101,7 @@ export class Sandboxes {
       copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
       ownFolder: makeOwnFolder(),
     });
-    if (showsFiles) shelvePackage(id.service, code.package, plan);
+    if (showsFiles) linkPackageAliases(id.service, code.package, plan);
     return plan;
   }
 

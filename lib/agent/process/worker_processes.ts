@@ -1,7 +1,7 @@
 import { constants } from "node:os";
 import { MS } from "../../base/mod.ts";
 import {
-  InstanceTree,
+  InstanceProcessTree,
   removeSandbox,
   removeSandboxesBut,
   type SandboxPlan,
@@ -13,12 +13,12 @@ import {
   formatInstanceId,
   hideSocket,
   type InstanceOrigin,
-  lendName,
   markProcess,
+  publishName,
   showSocket,
-  takeNameBack,
+  withdrawName,
 } from "../../host/home/mod.ts";
-import { WatchedLog } from "../../host/logs/mod.ts";
+import { SandboxLogWatcher } from "../../host/logs/mod.ts";
 import { passLastReading } from "../../service/mod.ts";
 import { processEntry } from "../../host/sys/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
@@ -39,9 +39,9 @@ export class WorkerProcesses {
   #worker: ProcessIdentity | undefined;
   #init: ProcessIdentity | undefined;
   #unmark: (() => void) | undefined;
-  #log: WatchedLog | undefined;
+  #log: SandboxLogWatcher | undefined;
   /** Landlock has no pid namespace that would end the daemons of a service that sees only its own files. */
-  readonly #tree: InstanceTree | undefined;
+  readonly #tree: InstanceProcessTree | undefined;
 
   private constructor(
     readonly id: InstanceId,
@@ -49,7 +49,7 @@ export class WorkerProcesses {
     /** Undefined for a role, and for a worker of a version without sandboxes. */
     readonly plan: SandboxPlan | undefined,
   ) {
-    if (plan?.level === "landlock" && plan.view === "own") this.#tree = new InstanceTree(launcher.pid);
+    if (plan?.level === "landlock" && plan.view === "own") this.#tree = new InstanceProcessTree(launcher.pid);
   }
 
   /** A process that this agent has just started. */
@@ -107,7 +107,7 @@ export class WorkerProcesses {
 
   /** Makes the worker's lock that of the instance. Throws ALREADY_EXISTS like `claimInstance`. */
   async lendName(origin: InstanceOrigin): Promise<void> {
-    await lendName(this.id.service, this.id.number, origin, this.pid, this.plan!.ownFolder);
+    await publishName(this.id.service, this.id.number, origin, this.pid, this.plan!.ownFolder);
   }
 
   /** The worker listens: callers may find it. */
@@ -119,7 +119,7 @@ export class WorkerProcesses {
   watchLog(): void {
     if (!this.isConfined) return;
     try {
-      (this.#log ??= new WatchedLog(this.plan!.instance)).look();
+      (this.#log ??= new SandboxLogWatcher(this.plan!.instance)).look();
     } catch {
       // A disk that takes no file loses lines, as for every worker. The next heartbeat tries again.
     }
@@ -166,7 +166,7 @@ export class WorkerProcesses {
   /** Removes the files of an instance that has ended. */
   removeFiles(): void {
     this.#unmark?.();
-    takeNameBack(formatInstanceId(this.id), this.pid);
+    withdrawName(formatInstanceId(this.id), this.pid);
     this.watchLog();
     this.#log?.close();
     if (this.isConfined) {

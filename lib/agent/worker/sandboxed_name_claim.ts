@@ -2,13 +2,13 @@ import { closeSync, existsSync, statSync } from "node:fs";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import {
   type Claim,
+  type ClaimState,
   dataDirectory,
   holdOwnLock,
   home,
   type InstanceOrigin,
   isNameShown,
   ownSocket,
-  type Standing,
 } from "../../host/home/mod.ts";
 import { leadSession } from "../../host/sys/mod.ts";
 import { AgentLink } from "./agent_link.ts";
@@ -49,7 +49,10 @@ function goByPid(pid: number): void {
   process.kill = (target, signal) => kill(Math.abs(target) === pid ? Math.sign(target) * inner : target, signal);
 }
 
-/** A name whose files the agent makes (`lib/host/home/lent_name.ts`). The agent shows the socket when the worker registers. */
+/**
+ * A name whose files the agent makes (`lib/host/home/service_names/sandboxed_name.ts`). The agent shows the socket when
+ * the worker registers.
+ */
 class SandboxedClaim implements Claim {
   readonly name: string;
   readonly instance: string;
@@ -81,7 +84,7 @@ class SandboxedClaim implements Claim {
   }
 
   /** Files that were removed from `run/` are asked for again here, because the answer takes longer than `retake` may. */
-  standing(): Standing {
+  state(): ClaimState {
     if (this.#isTaken) return "taken";
     // A sandbox sees the folders that it was started with, never new ones in their place.
     if (!existsSync(this.socket)) return isRemoved(this.#data) ? "gone" : "cut off";

@@ -1,6 +1,6 @@
 import type { Member } from "../../service/agent_api/mod.ts";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
-import { holders as runningInstances, NUCLEUS } from "../../host/home/mod.ts";
+import { nameOwners as runningInstances, NUCLEUS } from "../../host/home/mod.ts";
 import { OUTDATED_MAX, type RootPeer } from "../root_peer.ts";
 
 /** A process asks for its certificate within 5 s after the network came on, and later on a busy machine. */

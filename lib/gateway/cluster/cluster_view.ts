@@ -1,7 +1,7 @@
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
 import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
 import { Notifier, SECOND } from "../../base/mod.ts";
-import { holderOf, holders, type NodeSettings, NUCLEUS } from "../../host/home/mod.ts";
+import { nameOwners, type NodeSettings, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 
 /** Members have no stream of changes, and neither has a node without an agent: both are polled this often. */
 const POLL_MS = 1 * SECOND;
@@ -74,7 +74,7 @@ export class ClusterView {
   }
 
   async #connect(): Promise<NucleusClient | undefined> {
-    if (holderOf({ service: NUCLEUS, number: undefined }) === undefined) return undefined;
+    if (ownerOf({ service: NUCLEUS, number: undefined }) === undefined) return undefined;
     const agent = await connectNucleus({ timeoutMs: ASK_MS_MAX });
     this.#watched = undefined;
     void this.#watch(agent);
@@ -112,7 +112,7 @@ export class ClusterView {
   #alone(): ClusterState {
     const { id: node, region, zone } = this.node;
     const nodeId = this.#state?.self.id ?? NO_ID;
-    const instances = holders().filter(({ service }) => service !== NUCLEUS).map((owner): CatalogInstance => ({
+    const instances = nameOwners().filter(({ service }) => service !== NUCLEUS).map((owner): CatalogInstance => ({
       service: owner.service,
       instance: owner.instance,
       species: owner.species ?? "",

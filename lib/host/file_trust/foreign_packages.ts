@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { findAbove, foldersAbove, realPath } from "./around.ts";
-import { namedFiles } from "./named_files.ts";
-import { describeRefusal, lookAt, type Objection, usersThatCount } from "./ownership.ts";
-import { beginningWith, type Refusal } from "./refusal.ts";
+import { findAbove, foldersAbove, realPath } from "./find_above.ts";
+import { packageJsonTargets } from "./package_json_targets.ts";
+import { describeRefusal, inspectPath, type Objection, usersThatCount } from "./ownership.ts";
+import { beginningWith, type Refusal } from "./import_refusal.ts";
 
 /** The first part of a specifier that names a package, with its scope. */
 const PACKAGE_NAME = /^(?:@[^/]+\/)?[^./@#][^/]*/;
@@ -19,13 +19,13 @@ export function foreignPackages(source: string): Refusal[] {
     const own = index === 0 ? realPath(source) : `${folders[index - 1]}/`;
     const refuse = (name: string, modulesOf: (path: string) => string[]): Refusal[] => {
       const path = join(folder, name);
-      const objection = lookAt(path, users)?.objection;
+      const objection = inspectPath(path, users)?.objection;
       if (objection === undefined) return [];
       return [{ path, reason: reasonFor(path, objection), modules: beginningWith(modulesOf(path), own) }];
     };
     return [
       ...refuse("node_modules", (path) => [`${path}/`]),
-      ...(folder.length < scope.length ? [] : refuse("package.json", (path) => namedFiles(path, users))),
+      ...(folder.length < scope.length ? [] : refuse("package.json", (path) => packageJsonTargets(path, users))),
     ];
   });
 }
@@ -43,7 +43,7 @@ export function placeOf(specifier: string, importer: string): string | undefined
 export function objectionToPackage(specifier: string, importer: string, source: string): string | undefined {
   const path = placeOf(specifier, importer);
   if (path === undefined) return undefined;
-  const objection = lookAt(path, usersThatCount(source))?.objection;
+  const objection = inspectPath(path, usersThatCount(source))?.objection;
   return objection && reasonFor(path, objection);
 }
 

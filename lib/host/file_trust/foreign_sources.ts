@@ -1,9 +1,9 @@
 import { lstatSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { namesIfReadable } from "../sys/mod.ts";
-import { foldersAbove, realPath } from "./around.ts";
+import { foldersAbove, realPath } from "./find_above.ts";
 import { isShared, usersThatCount } from "./ownership.ts";
-import { type Refusal, within } from "./refusal.ts";
+import { type Refusal, within } from "./import_refusal.ts";
 
 /** Why such a file is not imported, and what to do. */
 export const FOREIGN_SOURCE = "another user has put it, or a link to it, into a folder that others can write. " +

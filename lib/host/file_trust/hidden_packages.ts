@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { lookAt, usersThatCount } from "./ownership.ts";
+import { inspectPath, usersThatCount } from "./ownership.ts";
 
 const NODE_MODULES = /^.*?\/node_modules(?=\/|$)/;
 
@@ -18,7 +18,7 @@ export class HiddenPackages {
     if (place === undefined) return false;
     let isHidden = this.#places.get(place);
     if (isHidden === undefined) {
-      isHidden = lookAt(place, this.#users)?.objection !== undefined;
+      isHidden = inspectPath(place, this.#users)?.objection !== undefined;
       this.#places.set(place, isHidden);
     }
     return isHidden;

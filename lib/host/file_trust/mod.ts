@@ -17,7 +17,7 @@
  * refused (`foreign_sources.ts`).
  *
  * **Groups.** Many systems give each user a group of their own and a umask of 002, so the group can write all their
- * folders. A group counts as other users as soon as anybody else is in it (`accounts.ts`).
+ * folders. A group counts as other users as soon as anybody else is in it (`user_accounts.ts`).
  *
  * **Where the rule is applied.** `lib/schema/typescript` reads only a tsconfig.json that counts, and finds no packages
  * that do not. The runtime gets its options from that file (`lib/service/runtime_tsconfig.ts`). A foreign file that
@@ -31,11 +31,11 @@
  * - The sticky bit as an excuse: it keeps others from replacing a file, not from adding a missing one.
  * - Asking the user once for each folder: services start without anybody who could answer.
  */
-export { describeUser, sudoUser } from "./accounts.ts";
-export { findAbove, foldersAbove, passedOver, realPath } from "./around.ts";
+export { describeUser, sudoUser } from "./user_accounts.ts";
+export { findAbove, foldersAbove, passedOver, realPath } from "./find_above.ts";
 export { objectionToPackage } from "./foreign_packages.ts";
 export { FOREIGN_SOURCE, ForeignSources } from "./foreign_sources.ts";
 export { HiddenPackages } from "./hidden_packages.ts";
-export { canOthersAddTo, lookAt, usersThatCount } from "./ownership.ts";
+export { canOthersAddTo, inspectPath, usersThatCount } from "./ownership.ts";
 export { markedRootOf, projectRootOf } from "./project_root.ts";
 export { foreignCodePlugins, refuseForeignCode } from "./refuse_foreign_code.ts";

@@ -2,7 +2,7 @@ import { lstatSync, realpathSync, statfsSync, type Stats, statSync } from "node:
 import { release } from "node:os";
 import { dirname } from "node:path";
 import { effectiveUserId } from "../sys/mod.ts";
-import { describeUser, hasOnly } from "./accounts.ts";
+import { describeUser, hasOnly } from "./user_accounts.ts";
 
 const ROOT = 0;
 /** The bits of a mode that give the group and others a right. */
@@ -42,7 +42,7 @@ export function usersThatCount(source: string): ReadonlySet<number> {
 }
 
 /** Looks at a path; undefined if nothing is there that this user can reach. */
-export function lookAt(path: string, users: ReadonlySet<number>): Found | undefined {
+export function inspectPath(path: string, users: ReadonlySet<number>): Found | undefined {
   try {
     const stats = statSync(path, { throwIfNoEntry: false });
     return stats && { objection: objectionTo(path, stats, users), isOwn: users.has(stats.uid) };

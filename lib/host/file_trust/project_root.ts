@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { foldersAbove } from "./around.ts";
-import { canOthersAddTo, lookAt, usersThatCount } from "./ownership.ts";
+import { foldersAbove } from "./find_above.ts";
+import { canOthersAddTo, inspectPath, usersThatCount } from "./ownership.ts";
 
 /** Any of these makes a folder the root of a project. The home is none: it has a `.cell`, but no types in it. */
 const MARKS = ["tsconfig.json", "package.json", join(".cell", "types")];
@@ -20,7 +20,7 @@ export function projectRootOf(file: string): string | undefined {
 export function markedRootOf(file: string): string | undefined {
   const users = usersThatCount(file);
   const counts = (path: string): boolean => {
-    const found = lookAt(path, users);
+    const found = inspectPath(path, users);
     return found !== undefined && found.objection === undefined;
   };
   return foldersAbove(file).find((folder) => MARKS.some((mark) => counts(join(folder, mark))));

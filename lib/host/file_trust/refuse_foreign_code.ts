@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import type { BunPlugin } from "bun";
 import { foreignPackages } from "./foreign_packages.ts";
 import { ForeignSources } from "./foreign_sources.ts";
-import { pluginFor, type Refusal } from "./refusal.ts";
+import { pluginFor, type Refusal } from "./import_refusal.ts";
 import { refuseInThread } from "./refuse_in_thread.ts";
 
 /** Keeps this process, with all threads that it starts, from running code of others that does not count for a source file. */

@@ -1,17 +1,17 @@
 import { placeOf } from "./foreign_packages.ts";
-import { pluginFor, type Refusal, refusedImport } from "./refusal.ts";
+import { pluginFor, type Refusal, refusedImport } from "./import_refusal.ts";
 
 /** What a thread does not import. */
-export interface Orders {
+export interface ImportPolicy {
   /** The file that the process runs. */
   readonly source: string;
   readonly refusals: readonly Refusal[];
-  /** The module that each new thread loads first, to take the orders over. */
+  /** The module that each new thread loads first, to take the policy over. */
   readonly preload: string;
 }
 
-/** Under this name a thread finds the orders of the one that has started it. */
-const ORDERS = "cell: code of others";
+/** Under this name a thread finds the policy of the one that has started it. */
+const POLICY_KEY = "cell: code of others";
 
 /** The runtime's own resolution of `require`, which it lets programs replace. */
 interface Resolution {
@@ -20,29 +20,29 @@ interface Resolution {
 
 type WorkerClass = new (url: string | URL, options?: { preload?: string | string[] }) => object;
 
-/** Follows the orders in this thread, and gives them to those that it starts. */
-export function refuseInThread(orders: Orders): void {
-  Bun.plugin(pluginFor(orders.refusals));
-  refuseRequired(orders);
+/** Follows the policy in this thread, and passes it to the threads that it starts. */
+export function refuseInThread(policy: ImportPolicy): void {
+  Bun.plugin(pluginFor(policy.refusals));
+  refuseRequired(policy);
   // Not by an import: after one, user code would get the module as it was then.
   const threads = process.getBuiltinModule("node:worker_threads");
-  threads.setEnvironmentData(ORDERS, orders);
-  for (const holder of [globalThis, threads] as unknown as { Worker: WorkerClass }[]) {
-    holder.Worker = class Worker extends holder.Worker {
+  threads.setEnvironmentData(POLICY_KEY, policy);
+  for (const scope of [globalThis, threads] as unknown as { Worker: WorkerClass }[]) {
+    scope.Worker = class Worker extends scope.Worker {
       constructor(url: string | URL, options: { preload?: string | string[] } = {}) {
-        super(url, { ...options, preload: [orders.preload, ...[options.preload ?? []].flat()] });
+        super(url, { ...options, preload: [policy.preload, ...[options.preload ?? []].flat()] });
       }
     };
   }
 }
 
-/** The orders of the thread that has started this one. */
-export function givenOrders(): Orders | undefined {
-  return process.getBuiltinModule("node:worker_threads").getEnvironmentData(ORDERS) as Orders | undefined;
+/** The policy of the thread that has started this one. */
+export function inheritedPolicy(): ImportPolicy | undefined {
+  return process.getBuiltinModule("node:worker_threads").getEnvironmentData(POLICY_KEY) as ImportPolicy | undefined;
 }
 
 /** A link in a node_modules leads to a path that says nothing; of `require` it is known who asks for which package. */
-function refuseRequired({ source, refusals }: Orders): void {
+function refuseRequired({ source, refusals }: ImportPolicy): void {
   const modules = process.getBuiltinModule("node:module");
   const resolution = modules as unknown as Resolution;
   const resolve = resolution._resolveFilename;

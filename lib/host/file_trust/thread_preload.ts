@@ -1,9 +1,9 @@
-import { givenOrders, refuseInThread } from "./refuse_in_thread.ts";
+import { inheritedPolicy, refuseInThread } from "./refuse_in_thread.ts";
 
 /** Where the runtime finds this module, also inside of the binary: new threads load it before their own code. */
 export const url = import.meta.url;
 
 if (!Bun.isMainThread) {
-  const orders = givenOrders();
-  if (orders !== undefined) refuseInThread(orders);
+  const policy = inheritedPolicy();
+  if (policy !== undefined) refuseInThread(policy);
 }

@@ -3,18 +3,18 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { CellError, decodeText } from "../../base/mod.ts";
 import { createFile, isReadOnly, replaceFile } from "../sys/mod.ts";
-import { cacheDirectory, dataDirectory, home, logsDirectory, packagesDirectory, runDirectory } from "./home.ts";
+import { cacheDirectory, dataDirectory, home, logsDirectory, packagesDirectory, runDirectory } from "./home_paths.ts";
 import {
+  assertLocation,
   assertNodeId,
-  assertPlace,
   nodeFileText,
   type NodeSettings,
   nodeTextOf,
   parseNodeFile,
   readNodeFile,
-} from "./node_file.ts";
-import { parseToml } from "./parse_toml.ts";
-import { type PlaceKey, withPlace } from "./with_place.ts";
+} from "./node_config/node_file.ts";
+import { parseToml } from "./node_config/parse_toml.ts";
+import { type LocationKey, withLocation } from "./node_config/insert_location.ts";
 
 const DIRECTORIES = [
   runDirectory,
@@ -51,8 +51,8 @@ export interface InitResult extends NodeSettings {
  */
 export function initHome({ nodeId, region, zone }: InitOptions = {}): InitResult {
   if (nodeId !== undefined) assertNodeId(nodeId);
-  if (region !== undefined) assertPlace("region", region);
-  if (zone !== undefined) assertPlace("zone", zone);
+  if (region !== undefined) assertLocation("region", region);
+  if (zone !== undefined) assertLocation("zone", zone);
   for (const directory of DIRECTORIES) directory();
   const path = join(home(), "node.toml");
   const isNew = !existsSync(path) && createFile(path, nodeFileText({ id: nodeId ?? nodeIdOfHost(), region, zone }));
@@ -76,10 +76,10 @@ function read(path: string): NodeSettings {
 }
 
 /** Writes the region or the zone into a file that has none; false when the file has it already. */
-function place(path: string, key: PlaceKey, wanted: string | undefined): boolean {
+function place(path: string, key: LocationKey, wanted: string | undefined): boolean {
   if (wanted === undefined || read(path)[key] === wanted) return false;
   try {
-    const text = withPlace(decodeText(readFileSync(path), `reading ${path}`), key, wanted);
+    const text = withLocation(decodeText(readFileSync(path), `reading ${path}`), key, wanted);
     if (parseNodeFile(path, text)[key] !== wanted) {
       throw new Error(`writing ${path}: it has no table [node] of its own.`);
     }
@@ -93,7 +93,7 @@ function place(path: string, key: PlaceKey, wanted: string | undefined): boolean
 }
 
 /** Throws when the file has another value: people own the file once it is there. */
-function refuseOther(path: string, what: "id" | PlaceKey, wanted: string | undefined, found: string): void {
+function refuseOther(path: string, what: "id" | LocationKey, wanted: string | undefined, found: string): void {
   if (wanted === undefined || wanted === found || (what !== "id" && !isWritten(path, what))) return;
   const attempt = what === "id" ? `naming this node ${wanted}` : `putting this node into the ${what} ${wanted}`;
   throw new CellError(
@@ -103,7 +103,7 @@ function refuseOther(path: string, what: "id" | PlaceKey, wanted: string | undef
 }
 
 /** Whether the value stands in the file; otherwise the setting is a default. */
-function isWritten(path: string, key: PlaceKey): boolean {
+function isWritten(path: string, key: LocationKey): boolean {
   const { node } = parseToml(nodeTextOf(path)) as { node?: Record<string, unknown> };
   return node?.[key] !== undefined;
 }

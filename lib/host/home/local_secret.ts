@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, type St
 import { join } from "node:path";
 import { CellError, errorCode } from "../../base/mod.ts";
 import { createFile, effectiveUserId } from "../sys/mod.ts";
-import { home, keysDirectory } from "./home.ts";
+import { home, keysDirectory } from "./home_paths.ts";
 
 /** How long the secret is. */
 const SECRET_BYTES = 32;

@@ -2,8 +2,8 @@ import { realpathSync } from "node:fs";
 import { basename } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { textIfReadable } from "../sys/mod.ts";
-import { home } from "./home.ts";
-import { NUCLEUS } from "./valid_names.ts";
+import { home } from "./home_paths.ts";
+import { NUCLEUS } from "./service_names/name_validation.ts";
 
 /** Of the flags of a socket in /proc/net/unix: it accepts connections (`__SO_ACCEPTCON`). */
 const ACCEPTS = "00010000";

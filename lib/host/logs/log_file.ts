@@ -1,10 +1,10 @@
 import { closeSync, constants, fstatSync, openSync, renameSync, statSync, truncateSync, writeSync } from "node:fs";
 import { KIB, MIB, tolerating } from "../../base/mod.ts";
 import { redirect } from "../sys/mod.ts";
-import { cutLine } from "./cut_line.ts";
+import { truncateLine } from "./truncate_line.ts";
 import { LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
 import { assertInstanceId, type LogPaths, logPaths } from "./log_paths.ts";
-import { LOG_MODE, turnOver } from "./turn_over.ts";
+import { copyTruncate, LOG_MODE } from "./copy_truncate.ts";
 
 /** A log that reached this is put aside for a new one; with the old one it takes twice this on the disk. */
 export const LOG_BYTES_MAX = 4 * MIB;
@@ -26,7 +26,7 @@ export type WrittenStream = "stdout" | "stderr" | "system";
 export interface LogFileOptions {
   /** Standard output and error of this process become the log, now and after every rotation. @default false */
   readonly takesOutput?: boolean;
-  /** The files keep their names at a rotation, as a sandbox demands (`turn_over.ts`). @default false */
+  /** The files keep their names at a rotation, as a sandbox demands (`copy_truncate.ts`). @default false */
   readonly staysInPlace?: boolean;
 }
 
@@ -71,7 +71,7 @@ export class LogFile {
     for (let start = 0; start <= message.length;) {
       const newline = message.indexOf("\n", start);
       const end = newline === -1 ? message.length : newline;
-      batch += `${prefix}${cutLine(message, start, end)}\n`;
+      batch += `${prefix}${truncateLine(message, start, end)}\n`;
       lines++;
       if (batch.length >= BATCH_LENGTH_MAX) {
         this.#write(batch, lines);
@@ -180,8 +180,8 @@ export class LogFile {
   #rotate(paths: LogPaths): void {
     if (this.#staysInPlace) {
       this.#size = 0;
-      // The agent may have rotated it since the last look.
-      if (fstatSync(this.#fd!).size >= LOG_BYTES_MAX / 2) turnOver(paths, 2 * LOG_BYTES_MAX);
+      // The agent may have rotated it since the last check.
+      if (fstatSync(this.#fd!).size >= LOG_BYTES_MAX / 2) copyTruncate(paths, 2 * LOG_BYTES_MAX);
       return;
     }
     // A predecessor that still drains may have rotated it, and somebody may have removed it: both make room just as well.

@@ -1,9 +1,9 @@
 import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
 import { KIB } from "../../base/mod.ts";
-import type { FilePart } from "./file_part.ts";
+import type { LogSegment } from "./log_segment.ts";
 import { type LogLine, parseLine } from "./log_line.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
-import { RawLine } from "./raw_line.ts";
+import { LineBuffer } from "./line_buffer.ts";
 
 /** So much of one log is read before it is the others' turn: there may be a thousand. */
 const TURN_BYTES_MAX = 64 * KIB;
@@ -19,7 +19,7 @@ const block = new Uint8Array(TURN_BYTES_MAX);
  */
 export class LogTail implements Disposable {
   readonly #paths: LogPaths;
-  readonly #line = new RawLine();
+  readonly #line = new LineBuffer();
   #file: { readonly fd: number; readonly inode: number } | undefined;
   #position = 0;
   /** How the file begins: with the time of its first line. */
@@ -27,7 +27,7 @@ export class LogTail implements Disposable {
   #time: Date;
 
   /** Begins behind what `part` holds; with none, at the beginning of the log. */
-  constructor(private readonly instance: string, part?: FilePart) {
+  constructor(private readonly instance: string, part?: LogSegment) {
     this.#paths = logPaths(instance);
     this.#time = new Date(part?.modifiedMs ?? 0);
     if (part === undefined) return;

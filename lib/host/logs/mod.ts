@@ -13,7 +13,7 @@
  * without an agent. A failing disk loses lines, which the log says later, and never disturbs the code that printed.
  *
  * **In a sandbox** the worker has its two files and nothing else of the folder, so they keep their names: the log is copied
- * and emptied (`turn_over.ts`). The agent does the same for a worker that does not (`watched_log.ts`).
+ * and emptied (`copy_truncate.ts`). The agent does the same for a worker that does not (`sandbox_log_watcher.ts`).
  *
  * **Reading is backwards.** To merge the last lines of many instances, the reader asks each file for its newest line,
  * then for the next, and reads only the blocks that hold them. Times order the lines of different instances only:
@@ -29,6 +29,6 @@ export { LOG_BYTES_MAX, LogFile } from "./log_file.ts";
 export { LINE_BYTES_MAX, type LogLine } from "./log_line.ts";
 export { assertInstanceLogged, loggedServices, removeLogs } from "./log_paths.ts";
 export { lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
-export { makeLogFiles } from "./turn_over.ts";
-export { WatchedLog } from "./watched_log.ts";
+export { makeLogFiles } from "./copy_truncate.ts";
+export { SandboxLogWatcher } from "./sandbox_log_watcher.ts";
 export { appendSystemLine } from "./system_line.ts";

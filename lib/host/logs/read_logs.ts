@@ -1,8 +1,8 @@
 import { MIB } from "../../base/mod.ts";
-import type { FilePart } from "./file_part.ts";
+import type { LogSegment } from "./log_segment.ts";
 import type { LogLine } from "./log_line.ts";
 import { loggedInstances } from "./log_paths.ts";
-import { newestFirst, partsOf } from "./newest_first.ts";
+import { newestFirst, segmentsOf } from "./reverse_log_reader.ts";
 
 /** No answer has more lines than this, nor more text than `TEXT_LENGTH_MAX`: the older ones are left out. */
 export const LINES_MAX = 100_000;
@@ -26,7 +26,7 @@ export interface ReadLogsOptions {
 /** The files of a log as they were when it was looked at. */
 export interface LogSnapshot {
   readonly instance: string;
-  readonly parts: readonly FilePart[];
+  readonly parts: readonly LogSegment[];
 }
 
 /**
@@ -39,12 +39,12 @@ export function readLogs(service: string, options: ReadLogsOptions = {}): LogLin
 
 /** The text of the last lines of one instance: what it said before it ended. */
 export function lastLines(instance: string, count: number): string[] {
-  return mergeLast([{ instance, parts: partsOf(instance) }], { last: count }).map(({ text }) => text);
+  return mergeLast([{ instance, parts: segmentsOf(instance) }], { last: count }).map(({ text }) => text);
 }
 
 /** What the logs of a service's instances, or of one of them, are now. */
 export function snapshots(service: string, number?: number): LogSnapshot[] {
-  return loggedInstances(service, number).map((instance) => ({ instance, parts: partsOf(instance) }));
+  return loggedInstances(service, number).map((instance) => ({ instance, parts: segmentsOf(instance) }));
 }
 
 /** The last lines of several logs, merged by time, the oldest first. */

@@ -1,7 +1,7 @@
 import { closeSync } from "node:fs";
 import { SECOND } from "../../base/mod.ts";
 import { anonymousFile, effectiveUserId, seccompFilter } from "../sys/mod.ts";
-import { bubblewrapOptions, type Enclosure } from "./bubblewrap_options.ts";
+import { bubblewrapOptions, type BubblewrapSetup } from "./bubblewrap_options.ts";
 import { withSignalsScoped } from "./landlock_confiner.ts";
 import { systemFiles } from "./plan_sandbox.ts";
 import type { Confiner, Launch, SandboxView } from "./sandbox_plan.ts";
@@ -28,7 +28,7 @@ export function tryBubblewrap(view: SandboxView): string | undefined {
   if (process.platform !== "linux") return "bubblewrap runs on Linux only";
   if (executable() === null) return "bubblewrap (bwrap) is not installed";
   const read = view === "own" ? systemFiles() : [];
-  const plan: Enclosure = { view, hidden: [], read, write: [], network: "all", limits: {} };
+  const plan: BubblewrapSetup = { view, hidden: [], read, write: [], network: "all", limits: {} };
   const { command, files } = enclose(plan, { command: ["/bin/sh", "-c", ""], env: {}, files: [] });
   try {
     const stdio = ["ignore", "ignore", "pipe", ...files] as ["ignore", "ignore", "pipe"];
@@ -45,7 +45,7 @@ export function tryBubblewrap(view: SandboxView): string | undefined {
  * The options travel in a file. On the command line every user could read the worker's variables, and in bubblewrap's own
  * environment `LD_PRELOAD` would run code outside of the sandbox.
  */
-function enclose(plan: Enclosure, worker: Launch): Launch {
+function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
   const optionsFd = FIRST_FILE + worker.files.length;
   const options = [
     ...bubblewrapOptions(plan, effectiveUserId() === 0),

@@ -2,9 +2,9 @@ import { existsSync, lstatSync, readlinkSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { home } from "../home/mod.ts";
 import { mountPoints } from "./mount_points.ts";
-import { isWithin, resolvedPath } from "./opened_paths.ts";
+import { isWithin, resolvedPath } from "./allowed_path_checks.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
-import { shelfOf } from "./sandbox_store.ts";
+import { aliasFolderOf } from "./sandbox_store.ts";
 
 /** With one of these root could undo a mount, look into another process, open a file by its inode or lift its seal. */
 const ROOT_LOSES = ["SYS_ADMIN", "SYS_PTRACE", "PERFMON", "SYS_MODULE", "SYS_RESOURCE", "DAC_READ_SEARCH"];
@@ -12,7 +12,7 @@ const ROOT_LOSES = ["SYS_ADMIN", "SYS_PTRACE", "PERFMON", "SYS_MODULE", "SYS_RES
 const CLOSED = ["--perms", "0700"];
 
 /** The parts of a plan that bubblewrap carries out. */
-export type Enclosure =
+export type BubblewrapSetup =
   & Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">
   & Partial<Pick<SandboxPlan, "ownFolder" | "shelvedPackage" | "copies">>;
 
@@ -20,12 +20,12 @@ export type Enclosure =
  * The options of bubblewrap 0.8 for a plan. There is no `--die-with-parent`, because workers outlive their agent, and no
  * `--new-session`, because the agent has made one.
  */
-export function bubblewrapOptions(plan: Enclosure, isRoot: boolean): string[] {
+export function bubblewrapOptions(plan: BubblewrapSetup, isRoot: boolean): string[] {
   return plan.view === "machine" ? machineView(plan, isRoot) : ownView(plan);
 }
 
 /** Only the mounts differ from the machine's. Root gets no user namespace, which would cost it low ports and others' files. */
-function machineView(plan: Enclosure, isRoot: boolean): string[] {
+function machineView(plan: BubblewrapSetup, isRoot: boolean): string[] {
   const real = resolvedPath(home());
   return [
     ...isRoot ? ROOT_LOSES.flatMap((name) => ["--cap-drop", `CAP_${name}`]) : ["--unshare-user"],
@@ -39,7 +39,7 @@ function machineView(plan: Enclosure, isRoot: boolean): string[] {
   ];
 }
 
-function ownView(plan: Enclosure): string[] {
+function ownView(plan: BubblewrapSetup): string[] {
   const { memoryBytes } = plan.limits;
   // Files in memory count for the limit only where a control group keeps it.
   const size = memoryBytes === undefined ? [] : ["--size", String(memoryBytes)];
@@ -57,7 +57,7 @@ function ownView(plan: Enclosure): string[] {
     ...["/tmp", "/dev/shm"].flatMap((path) => [...size, "--tmpfs", path]),
     ...machineMounts({ ...plan, read: plan.read.filter(isOutside), write: plan.write.filter(isOutside) }),
     ...covered.flatMap((place) => [...CLOSED, "--tmpfs", place]),
-    ...plan.shelvedPackage === undefined ? [] : ["--ro-bind", shelfOf(plan.ownFolder!), join(home(), "packages")],
+    ...plan.shelvedPackage === undefined ? [] : ["--ro-bind", aliasFolderOf(plan.ownFolder!), join(home(), "packages")],
     ...mounts({ ...plan, read: plan.read.filter(isInside), write: plan.write.filter(isInside) }, (path) => path),
     ...covered.flatMap((place) => ["--remount-ro", place]),
     ...["--remount-ro", "/dev", "--remount-ro", "/"],
@@ -65,7 +65,7 @@ function ownView(plan: Enclosure): string[] {
 }
 
 /** A folder is mounted before the paths in it. `placeOf` gives a path's place in the sandbox. */
-function mounts({ read, write }: Enclosure, placeOf: (path: string) => string): string[] {
+function mounts({ read, write }: BubblewrapSetup, placeOf: (path: string) => string): string[] {
   const paths = [...new Set([...read, ...write])].sort();
   return paths.flatMap((path) => {
     const parent = isWithin(dirname(path), home()) ? [...CLOSED, "--dir", dirname(placeOf(path))] : [];
@@ -74,7 +74,7 @@ function mounts({ read, write }: Enclosure, placeOf: (path: string) => string): 
 }
 
 /** The mounts of the view "own" for paths outside of the home, where links are common. */
-function machineMounts({ read, write, copies }: Enclosure): string[] {
+function machineMounts({ read, write, copies }: BubblewrapSetup): string[] {
   const paths = [...read, ...write];
   const points = mountPoints(paths);
   // Of two paths with one place the later one counts, so `write` wins.

@@ -2,7 +2,7 @@
  * The capsid: the sandbox of a deployed service, without a container image or a daemon.
  *
  * **From settings to a command.** The settings of a service (`[cell.capsid]`) and the abilities of the machine give a level
- * and a view (`level_choice.ts`). With the files of one instance they give a plan, which is plain data (`plan_sandbox.ts`). A
+ * and a view (`choose_sandbox.ts`). With the files of one instance they give a plan, which is plain data (`plan_sandbox.ts`). A
  * `Confiner` turns the plan and the worker's command into the command that the agent starts: `bubblewrap.ts`, else
  * `landlock_confiner.ts`. Both apply the same seccomp filter. `limits/` bounds memory, CPU and processes at every level.
  *
@@ -16,7 +16,7 @@
  * Each sandbox has a record in `run/` (`sandbox_store.ts`), so a later agent finds the worker behind its launcher.
  *
  * **Invariants.** The variables of a service reach no process outside of its sandbox. The paths of `read` and `write` are
- * checked before every start, since links change (`opened_paths.ts`). A package from elsewhere cannot widen its sandbox.
+ * checked before every start, since links change (`allowed_path_checks.ts`). A package from elsewhere cannot widen its sandbox.
  *
  * **Turned down.** Container images, which need a daemon and a build step. A user for each service, which needs root.
  */
@@ -33,11 +33,11 @@ export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
 export { launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
 export { bubblewrapConfiner, tryBubblewrap } from "./bubblewrap.ts";
-export { chooseSandbox, type ChosenSandbox, viewOf } from "./level_choice.ts";
-export { localPathProblem, writtenPathProblem } from "./opened_paths.ts";
-export { shelvePackage } from "./package_shelf.ts";
+export { chooseSandbox, type ChosenSandbox, viewOf } from "./choose_sandbox.ts";
+export { localPathProblem, writtenPathProblem } from "./allowed_path_checks.ts";
+export { linkPackageAliases } from "./package_aliases.ts";
 export { planSandbox } from "./plan_sandbox.ts";
-export { renewResolverCopies, replacedFiles } from "./resolver_files.ts";
+export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
 export {
   makeOwnFolder,
   removeSandbox,

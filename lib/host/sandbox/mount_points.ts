@@ -1,6 +1,6 @@
 import { lstatSync, readlinkSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
-import { isWithin, LINKS_MAX } from "./opened_paths.ts";
+import { isWithin, LINKS_MAX } from "./allowed_path_checks.ts";
 
 /**
  * The place at which each of `paths` is mounted in an empty root. That is the path itself, unless a mounted folder shows a

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { home } from "../home/mod.ts";
-import type { ChosenSandbox } from "./level_choice.ts";
-import { homePlaces, isWithin } from "./opened_paths.ts";
-import { RESOLVER_FILES, RESOLVER_FOLDERS, resolverInodes } from "./resolver_files.ts";
+import type { ChosenSandbox } from "./choose_sandbox.ts";
+import { homePlaces, isWithin } from "./allowed_path_checks.ts";
+import { RESOLVER_FILES, RESOLVER_FOLDERS, resolverInodes } from "./dns_resolver_files.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /** Programs and their libraries, on distributions with glibc and with musl. */

@@ -20,9 +20,9 @@ export interface SandboxPlan {
   readonly write: readonly string[];
   /** The one folder in `run/` that the instance may write, for its sockets. It is in `write`, too. */
   readonly ownFolder: string;
-  /** The SHA-256 of its package, if its `packages/` is a shelf (`package_shelf.ts`). */
+  /** The SHA-256 of its package, if its `packages/` is an alias folder (`package_aliases.ts`). */
   readonly shelvedPackage?: string;
-  /** Under bubblewrap: the agent's copies that stand in for paths of `read` (`resolver_files.ts`). */
+  /** Under bubblewrap: the agent's copies that stand in for paths of `read` (`dns_resolver_files.ts`). */
   readonly copies?: { readonly [path: string]: string };
   /** Under Landlock: the inodes of the resolver's files at the start. The instance cannot read their successors. */
   readonly resolverInodes?: { readonly [path: string]: number };

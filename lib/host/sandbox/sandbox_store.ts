@@ -47,7 +47,7 @@ export function makeOwnFolder(): string {
 }
 
 /** The folder that a sandbox has as `packages/`, if its plan says so. */
-export function shelfOf(ownFolder: string): string {
+export function aliasFolderOf(ownFolder: string): string {
   return `${ownFolder}.packages`;
 }
 
@@ -120,7 +120,7 @@ function removeIfEmpty(): void {
 }
 
 function filesOf(ownFolder: string): string[] {
-  return [ownFolder + EXTENSION, ownLock(ownFolder), shelfOf(ownFolder), temporaryFolderOf(ownFolder), ownFolder];
+  return [ownFolder + EXTENSION, ownLock(ownFolder), aliasFolderOf(ownFolder), temporaryFolderOf(ownFolder), ownFolder];
 }
 
 function entries(parent: "run" | "cache"): string[] {

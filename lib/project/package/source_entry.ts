@@ -3,7 +3,7 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve } from 
 import { CellError, orElse } from "../../base/mod.ts";
 import { serviceNameOf } from "../../host/home/mod.ts";
 import { sourceFile } from "../../service/mod.ts";
-import { lookAt, usersThatCount } from "../../host/file_trust/mod.ts";
+import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
 import { CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
 
 /** Which file is built, as what. */
@@ -59,7 +59,7 @@ export function configIn(folder: string): ServiceConfig {
  */
 function countedConfig(folder: string, source: string): ServiceConfig {
   const path = join(folder, CONFIG_FILE);
-  const { objection, isOwn = true } = lookAt(path, usersThatCount(source)) ?? {};
+  const { objection, isOwn = true } = inspectPath(path, usersThatCount(source)) ?? {};
   if (objection === undefined) return readServiceConfig(folder);
   if (isOwn && readServiceConfig(folder).allow !== undefined) {
     throw new CellError(

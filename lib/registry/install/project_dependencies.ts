@@ -1,6 +1,6 @@
 import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
-import { holderOf } from "../../host/home/mod.ts";
+import { ownerOf } from "../../host/home/mod.ts";
 import { type DependencyConfig, isOffered, packageSchema } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
@@ -173,7 +173,7 @@ async function providerOf(
   const present = own === undefined ? [] : await agent?.origins() ?? [];
   const isFromFiles = (service: string): boolean =>
     present.some(({ name, origin }) => name === service && origin === null) ||
-    (!isRemote && holderOf({ service, number: undefined }) !== undefined);
+    (!isRemote && ownerOf({ service, number: undefined }) !== undefined);
   return (name, authority) => authority === own && isFromFiles(name);
 }
 

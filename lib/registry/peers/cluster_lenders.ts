@@ -1,5 +1,5 @@
 import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
-import { holderOf, NUCLEUS } from "../../host/home/mod.ts";
+import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import type { Lender } from "./lender.ts";
 
 /** The connection to this node's agent, while anything is borrowed through it. */
@@ -16,7 +16,7 @@ export async function clusterLenders(): Promise<Lender[]> {
 
 /** Whether an agent runs in this home. */
 export function hasAgent(): boolean {
-  return holderOf({ service: NUCLEUS, number: undefined }) !== undefined;
+  return ownerOf({ service: NUCLEUS, number: undefined }) !== undefined;
 }
 
 async function* borrowFrom(node: string, item: string, signal: AbortSignal): AsyncGenerator<Uint8Array, void, void> {

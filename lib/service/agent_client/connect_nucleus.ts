@@ -6,7 +6,7 @@ import {
   type NucleusApi,
 } from "../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import { holderOf, home, NUCLEUS } from "../../host/home/mod.ts";
+import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { connectService } from "../mod.ts";
 import { connectRemoteAgent } from "./remote_agent.ts";
 import { agentBegins } from "./starting_agent.ts";
@@ -68,7 +68,7 @@ function clientOf(connection: AgentConnection, timeoutMs: number | undefined): N
     call: (method, args) =>
       connection.call(method, args, options).catch((error: unknown) => {
         // An agent that was killed takes connections until the kernel has closed its socket, and then there is none.
-        throw holderOf({ service: NUCLEUS, number: undefined }) === undefined ? toldAbsent(error) : error;
+        throw ownerOf({ service: NUCLEUS, number: undefined }) === undefined ? toldAbsent(error) : error;
       }),
     stream: (method, args) => connection.stream(method, args),
   });

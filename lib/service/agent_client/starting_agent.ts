@@ -1,6 +1,6 @@
 import { readlinkSync } from "node:fs";
 import { MS, orElse, SECOND } from "../../base/mod.ts";
-import { holderOf, home, NUCLEUS } from "../../host/home/mod.ts";
+import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { allPids, commandOf, environmentOf } from "../../host/sys/mod.ts";
 
 /** A small board reads the binary from its card for this long. */
@@ -16,7 +16,7 @@ const AGENT_COMMANDS: ReadonlySet<string> = new Set([NUCLEUS, "worker"]);
 export async function agentBegins(): Promise<boolean> {
   const startedAt = performance.now();
   while (performance.now() - startedAt < BEGINNING_MS_MAX) {
-    if (holderOf({ service: NUCLEUS, number: undefined }) !== undefined) return true;
+    if (ownerOf({ service: NUCLEUS, number: undefined }) !== undefined) return true;
     if (!allPids().some(isAgent)) return false;
     await Bun.sleep(POLL_MS);
   }

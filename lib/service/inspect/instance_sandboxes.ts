@@ -1,29 +1,29 @@
 import type { InstanceLimit, InstanceSandbox } from "../agent_api/mod.ts";
 import {
   controllersOver,
-  type Keepers,
-  keepersOf,
+  type Enforcers,
+  enforcersOf,
   landlockGaps,
   type ResourceLimits,
   type SandboxPlan,
   storedSandboxes,
-  unkeptLimits,
+  unenforcedLimits,
 } from "../../host/sandbox/mod.ts";
-import { holderOf, NUCLEUS } from "../../host/home/mod.ts";
+import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { processEntry } from "../../host/sys/mod.ts";
 
 /** The sandboxes of the instances that run in this home. The kernel is asked which limits it keeps, so no agent is needed. */
 export function instanceSandboxes(): InstanceSandbox[] {
-  const hasAgent = holderOf({ service: NUCLEUS, number: undefined }) !== undefined;
+  const hasAgent = ownerOf({ service: NUCLEUS, number: undefined }) !== undefined;
   return storedSandboxes()
     .filter(({ launcher }) => processEntry(launcher.pid)?.startTicks === launcher.startTicks)
     .map(({ plan, launcher }) =>
-      describeSandbox(plan, keepersOf(controllersOver(launcher.pid), hasAgent ? undefined : false))
+      describeSandbox(plan, enforcersOf(controllersOver(launcher.pid), hasAgent ? undefined : false))
     );
 }
 
 /** The sandbox of an instance that was started by `plan`. */
-function describeSandbox(plan: SandboxPlan, keepers: Keepers): InstanceSandbox {
+function describeSandbox(plan: SandboxPlan, keepers: Enforcers): InstanceSandbox {
   const { instance, level, limits } = plan;
   const limitOf = (name: keyof ResourceLimits): InstanceLimit | null =>
     limits[name] === undefined ? null : { value: limits[name], keeper: keepers[name] };
@@ -40,7 +40,7 @@ function describeSandbox(plan: SandboxPlan, keepers: Keepers): InstanceSandbox {
     gaps: [
       ...open.length === 0 ? [] : [`this kernel's Landlock does not restrict ${open.join(", ")}`],
       ...isNetworkOpen ? ["Landlock does not restrict UDP"] : [],
-      ...unkeptLimits(limits, keepers),
+      ...unenforcedLimits(limits, keepers),
     ],
   };
 }

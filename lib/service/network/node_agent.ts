@@ -9,7 +9,7 @@ import {
   PROCESS_SCHEMA,
 } from "../agent_api/mod.ts";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
-import { holderOf, isListening, NUCLEUS } from "../../host/home/mod.ts";
+import { isListening, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { dialUnix, type Link } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { ownService } from "../identity.ts";
@@ -176,7 +176,7 @@ function lettingGo(link: Link): Link {
 }
 
 function agentHere(): { socket: string; isOnline: boolean | undefined } | undefined {
-  const holder = holderOf({ service: NUCLEUS, number: undefined });
+  const holder = ownerOf({ service: NUCLEUS, number: undefined });
   return holder !== undefined && isListening(holder) ? holder : undefined;
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
-import { holders } from "../../host/home/mod.ts";
+import { nameOwners } from "../../host/home/mod.ts";
 import { finishSchema } from "../../schema/mod.ts";
 import { connectService } from "../mod.ts";
 import { TestHome } from "../testing/mod.ts";
@@ -55,7 +55,7 @@ test("a role answers calls under its name, and two processes cannot play it at o
   role.ending.resolve();
   await hosted.drain();
   expect(role.steps).toEqual(["start", "serving", "stop", "drained"]);
-  expect(holders()).toEqual([]);
+  expect(nameOwners()).toEqual([]);
 });
 
 test("a role that ends answers calls until it has stopped, and keeps its name until then", async () => {
@@ -65,10 +65,10 @@ test("a role that ends answers calls until it has stopped, and keeps its name un
   const client = await connectService("census");
   role.host?.end();
   expect(await client.call("count", [])).toBe(3);
-  expect(holders().map(({ service }) => service)).toEqual(["census"]);
+  expect(nameOwners().map(({ service }) => service)).toEqual(["census"]);
   role.ending.resolve();
   await hosted.stopped;
-  expect(holders()).toEqual([]);
+  expect(nameOwners()).toEqual([]);
   await expect(client.call("count", [], { timeoutMs: 50 })).rejects.toBeInstanceOf(CellError);
   await client.close();
 });
@@ -78,7 +78,7 @@ test("a role that fails to start says why and gives its name back", async () => 
   const role = new Census();
   role.failure = new Error("no census today");
   await expect(hostRole(role, { schema, log })).rejects.toThrow("no census today");
-  expect(holders()).toEqual([]);
+  expect(nameOwners()).toEqual([]);
 });
 
 test("a role without a function for a method of its schema is refused, and stopped again", async () => {
@@ -88,5 +88,5 @@ test("a role without a function for a method of its schema is refused, and stopp
   role.ending.resolve();
   await expect(hostRole(role, { schema, log })).rejects.toThrow("the role census has a method count");
   expect(role.steps).toEqual(["stop", "drained"]);
-  expect(holders()).toEqual([]);
+  expect(nameOwners()).toEqual([]);
 });

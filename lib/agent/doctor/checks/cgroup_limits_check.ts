@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { type Delegation, delegationOf, type Obstacle } from "../../../host/sandbox/mod.ts";
-import { holderOf, home, NUCLEUS } from "../../../host/home/mod.ts";
+import { type Delegation, delegationOf, type DelegationProblem } from "../../../host/sandbox/mod.ts";
+import { home, NUCLEUS, ownerOf } from "../../../host/home/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 import { instanceSandboxes } from "../../../service/inspect/mod.ts";
 
@@ -17,7 +17,7 @@ export interface LimitFacts {
 }
 
 const UNIT = "run the agent in a systemd unit with `Delegate=yes` (docs/operations.md)";
-const OBSTACLES: { readonly [obstacle in Obstacle]: readonly [found: string, advice: string] } = {
+const OBSTACLES: { readonly [obstacle in DelegationProblem]: readonly [found: string, advice: string] } = {
   absent: ["no cgroup v2", 'boot with `systemd.unified_cgroup_hierarchy=1` (OpenRC: `rc_cgroup_mode="unified"`)'],
   "read-only": ["the agent cannot write its control group", `${UNIT}; give a container a writable cgroup`],
   shared: ["the agent shares its control group with other programs", UNIT],
@@ -61,7 +61,7 @@ function causeOf(
 }
 
 function limitFacts(): LimitFacts {
-  const agent = holderOf({ service: NUCLEUS, number: undefined })?.pid;
+  const agent = ownerOf({ service: NUCLEUS, number: undefined })?.pid;
   const limits = instanceSandboxes().flatMap((
     { memoryBytes, cpuShare, processes },
   ) => [memoryBytes, cpuShare, processes]);

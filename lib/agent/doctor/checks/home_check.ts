@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, readdirSync, statfsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { counted, MIB, succeeds } from "../../../base/mod.ts";
-import { commandAs, home } from "../../../host/home/mod.ts";
+import { home, sudoCommand } from "../../../host/home/mod.ts";
 import { effectiveUserId } from "../../../host/sys/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 
@@ -56,7 +56,7 @@ export function examineRunFolder(path: string): Finding {
 function foreign(path: string, uid: number): Finding {
   return fail(
     `${path} belongs to user ${uid}`,
-    `run as that user (\`${commandAs(uid, home(), "doctor")}\`), or set CELL_HOME to a folder of your own; ` +
+    `run as that user (\`${sudoCommand(uid, home(), "doctor")}\`), or set CELL_HOME to a folder of your own; ` +
       `\`chown -R\` takes it from what runs there`,
   );
 }

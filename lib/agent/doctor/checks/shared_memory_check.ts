@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { answerWithin, SECOND, toCellError } from "../../../base/mod.ts";
-import { holders, localSecret, runDirectory } from "../../../host/home/mod.ts";
+import { localSecret, nameOwners, runDirectory } from "../../../host/home/mod.ts";
 import type { Link } from "../../../net/mod.ts";
 import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "../../../rpc/routing/mod.ts";
 import { dialLocal, listenLocal } from "../../../shm/mod.ts";
@@ -70,7 +70,7 @@ export function examineRefusal(why: string, choice: TransportChoice): Finding {
 
 /** Of the services that run and share memory: why a connection from here does not move. */
 async function refusalsOfServices(): Promise<string[]> {
-  const sharing = holders().filter(({ sharesMemory, socket }) => sharesMemory && existsSync(socket)).slice(
+  const sharing = nameOwners().filter(({ sharesMemory, socket }) => sharesMemory && existsSync(socket)).slice(
     0,
     DIALED_MAX,
   );

@@ -1,9 +1,9 @@
 import { MIB, SECOND, sum } from "../../../base/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import type { SandboxPlan } from "../sandbox_plan.ts";
-import type { InstanceGroup } from "./instance_group.ts";
-import type { InstanceTree } from "./instance_tree.ts";
-import type { Keepers } from "./keepers.ts";
+import type { InstanceCgroup } from "./instance_cgroup.ts";
+import type { InstanceProcessTree } from "./instance_process_tree.ts";
+import type { Enforcers } from "./enforcers.ts";
 
 /**
  * Above `memory.high` the kernel lets a group that cannot swap sleep for up to 2 s at each allocation, so it may take hours to
@@ -24,13 +24,13 @@ export class LimitedWorker {
   /** `tree` is there if the agent keeps one of the limits. */
   constructor(
     private readonly plan: Pick<SandboxPlan, "level" | "limits">,
-    private readonly keepers: Keepers,
-    readonly group: InstanceGroup | undefined,
-    readonly tree: InstanceTree | undefined,
+    private readonly enforcers: Enforcers,
+    readonly group: InstanceCgroup | undefined,
+    readonly tree: InstanceProcessTree | undefined,
   ) {}
 
   /** Kills the worker if it is over a limit. Its tree must be up to date. */
-  look(nowMs: number): void {
+  poll(nowMs: number): void {
     if (this.#reason !== undefined) return;
     this.#reason = this.#excessOfProcesses() ?? this.#excessOfMemory(nowMs);
     if (this.#reason !== undefined) this.#kill();
@@ -52,7 +52,7 @@ export class LimitedWorker {
   }
 
   #keptByAgent(limit: keyof ResourceLimits): number | undefined {
-    return this.keepers[limit] === "agent" ? this.plan.limits[limit] : undefined;
+    return this.enforcers[limit] === "agent" ? this.plan.limits[limit] : undefined;
   }
 
   #excessOfProcesses(): string | undefined {
@@ -63,7 +63,7 @@ export class LimitedWorker {
   }
 
   #excessOfMemory(nowMs: number): string | undefined {
-    if (this.keepers.memoryBytes === "cgroup") return this.#isStuck(nowMs) ? this.#memoryReason() : undefined;
+    if (this.enforcers.memoryBytes === "cgroup") return this.#isStuck(nowMs) ? this.#memoryReason() : undefined;
     const limit = this.#keptByAgent("memoryBytes");
     if (limit === undefined || this.tree === undefined) return undefined;
     const rough = this.tree.roughBytes();

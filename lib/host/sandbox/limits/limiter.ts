@@ -1,18 +1,18 @@
 import { CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import type { SandboxPlan } from "../sandbox_plan.ts";
-import { type Delegation, delegationOf } from "./delegation.ts";
-import { divideGroup, InstanceGroup, removeEmptyGroups } from "./instance_group.ts";
-import { InstanceTree } from "./instance_tree.ts";
-import { type Keepers, keepersOf, unkeptLimits } from "./keepers.ts";
+import { type Delegation, delegationOf } from "./cgroup_delegation.ts";
+import { divideGroup, InstanceCgroup, removeEmptyGroups } from "./instance_cgroup.ts";
+import { InstanceProcessTree } from "./instance_process_tree.ts";
+import { type Enforcers, enforcersOf, unenforcedLimits } from "./enforcers.ts";
 import { LimitedWorker } from "./limited_worker.ts";
 import { PidListing } from "./pid_listing.ts";
-import { guardRestart } from "./restart_guard.ts";
+import { guardRestart } from "./systemd_restart_guard.ts";
 
-/** A program can take about 100 MiB, or start some hundred processes, between two looks. */
-const LOOK_MS = 100 * MS;
-/** The time between looks while the kernel keeps all limits, and for killed processes to leave their group. */
-const SLOW_LOOK_MS = 1 * SECOND;
+/** A program can take about 100 MiB, or start some hundred processes, between two polls. */
+const POLL_MS = 100 * MS;
+/** The time between polls while the kernel keeps all limits, and for killed processes to leave their group. */
+const SLOW_POLL_MS = 1 * SECOND;
 
 /** The parts of a plan that limits depend on. */
 export type LimitsPlan = Pick<SandboxPlan, "instance" | "level" | "limits" | "isRequired">;
@@ -39,9 +39,9 @@ export class Limiter {
 
   /** A warning for each limit that this machine cannot keep. Throws FAILED_PRECONDITION instead if they are required. */
   check({ limits, isRequired }: Pick<LimitsPlan, "limits" | "isRequired">): string[] {
-    const unkept = hasAny(limits) ? unkeptLimits(limits, this.#keepers()) : [];
-    if (!isRequired || unkept.length === 0) return unkept;
-    throw new CellError("FAILED_PRECONDITION", `[cell.capsid] sandbox = "required", but ${unkept.join("; ")}`);
+    const unenforced = hasAny(limits) ? unenforcedLimits(limits, this.#enforcers()) : [];
+    if (!isRequired || unenforced.length === 0) return unenforced;
+    throw new CellError("FAILED_PRECONDITION", `[cell.capsid] sandbox = "required", but ${unenforced.join("; ")}`);
   }
 
   /**
@@ -55,7 +55,7 @@ export class Limiter {
     if (!hasAny(plan.limits)) return spawn({});
     const parent = this.#dividedGroup();
     this.check(plan);
-    const group = parent === undefined ? undefined : InstanceGroup.create(parent, plan.instance);
+    const group = parent === undefined ? undefined : InstanceCgroup.create(parent, plan.instance);
     group?.limit(plan.limits, this.#delegated().controllers);
     const child = spawn(group === undefined ? {} : { cgroup: group.folder });
     this.#watch(plan, child.pid, group);
@@ -66,7 +66,7 @@ export class Limiter {
   adopt(plan: LimitsPlan, pid: number): void {
     if (!hasAny(plan.limits)) return;
     const parent = this.#dividedGroup();
-    const group = parent === undefined ? undefined : InstanceGroup.of(pid, parent);
+    const group = parent === undefined ? undefined : InstanceCgroup.of(pid, parent);
     // The limits went with the controllers if `guardRestart` has switched those off.
     this.#attempt(`limiting ${plan.instance}`, () => group?.limit(plan.limits, this.#delegated().controllers));
     this.#watch(plan, pid, group);
@@ -77,7 +77,7 @@ export class Limiter {
     const worker = this.#workers.get(instance);
     if (worker === undefined) return undefined;
     this.#workers.delete(instance);
-    setTimeout(() => this.#removeEmptyGroups(), SLOW_LOOK_MS).unref();
+    setTimeout(() => this.#removeEmptyGroups(), SLOW_POLL_MS).unref();
     return this.#attempt(`ending the processes of ${instance}`, () => worker.end(wasKilled));
   }
 
@@ -85,8 +85,8 @@ export class Limiter {
     return this.#delegation ??= delegationOf(process.pid, this.options.home);
   }
 
-  #keepers(): Keepers {
-    return keepersOf(this.#delegated().controllers);
+  #enforcers(): Enforcers {
+    return enforcersOf(this.#delegated().controllers);
   }
 
   /** The folder that takes the groups of instances. A group that cannot be divided counts as none from then on. */
@@ -116,31 +116,31 @@ export class Limiter {
     this.#attempt("removing control groups", () => removeEmptyGroups(folder, spared));
   }
 
-  #watch(plan: LimitsPlan, pid: number, group: InstanceGroup | undefined): void {
-    const keepers = group === undefined ? keepersOf([]) : this.#keepers();
-    const isLookedAt = (["memoryBytes", "processes"] as const)
-      .some((limit) => plan.limits[limit] !== undefined && keepers[limit] === "agent");
-    const tree = isLookedAt ? new InstanceTree(pid) : undefined;
-    this.#workers.set(plan.instance, new LimitedWorker(plan, keepers, group, tree));
-    this.#lookLater(LOOK_MS);
+  #watch(plan: LimitsPlan, pid: number, group: InstanceCgroup | undefined): void {
+    const enforcers = group === undefined ? enforcersOf([]) : this.#enforcers();
+    const isPolled = (["memoryBytes", "processes"] as const)
+      .some((limit) => plan.limits[limit] !== undefined && enforcers[limit] === "agent");
+    const tree = isPolled ? new InstanceProcessTree(pid) : undefined;
+    this.#workers.set(plan.instance, new LimitedWorker(plan, enforcers, group, tree));
+    this.#pollLater(POLL_MS);
   }
 
-  #lookLater(delayMs: number): void {
+  #pollLater(delayMs: number): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#look(), delayMs).unref();
+    this.#timer = setTimeout(() => this.#poll(), delayMs).unref();
   }
 
-  #look(): void {
+  #poll(): void {
     const nowMs = performance.now();
     const hasTrees = this.#workers.values().some(({ tree }) => tree !== undefined);
     const pids = hasTrees ? this.#attempt("listing processes", () => this.#listing.next(nowMs)) : undefined;
     for (const [instance, worker] of this.#workers) {
       this.#attempt(`watching the limits of ${instance}`, () => {
         if (pids !== undefined) worker.tree?.update(pids);
-        worker.look(nowMs);
+        worker.poll(nowMs);
       });
     }
-    if (this.#workers.size > 0) this.#lookLater(hasTrees ? LOOK_MS : SLOW_LOOK_MS);
+    if (this.#workers.size > 0) this.#pollLater(hasTrees ? POLL_MS : SLOW_POLL_MS);
   }
 
   #attempt<T>(what: string, work: () => T): T | undefined {

@@ -5,9 +5,9 @@ import { dirname, join } from "node:path";
 import { until } from "../../../../test/harness/until.ts";
 import { MIB } from "../../../base/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
-import { type Delegation, delegationOf } from "./delegation.ts";
-import { InstanceGroup, limitFiles, workerThreadsMax } from "./instance_group.ts";
-import { keepersOf, unkeptLimits } from "./keepers.ts";
+import { type Delegation, delegationOf } from "./cgroup_delegation.ts";
+import { InstanceCgroup, limitFiles, workerThreadsMax } from "./instance_cgroup.ts";
+import { enforcersOf, unenforcedLimits } from "./enforcers.ts";
 import { LimitedWorker } from "./limited_worker.ts";
 import { Limiter } from "./limiter.ts";
 
@@ -55,10 +55,10 @@ test("limits become the files of cgroup v2", () => {
 });
 
 test("the agent keeps memory and processes for missing controllers, and nobody keeps CPU", () => {
-  expect(keepersOf(["cpu", "pids"], true)).toEqual({ memoryBytes: "agent", cpuShare: "cgroup", processes: "cgroup" });
-  expect(unkeptLimits(LIMITS, keepersOf(ALL))).toEqual([]);
-  expect(unkeptLimits(LIMITS, keepersOf([], true))).toEqual([expect.stringMatching(/^CPU is not limited/)]);
-  expect(unkeptLimits(LIMITS, keepersOf([], false))).toHaveLength(3);
+  expect(enforcersOf(["cpu", "pids"], true)).toEqual({ memoryBytes: "agent", cpuShare: "cgroup", processes: "cgroup" });
+  expect(unenforcedLimits(LIMITS, enforcersOf(ALL))).toEqual([]);
+  expect(unenforcedLimits(LIMITS, enforcersOf([], true))).toEqual([expect.stringMatching(/^CPU is not limited/)]);
+  expect(unenforcedLimits(LIMITS, enforcersOf([], false))).toHaveLength(3);
 });
 
 test.each(["/cell", "/cell/agent"])("an agent alone in %s may divide /cell", (path) => {
@@ -68,10 +68,10 @@ test.each(["/cell", "/cell/agent"])("an agent alone in %s may divide /cell", (pa
 });
 
 test("a group with another program, one that systemd manages, and version 1 are left alone", async () => {
-  const obstacleOn = (root: string) => delegationOf(process.pid, scratch, root).obstacle;
-  expect(obstacleOn(folderWith({ [`proc/${process.pid}/cgroup`]: "4:memory:/cell\n0::/\n" }))).toBe("absent");
+  const problemOn = (root: string) => delegationOf(process.pid, scratch, root).obstacle;
+  expect(problemOn(folderWith({ [`proc/${process.pid}/cgroup`]: "4:memory:/cell\n0::/\n" }))).toBe("absent");
   const terminal = "/user@1000.service/no-unit";
-  expect(obstacleOn(machineWith(terminal, [process.pid], { "run/systemd/system/x": "" }))).toBe("not delegated");
+  expect(problemOn(machineWith(terminal, [process.pid], { "run/systemd/system/x": "" }))).toBe("not delegated");
   await using agent = Bun.spawn(["cat"], { stdin: "pipe", detached: true });
   await using other = Bun.spawn(["cat"], { stdin: "pipe", detached: true });
   const root = machineWith("/cell", [agent.pid, other.pid], { [`proc/${agent.pid}/cgroup`]: "0::/cell\n" });
@@ -98,7 +98,7 @@ test("the controllers of a unit are switched off when its agent dies", async () 
   const folder = join(folderWith({ "cell.service/cgroup.subtree_control": "+memory" }), "cell.service");
   const read = () => readFileSync(join(folder, "cgroup.subtree_control"), "utf8");
   const agent = `
-    import { guardRestart } from ${JSON.stringify(join(import.meta.dir, "restart_guard.ts"))};
+    import { guardRestart } from ${JSON.stringify(join(import.meta.dir, "systemd_restart_guard.ts"))};
     guardRestart(${JSON.stringify(folder)}, ["memory", "pids"]);
     process.kill(process.pid, "SIGKILL");`;
   await Bun.spawn([process.execPath, "--eval", agent]).exited;
@@ -115,9 +115,9 @@ test("a group that cannot be divided is told, and then a required CPU limit refu
 });
 
 test("a group that stays throttled above memory.high is killed, and one that only gives its cache back is not", () => {
-  const endAfterLooks = (currentBytes: number): string | undefined => {
-    const group = InstanceGroup.create(scratch, "hello@1");
-    const worker = new LimitedWorker(planOf(LIMITS), keepersOf(ALL), group, undefined);
+  const endAfterPolls = (currentBytes: number): string | undefined => {
+    const group = InstanceCgroup.create(scratch, "hello@1");
+    const worker = new LimitedWorker(planOf(LIMITS), enforcersOf(ALL), group, undefined);
     for (const second of [3, 6, 9]) {
       const files = {
         "memory.high": `${90 * MIB}`,
@@ -125,10 +125,10 @@ test("a group that stays throttled above memory.high is killed, and one that onl
         "memory.events": `high ${second}\n`,
       };
       folderWith(files, group.folder);
-      worker.look(second * 1000);
+      worker.poll(second * 1000);
     }
     return worker.end(false);
   };
-  expect(endAfterLooks(95 * MIB)).toContain("memory limit of 100 MiB");
-  expect(endAfterLooks(90 * MIB)).toBeUndefined();
+  expect(endAfterPolls(95 * MIB)).toContain("memory limit of 100 MiB");
+  expect(endAfterPolls(90 * MIB)).toBeUndefined();
 });

@@ -1,11 +1,11 @@
 import { SECOND } from "../../../base/mod.ts";
 import { allPids } from "../../sys/mod.ts";
-import { wordsOf } from "./delegation.ts";
+import { wordsOf } from "./cgroup_delegation.ts";
 
 /** Some containers show a /proc/loadavg that never changes. */
 const AGE_MS_MAX = 1 * SECOND;
 
-/** Lists the machine's pids only when the kernel has given out a new one: a listing is most of the cost of a look. */
+/** Lists the machine's pids only when the kernel has given out a new one: a listing is most of the cost of a poll. */
 export class PidListing {
   #newestPid: string | undefined;
   #listedAtMs = -Infinity;

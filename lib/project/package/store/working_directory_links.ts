@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, readlinkSync, renameSync, rmdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { orElse, SECOND } from "../../../base/mod.ts";
-import { dataDirectory, HERE_SUFFIX, holdersOf } from "../../../host/home/mod.ts";
+import { dataDirectory, HERE_SUFFIX, ownersOf } from "../../../host/home/mod.ts";
 import { textIfReadable } from "../../../host/sys/mod.ts";
 import type { Package } from "./open_package.ts";
 
@@ -39,7 +39,7 @@ export function linkFiles({ sha256, path, manifest }: Package, release: number, 
   if (names.length === 0) return;
   setInterval(() => {
     if ((textIfReadable(record)?.split(SEPARATOR) ?? [])[0] === sha256) return;
-    if (!holdersOf(manifest.service).some((owner) => (owner.release ?? 0) > release)) show();
+    if (!ownersOf(manifest.service).some((owner) => (owner.release ?? 0) > release)) show();
   }, POLL_MS).unref();
 }
 

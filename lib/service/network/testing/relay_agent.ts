@@ -2,7 +2,7 @@ import { createTrust } from "../../../net/identity/mod.ts";
 import { instanceOn } from "../../../net/identity/testing/cluster.ts";
 import { listenTls, pipeToTcp } from "../../../net/tls/mod.ts";
 import { createServer } from "../../../rpc/mod.ts";
-import { NUCLEUS } from "../../../host/home/valid_names.ts";
+import { NUCLEUS } from "../../../host/home/service_names/name_validation.ts";
 import { relaySchema } from "../relay.ts";
 import type { FakeAgent } from "./fake_agent.ts";
 

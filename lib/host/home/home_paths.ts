@@ -1,0 +1,258 @@
+import { mkdirSync, type Stats, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { CellError, errorCode } from "../../base/mod.ts";
+import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
+import { describeUser } from "../file_trust/mod.ts";
+import { sudoCommand } from "./sudo_command.ts";
+
+/** Ours alone: what is created has this mode. */
+const DIRECTORY_MODE = 0o700;
+/** Nobody else may write in the home: whoever can, can put another directory in the place of ours. */
+const HOME_FORBIDDEN_BITS = 0o022;
+/** Nobody else may even look into what is in it. */
+const INNER_FORBIDDEN_BITS = 0o077;
+/** Others pass through a folder with one of these. */
+const PASSING_BITS = 0o011;
+const ADVICE = "Set CELL_HOME to a directory of your own.";
+
+/** Where everything of this user's cells lives: `$CELL_HOME`, by default `~/.cell`. Absolute; it need not exist. */
+export function home(): string {
+  return resolve(process.env["CELL_HOME"] || join(homedir(), ".cell"));
+}
+
+/**
+ * `run/` of the home: sockets and locks. Created where it is missing. Throws PERMISSION_DENIED when it or the home
+ * belongs to another user or is open to others, FAILED_PRECONDITION when it cannot be created.
+ */
+export function runDirectory(): string {
+  return innerDirectory("run");
+}
+
+/** `cache/` of the home: what can be computed again. Created and checked like `runDirectory`. */
+export function cacheDirectory(): string {
+  return innerDirectory("cache");
+}
+
+/** `logs/` of the home: what instances and the agent print. Created and checked like `runDirectory`. */
+export function logsDirectory(): string {
+  return innerDirectory("logs");
+}
+
+/** `packages/` of the home: what was deployed. Created and checked like `runDirectory`. */
+export function packagesDirectory(): string {
+  return innerDirectory("packages");
+}
+
+/** `keys/` of the home: what proves who this user is. Created and checked like `runDirectory`. */
+export function keysDirectory(): string {
+  return innerDirectory("keys");
+}
+
+/** `registry/` of the home: trusted authors and their histories. Created and checked like `runDirectory`. */
+export function registryDirectory(): string {
+  return innerDirectory("registry");
+}
+
+/** `data/` of the home, and in it the folder that a service's instances run in. Created and checked like `runDirectory`. */
+export function dataDirectory(service?: string): string {
+  const data = innerDirectory("data");
+  if (service === undefined) return data;
+  const path = join(data, service);
+  ensure(path, INNER_FORBIDDEN_BITS);
+  return path;
+}
+
+/** A file in `data/` whose name ends so describes this machine as it is now, and would be wrong after a restore: no backup has it. */
+export const HERE_SUFFIX = ".here";
+
+/** The file of the home in which the node agent keeps what was deployed. */
+export function stateFile(homePath: string = home()): string {
+  return join(homePath, "state.db");
+}
+
+/** The file of the home that says how the releases of a service replace each other, where that is not the usual way. */
+export function swapsFile(): string {
+  return join(home(), "swaps.json");
+}
+
+/** The folder of the home with stored events and the handlers of the cluster. It exists only where events are used. */
+export function eventsFolder(): string {
+  return join(home(), "events");
+}
+
+/** The file of the home with the records of kept services. They overrule `state.db`, so a restore replaces both. */
+export function recordsFile(): string {
+  return join(home(), "fleet.records");
+}
+
+/** The file of the home with the deployments by hand that the cluster is taking over. It exists only meanwhile. */
+export function takeoversFile(): string {
+  return join(home(), "takeovers.json");
+}
+
+/** The folder of the home with the encrypted variables and secrets of kept services. It need not exist. */
+export function sealedFolder(): string {
+  return join(home(), "sealed");
+}
+
+/** The file of the home with the scaling rules of its services, as far as `state.db` has no column for them. */
+export function scalingFile(): string {
+  return join(home(), "scaling.json");
+}
+
+/** The key with which this node signs its values in the DHT. It need not exist. */
+export function dhtKeyFile(): string {
+  return join(home(), "keys", "dht.pem");
+}
+
+/** The file of the home that says for which author of the registry this machine signs. It need not exist. */
+export function ownAuthorFile(): string {
+  return join(home(), "keys", "registry-author.json");
+}
+
+/** Which folder lies at a path, whatever it is called. */
+export interface FolderIdentity {
+  readonly device: number;
+  readonly inode: number;
+}
+
+/** The home as a folder of the disk; the nearest one above it where it is missing or cannot be looked at. */
+export function homeIdentity(path: string = home()): FolderIdentity {
+  try {
+    const { dev: device, ino: inode } = statSync(path);
+    return { device, inode };
+  } catch (error) {
+    if (path === dirname(path)) throw error;
+    return homeIdentity(dirname(path));
+  }
+}
+
+/** The home that was taken away from this process while it used it. */
+let abandoned: string | undefined;
+
+/** Says whether the home is away. What lies in its place meanwhile is somebody else's: this process makes nothing there. */
+export function abandonHome(isAway: boolean): void {
+  abandoned = isAway ? home() : undefined;
+}
+
+/** `run/` of the home for somebody who only looks: checked like `runDirectory`, undefined where it is missing. */
+export function existingRunDirectory(homePath: string = home()): string | undefined {
+  const path = join(homePath, "run");
+  if (inspect(homePath, HOME_FORBIDDEN_BITS) === "missing") return undefined;
+  return inspect(path, INNER_FORBIDDEN_BITS, homePath) === "missing" ? undefined : path;
+}
+
+function innerDirectory(name: string): string {
+  const path = join(home(), name);
+  if (home() === abandoned) {
+    throw new CellError("FAILED_PRECONDITION", `using ${path}: the home of this process was removed or moved`);
+  }
+  ensure(home(), HOME_FORBIDDEN_BITS);
+  ensure(path, INNER_FORBIDDEN_BITS);
+  return path;
+}
+
+function ensure(path: string, forbiddenBits: number): void {
+  if (inspect(path, forbiddenBits) === "fine") return;
+  try {
+    mkdirSync(path, { recursive: true, mode: DIRECTORY_MODE });
+  } catch (error) {
+    throw unusable(path, "create", error);
+  }
+  inspect(path, forbiddenBits);
+}
+
+/**
+ * Looks whether `path` is a directory of this user that is closed to others, and throws when it is something else. One in the
+ * home that others could look into, as after a copy was put there, is closed.
+ */
+function inspect(path: string, forbiddenBits: number, homePath: string = home()): "fine" | "missing" {
+  const found = statOf(path);
+  if (found === undefined) return "missing";
+  if (!found.isDirectory()) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `using ${path} as a directory: it is a file. Move it away or set CELL_HOME to another directory.`,
+    );
+  }
+  const uid = effectiveUserId();
+  if (found.uid !== uid) {
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `using ${path}: it belongs to ${describeUser(found.uid)} and this process acts as ${describeUser(uid)}. ` +
+        runAs(found.uid),
+    );
+  }
+  if ((found.mode & forbiddenBits) !== 0) {
+    if (forbiddenBits === INNER_FORBIDDEN_BITS && !couldOthersWrite(found, homePath)) {
+      restrictToOwner(path);
+      return "fine";
+    }
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `using ${path}: its mode ${octal(found.mode)} lets other users in, who could put something else in its place. ` +
+        `Expected ${octal(DIRECTORY_MODE)}: run chmod 700 ${path}`,
+    );
+  }
+  return "fine";
+}
+
+/** Whether others could put something into a directory of the home. */
+function couldOthersWrite({ mode }: Stats, homePath: string): boolean {
+  return (mode & HOME_FORBIDDEN_BITS) !== 0 && (statSync(homePath).mode & PASSING_BITS) !== 0;
+}
+
+function statOf(path: string): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch (error) {
+    const code = errorCode(error);
+    if (code === "ENOENT") return undefined;
+    throw unusable(path, "use", error);
+  }
+}
+
+/** The error for a system call on a directory that failed. */
+function unusable(path: string, verb: string, error: unknown): CellError {
+  switch (errorCode(error)) {
+    case "EACCES":
+    case "EPERM":
+      return new CellError("PERMISSION_DENIED", `cannot ${verb} ${path}: ${whoIsInTheWay(path)}`, { cause: error });
+    case "EEXIST":
+    case "ENOTDIR":
+      return new CellError("FAILED_PRECONDITION", `cannot ${verb} ${path}: a file is in the way. ${ADVICE}`, {
+        cause: error,
+      });
+    case "EROFS":
+      return new CellError("FAILED_PRECONDITION", `cannot ${verb} ${path}: the file system is read-only. ${ADVICE}`, {
+        cause: error,
+      });
+    default:
+      return new CellError("FAILED_PRECONDITION", `cannot ${verb} ${path}: ${String(error)}. ${ADVICE}`, {
+        cause: error,
+      });
+  }
+}
+
+/** Says whose directory refused, the nearest one above `path` that can be looked at, and what to do. */
+function whoIsInTheWay(path: string): string {
+  for (let folder = dirname(path);; folder = dirname(folder)) {
+    try {
+      const { uid } = statSync(folder);
+      // What is root's is rarely a home.
+      const isOthers = uid !== effectiveUserId() && uid !== 0;
+      return `${folder} belongs to ${describeUser(uid)}. ${isOthers ? runAs(uid) : ADVICE}`;
+    } catch {
+      if (folder === dirname(folder)) return `permission denied. ${ADVICE}`;
+    }
+  }
+}
+
+function runAs(uid: number): string {
+  return `Run ${sudoCommand(uid, home())}, or set CELL_HOME to a directory of your own.`;
+}
+
+function octal(mode: number): string {
+  return `0${(mode & 0o777).toString(8)}`;
+}

@@ -1,0 +1,40 @@
+import { existsSync, readdirSync } from "node:fs";
+import { idsOf, type NameOwner, ownerFrom } from "./name_owners.ts";
+import { existingRunDirectory } from "../home_paths.ts";
+import { compareInstances, formatInstanceId, type InstanceId } from "./instance_id.ts";
+import { isAlive, namePaths, recordOf } from "./name_lock.ts";
+
+/**
+ * Who holds names, for a runtime that cannot ask about locks. An owner is believed while its process exists. Across
+ * containers a pid says nothing, so it is also believed while it has a socket that has not refused a connection.
+ */
+export class LocklessOwners {
+  /** By instance: the pid that had signed when its socket refused. */
+  readonly #refused = new Map<string, number | undefined>();
+
+  /** `home` gives the absolute path of the home to look into. */
+  constructor(private readonly home: () => string) {}
+
+  /** Everybody who seems to hold a name, sorted by service and number. */
+  all(): NameOwner[] {
+    const run = existingRunDirectory(this.home());
+    return run === undefined ? [] : idsOf(readdirSync(run)).sort(compareInstances).flatMap((id) => this.one(id) ?? []);
+  }
+
+  /** Undefined when nobody seems to hold this name. */
+  one(id: InstanceId): NameOwner | undefined {
+    const run = existingRunDirectory(this.home());
+    if (run === undefined) return undefined;
+    const instance = formatInstanceId(id);
+    const { lock, socket } = namePaths(run, instance);
+    const record = recordOf(lock);
+    if (record === undefined) return undefined;
+    const isPresumedAlive = isAlive(record.pid) || (this.#refused.get(instance) !== record.pid && existsSync(socket));
+    return isPresumedAlive ? ownerFrom(id, socket, record) : undefined;
+  }
+
+  /** Notes that nobody accepts connections at an owner's socket. */
+  onRefused({ instance, pid }: NameOwner): void {
+    this.#refused.set(instance, pid);
+  }
+}

@@ -1,0 +1,68 @@
+import { describe, expect, test } from "bun:test";
+import { join } from "node:path";
+import { lacks } from "../../../base/testing/mod.ts";
+import { TestHome } from "../../../service/testing/mod.ts";
+import { sandboxOfProcess, serviceOfProcess } from "./process_ancestry.ts";
+import { dataDirectory } from "../home_paths.ts";
+
+/** Without the right to raise limits, as in a sandbox. Only root has that right to drop. */
+const CONFINED = ["setpriv", "--no-new-privs", ...(process.getuid!() === 0 ? ["--bounding-set=-sys_resource"] : [])];
+
+/** Runs `script` in a shell below `prefix`, and then leaves an orphan without an environment. Gives its pid. */
+async function orphan(home: TestHome, prefix: readonly string[], script: string = ""): Promise<number> {
+  const shell = Bun.spawn([...prefix, "sh", "-c", `${script}\nsetsid env -i sleep 1000 >/dev/null 2>&1 & echo $!`], {
+    env: { PATH: process.env["PATH"], CELL_HOME: home.home },
+    stderr: "ignore",
+  });
+  const pid = Number(await shell.stdout.text());
+  await shell.exited;
+  home.defer(() => void process.kill(pid, "SIGKILL"));
+  return pid;
+}
+
+/** The beginning of a command line whose rest runs below a sandboxed worker of `service`. */
+function belowWorker(service: string): string[] {
+  const code = `
+    const { markSandboxed } = await import(${JSON.stringify(join(import.meta.dir, "process_ancestry.ts"))});
+    markSandboxed(${JSON.stringify(service)});
+    Bun.spawnSync(process.argv.slice(1), { stdout: "inherit" });
+  `;
+  return [...CONFINED, process.execPath, "-e", code];
+}
+
+describe.skipIf(lacks("setpriv", "prlimit"))("a process below a sandboxed worker", () => {
+  test("is that service's after all its parents have ended", async () => {
+    await using home = new TestHome();
+    for (const service of ["hello", "other"]) dataDirectory(service);
+    const pid = await orphan(home, belowWorker("hello"));
+    expect(sandboxOfProcess(pid)).toEqual({ service: "hello" });
+    expect(serviceOfProcess(pid)).toBe("hello");
+  });
+
+  test("stays sandboxed, and becomes nobody, when it changes its limits", async () => {
+    await using home = new TestHome();
+    dataDirectory("hello");
+    const pid = await orphan(
+      home,
+      belowWorker("hello"),
+      "prlimit --pid $$ --rss=unlimited; prlimit --pid $$ --locks=5",
+    );
+    expect(sandboxOfProcess(pid)).toEqual({ service: undefined });
+    expect(serviceOfProcess(pid)).toBeUndefined();
+  });
+
+  test("differs from a person's command with a limit, or without new privileges", async () => {
+    await using home = new TestHome();
+    for (const prefix of [["prlimit", "--rss=1000000000"], CONFINED]) {
+      const pid = await orphan(home, prefix);
+      expect([sandboxOfProcess(pid), serviceOfProcess(pid)]).toEqual([undefined, "cell"]);
+    }
+  });
+
+  test("may be any process that has ended", async () => {
+    await using _home = new TestHome();
+    const child = Bun.spawn(["true"]);
+    await child.exited;
+    expect(sandboxOfProcess(child.pid)).toEqual({ service: undefined });
+  });
+});

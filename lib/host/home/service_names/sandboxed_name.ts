@@ -1,0 +1,115 @@
+/**
+ * The name of a sandboxed instance. Its worker can only read `run/`, so the agent makes the files. The worker locks an empty
+ * file beside its own folder, which it cannot write. The agent signs that file with the pid that the kernel names, and gives
+ * it and the worker's socket their names by hard links. Callers of any version find the same two files as for every instance.
+ */
+import { closeSync, linkSync, lstatSync, openSync, renameSync, rmSync, type Stats } from "node:fs";
+import { join } from "node:path";
+import { CellError, tolerating } from "../../../base/mod.ts";
+import { tryLockExclusive, unlessReadOnly } from "../../sys/mod.ts";
+import { claimInstance, TRANSPORTS_OFFERED } from "./claim_name.ts";
+import type { InstanceOrigin } from "./held_claim.ts";
+import { home, runDirectory } from "../home_paths.ts";
+import { formatInstanceId } from "./instance_id.ts";
+import {
+  isStillThere,
+  type NamePaths,
+  namePaths,
+  recordOf,
+  removeSocket,
+  removeStaleFiles,
+  signLock,
+} from "./name_lock.ts";
+
+/** The socket of a sandboxed worker in its own folder. */
+export function ownSocket(folder: string): string {
+  return join(folder, "socket");
+}
+
+/** The lock of a sandboxed worker. The agent makes the file together with the own folder. */
+export function ownLock(folder: string): string {
+  return `${folder}.lock`;
+}
+
+/** For the worker: takes its lock, and returns the open file. Throws ALREADY_EXISTS if another process has it. */
+export function holdOwnLock(folder: string): number {
+  const fd = openSync(ownLock(folder), "r");
+  if (tryLockExclusive(fd)) return fd;
+  closeSync(fd);
+  throw new CellError("ALREADY_EXISTS", `locking ${ownLock(folder)}: another process has it`);
+}
+
+/** For the worker: whether callers find its lock, and a socket beside it. */
+export function isNameShown(instance: string, lockFd: number): boolean {
+  const { lock, socket } = pathsOf(instance);
+  return isStillThere(lockFd, lock) && lstatSync(socket, { throwIfNoEntry: false }) !== undefined;
+}
+
+/** For the agent: makes the lock of the worker `pid` that of an instance. Throws like `claimInstance`. */
+export async function publishName(
+  service: string,
+  number: number,
+  origin: InstanceOrigin,
+  pid: number,
+  folder: string,
+): Promise<void> {
+  const fd = openSync(ownLock(folder), "r+");
+  try {
+    signLock(fd, { pid, ...origin, transports: TRANSPORTS_OFFERED });
+    if (isStillThere(fd, pathsOf(formatInstanceId({ service, number })).lock)) return;
+  } finally {
+    closeSync(fd);
+  }
+  // The agent holds the name until the worker's lock has replaced its own, so the name is never free in between.
+  const claim = await claimInstance(service, number, origin, pid);
+  try {
+    linkOver(ownLock(folder), pathsOf(claim.instance).lock, (found) => found.isFile());
+  } finally {
+    claim.release();
+  }
+}
+
+/**
+ * For the agent: makes the socket of the worker `pid` that of its instance, while it has the name and listens. Throws
+ * FAILED_PRECONDITION for another kind of file: a symbolic link could lead callers to any socket.
+ */
+export function showSocket(instance: string, pid: number, folder: string): void {
+  const { lock, socket } = pathsOf(instance);
+  if (recordOf(lock)?.pid !== pid) return;
+  tolerating(["ENOENT"], () => linkOver(ownSocket(folder), socket, (found) => found.isSocket()));
+}
+
+/** For the agent: sends no more callers to the worker `pid`. */
+export function hideSocket(instance: string, pid: number): void {
+  const { lock, socket } = pathsOf(instance);
+  if (recordOf(lock)?.pid === pid) unlessReadOnly(() => removeSocket(socket));
+}
+
+/**
+ * For the agent: removes the files of an instance whose worker `pid` has ended. The lock is not asked, because any sandbox can
+ * read the file, and could have locked it since.
+ */
+export function withdrawName(instance: string, pid: number): void {
+  const paths = pathsOf(instance);
+  if (recordOf(paths.lock)?.pid === pid) removeStaleFiles(paths);
+}
+
+function pathsOf(instance: string): NamePaths {
+  return namePaths(join(home(), "run"), instance);
+}
+
+/** The file is checked after it was linked, because the worker could replace it between a check and the link. */
+function linkOver(source: string, target: string, isRight: (found: Stats) => boolean): void {
+  const draft = join(runDirectory(), ".link");
+  rmSync(draft, { force: true });
+  try {
+    linkSync(source, draft);
+    if (!isRight(lstatSync(draft))) {
+      throw new CellError("FAILED_PRECONDITION", `showing ${source}: it is another kind of file`);
+    }
+    renameSync(draft, target);
+  } finally {
+    // Renaming does nothing where both names are of one file.
+    rmSync(draft, { force: true });
+  }
+}

@@ -1,0 +1,85 @@
+import { closeSync, constants, fstatSync, openSync, readdirSync, readSync, rmSync, writeSync } from "node:fs";
+import { join } from "node:path";
+import { ByteReader, ByteWriter, CellError, tolerating } from "../../base/mod.ts";
+import { tryLockExclusive } from "../sys/mod.ts";
+import { runDirectory } from "./home_paths.ts";
+import { ownFolder } from "./sandbox_environment.ts";
+
+const SUFFIX = ".permit";
+const FIELDS_BYTES = 24;
+const CHECKSUM_BYTES = 4;
+const FILE_MODE = 0o600;
+
+/** A node's right to run the one instance of an `exactly-one` service. */
+export interface Permit {
+  /** The lease of the store that it rests on. */
+  readonly lease: number;
+  readonly fence: number;
+  /** The worker must be dead by this time of `bootMs`; 0 once the permit is withdrawn. */
+  readonly untilMs: number;
+}
+
+/**
+ * `run/SERVICE.permit`. The agent writes the permit, and a worker holds the file's lock for as long as it lives. So a node runs
+ * one worker at a time, and the agent can prove that it runs none. The permit is overwritten in place, which a full disk allows.
+ */
+export class PermitFile {
+  private constructor(private readonly path: string, private readonly fd: number) {}
+
+  /** Opens the file of a service, and makes it if there is none. */
+  static create(service: string): PermitFile {
+    const path = pathOf(service);
+    return new PermitFile(path, openSync(path, constants.O_RDWR | constants.O_CREAT, FILE_MODE));
+  }
+
+  /** Undefined if there is none. A sandboxed worker can only read and lock it. */
+  static open(service: string): PermitFile | undefined {
+    const path = pathOf(service);
+    return tolerating(["ENOENT"], () => new PermitFile(path, openSync(path, ownFolder() === undefined ? "r+" : "r")));
+  }
+
+  /** The services that have a file. */
+  static services(): string[] {
+    return readdirSync(runDirectory()).filter((name) => name.endsWith(SUFFIX)).map((name) =>
+      name.slice(0, -SUFFIX.length)
+    );
+  }
+
+  /** Undefined before the first write, and in the middle of one. */
+  read(): Permit | undefined {
+    const bytes = new Uint8Array(FIELDS_BYTES + CHECKSUM_BYTES);
+    readSync(this.fd, bytes, 0, bytes.length, 0);
+    const fields = bytes.subarray(0, FIELDS_BYTES);
+    if (new ByteReader(bytes.subarray(FIELDS_BYTES)).uint32("the checksum") !== Bun.hash.crc32(fields)) {
+      return undefined;
+    }
+    const reader = new ByteReader(fields);
+    return { lease: reader.uint53("the lease"), fence: reader.uint53("the fence"), untilMs: reader.uint53("the time") };
+  }
+
+  /** Throws FAILED_PRECONDITION when the file was removed: the next worker would not meet the lock of the last one. */
+  write({ lease, fence, untilMs }: Permit): void {
+    if (fstatSync(this.fd).nlink === 0) throw new CellError("FAILED_PRECONDITION", `${this.path} was removed`);
+    const fields = new ByteWriter().uint53(lease).uint53(fence).uint53(Math.floor(untilMs)).finish();
+    const bytes = new ByteWriter().raw(fields).uint32(Bun.hash.crc32(fields)).finish();
+    writeSync(this.fd, bytes, 0, bytes.length, 0);
+  }
+
+  /** Takes the lock until `close` or the end of this process; false while another process has it. */
+  tryLock(): boolean {
+    return tryLockExclusive(this.fd);
+  }
+
+  /** For the holder of the lock. */
+  remove(): void {
+    rmSync(this.path, { force: true });
+  }
+
+  close(): void {
+    closeSync(this.fd);
+  }
+}
+
+function pathOf(service: string): string {
+  return join(runDirectory(), `${service}${SUFFIX}`);
+}

@@ -1,0 +1,49 @@
+/**
+ * The log of a sandboxed worker. The worker may write its two files and nothing else in `logs/`, so it could not open a new
+ * file after a rename. Its log is rotated in place instead: copied to the old file, then emptied.
+ */
+import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
+import { KIB } from "../../base/mod.ts";
+import { type LogPaths, logPaths } from "./log_paths.ts";
+
+/** Only this user reads what services print. */
+export const LOG_MODE = 0o600;
+const BLOCK_BYTES = 64 * KIB;
+
+/** Makes both files of an instance's log, and returns their paths. None on a disk that takes no file: lines are lost then. */
+export function makeLogFiles(instance: string): string[] {
+  try {
+    const { current, old } = logPaths(instance);
+    for (const path of [current, old]) closeSync(openSync(path, "a", LOG_MODE));
+    return [current, old];
+  } catch {
+    return [];
+  }
+}
+
+/** Moves the last `bytesMax` of the current file into the old one. The current file is emptied on a full disk, too. */
+export function copyTruncate({ current, old }: LogPaths, bytesMax: number): void {
+  const source = openSync(current, "r+");
+  try {
+    const target = openSync(old, "w", LOG_MODE);
+    try {
+      copyLog(source, target, Math.max(0, fstatSync(source).size - bytesMax), bytesMax);
+    } finally {
+      closeSync(target);
+    }
+  } finally {
+    ftruncateSync(source);
+    closeSync(source);
+  }
+}
+
+/** Appends at most `bytesMax` of `source`, from `start` on, to `target`. Returns how many bytes that were. */
+export function copyLog(source: number, target: number, start: number, bytesMax: number): number {
+  const block = Buffer.allocUnsafe(BLOCK_BYTES);
+  let copied = 0;
+  for (let count = 1; count > 0 && copied < bytesMax; copied += count) {
+    count = readSync(source, block, 0, BLOCK_BYTES, start + copied);
+    writeSync(target, block, 0, count);
+  }
+  return copied;
+}

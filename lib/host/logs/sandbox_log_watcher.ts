@@ -1,0 +1,58 @@
+import { closeSync, fstatSync, ftruncateSync, openSync, statSync } from "node:fs";
+import { LOG_BYTES_MAX } from "./log_file.ts";
+import { type LogPaths, logPaths } from "./log_paths.ts";
+import { copyLog, copyTruncate, LOG_MODE } from "./copy_truncate.ts";
+
+/** The worker rotates at the bound itself. The agent waits for twice as much, because two at once would lose lines. */
+const WATCHED_BYTES_MAX = 2 * LOG_BYTES_MAX;
+
+/**
+ * The agent's care for the log of a sandboxed worker. It rotates the log when a child or hostile code writes past the bound.
+ * When somebody has removed or renamed the file, the worker cannot open another one, so its lines are copied into the new one.
+ */
+export class SandboxLogWatcher {
+  /** Asking for them again would make a home anew that was removed. */
+  readonly #paths: LogPaths;
+  /** The file that the worker writes. */
+  readonly #fd: number;
+  readonly #inode: number;
+  /** The lines up to here were in the log at the last check. */
+  #position: number;
+
+  /** Throws what keeps the file from being opened. */
+  constructor(instance: string) {
+    this.#paths = logPaths(instance);
+    this.#fd = openSync(this.#paths.current, "a+", LOG_MODE);
+    const { ino, size } = fstatSync(this.#fd);
+    this.#inode = ino;
+    this.#position = size;
+  }
+
+  look(): void {
+    const paths = this.#paths;
+    const [current, old] = [paths.current, paths.old].map((path) => statSync(path, { throwIfNoEntry: false }));
+    if (current?.ino === this.#inode) this.#position = current.size;
+    else this.#copyTo(paths.current);
+    if ((current?.size ?? 0) < WATCHED_BYTES_MAX && (old?.size ?? 0) < 2 * WATCHED_BYTES_MAX) return;
+    copyTruncate(paths, WATCHED_BYTES_MAX);
+  }
+
+  close(): void {
+    closeSync(this.#fd);
+  }
+
+  #copyTo(path: string): void {
+    const { size } = fstatSync(this.#fd);
+    if (size < this.#position) this.#position = 0;
+    if (size === this.#position) return;
+    const target = openSync(path, "a", LOG_MODE);
+    try {
+      this.#position += copyLog(this.#fd, target, this.#position, WATCHED_BYTES_MAX);
+    } finally {
+      closeSync(target);
+    }
+    if (size < WATCHED_BYTES_MAX) return;
+    ftruncateSync(this.#fd);
+    this.#position = 0;
+  }
+}

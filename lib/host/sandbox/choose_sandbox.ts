@@ -1,0 +1,79 @@
+import { CellError } from "../../base/mod.ts";
+import { CAPSID_DEFAULTS, type CapsidSettings } from "./capsid_settings.ts";
+import type { SandboxLevel, SandboxView } from "./sandbox_plan.ts";
+
+/** The things that decide a release's sandbox, apart from the machine. */
+export interface SandboxRequest {
+  /** Undefined without `[cell.capsid]`. */
+  readonly settings: CapsidSettings | undefined;
+  /** The release was installed from elsewhere, so a third party wrote its settings. */
+  readonly isInstalled: boolean;
+}
+
+/** Says why a level does not work on this machine; undefined if it does. */
+export type LevelProblem = (level: Exclude<SandboxLevel, "none">) => string | undefined;
+
+/** The sandbox that a release gets on this machine. */
+export interface ChosenSandbox {
+  readonly level: SandboxLevel;
+  readonly view: SandboxView;
+  /** The settings that count. */
+  readonly settings: CapsidSettings;
+  /** One line for each wish that is not met. */
+  readonly warnings: readonly string[];
+}
+
+const DOCTOR = "cell doctor says what adds it";
+
+/** Only a service of the node's owner that says nothing of a sandbox sees the machine. */
+export function viewOf({ settings, isInstalled }: SandboxRequest): SandboxView {
+  return settings === undefined && !isInstalled ? "machine" : "own";
+}
+
+/** Chooses level and view. Throws FAILED_PRECONDITION when the settings insist on something that the machine lacks. */
+export function chooseSandbox(request: SandboxRequest, problemOf: LevelProblem): ChosenSandbox {
+  const view = viewOf(request);
+  const written = request.settings ?? CAPSID_DEFAULTS;
+  const settings = request.isInstalled ? withoutOpenings(written) : written;
+  const level = levelOf(settings, problemOf);
+  const warnings = [...request.isInstalled ? ignoredOpenings(written) : [], ...shortfalls(settings, level, problemOf)];
+  return { level, view, settings, warnings };
+}
+
+function levelOf({ sandbox, network }: CapsidSettings, problemOf: LevelProblem): SandboxLevel {
+  if (sandbox === "off") return "none";
+  if (sandbox === "auto" && network !== "none") {
+    return (["bubblewrap", "landlock"] as const).find((level) => problemOf(level) === undefined) ?? "none";
+  }
+  const level = sandbox === "landlock" ? "landlock" : "bubblewrap";
+  const problem = problemOf(level);
+  if (problem === undefined) return level;
+  const key = sandbox === "auto" ? 'network = "none"' : `sandbox = "${sandbox}"`;
+  throw new CellError("FAILED_PRECONDITION", `[cell.capsid] ${key} needs ${level}, but ${problem}. ${DOCTOR}`);
+}
+
+function shortfalls({ sandbox, network }: CapsidSettings, level: SandboxLevel, problemOf: LevelProblem): string[] {
+  if (level === "bubblewrap" || sandbox === "off") return [];
+  if (level === "landlock") {
+    return network === "all" ? [] : [`network = "${network}": Landlock closes TCP at most, and leaves UDP open`];
+  }
+  const why = [...new Set([problemOf("bubblewrap"), problemOf("landlock")])].join(", and ");
+  return [`it runs without a sandbox, since ${why}. ${DOCTOR}`];
+}
+
+/** A third party's settings may narrow the sandbox, and never widen it. */
+function withoutOpenings(settings: CapsidSettings): CapsidSettings {
+  return { ...settings, sandbox: isWeaker(settings) ? "auto" : settings.sandbox, read: [], write: [] };
+}
+
+function ignoredOpenings(settings: CapsidSettings): string[] {
+  const keys = [
+    ...isWeaker(settings) ? [`sandbox = "${settings.sandbox}"`] : [],
+    ...(["read", "write"] as const).filter((key) => settings[key].length > 0),
+  ];
+  return keys.map((key) => `[cell.capsid] ${key} is ignored: a service from elsewhere cannot widen its own sandbox`);
+}
+
+function isWeaker({ sandbox }: CapsidSettings): boolean {
+  return sandbox === "off" || sandbox === "landlock";
+}

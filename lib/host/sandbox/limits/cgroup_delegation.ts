@@ -1,0 +1,88 @@
+import { accessSync, constants, existsSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { SECOND, succeeds, tolerating } from "../../../base/mod.ts";
+import { commandOf, environmentOf, processEntry } from "../../sys/mod.ts";
+
+/** The leaf of the agent and of everything without limits. A unit may name it in `DelegateSubgroup=`. */
+export const AGENT_GROUP = "agent";
+const MOUNT = "sys/fs/cgroup";
+const SYSTEMCTL_MS_MAX = 5 * SECOND;
+/** The controllers that keep limits. */
+export const CONTROLLERS = ["memory", "cpu", "pids"] as const;
+
+/** A controller of cgroup v2 that keeps one of the limits. */
+export type Controller = typeof CONTROLLERS[number];
+
+/** The control group that an agent may divide, or why there is none. */
+export type Delegation =
+  | { readonly folder: string; readonly controllers: readonly Controller[]; readonly obstacle?: undefined }
+  | { readonly folder?: undefined; readonly controllers: readonly Controller[]; readonly obstacle: DelegationProblem };
+
+/** "absent": the machine does not use cgroup v2. "shared": other programs run in the group. */
+export type DelegationProblem = "absent" | "read-only" | "shared" | "not delegated";
+
+/**
+ * The delegation of the agent with this pid and home. Being able to write a group is not enough: root can write all of them, and
+ * a user can write that of their terminal. `root` is the folder in which /proc, /sys and /run lie.
+ */
+export function delegationOf(pid: number, home: string, root = "/"): Delegation {
+  const none = (problem: DelegationProblem): Delegation => ({ controllers: [], obstacle: problem });
+  const own = groupOf(pid, root);
+  if (own === undefined) return none("absent");
+  const folder = basename(own) === AGENT_GROUP ? dirname(own) : own;
+  if (!isWritable(join(folder, "cgroup.subtree_control"))) return none("read-only");
+  if (!holdsOnlyAgent(own, pid, home)) return none("shared");
+  if (existsSync(join(root, "run/systemd/system")) && !isDelegatedUnit(folder)) return none("not delegated");
+  const offered = wordsOf(join(folder, "cgroup.controllers"));
+  return { folder, controllers: CONTROLLERS.filter((controller) => offered.includes(controller)) };
+}
+
+/** The folder of a process's control group; undefined without cgroup v2, and for a process that has ended. */
+export function groupOf(pid: number, root = "/"): string | undefined {
+  const [, path] = /^0::(.*)$/m.exec(textOf(join(root, `proc/${pid}/cgroup`))) ?? [];
+  const folder = path === undefined ? undefined : join(root, MOUNT, path).replace(/\/$/, "");
+  return folder !== undefined && existsSync(join(folder, "cgroup.controllers")) ? folder : undefined;
+}
+
+/** The words in a file of the kernel; none if the file or its group is gone. */
+export function wordsOf(path: string): string[] {
+  return textOf(path).split(/\s+/).filter((word) => word !== "");
+}
+
+/** The text of a file of the kernel; empty if the file, its process or its group is gone or closed to this user. */
+export function textOf(path: string): string {
+  return tolerating(["ENOENT", "ENODEV", "ESRCH", "EACCES", "EPERM"], () => readFileSync(path, "latin1")) ?? "";
+}
+
+function isWritable(path: string): boolean {
+  return succeeds(() => accessSync(path, constants.W_OK));
+}
+
+/**
+ * Allowed are the agent, its supervisor, the init of its container, and processes that carry its home, with their descendants.
+ * Bubblewrap has no variables: after adoption only its name tells that it stands above a worker.
+ */
+function holdsOnlyAgent(group: string, agent: number, home: string): boolean {
+  const isOurs = (pid: number): boolean => {
+    const entry = processEntry(pid);
+    if (entry === undefined || pid === agent || environmentOf(pid).includes(`CELL_HOME=${home}`)) return true;
+    const [program] = commandOf(pid);
+    // A process that is exiting has no command any more. The trial of bubblewrap leaves one behind for a moment.
+    return program === undefined || basename(program) === "bwrap" || entry.parent > 1 && isOurs(entry.parent);
+  };
+  const above = [1, processEntry(agent)?.parent];
+  return wordsOf(join(group, "cgroup.procs")).map(Number).every((pid) => above.includes(pid) || pid > 0 && isOurs(pid));
+}
+
+/** systemd takes back every change in a group that it has not delegated. */
+function isDelegatedUnit(folder: string): boolean {
+  const manager = /\/user@\d+\.service\//.test(folder) ? "--user" : "--system";
+  // The system's manager gives a group to a user only to delegate it. A user's manager owns all of its groups.
+  if (manager === "--system" && statSync(folder).uid !== 0) return true;
+  const unit = folder.split("/").findLast((name) => /\.(service|scope)$/.test(name));
+  const systemctl = Bun.which("systemctl");
+  if (unit === undefined || systemctl === null) return false;
+  const command = [systemctl, manager, "show", "--property=Delegate", "--", unit];
+  const { stdout } = Bun.spawnSync(command, { stdin: "ignore", stderr: "ignore", timeout: SYSTEMCTL_MS_MAX });
+  return stdout.toString().trim() === "Delegate=yes";
+}

@@ -1,0 +1,130 @@
+import { existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { basename, dirname, join } from "node:path";
+import { tolerating } from "../../../base/mod.ts";
+import type { ResourceLimits } from "../capsid_settings.ts";
+import { AGENT_GROUP, type Controller, CONTROLLERS, groupOf, textOf, wordsOf } from "./cgroup_delegation.ts";
+
+/** From this share of its limit on, an instance is slowed down and has to give its cached files back. */
+const HIGH_SHARE = 0.9;
+const CPU_PERIOD_MICROS = 100_000;
+/** The kernel refuses a smaller quota. */
+const CPU_QUOTA_MICROS_MIN = 1000;
+/** A process may be born in a group while the others leave it. */
+const MOVES_MAX = 10;
+const GROUP_NAME = /@\d+\.[0-9a-f]{6}$/;
+
+/** `pids.max` counts threads. A worker has collectors, compilers, a pool with one for each core, and bubblewrap. */
+export function workerThreadsMax(cores: number = availableParallelism()): number {
+  return 16 + Math.min(cores, 8) * 2 + cores;
+}
+
+/** The files of a group that keep `limits`, with their texts. */
+export function limitFiles(limits: ResourceLimits, controllers: readonly Controller[]): { [file: string]: string } {
+  const { memoryBytes, cpuShare, processes } = limits;
+  const quota = Math.max(CPU_QUOTA_MICROS_MIN, Math.round((cpuShare ?? 0) * CPU_PERIOD_MICROS));
+  return {
+    ...memoryBytes !== undefined && controllers.includes("memory") && {
+      "memory.max": String(memoryBytes),
+      "memory.high": String(Math.floor(memoryBytes * HIGH_SHARE)),
+      // Else an instance over its limit goes on until the machine's swap is full.
+      "memory.swap.max": "0",
+      "memory.oom.group": "1",
+    },
+    ...cpuShare !== undefined && controllers.includes("cpu") && { "cpu.max": `${quota} ${CPU_PERIOD_MICROS}` },
+    ...processes !== undefined && controllers.includes("pids") &&
+      { "pids.max": String(processes + workerThreadsMax()) },
+  };
+}
+
+/** Moves every process of a delegated group into the agent's leaf, and hands `controllers` on to the groups below. */
+export function divideGroup(folder: string, controllers: readonly Controller[]): void {
+  mkdirSync(join(folder, AGENT_GROUP), { recursive: true });
+  for (let move = 1;; move++) {
+    for (const pid of wordsOf(join(folder, "cgroup.procs"))) {
+      tolerating(["ESRCH"], () => writeFileSync(join(folder, AGENT_GROUP, "cgroup.procs"), pid));
+    }
+    const enabling = controllers.map((controller) => `+${controller}`).join(" ");
+    const isEnabled = tolerating(move < MOVES_MAX ? ["EBUSY"] : [], () => {
+      writeFileSync(join(folder, "cgroup.subtree_control"), enabling);
+      return true;
+    });
+    if (isEnabled) return;
+  }
+}
+
+/** Removes the groups of instances that have ended, but the `spared` folders. The kernel refuses to remove one that has processes. */
+export function removeEmptyGroups(folder: string, spared: ReadonlySet<string | undefined>): void {
+  if (!existsSync(folder)) return;
+  for (const name of readdirSync(folder).filter((name) => GROUP_NAME.test(name) && !spared.has(join(folder, name)))) {
+    tolerating(["EBUSY", "ENOENT", "ENOTEMPTY"], () => rmdirSync(join(folder, name)));
+  }
+}
+
+/** The controllers that limit a process in the group of its instance; none if it has no such group. */
+export function controllersOver(pid: number): Controller[] {
+  const folder = groupOf(pid);
+  if (folder === undefined || !GROUP_NAME.test(folder)) return [];
+  return CONTROLLERS.filter((controller) => /^\d/.test(textOf(join(folder, `${controller}.max`))));
+}
+
+/** The control group of one worker and everything that it starts. */
+export class InstanceCgroup {
+  #throttles = 0;
+
+  private constructor(readonly folder: string) {}
+
+  /** A new group. Its name is new, too: the last worker's processes may still be dying in theirs. */
+  static create(parent: string, instance: string): InstanceCgroup {
+    const folder = join(parent, `${instance}.${crypto.randomUUID().slice(0, 6)}`);
+    mkdirSync(folder);
+    return new InstanceCgroup(folder);
+  }
+
+  /** The group below `parent` that a former agent has started a process in; undefined if it runs elsewhere. */
+  static of(pid: number, parent: string, root?: string): InstanceCgroup | undefined {
+    const folder = groupOf(pid, root);
+    const isOurs = folder !== undefined && dirname(folder) === parent && GROUP_NAME.test(basename(folder));
+    return isOurs ? new InstanceCgroup(folder) : undefined;
+  }
+
+  limit(limits: ResourceLimits, controllers: readonly Controller[]): void {
+    for (const [file, text] of Object.entries(limitFiles(limits, controllers))) {
+      const path = join(this.folder, file);
+      // A kernel without swap has no such file.
+      if (file !== "memory.swap.max" || existsSync(path)) writeFileSync(path, text);
+    }
+  }
+
+  /** Why the kernel has killed in this group: for the group's own limit, or because the machine was short of memory. */
+  memoryKill(): "limit" | "machine" | undefined {
+    if (this.#events("oom_kill") === 0) return undefined;
+    return this.#events("oom") > 0 ? "limit" : "machine";
+  }
+
+  /** Whether the group is above `memory.high`. It then has nothing left to give back. */
+  isAboveHigh(): boolean {
+    const [current, high] = ["current", "high"].map((name) => parseInt(textOf(join(this.folder, `memory.${name}`))));
+    return current! > high!;
+  }
+
+  /** Whether the group is above `memory.high`, and has asked for more since the last call. */
+  isThrottled(): boolean {
+    const before = this.#throttles;
+    this.#throttles = this.#events("high");
+    return this.#throttles > before && this.isAboveHigh();
+  }
+
+  /** Kills every process, also those that have left the worker's session. `cgroup.kill` came with Linux 5.14. */
+  kill(): void {
+    const file = join(this.folder, "cgroup.kill");
+    if (existsSync(file)) return writeFileSync(file, "1");
+    for (const pid of wordsOf(join(this.folder, "cgroup.procs")).map(Number).filter((pid) => pid > 0)) {
+      tolerating(["ESRCH", "EPERM"], () => process.kill(pid, "SIGKILL"));
+    }
+  }
+
+  #events(name: string): number {
+    return Number(new RegExp(`^${name} (\\d+)$`, "m").exec(textOf(join(this.folder, "memory.events")))?.[1] ?? 0);
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * Releases share a working directory, and its links lead into the package of the newest one. A sandbox that sees only its own
+ * package would lose these files during a swap. So its `packages/` is a folder of the agent, the alias folder, in which
+ * the names of the service's other packages are links to its own.
+ */
+import { lstatSync, mkdirSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { parseInstanceId } from "../home/mod.ts";
+import type { SandboxPlan } from "./sandbox_plan.ts";
+import { aliasFolderOf, storedSandboxes } from "./sandbox_store.ts";
+
+/**
+ * Makes the alias folder of a new sandbox, if it has one. Tells it and the other sandboxes of `service` of each other's packages.
+ */
+export function linkPackageAliases(service: string, sha256: string, plan: SandboxPlan): void {
+  if (plan.shelvedPackage !== undefined) {
+    mkdirSync(join(aliasFolderOf(plan.ownFolder), sha256), { recursive: true, mode: 0o700 });
+  }
+  for (const { plan: other } of storedSandboxes()) {
+    if (other.shelvedPackage === undefined || parseInstanceId(other.instance)?.service !== service) continue;
+    alias(other, sha256);
+    alias(plan, other.shelvedPackage);
+  }
+}
+
+function alias({ ownFolder, shelvedPackage }: SandboxPlan, sha256: string): void {
+  const link = join(aliasFolderOf(ownFolder), sha256);
+  if (shelvedPackage !== undefined && lstatSync(link, { throwIfNoEntry: false }) === undefined) {
+    symlinkSync(shelvedPackage, link);
+  }
+}
