@@ -8,7 +8,7 @@ import {
   subsetOf,
   TICK_MS,
 } from "../../lib/rpc/routing/core/mod.ts";
-import type { Chance, Timeline } from "../../lib/base/sim/mod.ts";
+import type { Random, Timeline } from "../../lib/base/sim/mod.ts";
 import type { SimulatedServer } from "./server.ts";
 
 /** By distance, the way there and back. */
@@ -20,7 +20,7 @@ const LIST_MS = 1 * SECOND;
 export interface Surroundings {
   readonly servers: readonly SimulatedServer[];
   readonly timeline: Timeline;
-  readonly chance: Chance;
+  readonly chance: Random;
   readonly zone: number;
 }
 
@@ -54,7 +54,7 @@ class Connection extends KnownInstance {
 
 function routedCaller(kind: StrategyKind, { servers, timeline, chance, zone }: Surroundings): Caller {
   const balancer = new Balancer<Connection>(kind, chance.next);
-  const seed = chance.whole(0, 2 ** 31);
+  const seed = chance.integer(0, 2 ** 31);
   let connections = new Map<string, Connection>();
   let listedAtMs = -Infinity;
   let tickedAtMs = -Infinity;
@@ -97,7 +97,7 @@ function routedCaller(kind: StrategyKind, { servers, timeline, chance, zone }: S
       balancer.tick(now).forEach(ping);
     }
     if (now - listedAtMs >= LIST_MS || balancer.reach !== listedReach) list();
-    const keyHash = chance.whole(0, 2 ** 32 - 1);
+    const keyHash = chance.integer(0, 2 ** 32 - 1);
     let picked = balancer.pick(now, keyHash);
     if (picked?.isLost) {
       list();

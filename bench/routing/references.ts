@@ -54,7 +54,7 @@ function referenceCaller({ servers, timeline, chance }: Surroundings, choose: Ch
 }
 
 function inTurn({ chance, servers }: Surroundings): Choose {
-  let turn = chance.whole(0, servers.length);
+  let turn = chance.integer(0, servers.length);
   return (entries) => entries[turn++ % entries.length]!;
 }
 
@@ -73,9 +73,9 @@ function byPower(entries: readonly Entry[]): Entry {
 
 function betterOfTwo({ chance }: Surroundings, cost: (entry: Entry) => number): Choose {
   return (entries) => {
-    const index = chance.whole(0, entries.length - 1);
+    const index = chance.integer(0, entries.length - 1);
     const first = entries[index]!;
-    const second = entries[(index + chance.whole(1, entries.length - 1)) % entries.length]!;
+    const second = entries[(index + chance.integer(1, entries.length - 1)) % entries.length]!;
     return cost(first) <= cost(second) ? first : second;
   };
 }

@@ -1,12 +1,12 @@
 import { SECOND } from "../../lib/base/mod.ts";
-import type { Chance, Timeline } from "../../lib/base/sim/mod.ts";
+import type { Random, Timeline } from "../../lib/base/sim/mod.ts";
 import { ALLOCATED_CORES, type SimulatedServer } from "./server.ts";
 
 /** The settings that a scenario can change. */
 export interface World {
   readonly servers: readonly SimulatedServer[];
   readonly timeline: Timeline;
-  readonly chance: Chance;
+  readonly chance: Random;
   /** When measuring begins. */
   readonly beginMs: number;
 }
@@ -82,7 +82,7 @@ function fault(name: string, happen: (servers: readonly SimulatedServer[], world
 function addAntagonists({ servers, timeline, chance }: World): void {
   const { meanMs, contendedShare, contendedSpeed, spareTimes: [least, most] } = ANTAGONISTS;
   const change = (server: SimulatedServer): void => {
-    if (chance.isOne(contendedShare)) server.allow(ALLOCATED_CORES, contendedSpeed);
+    if (chance.withProbability(contendedShare)) server.allow(ALLOCATED_CORES, contendedSpeed);
     else server.allow(ALLOCATED_CORES * (least + (most - least) * chance.next()), 1);
     timeline.after(-meanMs * Math.log(1 - chance.next()), () => change(server));
   };

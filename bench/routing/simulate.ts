@@ -1,5 +1,5 @@
 import { SECOND } from "../../lib/base/mod.ts";
-import { Chance, Timeline } from "../../lib/base/sim/mod.ts";
+import { Random, Timeline } from "../../lib/base/sim/mod.ts";
 import { type Caller, ROUND_TRIP_MS, type Surroundings } from "./callers.ts";
 import type { Scenario } from "./scenarios.ts";
 import { ALLOCATED_CORES, type Job, SimulatedServer } from "./server.ts";
@@ -43,10 +43,10 @@ export function simulate(
     { length: count },
     (_, index) => new SimulatedServer(`s@${index}`, zoneOf(index), timeline),
   );
-  scenario.setUp({ servers, timeline, chance: new Chance(seed), beginMs: warmUpMs });
-  const chance = new Chance(seed + 1);
+  scenario.setUp({ servers, timeline, chance: new Random(seed), beginMs: warmUpMs });
+  const chance = new Random(seed + 1);
   const callers = servers.map((_, index) => makeCaller({ servers, timeline, chance, zone: zoneOf(index) }));
-  const demand = new Chance(seed + 2);
+  const demand = new Random(seed + 2);
   const gapMs = MEAN_WORK_MS / (scenario.load * count * ALLOCATED_CORES);
   const latencies: number[] = [];
   const deadlines: { readonly atMs: number; giveUp(): void }[] = [];
@@ -54,7 +54,7 @@ export function simulate(
 
   const call = (): void => {
     const madeAtMs = timeline.now;
-    const index = demand.whole(0, count - 1);
+    const index = demand.integer(0, count - 1);
     const workMs = Math.max(0, WORK_MS * (1 + normal(demand)));
     const record = (tookMs: number): unknown => madeAtMs >= warmUpMs && latencies.push(tookMs);
     const placed = callers[index]!();
@@ -105,6 +105,6 @@ function figuresOf(sorted: Float64Array, measureMs: number): Figures {
 }
 
 /** From the standard normal distribution (Box and Muller). */
-function normal(chance: Chance): number {
+function normal(chance: Random): number {
   return Math.sqrt(-2 * Math.log(1 - chance.next())) * Math.cos(2 * Math.PI * chance.next());
 }

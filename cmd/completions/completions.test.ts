@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { lacks } from "../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { COMMAND, CommandMachine } from "../../test/harness/mod.ts";
 
 const SERVICE = `export interface Order { sku: string; mood: "calm" | "wild"; to: { city: string } }
@@ -79,14 +79,14 @@ test("the scripts of zsh and fish ask the same question", async () => {
   expect(await ask("fish", "call", "shop", "or")).toBe("words\0order\tTakes an order.\0");
 });
 
-test.skipIf(lacks("zsh"))("zsh accepts its script", async () => {
+test.skipIf(lacksTools("zsh"))("zsh accepts its script", async () => {
   const { exit, stderr } = await machine.bash(
     `PATH="$PWD/bin:$PATH" zsh -f -c 'autoload -U compinit && compinit -u -D && source <(cell completions zsh) && [[ $_comps[cell] == _cell ]]'`,
   );
   expect({ exit, stderr }).toEqual({ exit: 0, stderr: "" });
 });
 
-test.skipIf(lacks("fish"))(
+test.skipIf(lacksTools("fish"))(
   "fish completes with its script",
   async () => {
     const { stdout } = await machine.bash(

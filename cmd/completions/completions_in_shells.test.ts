@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { lacks } from "../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { COMMAND, CommandMachine, until } from "../../test/harness/mod.ts";
 import { PtyCommand } from "../testing/pty_command.ts";
 
@@ -76,7 +76,7 @@ function startShell(shell: string, startUp: string): PtyCommand {
 }
 
 for (const [title, shell, startUp, names, takesControls] of SHELLS) {
-  test.skipIf(lacks(shell, "setsid"))(`${title}: Tab completes a word as the service called it`, async () => {
+  test.skipIf(lacksTools(shell, "setsid"))(`${title}: Tab completes a word as the service called it`, async () => {
     await using terminal = startShell(shell, startUp);
     const words = join(machine.folder, "words");
     terminal.press("echo star''ted\r");

@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { IDLE_MS_MIN } from "../../lib/service/agent_api/mod.ts";
-import { MINUTE, shareOf, TIMER_MS_MAX } from "../../lib/base/mod.ts";
+import { MINUTE, parsePercentage, TIMER_MS_MAX } from "../../lib/base/mod.ts";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
 import { parseCount, parseInstances } from "../options/parse_count.ts";
@@ -68,7 +68,7 @@ function parseMax(text: string): number {
 }
 
 function parseCanary(text: string): number {
-  const share = shareOf(text);
+  const share = parsePercentage(text);
   // "1" could be 1 % or all.
   if (share !== undefined && share > 0 && (text.includes("%") ? share <= 1 : share < 1)) return share;
   throw new UsageError(`--canary: expected a share of the calls such as 5% or 0.05, found "${text}"`);

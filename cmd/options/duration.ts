@@ -1,4 +1,4 @@
-import { DAY, durationMs, HOUR, MINUTE, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
+import { DAY, HOUR, MINUTE, parseDurationMs, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 /** Milliseconds of a duration that a timer can wait for: `500ms`, `2s`, `1h30m`. */
@@ -7,7 +7,7 @@ export const parseDuration = durationWithin(0, TIMER_MS_MAX);
 /** What reads a duration between two bounds, and names the one that it breaks. */
 export function durationWithin(minMs: number, maxMs: number): (text: string) => number {
   return (text) => {
-    const found = durationMs(text);
+    const found = parseDurationMs(text);
     if (found === undefined) throw new UsageError(`expected a duration such as 500ms, 2s or 1h30m, found "${text}"`);
     if (found < minMs) throw new UsageError(`expected at least ${formatDuration(minMs)}, found "${text}"`);
     if (found > maxMs) throw new UsageError(`expected at most ${formatDuration(maxMs)}, found "${text}"`);

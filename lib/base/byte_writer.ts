@@ -2,7 +2,9 @@ import { Writer } from "./growable_buffer.ts";
 
 const UINT32_SCALE = 2 ** 32;
 
-/** Writes what `ByteReader` reads: a `Writer` that knows the kinds of fields. Whoever writes has checked that values fit. */
+/**
+ * Writes what `ByteReader` reads: a `GrowableBuffer` that knows the kinds of fields. Whoever writes has checked that values fit.
+ */
 export class ByteWriter extends Writer {
   uint8(value: number): this {
     const at = this.#grow(1);

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { ConnectionQuota } from "./connection_quota.ts";
 
-test("no node takes the seats of all others, and all together take no more than there are", () => {
+test("no node takes the quota of all others, and all together take no more than there are", () => {
   const seats = new ConnectionQuota({ max: 3, nodeMax: 2 });
   const first = seats.take("a", "relaying");
   seats.take("a", "relaying");

@@ -2,13 +2,13 @@ import { expect, test } from "bun:test";
 import { DeadlineTimer } from "./deadline_timer.ts";
 
 test("it rings for what is due first, in whatever order that was said, and again when it is set again", async () => {
-  let rung = Promise.withResolvers<void>();
-  const timer = new DeadlineTimer(() => 0, () => rung.resolve());
+  let fired = Promise.withResolvers<void>();
+  const timer = new DeadlineTimer(() => 0, () => fired.resolve());
   for (const dueMs of [1e9, 5, 1e9]) timer.setFor(dueMs);
-  await rung.promise;
-  rung = Promise.withResolvers();
+  await fired.promise;
+  fired = Promise.withResolvers();
   timer.setFor(-Infinity);
-  await rung.promise;
+  await fired.promise;
 });
 
 test("after its stop it does not ring, whether it was set before or is set then", async () => {

@@ -16,7 +16,7 @@ export function tolerating<T>(expected: Expected, work: () => T): T | undefined 
   }
 }
 
-/** The result of synchronous `work`; `otherwise` if it fails. Only for a look whose every failure means the same. */
+/** The result of synchronous `work`; `otherwise` if it fails. Only for a check whose every failure means the same. */
 export function orElse<T, U = T>(work: () => T, otherwise: U): T | U {
   try {
     return work();

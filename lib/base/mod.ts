@@ -1,14 +1,21 @@
 /**
- * Small parts that every room may use. This room imports nothing and does no I/O. Look here before you write a helper.
+ * Small building blocks that every module may use. This module imports nothing and does no I/O. Look here before you write a
+ * helper.
  *
- *     errors    `CellError` with gRPC's codes, `assert`, `didYouMean` for a misspelt name, `tolerating` for an expected failure
- *     units     `SECOND`, `MIB`; `durationMs` and `sizeBytes` read "2s" and "64MB"
- *     bytes     `Writer`, the buffer of frames; `ByteWriter` and `ByteReader` for records
- *     text      `decodeText` for users' files, `escapeControl` for terminals, `compareText`; `counted` and `shortened` for messages
- *     waiting   `DeadlineTimer`, `Notifier`, `answerWithin`
- *     bounds    `TokenBucket`, `setBounded`, `validOptions`
- *     labels    the labels of nodes, and conditions on them
- *     chance    `seededRandom`
+ *     errors       `CellError` with gRPC's codes, `MalformedError`, `AmbiguousName`, `assert`, `errorCode` of a system call,
+ *                  `didYouMean` for a misspelt name, `tolerating` for an expected failure
+ *     units        `SECOND`, `MIB`
+ *     parsing      `parseDurationMs` ("2s"), `parseSizeBytes` ("64MB"), `parsePercentage`, `parseBoolean`, `parsePublicKey`
+ *     bytes        `GrowableBuffer`, the buffer of frames; `ByteWriter` and `ByteReader` for records; `SpareBuffer`
+ *     text         `decodeText` for users' files; `escapeControl` and `jsonText` for terminals; `compareText`, `hashText`,
+ *                  `ipText`; `counted` and `shortened` for messages
+ *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`
+ *     limits       `TokenBucket`, `ConnectionQuota`, `setBounded`, `validateOptions`
+ *     collections  `MinHeap`, `sum`
+ *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them
+ *     randomness   `seededRandom`
+ *
+ * `sim/` is the deterministic simulator, and `testing/` has what the tests of all modules share.
  */
 export { DeadlineTimer } from "./deadline_timer.ts";
 export { AmbiguousName } from "./ambiguous_name.ts";
@@ -29,7 +36,7 @@ export {
 } from "./labels.ts";
 export { CONTROLS, escapeControl } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
-export { durationMs, TIMER_MS_MAX } from "./parse_duration.ts";
+export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
 export { assert, CellError, type Code, CODES, toCellError } from "./errors.ts";
 export { formatAddress, ipText, packIp, PORT_MAX } from "./ip_text.ts";
@@ -39,16 +46,16 @@ export { MinHeap } from "./min_heap.ts";
 export { COMMAND_SERVICE, isInstanceOf, NODE_NAME, SERVICE_NAME, SPECIES_PATTERN } from "./name_rules.ts";
 export { didYouMean, editDistance } from "./did_you_mean.ts";
 export { compareBytes, compareText } from "./compare.ts";
-export { truthOf } from "./parse_boolean.ts";
-export { type Bounds, optionError, validOptions } from "./validate_options.ts";
+export { parseBoolean } from "./parse_boolean.ts";
+export { type Bounds, optionError, validateOptions } from "./validate_options.ts";
 export { seededRandom } from "./seeded_random.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";
 export { setBounded } from "./set_bounded.ts";
-export { shareOf } from "./parse_percentage.ts";
-export { sizeBytes } from "./parse_size.ts";
+export { parsePercentage } from "./parse_percentage.ts";
+export { parseSizeBytes } from "./parse_size.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
 export { sum } from "./sum.ts";
-export { hashText, mixed } from "./text_hash.ts";
+export { hashText, mixBits } from "./text_hash.ts";
 export { TokenBucket } from "./token_bucket.ts";
 export { orElse, succeeds, tolerating } from "./expected_errors.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./units.ts";

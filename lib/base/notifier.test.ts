@@ -25,7 +25,7 @@ test("waiting ends with its signal", async () => {
   expect(notifier.count).toBe(0);
 });
 
-test("who gives up waiting leaves nothing at a bell that is never rung", async () => {
+test("a waiter that gives up leaves nothing in a notifier that never notifies", async () => {
   const notifier = new Notifier();
   const abort = new AbortController();
   const all = Array.from({ length: 1000 }, () => notifier.after(notifier.count, abort.signal));

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { durationMs } from "./mod.ts";
+import { parseDurationMs } from "./mod.ts";
 
 test("durations are read as people and the product write them", () => {
   const cases: [string, number][] = [
@@ -15,10 +15,10 @@ test("durations are read as people and the product write them", () => {
     ["1d", 86_400_000],
     [" 2 Minutes 1 Sec ", 121_000],
   ];
-  for (const [text, ms] of cases) expect(durationMs(text), text).toBeCloseTo(ms, 6);
+  for (const [text, ms] of cases) expect(parseDurationMs(text), text).toBeCloseTo(ms, 6);
 });
 
 test("what is no duration is none", () => {
   const texts = ["", "5", "s", "-1s", "0s", "1e3s", "Infinitys", "1m 1h", "1s 1s", "1 s x", "1,5s", "5 parsecs", "1s2"];
-  expect(texts.filter((text) => durationMs(text) !== undefined)).toEqual([]);
+  expect(texts.filter((text) => parseDurationMs(text) !== undefined)).toEqual([]);
 });

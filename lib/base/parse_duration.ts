@@ -18,7 +18,7 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
  * Milliseconds of `500ms`, `2s`, `1.5 m`, `1h30m` or `5 minutes`; undefined for anything else, and for nothing at all. Each
  * unit is smaller than the one before it.
  */
-export function durationMs(text: string): number | undefined {
+export function parseDurationMs(text: string): number | undefined {
   let total = 0;
   let length = 0;
   let last = -1;

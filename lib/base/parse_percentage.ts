@@ -1,5 +1,5 @@
 /** The share that `5%`, `2.5 %`, `2,5 %` or `0.05` stands for; undefined for other text. It may be above 1. */
-export function shareOf(text: string): number | undefined {
+export function parsePercentage(text: string): number | undefined {
   const [, digits, percent] = /^\s*(\d+(?:[.,]\d+)?|\.\d+)\s*(%?)\s*$/.exec(text) ?? [];
   return digits === undefined ? undefined : Number(digits.replace(",", ".")) / (percent === "" ? 1 : 100);
 }

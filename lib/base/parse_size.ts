@@ -1,7 +1,7 @@
 import { KIB } from "./units.ts";
 
 /** The bytes of `512MB`, `1.5 GiB` or `512m`; undefined for anything else. All units are powers of 1024. */
-export function sizeBytes(text: string): number | undefined {
+export function parseSizeBytes(text: string): number | undefined {
   const [, digits, unit = ""] = /^(\d+(?:[.,]\d+)?)\s*([kmgt])i?b?$/.exec(text.trim().toLowerCase()) ?? [];
   return digits === undefined ? undefined : Math.round(Number(digits.replace(",", ".")) * KIB ** " kmgt".indexOf(unit));
 }

@@ -6,7 +6,7 @@ type NumberName<Options> = { [Name in keyof Options]: Options[Name] extends numb
 export type Bounds<Options> = { readonly [Name in NumberName<Options>]: readonly [minimum: number, maximum: number] };
 
 /** The defaults with `given` in their place. Throws INVALID_ARGUMENT naming the option of `what` and its bounds. */
-export function validOptions<Options extends object>(
+export function validateOptions<Options extends object>(
   what: string,
   defaults: Options,
   given: Partial<Options>,

@@ -6,7 +6,7 @@ import { formatPublicKey } from "../base/mod.ts";
 import { eachInFolder, rejection } from "../base/testing/mod.ts";
 import { createKeyPair, keyPairOfSeed, privateKeyPem } from "../net/identity/mod.ts";
 import { openDatagramSocket } from "../net/udp/mod.ts";
-import { Chance } from "../base/sim/mod.ts";
+import { Random } from "../base/sim/mod.ts";
 import {
   decodeKrpc,
   encodeQuery,
@@ -268,7 +268,7 @@ test("a live node takes 20,000 mutated packets, does not grow, and serves others
     encodeQuery("aa", "sample_infohashes", { id, target }),
     `d1:rd2:id20:${id}e1:t2:aa1:y1:re`,
   ];
-  const chance = new Chance(Number(process.env["CELL_SEED"] ?? 1));
+  const chance = new Random(Number(process.env["CELL_SEED"] ?? 1));
   const before = (await victim.stats()).items;
   for (let round = 0; round < 100; round++) {
     for (let count = 0; count < 200; count++) send(mutate(chance.pick(packets), chance));

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { optionError, PORT_MAX, truthOf } from "../base/mod.ts";
+import { optionError, parseBoolean, PORT_MAX } from "../base/mod.ts";
 import { meaningsOf } from "../host/home/mod.ts";
 import type { Limited } from "./core/mod.ts";
 
@@ -39,7 +39,7 @@ export function readDhtSettings(env: Environment, nodeHost: string): DhtSettings
     if (word !== undefined && value === undefined) throw wrong(name, expected, word);
     return value;
   };
-  const isOn = (name: string): boolean => one(name, "true or false", truthOf) ?? false;
+  const isOn = (name: string): boolean => one(name, "true or false", parseBoolean) ?? false;
   const hosts = words("host").map((host) => host.replace(/^\[(.*)\]$/, "$1").replace(/^localhost$/i, "127.0.0.1"));
   const wrongHost = hosts.find((host) => isIP(host) === 0);
   if (wrongHost !== undefined) throw wrong("host", "an IP address of this machine", wrongHost);

@@ -1,4 +1,4 @@
-import { type Bounds, KIB, MIB, MINUTE, SECOND, validOptions } from "../base/mod.ts";
+import { type Bounds, KIB, MIB, MINUTE, SECOND, validateOptions } from "../base/mod.ts";
 
 /** What a server will carry at once. */
 export interface ServerLimits {
@@ -74,5 +74,5 @@ const BOUNDS: Bounds<ServerLimits> = {
 
 /** The defaults with `given` in their place. Throws INVALID_ARGUMENT naming the limit and its bounds. */
 export function validateLimits(given: Partial<ServerLimits> = {}): ServerLimits {
-  return validOptions("server", DEFAULT_LIMITS, given, BOUNDS);
+  return validateOptions("server", DEFAULT_LIMITS, given, BOUNDS);
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { lacks } from "../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
 import { processesOf, until } from "../harness/mod.ts";
@@ -135,7 +135,7 @@ test("the agent is a service: it describes itself and answers calls", async () =
   expect((await machine.ok(["run", script])).stdout).toBe("test\n");
 });
 
-test.skipIf(lacks("python3"))("another language asks the agent with nothing but the protocol", async () => {
+test.skipIf(lacksTools("python3"))("another language asks the agent with nothing but the protocol", async () => {
   await using machine = await NodeMachine.up();
   const client = Bun.spawn([
     "python3",

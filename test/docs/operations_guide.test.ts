@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { lacks } from "../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { Machine, processesOf, until } from "../harness/mod.ts";
 
@@ -45,7 +45,7 @@ test("the journal finds the agent by the name of its process", () => {
   expect(files).toEqual(["cell-nucleus", "cell-nucleus"]);
 });
 
-test.skipIf(lacks("systemd-analyze"))("systemd understands every line of both units", async () => {
+test.skipIf(lacksTools("systemd-analyze"))("systemd understands every line of both units", async () => {
   await using machine = new Machine();
   for (const [scope, unit] of [["--system", SYSTEM], ["--user", USER]] as const) {
     // The binary and the user are not on every machine; everything else is to be understood.

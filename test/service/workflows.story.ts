@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { MINUTE } from "../../lib/base/mod.ts";
-import { lacks } from "../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import type { ServiceProcess } from "../../lib/service/inspect/mod.ts";
 import { ClusterNode, type Finished, until } from "../harness/mod.ts";
 
@@ -79,7 +79,7 @@ test("the roles answer commands and plain calls", async () => {
   expect(JSON.parse(policy!)).toMatchObject({ min_instances: 3, max_instances: 4, target_cpu: 80 });
 }, MINUTE);
 
-test.skipIf(lacks("python3"))("Python calls the service and a role through generated clients", async () => {
+test.skipIf(lacksTools("python3"))("Python calls the service and a role through generated clients", async () => {
   const answers = await linesOf(`
     for name in library consensus; do cell generate $name --language python --output $name.py; done
     python3 - <<'END'
@@ -94,7 +94,7 @@ END`);
   expect(answers).toEqual(["lent: Ulysses", "7"]);
 }, MINUTE);
 
-test.skipIf(lacks("git"))("a second machine finds, installs and calls a published service", async () => {
+test.skipIf(lacksTools("git"))("a second machine finds, installs and calls a published service", async () => {
   await using reader = new ClusterNode("reader");
   node.write("catalogue/catalogue.ts", LIBRARY);
   const [found, answer] = await linesOf(`

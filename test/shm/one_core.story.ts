@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { inSoak, lacks } from "../../lib/base/testing/mod.ts";
+import { inSoak, lacksTools } from "../../lib/base/testing/mod.ts";
 import { BINARY } from "../harness/mod.ts";
 import { mainThreadMicrosOf, ShmMachine, type Transport, TRANSPORTS } from "./harness/mod.ts";
 
@@ -14,7 +14,7 @@ const ROUNDS = 8;
 const RATIO_MAX = 2;
 
 // taskset(1) is part of util-linux; elsewhere a process cannot be kept on one core.
-const isPossible = process.platform === "linux" && !lacks("taskset");
+const isPossible = process.platform === "linux" && !lacksTools("taskset");
 
 /** Starts a server and a client that is connected to it, both on one core. */
 async function startPair(machine: ShmMachine) {

@@ -1,10 +1,10 @@
 /**
- * A simulated world for cores without I/O: virtual time, seeded chance, machines with their own clocks, and a network
+ * A simulated world for cores without I/O: virtual time, seeded randomness, machines with their own clocks, and a network
  * that loses, delays, doubles and reorders. A core that has passed thousands of seeds here has met more failures than a
  * year of production shows, and a seed brings any of them back.
  *
  * **The parts.** `Timeline` holds the planned events in order. A step jumps to the next one, so an hour without events
- * costs nothing. `Chance` and `seededRandom` make every choice. `SimulatedMachine` runs one `Program` (a core with a
+ * costs nothing. `Random` and `seededRandom` make every choice. `SimulatedMachine` runs one `Program` (a core with a
  * thin driver) by a clock that can be offset and drift; it stalls, crashes and restarts. `SimulatedNetwork` carries
  * datagrams, and requests over streams that arrive whole or fail; it cuts links in one direction and parts groups of
  * machines. `forEachSeed` is how a test tries seeds.
@@ -26,10 +26,10 @@
  * - Property tests that shrink: a shrunken schedule of a thousand machines explains no more than a seed with its trace.
  *   `lib/schema`, whose inputs are small, uses them.
  */
-export { Chance } from "./random.ts";
+export { Random } from "./random.ts";
 export { chooseSeeds, forEachSeed, type SeedEnvironment, type SeedOptions } from "./for_each_seed.ts";
 export { type Latency, longTailedLatency, uniformLatency } from "./latency.ts";
 export { SimulatedClock, type Skew } from "./simulated_clock.ts";
 export { INBOX_MAX, type Program, SimulatedMachine, type StallKind } from "./simulated_machine.ts";
 export { type LinkOptions, SimulatedNetwork, type Traffic } from "./simulated_network.ts";
-export { Timeline } from "./virtual_time.ts";
+export { Timeline } from "./timeline.ts";

@@ -1,7 +1,7 @@
 import { seededRandom } from "../mod.ts";
 
 /** Seeded randomness: the same seed makes the same choices. */
-export class Chance {
+export class Random {
   /** In [0, 1). */
   readonly next: () => number;
 
@@ -10,12 +10,12 @@ export class Chance {
   }
 
   /** A whole number from `min` to `max`. */
-  whole(min: number, max: number): number {
+  integer(min: number, max: number): number {
     return min + Math.floor(this.next() * (max - min + 1));
   }
 
   /** True with this probability. */
-  isOne(probability: number): boolean {
+  withProbability(probability: number): boolean {
     return this.next() < probability;
   }
 

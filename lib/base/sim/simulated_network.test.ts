@@ -85,7 +85,7 @@ test("a cut holds in its direction only, and streams need both", () => {
   timeline.runUntil(1_000);
   expect([a.heard.length, b.heard.length]).toEqual([1, 0]);
   expect(answers).toEqual([[undefined, 500]]);
-  network.mend("a", "b");
+  network.restoreLink("a", "b");
   network.exchange("b", "a", new Uint8Array([4]), 500, (answer, nowMs) => answers.push([answer, nowMs]));
   timeline.runUntil(2_000);
   expect(answers[1]).toEqual([new Uint8Array([8]), 1_060]);

@@ -1,7 +1,7 @@
 import { type Latency, uniformLatency } from "./latency.ts";
 import { SimulatedMachine } from "./simulated_machine.ts";
 import type { Skew } from "./simulated_clock.ts";
-import type { Timeline } from "./virtual_time.ts";
+import type { Timeline } from "./timeline.ts";
 
 /** What happens to what is sent from one machine to another. */
 export interface LinkOptions {
@@ -84,7 +84,7 @@ export class SimulatedNetwork {
   }
 
   /** Takes a cut back. */
-  mend(from: string, to: string): void {
+  restoreLink(from: string, to: string): void {
     this.#cuts.delete(`${from} ${to}`);
   }
 

@@ -1,21 +1,21 @@
 import { afterEach, beforeEach, spyOn } from "bun:test";
 
 /** A clock of this process that only the test moves. */
-export interface HeldClock {
+export interface FrozenClock {
   nowMs: number;
 }
 
 /** Holds the time of day (`Date.now`) in each test of a file; it is `startMs` when a test begins. */
-export function eachAtTime(startMs: number): HeldClock {
+export function eachAtTime(startMs: number): FrozenClock {
   return eachWith(Date, startMs);
 }
 
 /** Holds the monotonic clock (`performance.now`) in each test of a file; it is 0 when a test begins. */
-export function eachOnSteadyClock(): HeldClock {
+export function eachOnSteadyClock(): FrozenClock {
   return eachWith(performance, 0);
 }
 
-function eachWith(source: { now(): number }, startMs: number): HeldClock {
+function eachWith(source: { now(): number }, startMs: number): FrozenClock {
   const clock = { nowMs: startMs };
   let restore: () => void;
   beforeEach(() => {

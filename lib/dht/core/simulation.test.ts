@@ -198,7 +198,7 @@ test("peers may omit nodes beside a value, answer 302 for an equal seq, or drop 
 
 seeded("mutated answers make no node throw, and every operation ends", (seed) => {
   const dht = new SimulatedDht({ seed }).settle(50);
-  tamper(dht, (packet) => dht.chance.isOne(0.3) ? mutate(packet, dht.chance) : packet);
+  tamper(dht, (packet) => dht.chance.withProbability(0.3) ? mutate(packet, dht.chance) : packet);
   const { success, getQueries } = survey(dht, 20);
   expect([success, getQueries.length]).toEqual([1, 20]);
 });

@@ -18,8 +18,8 @@ function busyWorld(seed: number): EventWorld {
   world.deploy(["b", "c"], "plain", { maxConcurrency: 3 });
   const { chance } = world;
   world.behave = () => ({
-    ms: chance.isOne(0.1) ? chance.whole(100, 1500) : chance.whole(1, 40),
-    result: chance.isOne(0.9) ? "done" : chance.pick(["failed", "failed", "rejected"] as const),
+    ms: chance.withProbability(0.1) ? chance.integer(100, 1500) : chance.integer(1, 40),
+    result: chance.withProbability(0.9) ? "done" : chance.pick(["failed", "failed", "rejected"] as const),
   });
   return world;
 }
@@ -28,18 +28,18 @@ function busyWorld(seed: number): EventWorld {
 function storm(world: EventWorld, troubles: readonly (() => void)[]): void {
   const { chance } = world;
   for (let round = 0; round < 80; round++) {
-    for (let count = chance.whole(0, 5); count > 0; count--) {
-      world.publish(chance.pick(NODES), `k${chance.whole(1, 5)}`);
+    for (let count = chance.integer(0, 5); count > 0; count--) {
+      world.publish(chance.pick(NODES), `k${chance.integer(1, 5)}`);
     }
-    world.pass(chance.whole(0, 20));
-    if (chance.isOne(0.6)) chance.pick(troubles)();
-    world.pass(chance.whole(0, SECOND));
+    world.pass(chance.integer(0, 20));
+    if (chance.withProbability(0.6)) chance.pick(troubles)();
+    world.pass(chance.integer(0, SECOND));
   }
 }
 
 function instanceTroubles(world: EventWorld): (() => void)[] {
   const { chance } = world;
-  const seat = () => `${chance.pick(["a/keyed", "b/keyed", "c/keyed", "b/plain", "c/plain"])}@${chance.whole(1, 2)}`;
+  const seat = () => `${chance.pick(["a/keyed", "b/keyed", "c/keyed", "b/plain", "c/plain"])}@${chance.integer(1, 2)}`;
   const start = () => world.start(seat());
   return [start, start, () => world.stop(seat(), "drain"), () => world.stop(seat(), "kill")];
 }
@@ -63,7 +63,7 @@ eachSeed("lost news, crashes, partitions and full disks lose no acknowledged eve
   world.isCalm = false;
   const forSome = (maxMs: number, begin: () => void, end: () => void): void => {
     begin();
-    world.timeline.after(chance.whole(1, maxMs), end);
+    world.timeline.after(chance.integer(1, maxMs), end);
   };
   storm(world, [
     ...instanceTroubles(world),

@@ -1,4 +1,4 @@
-import { hashText, mixed } from "../../base/mod.ts";
+import { hashText, mixBits } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
 import { SHARDS } from "./event_limits.ts";
 import type { KnownHandler } from "./handler_book.ts";
@@ -67,11 +67,11 @@ export class ShardMap {
   /** The winner of the rendezvous hash (Thaler and Ravishankar 1998), or the seat to which slow holders have passed the shard. */
   holderOf(shard: number, on: Side = this.sideOf(shard)): Seat | undefined {
     const side = this.#sides[on];
-    const salt = mixed(shard + 1);
+    const salt = mixBits(shard + 1);
     let holder: Seat | undefined;
     let best = -1;
     for (const seat of side) {
-      const rank = mixed(this.#byId.get(seat.id)!.hash ^ salt);
+      const rank = mixBits(this.#byId.get(seat.id)!.hash ^ salt);
       if (rank > best) [holder, best] = [seat, rank];
     }
     const passed: Seat[] = [];

@@ -80,7 +80,7 @@ function threeNodes(options: Partial<Handling>): EventWorld {
 
 function traffic(world: EventWorld, seconds: number, perSecond = 6): void {
   for (let count = 0; count < seconds * perSecond; count++) {
-    world.publish(world.chance.pick(["a", "b"]), `k${world.chance.whole(1, 5000)}`);
+    world.publish(world.chance.pick(["a", "b"]), `k${world.chance.integer(1, 5000)}`);
     world.pass(SECOND / perSecond);
   }
 }

@@ -1,4 +1,4 @@
-import { CellError, durationMs, MINUTE } from "../../base/mod.ts";
+import { CellError, MINUTE, parseDurationMs } from "../../base/mod.ts";
 import { DATACENTER } from "./service_listing.ts";
 
 /** As in Consul. */
@@ -71,7 +71,7 @@ function isSet(parameters: URLSearchParams, name: string): boolean {
 
 /** Go writes a duration as `120000ms` or `5m0s`. Zero stands for the default. */
 function readWait(text: string): number {
-  const ms = /^0+(?:\.0+)?(?:ms|s|m|h)?$/.test(text) ? WAIT_MS_DEFAULT : durationMs(text);
+  const ms = /^0+(?:\.0+)?(?:ms|s|m|h)?$/.test(text) ? WAIT_MS_DEFAULT : parseDurationMs(text);
   if (ms === undefined) throw wrong("wait", "a duration with its unit, such as 30s or 5m", text);
   return Math.min(ms, WAIT_MS_MAX);
 }

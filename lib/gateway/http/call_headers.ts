@@ -1,4 +1,4 @@
-import { durationMs, SECOND } from "../../base/mod.ts";
+import { parseDurationMs, SECOND } from "../../base/mod.ts";
 import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
 import { continueTrace, readTraceparent, type Span, type Tracer, writeTraceparent } from "../../rpc/mod.ts";
 import type { Method } from "../../schema/mod.ts";
@@ -35,7 +35,7 @@ export function readCallHeaders(
 }
 
 function timeoutMsOf(text: string): number {
-  const timeoutMs = durationMs(text);
+  const timeoutMs = parseDurationMs(text);
   if (timeoutMs !== undefined) return timeoutMs;
   throw refusal("INVALID_ARGUMENT", `Cell-Timeout: expected a duration such as 500ms or 2s, found ${quoted(text)}`);
 }

@@ -1,4 +1,4 @@
-import { optionError, truthOf } from "../../base/mod.ts";
+import { optionError, parseBoolean } from "../../base/mod.ts";
 import { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings } from "../../host/home/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
 
@@ -20,6 +20,6 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
     dns: setting("dns", last),
     hosts: setting("hosts", (words) => words),
     origins: setting("origins", (words) => words),
-    tokens: setting("tokens", (words) => truthOf(last(words))),
+    tokens: setting("tokens", (words) => parseBoolean(last(words))),
   };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { soakSize } from "../../base/testing/mod.ts";
-import { Chance } from "../../base/sim/mod.ts";
+import { Random } from "../../base/sim/mod.ts";
 import { type Demotion, draftDemotion, type RootList, type Statement } from "./mod.ts";
 import { contentOf, demotion, forged, grant, listOf, tell, vote } from "./testing/statements.ts";
 
@@ -11,7 +11,7 @@ const STEPS = 40;
 type Pick = <T>(items: readonly T[]) => T;
 
 function pickerOf(seed: number): Pick {
-  const chance = new Chance(seed);
+  const chance = new Random(seed);
   return (items) => chance.pick(items);
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { Chance } from "../../base/sim/mod.ts";
+import { Random } from "../../base/sim/mod.ts";
 import { isLinearizable, type Operation, REGISTER, type RegisterInput } from "./linearizability.ts";
 
 type Step = Operation<RegisterInput, number | "none" | "done">;
@@ -49,7 +49,7 @@ describe("histories that are not", () => {
 });
 
 test("any history of a real register passes, and not after one of its reads was changed", () => {
-  const chance = new Chance(1);
+  const chance = new Random(1);
   for (let round = 0; round < 50; round++) {
     const history = realHistory(chance, 60);
     expect(isLinearizable(REGISTER, history)).toBe(true);
@@ -59,11 +59,11 @@ test("any history of a real register passes, and not after one of its reads was 
 });
 
 /** Operations of many clients at once: each happens at a moment between its call and its return. */
-function realHistory(chance: Chance, length: number): Step[] {
+function realHistory(chance: Random, length: number): Step[] {
   let value: number | "none" = "none";
   return Array.from({ length }, (_, moment): Step => {
     const [calledAtMs, returnedAtMs] = [moment - chance.next() * 5, moment + chance.next() * 5];
-    if (moment === 0 || chance.isOne(0.5)) return read(value, calledAtMs, returnedAtMs);
+    if (moment === 0 || chance.withProbability(0.5)) return read(value, calledAtMs, returnedAtMs);
     value = moment;
     return write(moment, calledAtMs, returnedAtMs);
   });

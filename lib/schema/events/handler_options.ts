@@ -1,4 +1,4 @@
-import { didYouMean, jsonText, sizeBytes } from "../../base/mod.ts";
+import { didYouMean, jsonText, parseSizeBytes } from "../../base/mod.ts";
 import { type Handling, type Level, LEVELS, RETRIES } from "./service_events.ts";
 
 /** The options of `method(options, fn)`, as users write them. `sdk/cell.d.ts` describes each. */
@@ -117,7 +117,7 @@ const NEEDS: { readonly [name: string]: Pick<Rule, "expected" | "holds"> } = {
   },
   memory: {
     expected: "a size with its unit, or a number of bytes",
-    holds: (value) => typeof value === "string" ? isPositive(sizeBytes(value)) : isPositive(value),
+    holds: (value) => typeof value === "string" ? isPositive(parseSizeBytes(value)) : isPositive(value),
   },
 };
 
@@ -178,7 +178,7 @@ export function handlingOf(options: WrittenOptions & { on: string }): Handling {
   const { cpu, memory } = options.needs ?? {};
   const needs = {
     ...(cpu !== undefined && { cpu: typeof cpu === "string" ? CORES[cpu] : cpu }),
-    ...(memory !== undefined && { memoryBytes: typeof memory === "string" ? sizeBytes(memory)! : memory }),
+    ...(memory !== undefined && { memoryBytes: typeof memory === "string" ? parseSizeBytes(memory)! : memory }),
   };
   return {
     on,

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
-import { Chance, forEachSeed } from "../../base/sim/mod.ts";
+import { forEachSeed, Random } from "../../base/sim/mod.ts";
 import { decodeAnswer, encodeAnswer, encodeCommand, KeyValueStore } from "./mod.ts";
 import { checkpointBytes } from "./testing/checkpoints.ts";
 import { RandomCommands } from "./testing/random_commands.ts";
@@ -10,7 +10,7 @@ const COMMANDS = 500;
 
 test("no bytes make a store throw, and two stores take them in the same way", () => {
   forEachSeed({ file: "lib/cluster/store/kv/fuzz", test: "no bytes", count: SEEDS }, (seed) => {
-    const chance = new Chance(seed);
+    const chance = new Random(seed);
     const commands = new RandomCommands(chance, () => []);
     const [one, other] = [new KeyValueStore(), new KeyValueStore()];
     for (let index = 1; index <= COMMANDS; index++) {
@@ -25,11 +25,13 @@ test("no bytes make a store throw, and two stores take them in the same way", ()
 }, SOAK_LIMIT_MS);
 
 /** The version stays as it is, or is an old one. */
-function damaged(chance: Chance, bytes: Uint8Array): Uint8Array {
-  if (chance.isOne(0.01)) return new Uint8Array(chance.whole(0, 3));
-  const copy = bytes.slice(0, chance.isOne(0.1) ? chance.whole(1, bytes.length) : bytes.length);
-  for (let count = chance.whole(0, 3); count > 0 && copy.length > 1; count--) {
-    copy[chance.whole(1, copy.length - 1)] = chance.isOne(0.5) ? chance.whole(0, 5) : chance.whole(0, 255);
+function damaged(chance: Random, bytes: Uint8Array): Uint8Array {
+  if (chance.withProbability(0.01)) return new Uint8Array(chance.integer(0, 3));
+  const copy = bytes.slice(0, chance.withProbability(0.1) ? chance.integer(1, bytes.length) : bytes.length);
+  for (let count = chance.integer(0, 3); count > 0 && copy.length > 1; count--) {
+    copy[chance.integer(1, copy.length - 1)] = chance.withProbability(0.5)
+      ? chance.integer(0, 5)
+      : chance.integer(0, 255);
   }
   return copy;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { Chance, forEachSeed } from "../../base/sim/mod.ts";
+import { forEachSeed, Random } from "../../base/sim/mod.ts";
 import { type OrderedItems, OrderedMap } from "./ordered_map.ts";
 
 interface Item {
@@ -11,8 +11,8 @@ const STEPS = 3_000;
 
 test("a map has its items in order, and what was held stays as it was", () => {
   forEachSeed({ file: "lib/cluster/store/kv/ordered_map", test: "a map has its items in order", count: 20 }, (seed) => {
-    const chance = new Chance(seed);
-    const keyOf = () => `${chance.whole(0, 2_000)}`.padStart(chance.pick([1, 4]), "0");
+    const chance = new Random(seed);
+    const keyOf = () => `${chance.integer(0, 2_000)}`.padStart(chance.pick([1, 4]), "0");
     const map = new OrderedMap<Item>();
     const expected = new Map<string, Item>();
     // From an empty tree to one of three levels.
@@ -26,15 +26,15 @@ test("a map has its items in order, and what was held stays as it was", () => {
     for (let step = 0; step < STEPS; step++) {
       const item = { key: keyOf(), value: step };
       if (step % 500 === 499) deletions = chance.pick([0.1, 0.9]);
-      if (chance.isOne(0.5)) expect(map.get(item.key)).toBe(expected.get(item.key)!);
-      if (chance.isOne(deletions)) {
+      if (chance.withProbability(0.5)) expect(map.get(item.key)).toBe(expected.get(item.key)!);
+      if (chance.withProbability(deletions)) {
         map.delete(item.key);
         expected.delete(item.key);
       } else {
         map.set(item);
         expected.set(item.key, item);
       }
-      if (chance.isOne(0.01)) held.push({ items: map.hold(), expected: inOrder(expected) });
+      if (chance.withProbability(0.01)) held.push({ items: map.hold(), expected: inOrder(expected) });
     }
     held.push({ items: map, expected: inOrder(expected) });
     for (const { items, expected } of held) compare(items, expected, keyOf(), keyOf());

@@ -1,4 +1,4 @@
-import { type Bounds, GIB, MIB, validOptions } from "../../base/mod.ts";
+import { type Bounds, GIB, MIB, validateOptions } from "../../base/mod.ts";
 
 /**
  * Limits that an operator may change. They are part of the state, changed by a command: all members have to refuse the
@@ -38,5 +38,5 @@ const BOUNDS: Bounds<Settings> = {
 
 /** The settings with some changed. Throws INVALID_ARGUMENT naming the one that is out of bounds. */
 export function changedSettings(settings: Settings, changes: Partial<Settings>): Settings {
-  return validOptions("store", settings, changes, BOUNDS);
+  return validateOptions("store", settings, changes, BOUNDS);
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { MIB, SECOND } from "../../base/mod.ts";
 import { eachInFolder, rejection, thrownBy } from "../../base/testing/mod.ts";
 import { type Base, foundingState, type SnapshotPiece } from "../../raft/mod.ts";
-import { Chance } from "../../base/sim/mod.ts";
+import { Random } from "../../base/sim/mod.ts";
 import { FolderDisk } from "./folder_disk.ts";
 import { MemberStore, type OpenedStore, type StoreOptions } from "./member_store.ts";
 import { SimulatedDisk } from "./testing/simulated_disk.ts";
@@ -160,7 +160,7 @@ test("files of a newer version are refused", async () => {
 });
 
 test("clients' writes end before the disk is full", async () => {
-  const disk = new SimulatedDisk(new Chance(1));
+  const disk = new SimulatedDisk(new Random(1));
   disk.runByItself();
   disk.capacityBytes = 66 * MIB;
   const { store } = await MemberStore.open(disk, {});
@@ -179,7 +179,7 @@ test("clients' writes end before the disk is full", async () => {
 });
 
 test("a checkpoint that does not fit leaves the last one, and the store goes on", async () => {
-  const disk = new SimulatedDisk(new Chance(1));
+  const disk = new SimulatedDisk(new Random(1));
   disk.runByItself();
   const { store } = await MemberStore.open(disk, {});
   await store.write(commands(1, 10));
@@ -192,7 +192,7 @@ test("a checkpoint that does not fit leaves the last one, and the store goes on"
 });
 
 test("a sync that fails ends the store: nothing is tried again", async () => {
-  const disk = new SimulatedDisk(new Chance(1));
+  const disk = new SimulatedDisk(new Random(1));
   disk.runByItself();
   const { store } = await MemberStore.open(disk, {});
   disk.badSyncs = 1;

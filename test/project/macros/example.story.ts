@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { cpSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { lacks } from "../../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { Machine } from "../../harness/mod.ts";
 import { run } from "../../harness/provide_tool.ts";
 import { PYTHON } from "./models/install.ts";
@@ -9,7 +9,7 @@ import { PYTHON } from "./models/install.ts";
 const EXAMPLE = join(import.meta.dir, "../../../examples/macros");
 const MAKE_ORDER = "from order import Order; order = Order(item='tea', changedAt=0, changedBy='ada')";
 
-test.skipIf(lacks(PYTHON))(
+test.skipIf(lacksTools(PYTHON))(
   "the example's orders are the same to Python and to the shop, by either Pydantic macro",
   async () => {
     await using machine = new Machine();

@@ -11,7 +11,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import { join, relative } from "node:path";
-import { lacks, rejection } from "../../../lib/base/testing/mod.ts";
+import { lacksTools, rejection } from "../../../lib/base/testing/mod.ts";
 import { digestOf } from "../../../lib/project/macros/text_digest.ts";
 import { expand, type ExpandOptions, pinsFit, reportLines, verifyPins } from "../../../lib/project/macros/mod.ts";
 import { readService } from "../../../lib/schema/typescript/mod.ts";
@@ -414,7 +414,7 @@ test("a type that cannot be sent is named where it is written", async () => {
   expect(await project.refusal()).toContain("shop.ts:1:5: Order is not expanded, because its file ends too early");
 });
 
-test.skipIf(lacks("git"))("a project is told if git ignores its pins", async () => {
+test.skipIf(lacksTools("git"))("a project is told if git ignores its pins", async () => {
   const project = new Project({ "shop.ts": order(BOTH), ".gitignore": ".cell\n" });
   Bun.spawnSync(["git", "init"], { cwd: project.folder });
   expect((await project.expand()).warnings).toEqual([expect.stringContaining(`git ignores ${DECLARATION}, ${LOCK}`)]);

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { seededRandom } from "../../../lib/base/mod.ts";
-import { lacks } from "../../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { fromJson, parseJson, toJson } from "../../../lib/schema/json/mod.ts";
 import { type MacroInput, randomValue } from "../../../lib/schema/mod.ts";
 import { run } from "../../harness/provide_tool.ts";
@@ -73,7 +73,7 @@ const REFUSED = {
   ],
 };
 
-describe.skipIf(lacks(PYTHON))("Python", () => {
+describe.skipIf(lacksTools(PYTHON))("Python", () => {
   test.each(samplesFor("pydantic").slice(0, 3).map((sample) => [sample.name, sample] as const))(
     "the Pydantic model of %s reads what cell call prints, and writes what it takes",
     (name, sample) => {

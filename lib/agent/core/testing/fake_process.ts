@@ -1,6 +1,6 @@
 import type { CallCounts } from "../error_rate.ts";
 import { SECOND } from "../../../base/mod.ts";
-import type { Chance, Timeline } from "../../../base/sim/mod.ts";
+import type { Random, Timeline } from "../../../base/sim/mod.ts";
 import type { ExitStatus, InstanceId } from "../effect.ts";
 import type { LoadReport } from "../status_views.ts";
 
@@ -9,7 +9,7 @@ export interface World {
   /** Whether anything goes wrong that has not been decided yet. */
   isDisturbed: boolean;
   readonly time: Timeline;
-  readonly chance: Chance;
+  readonly chance: Random;
   /** Every start of this release fails. */
   isBroken(release: number): boolean;
   /** The calls of this release fail. */
@@ -62,9 +62,9 @@ export class FakeProcess {
     private readonly listener: Listener,
   ) {
     const { chance, time, isDisturbed } = world;
-    this.#ignoresDrain = isDisturbed && chance.isOne(0.1);
+    this.#ignoresDrain = isDisturbed && chance.withProbability(0.1);
     this.state = isHeld ? "held" : "loading";
-    if (isHeld) time.after(chance.whole(5, 200), () => this.#ask());
+    if (isHeld) time.after(chance.integer(5, 200), () => this.#ask());
     else this.#load();
   }
 
@@ -85,15 +85,15 @@ export class FakeProcess {
   #load(): void {
     this.isRunning = true;
     const { chance, time, isDisturbed } = this.world;
-    const isSlow = isDisturbed && chance.isOne(0.1);
-    const loadMs = chance.whole(5, isSlow ? 25_000 : 500);
+    const isSlow = isDisturbed && chance.withProbability(0.1);
+    const loadMs = chance.integer(5, isSlow ? 25_000 : 500);
     if (this.world.isBroken(this.release)) {
-      const isSilent = chance.isOne(0.2);
+      const isSilent = chance.withProbability(0.2);
       if (!isSilent) time.after(loadMs, () => this.end({ code: 1, signal: null }));
       return;
     }
-    if (isDisturbed && chance.isOne(0.05)) return; // never registers
-    if (isDisturbed && chance.isOne(0.1)) time.after(loadMs, () => this.#disturb(() => this.#crash()));
+    if (isDisturbed && chance.withProbability(0.05)) return; // never registers
+    if (isDisturbed && chance.withProbability(0.1)) time.after(loadMs, () => this.#disturb(() => this.#crash()));
     time.after(loadMs, () => this.#serve());
   }
 
@@ -113,7 +113,7 @@ export class FakeProcess {
 
   load(): LoadReport {
     const { chance } = this.world;
-    const lag = this.world.isDisturbed && chance.isOne(0.05) ? 3 * SECOND : 1;
+    const lag = this.world.isDisturbed && chance.withProbability(0.05) ? 3 * SECOND : 1;
     return { inFlight: 0, ...this.counts, eventLoopLagMs: lag };
   }
 
@@ -127,14 +127,14 @@ export class FakeProcess {
       return;
     }
     this.state = "draining";
-    this.world.time.after(this.world.chance.whole(1, 2_000), () => this.end({ code: 0, signal: null }));
+    this.world.time.after(this.world.chance.integer(1, 2_000), () => this.end({ code: 0, signal: null }));
   }
 
   /** SIGKILL; sometimes the kernel takes its time. */
   kill(): void {
     this.isEnding = true;
     const { chance, time, isDisturbed } = this.world;
-    const delayMs = isDisturbed && chance.isOne(0.05) ? 8 * SECOND : 1;
+    const delayMs = isDisturbed && chance.withProbability(0.05) ? 8 * SECOND : 1;
     time.after(delayMs, () => this.end({ code: null, signal: "SIGKILL" }));
   }
 
@@ -146,15 +146,15 @@ export class FakeProcess {
 
   #serve(): void {
     if (this.state !== "loading") return;
-    const isLate = this.world.chance.isOne(0.3);
+    const isLate = this.world.chance.withProbability(0.3);
     if (!isLate && !this.#open()) return;
-    if (isLate) this.world.time.after(this.world.chance.whole(1, LATE_MS_MAX), () => this.isAlive && this.#open());
+    if (isLate) this.world.time.after(this.world.chance.integer(1, LATE_MS_MAX), () => this.isAlive && this.#open());
     this.state = "serving";
     this.listener.onServing(this);
     this.world.time.after(HEARTBEAT_MS, () => this.#beat());
-    if (this.world.chance.isOne(0.15)) {
-      const fault = this.world.chance.isOne(0.6) ? () => this.#crash() : () => this.#hang();
-      this.world.time.after(this.world.chance.whole(1, 60_000), () => this.#disturb(fault));
+    if (this.world.chance.withProbability(0.15)) {
+      const fault = this.world.chance.withProbability(0.6) ? () => this.#crash() : () => this.#hang();
+      this.world.time.after(this.world.chance.integer(1, 60_000), () => this.#disturb(fault));
     }
   }
 
@@ -173,7 +173,7 @@ export class FakeProcess {
       if (this.world.isErring(this.release)) this.#errors += 5;
     }
     this.listener.onBeat(this);
-    this.world.time.after(HEARTBEAT_MS + this.world.chance.whole(0, 20), () => this.#beat());
+    this.world.time.after(HEARTBEAT_MS + this.world.chance.integer(0, 20), () => this.#beat());
   }
 
   #disturb(fault: () => void): void {
@@ -181,7 +181,7 @@ export class FakeProcess {
   }
 
   #crash(): void {
-    this.end({ code: this.world.chance.whole(0, 2), signal: null });
+    this.end({ code: this.world.chance.integer(0, 2), signal: null });
   }
 
   #hang(): void {

@@ -1,5 +1,5 @@
 import { SECOND } from "../../../base/mod.ts";
-import { Chance, Timeline } from "../../../base/sim/mod.ts";
+import { Random, Timeline } from "../../../base/sim/mod.ts";
 import type { Effect, ExitStatus, InstanceId } from "../effect.ts";
 import type { ReleaseSpec, ServiceSpec } from "../service_spec.ts";
 import { SupervisorCore } from "../supervisor_core.ts";
@@ -29,7 +29,7 @@ export interface Course {
  */
 export class Simulation implements World, Listener {
   readonly time = new Timeline();
-  readonly chance: Chance;
+  readonly chance: Random;
   isDisturbed: boolean;
   readonly #processes = new Map<number, FakeProcess>();
   /** What an agent finds when it starts: changes are written here first. */
@@ -57,9 +57,9 @@ export class Simulation implements World, Listener {
   readonly #trace: string[] = [];
 
   constructor(seed: number, private readonly course: Course) {
-    this.chance = new Chance(seed);
+    this.chance = new Random(seed);
     this.isDisturbed = course.isDisturbed;
-    for (const service of SERVICES) if (this.chance.isOne(0.3)) this.#exclusive.set(service, undefined);
+    for (const service of SERVICES) if (this.chance.withProbability(0.3)) this.#exclusive.set(service, undefined);
   }
 
   /** What happened last, for whoever reads a failure. */
@@ -292,9 +292,9 @@ export class Simulation implements World, Listener {
     if (role === undefined) throw new Error(`${text(id)}: no release ${release}`);
     if (spec!.stopped && role === "active") throw new Error(`${text(id)} is started, but the service was stopped`);
     if (this.#live(id) !== undefined) throw new Error(`${text(id)} is started, but a process of it lives`);
-    if (this.isDisturbed && this.chance.isOne(0.05)) {
+    if (this.isDisturbed && this.chance.withProbability(0.05)) {
       const fail = () => this.#apply(this.#core.onSpawnFailed(id, "no memory", this.time.now));
-      return this.#later(this.chance.whole(0, 10), fail);
+      return this.#later(this.chance.integer(0, 10), fail);
     }
     const process = new FakeProcess(id, ++this.#pids, release, this.#agent, isHeld, this, this);
     this.#processes.set(process.pid, process);
@@ -371,7 +371,7 @@ export class Simulation implements World, Listener {
     };
     if (kind === "abort") this.#aborted.add(release);
     if (kind === "abort" && !this.course.isDisturbed) throw new Error(`release ${release} is aborted for nothing`);
-    if (!this.isDisturbed || this.chance.isOne(0.9)) return settle();
+    if (!this.isDisturbed || this.chance.withProbability(0.9)) return settle();
     this.#later(5 * SECOND, settle);
   }
 
@@ -400,7 +400,7 @@ export class Simulation implements World, Listener {
   }
 
   #planChange(): void {
-    this.time.after(this.chance.whole(1, 5_000), () => {
+    this.time.after(this.chance.integer(1, 5_000), () => {
       if (this.time.now >= this.course.disturbedMs) return;
       if (this.time.now >= this.#suspendedUntil) this.#change();
       this.#planChange();
@@ -412,17 +412,19 @@ export class Simulation implements World, Listener {
     if (this.#agent === 0) return;
     const name = chance.pick(SERVICES);
     const spec = this.#store.get(name);
-    if (this.course.isDisturbed && chance.isOne(0.1)) return chance.isOne(0.5) ? this.#suspend() : this.#killAgent();
-    if (chance.isOne(0.2)) {
+    if (this.course.isDisturbed && chance.withProbability(0.1)) {
+      return chance.withProbability(0.5) ? this.#suspend() : this.#killAgent();
+    }
+    if (chance.withProbability(0.2)) {
       if (!this.#busy.delete(name)) this.#busy.add(name);
     }
     if (spec === undefined) return this.#deploy(name);
-    const replicas = chance.whole(0, this.#replicasMax(name));
-    switch (chance.whole(0, 8)) {
+    const replicas = chance.integer(0, this.#replicasMax(name));
+    switch (chance.integer(0, 8)) {
       case 0:
-        return this.#write({ ...spec, replicas, minReplicas: chance.whole(0, replicas) });
+        return this.#write({ ...spec, replicas, minReplicas: chance.integer(0, replicas) });
       case 1:
-        return this.#stop(spec, chance.isOne(0.5));
+        return this.#stop(spec, chance.withProbability(0.5));
       case 2:
       case 3:
         return this.#addCandidate(spec);
@@ -448,17 +450,17 @@ export class Simulation implements World, Listener {
   }
 
   #deploy(name: string): void {
-    const replicas = this.chance.whole(0, this.#replicasMax(name));
+    const replicas = this.chance.integer(0, this.#replicasMax(name));
     const release = { ...this.#newRelease(), role: "active" as const };
     this.#note(`deploy ${name} ${release.number} x ${replicas}`);
-    const idleMs = this.chance.whole(5, 60) * SECOND;
+    const idleMs = this.chance.integer(5, 60) * SECOND;
     this.#write({
       name,
       replicas,
-      minReplicas: this.chance.whole(0, replicas),
+      minReplicas: this.chance.integer(0, replicas),
       idleMs,
       stopped: false,
-      swap: this.chance.isOne(0.2) ? "after" : "auto",
+      swap: this.chance.withProbability(0.2) ? "after" : "auto",
       releases: [release],
     });
   }
@@ -467,7 +469,7 @@ export class Simulation implements World, Listener {
     const kept = spec.releases.filter(({ role }) => role === "active").slice(-2);
     // What only one process can have is not for two releases.
     const share = this.#exclusive.has(spec.name) ? 0 : this.chance.pick([0, 0, 0.5, 1]);
-    const beside = kept.map(({ number }) => number).filter(() => this.chance.isOne(share));
+    const beside = kept.map(({ number }) => number).filter(() => this.chance.withProbability(share));
     const release = { ...this.#newRelease(), beside };
     this.#note(`candidate ${spec.name} ${release.number}, beside ${beside.join(" and ") || "none"}`);
     this.#write({ ...spec, releases: [...kept, release] });
@@ -480,8 +482,8 @@ export class Simulation implements World, Listener {
 
   #newRelease(): ReleaseSpec {
     const number = ++this.#releases;
-    if (this.course.isDisturbed && this.chance.isOne(0.15)) this.#broken.add(number);
-    if (this.course.isDisturbed && this.chance.isOne(0.15)) this.#erring.add(number);
+    if (this.course.isDisturbed && this.chance.withProbability(0.15)) this.#broken.add(number);
+    if (this.course.isDisturbed && this.chance.withProbability(0.15)) this.#erring.add(number);
     const observeMs = this.chance.pick([0, 2_000, 10_000]);
     return { number, role: "candidate", beside: [], observeMs };
   }
@@ -495,14 +497,14 @@ export class Simulation implements World, Listener {
         releases: spec.releases.filter((each) => each !== active[0]),
       });
     }
-    if (this.chance.isOne(0.5)) return;
+    if (this.chance.withProbability(0.5)) return;
     this.#note(`remove ${spec.name}`);
     this.#store.delete(spec.name);
     this.#apply(this.#core.removeService(spec.name, this.time.now));
   }
 
   #suspend(): void {
-    const ms = this.chance.whole(1, 60) * SECOND;
+    const ms = this.chance.integer(1, 60) * SECOND;
     this.#note(`suspended for ${ms} ms`);
     this.#suspendedUntil = this.time.now + ms;
     for (const service of this.#demands.keys()) this.#demands.set(service, this.#suspendedUntil);
@@ -511,7 +513,7 @@ export class Simulation implements World, Listener {
   #killAgent(): void {
     this.#note("agent killed");
     this.#agent = 0;
-    this.time.after(this.chance.whole(1, 20_000), () => this.#agent === 0 && this.#startAgent());
+    this.time.after(this.chance.integer(1, 20_000), () => this.#agent === 0 && this.#startAgent());
   }
 
   /** What is not as it was asked for. */

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { Spread } from "../../../service/agent_api/mod.ts";
 import { IS_SOAK } from "../../../base/testing/mod.ts";
-import { Chance } from "../../../base/sim/mod.ts";
+import { Random } from "../../../base/sim/mod.ts";
 import { sha256OfText } from "../sha256_of_text.ts";
 import type { Move } from "./fleet_records.ts";
 import { type Candidate, naturalLog, place } from "./placement.ts";
@@ -32,7 +32,7 @@ function started(before: readonly string[], after: readonly string[]): string[] 
 }
 
 test("the logarithm is that of the runtime, within two units of the last place", () => {
-  const chance = new Chance(1);
+  const chance = new Random(1);
   const values = [
     2 ** -53,
     0.5,

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MalformedError, MINUTE } from "../../../base/mod.ts";
-import { Chance } from "../../../base/sim/mod.ts";
+import { Random } from "../../../base/sim/mod.ts";
 import type { CodeRecord, RecordBody, Signed } from "./fleet_records.ts";
 import { MANAGERS_BYTES_MAX, MOVES_MAX, POLICY_BYTES_MAX } from "./record_bodies.ts";
 import { type Answerer, answerExchange, BATCH_RECORDS_MAX, RecordExchange } from "./record_exchange.ts";
@@ -124,10 +124,10 @@ test("forged, oversized, far-future and foreign records are dropped and counted"
 test("no damaged record is taken, and no damaged exchange throws anything but a MalformedError", () => {
   const bench = new Bench();
   const [ann, bob] = [bench.keeper("ann"), bench.keeper("bob")];
-  const chance = new Chance(1);
+  const chance = new Random(1);
   const damaged = (bytes: Uint8Array): Uint8Array => {
-    const at = chance.whole(0, bytes.length - 1);
-    return chance.isOne(0.2) ? bytes.subarray(0, at) : bytes.with(at, bytes[at]! ^ chance.whole(1, 255));
+    const at = chance.integer(0, bytes.length - 1);
+    return chance.withProbability(0.2) ? bytes.subarray(0, at) : bytes.with(at, bytes[at]! ^ chance.integer(1, 255));
   };
   for (const body of [SAMPLE_CODE, SAMPLE_SIZE, SAMPLE_OFFER, SAMPLE_HOLDING]) {
     const { bytes } = written(ann, body, body.kind === "node" ? "" : "hello");

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError, MINUTE, SECOND } from "../../../base/mod.ts";
 import { IS_SOAK } from "../../../base/testing/mod.ts";
-import { Chance, forEachSeed } from "../../../base/sim/mod.ts";
+import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import { FleetWorld } from "./testing/fleet_world.ts";
 import { type SimulatedAgent, wordOf } from "./testing/simulated_agent.ts";
 
@@ -38,25 +38,25 @@ function keepOneUp(world: FleetWorld): void {
   };
 }
 
-function disturb(world: FleetWorld, chance: Chance, mayCrash: boolean): void {
+function disturb(world: FleetWorld, chance: Random, mayCrash: boolean): void {
   const { network } = world.gossip;
   const [node, other] = [chance.pick(world.nodes), chance.pick(world.nodes)];
-  const half = world.nodes.filter(() => chance.isOne(0.5)).map(({ gossip }) => gossip.address);
+  const half = world.nodes.filter(() => chance.withProbability(0.5)).map(({ gossip }) => gossip.address);
   chance.pick([
     () => mayCrash && node.crash(),
     () => node.isUp || node.start(),
     () => node.isUp || node.start(),
-    () => mayCrash && (node.stepsUntilCrash = chance.whole(1, 10)),
+    () => mayCrash && (node.stepsUntilCrash = chance.integer(1, 10)),
     () => network.partition([half]),
     () => network.heal(),
     () => network.cut(node.gossip.address, other.gossip.address),
-    () => node.gossip.machine.stall(chance.whole(1, 8) * SECOND),
+    () => node.gossip.machine.stall(chance.integer(1, 8) * SECOND),
     () => node.host.isDiskFull = !node.host.isDiskFull,
     () => node.host.data.add(chance.pick(SERVICES)),
   ])();
 }
 
-function command(world: FleetWorld, chance: Chance, word: string): void {
+function command(world: FleetWorld, chance: Random, word: string): void {
   const ready = world.keepers.filter(({ core, gossip }) => !core.spreader.isListening && !gossip.machine.isStalled);
   if (ready.length === 0) return;
   const [node, service] = [chance.pick(ready), chance.pick(SERVICES)];
@@ -72,7 +72,7 @@ function command(world: FleetWorld, chance: Chance, word: string): void {
       () => node.move(service, chance.pick(world.nodes), chance.pick(world.nodes), true),
       () => node.drain(true),
       () => node.undrain(),
-      () => chance.isOne(0.3) && node.remove(service),
+      () => chance.withProbability(0.3) && node.remove(service),
     ])();
   } catch (error) {
     if (!(error instanceof CellError) || error.code === "INTERNAL") throw error;
@@ -80,24 +80,24 @@ function command(world: FleetWorld, chance: Chance, word: string): void {
 }
 
 function storm(seed: number): void {
-  const chance = new Chance(seed);
-  const nodes = Array.from({ length: chance.whole(2, 6) }, () => ({
+  const chance = new Random(seed);
+  const nodes = Array.from({ length: chance.integer(2, 6) }, () => ({
     region: chance.pick(["eu", "us"]),
     capacity: chance.pick([0.5, 1, 4]),
   }));
-  const skews = nodes.map(() => ({ offsetMs: chance.whole(-4, 4) * MINUTE, drift: chance.whole(-100, 100) / 1e6 }));
+  const skews = nodes.map(() => ({ offsetMs: chance.integer(-4, 4) * MINUTE, drift: chance.integer(-100, 100) / 1e6 }));
   const link = { loss: chance.pick([0, 0.05, 0.2]), duplication: 0.02, reordering: 0.1 };
   const world = new FleetWorld({ seed, nodes, link, skew: (node) => skews[node]! });
-  const mayCrash = chance.isOne(0.7);
+  const mayCrash = chance.withProbability(0.7);
   keepOneUp(world);
   for (let step = 0; step < 30; step++) {
-    if (chance.isOne(0.6)) command(world, chance, `v${step}`);
+    if (chance.withProbability(0.6)) command(world, chance, `v${step}`);
     else disturb(world, chance, mayCrash);
     world.run(chance.pick([0, 100, 1 * SECOND, 3 * SECOND, 12 * SECOND]));
   }
   world.gossip.network.heal();
   for (const node of world.nodes) {
-    for (const { gossip } of world.nodes) world.gossip.network.mend(node.gossip.address, gossip.address);
+    for (const { gossip } of world.nodes) world.gossip.network.restoreLink(node.gossip.address, gossip.address);
     [node.host.isDiskFull, node.stepsUntilCrash] = [false, Infinity];
   }
   world.run(10 * SECOND);

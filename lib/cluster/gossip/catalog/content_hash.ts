@@ -1,4 +1,4 @@
-import { mixed } from "../../../base/mod.ts";
+import { mixBits } from "../../../base/mod.ts";
 
 /** 64 bits as two halves: numbers hold 53. */
 export interface Hash64 {
@@ -24,5 +24,5 @@ export function hash64(bytes: Uint8Array, start = 0, end = bytes.length): Hash64
     low = Math.imul(low ^ byte, LOW_FACTOR);
     low ^= low >>> 13;
   }
-  return { high: mixed(high ^ (low >>> 7)), low: mixed(low ^ (high >>> 9)) };
+  return { high: mixBits(high ^ (low >>> 7)), low: mixBits(low ^ (high >>> 9)) };
 }

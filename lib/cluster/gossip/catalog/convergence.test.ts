@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
-import { Chance, forEachSeed } from "../../../base/sim/mod.ts";
+import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import { checkProperty } from "./testing/check_property.ts";
 import { SimulatedCluster, type Step } from "./testing/simulated_cluster.ts";
 
@@ -46,28 +46,30 @@ test("long histories of many nodes end in agreement as well", () => {
   const options = { file: FILE, test: "long histories", count: soakSize(40, 2_000) };
   forEachSeed(options, (seed) => {
     runs++;
-    const chance = new Chance(seed);
-    const cluster = new SimulatedCluster(chance.whole(5, 12));
-    for (let count = chance.whole(200, 800); count > 0; count--) cluster.take(randomStep(chance));
+    const chance = new Random(seed);
+    const cluster = new SimulatedCluster(chance.integer(5, 12));
+    for (let count = chance.integer(200, 800); count > 0; count--) cluster.take(randomStep(chance));
     cluster.settle();
   });
   expect(runs).toBeGreaterThan(0);
 }, SOAK_LIMIT_MS);
 
-function randomStep(chance: Chance): Step {
-  const nat = () => chance.whole(0, 1_000);
+function randomStep(chance: Random): Step {
+  const nat = () => chance.integer(0, 1_000);
   const node = nat();
-  if (chance.isOne(0.6)) return { does: chance.pick(["deliver", "deliver", "lose", "duplicate"]), packet: nat() };
+  if (chance.withProbability(0.6)) {
+    return { does: chance.pick(["deliver", "deliver", "lose", "duplicate"]), packet: nat() };
+  }
   return chance.pick<Step>([
-    { does: "put", node, instance: nat(), port: chance.whole(0, 3), load: chance.whole(0, 255) },
-    { does: "put", node, instance: nat(), port: 0, load: chance.whole(0, 255) },
+    { does: "put", node, instance: nat(), port: chance.integer(0, 3), load: chance.integer(0, 255) },
+    { does: "put", node, instance: nat(), port: 0, load: chance.integer(0, 255) },
     { does: "remove", node, instance: nat() },
     { does: "pushPull", node, other: nat() },
     { does: "pushPull", node, other: nat() },
     { does: "notice", node, other: nat() },
     { does: "notice", node, other: nat() },
-    { does: "pass", minutes: chance.whole(0, 30) },
+    { does: "pass", minutes: chance.integer(0, 30) },
     chance.pick<Step>([{ does: "split", mask: nat() }, { does: "heal" }]),
-    { does: chance.pick(["crash", "restart", "restart"]), node, clockMinutes: chance.whole(-9, 9) },
+    { does: chance.pick(["crash", "restart", "restart"]), node, clockMinutes: chance.integer(-9, 9) },
   ]);
 }

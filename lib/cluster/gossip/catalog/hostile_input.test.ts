@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
-import { Chance, forEachSeed } from "../../../base/sim/mod.ts";
+import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import type { Catalog } from "./catalog.ts";
 import { parseSync, SYNC_BYTES_MAX } from "./sync_message.ts";
 import { SyncWriter } from "./sync_writer.ts";
@@ -29,12 +29,12 @@ function recordsOf(count: number) {
 }
 
 /** Some bits, bytes or lengths otherwise, or something of another message in the middle. */
-function mutated(bytes: Uint8Array, other: Uint8Array, chance: Chance): Uint8Array {
+function mutated(bytes: Uint8Array, other: Uint8Array, chance: Random): Uint8Array {
   const copy = bytes.slice();
-  const at = () => chance.whole(0, Math.max(0, copy.length - 1));
-  for (let count = chance.whole(1, 4); count > 0; count--) {
-    const kind = chance.whole(0, 4);
-    if (kind === 0) copy[at()]! ^= 1 << chance.whole(0, 7);
+  const at = () => chance.integer(0, Math.max(0, copy.length - 1));
+  for (let count = chance.integer(1, 4); count > 0; count--) {
+    const kind = chance.integer(0, 4);
+    if (kind === 0) copy[at()]! ^= 1 << chance.integer(0, 7);
     else if (kind === 1) copy[at()] = chance.pick([0, 1, 0x7f, 0x80, 0xff]);
     else if (kind === 2) return copy.slice(0, at());
     else if (kind === 3) copy.set(other.subarray(0, copy.length - at()), 0);
@@ -43,7 +43,7 @@ function mutated(bytes: Uint8Array, other: Uint8Array, chance: Chance): Uint8Arr
   return copy;
 }
 
-const random = (chance: Chance, length: number) => new Uint8Array(length).map(() => chance.whole(0, 255));
+const random = (chance: Random, length: number) => new Uint8Array(length).map(() => chance.integer(0, 255));
 
 /** Messages of each step of a round between catalogs that differ. */
 function messages(one: Catalog, other: Catalog): Uint8Array[] {
@@ -59,7 +59,7 @@ test(
     let runs = 0;
     forEachSeed({ file: "lib/cluster/gossip/catalog/hostile", test: "mutated", count: soakSize(20, 2_000) }, (seed) => {
       runs++;
-      const chance = new Chance(seed);
+      const chance = new Random(seed);
       const catalog = populated(8);
       const behind = populated(4);
       const signed = new Set(recordsOf(8).map(({ bytes }) => bytes.toHex()));
@@ -71,8 +71,8 @@ test(
       const before = JSON.stringify(catalog.all());
       for (let count = 0; count < MUTATIONS; count++) {
         const sample = chance.pick(samples);
-        const bytes = chance.isOne(0.1)
-          ? random(chance, chance.whole(0, 600))
+        const bytes = chance.withProbability(0.1)
+          ? random(chance, chance.integer(0, 600))
           : mutated(sample, chance.pick(samples), chance);
         const items = [...catalog.receive(bytes, START_MS), ...catalog.merge(bytes, START_MS)];
         for (const { payload } of items) {

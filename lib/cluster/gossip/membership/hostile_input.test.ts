@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
-import { Chance, forEachSeed } from "../../../base/sim/mod.ts";
+import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import { encodeMessage, PACKET_VERSION } from "./packet.ts";
 import { encodeState, type StateEntry } from "./push_pull_state.ts";
 import { fakeRecord, idOf, readFakeRecord } from "./testing/fake_record.ts";
@@ -15,10 +15,10 @@ const MEMBERS_MAX = 20;
 const PACKETS_PER_INPUT_MAX = 64;
 
 /** A message with anything in it that has a meaning, or none. */
-function anyMessage(chance: Chance): Message {
-  const id = () => idOf(chance.whole(0, 40));
-  const sequence = chance.whole(0, 2 ** 32 - 1);
-  const incarnation = chance.pick([0, 1, 2, chance.whole(0, 2_000), 2 ** 32, Number.MAX_SAFE_INTEGER]);
+function anyMessage(chance: Random): Message {
+  const id = () => idOf(chance.integer(0, 40));
+  const sequence = chance.integer(0, 2 ** 32 - 1);
+  const incarnation = chance.pick([0, 1, 2, chance.integer(0, 2_000), 2 ** 32, Number.MAX_SAFE_INTEGER]);
   const kind = chance.pick(
     ["ping", "ack", "nack", "probe_request", "alive", "suspect", "failed", "left", "broadcast"] as const,
   );
@@ -29,10 +29,14 @@ function anyMessage(chance: Chance): Message {
     case "nack":
       return { kind, sequence };
     case "probe_request":
-      return { kind, sequence, target: id(), wantsNack: chance.isOne(0.5) };
+      return { kind, sequence, target: id(), wantsNack: chance.withProbability(0.5) };
     case "alive": {
-      const number = chance.whole(0, 40);
-      const record = fakeRecord(idOf(number), chance.isOne(0.8) ? incarnation : 7, addressOf(chance.whole(1, 50)));
+      const number = chance.integer(0, 40);
+      const record = fakeRecord(
+        idOf(number),
+        chance.withProbability(0.8) ? incarnation : 7,
+        addressOf(chance.integer(1, 50)),
+      );
       return { kind, id: idOf(number), incarnation, record };
     }
     case "suspect":
@@ -41,40 +45,44 @@ function anyMessage(chance: Chance): Message {
     case "left":
       return { kind, id: id(), incarnation };
     case "broadcast":
-      return { kind, payload: new Uint8Array(chance.whole(0, 900)) };
+      return { kind, payload: new Uint8Array(chance.integer(0, 900)) };
   }
 }
 
-function anyState(chance: Chance): Uint8Array {
-  return encodeState(Array.from({ length: chance.whole(0, 30) }, (): StateEntry => {
-    const number = chance.whole(0, 40);
-    const incarnation = chance.whole(0, 5);
+function anyState(chance: Random): Uint8Array {
+  return encodeState(Array.from({ length: chance.integer(0, 30) }, (): StateEntry => {
+    const number = chance.integer(0, 40);
+    const incarnation = chance.integer(0, 5);
     const record = fakeRecord(idOf(number), incarnation, addressOf(number));
     return { id: idOf(number), incarnation, state: chance.pick(["alive", "suspect", "failed", "left"]), record };
   }));
 }
 
 /** Changes some bytes, cuts or adds. */
-function mutate(bytes: Uint8Array, chance: Chance): Uint8Array {
-  const cut = chance.isOne(0.3) ? bytes.slice(0, chance.whole(0, bytes.length)) : bytes.slice();
-  for (let changes = chance.whole(0, 4); changes > 0 && cut.length > 0; changes--) {
-    cut[chance.whole(0, cut.length - 1)] = chance.whole(0, 255);
+function mutate(bytes: Uint8Array, chance: Random): Uint8Array {
+  const cut = chance.withProbability(0.3) ? bytes.slice(0, chance.integer(0, bytes.length)) : bytes.slice();
+  for (let changes = chance.integer(0, 4); changes > 0 && cut.length > 0; changes--) {
+    cut[chance.integer(0, cut.length - 1)] = chance.integer(0, 255);
   }
-  return chance.isOne(0.1) ? new Uint8Array([...cut, ...cut]) : cut;
+  return chance.withProbability(0.1) ? new Uint8Array([...cut, ...cut]) : cut;
 }
 
 function bombard(seed: number): SingleNodeHarness {
-  const chance = new Chance(seed);
-  const harness = new SingleNodeHarness({ membersMax: MEMBERS_MAX }).know(chance.whole(0, 15));
+  const chance = new Random(seed);
+  const harness = new SingleNodeHarness({ membersMax: MEMBERS_MAX }).know(chance.integer(0, 15));
   for (let input = 0; input < INPUTS; input++) {
-    const messages = Array.from({ length: chance.whole(0, 6) }, () => encodeMessage(anyMessage(chance)));
+    const messages = Array.from({ length: chance.integer(0, 6) }, () => encodeMessage(anyMessage(chance)));
     const packet = Uint8Array.from([PACKET_VERSION, ...messages.flatMap((bytes) => [...bytes])]);
-    const isState = chance.isOne(0.2);
+    const isState = chance.withProbability(0.2);
     const clean = isState ? anyState(chance) : packet;
-    const bytes = chance.isOne(0.5) ? clean : chance.isOne(0.9) ? mutate(clean, chance) : randomBytes(chance);
+    const bytes = chance.withProbability(0.5)
+      ? clean
+      : chance.withProbability(0.9)
+      ? mutate(clean, chance)
+      : randomBytes(chance);
     const effects = isState
       ? harness.core.merge(bytes, harness.nowMs)
-      : harness.core.receive(addressOf(chance.whole(1, 50)), bytes, harness.nowMs);
+      : harness.core.receive(addressOf(chance.integer(1, 50)), bytes, harness.nowMs);
     if (effects.filter(({ kind }) => kind === "send").length > PACKETS_PER_INPUT_MAX) {
       throw new Error("it answers too much");
     }
@@ -84,8 +92,8 @@ function bombard(seed: number): SingleNodeHarness {
   return harness;
 }
 
-function randomBytes(chance: Chance): Uint8Array {
-  return Uint8Array.from({ length: chance.whole(0, 1_500) }, () => chance.whole(0, 255));
+function randomBytes(chance: Random): Uint8Array {
+  return Uint8Array.from({ length: chance.integer(0, 1_500) }, () => chance.integer(0, 255));
 }
 
 function check({ core, nowMs }: SingleNodeHarness): void {

@@ -1,5 +1,5 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { Chance, longTailedLatency, Timeline } from "../../../base/sim/mod.ts";
+import { longTailedLatency, Random, Timeline } from "../../../base/sim/mod.ts";
 import { type Binary, randomBinary } from "../binary.ts";
 import { type Address, packAddress, portOf, scopeOf, subnetOf } from "../compact_address.ts";
 import { type Cryptography, type Item, type MutableItem, saltOf, signedBytes, targetOf } from "../dht_item.ts";
@@ -69,14 +69,14 @@ export interface SimulatedHost {
  */
 export class SimulatedDht {
   readonly timeline = new Timeline();
-  readonly chance: Chance;
+  readonly chance: Random;
   readonly hosts = new Map<Address, SimulatedHost>();
   readonly #subnets = new Set<Binary>();
   readonly #latency = longTailedLatency(50);
   #open: SimulatedHost[] = [];
 
   constructor(readonly setting: DhtSetting) {
-    this.chance = new Chance(setting.seed);
+    this.chance = new Random(setting.seed);
   }
 
   get nowMs(): number {
@@ -105,7 +105,7 @@ export class SimulatedDht {
       send,
     } as const;
     const node = new DhtNode(world, given, this.nowMs);
-    const site = chance.whole(0, (roundTrips?.length ?? 1) - 1);
+    const site = chance.integer(0, (roundTrips?.length ?? 1) - 1);
     const host: SimulatedHost = { address, node, kind, site, side: 0, armedAtMs: Infinity, holes: new Map() };
     this.hosts.set(address, host);
     if (kind === "open" && !node.isReadOnly) this.#open.push(host);
@@ -249,7 +249,7 @@ export class SimulatedDht {
     const { chance, setting: { loss = 0, roundTrips } } = this;
     if (from.kind === "nat") from.holes.set(to, this.nowMs + NAT_HOLE_MS);
     const host = this.hosts.get(to);
-    if (host === undefined || host.side !== from.side || chance.isOne(loss)) return;
+    if (host === undefined || host.side !== from.side || chance.withProbability(loss)) return;
     const delayMs = roundTrips === undefined ? this.#latency(chance.next) : roundTrips[from.site]![host.site]! / 2;
     this.timeline.after(delayMs, () => this.#deliver(from.address, host, packet));
   }

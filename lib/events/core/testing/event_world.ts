@@ -1,6 +1,6 @@
 import { assert, MIB, MINUTE, SECOND } from "../../../base/mod.ts";
 import type { Handling } from "../../../schema/mod.ts";
-import { Chance, Timeline } from "../../../base/sim/mod.ts";
+import { Random, Timeline } from "../../../base/sim/mod.ts";
 import { type Declaration, type Delivery, handlerId, type Outcome, plainOutcome, type Room, WINDOW } from "../mod.ts";
 import { SimulatedAgent } from "./simulated_agent.ts";
 import { SimulatedDisk } from "./simulated_disk.ts";
@@ -54,7 +54,7 @@ export interface Publication {
 /** Nodes with agents and instances under a virtual clock. It throws as soon as an invariant of the core is broken. */
 export class EventWorld {
   readonly timeline = new Timeline();
-  readonly chance: Chance;
+  readonly chance: Random;
   readonly nodes: SimulatedNode[];
   readonly log: string[] = [];
   readonly attempts: Attempt[] = [];
@@ -74,7 +74,7 @@ export class EventWorld {
   readonly #lanes = new Map<string, Publication[]>();
 
   constructor(seed: number, ids: readonly string[]) {
-    this.chance = new Chance(seed);
+    this.chance = new Random(seed);
     const room = { cores: 4, freeCores: 4, memoryBytes: 4096 * MIB, freeBytes: 2048 * MIB };
     this.nodes = ids.map((id) => (
       {
@@ -104,7 +104,7 @@ export class EventWorld {
   }
 
   latencyMs(): number {
-    return this.chance.isOne(0.05) ? this.chance.whole(20, 300) : this.chance.whole(1, 5);
+    return this.chance.withProbability(0.05) ? this.chance.integer(20, 300) : this.chance.integer(1, 5);
   }
 
   reaches(from: SimulatedNode, to: SimulatedNode): boolean {

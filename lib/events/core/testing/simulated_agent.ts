@@ -57,7 +57,7 @@ export class SimulatedAgent {
   /** Half of the other ends notice at once. The others meet silence. */
   crash(): void {
     this.isUp = false;
-    for (const wire of this.#accepted.values()) if (this.world.chance.isOne(0.5)) this.#lose(wire);
+    for (const wire of this.#accepted.values()) if (this.world.chance.withProbability(0.5)) this.#lose(wire);
   }
 
   #advance(): void {
@@ -80,7 +80,7 @@ export class SimulatedAgent {
   #host(): EventHost {
     const { world, node } = this;
     return {
-      journal: node.disk.journal((action) => this.after(world.chance.whole(1, 8), action), () => this.#step()),
+      journal: node.disk.journal((action) => this.after(world.chance.integer(1, 8), action), () => this.#step()),
       selfId: () => node.id,
       steadyMs: () => world.now,
       wallMs: () => world.now,
@@ -153,7 +153,7 @@ export class SimulatedAgent {
     );
     for (const id of book.beginExchanges(live, world.now)) {
       const other = world.node(id).agent!;
-      const isCarried = (): boolean => world.reaches(node, other.node) && !world.chance.isOne(world.newsLoss);
+      const isCarried = (): boolean => world.reaches(node, other.node) && !world.chance.withProbability(world.newsLoss);
       const news = book.news(node.id);
       let answer: typeof news | undefined;
       other.after(10, () => {

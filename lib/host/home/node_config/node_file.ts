@@ -1,5 +1,14 @@
 import { readFileSync } from "node:fs";
-import { CellError, durationMs, errorCode, MINUTE, MS, NODE_NAME, SECOND, textEncodingOf } from "../../../base/mod.ts";
+import {
+  CellError,
+  errorCode,
+  MINUTE,
+  MS,
+  NODE_NAME,
+  parseDurationMs,
+  SECOND,
+  textEncodingOf,
+} from "../../../base/mod.ts";
 import { type GatewaySettings, readGateway } from "./gateway_settings.ts";
 import { NETWORK_DEFAULTS, type NetworkSettings, readNetwork } from "./network_settings.ts";
 import { type NodeSpec, readNodeSpec } from "./node_spec.ts";
@@ -169,6 +178,6 @@ function readWeight(value: unknown): number | undefined {
 }
 
 function readHeartbeat(value: unknown): number | undefined {
-  const heartbeatMs = typeof value === "string" ? durationMs(value) ?? 0 : 0;
+  const heartbeatMs = typeof value === "string" ? parseDurationMs(value) ?? 0 : 0;
   return heartbeatMs >= HEARTBEAT_MS_MIN && heartbeatMs <= HEARTBEAT_MS_MAX ? heartbeatMs : undefined;
 }

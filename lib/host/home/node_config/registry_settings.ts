@@ -1,4 +1,4 @@
-import { durationMs, MIB, sizeBytes } from "../../../base/mod.ts";
+import { MIB, parseDurationMs, parseSizeBytes } from "../../../base/mod.ts";
 import type { NodeTableReader } from "./node_table_reader.ts";
 
 /** The settings in `[registry]` of `node.toml`. */
@@ -20,9 +20,9 @@ export function readRegistry(table: NodeTableReader | undefined): RegistrySettin
   table.refuseOthers("key", ["max_age", "min_age", "keep"]);
   const { maxAgeMs, minAgeMs, keepBytes } = REGISTRY_DEFAULTS;
   return {
-    maxAgeMs: table.value("max_age", 'a duration such as "30d", or false', amount(durationMs, Infinity), maxAgeMs),
-    minAgeMs: table.value("min_age", 'a duration such as "3d", or false', amount(durationMs, 0), minAgeMs),
-    keepBytes: table.value("keep", 'a size such as "2GiB", or false', amount(sizeBytes, 0), keepBytes),
+    maxAgeMs: table.value("max_age", 'a duration such as "30d", or false', amount(parseDurationMs, Infinity), maxAgeMs),
+    minAgeMs: table.value("min_age", 'a duration such as "3d", or false', amount(parseDurationMs, 0), minAgeMs),
+    keepBytes: table.value("keep", 'a size such as "2GiB", or false', amount(parseSizeBytes, 0), keepBytes),
   };
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
-import { lacks } from "../../../base/testing/mod.ts";
+import { lacksTools } from "../../../base/testing/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import { sandboxOfProcess, serviceOfProcess } from "./process_ancestry.ts";
 import { dataDirectory } from "../home_paths.ts";
@@ -30,7 +30,7 @@ function belowWorker(service: string): string[] {
   return [...CONFINED, process.execPath, "-e", code];
 }
 
-describe.skipIf(lacks("setpriv", "prlimit"))("a process below a sandboxed worker", () => {
+describe.skipIf(lacksTools("setpriv", "prlimit"))("a process below a sandboxed worker", () => {
   test("is that service's after all its parents have ended", async () => {
     await using home = new TestHome();
     for (const service of ["hello", "other"]) dataDirectory(service);

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
-import { lacks } from "../../../base/testing/mod.ts";
+import { lacksTools } from "../../../base/testing/mod.ts";
 import { type Processor, seccompFilter } from "./seccomp.ts";
 
 const OUTCOMES = new Map([[0x7fff0000, "pass"], [0x50001, "EPERM"], [0x50026, "ENOSYS"]]);
@@ -31,7 +31,7 @@ function outcome(filter: Uint8Array, audit: number, call: number, firstArgument 
 
 for (const { name, processor, audit, header } of ABIS) {
   // Only x64 has the headers of x64.
-  test.skipIf(process.platform !== "linux" || (processor === "x64" && process.arch !== "x64") || lacks(header))(
+  test.skipIf(process.platform !== "linux" || (processor === "x64" && process.arch !== "x64") || lacksTools(header))(
     `of all calls in the kernel's header for ${name}, only the listed ones are refused`,
     () => {
       const defined = readFileSync(header, "utf8").matchAll(/^#define __NR_(\w+)\s+(\d+)$/gm);

@@ -3,10 +3,10 @@ import { expect, test } from "bun:test";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { lacks } from "../../../base/testing/mod.ts";
+import { lacksTools } from "../../../base/testing/mod.ts";
 import { isReadOnly } from "./read_only_disk.ts";
 
-const canMount = process.geteuid?.() === 0 && existsSync("/dev/loop-control") && !lacks("mkfs.ext4");
+const canMount = process.geteuid?.() === 0 && existsSync("/dev/loop-control") && !lacksTools("mkfs.ext4");
 
 test.skipIf(!canMount)("an ext4 is read-only after an error (needs root and a loop device)", async () => {
   const folder = mkdtempSync(join(tmpdir(), "cell-card-"));

@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { lacks } from "../../../base/testing/mod.ts";
+import { lacksTools } from "../../../base/testing/mod.ts";
 import { systemError } from "../ffi/errno.ts";
 import { currentProcessor, leaveProcessor, runnableThreads } from "./cpu_scheduling.ts";
 import * as systemCalls from "../ffi/system_call.ts";
@@ -21,7 +21,7 @@ test.skipIf(!isLinux)("a thread that has left its processor may use the same one
   expect(allowedProcessors()).toBe(before);
 });
 
-test.skipIf(!isLinux || lacks("taskset"))("a thread that is bound to one processor stays there", () => {
+test.skipIf(!isLinux || lacksTools("taskset"))("a thread that is bound to one processor stays there", () => {
   const processor = currentProcessor();
   const code = `const sys = await import(${JSON.stringify(join(import.meta.dir, "cpu_scheduling.ts"))});
     console.log(JSON.stringify([sys.leaveProcessor(), sys.currentProcessor()]));`;

@@ -1,4 +1,4 @@
-import { didYouMean, MIB, shareOf, sizeBytes } from "../../../base/mod.ts";
+import { didYouMean, MIB, parsePercentage, parseSizeBytes } from "../../../base/mod.ts";
 import {
   CAPSID_DEFAULTS,
   type CapsidSettings,
@@ -111,12 +111,16 @@ function pathsOf(value: unknown): string[] | undefined {
 }
 
 function memoryOf(value: unknown): number | undefined {
-  return within(typeof value === "string" ? sizeBytes(value) : undefined, MEMORY_BYTES_MIN, Number.MAX_SAFE_INTEGER);
+  return within(
+    typeof value === "string" ? parseSizeBytes(value) : undefined,
+    MEMORY_BYTES_MIN,
+    Number.MAX_SAFE_INTEGER,
+  );
 }
 
 /** A bare number is refused: 50 could mean half a core or fifty. */
 function cpuOf(value: unknown): number | undefined {
-  const share = typeof value === "string" && value.includes("%") ? shareOf(value) : undefined;
+  const share = typeof value === "string" && value.includes("%") ? parsePercentage(value) : undefined;
   return within(share, CPU_SHARE_MIN, CPU_SHARE_MAX);
 }
 

@@ -1,4 +1,4 @@
-import { didYouMean, durationMs, parseConditions, SECOND, TIMER_MS_MAX, toCellError } from "../../../base/mod.ts";
+import { didYouMean, parseConditions, parseDurationMs, SECOND, TIMER_MS_MAX, toCellError } from "../../../base/mod.ts";
 import { INSTANCES_MAX } from "../../../host/home/mod.ts";
 import { type ConfigReader, show } from "./config_reader.ts";
 
@@ -38,7 +38,7 @@ export function parseKeep(value: unknown): NonNullable<ClusterConfig["keep"]> {
 export function parseReplaceAfter(value: unknown): number {
   const text = typeof value === "string" ? value.trim().toLowerCase() : "";
   if (text === "never") return Infinity;
-  const found = durationMs(text);
+  const found = parseDurationMs(text);
   if (found !== undefined && found >= REPLACE_AFTER_MS_MIN && found <= TIMER_MS_MAX) return Math.round(found);
   throw new RangeError(`expected a duration from "1s" to "24d" such as "30s", or "never", found ${show(value)}`);
 }

@@ -1,5 +1,5 @@
 import { IDLE_MS_MIN } from "../../../service/agent_api/mod.ts";
-import { CellError, didYouMean, durationMs, shortened, TIMER_MS_MAX, toCellError } from "../../../base/mod.ts";
+import { CellError, didYouMean, parseDurationMs, shortened, TIMER_MS_MAX, toCellError } from "../../../base/mod.ts";
 import {
   assertUserServiceName,
   INSTANCES_MAX,
@@ -92,7 +92,7 @@ export class ConfigReader {
 
   idleTime(key: string, value: unknown): number | undefined {
     if (value === undefined) return undefined;
-    const found = typeof value === "string" ? durationMs(value) : undefined;
+    const found = typeof value === "string" ? parseDurationMs(value) : undefined;
     if (found !== undefined && found >= IDLE_MS_MIN && found <= TIMER_MS_MAX) return found;
     throw this.#biology(key, 'a duration in quotes such as "30s", "5m" or "1h", from 100 ms to 24 days', value);
   }

@@ -1,4 +1,4 @@
-import { didYouMean, durationMs, shareOf } from "../../../base/mod.ts";
+import { didYouMean, parseDurationMs, parsePercentage } from "../../../base/mod.ts";
 import { isServiceName, isTable, type TomlTable } from "../../../host/home/mod.ts";
 import { type RoutingOptions, routingProblem, strategyNamed } from "../../../rpc/routing/mod.ts";
 import type { ServiceRouting } from "../../../service/mod.ts";
@@ -10,11 +10,11 @@ type Read = (value: unknown) => unknown;
 const text = (read: (text: string) => unknown): Read => (value) =>
   typeof value === "string" ? read(value) ?? value : value;
 const count = text((written) => /^\d+$/.test(written) ? Number(written) : undefined);
-const share = text(shareOf);
+const share = text(parsePercentage);
 const yesOrNo = text((written) => ({ true: true, false: false })[written.toLowerCase()]);
 /** A number has no unit, so only 0 may be one. */
 const duration: Read = (value) =>
-  value === 0 ? 0 : /^0\s*[a-z]*$/.test(`${value}`) ? 0 : durationMs(`${value}`) ?? `${value}`;
+  value === 0 ? 0 : /^0\s*[a-z]*$/.test(`${value}`) ? 0 : parseDurationMs(`${value}`) ?? `${value}`;
 
 /** The keys of a table, with their options. */
 const KEYS: { readonly [key: string]: readonly [keyof RoutingOptions, Read] } = {

@@ -1,5 +1,5 @@
 import { ruleFlaw, RULES, type ScalingRules } from "../../../service/scaling_rules/mod.ts";
-import { durationMs, shareOf, sizeBytes } from "../../../base/mod.ts";
+import { parseDurationMs, parsePercentage, parseSizeBytes } from "../../../base/mod.ts";
 import { isTable, type TomlTable } from "../../../host/home/mod.ts";
 import { type ConfigReader, show } from "./config_reader.ts";
 
@@ -44,7 +44,7 @@ export function readScaling(reader: ConfigReader, biology: TomlTable, maxReplica
 
 /** More than one core needs the percent sign: a bare 60 is meant as 60 %. */
 function cpuShareOf(value: unknown): number | undefined {
-  const share = typeof value === "string" ? shareOf(value) : numberOf(value);
+  const share = typeof value === "string" ? parsePercentage(value) : numberOf(value);
   return share !== undefined && (share <= 1 || String(value).includes("%")) ? share : undefined;
 }
 
@@ -58,9 +58,9 @@ function textOf(value: unknown): string | undefined {
 }
 
 function durationOf(value: unknown): number | undefined {
-  return typeof value === "string" ? durationMs(value) : undefined;
+  return typeof value === "string" ? parseDurationMs(value) : undefined;
 }
 
 function sizeOf(value: unknown): number | undefined {
-  return typeof value === "string" ? sizeBytes(value) : undefined;
+  return typeof value === "string" ? parseSizeBytes(value) : undefined;
 }

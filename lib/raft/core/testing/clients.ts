@@ -66,7 +66,7 @@ export class Clients<Machine extends StateMachine> {
     const goOn = (next: MemberId) => {
       if (isDone) return;
       isDone = true;
-      this.#next(isWriter, chance.isOne(ROAMING) ? chance.pick(ids) : next);
+      this.#next(isWriter, chance.withProbability(ROAMING) ? chance.pick(ids) : next);
     };
     timeline.after(1 + chance.next() * this.pauseMsMax, () => {
       if (this.#isOver) return;

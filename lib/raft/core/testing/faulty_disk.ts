@@ -1,4 +1,4 @@
-import type { Chance } from "../../../base/sim/mod.ts";
+import type { Random } from "../../../base/sim/mod.ts";
 import type { Entry } from "../log_entry.ts";
 import type { SnapshotChunk } from "../snapshot.ts";
 import { NOTHING_STORED, type StoredState } from "../stored_state.ts";
@@ -18,7 +18,7 @@ export class FaultyDisk<Machine extends StateMachine = LedgerMachine> {
   #pending: Write[] = [];
 
   constructor(
-    private readonly chance: Chance,
+    private readonly chance: Random,
     private readonly kind: MachineKind<Machine>,
     founding: StoredState = NOTHING_STORED,
   ) {
@@ -50,11 +50,11 @@ export class FaultyDisk<Machine extends StateMachine = LedgerMachine> {
 
   /** The power is gone. Of what was not synced, the beginning may be there, and one write in part. */
   crash(): void {
-    const survivors = this.chance.whole(0, this.#pending.length);
+    const survivors = this.chance.integer(0, this.#pending.length);
     for (const write of this.#pending.slice(0, survivors)) this.#store(write);
     const torn = this.#pending[survivors];
-    if (torn !== undefined && torn.chunks.length === 0 && this.chance.isOne(0.5)) {
-      this.#store({ ...torn, entries: torn.entries.slice(0, this.chance.whole(0, torn.entries.length)) });
+    if (torn !== undefined && torn.chunks.length === 0 && this.chance.withProbability(0.5)) {
+      this.#store({ ...torn, entries: torn.entries.slice(0, this.chance.integer(0, torn.entries.length)) });
     }
     this.#pending = [];
   }

@@ -1,7 +1,7 @@
 import { SECOND } from "../../../base/mod.ts";
 import {
-  Chance,
   type LinkOptions,
+  Random,
   SimulatedNetwork,
   type Skew,
   Timeline,
@@ -36,7 +36,7 @@ const TRACE_LINES_MAX = 60;
 /** A group of members in a simulated network, with disks that fail. Throws as soon as an invariant is broken. */
 export class SimulatedGroup<Machine extends StateMachine = LedgerMachine> implements Surroundings {
   readonly timeline = new Timeline();
-  readonly chance: Chance;
+  readonly chance: Random;
   readonly network: SimulatedNetwork;
   readonly invariants = new Invariants();
   readonly options: Partial<RaftOptions>;
@@ -50,7 +50,7 @@ export class SimulatedGroup<Machine extends StateMachine = LedgerMachine> implem
     readonly kind: MachineKind<Machine>,
     { seed, machines, founders, raft = {}, link = {}, skewOf = () => ({}), stored = {} }: GroupOptions,
   ) {
-    this.chance = new Chance(seed);
+    this.chance = new Random(seed);
     this.options = raft;
     this.ids = machines;
     this.network = new SimulatedNetwork(this.timeline, this.chance.next, { latency: uniformLatency(0.5, 3), ...link });
@@ -137,7 +137,7 @@ export class SimulatedGroup<Machine extends StateMachine = LedgerMachine> implem
     this.network.heal();
     for (const from of this.ids) {
       for (const to of this.ids) {
-        this.network.mend(from, to);
+        this.network.restoreLink(from, to);
         this.network.setLink(from, to, { latency: uniformLatency(0.5, 3), loss: 0, duplication: 0, reordering: 0 });
       }
       this.start(from);

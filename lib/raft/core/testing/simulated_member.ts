@@ -1,4 +1,4 @@
-import type { Chance, Program, SimulatedMachine, Timeline } from "../../../base/sim/mod.ts";
+import type { Program, Random, SimulatedMachine, Timeline } from "../../../base/sim/mod.ts";
 import type { MemberId } from "../../membership/mod.ts";
 import { WRITES_IN_FLIGHT_MAX } from "../raft_limits.ts";
 import { decodeMessage, encodeMessage } from "../message_codec.ts";
@@ -14,7 +14,7 @@ import type { LedgerMachine, StateMachine } from "./ledger_machine.ts";
 /** The world around a member. */
 export interface Surroundings {
   readonly timeline: Timeline;
-  readonly chance: Chance;
+  readonly chance: Random;
   readonly invariants: Invariants;
   readonly options: Partial<RaftOptions>;
   readonly disturbances: Disturbances;
@@ -142,7 +142,7 @@ export class SimulatedMember<Machine extends StateMachine = LedgerMachine> imple
     for (let output; (output = this.raft.take(host.clock.nowMs)) !== undefined;) {
       if (++rounds > ROUNDS_MAX) throw new Error(`${this.id} never runs out of work: ${JSON.stringify(output)}`);
       for (const act of this.#effects(output)) {
-        if (world.chance.isOne(world.disturbances.crashes)) {
+        if (world.chance.withProbability(world.disturbances.crashes)) {
           world.crash(this.id);
         }
         if (host.run !== run) return;
@@ -165,7 +165,7 @@ export class SimulatedMember<Machine extends StateMachine = LedgerMachine> imple
       ...refusedReads.map((id) => () => this.#answerRead(id, undefined)),
       ...wishes.map((wish) => () => this.#readPiece(wish)),
     ];
-    if (this.world.chance.isOne(0.5)) parts.reverse();
+    if (this.world.chance.withProbability(0.5)) parts.reverse();
     return parts;
   }
 
@@ -188,7 +188,7 @@ export class SimulatedMember<Machine extends StateMachine = LedgerMachine> imple
     const { chance, disturbances: { syncMsMax } } = this.world;
     this.#later(chance.next() * syncMsMax, () => {
       this.#isSyncing = false;
-      if (chance.isOne(this.world.disturbances.badSyncs)) {
+      if (chance.withProbability(this.world.disturbances.badSyncs)) {
         this.disk.loseUnsynced();
         if (!this.ignoresBadSync()) return this.#end();
       }

@@ -1,5 +1,5 @@
 import { CellError, SECOND } from "../../../base/mod.ts";
-import { Chance, longTailedLatency, uniformLatency } from "../../../base/sim/mod.ts";
+import { longTailedLatency, Random, uniformLatency } from "../../../base/sim/mod.ts";
 import type { Change, MemberId } from "../../membership/mod.ts";
 import type { RaftOptions } from "../options.ts";
 import { Clients } from "./clients.ts";
@@ -54,7 +54,7 @@ const NOBODY: OtherClients = { stop: () => {}, check: () => {} };
  * Then it is calm, and everybody has to catch up in time.
  */
 export class Storm<Machine extends StateMachine = LedgerMachine> {
-  readonly #chance: Chance;
+  readonly #chance: Random;
   readonly #group: SimulatedGroup<Machine>;
   readonly #machines: readonly MemberId[];
   readonly #electionMs: number;
@@ -65,7 +65,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
     private readonly kind: MachineKind<Machine>,
     private readonly startOthers: (group: SimulatedGroup<Machine>) => OtherClients = () => NOBODY,
   ) {
-    this.#chance = new Chance(seed ^ 0x5eed);
+    this.#chance = new Random(seed ^ 0x5eed);
     this.#machines = MACHINES.slice(0, this.#chance.pick(SIZES));
     this.#electionMs = this.#chance.pick(ELECTION_MS);
     this.#blowMs = this.#electionMs * this.#chance.pick(BLOW_ELECTIONS);
@@ -118,7 +118,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
       founders: chance.pick([1, 3, 3, 3, 5]),
       raft,
       link: {
-        latency: chance.isOne(0.5) ? uniformLatency(0.5, 5) : longTailedLatency(10, 1),
+        latency: chance.withProbability(0.5) ? uniformLatency(0.5, 5) : longTailedLatency(10, 1),
         loss: chance.pick([0, 0.01, 0.1]),
         duplication: chance.pick([0, 0.05]),
         reordering: chance.pick([0, 0.1]),
@@ -167,7 +167,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
   /** The leader, half of the time: there it hurts most. */
   #victim(): MemberId {
     const { leader } = this.#group;
-    return leader !== undefined && this.#chance.isOne(0.5) ? leader.id : this.#chance.pick(this.#machines);
+    return leader !== undefined && this.#chance.withProbability(0.5) ? leader.id : this.#chance.pick(this.#machines);
   }
 
   /** It is back before anybody misses it. */
@@ -179,7 +179,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
 
   /** A power failure of the building. */
   #crashAll(): void {
-    if (this.#chance.isOne(0.3)) { for (const id of this.#machines) this.#group.crash(id); }
+    if (this.#chance.withProbability(0.3)) { for (const id of this.#machines) this.#group.crash(id); }
   }
 
   #stall(): void {
@@ -191,14 +191,16 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
 
   /** One machine alone, or any two sides. */
   #part(): void {
-    const side = this.#chance.isOne(0.5) ? [this.#victim()] : this.#machines.filter(() => this.#chance.isOne(0.4));
+    const side = this.#chance.withProbability(0.5)
+      ? [this.#victim()]
+      : this.#machines.filter(() => this.#chance.withProbability(0.4));
     this.#partSoon(side);
   }
 
   /** One direction between two machines, or everything that one of them says. */
   #cut(): void {
     const from = this.#victim();
-    const others = this.#chance.isOne(0.3) ? this.#machines : [this.#chance.pick(this.#machines)];
+    const others = this.#chance.withProbability(0.3) ? this.#machines : [this.#chance.pick(this.#machines)];
     this.#group.note(`cut: ${from} to ${others}`);
     for (const to of others) this.#group.network.cut(from, to);
   }
@@ -206,12 +208,12 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
   #heal(): void {
     this.#group.note("healed");
     this.#group.network.heal();
-    for (const from of this.#machines) for (const to of this.#machines) this.#group.network.mend(from, to);
+    for (const from of this.#machines) for (const to of this.#machines) this.#group.network.restoreLink(from, to);
   }
 
   #changeMembers(): void {
     const kinds: Change["kind"][] = ["join", "join", "voter", "learner", "remove"];
-    const ids = this.#machines.filter(() => this.#chance.isOne(0.3));
+    const ids = this.#machines.filter(() => this.#chance.withProbability(0.3));
     const changes = ids.map((id): Change => ({ kind: this.#chance.pick(kinds), id }));
     this.#askLeader(JSON.stringify(changes), (leader) => leader.raft.changeMembers(changes));
   }
@@ -226,7 +228,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
     const { leader } = this.#group;
     if (leader === undefined) return;
     this.#partSoon([leader.id]);
-    const commands = this.#chance.whole(1, 40);
+    const commands = this.#chance.integer(1, 40);
     this.#askLeader(`${commands} commands`, ({ raft }) => {
       raft.propose(Array.from({ length: commands }, () => this.kind.encode({ key: "stranded", value: commands })));
     });
@@ -247,7 +249,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
   #tear(): void {
     const { leader } = this.#group;
     if (leader === undefined) return;
-    const staying = this.#machines.filter((id) => id === leader.id || this.#chance.isOne(0.3));
+    const staying = this.#machines.filter((id) => id === leader.id || this.#chance.withProbability(0.3));
     const changes = this.#machines.map((id): Change => ({ kind: staying.includes(id) ? "voter" : "remove", id }));
     this.#askLeader(`only ${staying} stay`, ({ raft }) => raft.changeMembers(changes));
     this.#partSoon(staying);

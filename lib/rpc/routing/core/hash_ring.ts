@@ -1,4 +1,4 @@
-import { hashText, mixed } from "../../../base/mod.ts";
+import { hashText, mixBits } from "../../../base/mod.ts";
 
 /** Points of one member. With 128, members' parts of the ring differ by about 9 %. */
 const POINTS = 128;
@@ -23,7 +23,7 @@ export class HashRing {
     const points = this.#points = new Float64Array(members.length * POINTS);
     members.forEach(({ hash }, index) => {
       for (let point = 0; point < POINTS; point++) {
-        points[index * POINTS + point] = mixed(hash + Math.imul(point, 0x9e3779b9)) * RING_MEMBERS_MAX + index;
+        points[index * POINTS + point] = mixBits(hash + Math.imul(point, 0x9e3779b9)) * RING_MEMBERS_MAX + index;
       }
     });
     points.sort();

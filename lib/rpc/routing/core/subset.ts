@@ -1,4 +1,4 @@
-import { hashText, mixed, MS } from "../../../base/mod.ts";
+import { hashText, mixBits, MS } from "../../../base/mod.ts";
 import type { Distance } from "./known_instance.ts";
 import type { StrategyKind } from "./strategies/strategy.ts";
 
@@ -35,7 +35,7 @@ export interface SubsetOptions {
 
 /** Where an instance stands in one caller's order: the same at every listing. */
 export function rankOf(id: string, seed: number): number {
-  return mixed(hashText(id) ^ seed);
+  return mixBits(hashText(id) ^ seed);
 }
 
 /**

@@ -68,7 +68,7 @@ export class Asker {
       if (isDone || this.#isOver) return;
       timeline.after(PATIENCE_MS, attempt);
       const { leader } = this.group;
-      const to = leader !== undefined && chance.isOne(0.5) ? leader.id : chance.pick(ids);
+      const to = leader !== undefined && chance.withProbability(0.5) ? leader.id : chance.pick(ids);
       this.on(to, (member) => ask(member, finish));
     };
     attempt();

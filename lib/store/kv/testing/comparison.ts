@@ -1,6 +1,6 @@
 import { expect } from "bun:test";
 import { CellError } from "../../../base/mod.ts";
-import { Chance } from "../../../base/sim/mod.ts";
+import { Random } from "../../../base/sim/mod.ts";
 import { decodeCommand, encodeCommand, KeyValueStore } from "../mod.ts";
 import { checkpointBytes, loadStore } from "./checkpoints.ts";
 import { compareTexts, Model } from "./model.ts";
@@ -10,7 +10,7 @@ const COMMANDS = 300;
 
 /** A store, one that is made anew from checkpoints now and then, and a model. */
 export class Comparison {
-  readonly #chance: Chance;
+  readonly #chance: Random;
   readonly #model = new Model();
   readonly #store = new KeyValueStore();
   #other = new KeyValueStore();
@@ -19,7 +19,7 @@ export class Comparison {
   #oldest = 1;
 
   constructor(seed: number) {
-    this.#chance = new Chance(seed);
+    this.#chance = new Random(seed);
     this.#commands = new RandomCommands(this.#chance, () => this.#model.leases);
   }
 
@@ -36,9 +36,11 @@ export class Comparison {
       else expect(answer).toEqual(expected);
       if (answer.kind === "session" && command.request === undefined) this.#commands.onSession(answer.session);
       this.#forget(historyChangesMax);
-      if (this.#chance.isOne(0.05)) this.#other = loadStore(checkpointBytes(this.#other), this.#chance.whole(1, 500));
-      if (this.#chance.isOne(0.2)) this.#compareRange();
-      if (this.#chance.isOne(0.2)) this.#compareChanges();
+      if (this.#chance.withProbability(0.05)) {
+        this.#other = loadStore(checkpointBytes(this.#other), this.#chance.integer(1, 500));
+      }
+      if (this.#chance.withProbability(0.2)) this.#compareRange();
+      if (this.#chance.withProbability(0.2)) this.#compareChanges();
     }
     expect(checkpointBytes(this.#other)).toEqual(checkpointBytes(this.#store));
   }
@@ -59,7 +61,7 @@ export class Comparison {
   }
 
   #compareRange(): void {
-    const revision = this.#chance.whole(Math.max(0, this.#model.revision - 30), this.#model.revision);
+    const revision = this.#chance.integer(Math.max(0, this.#model.revision - 30), this.#model.revision);
     const [selection, options] = [this.#commands.selection(), this.#commands.options()];
     const { kind: _, ...page } = this.#model.range(revision, selection, options);
     for (const store of [this.#store, this.#other]) {
@@ -70,7 +72,7 @@ export class Comparison {
   }
 
   #compareChanges(): void {
-    const from = this.#chance.whole(1, this.#model.revision + 1);
+    const from = this.#chance.integer(1, this.#model.revision + 1);
     for (const store of [this.#store, this.#other]) {
       const read = () => store.changes("client", { prefix: "" }, from);
       if (from < this.#oldest) {

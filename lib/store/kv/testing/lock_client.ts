@@ -81,9 +81,9 @@ export class LockClient {
     const isHolder = place.waitsFor === undefined && timeline.now < untilMs;
     if (isHolder) this.record.hold(this, place.fence, timeline.now, untilMs);
     timeline.after(chance.next() * PAUSE_MS_MAX, () => {
-      if (!isHolder || chance.isOne(0.5)) return this.#wait(lease);
+      if (!isHolder || chance.withProbability(0.5)) return this.#wait(lease);
       // It may also forget that it has the lock, and believe until the end of its time that it does.
-      if (chance.isOne(0.2)) return this.#begin();
+      if (chance.withProbability(0.2)) return this.#begin();
       this.record.release(this);
       this.asker.command({ caller: "client", action: { kind: "end_leases", leases: [lease] } }, () => this.#begin());
     });

@@ -1,4 +1,4 @@
-import type { Chance } from "../../../base/sim/mod.ts";
+import type { Random } from "../../../base/sim/mod.ts";
 import type { Command, Condition, Operation, RangeOptions, Selection } from "../mod.ts";
 
 /** Few, so that commands meet; some are neighbours in the order of bytes, and not in that of UTF-16. */
@@ -11,7 +11,7 @@ export class RandomCommands {
   readonly #sessions: { readonly id: number; next: number; readonly sent: Command[] }[] = [];
 
   /** `leases` tells which leases there are. */
-  constructor(private readonly chance: Chance, private readonly leases: () => readonly number[]) {}
+  constructor(private readonly chance: Random, private readonly leases: () => readonly number[]) {}
 
   /** To be told of sessions that were opened. */
   onSession(id: number): void {
@@ -20,9 +20,11 @@ export class RandomCommands {
 
   next(): Command {
     const { chance } = this;
-    if (this.#sessions.length === 0 || !chance.isOne(0.4)) return { caller: "client", action: this.#action() };
+    if (this.#sessions.length === 0 || !chance.withProbability(0.4)) {
+      return { caller: "client", action: this.#action() };
+    }
     const session = chance.pick(this.#sessions);
-    if (session.sent.length > 0 && chance.isOne(0.3)) return chance.pick(session.sent.slice(-3));
+    if (session.sent.length > 0 && chance.withProbability(0.3)) return chance.pick(session.sent.slice(-3));
     const number = session.next++;
     const request = { session: session.id, number, firstOpen: Math.max(1, number - 3) };
     const command = { caller: "client", request, action: this.#action() };
@@ -32,7 +34,7 @@ export class RandomCommands {
 
   selection(): Selection {
     const { chance } = this;
-    const kind = chance.whole(0, 3);
+    const kind = chance.integer(0, 3);
     if (kind === 0) return { key: chance.pick(KEYS) };
     if (kind === 1) return { prefix: chance.pick(PREFIXES) };
     return { from: chance.pick(["", ...KEYS]), to: kind === 2 ? undefined : chance.pick(KEYS) };
@@ -41,21 +43,21 @@ export class RandomCommands {
   options(): RangeOptions {
     const { chance } = this;
     return {
-      limit: chance.isOne(0.5) ? chance.whole(0, 5) : undefined,
-      isReverse: chance.isOne(0.5),
-      keysOnly: chance.isOne(0.2),
-      after: chance.isOne(0.3) ? chance.pick(KEYS) : undefined,
+      limit: chance.withProbability(0.5) ? chance.integer(0, 5) : undefined,
+      isReverse: chance.withProbability(0.5),
+      keysOnly: chance.withProbability(0.2),
+      after: chance.withProbability(0.3) ? chance.pick(KEYS) : undefined,
     };
   }
 
   #action(): Command["action"] {
     const { chance } = this;
     const kind = chance.next();
-    if (kind < 0.04) return { kind: "grant_lease", ttlMs: chance.whole(1_000, 9_000) };
+    if (kind < 0.04) return { kind: "grant_lease", ttlMs: chance.integer(1_000, 9_000) };
     if (kind < 0.07) return { kind: "end_leases", leases: [this.#lease(), this.#lease()] };
     if (kind < 0.1) return { kind: "open_session", lease: this.#lease() };
     if (kind < 0.5) return { kind: "transaction", conditions: [], success: [this.#operation()], failure: [] };
-    const list = <T>(make: () => T) => Array.from({ length: chance.whole(0, 4) }, make);
+    const list = <T>(make: () => T) => Array.from({ length: chance.integer(0, 4) }, make);
     return {
       kind: "transaction",
       conditions: list(() => this.#condition()).slice(0, 2),
@@ -66,19 +68,19 @@ export class RandomCommands {
 
   /** Mostly one that is there, or none. */
   #lease(): number {
-    if (this.chance.isOne(0.02)) return 999_999;
-    return this.chance.isOne(0.5) ? 0 : this.leases().at(-this.chance.whole(1, 3)) ?? 0;
+    if (this.chance.withProbability(0.02)) return 999_999;
+    return this.chance.withProbability(0.5) ? 0 : this.leases().at(-this.chance.integer(1, 3)) ?? 0;
   }
 
   #operation(): Operation {
     const { chance } = this;
     const kind = chance.next();
     if (kind < 0.6) {
-      const [key, lease] = [chance.pick(KEYS), chance.isOne(0.3) ? this.#lease() : 0];
-      return { kind: "put", key, value: this.#value(), isText: chance.isOne(0.5), lease };
+      const [key, lease] = [chance.pick(KEYS), chance.withProbability(0.3) ? this.#lease() : 0];
+      return { kind: "put", key, value: this.#value(), isText: chance.withProbability(0.5), lease };
     }
     if (kind < 0.8) {
-      return { kind: "delete", selection: chance.isOne(0.7) ? { key: chance.pick(KEYS) } : this.selection() };
+      return { kind: "delete", selection: chance.withProbability(0.7) ? { key: chance.pick(KEYS) } : this.selection() };
     }
     return { kind: "range", selection: this.selection(), options: this.options() };
   }
@@ -87,11 +89,11 @@ export class RandomCommands {
     const { chance } = this;
     const [key, is] = [chance.pick(KEYS), chance.pick(COMPARISONS)];
     const kind = chance.pick(["exists", "value", "version", "create_revision", "mod_revision", "lease"] as const);
-    if (kind === "exists") return { kind, key, expected: chance.isOne(0.5) };
-    return kind === "value" ? { kind, key, is, value: this.#value() } : { kind, key, is, number: chance.whole(0, 9) };
+    if (kind === "exists") return { kind, key, expected: chance.withProbability(0.5) };
+    return kind === "value" ? { kind, key, is, value: this.#value() } : { kind, key, is, number: chance.integer(0, 9) };
   }
 
   #value(): Uint8Array {
-    return new Uint8Array(this.chance.whole(0, 3)).fill(this.chance.whole(0, 255));
+    return new Uint8Array(this.chance.integer(0, 3)).fill(this.chance.integer(0, 255));
   }
 }

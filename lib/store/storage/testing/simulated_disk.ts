@@ -1,4 +1,4 @@
-import type { Chance } from "../../../base/sim/mod.ts";
+import type { Random } from "../../../base/sim/mod.ts";
 import { drainMicrotasks } from "../../../host/sys/mod.ts";
 import type { Disk, DiskFile } from "../disk.ts";
 import { SimulatedFile, systemError } from "./simulated_file.ts";
@@ -26,11 +26,11 @@ export class SimulatedDisk implements Disk {
   badSyncs = 0;
   capacityBytes = Infinity;
 
-  constructor(private readonly chance: Chance) {}
+  constructor(private readonly chance: Random) {}
 
   /** Does one of the things that were asked for, and lets the program go on. False if there are none. */
   step(): boolean {
-    const at = this.chance.whole(0, this.#operations.length - 1);
+    const at = this.chance.integer(0, this.#operations.length - 1);
     const [operation] = this.#operations.splice(at, 1);
     operation?.act();
     drainMicrotasks();
@@ -44,7 +44,7 @@ export class SimulatedDisk implements Disk {
 
   /** The process is gone; with the power, everything that was not synced is in danger. */
   crash(kind: "process" | "power"): void {
-    for (const { actInPart } of this.#operations) if (this.chance.isOne(0.5)) actInPart?.();
+    for (const { actInPart } of this.#operations) if (this.chance.withProbability(0.5)) actInPart?.();
     this.#operations = [];
     if (kind === "process") return;
     for (const file of new Set([...this.#files.values(), ...this.#durableFiles.values()])) file.loseUnsynced();
@@ -56,7 +56,7 @@ export class SimulatedDisk implements Disk {
   corrupt(): string {
     const names = [...this.#files.keys()].sort();
     const newest = names.findLast((name) => name.endsWith(".log"));
-    const name = newest !== undefined && this.chance.isOne(0.5) ? newest : this.chance.pick(names);
+    const name = newest !== undefined && this.chance.withProbability(0.5) ? newest : this.chance.pick(names);
     return `${name}: ${this.#files.get(name)!.corrupt()}`;
   }
 
@@ -72,7 +72,7 @@ export class SimulatedDisk implements Disk {
         const copy = bytes.slice();
         return this.#later(() => this.#write(file, copy, offset), () => file.write(this.#part(copy), offset));
       };
-      const sync = () => this.#later(() => file.sync(this.chance.isOne(this.badSyncs)));
+      const sync = () => this.#later(() => file.sync(this.chance.withProbability(this.badSyncs)));
       return {
         write,
         writeSynced: (bytes, offset) => write(bytes, offset).then(sync),
@@ -98,7 +98,7 @@ export class SimulatedDisk implements Disk {
   syncFolder(): Promise<void> {
     return this.#later(() => {
       // Names are in the journal of the file system: where it fails they are not forgotten, as the bytes of files are.
-      if (this.chance.isOne(this.badSyncs)) throw systemError("EIO", "the folder was not synced");
+      if (this.chance.withProbability(this.badSyncs)) throw systemError("EIO", "the folder was not synced");
       for (const { name, file } of this.#renamed.splice(0)) setOrDelete(this.#durableFiles, name, file);
     });
   }
@@ -123,7 +123,7 @@ export class SimulatedDisk implements Disk {
   }
 
   #part(bytes: Uint8Array): Uint8Array {
-    return bytes.subarray(0, this.chance.whole(0, bytes.length));
+    return bytes.subarray(0, this.chance.integer(0, bytes.length));
   }
 
   #rename(name: string, file: SimulatedFile | undefined): void {
@@ -134,7 +134,7 @@ export class SimulatedDisk implements Disk {
   /** Of the names that were not synced, some have arrived. */
   #renameSome(): void {
     for (const { name, file } of this.#renamed.splice(0)) {
-      if (this.chance.isOne(0.5)) setOrDelete(this.#durableFiles, name, file);
+      if (this.chance.withProbability(0.5)) setOrDelete(this.#durableFiles, name, file);
     }
   }
 

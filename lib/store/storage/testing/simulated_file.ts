@@ -1,4 +1,4 @@
-import type { Chance } from "../../../base/sim/mod.ts";
+import type { Random } from "../../../base/sim/mod.ts";
 
 /** Bytes that were written somewhere, or a new length. */
 type Change = { readonly offset: number; readonly bytes: Uint8Array } | { readonly length: number };
@@ -18,7 +18,7 @@ export class SimulatedFile {
   #durable: Uint8Array = new Uint8Array();
   #unsynced: Change[] = [];
 
-  constructor(private readonly chance: Chance) {}
+  constructor(private readonly chance: Random) {}
 
   write(bytes: Uint8Array, offset: number): void {
     this.#change({ offset, bytes });
@@ -47,9 +47,9 @@ export class SimulatedFile {
   corrupt(): string {
     const length = this.chance.pick([1, SECTOR_BYTES, PAGE_BYTES]);
     const offset = Math.floor(this.chance.next() * this.bytes.length / length) * length;
-    const isErased = this.chance.isOne(0.5);
+    const isErased = this.chance.withProbability(0.5);
     const damage = new Uint8Array(Math.min(length, this.bytes.length - offset));
-    if (!isErased) { for (let at = 0; at < damage.length; at++) damage[at] = this.chance.whole(0, 255); }
+    if (!isErased) { for (let at = 0; at < damage.length; at++) damage[at] = this.chance.integer(0, 255); }
     this.bytes.set(damage, offset);
     return `${damage.length} bytes at ${offset} ${isErased ? "erased" : "overwritten"}`;
   }
@@ -62,19 +62,21 @@ export class SimulatedFile {
   #arriveInPart(): void {
     const { chance } = this;
     for (const change of this.#unsynced.splice(0)) {
-      if (chance.isOne(0.3)) continue;
-      if ("length" in change || chance.isOne(0.3)) this.#durable = changed(this.#durable, change);
+      if (chance.withProbability(0.3)) continue;
+      if ("length" in change || chance.withProbability(0.3)) this.#durable = changed(this.#durable, change);
       else for (const part of this.#partsOf(change)) this.#durable = changed(this.#durable, part);
     }
   }
 
   /** A beginning that ends at any byte, or some of the sectors. */
   #partsOf({ offset, bytes }: { readonly offset: number; readonly bytes: Uint8Array }): Change[] {
-    if (this.chance.isOne(0.5)) return [{ offset, bytes: bytes.subarray(0, this.chance.whole(0, bytes.length)) }];
+    if (this.chance.withProbability(0.5)) {
+      return [{ offset, bytes: bytes.subarray(0, this.chance.integer(0, bytes.length)) }];
+    }
     const parts: Change[] = [];
     for (let at = 0; at < bytes.length;) {
       const end = Math.min(bytes.length, at + SECTOR_BYTES - (offset + at) % SECTOR_BYTES);
-      if (this.chance.isOne(0.5)) parts.push({ offset: offset + at, bytes: bytes.subarray(at, end) });
+      if (this.chance.withProbability(0.5)) parts.push({ offset: offset + at, bytes: bytes.subarray(at, end) });
       at = end;
     }
     return parts;

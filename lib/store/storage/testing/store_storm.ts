@@ -1,6 +1,6 @@
 import { CellError } from "../../../base/mod.ts";
 import { type Base, type Entry, foundingState, Raft, type SnapshotChunk, type Write } from "../../../raft/mod.ts";
-import { Chance } from "../../../base/sim/mod.ts";
+import { Random } from "../../../base/sim/mod.ts";
 import { drainMicrotasks } from "../../../host/sys/mod.ts";
 import { beginFrame, finishFrame } from "../checked_frame.ts";
 import { MemberStore, type OpenedStore } from "../member_store.ts";
@@ -31,7 +31,7 @@ interface Incoming {
 
 /** One member's store on a bad disk, through several crashes. Throws when it finds what cannot be. */
 export class StoreStorm {
-  readonly #chance: Chance;
+  readonly #chance: Random;
   readonly #disk: SimulatedDisk;
   readonly #model = new Model();
   #store!: MemberStore;
@@ -50,24 +50,24 @@ export class StoreStorm {
   durableCount = 0;
 
   constructor(seed: number) {
-    this.#chance = new Chance(seed);
+    this.#chance = new Random(seed);
     this.#disk = new SimulatedDisk(this.#chance);
     this.#model.write({ ...FOUNDING, sequence: 0, chunks: [] });
-    if (this.#chance.isOne(0.3)) this.#disk.badSyncs = 0.01;
+    if (this.#chance.withProbability(0.3)) this.#disk.badSyncs = 0.01;
   }
 
   run(): void {
     for (let life = 0; life < LIVES; life++) {
-      this.#disk.capacityBytes = this.#chance.isOne(0.1) ? this.#chance.whole(50_000, 200_000) : Infinity;
+      this.#disk.capacityBytes = this.#chance.withProbability(0.1) ? this.#chance.integer(50_000, 200_000) : Infinity;
       if (this.#start()) this.#live();
-      this.#disk.crash(this.#chance.isOne(0.7) ? "power" : "process");
+      this.#disk.crash(this.#chance.withProbability(0.7) ? "power" : "process");
     }
     this.#damage();
   }
 
   /** False if there was a crash before the store was open, or it could not be opened. */
   #start(): boolean {
-    const stepsMax = this.#chance.isOne(0.3) ? this.#chance.whole(0, 20) : Infinity;
+    const stepsMax = this.#chance.withProbability(0.3) ? this.#chance.integer(0, 20) : Infinity;
     const opened = this.#open(stepsMax);
     if (opened === undefined) return false;
     if (opened instanceof CellError && opened.code !== "DATA_LOSS") return false;
@@ -119,11 +119,11 @@ export class StoreStorm {
   }
 
   #live(): void {
-    const steps = this.#chance.whole(1, STEPS_MAX);
+    const steps = this.#chance.integer(1, STEPS_MAX);
     for (let step = 0; step < steps && !this.#hasFailed; step++) {
-      if (this.#chance.isOne(0.7)) this.#disk.step();
-      else if (this.#chance.isOne(0.2)) this.#save();
-      else if (this.#chance.isOne(0.1)) this.#send();
+      if (this.#chance.withProbability(0.7)) this.#disk.step();
+      else if (this.#chance.withProbability(0.2)) this.#save();
+      else if (this.#chance.withProbability(0.1)) this.#send();
       else if (this.#inFlight < WRITES_IN_FLIGHT_MAX) this.#write();
       if (this.#problem !== undefined) throw this.#problem;
     }
@@ -134,22 +134,26 @@ export class StoreStorm {
     const { ballot, base } = this.#model.now;
     const write = {
       sequence: 1,
-      ballot: chance.isOne(0.3) ? { term: ballot.term + 1, votedFor: chance.pick([undefined, "a", "b"]) } : undefined,
-      chunks: chance.isOne(0.2) ? this.#nextChunks() : [],
+      ballot: chance.withProbability(0.3)
+        ? { term: ballot.term + 1, votedFor: chance.pick([undefined, "a", "b"]) }
+        : undefined,
+      chunks: chance.withProbability(0.2) ? this.#nextChunks() : [],
       base: undefined as Base | undefined,
       entries: [] as Entry[],
     };
     const installed = write.chunks.find(({ isLast }) => isLast)?.snapshot;
     if (installed !== undefined) this.#committedIndex = installed.index;
-    const compactTo = chance.whole(base.index, this.#savedIndex);
+    const compactTo = chance.integer(base.index, this.#savedIndex);
     if (installed !== undefined) write.base = { ...installed };
     else if (compactTo > base.index) {
       write.base = { index: compactTo, term: entryAt(this.#model.now, compactTo)!.term, configuration: CONFIGURATION };
     }
     const term = (write.ballot ?? ballot).term;
     const last = installed?.index ?? this.#model.now.entries.at(-1)?.index ?? base.index;
-    const first = chance.isOne(0.8) ? last + 1 : chance.whole(Math.max(this.#committedIndex, compactTo) + 1, last + 1);
-    write.entries = Array.from({ length: chance.whole(0, 4) }, (_, at) => this.#newEntry(first + at, term));
+    const first = chance.withProbability(0.8)
+      ? last + 1
+      : chance.integer(Math.max(this.#committedIndex, compactTo) + 1, last + 1);
+    write.entries = Array.from({ length: chance.integer(0, 4) }, (_, at) => this.#newEntry(first + at, term));
     this.#submit(write, installed?.index);
   }
 
@@ -167,16 +171,16 @@ export class StoreStorm {
   }
 
   #newEntry(index: number, term: number): Entry {
-    const data = new Uint8Array(this.#chance.isOne(0.1) ? this.#chance.whole(0, 9_000) : 12);
+    const data = new Uint8Array(this.#chance.withProbability(0.1) ? this.#chance.integer(0, 9_000) : 12);
     if (data.length >= 4) new DataView(data.buffer).setUint32(0, this.#nextId++);
     return { index, term, kind: "command", data };
   }
 
   /** The next piece of a snapshot, or the first of another one. */
   #nextChunks(): SnapshotChunk[] {
-    if (this.#incoming === undefined || this.#chance.isOne(0.1)) {
+    if (this.#incoming === undefined || this.#chance.withProbability(0.1)) {
       const { ballot: { term } } = this.#model.now;
-      const index = this.#committedIndex + this.#chance.whole(1, 9);
+      const index = this.#committedIndex + this.#chance.integer(1, 9);
       const bytes = finishFrame(beginFrame(0).raw(machineAt(index)), 0);
       const snapshot = { id: `../${this.#nextId++}`, index, term, configuration: CONFIGURATION };
       this.#incoming = { snapshot, bytes, offset: 0 };
@@ -188,7 +192,7 @@ export class StoreStorm {
       this.#incoming = undefined;
       return [];
     }
-    const end = Math.min(bytes.length, offset + this.#chance.whole(1, bytes.length));
+    const end = Math.min(bytes.length, offset + this.#chance.integer(1, bytes.length));
     const isLast = end === bytes.length;
     this.#incoming = isLast ? undefined : { snapshot, bytes, offset: end };
     return [{ snapshot, offset, data: bytes.slice(offset, end), isLast }];

@@ -1,6 +1,6 @@
 import { SECOND } from "../../../../base/mod.ts";
 import type { Permit } from "../../../../host/home/mod.ts";
-import type { Chance, SimulatedClock, Timeline } from "../../../../base/sim/mod.ts";
+import type { Random, SimulatedClock, Timeline } from "../../../../base/sim/mod.ts";
 import { type PermitSlot, type StoreReply, type StoreRequest, Tenure } from "../tenure.ts";
 
 /** A worker gives its calls so long. */
@@ -16,7 +16,7 @@ export type Mistake =
 /** The world around a `Contender`. */
 export interface Arena {
   readonly timeline: Timeline;
-  readonly chance: Chance;
+  readonly chance: Random;
   readonly mistake: Mistake | undefined;
   ask(node: string, request: StoreRequest, done: (reply: StoreReply) => void): void;
   /** Throws if another worker lives, or the fence is too low. */

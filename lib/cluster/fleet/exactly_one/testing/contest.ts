@@ -2,7 +2,7 @@ import { SECOND } from "../../../../base/mod.ts";
 import type { StoreGroup } from "../../../../store/kv/testing/asker.ts";
 import { STORE } from "../../../../store/kv/testing/store_machine.ts";
 import { SimulatedGroup } from "../../../../raft/core/testing/simulated_group.ts";
-import { Chance, type Timeline } from "../../../../base/sim/mod.ts";
+import { Random, type Timeline } from "../../../../base/sim/mod.ts";
 import { LEASE_MS, type StoreReply, type StoreRequest } from "../tenure.ts";
 import { type Arena, Contender, type Mistake } from "./contender.ts";
 import { SimulatedStore } from "./simulated_store.ts";
@@ -15,7 +15,7 @@ const NOTICE_MS_MAX = 8 * SECOND;
 /** Nodes that are each a member of the store and want to run one service. Throws as soon as two workers live. */
 export class Contest implements Arena {
   readonly timeline: Timeline;
-  readonly chance: Chance;
+  readonly chance: Random;
   readonly group: StoreGroup;
   readonly contenders: readonly Contender[];
   /** How often a worker has begun on another node than the one before it. */
@@ -25,7 +25,7 @@ export class Contest implements Arena {
   #last: { readonly contender: Contender; readonly fence: number } | undefined;
 
   constructor(seed: number, readonly mistake: Mistake | undefined = undefined, driftMax = DRIFT_MAX) {
-    const chance = this.chance = new Chance(seed ^ 0x1ea5e);
+    const chance = this.chance = new Random(seed ^ 0x1ea5e);
     const machines = ["ann", "bob", "cid", "dan", "eve"].slice(0, chance.pick([3, 3, 5]));
     this.group = new SimulatedGroup(STORE, {
       seed,
@@ -92,22 +92,22 @@ export class Contest implements Arena {
   /** One partition of up to two leases, in which each side chooses a node of its own, and something else may fail. */
   playPartition(): void {
     const { chance, contenders, timeline, group } = this;
-    const first = (chance.isOne(0.7) ? this.running : undefined) ?? chance.pick(contenders);
-    const side = contenders.filter((contender) => contender === first || chance.isOne(0.2));
+    const first = (chance.withProbability(0.7) ? this.running : undefined) ?? chance.pick(contenders);
+    const side = contenders.filter((contender) => contender === first || chance.withProbability(0.2));
     const rest = contenders.filter((contender) => !side.includes(contender));
     const durationMs = chance.next() * 2 * LEASE_MS;
-    this.part(chance.isOne(0.8) ? side : rest, chance.isOne(0.25));
-    const chosen = [chance.isOne(0.7) ? first : chance.pick(side), chance.pick(rest)];
+    this.part(chance.withProbability(0.8) ? side : rest, chance.withProbability(0.25));
+    const chosen = [chance.withProbability(0.7) ? first : chance.pick(side), chance.pick(rest)];
     for (const contender of contenders) {
       timeline.after(
         chance.next() * Math.min(durationMs, NOTICE_MS_MAX),
         () => contender.want(chosen.includes(contender)),
       );
     }
-    if (chance.isOne(0.5)) timeline.after(chance.next() * durationMs, () => this.#strike(first));
+    if (chance.withProbability(0.5)) timeline.after(chance.next() * durationMs, () => this.#strike(first));
     group.run(durationMs);
     this.heal();
-    if (chance.isOne(0.5)) this.choose(chance.pick(contenders));
+    if (chance.withProbability(0.5)) this.choose(chance.pick(contenders));
     group.run(chance.next() * 4 * SECOND);
   }
 
@@ -121,7 +121,7 @@ export class Contest implements Arena {
 
   #strike(usual: Contender): void {
     const { chance } = this;
-    const victim = chance.isOne(0.6) ? usual : chance.pick(this.contenders);
+    const victim = chance.withProbability(0.6) ? usual : chance.pick(this.contenders);
     const [what, blow] = chance.pick<[string, () => void]>([
       ["its agent dies", () => victim.killAgent()],
       ["its agent starts anew", () => (victim.killAgent(), victim.startAgent())],

@@ -33,7 +33,7 @@ export class SimulatedStore {
     const reply = (store: KeyValueStore, lease?: number): void => {
       const key = keyIn(store);
       // Some answers are held up on their way.
-      const wayMs = chance.isOne(0.02) ? chance.next() * REQUEST_MS_MAX : WAY_MS;
+      const wayMs = chance.withProbability(0.02) ? chance.next() * REQUEST_MS_MAX : WAY_MS;
       timeline.after(wayMs, () => this.passes(leader, node) && finish({ key, lease }));
     };
     this.#serve(leader, node, request, reply);

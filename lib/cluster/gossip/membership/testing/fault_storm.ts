@@ -1,5 +1,5 @@
 import { assert, MINUTE, SECOND } from "../../../../base/mod.ts";
-import { Chance, longTailedLatency } from "../../../../base/sim/mod.ts";
+import { longTailedLatency, Random } from "../../../../base/sim/mod.ts";
 import type { Membership, MembershipOptions } from "../mod.ts";
 import { SimulatedCluster, type SimulatedNode } from "./simulated_cluster.ts";
 
@@ -14,17 +14,17 @@ const STORM_MS = 2 * MINUTE;
  * Checks all the time what has to hold always, and at the end that all agree. Throws at the first thing that is not.
  */
 export class FaultStorm {
-  readonly chance: Chance;
+  readonly chance: Random;
   readonly cluster: SimulatedCluster;
   readonly #highest = new Map<SimulatedNode, { core: Membership; incarnations: Map<string, number> }>();
   readonly #trace: string[] = [];
 
   constructor(seed: number, membership: Partial<MembershipOptions> = {}) {
-    this.chance = new Chance(seed);
+    this.chance = new Random(seed);
     const { chance } = this;
     this.cluster = new SimulatedCluster({
       seed: seed + 1,
-      nodes: chance.whole(2, 24),
+      nodes: chance.integer(2, 24),
       membership,
       link: {
         latency: longTailedLatency(chance.pick([0.5, 5, 50])),
@@ -47,7 +47,7 @@ export class FaultStorm {
     for (const node of cluster.nodes.slice(1)) node.join(() => [cluster.nodes[0]!.address]);
     while (cluster.timeline.now < STORM_MS) {
       this.#disturb();
-      cluster.run(chance.whole(1, 4_000));
+      cluster.run(chance.integer(1, 4_000));
       this.#check();
     }
     this.#calm();
@@ -62,8 +62,8 @@ export class FaultStorm {
     const { chance, cluster: { network, nodes } } = this;
     const node = chance.pick(nodes);
     const other = chance.pick(nodes);
-    const durationMs = chance.whole(10, 30_000);
-    switch (chance.whole(0, 8)) {
+    const durationMs = chance.integer(10, 30_000);
+    switch (chance.integer(0, 8)) {
       case 0:
         this.#note(`${node.number} crashes`);
         return node.machine.crash();
@@ -80,10 +80,10 @@ export class FaultStorm {
         return network.cut(node.address, other.address);
       case 5:
         this.#note("cuts are mended");
-        for (const one of nodes) for (const two of nodes) network.mend(one.address, two.address);
+        for (const one of nodes) for (const two of nodes) network.restoreLink(one.address, two.address);
         return;
       case 6: {
-        const group = nodes.filter(() => chance.isOne(0.5)).map(({ address }) => address);
+        const group = nodes.filter(() => chance.withProbability(0.5)).map(({ address }) => address);
         this.#note(`parted: ${group.length} of ${nodes.length}`);
         return network.partition([group]);
       }
@@ -91,7 +91,7 @@ export class FaultStorm {
         this.#note("healed");
         return network.heal();
       case 8:
-        if (!node.machine.isUp || chance.isOne(0.5)) return;
+        if (!node.machine.isUp || chance.withProbability(0.5)) return;
         this.#note(`${node.number} says something new`);
         return node.do((core, nowMs) => core.updateSelf(nowMs));
     }
@@ -101,7 +101,7 @@ export class FaultStorm {
   #start(node: SimulatedNode | undefined): void {
     if (node === undefined) return;
     const { chance, cluster } = this;
-    if (chance.isOne(0.3)) node.move();
+    if (chance.withProbability(0.3)) node.move();
     node.start(chance.pick([0, 3, Math.floor(cluster.timeline.now)]));
     this.#note(`${node.number} starts at ${node.address}, incarnation ${node.core.incarnation}`);
     node.join(() => {
@@ -114,7 +114,7 @@ export class FaultStorm {
     const { network, nodes } = this.cluster;
     this.#note("calm");
     network.heal();
-    for (const one of nodes) for (const two of nodes) network.mend(one.address, two.address);
+    for (const one of nodes) for (const two of nodes) network.restoreLink(one.address, two.address);
     for (const node of nodes) if (!node.machine.isUp) this.#start(node);
   }
 

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
-import { Chance, Timeline } from "./mod.ts";
+import { Random, Timeline } from "./mod.ts";
 
 test("actions happen by their time, and in the order of planning where that is the same", () => {
   const timeline = new Timeline();
-  const chance = new Chance(3);
-  const planned = Array.from({ length: 500 }, (_, order) => ({ at: chance.whole(0, 50), order }));
+  const random = new Random(3);
+  const planned = Array.from({ length: 500 }, (_, order) => ({ at: random.integer(0, 50), order }));
   const done: typeof planned = [];
   for (const action of planned) timeline.after(action.at, () => done.push(action));
   while (timeline.nextAt < Infinity) timeline.step();
