@@ -1,6 +1,6 @@
 import { assert } from "../../base/mod.ts";
-import { CONTROL_BYTES, RING_WORDS } from "../layout.ts";
-import type { RingMemory } from "../ring_memory.ts";
+import { CONTROL_BYTES, RING_WORDS } from "../memory/layout.ts";
+import type { RingMemory } from "../memory/ring_memory.ts";
 
 /** On both sides of the ring's memory, to see that nothing outside is touched. */
 const CANARY_BYTES = 4096;

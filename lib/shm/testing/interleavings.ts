@@ -1,6 +1,6 @@
 import { assert } from "../../base/mod.ts";
-import type { RingMemory } from "../ring_memory.ts";
-import { type AtomicOperation, withAtomics } from "./atomics.ts";
+import type { RingMemory } from "../memory/ring_memory.ts";
+import { type AtomicOperation, withAtomics } from "./atomics_hook.ts";
 
 /** A run that has more steps than this goes in circles. */
 const STEPS_MAX = 300;
@@ -65,7 +65,7 @@ const BEGINNING: Mark = { step: 0, state: "" };
 export class Interleavings {
   private readonly explored: Explored = { endings: 0, steps: 0, stuck: undefined };
   private readonly logs: readonly [Step[], Step[]] = [[], []];
-  private readonly bells: [number, number] = [0, 0];
+  private readonly doorbells: [number, number] = [0, 0];
   private readonly all: Uint8Array<ArrayBuffer>;
   private readonly untouched: Uint8Array<ArrayBuffer>;
   private readonly data: Uint8Array<ArrayBuffer>;
@@ -94,7 +94,7 @@ export class Interleavings {
     if (this.met.has(state)) return;
     this.met.add(state);
     const found = this.all.slice();
-    const bells = [...this.bells] as const;
+    const doorbells = [...this.doorbells] as const;
     let hasMoved = false;
     let ends = 0;
     for (const side of [0, 1] as const) {
@@ -106,7 +106,7 @@ export class Interleavings {
         this.logs[side].pop();
       } else if (outcome === "done") ends++;
       this.all.set(found);
-      [this.bells[0], this.bells[1]] = bells;
+      [this.doorbells[0], this.doorbells[1]] = doorbells;
     }
     if (hasMoved) return;
     this.explored.endings++;
@@ -119,12 +119,12 @@ export class Interleavings {
       const mark = log.at(-1)?.mark ?? BEGINNING;
       return mark.state + log.slice(mark.step).map(({ result, hash }) => `${result}:${hash}`).join();
     });
-    return `${Bun.hash(this.all)}/${this.bells.join()}/${local.join("/")}`;
+    return `${Bun.hash(this.all)}/${this.doorbells.join()}/${local.join("/")}`;
   }
 
   /** Lets one side make its next step. */
   private step(side: 0 | 1): Outcome {
-    const { all, bells } = this;
+    const { all, doorbells: bells } = this;
     const log = this.logs[side];
     const found = all.slice();
     const hash = Bun.hash(this.data);

@@ -1,8 +1,8 @@
 import { assert } from "../../base/mod.ts";
-import { RING_BYTES_MAX, Word } from "../layout.ts";
-import { RingConsumer } from "../ring_consumer.ts";
-import type { RecordSink } from "../ring_memory.ts";
-import { RingProducer } from "../ring_producer.ts";
+import { RING_BYTES_MAX, Word } from "../memory/layout.ts";
+import { RingConsumer } from "../ring/consumer.ts";
+import type { RecordSink } from "../memory/ring_memory.ts";
+import { RingProducer } from "../ring/producer.ts";
 import { type GuardedMemory, guardedMemory } from "./guarded_memory.ts";
 
 /** What a pair may begin with. */

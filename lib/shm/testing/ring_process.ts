@@ -6,10 +6,10 @@
 import { writeSync } from "node:fs";
 import { assert, KIB, seededRandom } from "../../base/mod.ts";
 import { effectiveUserId } from "../../host/sys/mod.ts";
-import { RING_BYTES_MAX } from "../layout.ts";
-import { RingConsumer } from "../ring_consumer.ts";
-import { RingProducer } from "../ring_producer.ts";
-import { Segment } from "../segment.ts";
+import { RING_BYTES_MAX } from "../memory/layout.ts";
+import { RingConsumer } from "../ring/consumer.ts";
+import { RingProducer } from "../ring/producer.ts";
+import { Segment } from "../memory/segment.ts";
 
 /** After this many records the far side says what it has summed up. */
 const RECORDS_PER_CHECK = 1_000;
@@ -17,10 +17,10 @@ const RECORDS_PER_CHECK = 1_000;
 const CHECKS_MAX = 8;
 const QUEUE_BYTES_MAX = 256 * KIB;
 const RECORDS_PER_POLL = 64;
-/** Looks at an empty ring before falling asleep: a random number below this. */
-const LOOKS_MAX = 60;
-/** After this many looks in a row the event loop has a turn. */
-const LOOKS_PER_TURN = 20;
+/** Polls of an empty ring before falling asleep: a random number below this. */
+const POLLS_MAX = 60;
+/** After this many polls in a row the event loop has a turn. */
+const POLLS_PER_TURN = 20;
 
 /** What the near side prints. */
 export interface RingRun {
@@ -41,13 +41,13 @@ class End {
   private heard = Promise.withResolvers<void>();
   private hasRung = false;
 
-  constructor(segment: Segment, out: 0 | 1, private readonly ringBell: () => void, readonly random: () => number) {
+  constructor(segment: Segment, out: 0 | 1, private readonly ringDoorbell: () => void, readonly random: () => number) {
     this.producer = new RingProducer(segment.ring(out), (from, to) => segment.allocateRing(out, from, to));
     this.consumer = new RingConsumer(segment.ring(out === 0 ? 1 : 0));
   }
 
   /** The other side rang. */
-  onBell(): void {
+  onDoorbell(): void {
     this.hasRung = true;
     this.heard.resolve();
   }
@@ -56,22 +56,22 @@ class End {
   wakeOther(): void {
     this.producer.endBurst();
     const isWanted = this.producer.takeWake();
-    if (!this.consumer.takeRoomWake() && !isWanted) return;
+    if (!this.consumer.takeSpaceWake() && !isWanted) return;
     this.rings++;
-    this.ringBell();
+    this.ringDoorbell();
   }
 
   /** Calls `work` until it says that it is over; falls asleep now and then when it finds nothing to do. */
   async run(work: () => "busy" | "idle" | "over"): Promise<void> {
-    let looks = 0;
+    let polls = 0;
     for (let outcome = work(); outcome !== "over"; outcome = work()) {
       if (this.producer.flush()) outcome = "busy";
       this.wakeOther();
-      looks = outcome === "busy" ? 0 : looks + 1;
-      if (looks > this.random() * LOOKS_MAX) {
+      polls = outcome === "busy" ? 0 : polls + 1;
+      if (polls > this.random() * POLLS_MAX) {
         await this.sleep();
-        looks = 0;
-      } else if (looks % LOOKS_PER_TURN === LOOKS_PER_TURN - 1) await new Promise((resolve) => setImmediate(resolve));
+        polls = 0;
+      } else if (polls % POLLS_PER_TURN === POLLS_PER_TURN - 1) await new Promise((resolve) => setImmediate(resolve));
     }
     while (this.producer.queuedBytes > 0) {
       if (!this.producer.flush()) await this.sleep();
@@ -81,7 +81,7 @@ class End {
 
   private async sleep(): Promise<void> {
     if (!this.consumer.sleep()) return;
-    if (this.producer.queuedBytes === 0 || this.producer.waitForRoom()) {
+    if (this.producer.queuedBytes === 0 || this.producer.waitForSpace()) {
       this.sleeps++;
       if (!this.hasRung) await this.heard.promise;
       this.hasRung = false;
@@ -204,8 +204,8 @@ async function far(count: number, seed: number, pid: number, handle: string): Pr
   segment.release();
 }
 
-async function listen(bell: ReadableStream<Uint8Array>, end: End): Promise<void> {
-  for await (const _ of bell) end.onBell();
+async function listen(doorbell: ReadableStream<Uint8Array>, end: End): Promise<void> {
+  for await (const _ of doorbell) end.onDoorbell();
 }
 
 /** What has to stand before the program for it to run, such as an emulator. */

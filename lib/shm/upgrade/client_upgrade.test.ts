@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
-import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../layout.ts";
+import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../memory/layout.ts";
 import { ClientUpgrade } from "./client_upgrade.ts";
 import type { UpgradeMessage } from "./upgrade_message.ts";
 import { freshNonce, prove } from "./secret_proof.ts";
-import { client, FD, named, NONCES, OTHER_SECRET, payloadOf, reasonOf, RIGHT, SECRET } from "./testing/both_sides.ts";
+import { client, FD, named, NONCES, OTHER_SECRET, payloadOf, reasonOf, RIGHT, SECRET } from "./testing/upgrade_pair.ts";
 
 type Step = UpgradeMessage["step"];
 

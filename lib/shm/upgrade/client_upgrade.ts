@@ -1,7 +1,7 @@
 import { assert } from "../../base/mod.ts";
-import { RING_BYTES_MAX } from "../layout.ts";
+import { RING_BYTES_MAX } from "../memory/mod.ts";
 import { messageOf, NO_ACTIONS, outOfOrder, unreadable, type UpgradeAction } from "./action.ts";
-import { isRingBytes, UPGRADE_VERSION } from "./fields.ts";
+import { isRingBytes, UPGRADE_VERSION } from "./message_fields.ts";
 import { type MemoryHandle, readUpgrade, type UpgradeChallenge, type UpgradeMessage } from "./upgrade_message.ts";
 import { freshNonce, isProof, prove } from "./secret_proof.ts";
 
@@ -14,7 +14,7 @@ export interface ClientUpgradeOptions {
    * @default RING_BYTES_MAX
    */
   ringBytesMax?: number;
-  /** @default bytes by chance */
+  /** @default random bytes */
   nonce?(): Uint8Array;
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { createHmac } from "node:crypto";
 import { freshNonce, isProof, NONCE_BYTES, prove } from "./secret_proof.ts";
-import { NONCES, OTHER_SECRET, SECRET } from "./testing/both_sides.ts";
+import { NONCES, OTHER_SECRET, SECRET } from "./testing/upgrade_pair.ts";
 
 test("a proof is HMAC-SHA256 over label, client's nonce and server's nonce, as an independent implementation says", () => {
   for (const side of ["client", "server"] as const) {

@@ -19,13 +19,13 @@ const LABELS = {
 /** The two sides of a connection. */
 export type Side = keyof typeof LABELS;
 
-/** What makes this connection different from every other one: bytes by chance, from each side. */
+/** What makes this connection different from every other one: random bytes, from each side. */
 export interface Nonces {
   readonly client: Uint8Array;
   readonly server: Uint8Array;
 }
 
-/** Bytes by chance that were never used. */
+/** Random bytes that were never used. */
 export function freshNonce(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
 }

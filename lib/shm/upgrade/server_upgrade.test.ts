@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
-import { RING_BYTES_INITIAL } from "../layout.ts";
+import { RING_BYTES_INITIAL } from "../memory/layout.ts";
 import type { UpgradeMessage } from "./upgrade_message.ts";
 import { freshNonce, prove } from "./secret_proof.ts";
 import { ServerUpgrade } from "./server_upgrade.ts";
@@ -16,7 +16,7 @@ import {
   RING_BYTES,
   SECRET,
   server,
-} from "./testing/both_sides.ts";
+} from "./testing/upgrade_pair.ts";
 
 type Step = UpgradeMessage["step"];
 

@@ -1,6 +1,6 @@
 import { assert, toCellError } from "../../base/mod.ts";
 import { messageOf, NO_ACTIONS, outOfOrder, unreadable, type UpgradeAction, violation } from "./action.ts";
-import { isRingBytes } from "./fields.ts";
+import { isRingBytes } from "./message_fields.ts";
 import { readUpgrade, refusal, type UpgradeHello, type UpgradeMessage, type UpgradeOffer } from "./upgrade_message.ts";
 import { freshNonce, isProof, type Nonces, prove } from "./secret_proof.ts";
 
@@ -20,7 +20,7 @@ export interface ServerUpgradeOptions {
    * client is refused. @default none is needed
    */
   openMailbox?(): string | undefined;
-  /** @default bytes by chance */
+  /** @default random bytes */
   nonce?(): Uint8Array;
 }
 

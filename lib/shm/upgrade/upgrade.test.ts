@@ -12,7 +12,7 @@ import {
   RING_BYTES,
   SECRET,
   server,
-} from "./testing/both_sides.ts";
+} from "./testing/upgrade_pair.ts";
 
 /** One side, with what a driver would do for it. */
 interface Side {

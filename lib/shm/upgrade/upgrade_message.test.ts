@@ -2,9 +2,9 @@ import { decode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
 import { CellError, seededRandom, Writer } from "../../base/mod.ts";
 import { HEADER_BYTES, Kind, UPGRADE_BYTES_MAX } from "../../net/wire/mod.ts";
-import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../layout.ts";
+import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../memory/layout.ts";
 import { readUpgrade, REASON_LENGTH_MAX, refusal, type UpgradeMessage, writeUpgrade } from "./upgrade_message.ts";
-import { packed, payloadOf, RIGHT } from "./testing/both_sides.ts";
+import { packed, payloadOf, RIGHT } from "./testing/upgrade_pair.ts";
 
 const BYTES = new Uint8Array(32).fill(3);
 

@@ -2,7 +2,7 @@ import { assert, type Writer } from "../../base/mod.ts";
 import { type Codec, unknownCodec } from "../../schema/mod.ts";
 import type { SharedMemoryHandle } from "../../host/sys/mod.ts";
 import { beginFrame, endFrame, HEADER_BYTES, Kind, UPGRADE_BYTES_MAX } from "../../net/wire/mod.ts";
-import { Fields } from "./fields.ts";
+import { Fields } from "./message_fields.ts";
 import { NONCE_BYTES, PROOF_BYTES } from "./secret_proof.ts";
 
 /** Longest reason of a refusal, in UTF-16 code units. */

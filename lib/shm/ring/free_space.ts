@@ -1,0 +1,106 @@
+import {
+  impossibleDistance,
+  initialCapacity,
+  Marker,
+  ownPosition,
+  RECORD_ALIGNMENT,
+  type RingMemory,
+  Word,
+} from "../memory/mod.ts";
+import { putCopy } from "./cache_line_copy.ts";
+
+/** Bits of a distance that must not be set. */
+const MISALIGNED = RECORD_ALIGNMENT - 1;
+
+/** What a producer knows of its ring: how far it has come, what is free, and how the ring grows. */
+export class RingSpace {
+  protected readonly words: Int32Array<ArrayBuffer>;
+  protected readonly bytes: Uint8Array<ArrayBuffer>;
+  /** The same memory, for records' headers. */
+  protected readonly headers: Int32Array<ArrayBuffer>;
+  protected capacity: number;
+  /** Where the next record begins. */
+  protected tail: number;
+  /** The last `tail` that the consumer can have seen. */
+  protected published: number;
+  /** What is known of the consumer's position; checked. */
+  protected head: number;
+  private readonly bytesMax: number;
+  /** Above `capacity` when the ring is to grow as soon as it can. */
+  private capacityWanted: number;
+
+  constructor(memory: RingMemory, private readonly allocate: (fromBytes: number, toBytes: number) => boolean) {
+    const { words, buffer, dataOffset, bytesMax } = memory;
+    this.words = words;
+    this.bytes = new Uint8Array(buffer, dataOffset, bytesMax);
+    this.headers = new Int32Array(buffer, dataOffset, bytesMax / Int32Array.BYTES_PER_ELEMENT);
+    this.bytesMax = bytesMax;
+    this.capacity = this.capacityWanted = initialCapacity(memory);
+    this.tail = this.published = this.head = ownPosition(memory, Word.tail, "tail");
+    this.look();
+  }
+
+  /** Everything before `tail` is the consumer's. */
+  protected publish(tail: number): void {
+    // A stamp that stayed would fit another record when the positions come round.
+    this.words[Word.stamp] = 0;
+    this.storeTail(tail);
+  }
+
+  /** Like `publish`, for a single small record whose bytes begin at the offset `start`. */
+  protected publishWithCopy(tail: number, start: number, length: number): void {
+    putCopy(this.words, tail, this.headers, start >> 2, length);
+    this.storeTail(tail);
+  }
+
+  private storeTail(tail: number): void {
+    this.tail = this.published = tail;
+    Atomics.store(this.words, Word.tail, tail);
+  }
+
+  /** Reads the consumer's position anew. */
+  protected look(): void {
+    const head = Atomics.load(this.words, Word.head);
+    const distance = this.tail - head;
+    if (distance >>> 0 > this.capacity || (distance & MISALIGNED) !== 0) {
+      throw impossibleDistance("head", distance, this.capacity);
+    }
+    this.head = head;
+  }
+
+  /** Bytes that are free, as far as is known. */
+  protected room(): number {
+    return this.capacity - ((this.tail - this.head) | 0);
+  }
+
+  /** Bytes up to the end of the lap. */
+  protected rest(): number {
+    return this.capacity - (this.tail & (this.capacity - 1));
+  }
+
+  /** From now on the ring is to have this many bytes, as far as it may. */
+  protected wantCapacity(bytes: number): void {
+    while (this.capacityWanted < bytes && this.capacityWanted < this.bytesMax) this.capacityWanted *= 2;
+  }
+
+  /** Grows as far as is wanted and possible: only an even lap can end with more bytes, and only when its rest is free. */
+  protected grow(): void {
+    while (this.capacityWanted > this.capacity && (this.tail & this.capacity) === 0 && this.rest() <= this.room()) {
+      const { capacity } = this;
+      if (!this.allocate(capacity, capacity * 2)) {
+        this.capacityWanted = capacity;
+        return;
+      }
+      this.endLap(Marker.grow);
+      this.capacity = capacity * 2;
+    }
+  }
+
+  /** Skips the lap's rest, which must be free. */
+  protected endLap(marker: number): void {
+    const { capacity, tail } = this;
+    const offset = tail & (capacity - 1);
+    this.headers[offset >> 2] = marker;
+    this.publish((tail + capacity - offset) | 0);
+  }
+}
