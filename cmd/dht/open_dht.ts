@@ -92,8 +92,8 @@ interface Opened {
 }
 
 async function visit(bootstrap: string): Promise<Opened> {
-  const { visitDht } = await import("../../lib/dht/mod.ts");
-  const dht = await visitDht({ ...process.env, DHT_BOOTSTRAP: bootstrap }, (line) => say(line));
+  const { openTemporaryNode } = await import("../../lib/dht/mod.ts");
+  const dht = await openTemporaryNode({ ...process.env, DHT_BOOTSTRAP: bootstrap }, (line) => say(line));
   return { dht, close: () => dht.close() };
 }
 

@@ -3,17 +3,12 @@ import { CellError, MINUTE, Notifier, toCellError } from "../base/mod.ts";
 import { dataDirectory, HERE_SUFFIX, home, NETWORK_DEFAULTS, readNodeFile } from "../host/home/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
-import { clusterEntrances } from "./cluster_entrances.ts";
-import { openKeyFile } from "./dht_keys.ts";
-import { DhtNetwork } from "./dht_network.ts";
-import { DhtService, noAnswer } from "./dht_service.ts";
-import { type DhtSettings, readDhtSettings } from "./dht_settings.ts";
+import { clusterBootstrapNodes, DhtNetwork, type DhtSettings, openKeyFile, readDhtSettings } from "./network/mod.ts";
+import { DhtService, noAnswer } from "./service/mod.ts";
 import type { PublicServices } from "./federation/mod.ts";
-import { FileSlot } from "./file_slot.ts";
+import { InstanceFiles, readSavedTable, restoreQueryRate, saveQueryRate, saveTable } from "./persistence/mod.ts";
 import type { PortMapper } from "./port_mapping/mod.ts";
 import type * as Api from "./role_api.ts";
-import { resumePace, savePace } from "./saved_pace.ts";
-import { readSavedTable, saveTable } from "./saved_table.ts";
 
 /** So often the table is saved, and what ended instances have published is taken over. */
 const SAVE_MS = 5 * MINUTE;
@@ -31,17 +26,17 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
     const settings = settingsOf(env);
     const key = openKeyFile();
     const who = { service: name, instance };
-    const slot = FileSlot.take(dataDirectory(name));
-    const saved = readSavedTable(slot.tableFile, settings.isPublic);
+    const files = InstanceFiles.take(dataDirectory(name));
+    const saved = readSavedTable(files.tableFile, settings.isPublic);
     const network = await DhtNetwork.open(settings, saved).catch((error: unknown) => {
-      slot[Symbol.dispose]();
+      files[Symbol.dispose]();
       throw error;
     });
     let savedNodes = saved?.nodes ?? [];
     const dht = new DhtService(network, {
       key,
-      sources: [() => Promise.resolve([...settings.entrances, ...savedNodes]), () => clusterEntrances(who)],
-      publicationsFile: slot.publicationsFile,
+      sources: [() => Promise.resolve([...settings.bootstrapNodes, ...savedNodes]), () => clusterBootstrapNodes(who)],
+      publicationsFile: files.publicationsFile,
       roleStats: () => this.#stats(),
       log,
     });
@@ -52,15 +47,15 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
         log(`warn: ${toCellError(error).message}`);
       }
     };
-    const save = () => orWarn(() => savedNodes = saveTable(slot.tableFile, network, settings.isPublic, savedNodes));
-    const adopt = () => orWarn(() => slot.orphans().forEach((file) => dht.publications.adopt(file)));
+    const save = () => orWarn(() => savedNodes = saveTable(files.tableFile, network, settings.isPublic, savedNodes));
+    const adopt = () => orWarn(() => files.orphans().forEach((file) => dht.publications.adopt(file)));
     adopt();
     const timer = setInterval(() => {
       save();
       adopt();
       dht.publications.resume();
     }, SAVE_MS).unref();
-    this.#endings.push(() => clearInterval(timer), save, () => dht.close(), () => slot[Symbol.dispose]());
+    this.#endings.push(() => clearInterval(timer), save, () => dht.close(), () => files[Symbol.dispose]());
     log(`the DHT listens at UDP ${network.sockets.map(({ listen }) => listen).join(" and ")}`);
     if (saved?.hasLeftPublic) {
       log("warn: the last run was public. This node stays out of that network only at another port than it had then");
@@ -68,7 +63,9 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
     void dht.ready().then(() => {
       if (this.#stopped.signal.aborted) return;
       save();
-      if (network.nodes === 0 && settings.entrances.length > 0) log(`warn: ${noAnswer(settings.entrances).message}`);
+      if (network.nodes === 0 && settings.bootstrapNodes.length > 0) {
+        log(`warn: ${noAnswer(settings.bootstrapNodes).message}`);
+      }
     });
     if (!settings.isReadOnly) this.#mapper = await mapPort(settings, "udp", network.port, log);
     this.#loadPublicServices = async () => {
@@ -122,20 +119,20 @@ async function mapPort(
 
 /**
  * A node for one command: it asks and never answers, and republishes nothing. The caller closes it. Throws UNAVAILABLE if no
- * entrance answers.
+ * bootstrap node answers.
  */
-export async function visitDht(env: RoleHost["env"], log: RoleHost["log"]): Promise<DhtService> {
+export async function openTemporaryNode(env: RoleHost["env"], log: RoleHost["log"]): Promise<DhtService> {
   const settings = { ...settingsOf(env), port: 0, isReadOnly: true };
   const key = openKeyFile();
-  const sources = [() => Promise.resolve(settings.entrances)];
-  const paceFile = join(dataDirectory("dht"), `pace${HERE_SUFFIX}`);
+  const sources = [() => Promise.resolve(settings.bootstrapNodes)];
+  const queryRateFile = join(dataDirectory("dht"), `pace${HERE_SUFFIX}`);
   const network = await DhtNetwork.open(settings);
-  resumePace(paceFile, network);
-  const service = new DhtService(network, { key, sources, log, onClose: () => savePace(paceFile, network) });
+  restoreQueryRate(queryRateFile, network);
+  const service = new DhtService(network, { key, sources, log, onClose: () => saveQueryRate(queryRateFile, network) });
   await service.ready();
   if (service.network.nodes > 0) return service;
   service.close();
-  throw noAnswer(settings.entrances);
+  throw noAnswer(settings.bootstrapNodes);
 }
 
 function settingsOf(env: RoleHost["env"]): DhtSettings {

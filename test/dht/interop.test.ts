@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { EventEmitter } from "node:events";
 import { promisify } from "node:util";
 import { formatPublicKey, parsePublicKey } from "../../lib/base/mod.ts";
-import type { DhtService } from "../../lib/dht/dht_service.ts";
+import type { DhtService } from "../../lib/dht/service/dht_service.ts";
 import { listenOf, LoopbackNodes } from "../../lib/dht/testing/loopback_nodes.ts";
 import { createKeyPair, signRaw, verifyRaw } from "../../lib/net/identity/mod.ts";
 import { until } from "../harness/mod.ts";
@@ -55,7 +55,7 @@ test("20 nodes of bittorrent-dht and 20 of ours are one network, also after each
   // Each node enters through one of the other kind.
   for (let index = 0; index < EACH; index++) {
     theirs.push(await startForeign(ours.all.at(-1)!.network.port));
-    if (index < EACH - 1) await ours.add({ entrances: entrance(theirs.at(-1)!) });
+    if (index < EACH - 1) await ours.add({ bootstrapNodes: entrance(theirs.at(-1)!) });
   }
   const foreignKey = createKeyPair();
 
@@ -103,7 +103,7 @@ test("20 nodes of bittorrent-dht and 20 of ours are one network, also after each
   const early = await ours.all[0]!.store({ key: "early", value: "still there" });
   for (const node of ours.all.splice(0)) {
     node.close();
-    await ours.add({ port: node.network.port, entrances: entrance(theirs[0]!) });
+    await ours.add({ port: node.network.port, bootstrapNodes: entrance(theirs[0]!) });
   }
   expect(await ours.all[5]!.get({ key: "early", author: early.author! })).toMatchObject({ value: "still there" });
   await exchange(2, ours.all[9]!, theirs[2]!);

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { PUBLIC_ROUTERS } from "../../lib/dht/dht_settings.ts";
+import { PUBLIC_ROUTERS } from "../../lib/dht/network/dht_settings.ts";
 import { BINARY, Machine, whyNoLan } from "../harness/mod.ts";
 
 const why = whyNoLan();

@@ -1,7 +1,12 @@
 import { readFileSync } from "node:fs";
 import { MINUTE } from "../../../lib/base/mod.ts";
 import { SimulatedDht } from "../../../lib/dht/core/testing/simulated_dht.ts";
-import { type Figures, quantile, successAmongSybils, survey } from "../../../lib/dht/core/testing/survey.ts";
+import {
+  type Figures,
+  measureLookups,
+  quantile,
+  successAmongSybils,
+} from "../../../lib/dht/core/testing/measure_lookups.ts";
 import type { Case, Measurement, Target } from "../../harness/mod.ts";
 
 /** A file with a square of round trips in milliseconds, a line for each site. */
@@ -57,7 +62,8 @@ export const dhtLookups: Case = {
   needsBinary: false,
   async measure({ progress }) {
     const roundTrips = readTrace(progress);
-    const among = (count: number) => survey(new SimulatedDht({ seed: 1, roundTrips }).settle(count), OPERATIONS);
+    const among = (count: number) =>
+      measureLookups(new SimulatedDht({ seed: 1, roundTrips }).settle(count), OPERATIONS);
     return rows("10,000 nodes", among(10_000), ["100 nodes", among(100)], {
       "found": { valueMin: 99.9 },
       "hops p50": { valueMax: 5 },
@@ -76,8 +82,8 @@ export const dhtChurn: Case = {
   needsBinary: false,
   async measure({ progress }) {
     const setting = { seed: 1, roundTrips: readTrace(progress) };
-    const calm = survey(new SimulatedDht(setting).settle(1_000), OPERATIONS);
-    const churned = survey(new SimulatedDht(setting).settleInChurn(10_000, 15 * MINUTE), OPERATIONS);
+    const calm = measureLookups(new SimulatedDht(setting).settle(1_000), OPERATIONS);
+    const churned = measureLookups(new SimulatedDht(setting).settleInChurn(10_000, 15 * MINUTE), OPERATIONS);
     return rows("15-minute sessions", churned, ["1,000 calm nodes", calm], { found: { valueMin: 99 } });
   },
 };
@@ -89,10 +95,10 @@ export const dhtFaults: Case = {
   needsBinary: false,
   async measure({ progress }) {
     const setting = { seed: 1, roundTrips: readTrace(progress) };
-    const calm = survey(new SimulatedDht(setting).settle(1_000), OPERATIONS);
+    const calm = measureLookups(new SimulatedDht(setting).settle(1_000), OPERATIONS);
     return [60, 15, 5].flatMap((minutes) => {
       const dht = new SimulatedDht({ ...setting, ...FAULTS }).settleInChurn(1_000, minutes * MINUTE);
-      return rows(`${minutes}-minute sessions`, survey(dht, OPERATIONS), ["calm", calm], {});
+      return rows(`${minutes}-minute sessions`, measureLookups(dht, OPERATIONS), ["calm", calm], {});
     });
   },
 };

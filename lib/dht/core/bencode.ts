@@ -1,4 +1,4 @@
-import type { Binary } from "./binary.ts";
+import type { Binary } from "./binary_string.ts";
 
 /** What bencoding (BEP 3) can say. An integer is a bigint only if a number cannot hold it. */
 export type Bencode = Binary | number | bigint | Bencode[] | Dictionary;

@@ -1,5 +1,5 @@
 import { ipText, packIp } from "../../base/mod.ts";
-import type { Binary } from "./binary.ts";
+import type { Binary } from "./binary_string.ts";
 
 /** An IP address and a port as packets carry them: 4 or 16 bytes, then 2. */
 export type Address = Binary;
@@ -59,13 +59,13 @@ export function scopeOf(address: Address): Scope {
 }
 
 /**
- * Whether to believe a node at `teller` that there is something at `told`. A stranger on the internet must not steer
+ * Whether to believe a node at `reporter` that there is something at `told`. An unknown node on the internet must not steer
  * packets into this machine or its private network.
  */
-export function mayTell(teller: Address, told: Address): boolean {
+export function mayTell(reporter: Address, told: Address): boolean {
   const scope = scopeOf(told);
   if (scope === "none" || scope === "public") return scope === "public";
-  return scopeOf(teller) === "loopback" || (scope === "private" && scopeOf(teller) === "private");
+  return scopeOf(reporter) === "loopback" || (scope === "private" && scopeOf(reporter) === "private");
 }
 
 /** The address of a valid IP address in text, as the kernel and the resolver give it. */

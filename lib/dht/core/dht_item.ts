@@ -1,6 +1,6 @@
 import { type Dictionary, encodeBencode } from "./bencode.ts";
-import type { Binary } from "./binary.ts";
-import type { Id } from "./distance.ts";
+import type { Binary } from "./binary_string.ts";
+import type { Id } from "./xor_distance.ts";
 import { type Fields, isInteger, stringAt } from "./krpc.ts";
 
 /** A bencoded value is no longer (BEP 44). */

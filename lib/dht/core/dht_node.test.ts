@@ -4,11 +4,11 @@ import { packAddress } from "./compact_address.ts";
 import { type Item, itemFields, targetOf } from "./dht_item.ts";
 import { DhtNode } from "./dht_node.ts";
 import { type DhtOptions, ITEM_LIFETIME_MS } from "./dht_options.ts";
-import { compareDistance } from "./distance.ts";
+import { compareDistance } from "./xor_distance.ts";
 import { contactsIn, decodeKrpc, encodeQuery, encodeReply, type Fields, type KrpcMessage, type Reply } from "./krpc.ts";
-import { OPEN_QUERIES_MAX } from "./open_queries.ts";
+import { PENDING_QUERIES_MAX } from "./pending_queries.ts";
 import { PEER_LIFETIME_MS, SENDER_PEERS_MAX, SWARM_PEERS_MAX } from "./peer_store.ts";
-import { BAN_MS, SenderLimit, SENDERS_MAX, WINDOW_MS, WINDOW_PACKETS_MAX } from "./sender_limit.ts";
+import { BAN_MS, SenderLimit, SENDERS_MAX, WINDOW_MS, WINDOW_PACKETS_MAX } from "./rate_limits.ts";
 import { SIMULATED_CRYPTOGRAPHY as cryptography, simulatedItem } from "./testing/simulated_dht.ts";
 import { ROTATION_MS } from "./write_tokens.ts";
 
@@ -64,7 +64,7 @@ class Lone {
   }
 }
 
-test("an answer tells the asker its address, and wrong queries get the codes of BEP 5", () => {
+test("an answer tells the querying node its address, and wrong queries get the codes of BEP 5", () => {
   const lone = new Lone();
   expect([lone.ask("ping", {}, REMOTE), (lone.sent[0]!.message as Reply).seenAt]).toEqual([{ id: ID }, REMOTE]);
   const wrong = [lone.ask("ping", { id: "short" }), lone.ask("find_node"), lone.ask("get_peers", { info_hash: 1 })];
@@ -72,7 +72,7 @@ test("an answer tells the asker its address, and wrong queries get the codes of 
   expect(lone.ask("vote", { target: HASH })).toEqual({ id: ID, nodes: "" });
 });
 
-test("an asker is pinged and enters the table by its answer, unless it is read-only or another address answers", () => {
+test("a querying node is pinged and enters the table by its answer, unless it is read-only or another address answers", () => {
   const lone = new Lone();
   lone.ask("ping", {}, REMOTE, true);
   expect(lone.sent.length).toBe(1);
@@ -91,7 +91,7 @@ test("a read-only node answers nothing and marks its queries", () => {
   expect(lone.sent[0]!.message).toMatchObject({ method: "find_node", isReadOnly: true });
 });
 
-test("answers name 8 nodes of the asker's family, or of those that it wants", () => {
+test("answers name 8 nodes of the querying node's family, or of those that it wants", () => {
   const [four, six] = [new Lone(), new Lone({}, 6)];
   four.node.sibling = six.node;
   for (let port = 1; port <= 12; port++) {
@@ -209,17 +209,17 @@ test("a query is sent again after 1 s and fails after 15 s, and open queries are
   });
   while (heard.length < 2) node.tick(node.nextAtMs);
   expect([heard, sent.length]).toEqual([[["slow", SECOND], ["end", 15 * SECOND]], 2]);
-  const taken = Array.from({ length: OPEN_QUERIES_MAX + 1 }, () => node.ask(LOCAL, "ping", {}, { onEnd() {} }));
-  expect(taken.indexOf(false)).toBe(OPEN_QUERIES_MAX);
+  const taken = Array.from({ length: PENDING_QUERIES_MAX + 1 }, () => node.ask(LOCAL, "ping", {}, { onEnd() {} }));
+  expect(taken.indexOf(false)).toBe(PENDING_QUERIES_MAX);
 });
 
-test("a sender that asks from ever new ports has one greeting at a time, and delays no query", () => {
+test("a sender that asks from ever new ports is pinged back once at a time, and delays no query", () => {
   const lone = new Lone();
-  let greetings = 0;
+  let pingBacks = 0;
   for (let port = 1; port <= 400; port++) {
     lone.node.tick(lone.nowMs += 250);
     lone.ask("ping", {}, packAddress("192.0.2.7", port), false);
-    greetings += lone.sent.length - 1;
+    pingBacks += lone.sent.length - 1;
   }
-  expect([greetings, lone.node.pace.book(REMOTE.slice(0, 4), lone.nowMs)]).toEqual([7, lone.nowMs]);
+  expect([pingBacks, lone.node.rateLimiter.reserve(REMOTE.slice(0, 4), lone.nowMs)]).toEqual([7, lone.nowMs]);
 });

@@ -1,11 +1,11 @@
 import { MINUTE } from "../../base/mod.ts";
-import { AddressVotes } from "./address_votes.ts";
-import type { Binary } from "./binary.ts";
+import { ExternalAddressVotes } from "./external_address_votes.ts";
+import type { Binary } from "./binary_string.ts";
 import { type Address, type Family, mayTell, portOf, scopeOf } from "./compact_address.ts";
 import { DhtCounters } from "./dht_counters.ts";
 import type { Cryptography } from "./dht_item.ts";
-import { DEFAULTS, type DhtOptions, isLimited, K, type Limited, seatOf, senderOf } from "./dht_options.ts";
-import type { Id } from "./distance.ts";
+import { addressGroupOf, DEFAULTS, type DhtOptions, isLimited, K, type Limited, senderOf } from "./dht_options.ts";
+import type { Id } from "./xor_distance.ts";
 import { ItemStore } from "./item_store.ts";
 import { IterativeLookup, type LookupHost, type LookupRequest } from "./iterative_lookup.ts";
 import {
@@ -19,14 +19,14 @@ import {
   type Query,
   type Reply,
 } from "./krpc.ts";
-import { OpenQueries, type QueryListener } from "./open_queries.ts";
+import { PendingQueries, type QueryListener } from "./pending_queries.ts";
 import { PeerStore } from "./peer_store.ts";
 import { QueryServer, type ServerHost } from "./query_server.ts";
 import { Republisher } from "./republisher.ts";
 import { RoutingTable } from "./routing_table.ts";
-import { isSecureId, secureId } from "./secure_id.ts";
-import { QueryPace, SenderLimit } from "./sender_limit.ts";
-import { TableUpkeep, UPKEEP_MS } from "./table_upkeep.ts";
+import { isSecureId, secureId } from "./secure_node_id.ts";
+import { QueryRateLimiter, SenderLimit } from "./rate_limits.ts";
+import { TABLE_CHECK_MS, TableRefresher } from "./table_refresher.ts";
 
 /** A node whose address is seen differently all the time moves no more often. */
 const MOVE_PAUSE_MS = 15 * MINUTE;
@@ -56,17 +56,17 @@ export class DhtNode implements LookupHost, ServerHost {
   readonly peers: PeerStore;
   readonly republisher = new Republisher(this);
   readonly counters = new DhtCounters();
-  readonly pace = new QueryPace();
+  readonly rateLimiter = new QueryRateLimiter();
   /** The node of the other family on this machine (BEP 32). */
   sibling: DhtNode | undefined;
-  readonly #queries: OpenQueries;
+  readonly #queries: PendingQueries;
   readonly #server: QueryServer;
-  readonly #upkeep: TableUpkeep;
+  readonly #refresher: TableRefresher;
   readonly #limit = new SenderLimit();
-  readonly #votes = new AddressVotes();
+  readonly #votes = new ExternalAddressVotes();
   #table: RoutingTable;
   #nowMs: number;
-  #upkeepAtMs: number;
+  #tableCheckAtMs: number;
   #movedAtMs = -Infinity;
   #hasMetOthers = false;
 
@@ -81,17 +81,17 @@ export class DhtNode implements LookupHost, ServerHost {
     this.peers = new PeerStore(id, swarmsMax, random);
     this.#table = new RoutingTable(id, limited);
     this.#server = new QueryServer(this);
-    this.#upkeep = new TableUpkeep(this, nowMs);
+    this.#refresher = new TableRefresher(this, nowMs);
     const send = (to: Address, packet: Binary): void => this.#send(to, packet);
-    this.#queries = new OpenQueries({
+    this.#queries = new PendingQueries({
       limited,
-      pace: this.pace,
+      rateLimiter: this.rateLimiter,
       random,
       send,
       onTimeout: (address) => this.#onTimeout(address),
     });
     this.#nowMs = nowMs;
-    this.#upkeepAtMs = nowMs + UPKEEP_MS * (1 + random());
+    this.#tableCheckAtMs = nowMs + TABLE_CHECK_MS * (1 + random());
   }
 
   /** Changes when the node learns of a public address that its id does not fit. */
@@ -133,7 +133,7 @@ export class DhtNode implements LookupHost, ServerHost {
 
   /** When `tick` is due. */
   get nextAtMs(): number {
-    return Math.min(this.#queries.nextAtMs, this.#upkeepAtMs);
+    return Math.min(this.#queries.nextAtMs, this.#tableCheckAtMs);
   }
 
   /** Tells the time before `ask` or `search` are called from outside of a callback. */
@@ -144,11 +144,11 @@ export class DhtNode implements LookupHost, ServerHost {
   tick(nowMs: number): void {
     this.#nowMs = nowMs;
     if (this.#queries.nextAtMs <= nowMs) this.#queries.tick(nowMs);
-    if (this.#upkeepAtMs > nowMs) return;
-    this.#upkeepAtMs = nowMs + UPKEEP_MS;
+    if (this.#tableCheckAtMs > nowMs) return;
+    this.#tableCheckAtMs = nowMs + TABLE_CHECK_MS;
     for (const part of [this.items, this.peers, this.#queries]) part.sweep(nowMs);
-    this.#upkeep.look(nowMs);
-    this.republisher.look();
+    this.#refresher.check(nowMs);
+    this.republisher.runDue();
   }
 
   /** Takes any bytes from any address of this node's family. */
@@ -168,10 +168,10 @@ export class DhtNode implements LookupHost, ServerHost {
     else if (!this.isReadOnly) this.#serve(from, message);
   }
 
-  /** See `TableUpkeep.join`. */
+  /** See `TableRefresher.join`. */
   join(addresses: readonly Address[], nowMs: number, onDone: (answered: number) => void = () => {}): void {
     this.#nowMs = nowMs;
-    this.#upkeep.join(addresses, nowMs, onDone);
+    this.#refresher.join(addresses, nowMs, onDone);
   }
 
   /** Begins a lookup for a caller, and counts it. */
@@ -221,15 +221,15 @@ export class DhtNode implements LookupHost, ServerHost {
       return this.#send(from, encodeRefusal(transaction, answer));
     }
     this.#send(from, encodeReply(transaction, from, answer));
-    const isWelcome = id !== undefined && !query.isReadOnly && this.#table.asked({ id, address: from }, nowMs);
-    if (isWelcome) this.#upkeep.greet(from, nowMs);
+    const fitsTable = id !== undefined && !query.isReadOnly && this.#table.asked({ id, address: from }, nowMs);
+    if (fitsTable) this.#refresher.pingBack(from, nowMs);
   }
 
   #onReply(from: Address, { sender: id, seenAt }: Reply): void {
     this.#table.answered({ id, address: from }, this.#nowMs);
     this.#hasMetOthers = true;
     if (seenAt?.length !== from.length || !mayTell(from, seenAt)) return;
-    this.#votes.vote(seatOf(this.limited, from), seenAt);
+    this.#votes.vote(addressGroupOf(this.limited, from), seenAt);
     const mayMove = this.#votes.isCertain && this.#nowMs - this.#movedAtMs >= MOVE_PAUSE_MS;
     if (mayMove && !isSecureId(this.id, this.#votes.address!)) this.#move(this.#votes.address!);
   }
@@ -242,13 +242,13 @@ export class DhtNode implements LookupHost, ServerHost {
     for (const entry of before.entries()) this.#table.answered(entry, entry.heardAtMs);
     this.items.moveTo(this.id);
     this.peers.moveTo(this.id);
-    this.#upkeep.join([], this.#nowMs, () => {});
+    this.#refresher.join([], this.#nowMs, () => {});
   }
 
   #onTimeout(address: Address): void {
     this.counters.timeouts++;
     const lost = this.#table.failed(address);
-    if (lost !== undefined) this.#upkeep.onLost(lost);
+    if (lost !== undefined) this.#refresher.onLost(lost);
   }
 
   #send(to: Address, packet: Binary): void {

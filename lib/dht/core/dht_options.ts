@@ -1,5 +1,5 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import type { Binary } from "./binary.ts";
+import type { Binary } from "./binary_string.ts";
 import { type Address, ipOf, scopeOf, subnetOf } from "./compact_address.ts";
 
 /** Kademlia's K: a bucket holds so many nodes, and so many nodes hold an item. */
@@ -42,7 +42,7 @@ export function isLimited(limited: Limited, address: Address): boolean {
  * The part of an address of which a table, and a lookup, takes one node only. That is the subnet on the internet. In a
  * private network it is the IP address, since all machines share a subnet there.
  */
-export function seatOf(limited: Limited, address: Address): Binary {
+export function addressGroupOf(limited: Limited, address: Address): Binary {
   if (!isLimited(limited, address)) return address;
   return scopeOf(address) === "private" ? ipOf(address) : subnetOf(address);
 }

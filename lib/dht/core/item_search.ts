@@ -1,12 +1,12 @@
-import type { Binary } from "./binary.ts";
+import type { Binary } from "./binary_string.ts";
 import { type Address, ADDRESS_BYTES, mayTell } from "./compact_address.ts";
 import { isSameItem, isSigned, type Item, itemIn, targetOf, VALUE_BYTES_MAX } from "./dht_item.ts";
 import type { DhtNode } from "./dht_node.ts";
 import { K } from "./dht_options.ts";
-import type { Id } from "./distance.ts";
+import type { Id } from "./xor_distance.ts";
 import type { LookupEvent, LookupResult } from "./iterative_lookup.ts";
 
-/** A read ends early at the target when most holders have shown the newest item. Fewer may all have missed a write. */
+/** A read ends early at the target when most storing nodes have shown the newest item. Fewer may all have missed a write. */
 const AGREEING_COPIES = K / 2 + 1;
 /** Peers that one lookup collects. */
 export const FOUND_PEERS_MAX = 2_000;
@@ -28,7 +28,7 @@ export interface ItemResult extends LookupResult {
   /** The valid item with the highest sequence number. */
   readonly item: Item | undefined;
   /** The nodes that have shown it; this one is "". */
-  readonly holders: ReadonlySet<Address>;
+  readonly storingNodes: ReadonlySet<Address>;
 }
 
 /** What a search for peers has found. */
@@ -53,8 +53,8 @@ export function findItem(
   const { cryptography } = node;
   const seen: Item[] = [];
   let newest: Item | undefined;
-  let holders = new Set<Address>();
-  const consider = (item: Item | undefined, holder: Address): void => {
+  let storingNodes = new Set<Address>();
+  const consider = (item: Item | undefined, storingNode: Address): void => {
     if (item === undefined) return;
     if (!seen.some((other) => isSameItem(other, item) && other.key === item.key)) {
       if (item.value.length > VALUE_BYTES_MAX || targetOf(item, cryptography) !== target) return;
@@ -63,15 +63,15 @@ export function findItem(
       if (item.key !== undefined && !isSigned(item, cryptography)) return;
       seen.push(item);
       onItem?.(item);
-      if (isNewer(item, newest)) [newest, holders] = [item, new Set()];
+      if (isNewer(item, newest)) [newest, storingNodes] = [item, new Set()];
     }
-    if (isSameItem(newest!, item)) holders.add(holder);
+    if (isSameItem(newest!, item)) storingNodes.add(storingNode);
   };
   const isCertain = (isAtTarget: boolean): boolean =>
     purpose === "read" && newest !== undefined &&
-    (newest.key === undefined || (isAtTarget && holders.size >= AGREEING_COPIES));
+    (newest.key === undefined || (isAtTarget && storingNodes.size >= AGREEING_COPIES));
   consider(node.items.get(target, nowMs), "");
-  if (isCertain(false)) return onDone({ target, closest: [], hops: 0, queries: 0, item: newest, holders });
+  if (isCertain(false)) return onDone({ target, closest: [], hops: 0, queries: 0, item: newest, storingNodes });
   node.lookup({
     method: "get",
     target,
@@ -81,7 +81,7 @@ export function findItem(
       consider(itemIn(values, salt ?? ""), address);
       return isCertain(isAtTarget);
     },
-    onDone: (result) => onDone({ ...result, item: newest, holders }),
+    onDone: (result) => onDone({ ...result, item: newest, storingNodes }),
   }, nowMs);
 }
 

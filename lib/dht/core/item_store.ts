@@ -1,9 +1,9 @@
-import { copyOf } from "./binary.ts";
+import { copyOf } from "./binary_string.ts";
 import { type Cryptography, isSameItem, isSigned, type Item, SALT_BYTES_MAX, VALUE_BYTES_MAX } from "./dht_item.ts";
 import { ITEM_LIFETIME_MS } from "./dht_options.ts";
-import type { Id } from "./distance.ts";
+import type { Id } from "./xor_distance.ts";
 import type { RefusalCode } from "./krpc.ts";
-import { NearestMap } from "./nearest_map.ts";
+import { NearestKeyMap } from "./nearest_key_map.ts";
 
 interface Held {
   readonly item: Item;
@@ -12,10 +12,10 @@ interface Held {
 
 /** The items that a node holds for others (BEP 44). */
 export class ItemStore {
-  readonly #held: NearestMap<Held>;
+  readonly #held: NearestKeyMap<Held>;
 
   constructor(id: Id, itemsMax: number, private readonly cryptography: Cryptography) {
-    this.#held = new NearestMap(id, itemsMax);
+    this.#held = new NearestKeyMap(id, itemsMax);
   }
 
   get size(): number {
@@ -34,7 +34,7 @@ export class ItemStore {
   put(target: Id, item: Item, cas: number | bigint | undefined, nowMs: number): RefusalCode | undefined {
     if (item.value.length > VALUE_BYTES_MAX) return 205;
     if (item.key !== undefined && item.salt.length > SALT_BYTES_MAX) return 207;
-    if (!this.#held.hasRoomFor(target)) return 202;
+    if (!this.#held.hasHeadroomFor(target)) return 202;
     const before = this.get(target, nowMs);
     // A key and a salt can be spelled like a bencoded value. Anybody could write that one, so the signed item stays.
     if (before?.key !== undefined && item.key === undefined) return 203;

@@ -2,7 +2,7 @@ import { ipOf, withPort } from "./compact_address.ts";
 import { type Item, itemFields } from "./dht_item.ts";
 import type { DhtNode } from "./dht_node.ts";
 import { K } from "./dht_options.ts";
-import { compareDistance } from "./distance.ts";
+import { compareDistance } from "./xor_distance.ts";
 import type { ItemResult } from "./item_search.ts";
 import type { LookupResult, Responder } from "./iterative_lookup.ts";
 import { type Fields, stringAt } from "./krpc.ts";
@@ -25,13 +25,16 @@ export function putItem(
   nowMs: number,
   onDone: OnWritten,
 ): void {
-  const { others, isHolder } = holdersOf(node, found);
-  const refusal = isHolder ? node.items.put(found.target, item, cas, nowMs) : undefined;
-  const own = { copies: isHolder && refusal === undefined ? 1 : 0, refusals: refusal === undefined ? [] : [refusal] };
+  const { others, isStoringNode } = storingNodesOf(node, found);
+  const refusal = isStoringNode ? node.items.put(found.target, item, cas, nowMs) : undefined;
+  const own = {
+    copies: isStoringNode && refusal === undefined ? 1 : 0,
+    refusals: refusal === undefined ? [] : [refusal],
+  };
   const salt = item.key === undefined || item.salt === "" ? undefined : item.salt;
   // Some nodes refuse the item that they have already with 302, and renew nothing.
   const isHeld = ({ address }: Responder, code: number): boolean =>
-    code === 302 && found.holders.has(address) && found.item?.key !== undefined && item.key !== undefined &&
+    code === 302 && found.storingNodes.has(address) && found.item?.key !== undefined && item.key !== undefined &&
     found.item.signature === item.signature;
   node.advanceTo(nowMs);
   write(node, others, { method: "put", args: { ...itemFields(item), salt, cas }, isHeld }, own, onDone);
@@ -39,8 +42,8 @@ export function putItem(
 
 /** Announces this machine at the nodes that a search for peers has found. Port 0 stands for the node's own. */
 export function announcePeer(node: DhtNode, found: LookupResult, port: number, nowMs: number, onDone: OnWritten): void {
-  const { others, isHolder } = holdersOf(node, found);
-  const peer = isHolder && node.address !== undefined
+  const { others, isStoringNode } = storingNodesOf(node, found);
+  const peer = isStoringNode && node.address !== undefined
     ? port === 0 ? node.address : withPort(ipOf(node.address), port)
     : "";
   const own = { copies: peer !== "" && node.peers.announce(found.target, peer, peer, nowMs) ? 1 : 0, refusals: [] };
@@ -51,13 +54,13 @@ export function announcePeer(node: DhtNode, found: LookupResult, port: number, n
 }
 
 /** The nodes that shall hold a target. This one takes the place of the last one if it is nearer. */
-export function holdersOf(
+export function storingNodesOf(
   node: DhtNode,
   { target, closest }: LookupResult,
-): { others: Responder[]; isHolder: boolean } {
+): { others: Responder[]; isStoringNode: boolean } {
   const isFull = closest.length >= K;
-  const isHolder = !node.isReadOnly && (!isFull || compareDistance(target, node.id, closest.at(-1)!.id) < 0);
-  return { others: closest.slice(0, isHolder && isFull ? -1 : undefined), isHolder };
+  const isStoringNode = !node.isReadOnly && (!isFull || compareDistance(target, node.id, closest.at(-1)!.id) < 0);
+  return { others: closest.slice(0, isStoringNode && isFull ? -1 : undefined), isStoringNode };
 }
 
 interface Write {

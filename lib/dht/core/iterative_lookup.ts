@@ -1,12 +1,12 @@
 import type { Dictionary } from "./bencode.ts";
-import type { Binary } from "./binary.ts";
+import type { Binary } from "./binary_string.ts";
 import { type Address, familyOf, mayTell } from "./compact_address.ts";
-import { ALPHA, K, type Limited, seatOf } from "./dht_options.ts";
-import { compareDistance, headOf, type Id, rankIn, withHead } from "./distance.ts";
+import { addressGroupOf, ALPHA, K, type Limited } from "./dht_options.ts";
+import { compareDistance, headOf, type Id, rankIn, withHead } from "./xor_distance.ts";
 import { type Contact, contactsIn, type Fields, type Reply } from "./krpc.ts";
 import { gapsOf } from "./lookup_gaps.ts";
-import type { QueryListener } from "./open_queries.ts";
-import { isSecureId } from "./secure_id.ts";
+import type { QueryListener } from "./pending_queries.ts";
+import { isSecureId } from "./secure_node_id.ts";
 
 /** Paths that share no node (S/Kademlia). A liar misleads only the path that has asked it. */
 export const PATHS = 3;
@@ -97,7 +97,7 @@ export class IterativeLookup {
   /** The nearest comes first. */
   readonly #candidates: Candidate[] = [];
   readonly #known = new Set<Binary>();
-  readonly #seats = new Set<Binary>();
+  readonly #addressGroups = new Set<Binary>();
   /** By distance: the probes that are still waited for. */
   readonly #probes = new Map<number, number>();
   #queries = 0;
@@ -174,11 +174,11 @@ export class IterativeLookup {
 
   #ask(candidate: Candidate): void {
     const { host, request: { method } } = this;
-    const seat = seatOf(host.limited, candidate.address);
+    const addressGroup = addressGroupOf(host.limited, candidate.address);
     candidate.state = "failed";
-    if (this.#seats.has(seat)) return;
+    if (this.#addressGroups.has(addressGroup)) return;
     if (!this.#send(candidate, method)) return;
-    this.#seats.add(seat);
+    this.#addressGroups.add(addressGroup);
     candidate.state = host.isSilent(candidate.address) ? "doubted" : "asked";
     this.#tell("ask", candidate);
   }
@@ -212,7 +212,7 @@ export class IterativeLookup {
     const { id, address, hop, path } = candidate;
     if (sender !== id) {
       // The node has another id than we were told. It is asked again if its real place is of interest.
-      this.#seats.delete(seatOf(this.host.limited, address));
+      this.#addressGroups.delete(addressGroupOf(this.host.limited, address));
       this.#add({ id: sender, address }, hop, path);
       return this.#settle(candidate, "failed");
     }

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
 import { decodeBencode, DEPTH_MAX, encodeBencode } from "./bencode.ts";
-import { toHex } from "./binary.ts";
+import { toHex } from "./binary_string.ts";
 import { addressText, mayTell, packAddress, scopeOf } from "./compact_address.ts";
 import { contactsIn, decodeKrpc, encodeQuery, encodeReply, type Query, type Reply } from "./krpc.ts";
-import { isSecureId, secureId } from "./secure_id.ts";
+import { isSecureId, secureId } from "./secure_node_id.ts";
 
 const ASKER = "abcdefghij0123456789";
 const OTHER = "mnopqrstuvwxyz123456";
@@ -96,7 +96,7 @@ test("ids are derived as in the vectors of BEP 42", () => {
 
 test("a node on the internet cannot name private addresses, and nobody a group or port 0", () => {
   const [loopback, lan, internet] = ["127.0.0.1", "10.0.0.1", "192.0.2.7"].map((host) => packAddress(host, 1));
-  const named = (teller: string) => [loopback!, lan!, internet!].map((told) => mayTell(teller, told));
+  const named = (reporter: string) => [loopback!, lan!, internet!].map((told) => mayTell(reporter, told));
   expect([loopback!, lan!, internet!].map(named)).toEqual([[true, true, true], [false, true, true], [
     false,
     false,

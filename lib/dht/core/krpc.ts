@@ -1,7 +1,7 @@
 import { type Bencode, decodeBencode, type Dictionary } from "./bencode.ts";
-import type { Binary } from "./binary.ts";
+import type { Binary } from "./binary_string.ts";
 import { type Address, ADDRESS_BYTES, type Family } from "./compact_address.ts";
-import { type Id, ID_BYTES } from "./distance.ts";
+import { type Id, ID_BYTES } from "./xor_distance.ts";
 
 /** A node as packets name it. */
 export interface Contact {

@@ -1,6 +1,6 @@
 import { ANSWER_NODES } from "./dht_options.ts";
 
-/** An answer that named only nodes of one block may have left others out. One of its nodes may be the asker itself. */
+/** An answer that named only nodes of one block may have left others out. One of its nodes may be the querying node itself. */
 const CROWDED = ANSWER_NODES - 1;
 
 /** What a lookup knows. Distances are the first 32 bits of the XOR with its target. */

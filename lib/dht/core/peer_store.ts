@@ -1,8 +1,8 @@
 import { MINUTE } from "../../base/mod.ts";
-import type { Binary } from "./binary.ts";
+import type { Binary } from "./binary_string.ts";
 import type { Address } from "./compact_address.ts";
-import type { Id } from "./distance.ts";
-import { NearestMap } from "./nearest_map.ts";
+import type { Id } from "./xor_distance.ts";
+import { NearestKeyMap } from "./nearest_key_map.ts";
 
 /** A peer that announces every 15 minutes may miss one turn. */
 export const PEER_LIFETIME_MS = 35 * MINUTE;
@@ -20,10 +20,10 @@ interface Announcement {
 /** The peers that have announced info-hashes to a node (BEP 5). */
 export class PeerStore {
   /** The oldest announcement comes first. */
-  readonly #swarms: NearestMap<Announcement[]>;
+  readonly #swarms: NearestKeyMap<Announcement[]>;
 
   constructor(id: Id, swarmsMax: number, private readonly random: () => number) {
-    this.#swarms = new NearestMap(id, swarmsMax);
+    this.#swarms = new NearestKeyMap(id, swarmsMax);
   }
 
   get infoHashes(): readonly Id[] {

@@ -1,10 +1,10 @@
 import { PORT_MAX } from "../../base/mod.ts";
 import type { Dictionary } from "./bencode.ts";
-import { copyOf } from "./binary.ts";
+import { copyOf } from "./binary_string.ts";
 import { type Address, type Family, familyOf, ipOf, withPort } from "./compact_address.ts";
 import { type Cryptography, itemFields, itemIn, targetOf } from "./dht_item.ts";
 import { ANSWER_NODES, isLimited, type Limited, senderOf } from "./dht_options.ts";
-import { type Id, ID_BYTES } from "./distance.ts";
+import { type Id, ID_BYTES } from "./xor_distance.ts";
 import type { ItemStore } from "./item_store.ts";
 import { type Fields, isInteger, packContacts, type Query, type RefusalCode, stringAt } from "./krpc.ts";
 import type { PeerStore } from "./peer_store.ts";

@@ -1,12 +1,12 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
-import { randomBinary } from "./binary.ts";
+import { randomBinary } from "./binary_string.ts";
 import { packAddress } from "./compact_address.ts";
 import { K } from "./dht_options.ts";
-import { compareDistance, randomIdSharing, sharedBits } from "./distance.ts";
+import { compareDistance, randomIdSharing, sharedBits } from "./xor_distance.ts";
 import { gapsOf } from "./lookup_gaps.ts";
 import { REPLACEMENTS_MAX, RoutingTable } from "./routing_table.ts";
-import { secureId } from "./secure_id.ts";
+import { secureId } from "./secure_node_id.ts";
 
 const random = seededRandom(7);
 const SELF = randomBinary(20, random);
@@ -57,17 +57,20 @@ test("a node leaves after two failures in a row, and a query alone brings nobody
   expect([table.asked(first!, 2), has(first!)]).toEqual([true, false]);
 });
 
-test("a subnet has one seat on the internet, an address in a private network, and loopback any number", () => {
-  const seats = (limited: "all" | "remote" | "none", ...hosts: string[]) => {
+test("a subnet has one entry on the internet, an address in a private network, and loopback any number", () => {
+  const addressGroups = (limited: "all" | "remote" | "none", ...hosts: string[]) => {
     const table = new RoutingTable(SELF, limited);
     for (const host of hosts) table.answered({ id: randomBinary(20, random), address: packAddress(host, ++ports) }, 0);
     return table.size;
   };
-  expect(seats("remote", "192.0.2.1", "192.0.2.1", "192.0.2.2", "192.0.3.1")).toBe(2);
-  expect(seats("remote", "2001:db8::1", "2001:db8::2", "2001:db8:0:1::1")).toBe(2);
-  expect(seats("remote", "10.0.0.1", "10.0.0.1", "10.0.0.2")).toBe(2);
-  expect([seats("remote", "127.0.0.1", "127.0.0.1"), seats("all", "127.0.0.1", "127.0.0.2")]).toEqual([2, 1]);
-  expect(seats("none", "192.0.2.1", "192.0.2.1")).toBe(2);
+  expect(addressGroups("remote", "192.0.2.1", "192.0.2.1", "192.0.2.2", "192.0.3.1")).toBe(2);
+  expect(addressGroups("remote", "2001:db8::1", "2001:db8::2", "2001:db8:0:1::1")).toBe(2);
+  expect(addressGroups("remote", "10.0.0.1", "10.0.0.1", "10.0.0.2")).toBe(2);
+  expect([addressGroups("remote", "127.0.0.1", "127.0.0.1"), addressGroups("all", "127.0.0.1", "127.0.0.2")]).toEqual([
+    2,
+    1,
+  ]);
+  expect(addressGroups("none", "192.0.2.1", "192.0.2.1")).toBe(2);
 });
 
 test("a live node's id cannot be taken over, and a restarted node replaces itself", () => {

@@ -1,9 +1,9 @@
-import type { Binary } from "./binary.ts";
+import type { Binary } from "./binary_string.ts";
 import type { Address } from "./compact_address.ts";
-import { K, type Limited, seatOf } from "./dht_options.ts";
-import { compareDistance, headOf, type Id, ID_BITS, sharedBits } from "./distance.ts";
+import { addressGroupOf, K, type Limited } from "./dht_options.ts";
+import { compareDistance, headOf, type Id, ID_BITS, sharedBits } from "./xor_distance.ts";
 import type { Contact } from "./krpc.ts";
-import { isSecureId } from "./secure_id.ts";
+import { isSecureId } from "./secure_node_id.ts";
 
 /** Nodes that wait for a place in a full bucket. */
 export const REPLACEMENTS_MAX = 8;
@@ -31,12 +31,12 @@ interface Bucket {
  */
 export class RoutingTable {
   readonly #buckets: Bucket[] = [{ entries: [], replacements: [] }];
-  readonly #bySeat = new Map<Binary, TableEntry>();
+  readonly #byAddressGroup = new Map<Binary, TableEntry>();
 
   constructor(readonly id: Id, private readonly limited: Limited) {}
 
   get size(): number {
-    return this.#bySeat.size;
+    return this.#byAddressGroup.size;
   }
 
   /** The number of nodes in each bucket, the farthest first. */
@@ -50,34 +50,34 @@ export class RoutingTable {
   }
 
   entries(): IterableIterator<TableEntry> {
-    return this.#bySeat.values();
+    return this.#byAddressGroup.values();
   }
 
   /** A node has answered: it gets a place, keeps it, or waits for one. */
   answered({ id, address }: Contact, nowMs: number): void {
     if (id === this.id) return;
-    const seated = this.#bySeat.get(seatOf(this.limited, address));
-    if (seated?.id === id && seated.address === address) {
-      seated.heardAtMs = nowMs;
-      seated.failures = 0;
+    const sameGroup = this.#byAddressGroup.get(addressGroupOf(this.limited, address));
+    if (sameGroup?.id === id && sameGroup.address === address) {
+      sameGroup.heardAtMs = nowMs;
+      sameGroup.failures = 0;
       return;
     }
-    // The node at this address has started again with another id, or its neighbour takes the seat of a silent one.
-    if (seated !== undefined && seated.address !== address && seated.failures === 0) return;
-    if (seated !== undefined) this.#remove(seated);
-    const namesake = this.#bucketOf(id).entries.find((entry) => entry.id === id);
-    if (namesake?.failures === 0) return;
-    if (namesake !== undefined) this.#remove(namesake);
+    // The node at this address has started again with another id, or its neighbour replaces a silent one.
+    if (sameGroup !== undefined && sameGroup.address !== address && sameGroup.failures === 0) return;
+    if (sameGroup !== undefined) this.#remove(sameGroup);
+    const sameId = this.#bucketOf(id).entries.find((entry) => entry.id === id);
+    if (sameId?.failures === 0) return;
+    if (sameId !== undefined) this.#remove(sameId);
     this.#insert({ id, address, head: headOf(id), isVerified: isSecureId(id, address), heardAtMs: nowMs, failures: 0 });
   }
 
   /** A query came, whose source may be forged. Returns whether the sender would get a place if it answered a ping. */
   asked(contact: Contact, nowMs: number): boolean {
-    const seated = this.#bySeat.get(seatOf(this.limited, contact.address));
-    if (seated !== undefined) {
-      if (seated.address !== contact.address) return seated.failures > 0;
-      if (seated.id !== contact.id || seated.failures > 0) return true;
-      seated.heardAtMs = nowMs;
+    const sameGroup = this.#byAddressGroup.get(addressGroupOf(this.limited, contact.address));
+    if (sameGroup !== undefined) {
+      if (sameGroup.address !== contact.address) return sameGroup.failures > 0;
+      if (sameGroup.id !== contact.id || sameGroup.failures > 0) return true;
+      sameGroup.heardAtMs = nowMs;
       return false;
     }
     if (contact.id === this.id) return false;
@@ -90,13 +90,13 @@ export class RoutingTable {
 
   /** A query to this address got no answer. Returns the node's entry if it has left the table now. */
   failed(address: Address): TableEntry | undefined {
-    const entry = this.#bySeat.get(seatOf(this.limited, address));
+    const entry = this.#byAddressGroup.get(addressGroupOf(this.limited, address));
     if (entry?.address !== address || ++entry.failures < FAILURES_MAX) return undefined;
     this.#remove(entry);
     return entry;
   }
 
-  /** Takes the newest node that waits for a place, from each bucket that has room. */
+  /** Takes the newest node that waits for a place, from each bucket that is not full. */
   takeReplacements(): Contact[] {
     const isOpen = (bucket: Bucket): boolean => bucket.entries.length < K || victimIn(bucket, false) !== undefined;
     return this.#buckets.filter(isOpen).flatMap(({ replacements }) => replacements.pop() ?? []);
@@ -130,7 +130,7 @@ export class RoutingTable {
       this.#remove(victim);
     }
     bucket.entries.push(entry);
-    this.#bySeat.set(seatOf(this.limited, entry.address), entry);
+    this.#byAddressGroup.set(addressGroupOf(this.limited, entry.address), entry);
   }
 
   #split(last: Bucket): void {
@@ -143,7 +143,7 @@ export class RoutingTable {
   #remove(entry: TableEntry): void {
     const { entries } = this.#bucketOf(entry.id);
     entries.splice(entries.indexOf(entry), 1);
-    this.#bySeat.delete(seatOf(this.limited, entry.address));
+    this.#byAddressGroup.delete(addressGroupOf(this.limited, entry.address));
   }
 
   #bucketOf(id: Id): Bucket {

@@ -9,10 +9,10 @@ import { LOOKUP_QUERIES_MAX, type LookupEvent, type LookupResult } from "./itera
 import { decodeKrpc, encodeRefusal, encodeReply, packContacts } from "./krpc.ts";
 import { itemFields } from "./dht_item.ts";
 import { announcePeer } from "./item_writes.ts";
-import { isSecureId, secureId } from "./secure_id.ts";
-import { mutate } from "./testing/mutate.ts";
+import { isSecureId, secureId } from "./secure_node_id.ts";
+import { mutatePacket } from "./testing/mutate_packet.ts";
 import { publish, requestFor, SimulatedDht, type SimulatedHost, simulatedItem } from "./testing/simulated_dht.ts";
-import { quantile, successAmongSybils, survey } from "./testing/survey.ts";
+import { measureLookups, quantile, successAmongSybils } from "./testing/measure_lookups.ts";
 
 /** A test under one fixed seed; a soak tries fresh ones too. */
 function seeded(name: string, run: (seed: number) => void, count = soakSize(1, 6)): void {
@@ -36,7 +36,7 @@ function tamper(dht: SimulatedDht, answer: (packet: string, from: SimulatedHost)
 }
 
 seeded("100 nodes that joined one by one find every item at its 20 nearest nodes", (seed) => {
-  const { success, coverage, hops } = survey(new SimulatedDht({ seed }).grow(100), 20);
+  const { success, coverage, hops } = measureLookups(new SimulatedDht({ seed }).grow(100), 20);
   expect([success, coverage > 0.97, quantile(hops, 0.5) <= 3]).toEqual([1, true, true]);
 });
 
@@ -57,12 +57,12 @@ seeded("a lookup among 1,000 finds exactly the 20 nearest, although answers name
 
 seeded("items are found with 5 % loss, 10 % behind NAT and 10 % silent", (seed) => {
   const dht = new SimulatedDht({ seed, loss: 0.05, natShare: 0.1, silentShare: 0.1 }).settle(200);
-  expect(survey(dht, 30).success).toBe(1);
+  expect(measureLookups(dht, 30).success).toBe(1);
 });
 
 seeded("items are found while sessions last 5 minutes", (seed) => {
   const dht = new SimulatedDht({ seed }).settleInChurn(100, 5 * MINUTE);
-  expect(survey(dht, 20).success).toBe(1);
+  expect(measureLookups(dht, 20).success).toBe(1);
 });
 
 seeded("an item survives any 19 of its 20 holders, and is back at 20 after the next republish", (seed) => {
@@ -70,13 +70,13 @@ seeded("an item survives any 19 of its 20 holders, and is back at 20 after the n
   const item = simulatedItem("salt");
   const author = dht.nearest(requestFor(item, "read").target, 120).at(-1)!;
   expect(dht.put(author, item).copies).toBe(K);
-  const holders = dht.nearest(requestFor(item, "read").target, K);
+  const storingNodes = dht.nearest(requestFor(item, "read").target, K);
   // Under odd seeds the farthest one lives: no answer about the target names it.
-  const survivor = seed % 2 === 1 ? holders.at(-1)! : dht.chance.pick(holders);
-  for (const holder of holders) if (holder !== survivor) dht.kill(holder);
+  const survivor = seed % 2 === 1 ? storingNodes.at(-1)! : dht.chance.pick(storingNodes);
+  for (const storingNode of storingNodes) if (storingNode !== survivor) dht.kill(storingNode);
   for (let reader = 0; reader < 5; reader++) expect(dht.get(dht.chance.pick(dht.open), item).item).toEqual(item);
   dht.at(author, (node, nowMs) => node.republisher.keep("name", [{ item }], 0, nowMs));
-  expect(dht.run(MINUTE).holders(item).length).toBeGreaterThanOrEqual(K);
+  expect(dht.run(MINUTE).storingNodes(item).length).toBeGreaterThanOrEqual(K);
 });
 
 test("a publisher backs off at 20 copies and still renews them in time; without it they expire", () => {
@@ -93,21 +93,21 @@ test("a publisher backs off at 20 copies and still renews them in time; without 
     author,
     (node, nowMs) => node.republisher.keep("name", [{ item }, { infoHash: "i".repeat(20), port: 80 }], copies, nowMs),
   );
-  expect([dht.run(125 * MINUTE).holders(item).length, [...putsAt]]).toEqual([K, [0, 110]]);
+  expect([dht.run(125 * MINUTE).storingNodes(item).length, [...putsAt]]).toEqual([K, [0, 110]]);
   const peers = dht.await(
     dht.open[1]!,
     (node, nowMs, done) => findPeers(node, "i".repeat(20), nowMs, ({ peers }) => done(peers)),
   );
   expect(peers).toEqual([author.address.slice(0, 4) + "\0P"]);
   dht.kill(author);
-  expect(dht.run(106 * MINUTE).holders(item)).toEqual([]);
+  expect(dht.run(106 * MINUTE).storingNodes(item)).toEqual([]);
 });
 
 test("what a node has put while it was alone spreads when others come", () => {
   const dht = new SimulatedDht({ seed: 1 });
   const [author, item] = [dht.add(), simulatedItem("salt")];
   dht.at(author, (node, nowMs) => node.republisher.keep("name", [{ item }], dht.put(author, item).copies, nowMs));
-  expect(dht.grow(30).run(MINUTE).holders(item).length).toBeGreaterThanOrEqual(K);
+  expect(dht.grow(30).run(MINUTE).storingNodes(item).length).toBeGreaterThanOrEqual(K);
 });
 
 seeded("tables converge after a partition that has outlasted every contact", (seed) => {
@@ -119,7 +119,7 @@ seeded("tables converge after a partition that has outlasted every contact", (se
   );
   expect(strangers).toEqual([]);
   for (const host of dht.open) host.side = 0;
-  const { success, coverage } = survey(dht.run(20 * MINUTE), 10);
+  const { success, coverage } = measureLookups(dht.run(20 * MINUTE), 10);
   expect([success, coverage > 0.97]).toEqual([1, true]);
 });
 
@@ -158,7 +158,7 @@ test("forged and older items lose against the newest signed one", () => {
   dht.put(dht.open[0]!, item);
   const lies = [old, { ...item, seq: 9 }, simulatedItem("pepper", 9), { value: "3:lie" }];
   const reader = dht.nearest(requestFor(item, "read").target, 30).at(-1)!;
-  for (const [index, host] of dht.holders(item).slice(1).entries()) {
+  for (const [index, host] of dht.storingNodes(item).slice(1).entries()) {
     host.intercept = (from, packet) =>
       dht.send(
         host,
@@ -180,7 +180,7 @@ test("peers may omit nodes beside a value, answer 302 for an equal seq, or drop 
   const item = simulatedItem("salt");
   const author = dht.nearest(requestFor(item, "read").target, 60).at(-1)!;
   dht.put(author, item);
-  const silent = dht.holders(item)[0];
+  const silent = dht.storingNodes(item)[0];
   tamper(dht, (packet, from) => {
     const { transaction, values } = decodeKrpc(packet) as { transaction: string; values: Map<string, string> };
     if (values.has("v")) {
@@ -198,8 +198,8 @@ test("peers may omit nodes beside a value, answer 302 for an equal seq, or drop 
 
 seeded("mutated answers make no node throw, and every operation ends", (seed) => {
   const dht = new SimulatedDht({ seed }).settle(50);
-  tamper(dht, (packet) => dht.chance.withProbability(0.3) ? mutate(packet, dht.chance) : packet);
-  const { success, getQueries } = survey(dht, 20);
+  tamper(dht, (packet) => dht.chance.withProbability(0.3) ? mutatePacket(packet, dht.chance) : packet);
+  const { success, getQueries } = measureLookups(dht, 20);
   expect([success, getQueries.length]).toEqual([1, 20]);
 });
 
@@ -252,7 +252,7 @@ test("a burst of puts in a small network is paced, and gets nobody banned", () =
   expect([copies, dht.open.map(({ node }) => node.counters.limited)]).toEqual([new Array(60).fill(3), [0, 0, 0]]);
 });
 
-test("a read finds the newest item although the ten nearest holders have missed it", () => {
+test("a read finds the newest item although the ten nearest storing nodes have missed it", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(60);
   const [old, item] = [simulatedItem("salt", 1), simulatedItem("salt", 2)];
   const near = dht.nearest(requestFor(item, "read").target, 60);
@@ -275,31 +275,35 @@ test("a signed item does not pass for the immutable one of its target", () => {
   expect([find(""), find(undefined)]).toEqual([item, undefined]);
 });
 
-test.each(["1:q9:find_node", "1:q7:unknown"])("nodes that store no items take no holder's place: %s", (method) => {
-  const dht = new SimulatedDht({ seed: 1 }).settle(100);
-  for (const host of dht.open.slice(50)) {
-    host.intercept = (from, packet) => {
-      const changed = packet.replace("1:q3:get", method);
-      host.node.receive(
-        from,
-        changed.includes("unknown") ? changed.replace("6:target", "6:ignore") : changed,
-        dht.nowMs,
-      );
-    };
-  }
-  expect(dht.put(dht.open[0]!, simulatedItem("salt")).copies).toBe(K);
-});
+test.each(["1:q9:find_node", "1:q7:unknown"])(
+  "nodes that store no items take no storing node's place: %s",
+  (method) => {
+    const dht = new SimulatedDht({ seed: 1 }).settle(100);
+    for (const host of dht.open.slice(50)) {
+      host.intercept = (from, packet) => {
+        const changed = packet.replace("1:q3:get", method);
+        host.node.receive(
+          from,
+          changed.includes("unknown") ? changed.replace("6:target", "6:ignore") : changed,
+          dht.nowMs,
+        );
+      };
+    }
+    expect(dht.put(dht.open[0]!, simulatedItem("salt")).copies).toBe(K);
+  },
+);
 
-test("an announcement without a port names the node's own, for holders that ignore implied_port", () => {
+test("an announcement without a port names the node's own, for storing nodes that ignore implied_port", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(2);
-  const [host, holder] = dht.open as [SimulatedHost, SimulatedHost];
+  const [host, storingNode] = dht.open as [SimulatedHost, SimulatedHost];
   const infoHash = dht.newId();
-  holder.intercept = (from, packet) => holder.node.receive(from, packet.replace("12:implied_porti1e", ""), dht.nowMs);
+  storingNode.intercept = (from, packet) =>
+    storingNode.node.receive(from, packet.replace("12:implied_porti1e", ""), dht.nowMs);
   dht.await(
     host,
     (node, nowMs, done) => findPeers(node, infoHash, nowMs, (found) => announcePeer(node, found, 0, node.nowMs, done)),
   );
-  expect(holder.node.peers.peers(infoHash, 2, dht.nowMs)).toEqual([host.address]);
+  expect(storingNode.node.peers.peers(infoHash, 2, dht.nowMs)).toEqual([host.address]);
 });
 
 test("a node announces again as soon as it knows of a new address", () => {
@@ -316,16 +320,18 @@ test("a node announces again as soon as it knows of a new address", () => {
 for (const sessionMinutes of IS_DEEP_SOAK ? [60, 15, 5] : [60]) {
   inSoak(`1,000 nodes with all faults find 99 % at sessions of ${sessionMinutes} minutes`, () => {
     const dht = new SimulatedDht({ seed: sessionMinutes, loss: 0.05, natShare: 0.1, silentShare: 0.1 }).grow(1_000);
-    expect(survey(dht.churn(sessionMinutes * MINUTE).run(30 * MINUTE), 500).success).toBeGreaterThanOrEqual(0.99);
+    expect(measureLookups(dht.churn(sessionMinutes * MINUTE).run(30 * MINUTE), 500).success).toBeGreaterThanOrEqual(
+      0.99,
+    );
   });
 }
 
 inSoak("10,000 nodes find 99.9 % within 5 hops at the median, and in a deep soak 99 % under churn", () => {
   const dht = new SimulatedDht({ seed: 1 }).settle(10_000);
-  const { success, hops } = survey(dht, 1_000);
+  const { success, hops } = measureLookups(dht, 1_000);
   expect([success >= 0.999, quantile(hops, 0.5) <= 5]).toEqual([true, true]);
   if (!IS_DEEP_SOAK) return;
-  expect(survey(dht.churn(15 * MINUTE).run(15 * MINUTE), 1_000).success).toBeGreaterThanOrEqual(0.99);
+  expect(measureLookups(dht.churn(15 * MINUTE).run(15 * MINUTE), 1_000).success).toBeGreaterThanOrEqual(0.99);
 });
 
 inSoak("sybils around a key hide nothing with chosen ids, and less than half with ground ones", () => {

@@ -1,8 +1,8 @@
 import { MINUTE } from "../../base/mod.ts";
-import { type Binary, randomBinary } from "./binary.ts";
+import { type Binary, randomBinary } from "./binary_string.ts";
 import { type Address, ipOf } from "./compact_address.ts";
 import type { Cryptography } from "./dht_item.ts";
-import type { Id } from "./distance.ts";
+import type { Id } from "./xor_distance.ts";
 
 /** The secret changes so often. A token of the secret before is still good (BEP 5). */
 export const ROTATION_MS = 5 * MINUTE;

@@ -4,16 +4,16 @@ import { loadIdentity, privateKeyPem } from "../../net/identity/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import { formatRecord } from "../../service/federation/mod.ts";
 import { type CredentialsHold, holdCredentials, localAgent, notOnline, type Who } from "../../service/network/mod.ts";
-import { otherRoles } from "../cluster_entrances.ts";
+import { otherRoles } from "../network/mod.ts";
 import { addressText, hostOf, packAddress, scopeOf } from "../core/mod.ts";
-import type { DhtService } from "../dht_service.ts";
+import type { DhtService } from "../service/mod.ts";
 import type { PortMapper } from "../port_mapping/mod.ts";
-import { GuestRelay } from "./guest_relay.ts";
-import { directEndpoints } from "./own_instances.ts";
+import { ForeignCallerRelay } from "./foreign_caller_relay.ts";
+import { directEndpoints } from "./instance_routes.ts";
 
-/** After a change the records are looked at after this, then after twice as long each time: the catalog hears of it later. */
-const FIRST_LOOK_MS = 100 * MS;
-const LOOK_MS_MAX = 15 * SECOND;
+/** After a change the records are checked after this, then after twice as long each time: the catalog hears of it later. */
+const FIRST_CHECK_MS = 100 * MS;
+const CHECK_MS_MAX = 15 * SECOND;
 /** A record that its role has forgotten over a restart ends after this. */
 const RECORD_TTL_SECS = 3_600;
 const REWRITE_MS = 20 * MINUTE;
@@ -42,10 +42,10 @@ export class PublicServices {
   readonly #running = outsideCalls(() => this.#run());
   #hold: CredentialsHold | undefined;
   #relay:
-    | { readonly relay: GuestRelay; readonly mapper: PortMapper | undefined; readonly authority: string }
+    | { readonly relay: ForeignCallerRelay; readonly mapper: PortMapper | undefined; readonly authority: string }
     | undefined;
   #ownRelays: string[] = [];
-  #lastComplaint = "";
+  #lastWarning = "";
 
   constructor(private readonly options: PublicServicesOptions) {}
 
@@ -85,18 +85,18 @@ export class PublicServices {
 
   async #run(): Promise<void> {
     const { signal } = this.#closed;
-    for (let waitMs = LOOK_MS_MAX, seen = 0;; waitMs = Math.min(2 * waitMs, LOOK_MS_MAX)) {
+    for (let waitMs = CHECK_MS_MAX, seen = 0;; waitMs = Math.min(2 * waitMs, CHECK_MS_MAX)) {
       await this.#changes.after(seen, signal, waitMs);
       if (signal.aborted) return;
-      if (this.#changes.count > seen) waitMs = FIRST_LOOK_MS / 2;
+      if (this.#changes.count > seen) waitMs = FIRST_CHECK_MS / 2;
       seen = this.#changes.count;
       try {
         await this.#keepRelay();
         await this.#keepRecords();
-        this.#lastComplaint = "";
+        this.#lastWarning = "";
       } catch (error) {
         const line = `warn: offering public services to other clusters: ${toCellError(error).message}`;
-        if (line !== this.#lastComplaint && !signal.aborted) this.options.log(this.#lastComplaint = line);
+        if (line !== this.#lastWarning && !signal.aborted) this.options.log(this.#lastWarning = line);
       }
     }
   }
@@ -114,7 +114,7 @@ export class PublicServices {
       await this.#closeRelay();
       const admits = (key: string, name?: string): boolean =>
         this.#exposed.values().some(({ service, clusters }) => (name ?? service) === service && clusters.includes(key));
-      const relay = await GuestRelay.open({ credentials, port: network.port, admits, log });
+      const relay = await ForeignCallerRelay.open({ credentials, port: network.port, admits, log });
       this.#relay = { relay, authority, mapper: await mapPort(relay.port) };
     }
     const { relay: { port }, mapper } = this.#relay;

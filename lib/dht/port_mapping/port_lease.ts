@@ -11,7 +11,7 @@ export interface Gateway {
 export interface LeaseRequest {
   readonly transport: "udp" | "tcp";
   readonly port: number;
-  /** The port outside: a wish at first, then the one that was granted. */
+  /** The port outside: the requested one at first, then the one that was granted. */
   readonly outsidePort: number;
   /** 0 gives the port back. */
   readonly lifetimeSecs: number;

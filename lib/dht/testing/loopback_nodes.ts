@@ -1,7 +1,7 @@
 import { createKeyPair } from "../../net/identity/mod.ts";
-import { DhtNetwork } from "../dht_network.ts";
-import { DhtService, type DhtServiceOptions } from "../dht_service.ts";
-import type { DhtSettings } from "../dht_settings.ts";
+import { DhtNetwork } from "../network/dht_network.ts";
+import { DhtService, type DhtServiceOptions } from "../service/dht_service.ts";
+import type { DhtSettings } from "../network/dht_settings.ts";
 
 /** Nodes of this process on the loopback interface, closed at the end of the scope. */
 export class LoopbackNodes implements Disposable {
@@ -17,7 +17,7 @@ export class LoopbackNodes implements Disposable {
 
   /** Starts a node and waits until it has entered, by default through the first one. */
   async add(options: Partial<DhtSettings & DhtServiceOptions> = {}): Promise<DhtService> {
-    const entrances = options.entrances ?? this.all.slice(0, 1).map(listenOf);
+    const bootstrapNodes = options.bootstrapNodes ?? this.all.slice(0, 1).map(listenOf);
     const network = await DhtNetwork.open({
       hosts: ["127.0.0.1"],
       port: 0,
@@ -26,7 +26,12 @@ export class LoopbackNodes implements Disposable {
       ...options,
     });
     const log = (line: string): void => void this.logged.push(line);
-    const node = new DhtService(network, { key: createKeyPair(), sources: [async () => entrances], log, ...options });
+    const node = new DhtService(network, {
+      key: createKeyPair(),
+      sources: [async () => bootstrapNodes],
+      log,
+      ...options,
+    });
     this.all.push(node);
     await node.ready();
     return node;

@@ -1,14 +1,14 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 import { longTailedLatency, Random, Timeline } from "../../../base/sim/mod.ts";
-import { type Binary, randomBinary } from "../binary.ts";
+import { type Binary, randomBinary } from "../binary_string.ts";
 import { type Address, packAddress, portOf, scopeOf, subnetOf } from "../compact_address.ts";
 import { type Cryptography, type Item, type MutableItem, saltOf, signedBytes, targetOf } from "../dht_item.ts";
 import { DhtNode } from "../dht_node.ts";
 import { type DhtOptions, K } from "../dht_options.ts";
-import { compareDistance, type Id, ID_BYTES, randomIdSharing } from "../distance.ts";
+import { compareDistance, type Id, ID_BYTES, randomIdSharing } from "../xor_distance.ts";
 import { findItem, type ItemResult } from "../item_search.ts";
 import { putItem, type WriteResult } from "../item_writes.ts";
-import { secureId } from "../secure_id.ts";
+import { secureId } from "../secure_node_id.ts";
 
 /** A NAT lets packets in from an address for so long after a packet to it. */
 const NAT_HOLE_MS = 1 * MINUTE;
@@ -115,9 +115,9 @@ export class SimulatedDht {
 
   /** Starts a node that joins through two random ones. */
   join(options: HostOptions = {}): SimulatedHost {
-    const entrances = this.#open.length === 0 ? [] : [1, 2].map(() => this.chance.pick(this.#open).address);
+    const bootstrapNodes = this.#open.length === 0 ? [] : [1, 2].map(() => this.chance.pick(this.#open).address);
     const host = this.add(options);
-    host.node.join(entrances, this.nowMs);
+    host.node.join(bootstrapNodes, this.nowMs);
     this.#arm(host);
     return host;
   }
@@ -224,7 +224,7 @@ export class SimulatedDht {
   }
 
   /** The hosts that hold an item now. */
-  holders(item: Item): SimulatedHost[] {
+  storingNodes(item: Item): SimulatedHost[] {
     const target = targetOf(item, SIMULATED_CRYPTOGRAPHY);
     return [...this.hosts.values()].filter(({ node }) => node.items.get(target, this.nowMs) !== undefined);
   }

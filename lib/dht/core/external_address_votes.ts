@@ -1,0 +1,38 @@
+import { setBounded } from "../../base/mod.ts";
+import type { Binary } from "./binary_string.ts";
+import { type Address, ipOf } from "./compact_address.ts";
+
+/** The latest voters that count. */
+const VOTERS_MAX = 16;
+/** Fewer voters do not move a node to another id. */
+const VOTES_MIN = 3;
+
+/** Learns a node's own address from what others say they see (BEP 42). Each subnet has one vote. */
+export class ExternalAddressVotes {
+  /** The oldest vote comes first. */
+  readonly #votes = new Map<Binary, Address>();
+  #leading: Address | undefined;
+  #isCertain = false;
+
+  /** The address that the last majority saw. */
+  get address(): Address | undefined {
+    return this.#leading;
+  }
+
+  /** Whether enough voters saw it to derive an id from it. */
+  get isCertain(): boolean {
+    return this.#isCertain;
+  }
+
+  vote(voter: Binary, seen: Address): void {
+    setBounded(this.#votes, voter, seen, VOTERS_MAX);
+    if (seen === this.#leading && this.#isCertain) return;
+    // A NAT may show each voter another port.
+    const ip = ipOf(seen);
+    let count = 0;
+    for (const vote of this.#votes.values()) if (vote.startsWith(ip)) count++;
+    if (2 * count <= this.#votes.size) return;
+    this.#leading = seen;
+    this.#isCertain = count >= VOTES_MIN;
+  }
+}

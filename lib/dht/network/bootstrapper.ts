@@ -1,0 +1,75 @@
+import { lookup } from "node:dns/promises";
+import { isIP } from "node:net";
+import { answerWithin, MINUTE, SECOND } from "../../base/mod.ts";
+import { parseHostPort } from "../../host/home/mod.ts";
+import { type Address, packAddress } from "../core/mod.ts";
+import type { DhtNetwork } from "./dht_network.ts";
+
+/** A node that is alone tries again after this, then after twice as long each time. */
+const FIRST_RETRY_MS = 1 * SECOND;
+const RETRY_MS_MAX = 1 * MINUTE;
+/** Names and the cluster are asked again so often: their nodes move, and two networks become one. */
+const REFRESH_MS = 15 * MINUTE;
+/** A resolver or an instance that hangs keeps the node from the other bootstrap nodes no longer. */
+const SOURCE_MS_MAX = 3 * SECOND;
+
+/** Gives HOST:PORT of nodes to enter by. */
+export type BootstrapSource = () => Promise<readonly string[]>;
+
+/** Gets a machine into the network, and back into it. */
+export class Bootstrapper {
+  #entering: Promise<unknown> | undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #retryMs = FIRST_RETRY_MS;
+  #isClosed = false;
+
+  constructor(private readonly network: DhtNetwork, private readonly sources: readonly BootstrapSource[]) {}
+
+  /** Resolves when a lookup is as good as it can be now. A node that is alone tries its bootstrap nodes first. */
+  async ready(): Promise<void> {
+    await (this.network.nodes === 0 ? this.enter() : this.#entering);
+  }
+
+  /** Asks all sources and joins through what they give. Never throws. */
+  enter(): Promise<unknown> {
+    return this.#entering ??= this.#enter().catch(() => {}).finally(() => {
+      this.#entering = undefined;
+      this.#plan();
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  async #enter(): Promise<void> {
+    const found = await Promise.all(
+      this.sources.map((source) => answerWithin(source().catch(() => []), SOURCE_MS_MAX)),
+    );
+    const bootstrapNodes = found.flatMap((some) => some ?? []);
+    this.network.hasBootstrapNodes ||= bootstrapNodes.length > 0;
+    await this.network.join(await resolveAll(bootstrapNodes));
+  }
+
+  #plan(): void {
+    clearTimeout(this.#timer);
+    if (this.#isClosed) return;
+    const isAlone = this.network.nodes === 0;
+    this.#timer = setTimeout(() => void this.enter(), isAlone ? this.#retryMs : REFRESH_MS).unref();
+    this.#retryMs = isAlone ? Math.min(2 * this.#retryMs, RETRY_MS_MAX) : FIRST_RETRY_MS;
+  }
+}
+
+/** The addresses of each HOST:PORT. A name without any is left out. */
+export async function resolveAll(bootstrapNodes: readonly string[]): Promise<Address[]> {
+  const resolved = await Promise.all(
+    bootstrapNodes.flatMap((text) => parseHostPort(text) ?? []).map(async ({ host, port }) => {
+      const found = isIP(host) !== 0
+        ? [{ address: host }]
+        : await answerWithin(lookup(host, { all: true }).catch(() => []), SOURCE_MS_MAX);
+      return (found ?? []).map(({ address }) => packAddress(address, port));
+    }),
+  );
+  return [...new Set(resolved.flat())];
+}

@@ -1,0 +1,55 @@
+import { answerWithin, SECOND } from "../../base/mod.ts";
+import { parseHostPort } from "../../host/home/mod.ts";
+import type { Endpoint } from "../../rpc/routing/mod.ts";
+import { createClient } from "../../rpc/mod.ts";
+import { directoryFor } from "../../service/mod.ts";
+import type { Who } from "../../service/network/mod.ts";
+import type { Stats } from "../role_api.ts";
+
+/** Instances that are asked, the farthest first. */
+const ASKED_MAX = 8;
+const ANSWER_MS_MAX = 2 * SECOND;
+const EVERYWHERE: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
+
+/** Another instance of the role. */
+export interface OtherRole {
+  readonly stats: Stats;
+  /** The address at which it was reached, IPv6 in brackets. */
+  readonly host: string;
+}
+
+/** The other instances of the role, on this machine and in its cluster, as far as they answer. */
+export async function otherRoles(who: Who): Promise<OtherRole[]> {
+  const directory = directoryFor(who.service, "auto", who);
+  try {
+    const others = (await directory.list(who.service)).filter(({ id }) => id !== who.instance);
+    const asked = others.toSorted((one, other) => other.distance - one.distance).slice(0, ASKED_MAX);
+    const answers = asked.map((endpoint) =>
+      answerWithin(ask(endpoint, who.service), ANSWER_MS_MAX).catch(() => undefined)
+    );
+    return (await Promise.all(answers)).filter((answer) => answer !== undefined);
+  } finally {
+    directory.close?.();
+  }
+}
+
+/** HOST:PORT where the other instances of the role listen. */
+export async function clusterBootstrapNodes(who: Who): Promise<string[]> {
+  return (await otherRoles(who)).filter(({ stats }) => !stats.is_read_only).flatMap(({ stats, host: reachedAt }) =>
+    stats.sockets.map(({ listen }) => {
+      const { host, port } = parseHostPort(listen)!;
+      return EVERYWHERE.has(host) ? `${reachedAt}:${port}` : listen;
+    })
+  );
+}
+
+async function ask(endpoint: Endpoint, service: string): Promise<OtherRole> {
+  const link = await endpoint.dial(endpoint.distance === 0 ? "uds" : "auto");
+  const client = createClient(link, { service });
+  try {
+    const stats = await client.call("stats", []) as Stats;
+    return { stats, host: link.peer.kind === "process" ? "127.0.0.1" : link.peer.address.replace(/:\d+$/, "") };
+  } finally {
+    await client.close();
+  }
+}

@@ -1,0 +1,78 @@
+import { isIP } from "node:net";
+import { optionError, parseBoolean, PORT_MAX } from "../../base/mod.ts";
+import { meaningsOf } from "../../host/home/mod.ts";
+import type { Limited } from "../core/mod.ts";
+
+/** Where a node listens unless it is told otherwise, if the port is free. */
+export const DHT_PORT = 9045;
+const LIMITED: readonly Limited[] = ["all", "remote", "none"];
+
+/** The bootstrap nodes of BitTorrent's network. They are asked only with `isPublic`. */
+export const PUBLIC_ROUTERS: readonly string[] = [
+  "router.bittorrent.com:6881",
+  "dht.transmissionbt.com:6881",
+  "router.utorrent.com:6881",
+  "dht.libtorrent.org:25401",
+];
+
+/** How a DHT role is started. */
+export interface DhtSettings {
+  /** IP addresses to listen at, a socket for each. */
+  readonly hosts: readonly string[];
+  /** 0 is any; undefined is the usual one, or any if that is taken. */
+  readonly port: number | undefined;
+  /** HOST:PORT of nodes to enter by; with `isPublic` the public routers too. */
+  readonly bootstrapNodes: readonly string[];
+  readonly isPublic: boolean;
+  readonly isReadOnly: boolean;
+  readonly limited: Limited;
+}
+
+type Environment = { readonly [name: string]: string | undefined };
+
+/** Reads the variables `DHT_*`. `nodeHost` is where the node listens; "::" is both families. Throws INVALID_ARGUMENT. */
+export function readDhtSettings(env: Environment, nodeHost: string): DhtSettings {
+  const words = (name: string): string[] => (env[variableOf(name)] ?? "").split(/[\s,]+/).filter((word) => word !== "");
+  const one = <T>(name: string, expected: string, read: (word: string) => T | undefined): T | undefined => {
+    const word = words(name).at(-1);
+    const value = word === undefined ? undefined : read(word.toLowerCase());
+    if (word !== undefined && value === undefined) throw wrong(name, expected, word);
+    return value;
+  };
+  const isOn = (name: string): boolean => one(name, "true or false", parseBoolean) ?? false;
+  const hosts = words("host").map((host) => host.replace(/^\[(.*)\]$/, "$1").replace(/^localhost$/i, "127.0.0.1"));
+  const wrongHost = hosts.find((host) => isIP(host) === 0);
+  if (wrongHost !== undefined) throw wrong("host", "an IP address of this machine", wrongHost);
+  const isPublic = isOn("public");
+  return {
+    hosts: hosts.length > 0 ? [...new Set(hosts)] : nodeHost === "::" ? ["0.0.0.0", "::"] : [nodeHost],
+    port: one("port", `0 to ${PORT_MAX}`, (word) => /^\d+$/.test(word) && +word <= PORT_MAX ? +word : undefined),
+    bootstrapNodes: [
+      ...words("bootstrap").map((word) => parseBootstrapNode(word, nameOf("bootstrap"))),
+      ...isPublic ? PUBLIC_ROUTERS : [],
+    ],
+    isPublic,
+    isReadOnly: isOn("read-only"),
+    limited: one("limits", "all, remote or none", (word) => LIMITED.find((whom) => whom === word)) ?? "remote",
+  };
+}
+
+/** HOST:PORT of an address that may lack its port. Throws INVALID_ARGUMENT, which calls it `what`. */
+export function parseBootstrapNode(text: string, what: string): string {
+  const [meaning] = meaningsOf(text.trim(), DHT_PORT);
+  // A resolver would take a port that stands alone for an IP address.
+  if (meaning !== undefined && !/^\d+:\d+$/.test(meaning)) return meaning;
+  throw optionError(what, `HOST:PORT, such as 192.0.2.7:${DHT_PORT}`, JSON.stringify(text.slice(0, 80)));
+}
+
+function variableOf(name: string): string {
+  return `DHT_${name.toUpperCase().replace("-", "_")}`;
+}
+
+function nameOf(name: string): string {
+  return `--${name} (${variableOf(name)})`;
+}
+
+function wrong(name: string, expected: string, found: string): Error {
+  return optionError(nameOf(name), expected, JSON.stringify(found.slice(0, 80)));
+}

@@ -1,0 +1,120 @@
+import { CellError, DeadlineTimer, errorCode, SECOND } from "../../base/mod.ts";
+import { type DatagramSocket, openDatagramSocket } from "../../net/udp/mod.ts";
+import {
+  addressText,
+  DhtNode,
+  type DhtOptions,
+  hostOf,
+  type Id,
+  ID_BYTES,
+  packAddress,
+  portOf,
+  randomBinary,
+} from "../core/mod.ts";
+import { CRYPTOGRAPHY } from "./signing_keys.ts";
+
+/** So many signed puts take a tenth of a second. The answers to eight lookups side by side are far fewer. */
+const FLOOD_MIN = 1_024;
+
+const GRACE_MS_MAX = 1 * SECOND;
+
+const pool = new Uint32Array(256);
+let pooled = 0;
+
+/** Nobody can predict it: it makes transaction ids and the secrets of tokens. */
+function secureRandom(): number {
+  if (pooled === 0) pooled = crypto.getRandomValues(pool).length;
+  return pool[--pooled]! / 2 ** 32;
+}
+
+/** Where a node listens, and who it is. */
+export interface DhtSocketOptions extends Partial<DhtOptions> {
+  readonly host: string;
+  readonly port: number;
+  /** @default a random one */
+  readonly id?: Id | undefined;
+}
+
+/** Drives one node: a UDP socket and a timer. */
+export class DhtSocket {
+  readonly node: DhtNode;
+  readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#onTimer());
+  readonly #waiting = new Set<(error: CellError) => void>();
+  #armedForMs = Infinity;
+  #isClosed = false;
+
+  private constructor(readonly udp: DatagramSocket, readonly host: string, id: Id, options: Partial<DhtOptions>) {
+    const world = {
+      family: host.includes(":") ? 6 : 4,
+      id,
+      port: udp.port,
+      cryptography: CRYPTOGRAPHY,
+      random: secureRandom,
+      send: (to: string, packet: string) => udp.send(Buffer.from(packet, "latin1"), portOf(to), hostOf(to)),
+    } as const;
+    this.node = new DhtNode(world, options, performance.now());
+    this.act(() => {});
+  }
+
+  /** Throws UNAVAILABLE, with the system's error as its cause, if the address cannot be listened at. */
+  static async open({ host, port, id, ...options }: DhtSocketOptions): Promise<DhtSocket> {
+    let opened: DhtSocket | undefined = undefined;
+    const udp = await openDatagramSocket({
+      host,
+      port,
+      floodMin: FLOOD_MIN,
+      isIpv6Only: host.includes(":"),
+      onDatagram: (datagram, fromPort, fromHost) => opened && opened.#receive(datagram, fromPort, fromHost),
+    }).catch((error: unknown) => {
+      if (error instanceof CellError) throw error;
+      const why = errorCode(error) ?? (error as Error).message;
+      const advice = why === "EADDRINUSE" ? ". Choose another port with --port." : "";
+      const where = addressText(packAddress(host, port));
+      throw new CellError("UNAVAILABLE", `listening for the DHT at UDP ${where}: ${why}${advice}`, { cause: error });
+    });
+    return opened = new DhtSocket(udp, host, id ?? randomBinary(ID_BYTES, secureRandom), options);
+  }
+
+  /** HOST:PORT where it listens. */
+  get listen(): string {
+    return addressText(packAddress(this.host, this.udp.port));
+  }
+
+  /** Tells the node something. */
+  act(tell: (node: DhtNode, nowMs: number) => void): void {
+    tell(this.node, performance.now());
+    this.#timer.setFor(this.#armedForMs = this.node.nextAtMs);
+  }
+
+  /** Begins something that calls back. Throws UNAVAILABLE if the socket is closed before. */
+  run<T>(begin: (node: DhtNode, nowMs: number, onDone: (result: T) => void) => void): Promise<T> {
+    if (this.#isClosed) return Promise.reject(stopped());
+    const { promise, resolve, reject } = Promise.withResolvers<T>();
+    this.#waiting.add(reject);
+    this.act((node, nowMs) => begin(node, nowMs, resolve));
+    return promise.finally(() => this.#waiting.delete(reject));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer.stop();
+    this.udp.close();
+    for (const reject of this.#waiting) reject(stopped());
+  }
+
+  /** A timer that is late shows that this process has stalled. Answers get that time again, so their senders do not look slow. */
+  #onTimer(): void {
+    const lateMs = Math.min(Math.max(performance.now() - this.#armedForMs, 0), GRACE_MS_MAX);
+    setTimeout(() => this.#isClosed || this.act((node, nowMs) => node.tick(nowMs)), lateMs).unref();
+  }
+
+  #receive(datagram: Uint8Array, port: number, host: string): void {
+    const packet = Buffer.prototype.toString.call(datagram, "latin1");
+    this.node.receive(packAddress(host, port), packet, performance.now());
+    if (this.node.nextAtMs < this.#armedForMs) this.act(() => {});
+  }
+}
+
+function stopped(): CellError {
+  return new CellError("UNAVAILABLE", "this node of the DHT is stopping");
+}

@@ -1,0 +1,56 @@
+import { readFileSync } from "node:fs";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { addressText, toHex } from "../core/mod.ts";
+import type { DhtNetwork, FormerSockets } from "../network/mod.ts";
+import { hashIn } from "../values/mod.ts";
+
+/** Nodes of each socket that are saved: the nearest ones. */
+const SAVED_NODES_MAX = 64;
+const FORMAT = 1;
+
+/** What a node knows from its last run. */
+export interface SavedTable extends FormerSockets {
+  /** HOST:PORT of nodes that it knew. */
+  readonly nodes: readonly string[];
+  /** The last run was public, and this one is not. */
+  readonly hasLeftPublic: boolean;
+}
+
+interface Document {
+  readonly format: number;
+  readonly port: number;
+  readonly isPublic: boolean;
+  readonly ids: Record<string, string>;
+  readonly nodes: readonly string[];
+}
+
+/**
+ * Undefined if the file is missing or damaged. A node that has left the public network keeps nothing: its former neighbours go
+ * on asking at its port, and the first one to be heard would draw it back in.
+ */
+export function readSavedTable(path: string, isPublic: boolean): SavedTable | undefined {
+  try {
+    const saved = JSON.parse(readFileSync(path, "utf8")) as Document;
+    if (saved.format !== FORMAT || !Number.isInteger(saved.port) || saved.port >> 16 !== 0) return undefined;
+    if (saved.isPublic && !isPublic) return { port: 0, ids: new Map(), nodes: [], hasLeftPublic: true };
+    const ids = Object.entries(saved.ids).flatMap(([host, hex]) => hashIn(hex) ? [[host, hashIn(hex)!] as const] : []);
+    return { port: saved.port, ids: new Map(ids), nodes: saved.nodes.map(String), hasLeftPublic: false };
+  } catch {
+    return undefined;
+  }
+}
+
+/** A node that knows nobody keeps the nodes of `before`. Returns those that it has saved. Throws as `replaceFile`. */
+export function saveTable(
+  path: string,
+  network: DhtNetwork,
+  isPublic: boolean,
+  before: readonly string[],
+): readonly string[] {
+  const { port, sockets } = network;
+  const known = sockets.flatMap(({ node }) => node.table.closest(node.id, SAVED_NODES_MAX));
+  const ids = Object.fromEntries(sockets.map(({ host, node }) => [host, toHex(node.id)]));
+  const nodes = known.length > 0 ? known.map(({ address }) => addressText(address)) : before;
+  replaceFile(path, JSON.stringify({ format: FORMAT, port, isPublic, ids, nodes } satisfies Document));
+  return nodes;
+}

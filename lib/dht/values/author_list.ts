@@ -1,0 +1,54 @@
+import { type KeyPair, keyPairOfSeed, PUBLIC_KEY_BYTES } from "../../net/identity/mod.ts";
+import { type Binary, decodeBencode, encodeBencode, type Item, nextSeq, toBinary } from "../core/mod.ts";
+import { CRYPTOGRAPHY, type DhtNetwork, type Search, signItem } from "../network/mod.ts";
+import { pieces } from "./value_encoding.ts";
+
+/** So many keys fill an item. The author that was listed first makes room. */
+export const AUTHORS_MAX = 31;
+/** Writers that add themselves at the same moment try so often. */
+const ATTEMPTS_MAX = 3;
+
+/**
+ * Who has written a key, for readers that name no author. The list is an item whose private key is derived from the key's
+ * name, so anybody can write it. It is a hint: the values that it leads to are signed by their authors.
+ */
+export class AuthorList {
+  readonly #owner: KeyPair;
+
+  constructor(private readonly network: DhtNetwork, key: string) {
+    this.#owner = keyPairOfSeed(Bun.SHA256.hash(`cell dht authors 1 ${key}`) as Uint8Array);
+  }
+
+  async read(): Promise<Binary[]> {
+    return (await this.#search("read")).authors;
+  }
+
+  /** Adds an author. Resolves to the item to keep in the network; undefined if somebody has used up the sequence numbers. */
+  async add(author: Binary): Promise<Item | undefined> {
+    for (let attempt = 1;; attempt++) {
+      const { search, authors } = await this.#search("write");
+      const before = search.item?.key === undefined ? undefined : search.item;
+      const isListed = before !== undefined && authorsIn(before).includes(author);
+      const value = encodeBencode([...new Set([...authors, author])].slice(-AUTHORS_MAX).join(""));
+      const seq = nextSeq(before?.seq ?? 0);
+      if (seq === undefined) return isListed ? before : undefined;
+      const item = isListed ? before : signItem(this.#owner, "", seq, value);
+      const { refusals } = await search.put(item);
+      if (!refusals.includes(302) || attempt === ATTEMPTS_MAX) return item;
+    }
+  }
+
+  /** Storing nodes may have different lists after two writers have met, so the authors of all lists count. */
+  async #search(purpose: "read" | "write"): Promise<{ search: Search; authors: Binary[] }> {
+    const authors = new Set<Binary>();
+    const onItem = (item: Item): void => authorsIn(item).forEach((author) => authors.add(author));
+    const target = CRYPTOGRAPHY.sha1(toBinary(this.#owner.publicKey));
+    const search = await this.network.search({ target, salt: "", purpose, onItem });
+    return { search, authors: [...authors].slice(-AUTHORS_MAX) };
+  }
+}
+
+function authorsIn({ value }: Item): Binary[] {
+  const keys = decodeBencode(value);
+  return typeof keys === "string" && keys.length % PUBLIC_KEY_BYTES === 0 ? pieces(keys, PUBLIC_KEY_BYTES) : [];
+}

@@ -1,0 +1,193 @@
+import { readFileSync, renameSync, rmSync } from "node:fs";
+import { CellError, DeadlineTimer, errorCode, MINUTE, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { isNewer, type Item, type MutableItem, type PublishedEntry, targetOf } from "../core/mod.ts";
+import { CRYPTOGRAPHY, type DhtNetwork } from "../network/mod.ts";
+
+/** Items and announcements that one node republishes: three lookups a second. */
+export const REPUBLISHED_MAX = 10_000;
+/** A tombstone is kept until the last copy of its value has expired. */
+export const TOMBSTONE_MS = 120 * MINUTE;
+/** A save that has failed is tried again after this time. */
+const SAVE_AGAIN_MS = 1 * SECOND;
+const FORMAT = 1;
+
+/** Something that this node keeps in the network. */
+export interface Publication {
+  /** Of a value: its root comes first. */
+  readonly kept: readonly PublishedEntry[];
+  /** When it ends, by the wall clock. @default never */
+  readonly untilMs?: number | undefined;
+  /** Takes the value's place then. It is signed beforehand, since the author's key is not kept. */
+  readonly tombstone?: MutableItem | undefined;
+}
+
+/** What a node has published, by name. It outlives a restart, and ends on time. */
+export class Publications {
+  readonly #all = new Map<string, Publication>();
+  readonly #timer = new DeadlineTimer(Date.now, () => this.#expire());
+  readonly #saves = new Notifier();
+  #saving: ReturnType<typeof setTimeout> | undefined;
+  /** The reason for which the file lacks changes, and the next try. */
+  #unsaved: { readonly error: CellError; readonly again: ReturnType<typeof setTimeout> } | undefined;
+  /** How long the last save took. Changes are collected for as long, so saving takes half of the time at most. */
+  #saveMs = 0;
+
+  /** Without a `path` nothing is saved. What is read from it is due at once. */
+  constructor(
+    private readonly network: DhtNetwork,
+    private readonly path: string | undefined,
+    private readonly log: (line: string) => void,
+  ) {
+    if (path !== undefined) this.#load(path);
+  }
+
+  get size(): number {
+    return this.#all.size;
+  }
+
+  /** Republishes what was saved, and ends what is overdue. For when the node has found its network. */
+  resume(): void {
+    this.#expire();
+    this.network.republish();
+  }
+
+  /** Takes over the file of an instance that runs no more. It stays if this one's cannot be written. */
+  adopt(path: string): void {
+    this.#load(path);
+    if (this.#save()) rmSync(path, { force: true });
+  }
+
+  /** Resolves when the changes so far are in the file. Throws if it cannot be written: the changes stand, and the node tries on. */
+  async saved(): Promise<void> {
+    if (this.#saving !== undefined) await this.#saves.after(this.#saves.count);
+    if (this.#unsaved !== undefined) throw this.#unsaved.error;
+  }
+
+  /** The root item under a name. */
+  rootOf(name: string): Item | undefined {
+    return rootIn(this.#all.get(name));
+  }
+
+  /** Throws RESOURCE_EXHAUSTED unless `count` items can take the place of those under a name. */
+  assertHeadroom(name: string, count: number): void {
+    let total = count;
+    for (const [other, { kept }] of this.#all) total += other === name ? 0 : kept.length;
+    if (total <= REPUBLISHED_MAX) return;
+    const advice = "Remove some with cell dht rm, or give them a --ttl.";
+    throw new CellError("RESOURCE_EXHAUSTED", `this node republishes at most ${REPUBLISHED_MAX} items. ${advice}`);
+  }
+
+  /** `copies` were made just now. */
+  set(name: string, publication: Publication, copies: number): void {
+    this.#all.set(name, publication);
+    this.network.keep(name, publication.kept, copies);
+    if (publication.untilMs !== undefined) this.#timer.setFor(publication.untilMs);
+    this.#saveSoon();
+  }
+
+  /** Returns whether there was one. */
+  delete(name: string): boolean {
+    this.network.drop(name);
+    this.#saveSoon();
+    return this.#all.delete(name);
+  }
+
+  close(): void {
+    this.#timer.stop();
+    if (this.#saving !== undefined || this.#unsaved !== undefined) this.#save();
+    clearTimeout(this.#unsaved?.again);
+  }
+
+  #expire(): void {
+    for (const [name, { untilMs, tombstone }] of [...this.#all]) {
+      if (untilMs === undefined) continue;
+      if (untilMs > Date.now()) this.#timer.setFor(untilMs);
+      else if (tombstone === undefined) this.delete(name);
+      else {this.#putTombstone(name, tombstone).catch((error) =>
+          this.log(`warn: ending a value: ${toCellError(error).message}`)
+        );}
+    }
+  }
+
+  /** Another node with the same key may have written since: then the value is that node's. */
+  async #putTombstone(name: string, tombstone: MutableItem): Promise<void> {
+    const publication = { kept: [{ item: tombstone }], untilMs: Date.now() + TOMBSTONE_MS };
+    this.delete(name);
+    const target = targetOf(tombstone, CRYPTOGRAPHY);
+    const { item, put } = await this.network.search({ target, salt: tombstone.salt, purpose: "write" });
+    if (item?.key !== undefined && item.seq >= tombstone.seq) return;
+    const { copies } = await put(tombstone);
+    if (!this.#all.has(name)) this.set(name, publication, copies);
+  }
+
+  #saveSoon(): void {
+    if (this.path !== undefined) this.#saving ??= setTimeout(() => this.#save(), this.#saveMs);
+  }
+
+  /** Returns whether it could. */
+  #save(): boolean {
+    const startMs = performance.now();
+    clearTimeout(this.#saving);
+    clearTimeout(this.#unsaved?.again);
+    this.#saving = undefined;
+    const withSeq = (key: string, value: unknown): unknown => key === "seq" ? String(value) : value;
+    try {
+      replaceFile(this.path!, JSON.stringify({ format: FORMAT, publications: [...this.#all] }, withSeq));
+      this.#unsaved = undefined;
+      return true;
+    } catch (thrown) {
+      const error = unsavedError(toCellError(thrown));
+      if (this.#unsaved === undefined) this.log(`warn: ${error.message}`);
+      this.#unsaved = { error, again: setTimeout(() => this.#save(), SAVE_AGAIN_MS).unref() };
+      return false;
+    } finally {
+      this.#saveMs = performance.now() - startMs;
+      this.#saves.notify();
+    }
+  }
+
+  /** Of two values under one name the newer one stays. */
+  #load(path: string): void {
+    for (const [name, publication] of this.#read(path)) {
+      const root = rootIn(publication);
+      if (this.#all.has(name) && (root === undefined || !isNewer(root, this.rootOf(name)))) continue;
+      this.#all.set(name, publication);
+      if ((publication.untilMs ?? Infinity) > Date.now()) this.network.keep(name, publication.kept, 0);
+    }
+  }
+
+  /** A damaged file is put aside. */
+  #read(path: string): [string, Publication][] {
+    const withSeq = (key: string, value: unknown): unknown =>
+      key !== "seq" ? value : Number.isSafeInteger(Number(value)) ? Number(value) : BigInt(value as string);
+    try {
+      const { format, publications } = JSON.parse(readFileSync(path, "utf8"), withSeq);
+      const isWhole = format === FORMAT &&
+        (publications as [string, Publication][]).every(([, one]) => one.kept.every(isPublishedEntry));
+      if (!isWhole) throw new Error(`expected format ${FORMAT}`);
+      return publications;
+    } catch (error) {
+      if (errorCode(error) === "ENOENT") return [];
+      renameSync(path, `${path}.damaged`);
+      this.log(`warn: reading ${path}: ${(error as Error).message}. It is kept as .damaged, and not republished.`);
+      return [];
+    }
+  }
+}
+
+function unsavedError(cause: CellError): CellError {
+  const why = cause.message.replace(" Nothing was changed.", "");
+  return new CellError(cause.code, `the DHT has the change, but this node would forget it at a restart: ${why}`, {
+    cause,
+  });
+}
+
+function rootIn(publication: Publication | undefined): Item | undefined {
+  const [first] = publication?.kept ?? [];
+  return first !== undefined && "item" in first ? first.item : undefined;
+}
+
+function isPublishedEntry(kept: PublishedEntry): boolean {
+  return "item" in kept ? typeof kept.item.value === "string" : typeof kept.infoHash === "string";
+}

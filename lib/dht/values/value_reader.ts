@@ -1,0 +1,109 @@
+import { CellError, formatPublicKey, parsePublicKey } from "../../base/mod.ts";
+import { AuthorList } from "./author_list.ts";
+import { type Binary, fromHex, type Id, type Item, targetOf, toBinary, toBytes, toHex } from "../core/mod.ts";
+import { CRYPTOGRAPHY, cutOff, type DhtNetwork, type Search, utf8Of } from "../network/mod.ts";
+import type { Found, Wanted } from "../role_api.ts";
+import { decodeValue, TOMBSTONE } from "./value_encoding.ts";
+
+/** Lookups for the chunks or authors of one value that run at once. */
+const LOOKUPS_AT_ONCE = 8;
+/** Authors that an error names. */
+const AUTHORS_SHOWN_MAX = 5;
+
+/** Where a value lies. */
+export interface ItemLocation {
+  readonly target: Id;
+  /** Undefined for an immutable value. */
+  readonly salt: Binary | undefined;
+}
+
+/** Reads a hash; undefined unless it is 40 hexadecimal digits. */
+export function hashIn(text: string): Id | undefined {
+  return /^[0-9a-f]{40}$/i.test(text) ? fromHex(text) : undefined;
+}
+
+/** The location of a key or hash. Throws INVALID_ARGUMENT unless exactly one is given. */
+export function locationOf({ key, hash, author, plain_salt }: Wanted, self: Binary): ItemLocation {
+  if (key !== undefined && hash === undefined) {
+    const salt = plain_salt ? utf8Of(key) : CRYPTOGRAPHY.sha1(utf8Of(key));
+    return { target: CRYPTOGRAPHY.sha1((author === undefined ? self : toBinary(parsePublicKey(author))) + salt), salt };
+  }
+  const target = hashIn(hash ?? "");
+  if (target !== undefined && key === undefined) return { target, salt: undefined };
+  const why = hash !== undefined && key === undefined
+    ? `expected a hash of 40 hexadecimal digits, found ${JSON.stringify(hash.slice(0, 80))}`
+    : `expected a key or a hash, found ${hash === undefined ? "neither" : "both"}`;
+  throw new CellError("INVALID_ARGUMENT", why);
+}
+
+/** Does something for each element, a few at a time. The results keep their order. */
+export async function fewAtOnce<T, Result>(all: readonly T[], act: (one: T) => Promise<Result>): Promise<Result[]> {
+  const results: Result[] = [];
+  let next = 0;
+  const work = async (): Promise<void> => {
+    for (let at = next++; at < all.length; at = next++) results[at] = await act(all[at]!);
+  };
+  await Promise.all(Array.from({ length: LOOKUPS_AT_ONCE }, work));
+  return results;
+}
+
+/** Finds values by key or hash. */
+export class ValueReader {
+  /** `self` is the node's own public key. */
+  constructor(private readonly network: DhtNetwork, private readonly self: Binary) {}
+
+  /** The root of a value; undefined if there is none or it was removed. Throws as `get` of the service. */
+  async root(wanted: Wanted): Promise<Item | undefined> {
+    const { key, author, plain_salt } = wanted;
+    const location = locationOf(wanted, this.self);
+    if (key === undefined || author !== undefined || plain_salt) return rootsIn([await this.#read(location)])[0];
+    const ofOthers = this.#readListed(key, location.salt!);
+    // It is of no interest if this node has the key.
+    ofOthers.catch(() => {});
+    const own = await this.#read(location);
+    if (isRoot(own.item)) return own.item;
+    const others = await ofOthers;
+    const roots = rootsIn(others.length > 0 ? others : [own]);
+    if (roots.length <= 1) return roots[0];
+    const authors = roots.map((root) => authorOf(root).author!);
+    const shown = authors.slice(0, AUTHORS_SHOWN_MAX).join(", ") + (authors.length > AUTHORS_SHOWN_MAX ? ", ..." : "");
+    const message = `${authors.length} authors have the key ${JSON.stringify(key)}: ${shown}. Name one with --author.`;
+    throw new CellError("FAILED_PRECONDITION", message, { data: { authors } });
+  }
+
+  /** The value that a root stands for. Throws DATA_LOSS if chunks are missing, UNAVAILABLE if nobody answers. */
+  async resolve(root: Item | undefined): Promise<Found | null> {
+    const chunkAt = async (target: Id) => {
+      const { item, isInconclusive } = await this.#read({ target, salt: undefined });
+      if (isInconclusive) throw cutOff();
+      return item?.value;
+    };
+    const value = root && await decodeValue(root.value, (hashes) => fewAtOnce(hashes, chunkAt));
+    return value === undefined ? null : { value, hash: toHex(targetOf(root!, CRYPTOGRAPHY)), ...authorOf(root!) };
+  }
+
+  async #readListed(key: string, salt: Binary): Promise<Search[]> {
+    const authors = (await new AuthorList(this.network, key).read()).filter((author) => author !== this.self);
+    return await fewAtOnce(authors, (author) => this.#read({ target: CRYPTOGRAPHY.sha1(author + salt), salt }));
+  }
+
+  #read(location: ItemLocation): Promise<Search> {
+    return this.network.search({ ...location, purpose: "read" });
+  }
+}
+
+function isRoot(item: Item | undefined): item is Item {
+  return item !== undefined && item.value !== TOMBSTONE;
+}
+
+/** Throws UNAVAILABLE if there are none, but might be. */
+function rootsIn(searches: readonly Search[]): Item[] {
+  const roots = searches.map(({ item }) => item).filter(isRoot);
+  if (roots.length === 0 && searches.some(({ isInconclusive }) => isInconclusive)) throw cutOff();
+  return roots;
+}
+
+/** The fields that say whose an item is; none of an immutable one. */
+export function authorOf(item: Item): { author?: string; seq?: number } {
+  return item.key === undefined ? {} : { author: formatPublicKey(toBytes(item.key)), seq: Number(item.seq) };
+}
