@@ -24,12 +24,12 @@ export function serveCommand(): AnyCommand {
     .option("--host <address>", "listen here (default: as the node)", parseHost)
     .option("--port <number>", `TCP; 0 for any (default: ${PORT})`, (text) => parseCount(text, 0, PORT_MAX))
     .action(async ({ host = (readNodeFile(join(home(), "node.toml"))?.network ?? NETWORK_DEFAULTS).host, port }) => {
-      const { announceHoldings, serveLending } = await import("../../lib/registry/mod.ts");
+      const { announceToDht, startItemServer } = await import("../../lib/registry/mod.ts");
       const ending = new AbortController();
       for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => ending.abort());
-      await using server = serveLending({ host, port: port ?? PORT, log: say });
+      await using server = startItemServer({ host, port: port ?? PORT, log: say });
       say(`offering this node's packages at ${host}, port ${server.port}`);
-      await announceHoldings(server.port, ending.signal, say);
+      await announceToDht(server.port, ending.signal, say);
     });
 }
 

@@ -37,7 +37,7 @@ export function verifyCommand(): AnyCommand {
         );
       const found = await registry.findService(
         registry.renamedService(text, await registry.ownReleases()) ?? text,
-        async (author) => [...mirrorsOf(author), ...await registry.peerSources(author.authority)],
+        async (author) => [...mirrorsOf(author), ...await registry.peerHistorySources(author.authority)],
       );
       warn(found.warnings);
       const releases = registry.releasesOf(found.history, found.service);

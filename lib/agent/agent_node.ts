@@ -36,7 +36,7 @@ export class ClusterAdapter implements LocalNode {
   }
 
   async *lend(item: string): AsyncGenerator<Uint8Array, void, void> {
-    yield* (await import("../registry/mod.ts")).lendItem(item);
+    yield* (await import("../registry/mod.ts")).serveItem(item);
   }
 
   has(service: string): boolean {

@@ -11,7 +11,7 @@ import {
 import { CellError } from "../base/mod.ts";
 import type { Cluster } from "../cluster/mod.ts";
 import { assertUserServiceName, home } from "../host/home/mod.ts";
-import { checkEnvironment, holdPackage, roleOf } from "../project/package/mod.ts";
+import { checkEnvironment, offerPackage, roleOf } from "../project/package/mod.ts";
 import { replaceFile } from "../host/sys/mod.ts";
 import { codeOf, deploy, refuseTaken } from "./deploy_release.ts";
 import type { Code } from "./deployment.ts";
@@ -76,7 +76,7 @@ export class InstallService implements RegistryApi {
     this.#assertFree(request);
     const isNew = supervisor.deployed.get(name) === undefined;
     if (isNew) claimData(request);
-    holdPackage(sha256);
+    offerPackage(sha256);
     const isAsleep = supervisor.core.instances().every(({ id, pid }) => id.service !== name || pid === undefined);
     const settings = { ...isNew && { replicas: 0, minReplicas: 0 }, ...env && { env } };
     const release = { service: name, package: sha256, mode: "deploy", parallel, force: true } as const;

@@ -4,7 +4,7 @@ import { keysInForce } from "./core/mod.ts";
 import { ownAuthor } from "./own_signer.ts";
 import { storedHistory } from "./stored_histories.ts";
 
-/** A mirror that has not answered by then gets its turn at the next look. */
+/** A mirror that has not answered by then is tried again at the next check. */
 const SIGNING_MS_MAX = 10 * MINUTE;
 
 /**

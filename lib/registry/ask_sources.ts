@@ -1,13 +1,13 @@
 import { answerWithin, CellError, SECOND, toCellError } from "../base/mod.ts";
 import {
   assertCurrent,
+  chooseHistory,
   type History,
-  type Judgement,
-  judgeOffers,
-  type Offer,
+  type HistoryChoice,
   type PublicKey,
   skimHistory,
   type SourceName,
+  type SourceResponse,
   warningsOf,
 } from "./core/mod.ts";
 import { ownAuthor } from "./own_signer.ts";
@@ -18,17 +18,17 @@ import { trustedAuthors } from "./trusted_authors.ts";
 /** A mirror sends all its authors at once, a peer one file. */
 const ANSWER_MS_MAX = { mirror: 120 * SECOND, peer: 30 * SECOND } as const;
 
-/** The wait for the others once one source has a history that is as good as the stored one. The DHT names holders that are gone. */
-export const PATIENCE_MS = { mirror: 20 * SECOND, peer: 2 * SECOND } as const;
+/** The wait for the others once one source has a history that is as good as the stored one. The DHT names peers that are gone. */
+export const GRACE_MS = { mirror: 20 * SECOND, peer: 2 * SECOND } as const;
 
-/** A place that may have an author's file: a git mirror, a node of the cluster, a holder from the DHT. None is trusted. */
+/** A place that may have an author's file: a git mirror, a node of the cluster, a peer from the DHT. None is trusted. */
 export interface HistorySource extends SourceName {
   /** The file's bytes, unchecked; undefined if the source has none. Stops reading beyond `HISTORY_BYTES_MAX`. */
   history(authority: PublicKey, signal: AbortSignal): Promise<Uint8Array | undefined>;
 }
 
 /** The history to install from. */
-export interface CurrentHistory extends Judgement {
+export interface CurrentHistory extends HistoryChoice {
   readonly history: History;
   /** One line for each source that lags, is damaged or forked, and for each mirror that is silent. Print them. */
   readonly warnings: readonly string[];
@@ -45,26 +45,26 @@ export async function currentHistory(
   sources: readonly HistorySource[],
   author?: string,
 ): Promise<CurrentHistory> {
-  const offers = await askSources(authority, sources);
-  const judgement = await adoptOffers(authority, offers.map((offer) => forReaders(offer, authority)));
+  const responses = await askSources(authority, sources);
+  const choice = await storeBestHistory(authority, responses.map((response) => forReaders(response, authority)));
   const isOwn = ownAuthor()?.authority === authority;
-  const history = assertCurrent(authority, judgement, { ...registrySettings(), nowMs: Date.now(), author, isOwn });
+  const history = assertCurrent(authority, choice, { ...registrySettings(), nowMs: Date.now(), author, isOwn });
   return {
-    ...judgement,
+    ...choice,
     history,
-    warnings: warningsOf(judgement),
-    lost: offers.filter(isLost).map(({ source }) => source.name),
+    warnings: warningsOf(choice),
+    lost: responses.filter(isLost).map(({ source }) => source.name),
   };
 }
 
-function isLost({ source, answer }: Offer): boolean {
+function isLost({ source, answer }: SourceResponse): boolean {
   return source.kind === "mirror" && answer instanceof CellError && answer.code === "NOT_FOUND";
 }
 
 /** Git's error for a missing repository tells a publisher how to make one. A reader can only stop asking it. */
-function forReaders(offer: Offer, authority: PublicKey): Offer {
-  const { source, answer } = offer;
-  if (!(answer instanceof CellError) || !isLost(offer)) return offer;
+function forReaders(response: SourceResponse, authority: PublicKey): SourceResponse {
+  const { source, answer } = response;
+  if (!(answer instanceof CellError) || !isLost(response)) return response;
   const author = trustedAuthors().find((one) => one.authority === authority && one.mirrors.includes(source.name));
   const forget = author &&
     `. To forget it: cell registry trust ${author.name} --remove --mirror ${Bun.$.escape(source.name)}`;
@@ -75,32 +75,35 @@ function forReaders(offer: Offer, authority: PublicKey): Offer {
 }
 
 /** Asks all sources and stores the best history, but refuses nothing: for an author, whose mirrors may lag or be empty. */
-export async function refreshHistory(authority: PublicKey, sources: readonly HistorySource[]): Promise<Judgement> {
-  return await adoptOffers(authority, await askSources(authority, sources));
+export async function refreshHistory(authority: PublicKey, sources: readonly HistorySource[]): Promise<HistoryChoice> {
+  return await storeBestHistory(authority, await askSources(authority, sources));
 }
 
-/** Checks the offers, and stores a history that is better than the stored one. */
-export async function adoptOffers(authority: PublicKey, offers: readonly Offer[]): Promise<Judgement> {
+/** Checks the responses, and stores a history that is better than the stored one. */
+export async function storeBestHistory(
+  authority: PublicKey,
+  responses: readonly SourceResponse[],
+): Promise<HistoryChoice> {
   const stored = storedHistory(authority);
-  const judgement = judgeOffers(authority, stored, offers);
-  if (judgement.history === undefined || judgement.history === stored) return judgement;
-  return { ...judgement, history: await storeHistory(judgement.history) };
+  const choice = chooseHistory(authority, stored, responses);
+  if (choice.history === undefined || choice.history === stored) return choice;
+  return { ...choice, history: await storeHistory(choice.history) };
 }
 
 /** The answers of all sources, which are asked at once. A silent one is given up sooner when another has a good history. */
-export function askSources(authority: PublicKey, sources: readonly HistorySource[]): Promise<Offer[]> {
-  const arrived: Offer[] = [];
-  let verdict = { count: 0, isGood: false };
-  const hasGoodOffer = (): boolean => {
-    if (verdict.count === arrived.length) return verdict.isGood;
-    const { reports } = judgeOffers(authority, storedHistory(authority), arrived, skimHistory);
-    verdict = { count: arrived.length, isGood: reports.some(({ state }) => state === "current") };
-    return verdict.isGood;
+export function askSources(authority: PublicKey, sources: readonly HistorySource[]): Promise<SourceResponse[]> {
+  const arrived: SourceResponse[] = [];
+  let lastCheck = { count: 0, isGood: false };
+  const hasGoodResponse = (): boolean => {
+    if (lastCheck.count === arrived.length) return lastCheck.isGood;
+    const { reports } = chooseHistory(authority, storedHistory(authority), arrived, skimHistory);
+    lastCheck = { count: arrived.length, isGood: reports.some(({ state }) => state === "current") };
+    return lastCheck.isGood;
   };
   return Promise.all(sources.map(async (source) => {
-    const offer = { source, answer: await answerOf(source, authority, hasGoodOffer).catch(toCellError) };
-    arrived.push(offer);
-    return offer;
+    const response = { source, answer: await answerOf(source, authority, hasGoodResponse).catch(toCellError) };
+    arrived.push(response);
+    return response;
   }));
 }
 
@@ -108,11 +111,11 @@ async function answerOf(
   source: HistorySource,
   authority: PublicKey,
   canDoWithout: () => boolean,
-): Promise<Offer["answer"]> {
+): Promise<SourceResponse["answer"]> {
   const asking = new AbortController();
   const answer = source.history(authority, asking.signal);
-  for (let waitedMs = PATIENCE_MS[source.kind];; waitedMs += PATIENCE_MS[source.kind]) {
-    const bytes = await answerWithin(answer, PATIENCE_MS[source.kind], () => "silent" as const);
+  for (let waitedMs = GRACE_MS[source.kind];; waitedMs += GRACE_MS[source.kind]) {
+    const bytes = await answerWithin(answer, GRACE_MS[source.kind], () => "silent" as const);
     if (bytes !== "silent") return bytes;
     const isLate = waitedMs >= ANSWER_MS_MAX[source.kind];
     if (!isLate && !canDoWithout()) continue;

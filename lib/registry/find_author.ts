@@ -23,14 +23,14 @@ export interface FoundService extends CurrentHistory {
 export type SourcesOf = (author: Pick<TrustedAuthor, "authority" | "mirrors">) => Promise<readonly HistorySource[]>;
 
 /**
- * Finds `exchange`, `alice/exchange` or `ed25519:.../exchange` among the trusted authors. `strangers` tells which other authors
- * have a service of the name, for the advice. Throws PERMISSION_DENIED with the `trust` command to run, `AmbiguousName`,
- * NOT_FOUND if the named author has no such service, and as `currentHistory`.
+ * Finds `exchange`, `alice/exchange` or `ed25519:.../exchange` among the trusted authors. `untrustedAuthors` tells
+ * which other authors have a service of the name, for the advice. Throws PERMISSION_DENIED with the `trust` command to
+ * run, `AmbiguousName`, NOT_FOUND if the named author has no such service, and as `currentHistory`.
  */
 export async function findService(
   text: string,
   sourcesOf: SourcesOf,
-  strangers: (service: string) => Promise<readonly PublicKey[]> = () => Promise.resolve([]),
+  untrustedAuthors: (service: string) => Promise<readonly PublicKey[]> = () => Promise.resolve([]),
 ): Promise<FoundService> {
   const slash = text.lastIndexOf("/");
   const service = text.slice(slash + 1).trim().toLowerCase();
@@ -48,7 +48,7 @@ export async function findService(
   }
   const hint = didYouMean(service, new Set(answers.flatMap(({ services }) => services)));
   if (slash !== -1) throw new CellError("NOT_FOUND", `${authors[0]!.name} has published no service ${service}.${hint}`);
-  throw unknownAuthor(`no trusted author has a service ${service}.${hint}`, await strangers(service));
+  throw unknownAuthor(`no trusted author has a service ${service}.${hint}`, await untrustedAuthors(service));
 }
 
 /** The trusted authors, and the one for whom this machine signs: nobody needs to trust themselves by hand. */

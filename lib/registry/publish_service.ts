@@ -1,9 +1,9 @@
 import { version } from "../../package.json" with { type: "json" };
 import { type CellError, MIB } from "../base/mod.ts";
 import { GIT_FILES_BYTES_MAX, type GitFiles } from "./git/mod.ts";
-import { holdPackage, holdSource, packageSchema, type SourceEntry, storeFiles } from "../project/package/mod.ts";
+import { offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource } from "../project/package/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import { type ApartBuild, buildApart } from "./build/build_apart.ts";
+import { buildIsolated, type IsolatedBuild } from "./build/build_apart.ts";
 import type { WorkingSource } from "./build/collect_source.ts";
 import { sourceBytes, sourceTree } from "./build/package_source.ts";
 import { MIRRORS_MAX, type PublishedRelease, type ReleaseBody, releasesOf } from "./core/mod.ts";
@@ -11,7 +11,7 @@ import { mirrorText, packageRef } from "./mirror/git_mirror.ts";
 import { type HistoryChange, pushHistory } from "./mirror/push_history.ts";
 import { provideDependencies } from "./install/project_dependencies.ts";
 import { noteOwnAuthor, ownSigner, requireHistory, signRecord } from "./own_signer.ts";
-import { peerSources } from "./peers/peer_sources.ts";
+import { peerHistorySources } from "./peers/peer_sources.ts";
 import { sealOf } from "./signed_sources.ts";
 
 /** A record lists so much for `search`. The rest is in the package. */
@@ -24,7 +24,7 @@ export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> 
   readonly entry: SourceEntry;
   /** As `mirrorText` gives them. Without any, only peers get the release. */
   readonly mirrors: readonly string[];
-  /** See `buildApart`. */
+  /** See `buildIsolated`. */
   readonly buildCommand: readonly string[];
   warn(line: string): void;
 }
@@ -43,12 +43,12 @@ export interface Publication {
 
 /**
  * Builds a service, signs its next release, pushes it, and offers it to peers. The first call makes the author's keys. Throws like
- * `buildApart`, `signRecord` and `pushHistory`.
+ * `buildIsolated`, `signRecord` and `pushHistory`.
  */
 export async function publishService(request: PublishRequest): Promise<Publication> {
   const { entry, mirrors, buildCommand, warn, ...working } = request;
   const schemas = await lockedSchemas(request);
-  const build = await buildApart({ ...working, name: entry.name, schemas }, buildCommand);
+  const build = await buildIsolated({ ...working, name: entry.name, schemas }, buildCommand);
   build.warnings.forEach(warn);
   if (entry.config.env) warn("[cell.env] is not published, neither in the package nor with the source");
   const { sha256 } = build;
@@ -66,14 +66,14 @@ export async function publishService(request: PublishRequest): Promise<Publicati
     return isNew ? signRecord(history, { ...content, release: releases.length + 1 }, signer) : history;
   };
   // Peers must find the package as soon as a line names it. Nothing undoes a pin, so that waits for the push.
-  holdPackage(sha256);
-  holdSource(sha256, source);
+  offerPackage(sha256);
+  storeSource(sha256, source);
   // A client that has seen the new line would take a mirror without it for a rollback.
   const followers = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
-  const sources = signer.isNew ? [] : await peerSources(authority);
+  const sources = signer.isNew ? [] : await peerHistorySources(authority);
   const outcome = await pushHistory(authority, mirrors, change, { snapshots, followers, sources });
   outcome.warnings.forEach(warn);
-  holdPackage(sha256, { isPinned: snapshots.size < 2 });
+  offerPackage(sha256, { isPinned: snapshots.size < 2 });
   const added = outcome.pushed.filter((mirror) => !signer.mirrors.includes(mirror));
   await noteOwnAuthor({ authority, mirrors: added.slice(0, MIRRORS_MAX - signer.mirrors.length) });
   return {
@@ -132,7 +132,7 @@ function isSame(last: PublishedRelease | undefined, content: ReleaseContent): bo
 }
 
 /** The package and its source by their refs, where they are small enough for git. */
-function snapshotsOf({ sha256, files, source }: ApartBuild, warn: (line: string) => void): Map<string, GitFiles> {
+function snapshotsOf({ sha256, files, source }: IsolatedBuild, warn: (line: string) => void): Map<string, GitFiles> {
   const snapshots = new Map<string, GitFiles>();
   for (const [part, tree] of [["package", files], ["source", sourceTree(source)]] as const) {
     const bytes = tree.values().reduce((sum, { length }) => sum + length, 0);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { CellError, MS, SECOND } from "../base/mod.ts";
 import { openLocked, registryDirectory } from "../host/home/mod.ts";
 
-/** A holder only reads and writes a file or two. One that takes longer was stopped. */
+/** The lock's holder only reads and writes a file or two. One that takes longer was stopped. */
 const WAIT_MS_MAX = 60 * SECOND;
 const RETRY_MS = 5 * MS;
 

@@ -1,25 +1,25 @@
 import { CellError } from "../base/mod.ts";
-import { adoptOffers, askSources } from "./ask_sources.ts";
+import { askSources, storeBestHistory } from "./ask_sources.ts";
 import {
   assertCurrent,
   bestClaim,
+  chooseHistory,
   type Claim,
   type History,
-  type Judgement,
-  judgeOffers,
+  type HistoryChoice,
   matchServices,
-  type Offer,
   type PublicKey,
   queryWords,
   type ServiceMatch,
   shortKey,
   skimHistory,
+  type SourceResponse,
   warningsOf,
 } from "./core/mod.ts";
 import { knownAuthors, type SourcesOf } from "./find_author.ts";
 import { GitMirror } from "./mirror/git_mirror.ts";
 import { ownAuthor } from "./own_signer.ts";
-import { clusterAuthors, clusterSources } from "./peers/peer_sources.ts";
+import { clusterAuthors, clusterHistorySources } from "./peers/peer_sources.ts";
 import { registrySettings } from "./registry_settings.ts";
 import { storedHistory, storedHistoryBytes } from "./stored_histories.ts";
 
@@ -46,10 +46,10 @@ export interface SearchResult {
 type Ranked = Claim & Pick<SearchHit, "author">;
 
 /** An author's answers, unchecked. */
-interface Survey {
+interface AuthorFiles {
   readonly authority: PublicKey;
   readonly name: string | undefined;
-  readonly offers: readonly Offer[];
+  readonly responses: readonly SourceResponse[];
   /** The offered files and the stored one. */
   readonly files: readonly Uint8Array[];
   readonly newBytes: number;
@@ -58,46 +58,49 @@ interface Survey {
 /** Searches the trusted authors at their mirrors and in the cluster, and the other authors that the cluster holds. */
 export async function searchRegistry(query: string, limit: number): Promise<SearchResult> {
   const silent: string[] = [];
-  const [nodes, strangers] = await Promise.all([clusterSources(), clusterAuthors((line) => silent.push(line))]);
+  const [nodes, untrustedAuthors] = await Promise.all([
+    clusterHistorySources(),
+    clusterAuthors((line) => silent.push(line)),
+  ]);
   const mirrors = new Map<string, GitMirror>();
   const mirrorAt = (text: string): GitMirror => mirrors.getOrInsertComputed(text, () => new GitMirror(text));
-  const held = new Set(strangers);
+  const inCluster = new Set(untrustedAuthors);
   const sourcesOf: SourcesOf = (author) =>
-    Promise.resolve([...author.mirrors.map(mirrorAt), ...held.has(author.authority) ? nodes : []]);
-  const result = await searchServices(query, limit, sourcesOf, strangers);
+    Promise.resolve([...author.mirrors.map(mirrorAt), ...inCluster.has(author.authority) ? nodes : []]);
+  const result = await searchServices(query, limit, sourcesOf, untrustedAuthors);
   return { ...result, warnings: [...silent, ...result.warnings] };
 }
 
 /**
- * Finds services of the trusted authors and of `strangers`. A signature takes 0.5 ms, so a large search checks only the authors
- * that it lists, skims their histories, and stores nothing. An installation checks every line.
+ * Finds services of the trusted authors and of `untrustedAuthors`. A signature takes 0.5 ms, so a large search checks
+ * only the authors that it lists, skims their histories, and stores nothing. An installation checks every line.
  */
 export async function searchServices(
   query: string,
   limit: number,
   sourcesOf: SourcesOf,
-  strangers: readonly PublicKey[],
+  untrustedAuthors: readonly PublicKey[],
 ): Promise<SearchResult> {
   const words = queryWords(query);
-  const surveys = await surveyAuthors(sourcesOf, strangers);
+  const surveys = await fetchAuthorFiles(sourcesOf, untrustedAuthors);
   const isThorough = surveys.reduce((sum, { name, newBytes }) => sum + (name ? newBytes : 0), 0) <= THOROUGH_BYTES_MAX;
   const terms = { ...registrySettings(), nowMs: Date.now() };
   const own = ownAuthor()?.authority;
   let hits: SearchHit[] = [];
   const warnings = new Set<string>();
   const failures: CellError[] = [];
-  const queue = surveys.map((survey) => ({ survey, hope: bestHope(survey, words) }))
+  const queue = surveys.map((survey) => ({ survey, hope: bestClaimedHit(survey, words) }))
     .sort((a, b) => a.hope && b.hope ? byRank(a.hope, b.hope) : Number(!a.hope) - Number(!b.hope));
   for (const { survey, hope } of queue) {
-    const { authority, name: author, offers } = survey;
+    const { authority, name: author, responses } = survey;
     const isStored = isThorough && author !== undefined;
     const mayBeListed = hope !== undefined && (hits.length <= limit || byRank(hope, hits[limit - 1]!) < 0);
-    const isSilent = author !== undefined && offers.every(({ answer }) => !(answer instanceof Uint8Array));
+    const isSilent = author !== undefined && responses.every(({ answer }) => !(answer instanceof Uint8Array));
     if (!isStored && !mayBeListed && !isSilent) continue;
     try {
-      const judgement = isStored ? await adoptOffers(authority, offers) : skim(survey);
-      const history = assertCurrent(authority, judgement, { ...terms, author, isOwn: authority === own });
-      for (const warning of warningsOf(judgement)) warnings.add(`${author ?? shortKey(authority)}: ${warning}`);
+      const choice = isStored ? await storeBestHistory(authority, responses) : skim(survey);
+      const history = assertCurrent(authority, choice, { ...terms, author, isOwn: authority === own });
+      for (const warning of warningsOf(choice)) warnings.add(`${author ?? shortKey(authority)}: ${warning}`);
       hits = hits.concat(hitsIn(history, author, words)).sort(byRank).slice(0, limit + 1);
     } catch (error) {
       if (!(error instanceof CellError)) throw error;
@@ -108,28 +111,28 @@ export async function searchServices(
   return { hits: hits.slice(0, limit), isCut: hits.length > limit, warnings: [...warnings], failures };
 }
 
-function surveyAuthors(sourcesOf: SourcesOf, strangers: readonly PublicKey[]): Promise<Survey[]> {
+function fetchAuthorFiles(sourcesOf: SourcesOf, untrustedAuthors: readonly PublicKey[]): Promise<AuthorFiles[]> {
   const known = knownAuthors();
-  const others = new Set(strangers).difference(new Set(known.map(({ authority }) => authority)));
+  const others = new Set(untrustedAuthors).difference(new Set(known.map(({ authority }) => authority)));
   const authors = [...known, ...[...others].map((authority) => ({ authority, name: undefined, mirrors: [] }))];
-  return Promise.all(authors.map(async (author): Promise<Survey> => {
-    const offers = await askSources(author.authority, await sourcesOf(author));
+  return Promise.all(authors.map(async (author): Promise<AuthorFiles> => {
+    const responses = await askSources(author.authority, await sourcesOf(author));
     const stored = storedHistoryBytes(author.authority);
-    const files = [...offers.map(({ answer }) => answer), stored].filter((file) => file instanceof Uint8Array);
+    const files = [...responses.map(({ answer }) => answer), stored].filter((file) => file instanceof Uint8Array);
     const newBytes = Math.max(0, ...files.map(({ length }) => length)) - (stored?.length ?? 0);
-    return { authority: author.authority, name: author.name, offers, files, newBytes };
+    return { authority: author.authority, name: author.name, responses, files, newBytes };
   }));
 }
 
 /** The best hit that any of an author's files claims. It only decides whether the author is worth checking. */
-function bestHope({ name, files }: Survey, words: readonly string[]): Ranked | undefined {
+function bestClaimedHit({ name, files }: AuthorFiles, words: readonly string[]): Ranked | undefined {
   const different = files.filter((file, index) => files.findIndex((one) => Buffer.compare(one, file) === 0) === index);
   const claims = different.flatMap((file) => bestClaim(file, name ?? "", words) ?? []);
   return claims.map((claim) => ({ ...claim, author: name })).sort(byRank)[0];
 }
 
-function skim({ authority, offers }: Survey): Judgement {
-  return judgeOffers(authority, storedHistory(authority), offers, skimHistory);
+function skim({ authority, responses }: AuthorFiles): HistoryChoice {
+  return chooseHistory(authority, storedHistory(authority), responses, skimHistory);
 }
 
 function hitsIn(history: History, author: string | undefined, words: readonly string[]): SearchHit[] {

@@ -7,7 +7,10 @@ export function sealOf(source: Uint8Array): SourceSeal {
   return { hash: Bun.SHA256.hash(source, "hex"), bytes: source.length };
 }
 
-/** The sources that the author has signed for a release's package. Holders keep one for each package, and releases may share that. */
+/**
+ * The sources that the author has signed for a release's package. Peers and mirrors keep one for each package, and
+ * releases may share that.
+ */
 export function signedSources(release: PublishedRelease): SourceSeal[] {
   const history = storedHistory(release.authority);
   const all = [release, ...history ? releasesOf(history, release.service) : []];

@@ -24,14 +24,14 @@ export function storedAuthorities(): PublicKey[] {
   return names.filter((name) => /^[0-9a-f]{64}$/.test(name)).sort().map((name) => `ed25519:${name}`);
 }
 
-/** The stored file of an author, to lend to others. Undefined if there is none, or `authority` is no key. */
+/** The stored file of an author, to serve to peers. Undefined if there is none, or `authority` is no key. */
 export function storedHistoryBytes(authority: PublicKey): Uint8Array | undefined {
   return /^ed25519:[0-9a-f]{64}$/.test(authority) ? bytesIfThere(pathOf(authority)) : undefined;
 }
 
 /**
  * The best history of an author that this machine has seen. Its signatures were checked when it was stored. Throws DATA_LOSS for
- * a damaged file: to ignore it would open the door to a rollback.
+ * a damaged file: to ignore it would allow a rollback.
  */
 export function storedHistory(authority: PublicKey, known?: History): History | undefined {
   const bytes = storedHistoryBytes(authority);
@@ -50,15 +50,15 @@ export function storedHistory(authority: PublicKey, known?: History): History | 
  */
 export function storeHistory(history: History): Promise<History> {
   return underRegistryLock(() => {
-    const held = storedHistory(history.authority, history);
-    if (held === undefined) return writeHistory(history);
-    const relation = compareHistories(history, held);
+    const stored = storedHistory(history.authority, history);
+    if (stored === undefined) return writeHistory(history);
+    const relation = compareHistories(history, stored);
     if (relation === "ahead" || relation === "overrules") return writeHistory(history);
-    if (relation !== "forked") return held;
+    if (relation !== "forked") return stored;
     throw new CellError(
       "DATA_LOSS",
       `storing the history of ${shortKey(history.authority)}: it is a fork of the stored one from line ${
-        sharedLines(history, held) + 1
+        sharedLines(history, stored) + 1
       } on`,
     );
   });

@@ -5,7 +5,7 @@ import { restoreBackup, writeBackup } from "../agent/backup/mod.ts";
 import { AmbiguousName } from "../base/mod.ts";
 import { eachInHome, settled } from "../base/testing/mod.ts";
 import { home, initHome } from "../host/home/mod.ts";
-import { currentHistory, type HistorySource, PATIENCE_MS } from "./ask_sources.ts";
+import { currentHistory, GRACE_MS, type HistorySource } from "./ask_sources.ts";
 import { authorPath } from "./core/mod.ts";
 import { TestAuthor } from "./core/testing/test_author.ts";
 import { findService, type SourcesOf } from "./find_author.ts";
@@ -44,8 +44,13 @@ function configure(table: string): void {
   writeFileSync(join(home(), "node.toml"), `[node]\nid = "a"\n[registry]\n${table}\n`);
 }
 
-async function found(query: string, sourcesOf: SourcesOf, limit = 30, strangers: string[] = []): Promise<string[]> {
-  const { hits } = await searchServices(query, limit, sourcesOf, strangers);
+async function found(
+  query: string,
+  sourcesOf: SourcesOf,
+  limit = 30,
+  untrustedAuthors: string[] = [],
+): Promise<string[]> {
+  const { hits } = await searchServices(query, limit, sourcesOf, untrustedAuthors);
   return hits.map(({ author, release }) => `${author}/${release.service} ${release.release}`);
 }
 
@@ -78,7 +83,7 @@ test("a silent peer is given up once another source is good, but not for a damag
   const first = currentHistory(alice.authority, [silent, mirror(alice)]);
   const second = currentHistory(bob.authority, [slow, mirror(damaged(bob))]);
   await settled();
-  jest.advanceTimersByTime(PATIENCE_MS.peer);
+  jest.advanceTimersByTime(GRACE_MS.peer);
   await settled();
   jest.useRealTimers();
   late.resolve(bob.bytes);
@@ -127,8 +132,8 @@ test("a name is looked up among trusted authors only", async () => {
     await expect(findService(text, sources)).rejects.toThrow(code("PERMISSION_DENIED"));
     await expect(findService(text, sources)).rejects.toThrow("cell registry trust ");
   }
-  const strangers = () => Promise.resolve([bob.authority]);
-  await expect(findService("price", sources, strangers)).rejects.toThrow(`trust NAME ${bob.authority}`);
+  const untrustedAuthors = () => Promise.resolve([bob.authority]);
+  await expect(findService("price", sources, untrustedAuthors)).rejects.toThrow(`trust NAME ${bob.authority}`);
   await expect(findService("alice/exchang", sources)).rejects.toThrow(code("NOT_FOUND"));
 });
 
@@ -173,7 +178,7 @@ test("a backup has the trusted authors and their histories", async () => {
   expect([trustedAuthors().length, storedHistory(alice.authority)?.lines.length]).toEqual([1, 2]);
 });
 
-test("a search puts names before methods and strangers last, and stores only trusted authors", async () => {
+test("a search puts names before methods and untrusted authors last, and stores only trusted authors", async () => {
   const sources = at(mirror(alice, bob));
   await trust({ alice });
   expect(await found("price", sources, 30, [bob.authority])).toEqual([

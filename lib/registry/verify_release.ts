@@ -1,15 +1,15 @@
 import { version } from "../../package.json" with { type: "json" };
 import { CellError, toCellError } from "../base/mod.ts";
-import { heldSourceFile, holdSource, isOffered } from "../project/package/mod.ts";
-import { buildApart } from "./build/build_apart.ts";
+import { isOffered, storedSourceFile, storeSource } from "../project/package/mod.ts";
+import { buildIsolated } from "./build/build_apart.ts";
 import { type PackageSource, sourceBytes, sourceOfBytes } from "./build/package_source.ts";
 import type { PublishedRelease } from "./core/mod.ts";
-import { sourceHolders } from "./peers/peer_sources.ts";
+import { peerSourceProviders } from "./peers/peer_sources.ts";
 import { bytesIfThere } from "./registry_file.ts";
 import { assertSigned, signedSources } from "./signed_sources.ts";
 
 /** A place that may have the source of a package. None is trusted. */
-export interface SourceHolder {
+export interface SourceProvider {
   /** For messages. */
   readonly name: string;
   /** Undefined if it has none. */
@@ -19,28 +19,28 @@ export interface SourceHolder {
 /** A signed source that gives the signed package. */
 export interface Verification {
   readonly source: PackageSource;
-  /** The name of its holder. */
+  /** The name of its provider. */
   readonly from: string;
-  /** One line for each holder before it that failed, or had another source. */
+  /** One line for each provider before it that failed, or had another source. */
   readonly warnings: readonly string[];
 }
 
 /** The source that this machine has published, installed or verified. */
-const THIS_MACHINE: SourceHolder = {
+const THIS_MACHINE: SourceProvider = {
   name: "this machine",
   async fetchSource(sha256) {
-    const bytes = bytesIfThere(heldSourceFile(sha256));
+    const bytes = bytesIfThere(storedSourceFile(sha256));
     return bytes && sourceOfBytes(bytes);
   },
 };
 
 /**
- * Asks one holder after the other for the signed source of a release, and builds it. Runs none of its code. Throws DATA_LOSS if
+ * Asks one provider after the other for the signed source of a release, and builds it. Runs none of its code. Throws DATA_LOSS if
  * sources were found and none gives the signed package, UNAVAILABLE if none was found, FAILED_PRECONDITION if none is signed.
  */
 export async function verifyRelease(
   release: PublishedRelease,
-  mirrors: readonly SourceHolder[],
+  mirrors: readonly SourceProvider[],
   buildCommand: readonly string[],
 ): Promise<Verification> {
   const title = `${release.service} ${release.release}`;
@@ -48,24 +48,24 @@ export async function verifyRelease(
   if (seals.length === 0) throw new CellError("FAILED_PRECONDITION", `${title}: its author has signed no source`);
   const warnings: string[] = [];
   let isFound = false;
-  for await (const holder of holdersOf(release, mirrors)) {
+  for await (const provider of providersOf(release, mirrors)) {
     try {
-      const source = await holder.fetchSource(release.package);
+      const source = await provider.fetchSource(release.package);
       if (source === undefined) continue;
       isFound = true;
       // The package's hash does not cover cell.toml's dependencies, nor files that the build leaves unread.
       const bytes = sourceBytes(source);
       assertSigned(bytes, seals);
-      const { sha256 } = await buildApart(source, buildCommand);
+      const { sha256 } = await buildIsolated(source, buildCommand);
       if (sha256 === release.package) {
-        if (isOffered(sha256)) holdSource(sha256, bytes);
-        return { source, from: holder.name, warnings };
+        if (isOffered(sha256)) storeSource(sha256, bytes);
+        return { source, from: provider.name, warnings };
       }
-      warnings.push(`the source from ${holder.name} builds the package ${sha256.slice(0, 8)}`);
+      warnings.push(`the source from ${provider.name} builds the package ${sha256.slice(0, 8)}`);
     } catch (error) {
       const { code, message } = toCellError(error);
       isFound ||= code === "DATA_LOSS";
-      warnings.push(message.includes(holder.name) ? message : `the source from ${holder.name}: ${message}`);
+      warnings.push(message.includes(provider.name) ? message : `the source from ${provider.name}: ${message}`);
     }
   }
   if (!isFound) {
@@ -74,12 +74,15 @@ export async function verifyRelease(
   const versions = release.cell === version
     ? []
     : [`cell ${release.cell} built it, and this is cell ${version}: try that version`];
-  const verdict = `${title}: no source gives the signed package ${release.package.slice(0, 8)}`;
-  throw new CellError("DATA_LOSS", [verdict, ...warnings, ...versions].join("\n"));
+  const summary = `${title}: no source gives the signed package ${release.package.slice(0, 8)}`;
+  throw new CellError("DATA_LOSS", [summary, ...warnings, ...versions].join("\n"));
 }
 
 /** Peers are searched only when no mirror has helped. */
-async function* holdersOf(release: PublishedRelease, mirrors: readonly SourceHolder[]): AsyncGenerator<SourceHolder> {
+async function* providersOf(
+  release: PublishedRelease,
+  mirrors: readonly SourceProvider[],
+): AsyncGenerator<SourceProvider> {
   yield* [THIS_MACHINE, ...mirrors];
-  yield* sourceHolders(release);
+  yield* peerSourceProviders(release);
 }

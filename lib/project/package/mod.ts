@@ -60,11 +60,11 @@ export {
   verifiedPackage,
 } from "./store/open_package.ts";
 export {
-  heldSourceFile,
-  holdPackage,
-  holdSource,
   isOffered,
   offeredPackages,
+  offerPackage,
+  storedSourceFile,
+  storeSource,
   trimOffered,
 } from "./store/offered_packages.ts";
 export { MANIFEST_BYTES_MAX } from "./format/package_limits.ts";

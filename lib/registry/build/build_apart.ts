@@ -18,11 +18,11 @@ const LAYOUT_FOLDER = "layout";
 const FOUND_ABOVE = ["tsconfig.json", "package.json", "node_modules", ".cell/types"];
 /** The bundler heeds these variables: with NODE_ENV=production it compiles JSX to other calls. */
 const HEEDED_VARIABLE = /^(?:NODE_ENV|NODE_PATH|NODE_PRESERVE_SYMLINKS|BUN_.*)$/;
-/** A stranger's types can keep the compiler busy for ever. */
+/** An untrusted author's types can keep the compiler busy for ever. */
 const BUILD_MS_MAX = 15 * MINUTE;
 
 /** A package that is stored nowhere yet, with its source. */
-export interface ApartBuild extends Built {
+export interface IsolatedBuild extends Built {
   readonly files: GitFiles;
   readonly source: PackageSource;
 }
@@ -38,7 +38,10 @@ type Answer = Built | { problems: readonly Problem[] } | { code: Code; message: 
  * Builds a service so that any machine gets the same bytes: in a fixed layout, in a process with an empty home and without the
  * variables that the bundler heeds. `command` calls `serveBuild`. Throws like `collectSource` and `rebuildSource`.
  */
-export async function buildApart(from: WorkingSource | PackageSource, command: readonly string[]): Promise<ApartBuild> {
+export async function buildIsolated(
+  from: WorkingSource | PackageSource,
+  command: readonly string[],
+): Promise<IsolatedBuild> {
   const folder = mkdtempSync(join(bareFolder(), "cell-build-"));
   try {
     if ("files" in from) writeFileSync(join(folder, SOURCE_FILE), sourceBytes(from));
@@ -67,7 +70,7 @@ export async function buildApart(from: WorkingSource | PackageSource, command: r
   }
 }
 
-/** The child's part of `buildApart`. */
+/** The child's part of `buildIsolated`. */
 export async function serveBuild(): Promise<void> {
   const folder = dirname(process.env["CELL_HOME"]!);
   let answer: Answer;

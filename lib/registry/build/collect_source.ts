@@ -5,7 +5,7 @@ import { isGitPath } from "../git/mod.ts";
 import { CONFIG_FILE, listBuildInputs, type SourceEntry, sourceEntry } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
-import { ownFiles } from "./outside_influence.ts";
+import { reproducibleFiles } from "./outside_influence.ts";
 import { type PackageSource, SOURCE_BYTES_MAX } from "./package_source.ts";
 
 /** A service where its author works on it. */
@@ -19,13 +19,15 @@ export interface WorkingSource {
   readonly trialCommand?: readonly string[];
 }
 
-/** Copies exactly the files that a build reads, and tells the species that they have in place. Throws like `ownFiles`. */
+/**
+ * Copies exactly the files that a build reads, and tells the species that they have in place. Throws like `reproducibleFiles`.
+ */
 export async function collectSource(working: WorkingSource): Promise<{ source: PackageSource; species: string }> {
   const entry = withoutLinksAbove(sourceEntry(working.path, working.name));
   const { file, folder, name, config } = entry;
   const schemas = new Map(Object.entries(working.schemas));
   const inputs = await listBuildInputs(entry, (service) => schemas.get(service), working.trialCommand);
-  const paths = ownFiles(entry, inputs);
+  const paths = reproducibleFiles(entry, inputs);
   assertFits(entry, paths);
   const files = new Map<string, Uint8Array>(paths.map((path) => [path, readFileSync(join(folder, path))]));
   if (Object.keys(config).length > 0) files.set(CONFIG_FILE, publicConfig(entry));

@@ -8,7 +8,7 @@ import { isExpansionFile, locate, type Problem, SchemaErrors } from "../../schem
  * The input files of a build by their path below the service's folder. Throws FAILED_PRECONDITION for anything that
  * another machine would not have, and `SchemaErrors` for imports of services that cell.toml does not list.
  */
-export function ownFiles({ folder, name, config }: SourceEntry, inputs: BuildInputs): string[] {
+export function reproducibleFiles({ folder, name, config }: SourceEntry, inputs: BuildInputs): string[] {
   const isInside = (path: string): boolean => path.startsWith(`${folder}/`);
   const refuse = (path: string | undefined, why: string, advice: string): void => {
     if (path === undefined) return;

@@ -8,13 +8,13 @@ import {
   sourceEntry,
 } from "../../project/package/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
-import { ownFiles } from "./outside_influence.ts";
+import { reproducibleFiles } from "./outside_influence.ts";
 import { layOut, type PackageSource } from "./package_source.ts";
 
 /**
- * Builds a source below `parent`, and runs none of its code: it may be a stranger's. Throws like `buildPackage`, and like
- * `ownFiles` for a source that reads beyond itself. Only its author passes `trialCommand`, to learn whether the npm packages
- * load from the package.
+ * Builds a source below `parent`, and runs none of its code: it may be an untrusted author's. Throws like
+ * `buildPackage`, and like `reproducibleFiles` for a source that reads beyond itself. Only its author passes
+ * `trialCommand`, to learn whether the npm packages load from the package.
  */
 export async function rebuildSource(
   source: PackageSource,
@@ -27,7 +27,7 @@ export async function rebuildSource(
   const start = join(folder, source.start);
   const entry = sourceEntry(start, source.service);
   if (entry.folder !== folder) throw new CellError("DATA_LOSS", "the source is damaged: it starts in a subfolder");
-  ownFiles(entry, await listBuildInputs(entry, (service) => findPinnedSchema(entry.file, service)));
+  reproducibleFiles(entry, await listBuildInputs(entry, (service) => findPinnedSchema(entry.file, service)));
   const options = {
     name: source.service,
     opened: source.opened.map((path) => join(folder, path)),

@@ -46,7 +46,7 @@ test("two signers complete a release in either order, and get the same line", ()
   expect(compareHistories(first!, second!)).toBe("same");
 });
 
-test("a signer who signs twice counts once, and a stranger not at all", () => {
+test("a signer who signs twice counts once, and an unknown key not at all", () => {
   const proposal = proposalOf(() => team.release("ledger"));
   expect(() => appendProposal(team.history, proposal, [team.releaseKey])).toThrow("has 1 of the 2 signatures");
   expect(() => appendProposal(team.history, proposal, [thief])).toThrow("none of the author's release keys");
@@ -62,8 +62,8 @@ test("a proposal is refused if it was changed, or if the history has moved on", 
 test("a proposal that no signer has begun is refused", () => {
   const { json } = proposalOf(() => team.release("ledger"));
   expect(() => appendProposal(team.history, parseLine(Buffer.from(json)), [bob])).toThrow("no signature");
-  const stranger = parseLine(Buffer.from(signedLine(json, [thief]).trimEnd()));
-  expect(() => appendProposal(team.history, stranger, [bob])).toThrow("wrong signature");
+  const forged = parseLine(Buffer.from(signedLine(json, [thief]).trimEnd()));
+  expect(() => appendProposal(team.history, forged, [bob])).toThrow("wrong signature");
 });
 
 test("new keys need the authority's key", () => {

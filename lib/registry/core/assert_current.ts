@@ -1,6 +1,6 @@
 import { CellError, MINUTE } from "../../base/mod.ts";
 import type { History } from "./author_history.ts";
-import type { Judgement, SourceReport } from "./judge_offers.ts";
+import type { HistoryChoice, SourceReport } from "./judge_offers.ts";
 import { type PublicKey, shortKey } from "./registry_record.ts";
 
 /** A line from further in the future than this would make a history look fresh for too long. */
@@ -18,11 +18,11 @@ export interface FreshnessTerms {
 }
 
 /**
- * The history of a judgement, if it may be installed from. One source that has it makes up for all bad ones. If none answers, the
+ * The chosen history, if it may be installed from. One source that has it makes up for all bad ones. If none answers, the
  * stored history serves. Throws DATA_LOSS for a fork, a rollback, damage or a freeze, UNAVAILABLE if there is no history at all.
  */
-export function assertCurrent(authority: PublicKey, judgement: Judgement, terms: FreshnessTerms): History {
-  const { history, isSplit, reports } = judgement;
+export function assertCurrent(authority: PublicKey, choice: HistoryChoice, terms: FreshnessTerms): History {
+  const { history, isSplit, reports } = choice;
   const attempt = `reading the history of ${terms.author ?? shortKey(authority)}`;
   const isConfirmed = !isSplit && reports.some(({ state }) => state === "current");
   const refused = isConfirmed ? [] : reports.filter((report) => isRefusal(report, terms));
@@ -42,7 +42,7 @@ export function assertCurrent(authority: PublicKey, judgement: Judgement, terms:
 }
 
 /** A line for each source that is not as it should be. A peer that lacks the history or is silent is nothing unusual. */
-export function warningsOf({ reports }: Judgement): string[] {
+export function warningsOf({ reports }: HistoryChoice): string[] {
   return reports.filter(({ source, state }) =>
     state !== "current" && (source.kind === "mirror" || (state !== "lacks" && state !== "unreachable"))
   ).map(reportText);

@@ -21,7 +21,7 @@ test("docs/vectors/registry.json is what `make vectors` writes", () => {
   expect(document).toBe(registryDocument());
 });
 
-test.each(vectors.histories)("a history with $name gets its verdict", ({ file, fault }) => {
+test.each(vectors.histories)("a history with $name is accepted or refused as its vector says", ({ file, fault }) => {
   if (fault === undefined) expect(read(file).lines).toHaveLength(file.split("\n").length - 1);
   else expect(() => read(file)).toThrow(fault);
 });

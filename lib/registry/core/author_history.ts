@@ -65,8 +65,8 @@ export function parseHistory(authority: PublicKey, bytes: Uint8Array, known?: Hi
 
 /** How many lines two histories have in common, from the first on. */
 export function sharedLines(a: History, b: History): number {
-  const parting = a.lines.findIndex((line, index) => line.hash !== b.lines[index]?.hash);
-  return parting === -1 ? a.lines.length : parting;
+  const divergesAt = a.lines.findIndex((line, index) => line.hash !== b.lines[index]?.hash);
+  return divergesAt === -1 ? a.lines.length : divergesAt;
 }
 
 /** The `keys` record that governs the next line. */

@@ -8,13 +8,13 @@ import { type History, sharedLines } from "./author_history.ts";
  */
 export type Relation = "same" | "ahead" | "behind" | "overrules" | "overruled" | "forked";
 
-/** How `offered` stands to `held`. Only "ahead" and "overrules" let it take the place of `held`. */
-export function compareHistories(offered: History, held: History): Relation {
-  const shared = sharedLines(offered, held);
-  if (shared === held.lines.length) return shared === offered.lines.length ? "same" : "ahead";
+/** How `offered` stands to `keys`. Only "ahead" and "overrules" let it take the place of `keys`. */
+export function compareHistories(offered: History, stored: History): Relation {
+  const shared = sharedLines(offered, stored);
+  if (shared === stored.lines.length) return shared === offered.lines.length ? "same" : "ahead";
   if (shared === offered.lines.length) return "behind";
-  if (overrules(offered, held, shared)) return "overrules";
-  return overrules(held, offered, shared) ? "overruled" : "forked";
+  if (overrules(offered, stored, shared)) return "overrules";
+  return overrules(stored, offered, shared) ? "overruled" : "forked";
 }
 
 /**

@@ -11,7 +11,7 @@ export interface SourceName {
 }
 
 /** A source's answer: the author's file, undefined if it has none, or why it could not be asked. */
-export interface Offer {
+export interface SourceResponse {
   readonly source: SourceName;
   readonly answer: Uint8Array | undefined | Error;
 }
@@ -25,7 +25,7 @@ export interface SourceReport {
 }
 
 /** The outcome of asking all sources. */
-export interface Judgement {
+export interface HistoryChoice {
   /** The history that counts from now on: the stored one or a better one. Undefined if there is neither. */
   readonly history: History | undefined;
   /** Whether the sources offer branches between which neither the authority nor the stored history decides. */
@@ -33,15 +33,15 @@ export interface Judgement {
   readonly reports: readonly SourceReport[];
 }
 
-/** Chooses among the stored history and those offered. The order of the offers does not matter. */
-export function judgeOffers(
+/** Chooses among the stored history and those offered. The order of the responses does not matter. */
+export function chooseHistory(
   authority: PublicKey,
   stored: History | undefined,
-  offers: readonly Offer[],
+  responses: readonly SourceResponse[],
   read: typeof readHistory = readHistory,
-): Judgement {
+): HistoryChoice {
   let checked = stored;
-  const readings = offers.map(({ answer }): History | Error | undefined => {
+  const readings = responses.map(({ answer }): History | Error | undefined => {
     if (!(answer instanceof Uint8Array)) return answer;
     try {
       const history = read(authority, answer, checked);
@@ -57,12 +57,12 @@ export function judgeOffers(
   const best = candidates.find((history) => candidates.every((other) => isAtLeast(compareHistories(history, other))));
   const history = best ?? stored;
   const isSplit = best === undefined && candidates.length > 0;
-  const reports = offers.map(({ source }, index): SourceReport => {
+  const reports = responses.map(({ source }, index): SourceReport => {
     const reading = readings[index];
     if (reading === undefined) return { source, state: "lacks", text: "has nothing of this author" };
     if (reading instanceof HistoryError) return { source, state: "damaged", text: `is damaged: ${reading.message}` };
     if (reading instanceof Error) return { source, state: "unreachable", text: `did not answer: ${reading.message}` };
-    return { source, ...standing(reading, isSplit ? rivalOf(reading, candidates) ?? history ?? reading : history!) };
+    return { source, ...standing(reading, isSplit ? forkOf(reading, candidates) ?? history ?? reading : history!) };
   });
   return { history, isSplit, reports };
 }
@@ -75,19 +75,22 @@ function isAtLeast(relation: Relation): boolean {
   return relation === "same" || isBetter(relation);
 }
 
-function rivalOf(history: History, candidates: readonly History[]): History | undefined {
+function forkOf(history: History, candidates: readonly History[]): History | undefined {
   return candidates.find((other) => compareHistories(history, other) === "forked");
 }
 
 function standing(offered: History, counting: History): Omit<SourceReport, "source"> {
-  const parting = sharedLines(offered, counting) + 1;
+  const divergesAt = sharedLines(offered, counting) + 1;
   switch (compareHistories(offered, counting)) {
     case "behind":
       return { state: "lags", text: `lags: it has ${offered.lines.length} of ${counting.lines.length} lines` };
     case "overruled":
-      return { state: "overruled", text: `has lines that the authority has struck out, from line ${parting} on` };
+      return { state: "overruled", text: `has lines that the authority has struck out, from line ${divergesAt} on` };
     case "forked":
-      return { state: "forked", text: `has a fork: another line ${parting}, which the authority has not signed last` };
+      return {
+        state: "forked",
+        text: `has a fork: another line ${divergesAt}, which the authority has not signed last`,
+      };
     default:
       return { state: "current", text: `has all ${offered.lines.length} lines` };
   }

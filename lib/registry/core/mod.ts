@@ -6,8 +6,9 @@
  * (`author_history.ts`). The authority's key signs only `keys` lines, which name the keys for all others. So it can stay off
  * every machine that publishes.
  *
- * **A history only grows.** A shorter one is a rollback, and another one a fork. The exception is a branch that begins with the
- * authority's latest word (`compare_histories.ts`): it strikes out what a stolen release key has signed (`revoke_key.ts`).
+ * **A history only grows.** A shorter one is a rollback, and another one a fork. The exception is a branch that begins
+ * with the authority's latest `keys` line (`compare_histories.ts`): it strikes out what a stolen release key has signed
+ * (`revoke_key.ts`).
  *
  * **No source is believed** (`judge_offers.ts`). All are asked, and the history that is at least as good as every other counts.
  *
@@ -21,7 +22,7 @@ export { type PublishedRelease, releasesByService, releasesOf } from "./author_r
 export { compareHistories } from "./compare_histories.ts";
 export { HistoryError } from "./history_error.ts";
 export { type HistoryLine, lineText, parseLine } from "./history_line.ts";
-export { type Judgement, judgeOffers, type Offer, type SourceName } from "./judge_offers.ts";
+export { chooseHistory, type HistoryChoice, type SourceName, type SourceResponse } from "./judge_offers.ts";
 export { HISTORY_BYTES_MAX, LINE_BYTES_MAX, MIRRORS_MAX } from "./record_limits.ts";
 export { isUsableKey, type SigningKey, signingKeyOf } from "./record_signature.ts";
 export {

@@ -13,7 +13,7 @@ export interface SigningKey {
 
 type Curves = typeof import("@noble/curves/ed25519.js");
 
-/** The library costs 7 MB, so the first signature loads it, not the import of this room. */
+/** The library costs 7 MB, so the first signature loads it, not the import of this module. */
 function curve(): Curves["ed25519"] {
   return (require("@noble/curves/ed25519.js") as Curves).ed25519;
 }

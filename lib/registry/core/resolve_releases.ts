@@ -64,18 +64,18 @@ export async function resolveReleases(
   options: ResolveOptions,
 ): Promise<Resolution> {
   const resolver = new ReleaseResolver(catalog, options);
-  let heard = new Set(wants);
+  let knownWants = new Set(wants);
   for (let round = 1;; round++) {
-    const choices = await resolver.choose([...heard]);
+    const choices = await resolver.choose([...knownWants]);
     const { reached, releases } = follow(wants, choices);
-    const isSettled = reached.isSubsetOf(heard) && (round > FREE_ROUNDS_MAX || reached.size === heard.size);
+    const isSettled = reached.isSubsetOf(knownWants) && (round > FREE_ROUNDS_MAX || reached.size === knownWants.size);
     if (isSettled) {
       const chosen = new Map([...reached].map((want) => [want, releaseOrThrow(choices.get(want)!)]));
       const notes = (await Promise.all(releases.map((release) => resolver.notes(release)))).flat();
       return { roots: wants.map((want) => chosen.get(want)!), releases, chosen, notes };
     }
-    heard = round < FREE_ROUNDS_MAX ? reached : heard.union(reached);
-    if (new Set([...heard].map(nameOf)).size > RESOLVED_MAX) {
+    knownWants = round < FREE_ROUNDS_MAX ? reached : knownWants.union(reached);
+    if (new Set([...knownWants].map(nameOf)).size > RESOLVED_MAX) {
       throw new CellError("RESOURCE_EXHAUSTED", `resolving dependencies: the limit is ${RESOLVED_MAX} services`);
     }
   }
@@ -134,7 +134,9 @@ class ReleaseResolver {
   async choose(wants: readonly Want[]): Promise<Choices> {
     const choices: Choices = new Map();
     for (const want of wants) this.catalog.hint?.(want);
-    for (const [authority, callers] of Map.groupBy(wants, (want) => want.authority)) this.#hear(authority, callers);
+    for (const [authority, callers] of Map.groupBy(wants, (want) => want.authority)) {
+      this.#noteCallers(authority, callers);
+    }
     await Promise.all([...Map.groupBy(wants, nameOf).values()].map(async (callers) => {
       try {
         await this.#chooseFor(callers, choices);
@@ -154,14 +156,14 @@ class ReleaseResolver {
     }
     const all = await this.#releases(release);
     const newest = all.findLast((one) => one.withdrawal === undefined)!;
-    const isHeldBack = newest !== release && !this.#isRipe(newest) && !this.#locked(all).includes(release);
+    const isHeldBack = newest !== release && !this.#isOldEnough(newest) && !this.#locked(all).includes(release);
     return isHeldBack ? [`${titleOf(release, newest.release)} is younger than min_age, and held back`] : [];
   }
 
   async #chooseFor(callers: readonly Want[], choices: Choices): Promise<void> {
     const all = await this.#releases(callers[0]!);
     const locked = this.#locked(all);
-    const open = all.filter((one) => one.withdrawal === undefined && this.#isRipe(one)).reverse();
+    const open = all.filter((one) => one.withdrawal === undefined && this.#isOldEnough(one)).reverse();
     const usual = locked[0] ?? open[0];
     let left = callers;
     for (const candidates of [locked, open]) {
@@ -199,7 +201,7 @@ class ReleaseResolver {
       compareSchemas(compiled, await this.#schema(release)).every((change) => change.compatible);
   }
 
-  #isRipe(release: PublishedRelease): boolean {
+  #isOldEnough(release: PublishedRelease): boolean {
     const { nowMs, minAgeMs = 0 } = this.options;
     const signedMs = Math.max(Date.parse(release.time), this.#floors.get(release.authority)?.[release.number - 1] ?? 0);
     return minAgeMs === 0 || nowMs - signedMs >= minAgeMs;
@@ -221,7 +223,7 @@ class ReleaseResolver {
   }
 
   /** Asks for an author's history. After a failure it asks again when a caller brings a new mirror. */
-  #hear(authority: PublicKey, callers: readonly Want[]): void {
+  #noteCallers(authority: PublicKey, callers: readonly Want[]): void {
     const before = this.#authors.get(authority);
     const mirrors = new Set([...before?.mirrors ?? [], ...callers.flatMap((want) => want.mirrors)]);
     if (mirrors.size === before?.mirrors.size) return;
@@ -250,7 +252,7 @@ class ReleaseResolver {
   #noneFits(want: Want, all: readonly PublishedRelease[]): CellError {
     const species = want.schema?.species ?? want.species;
     const standing = all.filter((one) => one.withdrawal === undefined);
-    const young = standing.filter((one) => !this.#isRipe(one)).length;
+    const young = standing.filter((one) => !this.#isOldEnough(one)).length;
     const reason = all.at(-1)!.withdrawal?.reason;
     const why = standing.length === 0
       ? `its author has withdrawn every release${reason === undefined ? "" : `: ${reason}`}`

@@ -4,10 +4,10 @@ import { type GitObject, objectHead, type PackEntry, Unpacker } from "./pack_ent
 import { FLUSH, pktLine, PktLineReader } from "./pkt_lines.ts";
 
 const HEADER_BYTES = 12;
-/** The first byte of a line says whether it is a part of the pack, progress, or the server's last words. */
+/** The first byte of a line says whether it is a part of the pack, progress, or the server's fatal error. */
 const BAND = { pack: 1, progress: 2, error: 3 } as const;
 
-/** Takes the pack out of the answer to a fetch. Throws UNAVAILABLE with the words of a server that gave up. */
+/** Takes the pack out of the answer to a fetch. Throws UNAVAILABLE with the message of a server that gave up. */
 export function withoutPack(answer: Uint8Array): { pack: Buffer; rest: Buffer } {
   const parts: Buffer[] = [];
   let rest = "";

@@ -6,8 +6,8 @@ import type { GitFiles, GitJob, JobHost, JobResults } from "./git_job.ts";
 import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
 import type { GitTransport } from "./git_transport.ts";
 import { readFiles, type Store, writeFiles } from "./git_trees.ts";
-import { memoryDisk } from "./memory_disk.ts";
-import { objectsInPlace } from "./objects_in_place.ts";
+import { memoryFileSystem } from "./memory_disk.ts";
+import { localObjectReader } from "./objects_in_place.ts";
 import type { GitObject, ObjectReader } from "./pack_entry.ts";
 import { refClient } from "./ref_client.ts";
 
@@ -63,7 +63,7 @@ interface Head {
 }
 
 function storeOf(objects: ObjectReader): Store {
-  return { git, objects, at: { fs: memoryDisk(objects), gitdir: "/git", cache: {} } };
+  return { git, objects, at: { fs: memoryFileSystem(objects), gitdir: "/git", cache: {} } };
 }
 
 /** Fetches the commit of a ref without its parents. */
@@ -84,7 +84,7 @@ async function fetch(host: JobHost, ref: string): Promise<Head> {
 }
 
 async function openInPlace(gitdir: string, ref: string): Promise<Head> {
-  const store = storeOf(objectsInPlace(gitdir));
+  const store = storeOf(localObjectReader(gitdir));
   try {
     return { store, commit: await git.resolveRef({ fs, gitdir, ref }) };
   } catch (error) {

@@ -12,7 +12,7 @@ export const OBJECTS_MAX = 100_000;
 export const SILENCE_MS_MAX = 30 * SECOND;
 /** One job. It is enough for the largest push at 60 KB/s. */
 export const JOB_MS_MAX = 10 * MINUTE;
-/** The jobs at once for addresses that strangers have named. Each has a thread, and may fill the limits above. */
+/** The jobs at once for addresses that untrusted authors have named. Each has a thread, and may fill the limits above. */
 export const ANONYMOUS_JOBS_MAX = 8;
 /** An error repeats so much of a server's own words. */
 export const COMPLAINT_LENGTH_MAX = 500;

@@ -11,7 +11,7 @@ import { PipeTransport, sshCommand } from "./pipe_transport.ts";
 /** How a repository is reached. */
 export interface RepositoryOptions {
   /**
-   * For an address that a stranger has named: no token and no ssh key is used, and few such jobs run at once.
+   * For an address that an untrusted author has named: no token and no ssh key is used, and few such jobs run at once.
    * @default false
    */
   readonly isAnonymous?: boolean;

@@ -57,7 +57,7 @@ test("without a token the error says how to give one", async () => {
   expect((await rejection(advertise())).message).toContain("Set CELL_GIT_TOKEN");
 });
 
-test("no token goes to a stranger's address, over a redirect to another server, or in plain text", async () => {
+test("no token goes to an untrusted address, over a redirect to another server, or in plain text", async () => {
   process.env["CELL_GIT_TOKEN"] = "token";
   const sent = demand(other, "x-access-token:token");
   const moved = other.create("b.git").url;

@@ -2,7 +2,7 @@
  * A git client for the registry. It reads one commit of a remote repository, changes one file of a branch, or pushes a
  * folder as a commit.
  *
- * **The problem.** A node has no `git`, and a repository is a stranger's. So isomorphic-git speaks the protocol
+ * **The problem.** A node has no `git`, and a repository is untrusted. So isomorphic-git speaks the protocol
  * (`git_jobs.ts`), and every size and every wait has a limit (`git_limits.ts`).
  *
  * **Transports.** isomorphic-git knows HTTP only. It gets a client of that shape (`ref_client.ts`), which leads to a

@@ -11,7 +11,7 @@ const IS_LARGE = 0x8000_0000;
 const DELTAS_MAX = 4095;
 
 /** Reads the objects of a repository on this machine, and only those that are asked for. */
-export function objectsInPlace(gitdir: string): ObjectReader {
+export function localObjectReader(gitdir: string): ObjectReader {
   const folder = join(gitdir, "objects");
   const unpacker = new Unpacker();
   const indexes = new Map<string, Buffer>();

@@ -7,7 +7,7 @@ import { type GitService, type GitTransport, readAnswer, unlessSilent } from "./
 import { PktLineReader } from "./pkt_lines.ts";
 
 /** A shared ssh connection keeps the error stream open after the command has ended. */
-const LAST_WORDS_MS = 2 * SECOND;
+const STDERR_WAIT_MS = 2 * SECOND;
 
 /**
  * Variables about the caller's own repository, as a hook has them: those of `git rev-parse --local-env-vars`, and the last two. A
@@ -117,7 +117,7 @@ async function endOf(stream: ReadableStream<Uint8Array>): Promise<string> {
 }
 
 async function failure(complaint: Promise<string>): Promise<CellError> {
-  const words = await answerWithin(complaint, LAST_WORDS_MS) || "the server ended without an answer";
+  const words = await answerWithin(complaint, STDERR_WAIT_MS) || "the server ended without an answer";
   if (/not appear to be a git repository|repository not found/i.test(words)) return new CellError("NOT_FOUND", words);
   return new CellError(/permission.* denied|host key/i.test(words) ? "PERMISSION_DENIED" : "UNAVAILABLE", words);
 }

@@ -3,7 +3,7 @@ import { packageManifest } from "../../project/package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
 import { breaksOfArrivals, type Party, readParties } from "../../service/mod.ts";
 import { type Installation, type InstalledService, installReleases, stepsFor } from "./install_releases.ts";
-import type { RegistrySupply } from "./registry_supply.ts";
+import type { RegistryFetcher } from "./registry_supply.ts";
 
 /** How an installation treats events that do not fit. */
 export interface EventTerms {
@@ -24,23 +24,23 @@ export interface InstallOutcome extends InstalledService {
  */
 export async function checkedInstall(
   installation: Installation,
-  supply: RegistrySupply,
+  fetcher: RegistryFetcher,
   { isForced, warn }: EventTerms,
 ): Promise<InstallOutcome[]> {
   const { agent, releases } = installation;
-  await supply.packages(releases);
+  await fetcher.packages(releases);
   const steps = await stepsFor(installation);
   const before = await agent.origins();
-  const arrivals = steps.flatMap(({ request }) => request ?? [])
-    .filter((request) => !before.some((held) => isSame(held, request)))
+  const incoming = steps.flatMap(({ request }) => request ?? [])
+    .filter((request) => !before.some((present) => isSame(present, request)))
     .map(({ name, package: sha256 }): Party => ({ service: name, ...packageManifest(sha256).events ?? NO_EVENTS }));
-  const hasEvents = arrivals.some(({ handles, publishes }) => Object.keys({ ...handles, ...publishes }).length > 0);
-  const breaks = hasEvents ? breaksOfArrivals(arrivals, readParties(await agent.eventParties())) : [];
+  const hasEvents = incoming.some(({ handles, publishes }) => Object.keys({ ...handles, ...publishes }).length > 0);
+  const breaks = hasEvents ? breaksOfArrivals(incoming, readParties(await agent.eventParties())) : [];
   if (breaks.length > 0 && !isForced) throw refusal(breaks);
   breaks.forEach((line) => warn(line));
-  const installed = await installReleases(installation, supply);
+  const installed = await installReleases(installation, fetcher);
   const after = await agent.origins();
-  const gone = before.filter((held) => !after.some((kept) => isSame(kept, held)));
+  const gone = before.filter((present) => !after.some((kept) => isSame(kept, present)));
   return installed.map((one) => {
     const isNew = one.action === "installed" || one.action === "beside";
     return {

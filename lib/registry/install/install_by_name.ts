@@ -11,14 +11,14 @@ import {
   skimHistory,
 } from "../core/mod.ts";
 import { findService } from "../find_author.ts";
-import { clusterAuthors, clusterSources } from "../peers/peer_sources.ts";
+import { clusterAuthors, clusterHistorySources } from "../peers/peer_sources.ts";
 import { registrySettings } from "../registry_settings.ts";
 import { checkedInstall, type EventTerms, type InstallOutcome } from "./checked_install.ts";
 import { releasesAt, renamedService } from "./installed_names.ts";
-import { RegistrySupply } from "./registry_supply.ts";
+import { RegistryFetcher } from "./registry_supply.ts";
 
 /** So many untrusted authors are looked through for the advice whom to trust. */
-const STRANGERS_MAX = 100;
+const UNTRUSTED_AUTHORS_MAX = 100;
 
 /** How a service is installed. */
 export interface InstallOptions extends EventTerms {
@@ -42,19 +42,19 @@ export async function installByName(text: string, options: InstallOptions): Prom
   const renamed = renamedService(text, present);
   // A lost mirror is named once, when the history is read, and not again for each package.
   const named: string[] = [];
-  const supply = new RegistrySupply((line) => {
+  const fetcher = new RegistryFetcher((line) => {
     if (!named.some((mirror) => line.includes(` from mirror ${mirror}: `))) warn(line);
   }, mirrors);
   const { service, author, history, warnings, lost } = await findService(renamed ?? text, ({ authority }) => {
-    supply.name(authority, []);
-    return supply.sources(authority);
+    fetcher.name(authority, []);
+    return fetcher.sources(authority);
   }, (wanted) => untrustedAuthorsOf(wanted, warn));
   warnings.forEach((line) => warn(line));
   named.push(...lost);
-  supply.adopt(history);
+  fetcher.adopt(history);
   const { roots: [root], releases, notes } = await resolveReleases(
     [{ service, authority: author.authority, mirrors: [] }],
-    supply,
+    fetcher,
     { nowMs: Date.now(), minAgeMs: registrySettings().minAgeMs },
   );
   notes.forEach((line) => warn(line));
@@ -62,7 +62,7 @@ export async function installByName(text: string, options: InstallOptions): Prom
   const roots = [{ name, release: root! }];
   const installed = await checkedInstall(
     { agent, isRemote: node !== undefined, roots, releases, env, isProvided: () => false },
-    supply,
+    fetcher,
     options,
   );
   for (const other of namesBehind(root!, present)) {
@@ -77,16 +77,16 @@ export async function installByName(text: string, options: InstallOptions): Prom
 function namesBehind({ authority, service, release }: PublishedRelease, present: readonly NamedRelease[]): string[] {
   const same = present.filter(({ origin }) => origin?.authority === authority && origin.service === service);
   return [...Map.groupBy(same, ({ name }) => name)]
-    .filter(([, held]) => held.every(({ origin }) => origin!.release < release)).map(([name]) => name);
+    .filter(([, releases]) => releases.every(({ origin }) => origin!.release < release)).map(([name]) => name);
 }
 
 /** The authors of whom a node of the cluster holds a service of this name. */
 async function untrustedAuthorsOf(service: string, warn: (line: string) => void): Promise<PublicKey[]> {
-  const [authors, sources] = await Promise.all([clusterAuthors(warn), clusterSources()]);
+  const [authors, sources] = await Promise.all([clusterAuthors(warn), clusterHistorySources()]);
   const found: PublicKey[] = [];
-  for (const authority of authors.slice(0, STRANGERS_MAX)) {
-    const offers = await askSources(authority, sources);
-    if (offers.some(({ answer }) => answer instanceof Uint8Array && hasService(authority, answer, service))) {
+  for (const authority of authors.slice(0, UNTRUSTED_AUTHORS_MAX)) {
+    const responses = await askSources(authority, sources);
+    if (responses.some(({ answer }) => answer instanceof Uint8Array && hasService(authority, answer, service))) {
       found.push(authority);
     }
   }

@@ -32,7 +32,7 @@ function release(author: string, service: string, number: number, methods = "a",
   };
 }
 
-function held(
+function installed(
   { authority, service, release, package: sha256, species }: PublishedRelease,
   name = service,
 ): NamedRelease {
@@ -60,7 +60,7 @@ function plan(releases: PublishedRelease[], given: Partial<PlanInput> & { as?: s
 
 test("a release that is there is left alone", () => {
   const ledger = release("alice", "ledger", 1);
-  expect(plan([ledger], { present: [held(ledger)] })).toEqual(["ledger 1: there"]);
+  expect(plan([ledger], { present: [installed(ledger)] })).toEqual(["ledger 1: there"]);
 });
 
 test.each([
@@ -69,13 +69,13 @@ test.each([
   ["a species that breaks them", "b", "beside", "beside"],
 ])("a later release of %s meets an earlier one", (_, methods, upward, downward) => {
   const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, methods)];
-  expect(plan([second], { present: [held(first)] })).toEqual([`ledger 2: ${upward}`]);
-  expect(plan([first], { present: [held(second)] })).toEqual([`ledger 1: ${downward}`]);
+  expect(plan([second], { present: [installed(first)] })).toEqual([`ledger 2: ${upward}`]);
+  expect(plan([first], { present: [installed(second)] })).toEqual([`ledger 1: ${downward}`]);
 });
 
 test("a withdrawn release gives way to an earlier one", () => {
   const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, "ab")];
-  expect(plan([first], { present: [held(second)], isStanding: () => false })).toEqual(["ledger 1: install"]);
+  expect(plan([first], { present: [installed(second)], isStanding: () => false })).toEqual(["ledger 1: install"]);
 });
 
 test("callers that need two species get both", () => {
@@ -94,7 +94,7 @@ test("a renamed service is called by its new name, also by itself and around a c
 
 test("a dependency is found under the name that it was installed with", () => {
   const [shop, ledger] = [release("bob", "shop", 1, "a", ["bob/ledger"]), release("bob", "ledger", 1)];
-  const present = [held(release("alice", "ledger", 1)), held(ledger, "bob-ledger")];
+  const present = [installed(release("alice", "ledger", 1)), installed(ledger, "bob-ledger")];
   expect(plan([shop, ledger], { present })).toEqual(["shop 1: install ledger=bob-ledger", "bob-ledger 1: there"]);
 });
 

@@ -35,7 +35,7 @@ export interface PlanStep extends NamedRoot {
 type Identity = Pick<Origin, "authority" | "service">;
 
 /** A release that a name has, or will have. */
-interface Held extends Omit<NamedRelease, "name" | "origin"> {
+interface PresentRelease extends Omit<NamedRelease, "name" | "origin"> {
   readonly origin: Origin;
 }
 
@@ -90,27 +90,27 @@ function stepsOf(name: string, releases: readonly PublishedRelease[], input: Pla
     return compiled !== undefined && served !== undefined &&
       compareSchemas(compiled, served).every(({ compatible }) => compatible);
   };
-  const isStanding = (one: Held) => input.isStanding(one.origin, one.package);
-  let held: Held[] = input.present.flatMap(({ origin, ...one }) =>
+  const isStanding = (one: PresentRelease) => input.isStanding(one.origin, one.package);
+  let installed: PresentRelease[] = input.present.flatMap(({ origin, ...one }) =>
     one.name === name && origin !== null && isSame(origin, releases[0]!) ? [{ ...one, origin }] : []
   );
   return releases.toSorted((a, b) => a.release - b.release).map((release): PlanStep => {
     const { package: sha256, species } = release;
     const origin = originOf(name, release, input);
-    const same = held.find((one) => one.package === sha256);
+    const same = installed.find((one) => one.package === sha256);
     if (same !== undefined && Bun.deepEquals(same.origin, origin)) return { name, release };
-    const later = held.find((one) =>
+    const later = installed.find((one) =>
       same === undefined && one.origin.release > release.release && isStanding(one) &&
       (one.species === species || accepts(one.package, sha256))
     );
     if (later !== undefined) return { name, release, successor: later.origin.release };
-    const mustStay = (one: Held): boolean =>
+    const mustStay = (one: PresentRelease): boolean =>
       releases.some((needed) => needed.package === one.package) ||
       (isStanding(one) && (one.origin.release > release.release || !accepts(sha256, one.package)));
-    const isReplacement = held.some((one) => one.species === species);
-    const parallel = !isReplacement && held.some(mustStay);
-    const staying = isReplacement || parallel ? held.filter((one) => one.species !== species) : [];
-    held = [...staying, { package: sha256, species, origin }];
+    const isReplacement = installed.some((one) => one.species === species);
+    const parallel = !isReplacement && installed.some(mustStay);
+    const staying = isReplacement || parallel ? installed.filter((one) => one.species !== species) : [];
+    installed = [...staying, { package: sha256, species, origin }];
     return { name, release, request: { name, package: sha256, origin, parallel } };
   });
 }

@@ -6,7 +6,7 @@ import type { Schema } from "../../schema/mod.ts";
 import { type PublishedRelease, releasesOf } from "../core/mod.ts";
 import { storedHistory } from "../stored_histories.ts";
 import { originOf, type PlanInput, planInstall, type PlanStep } from "./install_plan.ts";
-import type { RegistrySupply } from "./registry_supply.ts";
+import type { RegistryFetcher } from "./registry_supply.ts";
 
 /** The releases to install, and where. */
 export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided"> {
@@ -52,15 +52,18 @@ export async function stepsFor({ agent, env, ...wanted }: Installation): Promise
  * Fetches the packages and has the agent install them. No code of theirs runs, unless a service is awake and is swapped. Throws as
  * `fetchPackage` and `RegistryApi.install`, and ABORTED if a swap is rolled back.
  */
-export async function installReleases(installation: Installation, supply: RegistrySupply): Promise<InstalledService[]> {
+export async function installReleases(
+  installation: Installation,
+  fetcher: RegistryFetcher,
+): Promise<InstalledService[]> {
   const { agent, isRemote, releases } = installation;
-  await supply.packages(releases);
+  await fetcher.packages(releases);
   const steps = await stepsFor(installation);
   const requests = steps.flatMap(({ request }) => request ?? []);
   for (const { package: sha256 } of isRemote ? requests : []) await agent.storePackage(sha256, readArchive(sha256));
   const answers = requests.length === 0 ? [] : await agent.install(requests);
   for (const { service, sandboxWarnings = [] } of answers) {
-    for (const line of sandboxWarnings) supply.warn(`${service}: ${line}`);
+    for (const line of sandboxWarnings) fetcher.warn(`${service}: ${line}`);
   }
   for (const { service, action } of answers) if (action === "swapping") await Array.fromAsync(agent.follow(service));
   return await Promise.all(steps.map(async (step): Promise<InstalledService> => {
@@ -76,7 +79,7 @@ export async function installReleases(installation: Installation, supply: Regist
       species,
       action: !isChanged ? untouched : request.parallel ? "beside" : "installed",
       successor: successor ?? null,
-      from: await supply.package(step.release) ?? null,
+      from: await fetcher.package(step.release) ?? null,
       isRoot: isRoot(step, installation),
     };
   }));

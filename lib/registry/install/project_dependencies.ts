@@ -22,7 +22,7 @@ import { withoutDependencies } from "./cut_dependencies.ts";
 import type { NamedRoot } from "./install_plan.ts";
 import { type Installation, stepsFor } from "./install_releases.ts";
 import { LOCK_FILE, lockText, readLock, writeLock } from "./lock_file.ts";
-import { RegistrySupply } from "./registry_supply.ts";
+import { RegistryFetcher } from "./registry_supply.ts";
 
 /** A source file with dependencies. */
 export interface DependentProject {
@@ -81,18 +81,18 @@ export async function provideDependencies(
   const locked = isUpdate ? [] : readLock(project.folder);
   const settled = await settledChoice(project, locked, target);
   let choice: Choice | undefined = settled;
-  const supply = new RegistrySupply(warn);
+  const fetcher = new RegistryFetcher(warn);
   if (choice === undefined) {
     for (const { authority, mirrors } of Object.values(project.dependencies)) {
-      supply.name(authority, mirrors.map((mirror) => mirrorText(mirror, project.folder)));
+      fetcher.name(authority, mirrors.map((mirror) => mirrorText(mirror, project.folder)));
     }
-    const isUnpublished = isPublishing ? await unpublishedOf(project, supply) : undefined;
-    choice = await choose(project, isUpdate ? undefined : locked, supply, isUnpublished);
-    if (target === undefined) await supply.packages(choice.releases);
+    const isUnpublished = isPublishing ? await unpublishedOf(project, fetcher) : undefined;
+    choice = await choose(project, isUpdate ? undefined : locked, fetcher, isUnpublished);
+    if (target === undefined) await fetcher.packages(choice.releases);
   }
   const installed = target === undefined || settled?.isExact
     ? []
-    : await checkedInstall({ ...target, ...choice }, supply, { isForced, warn });
+    : await checkedInstall({ ...target, ...choice }, fetcher, { isForced, warn });
   choice.notes.forEach((line) => warn(line));
   return { schemas: await record(project, choice, { isUpdate, warn }), installed };
 }
@@ -137,10 +137,10 @@ const STORED: ReleaseCatalog = {
 
 type Named = Pick<DependencyConfig, "authority" | "service">;
 
-async function unpublishedOf({ dependencies }: DependentProject, supply: RegistrySupply) {
+async function unpublishedOf({ dependencies }: DependentProject, fetcher: RegistryFetcher) {
   const own = ownAuthor()?.authority;
   if (own === undefined || Object.values(dependencies).every(({ authority }) => authority !== own)) return undefined;
-  const published = releasesByService(await supply.history(own, []));
+  const published = releasesByService(await fetcher.history(own, []));
   return ({ authority, service }: Named): boolean => authority === own && !published.has(service);
 }
 

@@ -12,7 +12,7 @@ import {
 import { authorTitle, knownAuthors } from "../find_author.ts";
 import { GitMirror } from "../mirror/git_mirror.ts";
 import { fetchPackage } from "../peers/fetch_package.ts";
-import { peerSources } from "../peers/peer_sources.ts";
+import { peerHistorySources } from "../peers/peer_sources.ts";
 
 /** Packages that are fetched at once. A peer sends 32 items to one address at a time. */
 const FETCHES_MAX = 4;
@@ -20,7 +20,7 @@ const FETCHES_MAX = 4;
 const HINTS_MAX = 256;
 
 /** The histories and packages of one installation, from mirrors and peers. Each is fetched once. */
-export class RegistrySupply implements ReleaseCatalog {
+export class RegistryFetcher implements ReleaseCatalog {
   /** The mirrors that the user has named. They may use the user's credentials, and may hold the files of any author. */
   readonly #named = new Map<string, GitMirror>();
   readonly #hinted = new Map<string, GitMirror>();
@@ -46,7 +46,7 @@ export class RegistrySupply implements ReleaseCatalog {
 
   /** The author's mirrors so far, and the peers. */
   async sources(authority: PublicKey): Promise<HistorySource[]> {
-    return [...this.#mirrorsOf.get(authority) ?? [], ...await peerSources(authority)];
+    return [...this.#mirrorsOf.get(authority) ?? [], ...await peerHistorySources(authority)];
   }
 
   /** Takes a history that was just fetched. */
@@ -117,7 +117,7 @@ export class RegistrySupply implements ReleaseCatalog {
     return history;
   }
 
-  /** A mirror that only a stranger's record names gets no credentials. */
+  /** A mirror that only an untrusted author's record names gets no credentials. */
   #mirrorsCalled(texts: readonly string[]): GitMirror[] {
     return texts.flatMap((text) => {
       const known = this.#named.get(text) ?? this.#hinted.get(text);

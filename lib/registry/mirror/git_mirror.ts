@@ -26,7 +26,7 @@ export class GitMirror implements HistorySource {
   readonly #isHint: boolean;
   #authors: Promise<GitFiles | undefined> | undefined;
 
-  /** A hint is a mirror that a stranger's record names. It gets no token and no ssh key. */
+  /** A hint is a mirror that an untrusted author's record names. It gets no token and no ssh key. */
   constructor(name: string, { isHint = false }: { readonly isHint?: boolean } = {}) {
     this.name = name;
     this.#isHint = isHint;

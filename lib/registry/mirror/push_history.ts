@@ -1,14 +1,14 @@
 import { CellError, MS } from "../../base/mod.ts";
 import { type Change, type GitFiles, GitRepository, parseGitAddress } from "../git/mod.ts";
-import { adoptOffers, askSources, type HistorySource } from "../ask_sources.ts";
+import { askSources, type HistorySource, storeBestHistory } from "../ask_sources.ts";
 import {
   authorPath,
+  chooseHistory,
   type History,
-  judgeOffers,
-  type Offer,
   type PublicKey,
   recordText,
   shortKey,
+  type SourceResponse,
 } from "../core/mod.ts";
 import { storedHistory, storeHistory } from "../stored_histories.ts";
 import { GitMirror, MAIN_REF, mirrorError } from "./git_mirror.ts";
@@ -62,13 +62,13 @@ export async function pushHistory(
   const warnings = await journal.settle(authority);
   // A single mirror shows its history when it is pushed to.
   const asked = names.length === 1 && followers.length === 0 ? [] : [...names, ...followers];
-  const offers = await askSources(authority, [...asked.map((name) => new GitMirror(name)), ...sources]);
-  const known = await adoptValidParts(authority, offers);
-  for (const offer of offers.filter(({ source }) => source.kind === "mirror")) {
+  const responses = await askSources(authority, [...asked.map((name) => new GitMirror(name)), ...sources]);
+  const known = await adoptValidParts(authority, responses);
+  for (const response of responses.filter(({ source }) => source.kind === "mirror")) {
     try {
-      damageOf(authority, offer, known);
+      damageOf(authority, response, known);
     } catch (error) {
-      throw mirrorError(offer.source.name, error);
+      throw mirrorError(response.source.name, error);
     }
   }
   if (names.length === 0) {
@@ -90,19 +90,23 @@ export async function pushHistory(
   return { history: storedHistory(authority)!, pushed, failures, warnings };
 }
 
-/** Stores the best history among the offers, the valid starts of damaged files included, and resolves to it. */
-async function adoptValidParts(authority: PublicKey, offers: readonly Offer[]): Promise<History | undefined> {
-  const { history, reports } = await adoptOffers(authority, offers);
-  const damaged = offers.filter((_, index) => reports[index]!.state === "damaged");
+/** Stores the best history among the responses, the valid starts of damaged files included, and resolves to it. */
+async function adoptValidParts(
+  authority: PublicKey,
+  responses: readonly SourceResponse[],
+): Promise<History | undefined> {
+  const { history, reports } = await storeBestHistory(authority, responses);
+  const damaged = responses.filter((_, index) => reports[index]!.state === "damaged");
   if (damaged.length === 0) return history;
-  return (await adoptOffers(authority, damaged.map((offer) => validPart(authority, offer, history)))).history;
+  return (await storeBestHistory(authority, damaged.map((response) => validPart(authority, response, history))))
+    .history;
 }
 
-/** Describes the damage of an offer; undefined if it has none. Throws as `assertNothingUnread`. */
-function damageOf(authority: PublicKey, offer: Offer, known: History | undefined): string | undefined {
-  const { state, text } = judgeOffers(authority, known, [offer]).reports[0]!;
-  if (state !== "damaged" || !(offer.answer instanceof Uint8Array)) return undefined;
-  assertNothingUnread(offer.answer, text, known);
+/** Describes the damage of a response; undefined if it has none. Throws as `assertNothingUnread`. */
+function damageOf(authority: PublicKey, response: SourceResponse, known: History | undefined): string | undefined {
+  const { state, text } = chooseHistory(authority, known, [response]).reports[0]!;
+  if (state !== "damaged" || !(response.answer instanceof Uint8Array)) return undefined;
+  assertNothingUnread(response.answer, text, known);
   return text;
 }
 
@@ -122,15 +126,15 @@ async function pushTo({ name, authority, snapshots, next, journal, warnings }: P
   let isOwnFault = false;
   const edit: Change = async (found) => {
     isOwnFault = true;
-    const offer = { source: { name, kind: "mirror" }, answer: found } as const;
-    const known = await adoptValidParts(authority, [offer]);
+    const response = { source: { name, kind: "mirror" }, answer: found } as const;
+    const known = await adoptValidParts(authority, [response]);
     isOwnFault = false;
-    const damage = damageOf(authority, offer, known);
+    const damage = damageOf(authority, response, known);
     isOwnFault = true;
     history = next(known);
     isOwnFault = false;
-    const valid = damage === undefined ? offer : validPart(authority, offer, known);
-    const { state, text } = judgeOffers(authority, history, [valid]).reports[0]!;
+    const valid = damage === undefined ? response : validPart(authority, response, known);
+    const { state, text } = chooseHistory(authority, history, [valid]).reports[0]!;
     if (state === "forked") throw new CellError("DATA_LOSS", `it ${text}. ${FORK_ADVICE}`);
     if (damage !== undefined) warnings.push(`mirror ${name} ${damage}; the file is replaced`);
     else if (state === "current") return undefined;

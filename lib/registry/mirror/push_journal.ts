@@ -9,7 +9,7 @@ import { readJsonFile } from "../registry_file.ts";
 import { storeHistory } from "../stored_histories.ts";
 import { GitMirror } from "./git_mirror.ts";
 
-/** The holder may be pushing a large package. */
+/** The lock's holder may be pushing a large package. */
 const WAIT_MS_MAX = 15 * MINUTE;
 const RETRY_MS = 50 * MS;
 

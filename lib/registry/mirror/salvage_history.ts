@@ -1,18 +1,18 @@
 import { CellError } from "../../base/mod.ts";
-import { type History, HistoryError, type Offer, type PublicKey, readHistory } from "../core/mod.ts";
+import { type History, HistoryError, type PublicKey, readHistory, type SourceResponse } from "../core/mod.ts";
 
 const LINE_FEED = 10;
 /** Inside of a JSON text the quotes are escaped, so this finds only the numbers of records. */
 const RECORD_NUMBER = /"number":\s*(\d+)/g;
 
-/** An offer with only the valid lines at the start of its file. An author must not sign other lines in their place. */
-export function validPart(authority: PublicKey, offer: Offer, known: History | undefined): Offer {
-  if (!(offer.answer instanceof Uint8Array)) return offer;
+/** A response with only the valid lines at the start of its file. An author must not sign other lines in their place. */
+export function validPart(authority: PublicKey, response: SourceResponse, known: History | undefined): SourceResponse {
+  if (!(response.answer instanceof Uint8Array)) return response;
   // The form of all lines is checked before any signature, so the first error need not be the earliest.
-  for (let bytes = offer.answer; bytes.length > 0;) {
+  for (let bytes = response.answer; bytes.length > 0;) {
     try {
       readHistory(authority, bytes, known);
-      return { ...offer, answer: bytes };
+      return { ...response, answer: bytes };
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
       let end = 0;
@@ -20,7 +20,7 @@ export function validPart(authority: PublicKey, offer: Offer, known: History | u
       bytes = bytes.subarray(0, end);
     }
   }
-  return { ...offer, answer: undefined };
+  return { ...response, answer: undefined };
 }
 
 /** Throws DATA_LOSS if a damaged file has records beyond `known`. Others may have read them, so a new line would be a fork. */

@@ -1,17 +1,17 @@
 import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
-import type { Lender } from "./lender.ts";
+import type { PeerSource } from "./lender.ts";
 
-/** The connection to this node's agent, while anything is borrowed through it. */
+/** The connection to this node's agent, while anything is fetched through it. */
 let shared: { readonly agent: Promise<NucleusClient>; users: number } | undefined;
 
 /** The other nodes of the cluster that may answer. None without an agent. */
-export async function clusterLenders(): Promise<Lender[]> {
+export async function clusterPeers(): Promise<PeerSource[]> {
   if (!hasAgent()) return [];
   await using use = useAgent();
   const members = await (await use.agent).members();
   return members.filter(({ isSelf, state }) => !isSelf && (state === "alive" || state === "suspect"))
-    .map(({ id, name }) => ({ name: `node ${name}`, open: (item, signal) => borrowFrom(id, item, signal) }));
+    .map(({ id, name }) => ({ name: `node ${name}`, open: (item, signal) => fetchFromNode(id, item, signal) }));
 }
 
 /** Whether an agent runs in this home. */
@@ -19,7 +19,7 @@ export function hasAgent(): boolean {
   return ownerOf({ service: NUCLEUS, number: undefined }) !== undefined;
 }
 
-async function* borrowFrom(node: string, item: string, signal: AbortSignal): AsyncGenerator<Uint8Array, void, void> {
+async function* fetchFromNode(node: string, item: string, signal: AbortSignal): AsyncGenerator<Uint8Array, void, void> {
   await using use = useAgent();
   const agent = await use.agent;
   signal.throwIfAborted();

@@ -2,13 +2,13 @@ import { afterEach, beforeEach, expect, jest, test } from "bun:test";
 import { CellError, KIB, MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import { settled } from "../../base/testing/mod.ts";
 import {
+  type DownloadSource,
   HEAD_START_MS,
-  HEAT_BYTES,
-  HEAT_SEATS,
-  type Holder,
-  raceHolders,
+  PROBE_BYTES,
+  PROBE_SLOTS,
+  raceDownloads,
+  ROUND_MS,
   SILENCE_MS,
-  TURN_MS,
 } from "./download_race.ts";
 
 const STEP_MS = 10;
@@ -21,7 +21,7 @@ function virtualTime(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-interface Conduct {
+interface Behavior {
   /** @default 0 */
   answerMs?: number;
   /** @default true */
@@ -34,20 +34,20 @@ interface Conduct {
   crawlsAt?: number;
 }
 
-/** A holder on the virtual clock. */
-class FakeHolder implements Holder {
+/** A source on the virtual clock. */
+class FakeSource implements DownloadSource {
   sentBytes = 0;
   startsAtMs: number[] = [];
 
-  constructor(readonly name: string, private readonly conduct: Conduct, private readonly sizeBytes: number) {}
+  constructor(readonly name: string, private readonly behavior: Behavior, private readonly sizeBytes: number) {}
 
   async has(): Promise<boolean> {
-    await virtualTime(this.conduct.answerMs ?? 0);
-    return this.conduct.has ?? true;
+    await virtualTime(this.behavior.answerMs ?? 0);
+    return this.behavior.has ?? true;
   }
 
   async download(signal: AbortSignal, onBytes: (count: number) => void): Promise<boolean> {
-    const { bytesPerSecond, silentAt = Infinity, failsAt = Infinity, crawlsAt = Infinity } = this.conduct;
+    const { bytesPerSecond, silentAt = Infinity, failsAt = Infinity, crawlsAt = Infinity } = this.behavior;
     this.startsAtMs.push(performance.now());
     for (let bytes = 0; bytes < this.sizeBytes || bytes >= crawlsAt;) {
       await virtualTime(STEP_MS);
@@ -61,20 +61,20 @@ class FakeHolder implements Holder {
   }
 }
 
-async function race(sizeBytes: number, peers: Record<string, Conduct>, mirrors: Record<string, Conduct> = {}) {
-  const make = (all: typeof peers) => Object.entries(all).map(([name, one]) => new FakeHolder(name, one, sizeBytes));
-  const [peerHolders, mirrorHolders] = [make(peers), make(mirrors)];
+async function race(sizeBytes: number, peers: Record<string, Behavior>, mirrors: Record<string, Behavior> = {}) {
+  const make = (all: typeof peers) => Object.entries(all).map(([name, one]) => new FakeSource(name, one, sizeBytes));
+  const [peerSources, mirrorSources] = [make(peers), make(mirrors)];
   const startMs = performance.now();
-  const running = raceHolders([Promise.resolve(peerHolders)], mirrorHolders);
+  const running = raceDownloads([Promise.resolve(peerSources)], mirrorSources);
   while (Bun.peek.status(running) === "pending" && performance.now() - startMs < MINUTE) {
     await settled();
     jest.advanceTimersByTime(STEP_MS);
   }
   expect(Bun.peek.status(running)).toBe("fulfilled");
-  const { winner, setbacks } = await running;
-  const holders = Object.fromEntries([...peerHolders, ...mirrorHolders].map((holder) => [holder.name, holder]));
-  const failed = setbacks.map(({ holder }) => holder);
-  return { winner: winner?.name, failed, holders, startMs, tookMs: performance.now() - startMs };
+  const { winner, failures } = await running;
+  const sources = Object.fromEntries([...peerSources, ...mirrorSources].map((source) => [source.name, source]));
+  const failed = failures.map(({ source }) => source);
+  return { winner: winner?.name, failed, holders: sources, startMs, tookMs: performance.now() - startMs };
 }
 
 const FAST = { bytesPerSecond: 10 * MIB };
@@ -90,7 +90,7 @@ test.each([200 * KIB, 20 * MIB])("a slow peer that answers first does not hold u
 test("ten fast peers send little more than one copy together", async () => {
   const { holders } = await race(20 * MIB, Object.fromEntries(Array.from({ length: 10 }, (_, at) => [at, FAST])));
   const sentBytes = Object.values(holders).reduce((sum, { sentBytes }) => sum + sentBytes, 0);
-  expect(sentBytes).toBeLessThan(20 * MIB + HEAT_SEATS * HEAT_BYTES);
+  expect(sentBytes).toBeLessThan(20 * MIB + PROBE_SLOTS * PROBE_BYTES);
 });
 
 test("the next peer joins two seconds after the first has fallen silent", async () => {
@@ -108,7 +108,7 @@ test("peers that send a byte now and then count as silent", async () => {
   expect(winner).toBe("honest");
 });
 
-test("a peer that lost the heat delivers after the winner has failed", async () => {
+test("a peer that lost the probe phase delivers after the winner has failed", async () => {
   const { winner, failed } = await race(5 * MIB, {
     liar: { ...FAST, failsAt: 3 * MIB },
     honest: { bytesPerSecond: MIB },
@@ -116,12 +116,12 @@ test("a peer that lost the heat delivers after the winner has failed", async () 
   expect({ winner, failed }).toEqual({ winner: "honest", failed: ["liar"] });
 });
 
-test("a peer that wins the heat and then crawls holds up a mirror or another peer for one turn", async () => {
+test("a peer that wins the probe phase and then crawls holds up a mirror or another peer for one round", async () => {
   const liar = { ...FAST, crawlsAt: MIB };
   const late = { ...FAST, answerMs: 500 };
   for (const { winner, tookMs } of [await race(5 * MIB, { liar }, { late }), await race(5 * MIB, { liar, late })]) {
     expect(winner).toBe("late");
-    expect(tookMs).toBeLessThan(TURN_MS + SECOND);
+    expect(tookMs).toBeLessThan(ROUND_MS + SECOND);
   }
 });
 
@@ -149,7 +149,7 @@ test("mirrors are asked at once when no peer has the package, each after the one
   expect(tookMs).toBeLessThan(HEAD_START_MS);
 });
 
-test("a race without a winner names every holder that failed", async () => {
+test("a race without a winner names every source that failed", async () => {
   const damaged = { ...FAST, failsAt: 0 };
   const { winner, failed } = await race(MIB, { a: damaged, b: { ...FAST, has: false } }, { c: damaged });
   expect({ winner, failed }).toEqual({ winner: undefined, failed: ["a", "c"] });

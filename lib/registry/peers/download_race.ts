@@ -1,23 +1,25 @@
 import { CellError, KIB, MIB, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 
-/** So many holders send side by side at first: the first to answer may be the slowest to send. */
-export const HEAT_SEATS = 3;
-/** The first holder to send so much wins the heat, and the others stop. */
-export const HEAT_BYTES = 1 * MIB;
+/** So many sources send side by side in the probe phase: the first to answer may be the slowest to send. */
+export const PROBE_SLOTS = 3;
+/** The first source to send so much ends the probe phase, and the others stop. */
+export const PROBE_BYTES = 1 * MIB;
 /** A peer of the same network delivers a small package within this time, and no thread is started for git. */
 export const HEAD_START_MS = 250 * MS;
-/** After so long without progress, the next holder joins. */
+/** After so long without progress, the next source joins. */
 export const SILENCE_MS = 2 * SECOND;
 /** Less than this in `SILENCE_MS` is silence, too: a byte now and then must not hold a download. */
 const PROGRESS_BYTES_MIN = 16 * KIB;
 
-/** Bytes are checked only at the end of a file. So after each turn without a winner, another holder is tried beside the leader. */
-export const TURN_MS = 10 * SECOND;
-/** A holder on trial stays if it is so many times as fast as any other. Else it only takes their share of the line. */
+/**
+ * Bytes are checked only at the end of a file. So after each round without a winner, another source is tried beside the leader.
+ */
+export const ROUND_MS = 10 * SECOND;
+/** A source on trial stays if it is so many times as fast as any other. Else it only takes their share of the bandwidth. */
 const TRIAL_LEAD_MIN = 2;
 
 /** A machine or a mirror that may have a package. */
-export interface Holder {
+export interface DownloadSource {
   /** For people: "node pi". */
   readonly name: string;
   /** Whether a peer has the package. Throws if it cannot say, or offers a wrong manifest. A mirror is not asked. */
@@ -26,24 +28,24 @@ export interface Holder {
   download(signal: AbortSignal, onBytes: (count: number) => void): Promise<boolean>;
 }
 
-/** A holder that failed. */
-export interface Setback {
-  readonly holder: string;
+/** A source that failed. */
+export interface SourceFailure {
+  readonly source: string;
   readonly error: CellError;
 }
 
 /** The end of a race. */
-export interface RaceResult<Kind extends Holder> {
-  /** The holder that delivered; undefined if none did. */
+export interface RaceResult<Kind extends DownloadSource> {
+  /** The source that delivered; undefined if none did. */
   readonly winner: Kind | undefined;
-  readonly setbacks: readonly Setback[];
+  readonly failures: readonly SourceFailure[];
 }
 
 /**
  * Asks all `peers` at once, and downloads from the fastest. Each group of them joins when it is known. `mirrors` cost a thread each,
  * so they join after a head start, one at a time. Each download is a whole copy of its own, so a wrong byte has one culprit.
  */
-export function raceHolders<Kind extends Holder>(
+export function raceDownloads<Kind extends DownloadSource>(
   peers: readonly Promise<readonly Kind[]>[],
   mirrors: readonly Kind[],
 ): Promise<RaceResult<Kind>> {
@@ -51,24 +53,24 @@ export function raceHolders<Kind extends Holder>(
 }
 
 interface Download<Kind> {
-  readonly holder: Kind;
+  readonly source: Kind;
   readonly stop: AbortController;
   bytes: number;
-  bytesInTurn: number;
+  bytesInRound: number;
 }
 
-class DownloadRace<Kind extends Holder> {
+class DownloadRace<Kind extends DownloadSource> {
   readonly #over = new AbortController();
   readonly #changes = new Notifier();
-  /** Holders that have the package, in the order of their answers. */
+  /** Sources that have the package, in the order of their answers. */
   readonly #waiting: Kind[] = [];
   readonly #downloads = new Map<Download<Kind>, Promise<void>>();
-  readonly #setbacks: Setback[] = [];
+  readonly #failures: SourceFailure[] = [];
   readonly #tried = new Set<Kind>();
   #trial: Download<Kind> | undefined;
-  #isFirstTurn = true;
+  #isFirstRound = true;
   #openQuestions = 0;
-  #isHeat = true;
+  #isProbing = true;
   #winner: Kind | undefined;
   #progress = { atMs: 0, bytesSince: 0 };
 
@@ -77,25 +79,25 @@ class DownloadRace<Kind extends Holder> {
   async run(groups: readonly Promise<readonly Kind[]>[]): Promise<RaceResult<Kind>> {
     for (const group of groups) {
       void this.#ask("the list of holders", async () => {
-        for (const holder of await group) void this.#ask(holder.name, () => this.#admit(holder));
+        for (const source of await group) void this.#ask(source.name, () => this.#admit(source));
       });
     }
     let mirrorsAtMs = performance.now() + HEAD_START_MS;
-    let turnAtMs = performance.now() + TURN_MS;
+    let roundAtMs = performance.now() + ROUND_MS;
     while (this.#winner === undefined) {
       const seen = this.#changes.count;
-      if (mirrorsAtMs !== Infinity && (this.#isDry || performance.now() >= mirrorsAtMs)) {
+      if (mirrorsAtMs !== Infinity && (this.#isExhausted || performance.now() >= mirrorsAtMs)) {
         this.#waiting.push(...this.mirrors);
         mirrorsAtMs = Infinity;
       }
-      if (this.#isDry) break;
-      if (performance.now() >= turnAtMs) {
-        this.#nextTurn();
-        turnAtMs = performance.now() + TURN_MS;
+      if (this.#isExhausted) break;
+      if (performance.now() >= roundAtMs) {
+        this.#nextRound();
+        roundAtMs = performance.now() + ROUND_MS;
       }
-      this.#fillSeats();
+      this.#fillSlots();
       const waitMs = Math.min(
-        turnAtMs - performance.now(),
+        roundAtMs - performance.now(),
         mirrorsAtMs - performance.now(),
         SILENCE_MS - (this.#waiting.length > 0 ? this.#silenceMs : 0),
       );
@@ -104,11 +106,11 @@ class DownloadRace<Kind extends Holder> {
     this.#over.abort();
     // The losers remove what they have written.
     await Promise.all(this.#downloads.values());
-    return { winner: this.#winner, setbacks: this.#setbacks };
+    return { winner: this.#winner, failures: this.#failures };
   }
 
-  /** Whether no holder is left that might deliver. */
-  get #isDry(): boolean {
+  /** Whether no source is left that might deliver. */
+  get #isExhausted(): boolean {
     return this.#openQuestions + this.#waiting.length + this.#downloads.size === 0;
   }
 
@@ -116,8 +118,8 @@ class DownloadRace<Kind extends Holder> {
     return performance.now() - this.#progress.atMs;
   }
 
-  async #admit(holder: Kind): Promise<void> {
-    if (!this.#over.signal.aborted && await holder.has?.(this.#over.signal)) this.#waiting.push(holder);
+  async #admit(source: Kind): Promise<void> {
+    if (!this.#over.signal.aborted && await source.has?.(this.#over.signal)) this.#waiting.push(source);
   }
 
   async #ask(name: string, question: () => Promise<void>): Promise<void> {
@@ -125,61 +127,61 @@ class DownloadRace<Kind extends Holder> {
     try {
       await question();
     } catch (error) {
-      if (!this.#over.signal.aborted) this.#setbacks.push({ holder: name, error: toCellError(error) });
+      if (!this.#over.signal.aborted) this.#failures.push({ source: name, error: toCellError(error) });
     }
     this.#openQuestions--;
     this.#changes.notify();
   }
 
   /** Judges the peer on trial, and tries the next. Each peer has one trial. */
-  #nextTurn(): void {
-    this.#isFirstTurn = false;
+  #nextRound(): void {
+    this.#isFirstRound = false;
     const [trial, all] = [this.#trial, [...this.#downloads.keys()]];
     if (trial !== undefined && all.includes(trial) && !trial.stop.signal.aborted) {
-      const isRival = (other: Download<Kind>) =>
-        other !== trial && other.bytesInTurn * TRIAL_LEAD_MIN > trial.bytesInTurn;
-      if (all.some(isRival)) this.#unseat(trial);
+      const keepsUp = (other: Download<Kind>) =>
+        other !== trial && other.bytesInRound * TRIAL_LEAD_MIN > trial.bytesInRound;
+      if (all.some(keepsUp)) this.#requeue(trial);
     }
-    for (const download of all) download.bytesInTurn = 0;
-    const next = this.#waiting.find((holder) => !this.mirrors.includes(holder) && !this.#tried.has(holder));
+    for (const download of all) download.bytesInRound = 0;
+    const next = this.#waiting.find((source) => !this.mirrors.includes(source) && !this.#tried.has(source));
     if (next !== undefined) this.#tried.add(next);
-    this.#trial = next && this.#seat(next);
+    this.#trial = next && this.#startDownload(next);
   }
 
-  #fillSeats(): void {
-    for (const holder of [...this.#waiting]) {
+  #fillSlots(): void {
+    for (const source of [...this.#waiting]) {
       const running = [...this.#downloads.keys()].filter(({ stop }) => !stop.signal.aborted);
-      const hasSeat = this.mirrors.includes(holder)
-        ? this.#isHeat || !this.#isFirstTurn
-          ? !running.some((other) => this.mirrors.includes(other.holder))
+      const hasSlot = this.mirrors.includes(source)
+        ? this.#isProbing || !this.#isFirstRound
+          ? !running.some((other) => this.mirrors.includes(other.source))
           : running.length === 0
-        : running.length < (this.#isHeat ? HEAT_SEATS : 1);
-      if (hasSeat || this.#silenceMs >= SILENCE_MS) this.#seat(holder);
+        : running.length < (this.#isProbing ? PROBE_SLOTS : 1);
+      if (hasSlot || this.#silenceMs >= SILENCE_MS) this.#startDownload(source);
     }
   }
 
-  #seat(holder: Kind): Download<Kind> {
-    this.#waiting.splice(this.#waiting.indexOf(holder), 1);
+  #startDownload(source: Kind): Download<Kind> {
+    this.#waiting.splice(this.#waiting.indexOf(source), 1);
     this.#progress = { atMs: performance.now(), bytesSince: 0 };
-    const download = { holder, stop: new AbortController(), bytes: 0, bytesInTurn: 0 };
+    const download = { source, stop: new AbortController(), bytes: 0, bytesInRound: 0 };
     this.#downloads.set(download, Promise.resolve(download).then((one) => this.#download(one)));
     return download;
   }
 
-  /** The holder waits again: the others may yet fail. */
-  #unseat({ holder, stop }: Download<Kind>): void {
+  /** The source waits again: the others may yet fail. */
+  #requeue({ source, stop }: Download<Kind>): void {
     if (stop.signal.aborted) return;
     stop.abort();
-    this.#waiting.push(holder);
+    this.#waiting.push(source);
   }
 
   async #download(download: Download<Kind>): Promise<void> {
-    const { holder, stop } = download;
+    const { source, stop } = download;
     const signal = AbortSignal.any([stop.signal, this.#over.signal]);
     try {
-      if (await holder.download(signal, (count) => this.#onBytes(download, count))) this.#winner ??= holder;
+      if (await source.download(signal, (count) => this.#onBytes(download, count))) this.#winner ??= source;
     } catch (error) {
-      if (!signal.aborted) this.#setbacks.push({ holder: holder.name, error: toCellError(error) });
+      if (!signal.aborted) this.#failures.push({ source: source.name, error: toCellError(error) });
     }
     this.#downloads.delete(download);
     this.#changes.notify();
@@ -187,12 +189,12 @@ class DownloadRace<Kind extends Holder> {
 
   #onBytes(download: Download<Kind>, count: number): void {
     download.bytes += count;
-    download.bytesInTurn += count;
+    download.bytesInRound += count;
     this.#progress.bytesSince += count;
     if (this.#progress.bytesSince >= PROGRESS_BYTES_MIN) this.#progress = { atMs: performance.now(), bytesSince: 0 };
-    if (!this.#isHeat || download.bytes < HEAT_BYTES) return;
-    this.#isHeat = false;
-    for (const other of this.#downloads.keys()) if (other !== download) this.#unseat(other);
+    if (!this.#isProbing || download.bytes < PROBE_BYTES) return;
+    this.#isProbing = false;
+    for (const other of this.#downloads.keys()) if (other !== download) this.#requeue(other);
     this.#changes.notify();
   }
 }

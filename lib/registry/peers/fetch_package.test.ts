@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { KIB } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import {
-  heldSourceFile,
-  holdPackage,
-  holdSource,
   isOffered,
+  offerPackage,
   packagePath,
   readArchive,
+  storedSourceFile,
   storedState,
+  storeSource,
   trimOffered,
 } from "../../project/package/mod.ts";
 import { writePackage } from "../../project/package/store/write_package.ts";
@@ -18,10 +18,10 @@ import { TestHome } from "../../service/testing/mod.ts";
 import type { PublishedRelease } from "../core/mod.ts";
 import { sealOf } from "../signed_sources.ts";
 import { fetchPackage } from "./fetch_package.ts";
-import { lendItem } from "./lend_item.ts";
-import { borrowWhole, type Lender } from "./lender.ts";
-import { ADDRESS_LOANS_MAX, serveLending } from "./lending_server.ts";
-import { httpLender, LENDING_PATH } from "./stranger_lenders.ts";
+import { serveItem } from "./lend_item.ts";
+import { fetchWholeItem, type PeerSource } from "./lender.ts";
+import { ADDRESS_DOWNLOADS_MAX, startItemServer } from "./lending_server.ts";
+import { httpPeer, ITEMS_PATH } from "./stranger_lenders.ts";
 
 const SPECIES = "0123456789abcdef";
 const NEVER = new AbortController().signal;
@@ -49,7 +49,7 @@ async function elsewhere(): Promise<{ release: PublishedRelease; items: Record<s
   return { release: { service: "exchange", release: 1, species: SPECIES, ...signed } as PublishedRelease, items };
 }
 
-function lenderOf(name: string, items: Record<string, Uint8Array>, ready?: Promise<unknown>): Lender {
+function peerOf(name: string, items: Record<string, Uint8Array>, ready?: Promise<unknown>): PeerSource {
   return {
     name,
     async *open(item) {
@@ -59,8 +59,8 @@ function lenderOf(name: string, items: Record<string, Uint8Array>, ready?: Promi
   };
 }
 
-function fetchFrom(release: PublishedRelease, lenders: Lender[], warn: (line: string) => void = () => {}) {
-  return fetchPackage(release, [], warn, () => [Promise.resolve(lenders)]);
+function fetchFrom(release: PublishedRelease, findPeers: PeerSource[], warn: (line: string) => void = () => {}) {
+  return fetchPackage(release, [], warn, () => [Promise.resolve(findPeers)]);
 }
 
 test("a package with any byte changed is refused with the name of its peer, and leaves nothing", async () => {
@@ -68,7 +68,7 @@ test("a package with any byte changed is refused with the name of its peer, and 
   const { release, items } = await elsewhere();
   for (const index of items["packages"]!.keys()) {
     const packages = items["packages"]!.map((byte, at) => at === index ? byte ^ 1 : byte);
-    const error = await rejection(fetchFrom(release, [lenderOf("node pi", { ...items, packages })]));
+    const error = await rejection(fetchFrom(release, [peerOf("node pi", { ...items, packages })]));
     expect(error).toMatchObject({ code: "DATA_LOSS", message: expect.stringContaining("\n  node pi: ") });
   }
   expect(readdirSync(join(machine.home, "packages"))).toEqual([]);
@@ -78,7 +78,7 @@ test("the next peer delivers after a damaged one, and the node becomes a mirror 
   await using _ = new TestHome();
   const { release, items } = await elsewhere();
   const { promise: hasLied, resolve } = Promise.withResolvers<void>();
-  const liar: Lender = {
+  const liar: PeerSource = {
     name: "node liar",
     async *open() {
       yield Buffer.from("{}");
@@ -86,11 +86,11 @@ test("the next peer delivers after a damaged one, and the node becomes a mirror 
     },
   };
   const warnings: string[] = [];
-  const from = await fetchFrom(release, [liar, lenderOf("node pi", items, hasLied)], (line) => warnings.push(line));
+  const from = await fetchFrom(release, [liar, peerOf("node pi", items, hasLied)], (line) => warnings.push(line));
   expect(from).toBe("node pi");
   expect(warnings).toEqual(["fetching exchange 1 from node liar: its manifest has a wrong hash"]);
   for (const [kind, bytes] of Object.entries(items)) {
-    expect(await bytesOf(lendItem(`${kind}/${release.package}`))).toEqual(bytes);
+    expect(await bytesOf(serveItem(`${kind}/${release.package}`))).toEqual(bytes);
   }
   expect(await fetchFrom(release, [])).toBeUndefined();
 });
@@ -104,59 +104,63 @@ test.each([
   const warnings: string[] = [];
   await fetchFrom(
     release,
-    [lenderOf("node pi", { ...items, sources: Buffer.from(text) })],
+    [peerOf("node pi", { ...items, sources: Buffer.from(text) })],
     (line) => warnings.push(line),
   );
   expect(warnings).toEqual([expect.stringContaining(why)]);
-  expect(await Bun.file(heldSourceFile(release.package)).exists()).toBe(false);
+  expect(await Bun.file(storedSourceFile(release.package)).exists()).toBe(false);
 });
 
 test("a package that nobody has is unavailable, and one that is not what its record says is never offered", async () => {
   await using _ = new TestHome();
   const { release, items } = await elsewhere();
   expect((await rejection(fetchFrom(release, []))).code).toBe("UNAVAILABLE");
-  const error = await rejection(fetchFrom({ ...release, service: "bank" }, [lenderOf("node pi", items)]));
+  const error = await rejection(fetchFrom({ ...release, service: "bank" }, [peerOf("node pi", items)]));
   expect(error.message).toContain("its package is exchange");
   expect(isOffered(release.package)).toBe(false);
 });
 
-test("strangers read offered packages and nothing else", async () => {
+test("unauthenticated peers read offered packages and nothing else", async () => {
   await using _ = new TestHome();
   const [offered, byHand] = [stored(new Uint8Array(300 * KIB)), stored("private")];
-  holdPackage(offered);
-  await using server = serveLending({ host: "127.0.0.1", port: 0, log: () => {} });
-  const lender = httpLender(`127.0.0.1:${server.port}`);
-  const borrow = (item: string) => borrowWhole(lender, item, 400 * KIB, NEVER);
-  // More than the seats of one address: each loan gives its seat back.
-  for (let count = 0; count <= ADDRESS_LOANS_MAX; count++) expect(await borrow(`packages/${byHand}`)).toBeUndefined();
-  const archive = await bytesOf(readArchive(offered));
-  for (let count = 0; count <= ADDRESS_LOANS_MAX; count++) expect(await borrow(`packages/${offered}`)).toEqual(archive);
-  for (const item of ["authors", `manifests/${byHand}`, `sources/${offered}`, "packages/..%2Fnode.toml", "../x/y"]) {
-    expect(await borrow(item)).toBeUndefined();
+  offerPackage(offered);
+  await using server = startItemServer({ host: "127.0.0.1", port: 0, log: () => {} });
+  const peer = httpPeer(`127.0.0.1:${server.port}`);
+  const fetchFromServer = (item: string) => fetchWholeItem(peer, item, 400 * KIB, NEVER);
+  // More than the quota of one address: each download gives its slot back.
+  for (let count = 0; count <= ADDRESS_DOWNLOADS_MAX; count++) {
+    expect(await fetchFromServer(`packages/${byHand}`)).toBeUndefined();
   }
-  const url = `http://127.0.0.1:${server.port}${LENDING_PATH}packages/${offered}`;
+  const archive = await bytesOf(readArchive(offered));
+  for (let count = 0; count <= ADDRESS_DOWNLOADS_MAX; count++) {
+    expect(await fetchFromServer(`packages/${offered}`)).toEqual(archive);
+  }
+  for (const item of ["authors", `manifests/${byHand}`, `sources/${offered}`, "packages/..%2Fnode.toml", "../x/y"]) {
+    expect(await fetchFromServer(item)).toBeUndefined();
+  }
+  const url = `http://127.0.0.1:${server.port}${ITEMS_PATH}packages/${offered}`;
   expect((await fetch(url, { method: "DELETE" })).status).toBe(405);
-  expect((await rejection(borrowWhole(lender, `packages/${offered}`, KIB, NEVER))).code).toBe("RESOURCE_EXHAUSTED");
+  expect((await rejection(fetchWholeItem(peer, `packages/${offered}`, KIB, NEVER))).code).toBe("RESOURCE_EXHAUSTED");
 });
 
-test("a stranger's redirect is not followed", async () => {
+test("an unauthenticated peer's redirect is not followed", async () => {
   const paths: string[] = [];
   await using server = Bun.serve({
     hostname: "127.0.0.1",
     port: 0,
     fetch: ({ url }) => (paths.push(new URL(url).pathname), Response.redirect("/elsewhere")),
   });
-  const error = await rejection(borrowWhole(httpLender(`127.0.0.1:${server.port}`), "a/b", KIB, NEVER));
+  const error = await rejection(fetchWholeItem(httpPeer(`127.0.0.1:${server.port}`), "a/b", KIB, NEVER));
   expect(error.message).toBe("it answers 302");
-  expect(paths).toEqual([`${LENDING_PATH}a/b`]);
+  expect(paths).toEqual([`${ITEMS_PATH}a/b`]);
 });
 
 test("offered packages stay up to [registry] keep, the oldest go first, and needed and pinned ones never", async () => {
   await using machine = new TestHome();
   const [needed, pinned, old, young] = [1, 2, 3, 4].map((fill) => {
     const sha256 = stored(new Uint8Array(100 * KIB).fill(fill));
-    holdPackage(sha256, { isPinned: fill === 2 });
-    holdSource(sha256, new Uint8Array(KIB));
+    offerPackage(sha256, { isPinned: fill === 2 });
+    storeSource(sha256, new Uint8Array(KIB));
     utimesSync(join(machine.home, "registry/offered", sha256), fill, fill);
     return sha256;
   }) as [string, string, string, string];
@@ -166,7 +170,7 @@ test("offered packages stay up to [registry] keep, the oldest go first, and need
   };
   expect(trimmedTo("2GiB")).toEqual([needed, pinned, old, young].sort());
   expect(trimmedTo("150KiB")).toEqual([needed, pinned, young].sort());
-  expect([isOffered(old), await Bun.file(heldSourceFile(old)).exists()]).toEqual([false, false]);
+  expect([isOffered(old), await Bun.file(storedSourceFile(old)).exists()]).toEqual([false, false]);
   expect(trimmedTo("0")).toEqual([needed, pinned].sort());
   expect(storedState(pinned)).toBe("whole");
 });

@@ -1,62 +1,64 @@
 import { existsSync } from "node:fs";
 import { CellError, MINUTE, toCellError } from "../../base/mod.ts";
 import {
-  heldSourceFile,
-  holdPackage,
-  holdSource,
   MANIFEST_BYTES_MAX,
+  offerPackage,
   packageManifest,
   storeArchive,
+  storedSourceFile,
   storedState,
+  storeSource,
 } from "../../project/package/mod.ts";
 import { sourceBytes } from "../build/package_source.ts";
 import type { PublishedRelease, SourceSeal } from "../core/mod.ts";
 import type { GitMirror } from "../mirror/git_mirror.ts";
 import { assertSigned, signedSources } from "../signed_sources.ts";
-import { type Holder, raceHolders, type Setback } from "./download_race.ts";
-import { borrowInto, borrowItem, type Lender } from "./lender.ts";
-import { borrowSource, packageLenders } from "./peer_sources.ts";
+import { type DownloadSource, raceDownloads, type SourceFailure } from "./download_race.ts";
+import { fetchItem, fetchItemInto, type PeerSource } from "./lender.ts";
+import { fetchSourceFromPeer, packagePeers } from "./peer_sources.ts";
 
-/** A holder that drips its manifest or the sources must not keep an installation from ending. */
+/** A peer or mirror that drips its manifest or the source files must not keep an installation from ending. */
 const EXTRA_MS_MAX = 1 * MINUTE;
-/** An error names so many of the holders that failed. */
+/** An error names so many of the sources that failed. */
 const NAMED_MAX = 8;
 /** Codes that mean wrong bytes, or too many. */
 const DAMAGE = ["DATA_LOSS", "INVALID_ARGUMENT", "RESOURCE_EXHAUSTED"];
 
-/** A holder that may have the sources, too. */
-interface PackageHolder extends Holder {
+/** A download source that may have the package's source files, too. */
+interface PackageDownloadSource extends DownloadSource {
   source(seals: readonly SourceSeal[], signal: AbortSignal): Promise<Uint8Array | undefined>;
 }
 
 /**
- * Makes sure that the package of a release is whole in `packages/`, and offers it to peers. Resolves to the name of the holder that
- * delivered it; undefined if it was there. `warn` hears of holders that failed. Throws DATA_LOSS if only damaged copies were found,
- * or the package is not what its record says, and UNAVAILABLE if there was none.
+ * Makes sure that the package of a release is whole in `packages/`, and offers it to peers. Resolves to the name of the
+ * source that delivered it; undefined if it was there. `warn` hears of sources that failed. Throws DATA_LOSS if only
+ * damaged copies were found, or the package is not what its record says, and UNAVAILABLE if there was none.
  */
 export async function fetchPackage(
   release: PublishedRelease,
   mirrors: readonly GitMirror[],
   warn: (line: string) => void,
-  lenders: () => Promise<readonly Lender[]>[] = () => packageLenders(release.authority, release.package),
+  findPeers: () => Promise<readonly PeerSource[]>[] = () => packagePeers(release.authority, release.package),
 ): Promise<string | undefined> {
   const { package: sha256 } = release;
   const title = `${release.service} ${release.release}`;
-  const winner = storedState(sha256) === "whole" ? undefined : await download(title, sha256, lenders(), mirrors, warn);
+  const winner = storedState(sha256) === "whole"
+    ? undefined
+    : await download(title, sha256, findPeers(), mirrors, warn);
   const { service, species } = packageManifest(sha256);
   if (service !== release.service || species !== release.species) {
     const found = `its package is ${service} of species ${species}`;
     throw new CellError("DATA_LOSS", `fetching ${title}: its record says species ${release.species}, and ${found}`);
   }
-  holdPackage(sha256);
-  if (winner === undefined || release.source === undefined || existsSync(heldSourceFile(sha256))) return winner?.name;
+  offerPackage(sha256);
+  if (winner === undefined || release.source === undefined || existsSync(storedSourceFile(sha256))) return winner?.name;
   // With the sources, `verify` works after the last mirror has gone.
   try {
     const seals = signedSources(release);
     const source = await winner.source(seals, AbortSignal.timeout(EXTRA_MS_MAX));
     if (source === undefined) return winner.name;
     assertSigned(source, seals);
-    holdSource(sha256, source);
+    storeSource(sha256, source);
   } catch (error) {
     warn(`the sources of ${title} did not come from ${winner.name}: ${toCellError(error).message}`);
   }
@@ -66,39 +68,42 @@ export async function fetchPackage(
 async function download(
   title: string,
   sha256: string,
-  groups: readonly Promise<readonly Lender[]>[],
+  groups: readonly Promise<readonly PeerSource[]>[],
   mirrors: readonly GitMirror[],
   warn: (line: string) => void,
-): Promise<PackageHolder> {
-  const peers = groups.map(async (group) => (await group).map((lender) => peerHolder(lender, sha256)));
-  const { winner, setbacks } = await raceHolders(peers, mirrors.map((mirror) => mirrorHolder(mirror, sha256)));
-  if (winner === undefined) throw notDelivered(title, sha256, setbacks);
-  for (const setback of setbacks) warn(`fetching ${title} from ${reasonOf(setback)}`);
+): Promise<PackageDownloadSource> {
+  const peers = groups.map(async (group) => (await group).map((peer) => peerDownloadSource(peer, sha256)));
+  const { winner, failures } = await raceDownloads(
+    peers,
+    mirrors.map((mirror) => mirrorDownloadSource(mirror, sha256)),
+  );
+  if (winner === undefined) throw notDelivered(title, sha256, failures);
+  for (const failure of failures) warn(`fetching ${title} from ${reasonOf(failure)}`);
   return winner;
 }
 
-function peerHolder(lender: Lender, sha256: string): PackageHolder {
+function peerDownloadSource(peer: PeerSource, sha256: string): PackageDownloadSource {
   return {
-    name: lender.name,
+    name: peer.name,
     async has(signal) {
-      // Only the hash is kept: dozens of strangers may each send the largest manifest.
+      // Only the hash is kept: dozens of unauthenticated peers may each send the largest manifest.
       const hasher = new Bun.CryptoHasher("sha256");
       const bounded = AbortSignal.any([signal, AbortSignal.timeout(EXTRA_MS_MAX)]);
       const take = (chunk: Uint8Array) => void hasher.update(chunk);
-      if (!await borrowInto(take, lender, `manifests/${sha256}`, MANIFEST_BYTES_MAX, bounded)) return false;
+      if (!await fetchItemInto(take, peer, `manifests/${sha256}`, MANIFEST_BYTES_MAX, bounded)) return false;
       if (hasher.digest("hex") === sha256) return true;
       throw new CellError("DATA_LOSS", "its manifest has a wrong hash");
     },
     async download(signal, onBytes) {
-      await storeArchive(sha256, counted(borrowItem(lender, `packages/${sha256}`, signal), onBytes));
+      await storeArchive(sha256, counted(fetchItem(peer, `packages/${sha256}`, signal), onBytes));
       return true;
     },
-    source: (seals, signal) => borrowSource(lender, sha256, seals, signal),
+    source: (seals, signal) => fetchSourceFromPeer(peer, sha256, seals, signal),
   };
 }
 
 /** Git sends a commit whole, so a mirror cannot be asked for the manifest alone. */
-function mirrorHolder(mirror: GitMirror, sha256: string): PackageHolder {
+function mirrorDownloadSource(mirror: GitMirror, sha256: string): PackageDownloadSource {
   return {
     name: `mirror ${mirror.name}`,
     download: (signal) => mirror.fetchPackage(sha256, signal),
@@ -116,9 +121,9 @@ async function* counted(chunks: AsyncIterable<Uint8Array>, onBytes: (count: numb
   }
 }
 
-function notDelivered(title: string, sha256: string, setbacks: readonly Setback[]): CellError {
-  const isDamaged = setbacks.some(({ error }) => DAMAGE.includes(error.code));
-  const lines = setbacks.slice(0, NAMED_MAX).map((setback) => `\n  ${reasonOf(setback)}`);
+function notDelivered(title: string, sha256: string, failures: readonly SourceFailure[]): CellError {
+  const isDamaged = failures.some(({ error }) => DAMAGE.includes(error.code));
+  const lines = failures.slice(0, NAMED_MAX).map((failure) => `\n  ${reasonOf(failure)}`);
   return new CellError(
     isDamaged ? "DATA_LOSS" : "UNAVAILABLE",
     `fetching ${title}: no mirror and no peer has ${isDamaged ? "a whole copy of " : ""}its package ` +
@@ -126,8 +131,8 @@ function notDelivered(title: string, sha256: string, setbacks: readonly Setback[
   );
 }
 
-/** The holder's name and its failure. The archive's errors are worded for a sender. */
-function reasonOf({ holder, error: { message } }: Setback): string {
+/** The source's name and its failure. The archive's errors are worded for a sender. */
+function reasonOf({ source, error: { message } }: SourceFailure): string {
   const why = message.replace(/^storing a package that was sent: /, "").replace(/\. Send it again\.$/, "");
-  return why.startsWith(`${holder}: `) ? why : `${holder}: ${why}`;
+  return why.startsWith(`${source}: `) ? why : `${source}: ${why}`;
 }

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KIB } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { heldSourceFile, isOffered, MANIFEST_FILE, packagePath, readArchive } from "../../project/package/mod.ts";
+import { isOffered, MANIFEST_FILE, packagePath, readArchive, storedSourceFile } from "../../project/package/mod.ts";
 import { authorPath } from "../core/mod.ts";
 import { storedAuthorities } from "../stored_histories.ts";
 
@@ -10,8 +10,8 @@ const CHUNK_BYTES = 64 * KIB;
 const ITEM = /^(authors|manifests|packages|sources)\/([0-9a-f]{64})$/;
 
 /**
- * The bytes of an item that this node offers: to its cluster through the agent, and to strangers through `serveLending`. Throws
- * NOT_FOUND before the first byte if it is not offered, and DATA_LOSS for a damaged package.
+ * The bytes of an item that this node offers: to its cluster through the agent, and to unauthenticated peers through
+ * `startItemServer`. Throws NOT_FOUND before the first byte if it is not offered, and DATA_LOSS for a damaged package.
  *
  *     authors           the keys of all authors with a stored history, one on each line
  *     authors/KEY       an author's history; KEY is 64 hexadecimal digits
@@ -19,7 +19,7 @@ const ITEM = /^(authors|manifests|packages|sources)\/([0-9a-f]{64})$/;
  *     packages/HASH     a package's archive
  *     sources/HASH      the sources of a package
  */
-export async function* lendItem(item: string): AsyncGenerator<Uint8Array, void, void> {
+export async function* serveItem(item: string): AsyncGenerator<Uint8Array, void, void> {
   const missing = new CellError("NOT_FOUND", `this node does not offer ${JSON.stringify(item.slice(0, 80))}`);
   if (item === "authors") return yield* inChunks(new Blob(storedAuthorities().map((key) => `${key}\n`)));
   const [, kind, id] = ITEM.exec(item) ?? [];
@@ -28,7 +28,7 @@ export async function* lendItem(item: string): AsyncGenerator<Uint8Array, void, 
   const path = kind === "authors"
     ? join(home(), "registry", authorPath(`ed25519:${id}`))
     : kind === "sources"
-    ? heldSourceFile(id)
+    ? storedSourceFile(id)
     : join(packagePath(id), MANIFEST_FILE);
   if (!existsSync(path)) throw missing;
   yield* inChunks(Bun.file(path));

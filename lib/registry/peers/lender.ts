@@ -1,29 +1,29 @@
 import { answerWithin, CellError, MIB, SECOND, toCellError } from "../../base/mod.ts";
 
-/** A lender that sends nothing for so long has gone. */
-const LENDER_SILENCE_MS_MAX = 15 * SECOND;
+/** A peer that sends nothing for so long has gone. */
+const PEER_SILENCE_MS_MAX = 15 * SECOND;
 
-/** Another machine that offers the items of `lendItem`. Nothing that it sends is believed. */
-export interface Lender {
+/** Another machine that offers the items of `serveItem`. Nothing that it sends is believed. */
+export interface PeerSource {
   /** For people: "node pi", "peer 192.0.2.7:9046". */
   readonly name: string;
-  /** The bytes of an item. Throws NOT_FOUND if the lender has none. It ends soon after `signal` aborts. */
+  /** The bytes of an item. Throws NOT_FOUND if the peer has none. It ends soon after `signal` aborts. */
   open(item: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
 }
 
-/** The bytes of an item as they arrive. Throws DEADLINE_EXCEEDED when the lender falls silent, and the signal's reason. */
-export async function* borrowItem(
-  lender: Lender,
+/** The bytes of an item as they arrive. Throws DEADLINE_EXCEEDED when the peer falls silent, and the signal's reason. */
+export async function* fetchItem(
+  peer: PeerSource,
   item: string,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, void> {
   const ended = new AbortController();
-  const chunks = lender.open(item, AbortSignal.any([signal, ended.signal]))[Symbol.asyncIterator]();
+  const chunks = peer.open(item, AbortSignal.any([signal, ended.signal]))[Symbol.asyncIterator]();
   try {
     for (;;) {
       signal.throwIfAborted();
-      const { done, value } = await answerWithin(chunks.next(), LENDER_SILENCE_MS_MAX, () => {
-        throw new CellError("DEADLINE_EXCEEDED", `nothing came for ${LENDER_SILENCE_MS_MAX / SECOND} s`);
+      const { done, value } = await answerWithin(chunks.next(), PEER_SILENCE_MS_MAX, () => {
+        throw new CellError("DEADLINE_EXCEEDED", `nothing came for ${PEER_SILENCE_MS_MAX / SECOND} s`);
       });
       signal.throwIfAborted();
       if (done) return;
@@ -35,30 +35,33 @@ export async function* borrowItem(
   }
 }
 
-/** A whole item; undefined if the lender has none. Throws as `borrowInto`. */
-export async function borrowWhole(
-  lender: Lender,
+/** A whole item; undefined if the peer has none. Throws as `fetchItemInto`. */
+export async function fetchWholeItem(
+  peer: PeerSource,
   item: string,
   bytesMax: number,
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {
   const chunks: Uint8Array[] = [];
-  return await borrowInto((chunk) => chunks.push(chunk), lender, item, bytesMax, signal)
+  return await fetchItemInto((chunk) => chunks.push(chunk), peer, item, bytesMax, signal)
     ? Buffer.concat(chunks)
     : undefined;
 }
 
-/** Gives each chunk of an item to `take`. False if the lender has none. Throws RESOURCE_EXHAUSTED beyond `bytesMax`, and as `borrowItem`. */
-export async function borrowInto(
+/**
+ * Gives each chunk of an item to `take`. False if the peer has none. Throws RESOURCE_EXHAUSTED beyond `bytesMax`, and
+ * as `fetchItem`.
+ */
+export async function fetchItemInto(
   take: (chunk: Uint8Array) => unknown,
-  lender: Lender,
+  peer: PeerSource,
   item: string,
   bytesMax: number,
   signal: AbortSignal,
 ): Promise<boolean> {
   let totalBytes = 0;
   try {
-    for await (const chunk of borrowItem(lender, item, signal)) {
+    for await (const chunk of fetchItem(peer, item, signal)) {
       totalBytes += chunk.length;
       if (totalBytes > bytesMax) {
         const limit = bytesMax % MIB === 0 ? `${bytesMax / MIB} MiB` : `${bytesMax} bytes`;

@@ -1,15 +1,15 @@
 import { CellError, ConnectionQuota, errorCode, toCellError } from "../../base/mod.ts";
-import { lendItem } from "./lend_item.ts";
-import { LENDING_PATH } from "./stranger_lenders.ts";
+import { serveItem } from "./lend_item.ts";
+import { ITEMS_PATH } from "./stranger_lenders.ts";
 
 /** Items that are sent at once, and how many of them to one address. Each holds a file open. */
-export const LOANS_MAX = 256;
-export const ADDRESS_LOANS_MAX = 32;
-/** A stranger that reads nothing for so long loses its connection. */
+export const DOWNLOADS_MAX = 256;
+export const ADDRESS_DOWNLOADS_MAX = 32;
+/** An unauthenticated peer that reads nothing for so long loses its connection. */
 const IDLE_SECONDS = 30;
 
-/** Where a lending server listens. */
-export interface LendingOptions {
+/** Where an item server listens. */
+export interface ItemServerOptions {
   readonly host: string;
   /** 0 for any free port. */
   readonly port: number;
@@ -17,23 +17,23 @@ export interface LendingOptions {
 }
 
 /** A server that is listening. */
-export interface LendingServer extends AsyncDisposable {
+export interface ItemServer extends AsyncDisposable {
   readonly port: number;
 }
 
 /**
- * Offers the items of `lendItem` over HTTP, read-only. The list of authors is left out: a stranger gets only what it can name.
- * Throws UNAVAILABLE if the address cannot be listened at.
+ * Offers the items of `serveItem` over HTTP, read-only. The list of authors is left out: an unauthenticated peer gets
+ * only what it can name. Throws UNAVAILABLE if the address cannot be listened at.
  */
-export function serveLending({ host, port, log }: LendingOptions): LendingServer {
-  const seats = new ConnectionQuota({ max: LOANS_MAX, nodeMax: ADDRESS_LOANS_MAX });
+export function startItemServer({ host, port, log }: ItemServerOptions): ItemServer {
+  const quota = new ConnectionQuota({ max: DOWNLOADS_MAX, nodeMax: ADDRESS_DOWNLOADS_MAX });
   const answer = async (request: Request, address: string): Promise<Response> => {
     if (request.method !== "GET") return new Response("read-only\n", { status: 405, headers: { allow: "GET" } });
     const path = URL.parse(request.url, "http://host")?.pathname ?? "";
-    const item = path.startsWith(LENDING_PATH) ? path.slice(LENDING_PATH.length) : "";
+    const item = path.startsWith(ITEMS_PATH) ? path.slice(ITEMS_PATH.length) : "";
     if (!item.includes("/")) return new Response("not found\n", { status: 404 });
     try {
-      return await lent(item, seats.take(address, "lending"), request.signal);
+      return await itemResponse(item, quota.take(address, "lending"), request.signal);
     } catch (thrown) {
       const { code, message } = toCellError(thrown);
       if (code === "NOT_FOUND") return new Response("not found\n", { status: 404 });
@@ -59,11 +59,11 @@ export function serveLending({ host, port, log }: LendingOptions): LendingServer
   }
 }
 
-/** The first chunk decides the status. The others are read as the stranger takes them. */
-async function lent(item: string, seat: Disposable, signal: AbortSignal): Promise<Response> {
-  const chunks = lendItem(item);
+/** The first chunk decides the status. The others are read as the unauthenticated peer takes them. */
+async function itemResponse(item: string, slot: Disposable, signal: AbortSignal): Promise<Response> {
+  const chunks = serveItem(item);
   const end = async (): Promise<void> => {
-    seat[Symbol.dispose]();
+    slot[Symbol.dispose]();
     await chunks.return();
   };
   const next = () =>

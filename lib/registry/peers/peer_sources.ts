@@ -4,10 +4,10 @@ import { SOURCE_BYTES_MAX, sourceOfBytes } from "../build/package_source.ts";
 import { HISTORY_BYTES_MAX, type PublicKey, type PublishedRelease, type SourceSeal } from "../core/mod.ts";
 import { signedSources } from "../signed_sources.ts";
 import { authorityOf } from "../trusted_authors.ts";
-import type { SourceHolder } from "../verify_release.ts";
-import { clusterLenders } from "./cluster_lenders.ts";
-import { borrowInto, borrowWhole, type Lender } from "./lender.ts";
-import { strangerLenders } from "./stranger_lenders.ts";
+import type { SourceProvider } from "../verify_release.ts";
+import { clusterPeers } from "./cluster_lenders.ts";
+import { fetchItemInto, fetchWholeItem, type PeerSource } from "./lender.ts";
+import { dhtPeers } from "./stranger_lenders.ts";
 
 /** A peer has so long for an answer, and for a source the time that its size takes at the lowest speed. */
 const ANSWER_MS_MAX = 30 * SECOND;
@@ -17,23 +17,23 @@ const SOURCE_FILE_BYTES_MAX = SOURCE_BYTES_MAX * 9 / 8;
 /** A list of some 14,000 authors. */
 const AUTHORS_BYTES_MAX = 1024 * KIB;
 
-/** The nodes of the cluster and the holders in the DHT, as sources of an author's history. */
-export async function peerSources(authority: PublicKey): Promise<HistorySource[]> {
-  return (await Promise.all([clusterSources(), sourcesOf("the DHT", strangerLenders(authority))])).flat();
+/** The nodes of the cluster and the peers in the DHT, as sources of an author's history. */
+export async function peerHistorySources(authority: PublicKey): Promise<HistorySource[]> {
+  return (await Promise.all([clusterHistorySources(), sourcesOf("the DHT", dhtPeers(authority))])).flat();
 }
 
 /** The nodes of the cluster alone: for questions about many authors. */
-export function clusterSources(): Promise<HistorySource[]> {
-  return sourcesOf("the cluster", clusterLenders());
+export function clusterHistorySources(): Promise<HistorySource[]> {
+  return sourcesOf("the cluster", clusterPeers());
 }
 
 /** The authors whose histories other nodes of the cluster hold. `warn` hears of nodes that do not answer. */
 export async function clusterAuthors(warn: (line: string) => void): Promise<PublicKey[]> {
-  const lists = await Promise.all((await clusterLenders()).map(async (lender) => {
+  const lists = await Promise.all((await clusterPeers()).map(async (peer) => {
     try {
-      return await borrowWhole(lender, "authors", AUTHORS_BYTES_MAX, AbortSignal.timeout(ANSWER_MS_MAX));
+      return await fetchWholeItem(peer, "authors", AUTHORS_BYTES_MAX, AbortSignal.timeout(ANSWER_MS_MAX));
     } catch (error) {
-      warn(`${lender.name} did not answer: ${toCellError(error).message}`);
+      warn(`${peer.name} did not answer: ${toCellError(error).message}`);
       return undefined;
     }
   }));
@@ -42,16 +42,19 @@ export async function clusterAuthors(warn: (line: string) => void): Promise<Publ
 }
 
 /** The machines that may hold a package, as they become known: the cluster's nodes, and those that the DHT names. */
-export function packageLenders(authority: PublicKey, sha256: string): Promise<Lender[]>[] {
-  const [ofPackage, ofAuthor] = [strangerLenders(sha256), strangerLenders(authority)];
+export function packagePeers(authority: PublicKey, sha256: string): Promise<PeerSource[]>[] {
+  const [ofPackage, ofAuthor] = [dhtPeers(sha256), dhtPeers(authority)];
   const named = new Set<string>();
-  const unnamed = (lenders: Lender[]) => lenders.filter(({ name }) => !named.has(name) && named.add(name));
-  return [clusterLenders(), ofPackage.then(unnamed), ofAuthor.then(unnamed)];
+  const unnamed = (peers: PeerSource[]) => peers.filter(({ name }) => !named.has(name) && named.add(name));
+  return [clusterPeers(), ofPackage.then(unnamed), ofAuthor.then(unnamed)];
 }
 
-/** The sources of a package as a lender has them; undefined if it has none. The seals bound size and time; the caller checks the hash. */
-export async function borrowSource(
-  lender: Lender,
+/**
+ * The sources of a package as a peer has them; undefined if it has none. The seals bound size and time; the caller
+ * checks the hash.
+ */
+export async function fetchSourceFromPeer(
+  peer: PeerSource,
   sha256: string,
   seals: readonly SourceSeal[],
   signal?: AbortSignal,
@@ -65,31 +68,31 @@ export async function borrowSource(
     length += chunk.length;
   };
   const ended = signal === undefined ? late : AbortSignal.any([signal, late]);
-  return await borrowInto(take, lender, `sources/${sha256}`, bytesMax, ended) ? whole.subarray(0, length) : undefined;
+  return await fetchItemInto(take, peer, `sources/${sha256}`, bytesMax, ended) ? whole.subarray(0, length) : undefined;
 }
 
 /** The peers that may have the sources of a release. The DHT's answer is awaited only after the cluster was asked. */
-export async function* sourceHolders(release: PublishedRelease): AsyncGenerator<SourceHolder, void, void> {
-  const holderOf = (lender: Lender): SourceHolder => ({
-    name: lender.name,
+export async function* peerSourceProviders(release: PublishedRelease): AsyncGenerator<SourceProvider, void, void> {
+  const providerOf = (peer: PeerSource): SourceProvider => ({
+    name: peer.name,
     async fetchSource(sha256) {
-      const bytes = await borrowSource(lender, sha256, signedSources(release));
+      const bytes = await fetchSourceFromPeer(peer, sha256, signedSources(release));
       return bytes && sourceOfBytes(bytes);
     },
   });
-  const failing = (error: unknown): SourceHolder[] => [{ name: "peers", fetchSource: () => Promise.reject(error) }];
-  const groups = packageLenders(release.authority, release.package);
-  for (const group of groups.map((lenders) => lenders.then((all) => all.map(holderOf), failing))) yield* await group;
+  const failing = (error: unknown): SourceProvider[] => [{ name: "peers", fetchSource: () => Promise.reject(error) }];
+  const groups = packagePeers(release.authority, release.package);
+  for (const group of groups.map((peers) => peers.then((all) => all.map(providerOf), failing))) yield* await group;
 }
 
-/** A failure to list the lenders becomes a source that fails, and is reported like every other. */
-async function sourcesOf(name: string, lenders: Promise<Lender[]>): Promise<HistorySource[]> {
+/** A failure to list the peers becomes a source that fails, and is reported like every other. */
+async function sourcesOf(name: string, peers: Promise<PeerSource[]>): Promise<HistorySource[]> {
   try {
-    return (await lenders).map((lender) => ({
-      name: lender.name,
+    return (await peers).map((peer) => ({
+      name: peer.name,
       kind: "peer",
       history: (authority, signal) =>
-        borrowWhole(lender, `authors/${authority.slice("ed25519:".length)}`, HISTORY_BYTES_MAX, signal),
+        fetchWholeItem(peer, `authors/${authority.slice("ed25519:".length)}`, HISTORY_BYTES_MAX, signal),
     }));
   } catch (error) {
     return [{ name, kind: "peer", history: () => Promise.reject(error) }];

@@ -3,32 +3,32 @@ import type * as Dht from "../../dht/role_api.ts";
 import DHT_SCHEMA from "../../dht/role_schema.json" with { type: "json" };
 import type { Schema } from "../../schema/mod.ts";
 import { connectService } from "../../service/mod.ts";
-import type { Lender } from "./lender.ts";
+import type { PeerSource } from "./lender.ts";
 
 /** The path below which `cell registry serve` offers items. */
-export const LENDING_PATH = "/cell/registry/1/";
+export const ITEMS_PATH = "/cell/registry/1/";
 
 /** Anybody can announce, so only so many of the announced addresses are asked. */
-const STRANGERS_MAX = 20;
+const DHT_PEERS_MAX = 20;
 /** A small network paces its few nodes. */
 const DHT_CALL_MS_MAX = 1 * MINUTE;
 
 /** The machines that have announced a key in the DHT: an author's key, or a package's hash. None without the role `dht`. */
-export async function strangerLenders(key: string): Promise<Lender[]> {
+export async function dhtPeers(key: string): Promise<PeerSource[]> {
   const addresses = await callDht("providers", { key }, "auto") ?? [];
-  // A flood of false announcements must not hide the same holders every time.
+  // A flood of false announcements must not hide the same peers every time.
   const shuffled = addresses.map((address) => ({ address, place: Math.random() })).sort((a, b) => a.place - b.place);
-  return shuffled.slice(0, STRANGERS_MAX).map(({ address }) => httpLender(address));
+  return shuffled.slice(0, DHT_PEERS_MAX).map(({ address }) => httpPeer(address));
 }
 
 /** The machine that runs `cell registry serve` at HOST:PORT. */
-export function httpLender(address: string): Lender {
+export function httpPeer(address: string): PeerSource {
   return {
     name: `peer ${address}`,
     async *open(item, signal) {
-      // A redirect would let a stranger aim this node at any address, and compression at any size.
+      // A redirect would let an unauthenticated peer aim this node at any address, and compression at any size.
       const options = { signal, redirect: "manual", decompress: false } as const;
-      const response = await fetch(`http://${address}${LENDING_PATH}${item}`, options).catch((error: unknown) => {
+      const response = await fetch(`http://${address}${ITEMS_PATH}${item}`, options).catch((error: unknown) => {
         throw toCellError(error, "UNAVAILABLE");
       });
       if (response.status !== 200) {

@@ -11,7 +11,7 @@ const PINNED = "pinned\n";
  * Offers a stored package of the registry to peers, and spares it from `prunePackages` within `[registry] keep`. A pinned package
  * stays beyond that limit: it is for the author's copy of a package that no git mirror has. Throws as `replaceFile`.
  */
-export function holdPackage(sha256: string, { isPinned = false }: { isPinned?: boolean } = {}): void {
+export function offerPackage(sha256: string, { isPinned = false }: { isPinned?: boolean } = {}): void {
   write(markOf(sha256), isPinned || isPinnedPackage(sha256) ? PINNED : "");
 }
 
@@ -31,13 +31,13 @@ export function offeredPackages(): string[] {
 }
 
 /** The file with the sources that a package was built from. It need not exist; peers get it with the package. */
-export function heldSourceFile(sha256: string): string {
+export function storedSourceFile(sha256: string): string {
   return join(home(), "registry", "sources", basename(packagePath(sha256)));
 }
 
 /** Stores the sources of a package. Throws as `replaceFile`. */
-export function holdSource(sha256: string, bytes: Uint8Array): void {
-  write(heldSourceFile(sha256), bytes);
+export function storeSource(sha256: string, bytes: Uint8Array): void {
+  write(storedSourceFile(sha256), bytes);
 }
 
 /**
@@ -53,7 +53,7 @@ export function trimOffered(needed: ReadonlySet<string>): string[] {
   for (const sha256 of new Set(offered).difference(new Set(staying))) {
     totalBytes += bytesOf(sha256);
     if (totalBytes <= keepBytes) staying.push(sha256);
-    else for (const path of [markOf(sha256), heldSourceFile(sha256)]) rmSync(path, { force: true });
+    else for (const path of [markOf(sha256), storedSourceFile(sha256)]) rmSync(path, { force: true });
   }
   return staying;
 }
@@ -61,7 +61,7 @@ export function trimOffered(needed: ReadonlySet<string>): string[] {
 function bytesOf(sha256: string): number {
   const folder = packagePath(sha256);
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const paths = [...files.map(({ parentPath, name }) => join(parentPath, name)), heldSourceFile(sha256)];
+  const paths = [...files.map(({ parentPath, name }) => join(parentPath, name)), storedSourceFile(sha256)];
   return paths.reduce((sum, path) => sum + (lstatSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 

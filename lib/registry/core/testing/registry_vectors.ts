@@ -3,7 +3,7 @@ import type { Relation } from "../compare_histories.ts";
 import { revokeKey } from "../revoke_key.ts";
 import { signedLine, START_MS, TestAuthor, testKey } from "./test_author.ts";
 
-/** A file and its verdict. `fault` is a part of cell's message; other verifiers need only agree that there is one. */
+/** A file and whether it is valid. `fault` is a part of cell's message; other verifiers need only agree that there is one. */
 export interface HistoryVector {
   readonly name: string;
   readonly authority: string;
