@@ -1,5 +1,14 @@
 import { CellError } from "../base/mod.ts";
-import { askSources, storeBestHistory } from "./ask_sources.ts";
+import {
+  askSources,
+  knownAuthors,
+  ownAuthor,
+  registrySettings,
+  type SourcesOf,
+  storeBestHistory,
+  storedHistory,
+  storedHistoryBytes,
+} from "./authors/mod.ts";
 import {
   assertCurrent,
   bestClaim,
@@ -16,12 +25,8 @@ import {
   type SourceResponse,
   warningsOf,
 } from "./core/mod.ts";
-import { knownAuthors, type SourcesOf } from "./find_author.ts";
-import { GitMirror } from "./mirror/git_mirror.ts";
-import { ownAuthor } from "./own_signer.ts";
-import { clusterAuthors, clusterHistorySources } from "./peers/peer_sources.ts";
-import { registrySettings } from "./registry_settings.ts";
-import { storedHistory, storedHistoryBytes } from "./stored_histories.ts";
+import { GitMirror } from "./mirror/mod.ts";
+import { clusterAuthors, clusterHistorySources } from "./peers/mod.ts";
 
 /** Up to so many new bytes, about 200 lines, a search checks every signature and stores what it saw. That takes 0.1 s. */
 const THOROUGH_BYTES_MAX = 100_000;

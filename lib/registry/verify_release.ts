@@ -1,20 +1,10 @@
 import { version } from "../../package.json" with { type: "json" };
 import { CellError, toCellError } from "../base/mod.ts";
 import { isOffered, storedSourceFile, storeSource } from "../project/package/mod.ts";
-import { buildIsolated } from "./build/build_apart.ts";
-import { type PackageSource, sourceBytes, sourceOfBytes } from "./build/package_source.ts";
+import { buildIsolated, type PackageSource, sourceBytes, sourceOfBytes, type SourceProvider } from "./build/mod.ts";
 import type { PublishedRelease } from "./core/mod.ts";
-import { peerSourceProviders } from "./peers/peer_sources.ts";
-import { bytesIfThere } from "./registry_file.ts";
-import { assertSigned, signedSources } from "./signed_sources.ts";
-
-/** A place that may have the source of a package. None is trusted. */
-export interface SourceProvider {
-  /** For messages. */
-  readonly name: string;
-  /** Undefined if it has none. */
-  fetchSource(sha256: string): Promise<PackageSource | undefined>;
-}
+import { peerSourceProviders } from "./peers/mod.ts";
+import { assertSigned, bytesIfThere, signedSources } from "./authors/mod.ts";
 
 /** A signed source that gives the signed package. */
 export interface Verification {

@@ -13,7 +13,7 @@ import { dirname, join } from "node:path";
 import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { authorPath, readHistory, releasesOf } from "../../lib/registry/core/mod.ts";
 import { TestAuthor } from "../../lib/registry/core/testing/test_author.ts";
-import { signingKeyPem } from "../../lib/registry/own_signer.ts";
+import { signingKeyPem } from "../../lib/registry/authors/own_signer.ts";
 import { type ClusterNode, type Finished, Machine, TestCluster, until } from "../harness/mod.ts";
 
 const server = new GitServer();

@@ -27,6 +27,14 @@ export interface PackageSource extends Recipe {
   readonly files: GitFiles;
 }
 
+/** A place that may have the source of a package. None is trusted. */
+export interface SourceProvider {
+  /** For messages. */
+  readonly name: string;
+  /** Undefined if it has none. */
+  fetchSource(sha256: string): Promise<PackageSource | undefined>;
+}
+
 /** The files of a commit below `refs/cell/source/`. */
 export function sourceTree({ service, start, executables, opened, files }: PackageSource): GitFiles {
   const recipe = `${JSON.stringify({ format: SOURCE_FORMAT, service, start, executables, opened }, null, 2)}\n`;

@@ -8,7 +8,7 @@ import {
   sourceEntry,
 } from "../../project/package/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
-import { reproducibleFiles } from "./outside_influence.ts";
+import { reproducibleFiles } from "./reproducible_files.ts";
 import { layOut, type PackageSource } from "./package_source.ts";
 
 /**

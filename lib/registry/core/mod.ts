@@ -10,19 +10,19 @@
  * with the authority's latest `keys` line (`compare_histories.ts`): it strikes out what a stolen release key has signed
  * (`revoke_key.ts`).
  *
- * **No source is believed** (`judge_offers.ts`). All are asked, and the history that is at least as good as every other counts.
+ * **No source is believed** (`choose_history.ts`). All are asked, and the history that is at least as good as every other counts.
  *
  * **Resolution has no version ranges** (`resolve_releases.ts`). A release fits a caller if its schema accepts the schema that
  * the caller was compiled against.
  */
 export { appendProposal, appendRecord, SignaturesMissing } from "./append_record.ts";
-export { assertCurrent, warningsOf } from "./assert_current.ts";
+export { assertCurrent, warningsOf } from "./assert_current_history.ts";
 export { type History, keysInForce, parseHistory, readHistory, sharedLines, skimHistory } from "./author_history.ts";
 export { type PublishedRelease, releasesByService, releasesOf } from "./author_releases.ts";
 export { compareHistories } from "./compare_histories.ts";
 export { HistoryError } from "./history_error.ts";
 export { type HistoryLine, lineText, parseLine } from "./history_line.ts";
-export { chooseHistory, type HistoryChoice, type SourceName, type SourceResponse } from "./judge_offers.ts";
+export { chooseHistory, type HistoryChoice, type SourceName, type SourceResponse } from "./choose_history.ts";
 export { HISTORY_BYTES_MAX, LINE_BYTES_MAX, MIRRORS_MAX } from "./record_limits.ts";
 export { isUsableKey, type SigningKey, signingKeyOf } from "./record_signature.ts";
 export {

@@ -50,7 +50,7 @@ async function serve({ data: job }: MessageEvent<GitJob>): Promise<void> {
       self.onmessage = ({ data }) => resolve(data.answer as never);
       report({ question, parameters });
     });
-  const { runJob } = await import("./git_jobs.ts");
+  const { runJob } = await import("./run_job.ts");
   try {
     report({
       result: await runJob(job, { advertise: ask("advertise"), exchange: ask("exchange"), change: ask("change") }),

@@ -3,7 +3,7 @@
  * folder as a commit.
  *
  * **The problem.** A node has no `git`, and a repository is untrusted. So isomorphic-git speaks the protocol
- * (`git_jobs.ts`), and every size and every wait has a limit (`git_limits.ts`).
+ * (`run_job.ts`), and every size and every wait has a limit (`git_limits.ts`).
  *
  * **Transports.** isomorphic-git knows HTTP only. It gets a client of that shape (`ref_client.ts`), which leads to a
  * `GitTransport`: HTTP (`http_transport.ts`), or a program on pipes (`pipe_transport.ts`). That program is `ssh`, or
@@ -11,13 +11,13 @@
  * in place.
  *
  * **Packs** are unpacked here, with the runtime's zlib (`pack_entry.ts`): isomorphic-git is several times slower than
- * git, and has no limit. It sees the objects of a fetch (`fetched_objects.ts`) or of a path (`objects_in_place.ts`) as
+ * git, and has no limit. It sees the objects of a fetch (`fetched_pack.ts`) or of a path (`local_object_reader.ts`) as
  * single files.
  *
  * **Threads.** Unpacking stalls the event loop for a quarter of a second, so each job runs in a Worker of its own
  * (`git_thread.ts`). Transports stay in the caller's thread: ending the Worker then leaves no process behind.
  *
- * **No clone on disk.** A job fetches one commit with depth 1 into memory (`memory_disk.ts`). Any number of processes
+ * **No clone on disk.** A job fetches one commit with depth 1 into memory (`memory_file_system.ts`). Any number of processes
  * can work at once, and a crash leaves nothing to repair.
  *
  * **Turned down** (decision 0095): the command `git`, which every node would need and which unpacks without a limit; a

@@ -1,7 +1,7 @@
 import type { NamedRelease } from "../../service/agent_api/mod.ts";
 import { connectNucleus } from "../../service/agent_client/mod.ts";
 import { tolerating } from "../../base/mod.ts";
-import { askSources } from "../ask_sources.ts";
+import { askSources, findService, registrySettings } from "../authors/mod.ts";
 import {
   HistoryError,
   type PublicKey,
@@ -10,12 +10,10 @@ import {
   resolveReleases,
   skimHistory,
 } from "../core/mod.ts";
-import { findService } from "../find_author.ts";
-import { clusterAuthors, clusterHistorySources } from "../peers/peer_sources.ts";
-import { registrySettings } from "../registry_settings.ts";
-import { checkedInstall, type EventTerms, type InstallOutcome } from "./checked_install.ts";
-import { releasesAt, renamedService } from "./installed_names.ts";
-import { RegistryFetcher } from "./registry_supply.ts";
+import { clusterAuthors, clusterHistorySources } from "../peers/mod.ts";
+import { checkedInstall, type EventTerms, type InstallOutcome } from "./event_checked_install.ts";
+import { releasesAt, renamedService } from "./installed_releases.ts";
+import { RegistryFetcher } from "./registry_fetcher.ts";
 
 /** So many untrusted authors are looked through for the advice whom to trust. */
 const UNTRUSTED_AUTHORS_MAX = 100;

@@ -4,9 +4,9 @@ import { CellError, toCellError } from "../../base/mod.ts";
 import { isOffered, packageSchema, readArchive } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type PublishedRelease, releasesOf } from "../core/mod.ts";
-import { storedHistory } from "../stored_histories.ts";
+import { storedHistory } from "../authors/mod.ts";
 import { originOf, type PlanInput, planInstall, type PlanStep } from "./install_plan.ts";
-import type { RegistryFetcher } from "./registry_supply.ts";
+import type { RegistryFetcher } from "./registry_fetcher.ts";
 
 /** The releases to install, and where. */
 export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided"> {

@@ -12,17 +12,15 @@ import {
   releasesByService,
   resolveReleases,
 } from "../core/mod.ts";
-import { mirrorText } from "../mirror/git_mirror.ts";
-import { ownAuthor } from "../own_signer.ts";
-import { hasAgent } from "../peers/cluster_lenders.ts";
-import { registrySettings } from "../registry_settings.ts";
-import { storedHistory } from "../stored_histories.ts";
-import { checkedInstall, type EventTerms, type InstallOutcome } from "./checked_install.ts";
-import { withoutDependencies } from "./cut_dependencies.ts";
+import { mirrorText } from "../mirror/mod.ts";
+import { ownAuthor, registrySettings, storedHistory } from "../authors/mod.ts";
+import { hasAgent } from "../peers/mod.ts";
+import { checkedInstall, type EventTerms, type InstallOutcome } from "./event_checked_install.ts";
+import { withoutDependencies } from "./omit_dependencies.ts";
 import type { NamedRoot } from "./install_plan.ts";
 import { type Installation, stepsFor } from "./install_releases.ts";
 import { LOCK_FILE, lockText, readLock, writeLock } from "./lock_file.ts";
-import { RegistryFetcher } from "./registry_supply.ts";
+import { RegistryFetcher } from "./registry_fetcher.ts";
 
 /** A source file with dependencies. */
 export interface DependentProject {

@@ -1,8 +1,8 @@
 import { CellError, toCellError } from "../../base/mod.ts";
 import { type GitFiles, GitRepository, parseGitAddress } from "../git/mod.ts";
 import { storeFiles } from "../../project/package/mod.ts";
-import type { HistorySource } from "../ask_sources.ts";
-import { type PackageSource, sourceOfTree } from "../build/package_source.ts";
+import type { HistorySource } from "../authors/mod.ts";
+import { type PackageSource, sourceOfTree } from "../build/mod.ts";
 import { authorPath, type PublicKey } from "../core/mod.ts";
 
 /** The branch with the authors' files. Other files may lie beside them. */

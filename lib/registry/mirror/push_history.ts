@@ -1,6 +1,6 @@
 import { CellError, MS } from "../../base/mod.ts";
 import { type Change, type GitFiles, GitRepository, parseGitAddress } from "../git/mod.ts";
-import { askSources, type HistorySource, storeBestHistory } from "../ask_sources.ts";
+import { askSources, type HistorySource, storeBestHistory, storedHistory, storeHistory } from "../authors/mod.ts";
 import {
   authorPath,
   chooseHistory,
@@ -10,7 +10,6 @@ import {
   shortKey,
   type SourceResponse,
 } from "../core/mod.ts";
-import { storedHistory, storeHistory } from "../stored_histories.ts";
 import { GitMirror, MAIN_REF, mirrorError } from "./git_mirror.ts";
 import { PushJournal } from "./push_journal.ts";
 import { assertNothingUnread, validPart } from "./salvage_history.ts";

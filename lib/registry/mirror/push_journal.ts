@@ -3,10 +3,8 @@ import { join } from "node:path";
 import { CellError, MINUTE, MS } from "../../base/mod.ts";
 import { openLocked, registryDirectory } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
-import { refreshHistory } from "../ask_sources.ts";
+import { readJsonFile, refreshHistory, storeHistory } from "../authors/mod.ts";
 import { compareHistories, type History, parseHistory, type PublicKey, recordText } from "../core/mod.ts";
-import { readJsonFile } from "../registry_file.ts";
-import { storeHistory } from "../stored_histories.ts";
 import { GitMirror } from "./git_mirror.ts";
 
 /** The lock's holder may be pushing a large package. */

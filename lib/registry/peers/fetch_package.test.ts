@@ -16,12 +16,12 @@ import {
 import { writePackage } from "../../project/package/store/write_package.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { PublishedRelease } from "../core/mod.ts";
-import { sealOf } from "../signed_sources.ts";
+import { sealOf } from "../authors/signed_sources.ts";
 import { fetchPackage } from "./fetch_package.ts";
-import { serveItem } from "./lend_item.ts";
-import { fetchWholeItem, type PeerSource } from "./lender.ts";
-import { ADDRESS_DOWNLOADS_MAX, startItemServer } from "./lending_server.ts";
-import { httpPeer, ITEMS_PATH } from "./stranger_lenders.ts";
+import { serveItem } from "./serve_item.ts";
+import { fetchWholeItem, type PeerSource } from "./peer_source.ts";
+import { ADDRESS_DOWNLOADS_MAX, startItemServer } from "./item_server.ts";
+import { httpPeer, ITEMS_PATH } from "./dht_peers.ts";
 
 const SPECIES = "0123456789abcdef";
 const NEVER = new AbortController().signal;

@@ -9,13 +9,13 @@ import {
   storedState,
   storeSource,
 } from "../../project/package/mod.ts";
-import { sourceBytes } from "../build/package_source.ts";
+import { sourceBytes } from "../build/mod.ts";
 import type { PublishedRelease, SourceSeal } from "../core/mod.ts";
-import type { GitMirror } from "../mirror/git_mirror.ts";
-import { assertSigned, signedSources } from "../signed_sources.ts";
+import type { GitMirror } from "../mirror/mod.ts";
+import { assertSigned, signedSources } from "../authors/mod.ts";
 import { type DownloadSource, raceDownloads, type SourceFailure } from "./download_race.ts";
-import { fetchItem, fetchItemInto, type PeerSource } from "./lender.ts";
-import { fetchSourceFromPeer, packagePeers } from "./peer_sources.ts";
+import { fetchItem, fetchItemInto, type PeerSource } from "./peer_source.ts";
+import { fetchSourceFromPeer, packagePeers } from "./find_peers.ts";
 
 /** A peer or mirror that drips its manifest or the source files must not keep an installation from ending. */
 const EXTRA_MS_MAX = 1 * MINUTE;

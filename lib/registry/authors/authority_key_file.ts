@@ -1,0 +1,78 @@
+import { closeSync, fsyncSync, openSync, readSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve, sep } from "node:path";
+import { CellError, decodeText, errorCode, toCellError } from "../../base/mod.ts";
+import { home, keysDirectory } from "../../host/home/mod.ts";
+import { syncPath } from "../../host/sys/mod.ts";
+import { LINE_BYTES_MAX, shortKey, type SigningKey } from "../core/mod.ts";
+import { AUTHORITY_FILE, type OwnSigner, signingKeyIn, signingKeyPem } from "./own_signer.ts";
+
+/** A key or one line of a history, even in UTF-16. */
+const FILE_BYTES_MAX = 4 * LINE_BYTES_MAX;
+
+/**
+ * Moves the authority's key into a new file. It leaves the home only after the file was made durable and read back. Throws
+ * ALREADY_EXISTS, or FAILED_PRECONDITION.
+ */
+export function exportAuthority({ authorityKey }: OwnSigner, file: string): void {
+  const attempt = `exporting the authority's key to ${file}`;
+  if (authorityKey === undefined) {
+    throw new CellError("FAILED_PRECONDITION", `${attempt}: it is not on this machine. Copy the file that has it.`);
+  }
+  try {
+    const folder = realpathSync(dirname(resolve(file)));
+    if ((folder + sep).startsWith(realpathSync(home()) + sep)) throw new Error("that is inside the home");
+    // Not `createFile`: it links, and the file system of a memory stick cannot.
+    const fd = openSync(file, "wx", 0o600);
+    try {
+      writeFileSync(fd, signingKeyPem(authorityKey));
+      fsyncSync(fd);
+    } catch (error) {
+      rmSync(file);
+      throw error;
+    } finally {
+      closeSync(fd);
+    }
+    syncPath(folder);
+    if (signingKeyIn(readCarriedFile(file)).publicKey !== authorityKey.publicKey) {
+      throw new Error("it reads differently");
+    }
+  } catch (error) {
+    const isTaken = errorCode(error) === "EEXIST";
+    const why = isTaken ? "the file exists, and is not replaced" : toCellError(error).message;
+    const code = isTaken ? "ALREADY_EXISTS" : "FAILED_PRECONDITION";
+    throw new CellError(code, `${attempt}: ${why}. The key stays on this machine.`, { cause: error });
+  }
+  rmSync(join(keysDirectory(), AUTHORITY_FILE));
+  syncPath(keysDirectory());
+}
+
+/** The authority's key from `file`, else from the home. Throws PERMISSION_DENIED if it is neither there nor the right one. */
+export function authorityKeyOf(signer: OwnSigner, file: string | undefined): SigningKey {
+  const key = file === undefined ? signer.authorityKey : signingKeyIn(readCarriedFile(file));
+  if (key?.publicKey === signer.authority) return key;
+  const why = key === undefined
+    ? "it is not on this machine. Name its file with --authority FILE."
+    : `${file ?? AUTHORITY_FILE} has another key, ${shortKey(key.publicKey)}`;
+  throw new CellError("PERMISSION_DENIED", `using the key of the authority ${shortKey(signer.authority)}: ${why}`);
+}
+
+/** The text of a small file that people carry or mail, in UTF-8 or UTF-16. It may be a pipe. Throws INVALID_ARGUMENT. */
+export function readCarriedFile(file: string): string {
+  const bytes = new Uint8Array(FILE_BYTES_MAX + 1);
+  let length = 0;
+  try {
+    const fd = openSync(file, "r");
+    try {
+      for (let count = 1; count > 0 && length < bytes.length; length += count) {
+        count = readSync(fd, bytes, length, bytes.length - length, null);
+      }
+    } finally {
+      closeSync(fd);
+    }
+    if (length > FILE_BYTES_MAX) throw new Error(`it has more than ${FILE_BYTES_MAX} bytes`);
+  } catch (error) {
+    const why = errorCode(error) === "ENOENT" ? "there is no such file" : toCellError(error).message;
+    throw new CellError("INVALID_ARGUMENT", `reading ${file}: ${why}`, { cause: error });
+  }
+  return decodeText(bytes.subarray(0, length), `reading ${file}`);
+}

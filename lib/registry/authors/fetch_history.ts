@@ -1,0 +1,126 @@
+import { answerWithin, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  assertCurrent,
+  chooseHistory,
+  type History,
+  type HistoryChoice,
+  type PublicKey,
+  skimHistory,
+  type SourceName,
+  type SourceResponse,
+  warningsOf,
+} from "../core/mod.ts";
+import { ownAuthor } from "./own_signer.ts";
+import { registrySettings } from "./registry_settings.ts";
+import { storedHistory, storeHistory } from "./stored_histories.ts";
+import { trustedAuthors } from "./trusted_authors.ts";
+
+/** A mirror sends all its authors at once, a peer one file. */
+const ANSWER_MS_MAX = { mirror: 120 * SECOND, peer: 30 * SECOND } as const;
+
+/** The wait for the others once one source has a history that is as good as the stored one. The DHT names peers that are gone. */
+export const GRACE_MS = { mirror: 20 * SECOND, peer: 2 * SECOND } as const;
+
+/** A place that may have an author's file: a git mirror, a node of the cluster, a peer from the DHT. None is trusted. */
+export interface HistorySource extends SourceName {
+  /** The file's bytes, unchecked; undefined if the source has none. Stops reading beyond `HISTORY_BYTES_MAX`. */
+  history(authority: PublicKey, signal: AbortSignal): Promise<Uint8Array | undefined>;
+}
+
+/** The history to install from. */
+export interface CurrentHistory extends HistoryChoice {
+  readonly history: History;
+  /** One line for each source that lags, is damaged or forked, and for each mirror that is silent. Print them. */
+  readonly warnings: readonly string[];
+  /** The mirrors whose repository does not exist. */
+  readonly lost: readonly string[];
+}
+
+/**
+ * Asks all sources, stores the best history, and resolves to it. `author` is the name for messages. Throws as `assertCurrent`:
+ * DATA_LOSS for damage, a rollback, a fork or a freeze that no other source makes good; UNAVAILABLE if nobody has the history.
+ */
+export async function currentHistory(
+  authority: PublicKey,
+  sources: readonly HistorySource[],
+  author?: string,
+): Promise<CurrentHistory> {
+  const responses = await askSources(authority, sources);
+  const choice = await storeBestHistory(authority, responses.map((response) => forReaders(response, authority)));
+  const isOwn = ownAuthor()?.authority === authority;
+  const history = assertCurrent(authority, choice, { ...registrySettings(), nowMs: Date.now(), author, isOwn });
+  return {
+    ...choice,
+    history,
+    warnings: warningsOf(choice),
+    lost: responses.filter(isLost).map(({ source }) => source.name),
+  };
+}
+
+function isLost({ source, answer }: SourceResponse): boolean {
+  return source.kind === "mirror" && answer instanceof CellError && answer.code === "NOT_FOUND";
+}
+
+/** Git's error for a missing repository tells a publisher how to make one. A reader can only stop asking it. */
+function forReaders(response: SourceResponse, authority: PublicKey): SourceResponse {
+  const { source, answer } = response;
+  if (!(answer instanceof CellError) || !isLost(response)) return response;
+  const author = trustedAuthors().find((one) => one.authority === authority && one.mirrors.includes(source.name));
+  const forget = author &&
+    `. To forget it: cell registry trust ${author.name} --remove --mirror ${Bun.$.escape(source.name)}`;
+  return {
+    source,
+    answer: new CellError(answer.code, answer.message.replace(/\. To make one: .*/, "") + (forget ?? "")),
+  };
+}
+
+/** Asks all sources and stores the best history, but refuses nothing: for an author, whose mirrors may lag or be empty. */
+export async function refreshHistory(authority: PublicKey, sources: readonly HistorySource[]): Promise<HistoryChoice> {
+  return await storeBestHistory(authority, await askSources(authority, sources));
+}
+
+/** Checks the responses, and stores a history that is better than the stored one. */
+export async function storeBestHistory(
+  authority: PublicKey,
+  responses: readonly SourceResponse[],
+): Promise<HistoryChoice> {
+  const stored = storedHistory(authority);
+  const choice = chooseHistory(authority, stored, responses);
+  if (choice.history === undefined || choice.history === stored) return choice;
+  return { ...choice, history: await storeHistory(choice.history) };
+}
+
+/** The answers of all sources, which are asked at once. A silent one is given up sooner when another has a good history. */
+export function askSources(authority: PublicKey, sources: readonly HistorySource[]): Promise<SourceResponse[]> {
+  const arrived: SourceResponse[] = [];
+  let lastCheck = { count: 0, isGood: false };
+  const hasGoodResponse = (): boolean => {
+    if (lastCheck.count === arrived.length) return lastCheck.isGood;
+    const { reports } = chooseHistory(authority, storedHistory(authority), arrived, skimHistory);
+    lastCheck = { count: arrived.length, isGood: reports.some(({ state }) => state === "current") };
+    return lastCheck.isGood;
+  };
+  return Promise.all(sources.map(async (source) => {
+    const response = { source, answer: await answerOf(source, authority, hasGoodResponse).catch(toCellError) };
+    arrived.push(response);
+    return response;
+  }));
+}
+
+async function answerOf(
+  source: HistorySource,
+  authority: PublicKey,
+  canDoWithout: () => boolean,
+): Promise<SourceResponse["answer"]> {
+  const asking = new AbortController();
+  const answer = source.history(authority, asking.signal);
+  for (let waitedMs = GRACE_MS[source.kind];; waitedMs += GRACE_MS[source.kind]) {
+    const bytes = await answerWithin(answer, GRACE_MS[source.kind], () => "silent" as const);
+    if (bytes !== "silent") return bytes;
+    const isLate = waitedMs >= ANSWER_MS_MAX[source.kind];
+    if (!isLate && !canDoWithout()) continue;
+    // Other authors may still wait for the same fetch of a mirror.
+    if (isLate || source.kind === "peer") asking.abort();
+    return new CellError("DEADLINE_EXCEEDED", `${waitedMs / SECOND} s have passed`);
+  }
+}

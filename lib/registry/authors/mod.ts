@@ -1,0 +1,33 @@
+/**
+ * What this machine knows about authors: whom it trusts, their histories, and the keys with which it signs for its own author.
+ *
+ * **This machine remembers.** The best history of each author is stored before anything is installed from it
+ * (`stored_histories.ts`), and all sources are asked each time (`fetch_history.ts`). That exposes a mirror that rolls back or
+ * forks. Only the age of the last line exposes one that freezes, so an author's agent signs `alive` weekly.
+ *
+ * **Names are local.** `exchange` means the service of the one trusted author who has that name (`find_author.ts`), and `alice`
+ * is this machine's name for a key (`trusted_authors.ts`).
+ *
+ * `own_signer.ts` and `authority_key_file.ts` store the signing keys. `registry_lock.ts` serializes changes to the files.
+ */
+export { authorityKeyOf, exportAuthority, readCarriedFile } from "./authority_key_file.ts";
+export { askSources, currentHistory, type HistorySource, refreshHistory, storeBestHistory } from "./fetch_history.ts";
+export { authorTitle, findService, knownAuthors, type SourcesOf } from "./find_author.ts";
+export {
+  adoptNextReleaseKey,
+  existingSigner,
+  forgetOwnMirrors,
+  newSigningKey,
+  nextReleaseKey,
+  noteOwnAuthor,
+  ownAuthor,
+  type OwnSigner,
+  ownSigner,
+  requireHistory,
+  signRecord,
+} from "./own_signer.ts";
+export { bytesIfThere, readJsonFile } from "./read_registry_file.ts";
+export { registrySettings } from "./registry_settings.ts";
+export { assertSigned, sealOf, signedSources } from "./signed_sources.ts";
+export { storedAuthorities, storedHistory, storedHistoryBytes, storeHistory } from "./stored_histories.ts";
+export { authorityOf, authorNameOf, distrustAuthor, OWN_NAME, trustAuthor, trustedAuthors } from "./trusted_authors.ts";

@@ -1,0 +1,165 @@
+import { existsSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, jsonText, KIB } from "../../base/mod.ts";
+import { keysDirectory, ownAuthorFile } from "../../host/home/mod.ts";
+import { keyPairOfSeed, privateKeyPem, readKeyFile, readPrivateKey } from "../../net/identity/mod.ts";
+import { createFile, replaceFile, syncPath } from "../../host/sys/mod.ts";
+import {
+  appendRecord,
+  type History,
+  MIRRORS_MAX,
+  type PublicKey,
+  type RecordBody,
+  type SigningKey,
+  signingKeyOf,
+} from "../core/mod.ts";
+import { readJsonFile } from "./read_registry_file.ts";
+import { underRegistryLock } from "./registry_lock.ts";
+import { storedHistoryBytes, writeHistory } from "./stored_histories.ts";
+import { authorityOf, mirrorList } from "./trusted_authors.ts";
+
+/** The files lie in `keys/`, which backups have and no worker sees. */
+export const AUTHORITY_FILE = "registry-authority.pem";
+const RELEASE_FILE = "registry-release.pem";
+const NEXT_RELEASE_FILE = "registry-release-next.pem";
+/** A key in PEM has 119 bytes. */
+const KEY_FILE_BYTES_MAX = 16 * KIB;
+
+/** The author for whom this machine signs. */
+export interface OwnAuthor {
+  readonly authority: PublicKey;
+  /** The mirrors that it has published to. Withdrawals, new keys and `alive` go there. */
+  readonly mirrors: readonly string[];
+}
+
+/** This machine as a publisher. */
+export interface OwnSigner extends OwnAuthor {
+  readonly releaseKey: SigningKey;
+  /** Undefined once it was exported, and on the machines of further signers. */
+  readonly authorityKey: SigningKey | undefined;
+  /** Whether this call has made the author. */
+  readonly isNew: boolean;
+}
+
+/** The author for whom this machine signs; undefined before its first `publish`. Loads no cryptography. */
+export function ownAuthor(): OwnAuthor | undefined {
+  return readJsonFile(ownAuthorFile(), (value) => {
+    const { authority, mirrors } = value as { authority?: unknown; mirrors?: unknown };
+    return { authority: authorityOf(authority), mirrors: mirrorList(mirrors) };
+  });
+}
+
+/** This machine's keys. The first call makes the authority's key and a release key, and stores the history's first line. */
+export function ownSigner(): Promise<OwnSigner> {
+  return underRegistryLock(() => {
+    const known = ownAuthor();
+    const releaseKey = madeKey(RELEASE_FILE);
+    if (known !== undefined) return { ...known, releaseKey, authorityKey: storedKey(AUTHORITY_FILE), isNew: false };
+    const authorityKey = madeKey(AUTHORITY_FILE);
+    const authority = authorityKey.publicKey;
+    const body = { kind: "keys", authority, keys: [releaseKey.publicKey], threshold: 1 } as const;
+    // The keys may be old ones whose author's file was lost: a second first line would strike out their history.
+    if (storedHistoryBytes(authority) === undefined) {
+      writeHistory(appendRecord(undefined, body, [authorityKey], Date.now()));
+    }
+    writeAuthor({ authority, mirrors: [] });
+    return { authority, mirrors: [], releaseKey, authorityKey, isNew: true };
+  });
+}
+
+/** The same, but throws FAILED_PRECONDITION instead of making an author. `attempt` begins the message. */
+export async function existingSigner(attempt: string): Promise<OwnSigner> {
+  if (ownAuthor() !== undefined) return await ownSigner();
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${attempt}: this machine signs for no author. The first cell registry publish makes one; ` +
+      "cell registry key join AUTHORITY signs for an existing one.",
+  );
+}
+
+/**
+ * Notes that this machine signs for `authority`, and more mirrors of it. Throws FAILED_PRECONDITION if it signs for another.
+ */
+export function noteOwnAuthor({ authority, mirrors }: OwnAuthor): Promise<void> {
+  return underRegistryLock(() => {
+    const known = ownAuthor();
+    if (known !== undefined && known.authority !== authority) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `this home signs for ${known.authority} already. Set CELL_HOME to another folder for a second author.`,
+      );
+    }
+    writeAuthor({ authority, mirrors: [...new Set([...known?.mirrors ?? [], ...mirrors])].slice(-MIRRORS_MAX) });
+  });
+}
+
+/** Stops pushing withdrawals, keys and `alive` to these mirrors. Throws NOT_FOUND for an unknown one, or for none. */
+export function forgetOwnMirrors(mirrors: readonly string[]): Promise<void> {
+  return underRegistryLock(() => {
+    const known = ownAuthor();
+    if (known === undefined || mirrors.length === 0 || mirrors.some((mirror) => !known.mirrors.includes(mirror))) {
+      throw new CellError(
+        "NOT_FOUND",
+        `name one of this machine's own mirrors: ${known?.mirrors.join(", ") || "it has none"}`,
+      );
+    }
+    writeAuthor({ ...known, mirrors: known.mirrors.filter((mirror) => !mirrors.includes(mirror)) });
+  });
+}
+
+/** The history with one more line, signed by this machine now. Throws as `appendRecord`; UNAVAILABLE without a history. */
+export function signRecord(history: History | undefined, body: RecordBody, signer: OwnSigner): History {
+  const keys = [signer.releaseKey, ...signer.authorityKey ? [signer.authorityKey] : []];
+  return appendRecord(requireHistory(history, signer), body, keys, Date.now());
+}
+
+/** Throws UNAVAILABLE unless there is a history. To begin a new one would fork the old. */
+export function requireHistory(history: History | undefined, { authority }: OwnAuthor): History {
+  if (history !== undefined) return history;
+  throw new CellError(
+    "UNAVAILABLE",
+    `the history of ${authority} is neither on this machine nor on its mirrors. Name one that has it with --mirror.`,
+  );
+}
+
+/** A fresh key. It is stored nowhere. */
+export function newSigningKey(): SigningKey {
+  return signingKeyOf(crypto.getRandomValues(new Uint8Array(32)));
+}
+
+/** A key as PKCS#8 PEM, which `openssl pkey` reads. */
+export function signingKeyPem({ seed }: SigningKey): string {
+  return privateKeyPem(keyPairOfSeed(seed));
+}
+
+/** Reads what `signingKeyPem` wrote. Throws INVALID_ARGUMENT. */
+export function signingKeyIn(pem: string): SigningKey {
+  return signingKeyOf(Buffer.from(readPrivateKey(pem).privateKey.export({ format: "jwk" }).d!, "base64url"));
+}
+
+/** The key that is to replace this machine's release key; the same one until `adoptNextReleaseKey`. */
+export function nextReleaseKey(): SigningKey {
+  return madeKey(NEXT_RELEASE_FILE);
+}
+
+/** Puts `nextReleaseKey` in the place of the release key. */
+export function adoptNextReleaseKey(): void {
+  renameSync(join(keysDirectory(), NEXT_RELEASE_FILE), join(keysDirectory(), RELEASE_FILE));
+  syncPath(keysDirectory());
+}
+
+function storedKey(name: string): SigningKey | undefined {
+  const bytes = readKeyFile(join(keysDirectory(), name), KEY_FILE_BYTES_MAX);
+  return bytes && signingKeyIn(new TextDecoder().decode(bytes));
+}
+
+function madeKey(name: string): SigningKey {
+  const path = join(keysDirectory(), name);
+  if (!existsSync(path)) createFile(path, signingKeyPem(newSigningKey()));
+  return storedKey(name)!;
+}
+
+function writeAuthor(author: OwnAuthor): void {
+  keysDirectory();
+  replaceFile(ownAuthorFile(), `${jsonText(author, 2)}\n`);
+}

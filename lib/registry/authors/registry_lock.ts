@@ -1,0 +1,26 @@
+import { closeSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, MS, SECOND } from "../../base/mod.ts";
+import { openLocked, registryDirectory } from "../../host/home/mod.ts";
+
+/** The lock's holder only reads and writes a file or two. One that takes longer was stopped. */
+const WAIT_MS_MAX = 60 * SECOND;
+const RETRY_MS = 5 * MS;
+
+/** Runs `change` while no other process changes the registry's files. Throws ABORTED if the lock is not given up. */
+export async function underRegistryLock<T>(change: () => T): Promise<T> {
+  const path = join(registryDirectory(), ".lock");
+  const endMs = performance.now() + WAIT_MS_MAX;
+  while (performance.now() < endMs) {
+    const lock = openLocked(path, "create");
+    if (typeof lock === "number") {
+      try {
+        return change();
+      } finally {
+        closeSync(lock);
+      }
+    }
+    await Bun.sleep(RETRY_MS);
+  }
+  throw new CellError("ABORTED", `locking ${path}: another process has held it for ${WAIT_MS_MAX / SECOND} s`);
+}

@@ -1,0 +1,25 @@
+import { CellError } from "../../base/mod.ts";
+import { type PublishedRelease, releasesOf, type SourceSeal } from "../core/mod.ts";
+import { storedHistory } from "./stored_histories.ts";
+
+/** The seal of the result of `sourceBytes`. */
+export function sealOf(source: Uint8Array): SourceSeal {
+  return { hash: Bun.SHA256.hash(source, "hex"), bytes: source.length };
+}
+
+/**
+ * The sources that the author has signed for a release's package. Peers and mirrors keep one for each package, and
+ * releases may share that.
+ */
+export function signedSources(release: PublishedRelease): SourceSeal[] {
+  const history = storedHistory(release.authority);
+  const all = [release, ...history ? releasesOf(history, release.service) : []];
+  return all.filter((one) => one.package === release.package).flatMap(({ source }) => source ?? []);
+}
+
+/** Throws DATA_LOSS unless the result of `sourceBytes` has one of the seals. */
+export function assertSigned(source: Uint8Array, seals: readonly SourceSeal[]): void {
+  const { hash } = sealOf(source);
+  if (seals.some((seal) => seal.hash === hash)) return;
+  throw new CellError("DATA_LOSS", "wrong hash: the author has signed other files");
+}

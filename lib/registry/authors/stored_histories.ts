@@ -1,0 +1,77 @@
+import { existsSync, mkdirSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { home, registryDirectory } from "../../host/home/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+import {
+  authorPath,
+  compareHistories,
+  type History,
+  HistoryError,
+  parseHistory,
+  type PublicKey,
+  sharedLines,
+  shortKey,
+} from "../core/mod.ts";
+import { bytesIfThere } from "./read_registry_file.ts";
+import { underRegistryLock } from "./registry_lock.ts";
+
+/** The authors whose histories this machine has stored, trusted or not. */
+export function storedAuthorities(): PublicKey[] {
+  const cwd = join(home(), "registry", "authors");
+  if (!existsSync(cwd)) return [];
+  const names = [...new Bun.Glob("*/*").scanSync({ cwd })].map((path) => basename(path));
+  return names.filter((name) => /^[0-9a-f]{64}$/.test(name)).sort().map((name) => `ed25519:${name}`);
+}
+
+/** The stored file of an author, to serve to peers. Undefined if there is none, or `authority` is no key. */
+export function storedHistoryBytes(authority: PublicKey): Uint8Array | undefined {
+  return /^ed25519:[0-9a-f]{64}$/.test(authority) ? bytesIfThere(pathOf(authority)) : undefined;
+}
+
+/**
+ * The best history of an author that this machine has seen. Its signatures were checked when it was stored. Throws DATA_LOSS for
+ * a damaged file: to ignore it would allow a rollback.
+ */
+export function storedHistory(authority: PublicKey, known?: History): History | undefined {
+  const bytes = storedHistoryBytes(authority);
+  try {
+    return bytes && parseHistory(authority, bytes, known);
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    const advice = "Remove the file; the history is then fetched anew, without the check for a rollback.";
+    throw new CellError("DATA_LOSS", `reading ${pathOf(authority)}: ${error.message}. ${advice}`, { cause: error });
+  }
+}
+
+/**
+ * Stores a history whose signatures were all checked, durably, unless the stored one is at least as good. Resolves to the one that
+ * counts. Throws DATA_LOSS if the two are forks of each other.
+ */
+export function storeHistory(history: History): Promise<History> {
+  return underRegistryLock(() => {
+    const stored = storedHistory(history.authority, history);
+    if (stored === undefined) return writeHistory(history);
+    const relation = compareHistories(history, stored);
+    if (relation === "ahead" || relation === "overrules") return writeHistory(history);
+    if (relation !== "forked") return stored;
+    throw new CellError(
+      "DATA_LOSS",
+      `storing the history of ${shortKey(history.authority)}: it is a fork of the stored one from line ${
+        sharedLines(history, stored) + 1
+      } on`,
+    );
+  });
+}
+
+/** Replaces an author's file. Only for a holder of the lock. */
+export function writeHistory(history: History): History {
+  const path = join(registryDirectory(), authorPath(history.authority));
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  replaceFile(path, history.bytes);
+  return history;
+}
+
+function pathOf(authority: PublicKey): string {
+  return join(home(), "registry", authorPath(authority));
+}

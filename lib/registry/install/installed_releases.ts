@@ -1,0 +1,25 @@
+import type { NamedRelease } from "../../service/agent_api/mod.ts";
+import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
+import { toCellError } from "../../base/mod.ts";
+import { hasAgent } from "../peers/mod.ts";
+
+/** KEY/SERVICE if `text` is the name that `--as` gave a service on the node; else undefined. */
+export function renamedService(text: string, present: readonly NamedRelease[]): string | undefined {
+  const origin = present.find(({ name }) => name === text.trim().toLowerCase())?.origin;
+  return origin && origin.service !== text.trim().toLowerCase() ? `${origin.authority}/${origin.service}` : undefined;
+}
+
+/** The releases of this node. None if no agent runs, or one of a version without the registry. */
+export async function ownReleases(): Promise<readonly NamedRelease[]> {
+  if (!hasAgent()) return [];
+  await using agent = await connectNucleus();
+  return await releasesAt(agent);
+}
+
+/** The releases of a node. None if its agent is of a version without the registry. */
+export function releasesAt(agent: NucleusClient): Promise<readonly NamedRelease[]> {
+  return agent.origins().catch((error: unknown) => {
+    if (toCellError(error).code === "UNIMPLEMENTED") return [];
+    throw error;
+  });
+}

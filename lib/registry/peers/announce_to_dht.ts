@@ -1,0 +1,50 @@
+import { counted, MINUTE, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { offeredPackages } from "../../project/package/mod.ts";
+import { storedAuthorities } from "../authors/mod.ts";
+import { callDht } from "./dht_peers.ts";
+
+/** So often the server looks for new packages, and for a role `dht` that has started since. */
+const POLL_MS = 2 * SECOND;
+/** The role repeats an announcement for so long. It ends by itself after the server was killed. */
+const TTL_MS = 60 * MINUTE;
+const RENEW_MS = TTL_MS / 2;
+/** The most keys that one server announces, authors first. The role holds 10,000 publications of all kinds. */
+const ANNOUNCED_MAX = 4000;
+
+/**
+ * Has this machine's role `dht` announce each offered author by its key and each offered package by its hash, until `signal`
+ * aborts. Then the announcements are withdrawn. Failures go to `log`, each once, and are tried again.
+ */
+export async function announceToDht(port: number, signal: AbortSignal, log: (line: string) => void): Promise<void> {
+  const announcedAtMs = new Map<string, number>();
+  let lastLine = "";
+  const tell = (line: string): void => {
+    if (line !== lastLine) log(lastLine = line);
+  };
+  const withdrawAllBut = async (keys: readonly string[]): Promise<void> => {
+    for (const key of new Set(announcedAtMs.keys()).difference(new Set(keys))) {
+      await callDht("withdraw", { key }, "uds");
+      announcedAtMs.delete(key);
+    }
+  };
+  const announceAll = async (): Promise<void> => {
+    const [authors, packages] = [storedAuthorities(), offeredPackages()];
+    const keys = [...authors, ...packages].slice(0, ANNOUNCED_MAX);
+    await withdrawAllBut(keys);
+    for (const key of keys) {
+      if (signal.aborted) return;
+      if (performance.now() - (announcedAtMs.get(key) ?? -Infinity) < RENEW_MS) continue;
+      if (await callDht("announce", { key, port, ttl_secs: TTL_MS / SECOND }, "uds") === undefined) {
+        return tell("no DHT runs on this machine, so strangers cannot find it yet: cell deploy dht");
+      }
+      announcedAtMs.set(key, performance.now());
+    }
+    tell(`announced in the DHT: ${counted(authors.length, "author")}, ${counted(packages.length, "package")}`);
+  };
+  const complain = (error: unknown) => tell(`warn: announcing in the DHT: ${toCellError(error).message}`);
+  while (!signal.aborted) {
+    await announceAll().catch(complain);
+    await new Notifier().after(0, signal, POLL_MS);
+  }
+  await withdrawAllBut([]).catch(complain);
+}

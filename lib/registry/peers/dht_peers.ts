@@ -1,0 +1,57 @@
+import { CellError, MINUTE, toCellError } from "../../base/mod.ts";
+import type * as Dht from "../../dht/role_api.ts";
+import DHT_SCHEMA from "../../dht/role_schema.json" with { type: "json" };
+import type { Schema } from "../../schema/mod.ts";
+import { connectService } from "../../service/mod.ts";
+import type { PeerSource } from "./peer_source.ts";
+
+/** The path below which `cell registry serve` offers items. */
+export const ITEMS_PATH = "/cell/registry/1/";
+
+/** Anybody can announce, so only so many of the announced addresses are asked. */
+const DHT_PEERS_MAX = 20;
+/** A small network paces its few nodes. */
+const DHT_CALL_MS_MAX = 1 * MINUTE;
+
+/** The machines that have announced a key in the DHT: an author's key, or a package's hash. None without the role `dht`. */
+export async function dhtPeers(key: string): Promise<PeerSource[]> {
+  const addresses = await callDht("providers", { key }, "auto") ?? [];
+  // A flood of false announcements must not hide the same peers every time.
+  const shuffled = addresses.map((address) => ({ address, place: Math.random() })).sort((a, b) => a.place - b.place);
+  return shuffled.slice(0, DHT_PEERS_MAX).map(({ address }) => httpPeer(address));
+}
+
+/** The machine that runs `cell registry serve` at HOST:PORT. */
+export function httpPeer(address: string): PeerSource {
+  return {
+    name: `peer ${address}`,
+    async *open(item, signal) {
+      // A redirect would let an unauthenticated peer aim this node at any address, and compression at any size.
+      const options = { signal, redirect: "manual", decompress: false } as const;
+      const response = await fetch(`http://${address}${ITEMS_PATH}${item}`, options).catch((error: unknown) => {
+        throw toCellError(error, "UNAVAILABLE");
+      });
+      if (response.status !== 200) {
+        throw new CellError(response.status === 404 ? "NOT_FOUND" : "UNAVAILABLE", `it answers ${response.status}`);
+      }
+      yield* response.body ?? [];
+    },
+  };
+}
+
+/** Calls the role `dht`; undefined if none runs. The transport "uds" keeps the call on this machine. */
+export async function callDht<Method extends "providers" | "announce" | "withdraw">(
+  method: Method,
+  request: Parameters<typeof Dht[Method]>[0],
+  transport: "auto" | "uds",
+): Promise<Awaited<ReturnType<typeof Dht[Method]>> | undefined> {
+  const dht = await connectService("dht", { schema: DHT_SCHEMA as Schema, transport }).catch((error: unknown) => {
+    if (toCellError(error).code !== "NOT_FOUND") throw error;
+  });
+  if (dht === undefined) return undefined;
+  try {
+    return await dht.call(method, [request], { timeoutMs: DHT_CALL_MS_MAX }) as Awaited<ReturnType<typeof Dht[Method]>>;
+  } finally {
+    await dht.close();
+  }
+}

@@ -1,0 +1,87 @@
+import { CellError, ConnectionQuota, errorCode, toCellError } from "../../base/mod.ts";
+import { serveItem } from "./serve_item.ts";
+import { ITEMS_PATH } from "./dht_peers.ts";
+
+/** Items that are sent at once, and how many of them to one address. Each holds a file open. */
+export const DOWNLOADS_MAX = 256;
+export const ADDRESS_DOWNLOADS_MAX = 32;
+/** An unauthenticated peer that reads nothing for so long loses its connection. */
+const IDLE_SECONDS = 30;
+
+/** Where an item server listens. */
+export interface ItemServerOptions {
+  readonly host: string;
+  /** 0 for any free port. */
+  readonly port: number;
+  log(line: string): void;
+}
+
+/** A server that is listening. */
+export interface ItemServer extends AsyncDisposable {
+  readonly port: number;
+}
+
+/**
+ * Offers the items of `serveItem` over HTTP, read-only. The list of authors is left out: an unauthenticated peer gets
+ * only what it can name. Throws UNAVAILABLE if the address cannot be listened at.
+ */
+export function startItemServer({ host, port, log }: ItemServerOptions): ItemServer {
+  const quota = new ConnectionQuota({ max: DOWNLOADS_MAX, nodeMax: ADDRESS_DOWNLOADS_MAX });
+  const answer = async (request: Request, address: string): Promise<Response> => {
+    if (request.method !== "GET") return new Response("read-only\n", { status: 405, headers: { allow: "GET" } });
+    const path = URL.parse(request.url, "http://host")?.pathname ?? "";
+    const item = path.startsWith(ITEMS_PATH) ? path.slice(ITEMS_PATH.length) : "";
+    if (!item.includes("/")) return new Response("not found\n", { status: 404 });
+    try {
+      return await itemResponse(item, quota.take(address, "lending"), request.signal);
+    } catch (thrown) {
+      const { code, message } = toCellError(thrown);
+      if (code === "NOT_FOUND") return new Response("not found\n", { status: 404 });
+      if (code === "RESOURCE_EXHAUSTED") return new Response("too many downloads at once\n", { status: 429 });
+      // The message has paths of this machine.
+      log(`warn: lending ${item}: ${message}`);
+      return new Response("this copy is damaged\n", { status: 500 });
+    }
+  };
+  try {
+    const server = Bun.serve({
+      hostname: host,
+      port,
+      idleTimeout: IDLE_SECONDS,
+      development: false,
+      maxRequestBodySize: 1,
+      fetch: (request, self) => answer(request, self.requestIP(request)?.address ?? ""),
+    });
+    return { port: server.port!, [Symbol.asyncDispose]: () => server.stop(true) };
+  } catch (error) {
+    const why = errorCode(error) === "EADDRINUSE" ? "the port is taken, or the address is not this machine's" : error;
+    throw new CellError("UNAVAILABLE", `listening at ${host}, port ${port}: ${why}`, { cause: error });
+  }
+}
+
+/** The first chunk decides the status. The others are read as the unauthenticated peer takes them. */
+async function itemResponse(item: string, slot: Disposable, signal: AbortSignal): Promise<Response> {
+  const chunks = serveItem(item);
+  const end = async (): Promise<void> => {
+    slot[Symbol.dispose]();
+    await chunks.return();
+  };
+  const next = () =>
+    chunks.next().catch(async (error: unknown) => {
+      await end();
+      throw error;
+    });
+  signal.addEventListener("abort", end);
+  let first: IteratorResult<Uint8Array, void> | undefined = await next();
+  const body = new ReadableStream<Uint8Array>({
+    async pull(controller) {
+      const { done, value } = first ?? await next();
+      first = undefined;
+      if (!done) return controller.enqueue(value);
+      await end();
+      controller.close();
+    },
+    cancel: end,
+  });
+  return new Response(body, { headers: { "content-type": "application/octet-stream" } });
+}

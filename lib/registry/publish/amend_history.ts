@@ -1,0 +1,95 @@
+import { CellError, didYouMean, MINUTE } from "../../base/mod.ts";
+import { noteOwnAuthor, type OwnSigner, readCarriedFile, requireHistory, signRecord } from "../authors/mod.ts";
+import {
+  appendProposal,
+  type History,
+  HistoryError,
+  type HistoryLine,
+  parseLine,
+  releasesByService,
+} from "../core/mod.ts";
+import { type PushedHistory, pushHistory } from "../mirror/mod.ts";
+
+/** Half a day short of a week, so that a gap stays within a week although the agent looks only now and then. */
+const ALIVE_AFTER_MS = 6.5 * 24 * 60 * MINUTE;
+
+/** This machine's keys, and the mirrors to push to. */
+export interface Amendment {
+  readonly signer: OwnSigner;
+  /** Beside those that the signer has pushed to before. */
+  readonly mirrors: readonly string[];
+}
+
+/** Changes the own history on top of the best that the mirrors have, and pushes it. Throws as `pushHistory`. */
+export async function amendHistory(
+  { signer, mirrors }: Amendment,
+  change: (current: History) => History,
+): Promise<PushedHistory> {
+  const { authority } = signer;
+  const all = [...signer.mirrors, ...mirrors];
+  const outcome = await pushHistory(authority, all, (current) => change(requireHistory(current, signer)));
+  await noteOwnAuthor({ authority, mirrors: outcome.pushed });
+  return outcome;
+}
+
+/** Withdraws a release. One that is withdrawn already is only pushed. Throws NOT_FOUND, and as `signRecord`. */
+export function withdrawRelease(
+  amendment: Amendment,
+  service: string,
+  release: number,
+  reason: string | undefined,
+): Promise<PushedHistory> {
+  return amendHistory(amendment, (history) => {
+    const services = releasesByService(history);
+    const releases = services.get(service) ?? [];
+    if (release > releases.length) {
+      const why = releases.length > 0
+        ? `its last release is ${releases.length}`
+        : `this author has published no such service.${didYouMean(service, [...services.keys()])}`;
+      throw new CellError("NOT_FOUND", `withdrawing ${service} ${release}: ${why}`);
+    }
+    if (releases[release - 1]!.withdrawal !== undefined) return history;
+    const body = { kind: "withdraw", service, release, ...(reason !== undefined && { reason }) } as const;
+    return signRecord(history, body, amendment.signer);
+  });
+}
+
+/** Whether the last line is about a week old, or dated so far ahead that a clock was wrong. */
+export function isAliveDue({ lines }: History, nowMs: number): boolean {
+  const ageMs = nowMs - Date.parse(lines.at(-1)!.record.time);
+  return Math.abs(ageMs) >= ALIVE_AFTER_MS;
+}
+
+/** Signs `alive`; with `onlyIfDue`, not if another machine of the author has signed something lately. */
+export function signAlive(amendment: Amendment, onlyIfDue: boolean): Promise<PushedHistory> {
+  return amendHistory(
+    amendment,
+    (history) =>
+      onlyIfDue && !isAliveDue(history, Date.now())
+        ? history
+        : signRecord(history, { kind: "alive" }, amendment.signer),
+  );
+}
+
+/** Reads a line that lacks signatures. Mail may have changed its line end and made spaces of its tabs. Throws INVALID_ARGUMENT. */
+export function readProposal(file: string): HistoryLine {
+  const text = readCarriedFile(file).trim();
+  const end = text.lastIndexOf("}") + 1;
+  try {
+    return parseLine(Buffer.from(text.slice(0, end) + text.slice(end).replace(/\s+/g, "\t")));
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `reading ${file}: expected a proposal of publish or withdraw, but ${error.fault}`,
+    );
+  }
+}
+
+/** Adds this machine's signature, and pushes the line if that completes it. Throws as `appendProposal`. */
+export function signProposal(amendment: Amendment, proposal: HistoryLine): Promise<PushedHistory> {
+  return amendHistory(amendment, (history) => {
+    const isDone = history.lines[proposal.record.number - 1]?.json === proposal.json;
+    return isDone ? history : appendProposal(history, proposal, [amendment.signer.releaseKey]);
+  });
+}

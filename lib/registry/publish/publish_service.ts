@@ -1,0 +1,146 @@
+import { version } from "../../../package.json" with { type: "json" };
+import { type CellError, MIB } from "../../base/mod.ts";
+import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
+import { offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource } from "../../project/package/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { buildIsolated, type IsolatedBuild, sourceBytes, sourceTree, type WorkingSource } from "../build/mod.ts";
+import { MIRRORS_MAX, type PublishedRelease, type ReleaseBody, releasesOf } from "../core/mod.ts";
+import { type HistoryChange, mirrorText, packageRef, pushHistory } from "../mirror/mod.ts";
+import { provideDependencies } from "../install/mod.ts";
+import { noteOwnAuthor, ownSigner, requireHistory, sealOf, signRecord } from "../authors/mod.ts";
+import { peerHistorySources } from "../peers/mod.ts";
+
+/** A record lists so much for `search`. The rest is in the package. */
+const DESCRIPTION_LENGTH_MAX = 200;
+const METHODS_LISTED_MAX = 100;
+
+/** A service to publish, and where to. */
+export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> {
+  /** `sourceEntry` of the path. */
+  readonly entry: SourceEntry;
+  /** As `mirrorText` gives them. Without any, only peers get the release. */
+  readonly mirrors: readonly string[];
+  /** See `buildIsolated`. */
+  readonly buildCommand: readonly string[];
+  warn(line: string): void;
+}
+
+/** The outcome of `publishService`. */
+export interface Publication {
+  readonly release: PublishedRelease;
+  /** False if the last release has this package and source already. It was pushed all the same. */
+  readonly isNew: boolean;
+  /** Whether this call has made the author's keys. */
+  readonly isFirst: boolean;
+  readonly pushed: readonly string[];
+  /** The error of each mirror that lacks the release. */
+  readonly failures: readonly CellError[];
+}
+
+/**
+ * Builds a service, signs its next release, pushes it, and offers it to peers. The first call makes the author's keys. Throws like
+ * `buildIsolated`, `signRecord` and `pushHistory`.
+ */
+export async function publishService(request: PublishRequest): Promise<Publication> {
+  const { entry, mirrors, buildCommand, warn, ...working } = request;
+  const schemas = await lockedSchemas(request);
+  const build = await buildIsolated({ ...working, name: entry.name, schemas }, buildCommand);
+  build.warnings.forEach(warn);
+  if (entry.config.env) warn("[cell.env] is not published, neither in the package nor with the source");
+  const { sha256 } = build;
+  storeFiles(sha256, build.files);
+  const source = sourceBytes(build.source);
+  const content = { ...releaseContent(entry, schemas, sha256, await packageSchema(sha256)), source: sealOf(source) };
+  const snapshots = mirrors.length === 0 ? new Map() : snapshotsOf(build, warn);
+  const signer = await ownSigner();
+  const { authority } = signer;
+  let isNew = true;
+  const change: HistoryChange = (current) => {
+    const history = requireHistory(current, signer);
+    const releases = releasesOf(history, entry.name);
+    isNew = !isSame(releases.at(-1), content);
+    return isNew ? signRecord(history, { ...content, release: releases.length + 1 }, signer) : history;
+  };
+  // Peers must find the package as soon as a line names it. Nothing undoes a pin, so that waits for the push.
+  offerPackage(sha256);
+  storeSource(sha256, source);
+  // A client that has seen the new line would take a mirror without it for a rollback.
+  const followers = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
+  const sources = signer.isNew ? [] : await peerHistorySources(authority);
+  const outcome = await pushHistory(authority, mirrors, change, { snapshots, followers, sources });
+  outcome.warnings.forEach(warn);
+  offerPackage(sha256, { isPinned: snapshots.size < 2 });
+  const added = outcome.pushed.filter((mirror) => !signer.mirrors.includes(mirror));
+  await noteOwnAuthor({ authority, mirrors: added.slice(0, MIRRORS_MAX - signer.mirrors.length) });
+  return {
+    release: releasesOf(outcome.history, entry.name).findLast((release) => release.package === sha256)!,
+    isNew,
+    isFirst: signer.isNew,
+    pushed: outcome.pushed,
+    failures: outcome.failures,
+  };
+}
+
+/** The schemas of the releases in cell.lock, which is written where it lacks one. */
+async function lockedSchemas({ entry, warn }: PublishRequest): Promise<WorkingSource["schemas"]> {
+  const { dependencies } = entry.config;
+  if (dependencies === undefined) return {};
+  const { schemas } = await provideDependencies({ ...entry, dependencies }, {
+    install: "no",
+    isPublishing: true,
+    warn,
+  });
+  return Object.fromEntries(schemas);
+}
+
+type ReleaseContent = Omit<ReleaseBody, "release">;
+
+function releaseContent(
+  entry: SourceEntry,
+  schemas: WorkingSource["schemas"],
+  sha256: string,
+  schema: Schema,
+): ReleaseContent {
+  const listed = Object.entries(entry.config.dependencies ?? {}).sort(([a], [b]) => a < b ? -1 : 1);
+  const description = schema.doc?.split(/\n\s*\n/, 1)[0]?.replace(/\s+/g, " ").slice(0, DESCRIPTION_LENGTH_MAX);
+  return {
+    kind: "release",
+    service: entry.name,
+    package: sha256,
+    species: schema.species,
+    dependencies: listed.map(([name, { service, authority, mirrors }]) => ({
+      name,
+      service,
+      authority,
+      ...(Object.hasOwn(schemas, name) && { species: schemas[name]!.species }),
+      mirrors: mirrors.map((mirror) => mirrorText(mirror, entry.folder)),
+    })),
+    cell: version,
+    ...(description && { description: description.toWellFormed() }),
+    methods: Object.keys(schema.methods).slice(0, METHODS_LISTED_MAX),
+  };
+}
+
+function isSame(last: PublishedRelease | undefined, content: ReleaseContent): boolean {
+  return last?.package === content.package && last.source?.hash === content.source?.hash &&
+    last.withdrawal === undefined &&
+    Bun.deepEquals(last.dependencies, content.dependencies);
+}
+
+/** The package and its source by their refs, where they are small enough for git. */
+function snapshotsOf({ sha256, files, source }: IsolatedBuild, warn: (line: string) => void): Map<string, GitFiles> {
+  const snapshots = new Map<string, GitFiles>();
+  for (const [part, tree] of [["package", files], ["source", sourceTree(source)]] as const) {
+    const bytes = tree.values().reduce((sum, { length }) => sum + length, 0);
+    if (bytes <= GIT_FILES_BYTES_MAX) snapshots.set(packageRef(part, sha256), tree);
+    else {
+      warn(
+        `the ${part} has ${(bytes / MIB).toFixed(1)} MiB, and git takes ${
+          GIT_FILES_BYTES_MAX / MIB
+        } MiB: it comes from ` +
+          "peers only. Keep this node up, and offer it to strangers with cell registry serve",
+      );
+    }
+  }
+  return snapshots;
+}

@@ -1,0 +1,34 @@
+import { MINUTE, toCellError } from "../../base/mod.ts";
+import { isAliveDue } from "./amend_history.ts";
+import { keysInForce } from "../core/mod.ts";
+import { ownAuthor, storedHistory } from "../authors/mod.ts";
+
+/** A mirror that has not answered by then is tried again at the next check. */
+const SIGNING_MS_MAX = 10 * MINUTE;
+
+/**
+ * Signs `alive` if this machine signs for an author whose last line is a week old. A child process does it, so the agent loads
+ * neither git nor the curve. `command` is `cell registry alive --if-due`. Every outcome but "not due" is logged.
+ */
+export async function signAliveIfDue(command: readonly string[], log: (line: string) => void): Promise<void> {
+  try {
+    const author = ownAuthor();
+    const history = author && storedHistory(author.authority);
+    if (history === undefined || keysInForce(history).keys.length === 0 || !isAliveDue(history, Date.now())) return;
+    const child = Bun.spawn([...command], {
+      stdin: "ignore",
+      stdout: "ignore",
+      stderr: "pipe",
+      env: process.env,
+      timeout: SIGNING_MS_MAX,
+    });
+    const said = (await child.stderr.text()).trim().replaceAll("\n", "; ");
+    log(
+      await child.exited === 0
+        ? `registry: ${said}`
+        : `warn: signing alive for the registry: ${said || "it was ended"}`,
+    );
+  } catch (error) {
+    log(`warn: signing alive for the registry: ${toCellError(error).message}`);
+  }
+}
