@@ -52,10 +52,10 @@ export function workerCommand(program: Program): AnyCommand {
 /** `command` is what the process is executed as when the binary was replaced. */
 async function runAgent(command: string[], { version, roles }: Program, detached: boolean): Promise<void> {
   takeTitle(command);
-  const { runNucleus } = await import("../../lib/agent/mod.ts");
+  const { runNodeAgent } = await import("../../lib/agent/mod.ts");
   // In the background, standard output and error are this file, too.
   const file = new LogFile(NUCLEUS, { takesOutput: detached });
-  await runNucleus({
+  await runNodeAgent({
     version,
     roles: process.env[ROLES_VARIABLE] === "off" ? undefined : roles,
     // A container may have less than its machine; 0 says that it has no limit of its own.

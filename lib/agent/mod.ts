@@ -1,30 +1,39 @@
 /**
- * The node agent: it keeps what was deployed on this machine running.
+ * The node agent: it keeps what was deployed on this machine running. Its command and its service are named `nucleus`.
  *
  * **Three kinds of state.**
- * - The desired state is in `state.db` (`lib/agent/state`). It changes only by a request that was checked.
+ * - The desired state is in `state.db` (`state/`). It changes only by a request that was checked.
  * - The running processes are known by their locks in `run/` and their pids. Nobody has to write that down, and no
  *   crash falsifies it.
  * - The progress from one to the other, such as back-off, missed heartbeats or a candidate under observation, is in the
  *   memory of the core (`core/`) and may be lost. After a crash the agent reads the locks and the desired state, and
  *   goes on from there.
  *
- * **The core decides, this room acts.** `Supervisor` tells the core what happens. The core is a state machine without
- * I/O, and answers what to do: start, drain, kill, ping, promote. `Supervisor` has one timer and one queue, and
- * `process/` deals with the operating system.
- *
- * **Idle workers wake nobody.** They leave their heartbeats in shared memory, which one timer reads (`heartbeat_pages.ts`).
- *
  * **Durable first.** A request is checked, then stored, and only then told to the core. So an acknowledged request
  * survives power loss, and a full disk refuses the request and changes nothing that runs.
  *
  * **Calls do not pass through the agent.** Callers find instances by their locks. They ask the agent only where none
- * runs: to start one (`activation.ts`), or for a way to another node (`lib/agent/bridge`). While the agent is dead, everything
- * goes on. The next agent adopts the workers as they are (`adoption.ts`), after a crash as well as after an upgrade,
- * which executes the new binary in the place of the old one (`upgrade.ts`).
+ * runs: to start one (`supervisor/activation_waiters.ts`), or for a way to another node (`bridge/`). While the agent is
+ * dead, everything goes on. The next agent adopts the workers as they are (`supervisor/worker_adoption.ts`), after a crash
+ * as well as after an upgrade.
  *
- * **The agent is a service.** `AgentService` answers its API, whose schema is in `lib/service/agent_api`, and it is hosted as
- * a role (`lib/service/role`).
+ * **The parts.** Each imports only parts that stand above it in this list.
+ * - `core/`: the state machine, without I/O, that decides which processes run.
+ * - `state/`: the desired state in SQLite.
+ * - `crash_log/`: finds in an instance's log why it ended.
+ * - `worker/`: the process of one instance.
+ * - `bridge/`: a Unix socket for a service on another node.
+ * - `backup/`: saves a home in one file, and restores it.
+ * - `doctor/`: the checks of `cell doctor`.
+ * - `health/`: the problems of disk, store and gateway that `cell health` reports.
+ * - `process/`: starts, signals and finds the workers' processes.
+ * - `deployed/`: the deployed services and their settings, in memory.
+ * - `autoscaler/`: sets the number of instances by the load.
+ * - `supervisor/`: tells the core what happens, and performs its effects.
+ * - `services/`: deploys services on this node, and reports their status.
+ * - `api/`: the handlers of the agent's RPC methods.
+ * - `kept/`: ties the fleet to the supervisor.
+ * - `daemon/`: the agent's own process, which puts the other parts together.
  */
 
-export { runNucleus } from "./run_nucleus.ts";
+export { runNodeAgent } from "./daemon/mod.ts";

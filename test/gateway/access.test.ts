@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { ROLES } from "../../cmd/roles.ts";
-import { LocalRoles } from "../../lib/agent/local_roles.ts";
+import { LocalRoles } from "../../lib/agent/services/local_roles.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
 import { RawHttp, TestSocket } from "./raw_http.ts";
 import { TestGateway } from "./test_gateway.ts";

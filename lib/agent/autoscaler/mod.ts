@@ -12,6 +12,5 @@
  */
 export { ClusterScope } from "./cluster_scope.ts";
 export { assertRulesFit } from "./rule_checks.ts";
-export { RuleStore } from "./rule_store.ts";
+export { modeOf, RuleStore } from "./rule_store.ts";
 export { ScaledServices } from "./scaled_services.ts";
-export { ScalingService } from "./scaling_service.ts";

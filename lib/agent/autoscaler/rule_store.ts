@@ -1,4 +1,4 @@
-import { readServiceTable, TABLE_FORMAT } from "../service_table_file.ts";
+import { readServiceTable, TABLE_FORMAT } from "../deployed/mod.ts";
 import { isScaling, ruleFlaw, rulesAfter, type ScalingRules } from "../../service/scaling_rules/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";

@@ -3,7 +3,7 @@ import { Autoscaler, burstOf, type Decision, type Policy, TICK_MS } from "./core
 import { type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { privateMemoryBytesOf } from "../../host/sys/mod.ts";
 import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
-import type { DeployedServices } from "../deployed_catalog.ts";
+import type { DeployedServices } from "../deployed/mod.ts";
 import { adviceOf } from "./scaling_advice.ts";
 import { NodeHeadroom } from "./node_headroom.ts";
 import { effectivePolicy, type ScalingSettings } from "./effective_policy.ts";

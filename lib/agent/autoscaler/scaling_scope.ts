@@ -1,6 +1,5 @@
 import type { Member, Outcome } from "./core/mod.ts";
-import type { DeployedServices } from "../deployed_catalog.ts";
-import { ALWAYS_ALL } from "../service_settings.ts";
+import { ALWAYS_ALL, type DeployedServices } from "../deployed/mod.ts";
 import type { ScalingSettings } from "./effective_policy.ts";
 import type { RuleStore } from "./rule_store.ts";
 

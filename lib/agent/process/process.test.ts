@@ -238,7 +238,7 @@ test.skipIf(!HAS_PROC)("who has got the pid of a worker that ended is left alone
 test.skipIf(!HAS_PROC)(
   "a worker that holds its name is found by the lock, whoever only has the pid in it is not",
   async () => {
-    const { findWorkers } = await import("../adoption.ts");
+    const { findWorkers } = await import("../supervisor/worker_adoption.ts");
     const claim = await claimInstance("hello", 1, { species: "0123456789abcdef", release: 3 });
     expect(findWorkers(home, 1000)).toEqual({ workers: [], leaving: [] });
     const pid = await foreign("sleep 1000 & wait");

@@ -1,0 +1,337 @@
+import { availableParallelism, totalmem } from "node:os";
+import type {
+  AgentApi,
+  Capacity,
+  DeployAnswer,
+  DeployRequest,
+  Health,
+  Heartbeat,
+  InstanceSandbox,
+  InstanceStatus,
+  NodeStatus,
+  ProcessReading,
+  Progress,
+  ReadingsApi,
+  Registration,
+  RegistrationAnswer,
+} from "../../service/agent_api/mod.ts";
+import { CellError, SPECIES_PATTERN } from "../../base/mod.ts";
+import {
+  assertUserServiceName,
+  formatInstanceId,
+  home,
+  isHomeReadOnly,
+  nameOwners,
+  NUCLEUS,
+  parseInstanceId,
+} from "../../host/home/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import { assertOwnSandbox } from "../../service/mod.ts";
+import {
+  endingError,
+  endsForPort,
+  isStopped,
+  type ServiceProgress,
+  stoppedError,
+  workerOf,
+} from "../supervisor/mod.ts";
+import type { InstanceId } from "../core/mod.ts";
+import {
+  codeOf,
+  deploy,
+  healthOf,
+  type LocalServices,
+  type ReleaseRequest,
+  staysStopped,
+  withError,
+} from "../services/mod.ts";
+import { ClosedGatewayPorts, diskProblems, storeProblems } from "../health/mod.ts";
+import { assertCount, assertTogether, unknownServiceError } from "../deployed/mod.ts";
+import type { StoredService } from "../state/mod.ts";
+import { claimInstanceName } from "./claim_instance_name.ts";
+
+/** Every service has a row, a schema and at least a release: this many fit into any machine's memory. */
+export const SERVICES_MAX = 1000;
+
+/** What followers of a service see that was removed. */
+const GONE: ServiceProgress = {
+  progress: { phase: "settled", up: 0, wanted: 0 },
+  isSettled: true,
+  failure: undefined,
+};
+
+/** The agent's own process, as its callers may use it. */
+export interface AgentProcess {
+  readonly heartbeatMs: number;
+  status(): NodeStatus;
+  /** Ends the agent and all workers; resolves when the workers have ended. */
+  shutdown(): Promise<void>;
+  /** Executes the binary anew; resolves just before that. */
+  upgrade(): Promise<void>;
+}
+
+/**
+ * What the agent answers calls with. Everything that changes something checks what it is asked, stores it, and only then
+ * tells the supervisor: what was acknowledged survives, and what could not be stored has changed nothing.
+ */
+export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, ReadingsApi {
+  readonly #gatewayPorts = new ClosedGatewayPorts();
+
+  constructor(private readonly local: LocalServices, private readonly agent: AgentProcess) {}
+
+  status(): Promise<NodeStatus> {
+    return Promise.resolve(this.agent.status());
+  }
+
+  instances(): Promise<InstanceStatus[]> {
+    this.#supervisor.pages.read();
+    return Promise.resolve(this.local.instances());
+  }
+
+  capacity(): Promise<Capacity> {
+    return Promise.resolve({ cores: availableParallelism(), memoryBytes: totalmem() });
+  }
+
+  async readings(): Promise<ProcessReading[]> {
+    return await (await import("../../service/inspect/mod.ts")).readProcesses();
+  }
+
+  async sandboxes(): Promise<InstanceSandbox[]> {
+    return (await import("../../service/inspect/mod.ts")).instanceSandboxes();
+  }
+
+  async health(): Promise<Health> {
+    const { services, network } = this.agent.status();
+    const { healthy, problems } = healthOf(services, this.local.instances().map(withError), network);
+    const losses = services.flatMap(({ name }) => {
+      const loss = this.#supervisor.lostPorts.lossOf(name);
+      return loss === undefined ? [] : [`${name}: ${loss}`];
+    });
+    const closed = (await this.#gatewayPorts.closed("gateway", this.local.instances())).map((line) =>
+      `gateway: ${line}`
+    );
+    const ofStore = await storeProblems(this.local.instances());
+    // A restart of the machine, which a watchdog may order, helps with none of these.
+    return { healthy, problems: [...problems, ...losses, ...closed, ...ofStore, ...diskProblems()] };
+  }
+
+  deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
+    return this.deploy({ ...request, canary: share });
+  }
+
+  async deploy(request: ReleaseRequest): Promise<DeployAnswer> {
+    const { service, mode } = request;
+    this.local.assertOpen(`deploying ${service}`);
+    assertUserServiceName(service);
+    const code = await codeOf(request);
+    // Two deploys of one service come after each other: the second one sees what the first one stored.
+    return await this.local.withLock(service, async () => {
+      const before = this.#deployed.get(service);
+      if (before === undefined) this.#assertNew(service, mode);
+      await this.local.roles.assertFits(request, before);
+      const answer = await deploy(request, code, this.local.store, this.#supervisor);
+      this.local.prune();
+      await this.local.announce();
+      return answer;
+    });
+  }
+
+  async scale(service: string, replicas: number): Promise<void> {
+    assertCount(`scaling ${service}`, replicas);
+    await this.#change(`scaling ${service}`, service, (stored) => {
+      assertTogether({ ...stored, replicas });
+      const { rules } = this.#supervisor.scaled;
+      if (rules.modeOf(stored) === "auto") rules.set(service, rules.rulesOf(stored), stored.replicas);
+      this.local.store.configure(service, { replicas, stopped: staysStopped(stored) });
+    });
+    this.#supervisor.rescale(service);
+  }
+
+  stop(service: string): Promise<void> {
+    return this.#change(`stopping ${service}`, service, ({ releases }) => {
+      const { store } = this.local;
+      const candidate = releases.find(({ role }) => role === "candidate");
+      store.atomically(() => {
+        // It is what the service runs when it is started again. One that stayed a candidate would be tried at once.
+        if (candidate !== undefined) store.promote(service, candidate.number);
+        store.configure(service, { stopped: true });
+      });
+    });
+  }
+
+  async restart(service: string): Promise<void> {
+    if (service === NUCLEUS) return await this.agent.upgrade();
+    await this.#change(`restarting ${service}`, service, (stored) => {
+      if (stored.stopped) this.local.store.configure(service, { stopped: staysStopped(stored) });
+    });
+    this.#supervisor.restart(service);
+  }
+
+  async remove(service: string, species?: string): Promise<void> {
+    await this.#change(`removing ${service}`, service, (stored) => {
+      const { store } = this.local;
+      // What is needed until now stays for those who end: another service's deploy removes what is forgotten for long.
+      this.local.prune();
+      if (species === undefined) return store.remove(service);
+      store.atomically(() => {
+        store.removeSpecies(service, species);
+        const isLeft = store.service(service)?.releases.every(({ role }) => role === "active") === true;
+        const isProved = isLeft && stored.releases.some((one) => one.role === "candidate" && one.species !== species);
+        if (stored.stopped && isProved) store.configure(service, { stopped: false });
+      });
+    });
+    const { followers, core } = this.#supervisor;
+    // Somebody else may deploy it anew meanwhile.
+    const isBack = () => this.#deployed.get(service) !== undefined;
+    await followers.until(service, () => isBack() || core.service(service) === undefined);
+  }
+
+  async *follow(service: string): AsyncGenerator<Progress, void, void> {
+    this.#find(`following ${service}`, service);
+    yield* this.#supervisor.followers.follow(service, () => this.#progressOf(service));
+  }
+
+  async shutdown(): Promise<void> {
+    if (isHomeReadOnly()) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `stopping: the disk of ${home()} is read-only, and what is stopped cannot be started again there. ` +
+          `To end the agent with its services all the same: kill ${process.pid}`,
+      );
+    }
+    await this.agent.shutdown();
+  }
+
+  async activate(service: string): Promise<{ instances: number }> {
+    this.local.assertOpen(`waking ${service}`);
+    const stored = this.#deployed.get(service);
+    if (stored === undefined) throw this.#unknown("", service, this.local.roles.adviceFor(service));
+    if (isStopped(stored)) throw stoppedError(service);
+    return { instances: await this.#supervisor.wake(service, currentCall()?.signal) };
+  }
+
+  gap(service: string): Promise<number | null> {
+    this.#find(`asking for the gap of ${service}`, service);
+    return Promise.resolve(this.#supervisor.core.service(service)?.downtimeMs ?? null);
+  }
+
+  async endsForPort(service: string): Promise<boolean> {
+    const stored = this.#find(`asking how ${service} is replaced`, service);
+    const { swapModes, core } = this.#supervisor;
+    return await endsForPort(stored, swapModes.of(service), core.instances());
+  }
+
+  async portNews(service: string): Promise<string | null> {
+    this.#find(`asking for the ports of ${service}`, service);
+    const closed = await this.#gatewayPorts.closed(service, this.local.instances());
+    return closed.length > 0 ? closed.join(" ") : this.#supervisor.lostPorts.warningOf(service) ?? null;
+  }
+
+  takeName(registration: Registration): Promise<number> {
+    return claimInstanceName(this.#supervisor, registration, currentCall()?.caller.pid);
+  }
+
+  async awaitTurn(registration: Registration): Promise<void> {
+    const id = this.#identifyWorker(registration);
+    await this.#supervisor.awaitStartPermission(id, registration.pid, currentCall()?.signal);
+  }
+
+  register(registration: Registration): Promise<RegistrationAnswer> {
+    this.#supervisor.onRegistered(this.#identifyWorker(registration), registration.pid, registration.species);
+    const sampling = this.#supervisor.scaled.onRegistered(registration);
+    return Promise.resolve({ heartbeatMs: this.agent.heartbeatMs, ...sampling && { sampling } });
+  }
+
+  heartbeat({ instance, pid, load }: Heartbeat): Promise<void> {
+    const { service, number } = parseInstanceId(instance) ?? {};
+    assertOwnSandbox("a heartbeat for another service", service);
+    if (service !== undefined && number !== undefined) {
+      if (this.#supervisor.onHeartbeat({ service, number }, pid, load) === "known") return Promise.resolve();
+    }
+    throw new CellError("NOT_FOUND", `a heartbeat of ${instance}, pid ${pid}: this agent does not know it; register`);
+  }
+
+  offerHeartbeatPage(instance: string, fd: number): Promise<void> {
+    const { service, number } = parseInstanceId(instance) ?? {};
+    const id = service === undefined || number === undefined ? undefined : { service, number };
+    const pid = currentCall()?.caller.pid;
+    if (id === undefined || pid === undefined || this.#supervisor.processes.pidOf(id) !== pid) {
+      throw new CellError("PERMISSION_DENIED", `reading the heartbeats of ${instance}: the caller is not its worker`);
+    }
+    this.#supervisor.pages.open(id, pid, fd);
+    return Promise.resolve();
+  }
+
+  get #supervisor() {
+    return this.local.supervisor;
+  }
+
+  get #deployed() {
+    return this.local.supervisor.deployed;
+  }
+
+  /** Changes what is wanted of a service that exists: `store` makes it durable or throws. */
+  async #change(what: string, service: string, store: (stored: StoredService) => void): Promise<void> {
+    this.local.assertOpen(what);
+    await this.local.withLock(service, () => {
+      store(this.#find(what, service));
+      this.#supervisor.reload(service);
+      return Promise.resolve();
+    });
+  }
+
+  /** A worker speaks of itself: it is looked after from now on if it was not before. */
+  #identifyWorker({ service, number, release, species, pid }: Registration): InstanceId {
+    assertOwnSandbox("registering as another service", service);
+    if (!SPECIES_PATTERN.test(species)) throw new CellError("INVALID_ARGUMENT", `registering ${service}: no species`);
+    const id = { service, number };
+    const known = this.#supervisor.processes.pidOf(id);
+    if (known === undefined && holds(id, pid)) this.#supervisor.adopt({ id, release, species, pid });
+    else if (known !== pid) {
+      const found = known === undefined ? "there is none" : `it is pid ${known}`;
+      throw new CellError("FAILED_PRECONDITION", `registering pid ${pid} as ${formatInstanceId(id)}: ${found}`);
+    }
+    return id;
+  }
+
+  #progressOf(service: string): ServiceProgress {
+    const { core, lostPorts } = this.#supervisor;
+    const view = core.service(service);
+    if (this.local.isEnding) return { ...GONE, failure: () => endingError(`following ${service}`) };
+    if (view === undefined) return GONE;
+    const { arrived } = view;
+    // The instances may have to be replaced once more.
+    const phase = view.phase === "settled" && lostPorts.isUndecided(service) ? "draining" : view.phase;
+    // Rolled back is what has ended: whoever hears of it finds what was there before, and nothing else.
+    const isSettled = phase === "settled";
+    const failure = phase === "draining" ? undefined : this.#supervisor.failureOf(service, isSettled);
+    return {
+      progress: { phase, ...arrived },
+      isSettled,
+      failure: failure === undefined ? undefined : () => failure,
+    };
+  }
+
+  #find(what: string, service: string): StoredService {
+    const stored = this.#deployed.get(service);
+    if (stored === undefined) throw this.#unknown(`${what}: `, service);
+    return stored;
+  }
+
+  #assertNew(service: string, mode: DeployRequest["mode"]): void {
+    if (mode === "swap") throw this.#unknown(`swapping ${service}: `, service, ` Deploy it first: cell deploy FILE`);
+    if (this.#deployed.size < SERVICES_MAX) return;
+    throw new CellError("RESOURCE_EXHAUSTED", `deploying ${service}: ${SERVICES_MAX} services are deployed already`);
+  }
+
+  #unknown(attempted: string, service: string, advice = ""): CellError {
+    return unknownServiceError(attempted, service, this.#deployed, advice);
+  }
+}
+
+/** Whether a process holds the lock of an instance: then it is a worker, whatever it says of itself. */
+function holds(id: InstanceId, pid: number): boolean {
+  return nameOwners().flatMap(workerOf).some((worker) =>
+    worker.pid === pid && worker.id.service === id.service && worker.id.number === id.number
+  );
+}

@@ -1,0 +1,147 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import {
+  type DeployAnswer,
+  type InstallRequest,
+  type NamedRelease,
+  type Origin,
+  originIn,
+  type RegistryApi,
+} from "../../service/agent_api/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
+import { assertUserServiceName, home } from "../../host/home/mod.ts";
+import { checkEnvironment, offerPackage, roleOf } from "../../project/package/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { type Code, codeOf, deploy, type LocalServices, refuseTaken } from "../services/mod.ts";
+import { SERVICES_MAX } from "./agent_service.ts";
+
+/** The parts of the agent that installing needs. */
+export interface InstallServiceOptions {
+  readonly local: LocalServices;
+  readonly cluster: Cluster;
+  /** Whether the cluster keeps a service of this name. */
+  isKept(service: string): Promise<boolean>;
+}
+
+/** Answers `RegistryApi`. A name belongs to one service of one author, and so do the files that it leaves in `data/`. */
+export class InstallService implements RegistryApi {
+  constructor(private readonly options: InstallServiceOptions) {}
+
+  async install(requests: InstallRequest[]): Promise<DeployAnswer[]> {
+    const { local, isKept } = this.options;
+    local.assertOpen("installing");
+    const codes: Code[] = [];
+    for (const request of requests) {
+      this.#assertFree(request);
+      if (await isKept(request.name)) throw taken(request, "the cluster keeps a service of this name");
+      codes.push(await installedCode(request));
+    }
+    const names = new Set([...local.supervisor.deployed.all(), ...requests].map(({ name }) => name));
+    if (names.size > SERVICES_MAX) {
+      throw new CellError("RESOURCE_EXHAUSTED", `installing: a node holds at most ${SERVICES_MAX} services`);
+    }
+    const answers: DeployAnswer[] = [];
+    for (const [index, request] of requests.entries()) {
+      answers.push(await local.withLock(request.name, () => this.#install(request, codes[index]!)));
+    }
+    local.prune();
+    await local.announce();
+    return answers;
+  }
+
+  origins(): Promise<NamedRelease[]> {
+    return Promise.resolve(
+      this.options.local.supervisor.deployed.all().flatMap(({ name, releases }) =>
+        releases.map(({ package: sha256, species, env }) => ({
+          name,
+          package: sha256,
+          species,
+          origin: originIn(env) ?? null,
+        }))
+      ),
+    );
+  }
+
+  borrow(node: string, item: string): AsyncGenerator<Uint8Array, void, void> {
+    return this.options.cluster.networkFor("asking another node").neighbours.agentOf(node).lend(item);
+  }
+
+  async #install(request: InstallRequest, code: Code): Promise<DeployAnswer> {
+    const { name, package: sha256, origin, parallel, env } = request;
+    const { store, supervisor } = this.options.local;
+    // Another request may have taken the name since the first check.
+    this.#assertFree(request);
+    const isNew = supervisor.deployed.get(name) === undefined;
+    if (isNew) claimData(request);
+    offerPackage(sha256);
+    const isAsleep = supervisor.core.instances().every(({ id, pid }) => id.service !== name || pid === undefined);
+    const settings = { ...isNew && { replicas: 0, minReplicas: 0 }, ...env && { env } };
+    const release = { service: name, package: sha256, mode: "deploy", parallel, force: true } as const;
+    const isUntried = isAsleep || parallel;
+    const answer = await deploy({ ...release, ...settings, origin, isUntried }, code, store, supervisor);
+    if (isUntried) this.#putLatestLast(name);
+    return answer;
+  }
+
+  /** Callers without a schema reach the release with the highest number. That has to be the author's latest. */
+  #putLatestLast(name: string): void {
+    const { store, supervisor } = this.options.local;
+    const { releases } = supervisor.deployed.get(name)!;
+    const latest = releases.toSorted((a, b) => originIn(a.env)!.release - originIn(b.env)!.release).at(-1)!;
+    if (latest === releases.at(-1) || releases.some(({ role }) => role === "candidate")) return;
+    const { package: sha256, species, env } = latest;
+    const again = { package: sha256, species, env, parallel: false, observeMs: 0 };
+    store.atomically(() => store.promote(name, store.addCandidate(name, again)));
+    supervisor.reload(name);
+  }
+
+  #assertFree(request: InstallRequest): void {
+    const { name, origin } = request;
+    const { roles, supervisor } = this.options.local;
+    assertUserServiceName(name);
+    refuseTaken(name);
+    if (roles.adviceFor(name) !== "") throw taken(request, "a role of cell has this name");
+    const releases = supervisor.deployed.get(name)?.releases;
+    for (const { env } of releases ?? []) {
+      const found = originIn(env);
+      if (found === undefined) throw taken(request, "a service that was deployed from files has this name here");
+      if (ownerOf(found) !== ownerOf(origin)) throw taken(request, `${ownerOf(found)} has this name here`);
+    }
+    const data = join(home(), "data", name);
+    if (releases !== undefined || !existsSync(data) || readdirSync(data).length === 0) return;
+    if (existsSync(ownerFile(name)) && readFileSync(ownerFile(name), "utf8") === ownerOf(origin)) return;
+    throw taken(request, `another service of this name has left its files in ${data}`);
+  }
+}
+
+/** A package that names a role would be played by cell itself, outside of the sandbox. */
+async function installedCode({ name, package: sha256, origin, env = {} }: InstallRequest): Promise<Code> {
+  checkEnvironment(env, "the environment");
+  Object.values(origin.aliases).forEach(assertUserServiceName);
+  const code = await codeOf({ service: origin.service, package: sha256, mode: "deploy" });
+  if (roleOf(sha256) === undefined) return code;
+  throw new CellError("INVALID_ARGUMENT", `installing ${name}: its package claims to be a role of cell`);
+}
+
+/** Records whose files `data/NAME` holds: `cell rm` leaves them. */
+function claimData({ name, origin }: InstallRequest): void {
+  mkdirSync(dirname(ownerFile(name)), { recursive: true, mode: 0o700 });
+  replaceFile(ownerFile(name), ownerOf(origin));
+}
+
+function ownerFile(name: string): string {
+  return join(home(), "registry", "owners", name);
+}
+
+function ownerOf({ service, authority }: Origin): string {
+  return `${service} of ${authority}`;
+}
+
+function taken({ name, origin }: InstallRequest, why: string): CellError {
+  return new CellError(
+    "ALREADY_EXISTS",
+    `installing ${name}: ${why}. Nothing was replaced. To give it another name: ` +
+      `cell registry install ${origin.authority}/${origin.service} --as NAME`,
+  );
+}

@@ -1,0 +1,109 @@
+import type { LoadSample, ScalingApi, ScalingChange, ScalingReport } from "../../service/agent_api/mod.ts";
+import { rulesAfter } from "../../service/scaling_rules/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import type { Fleet, FleetEditor, RuleCheck } from "../../cluster/fleet/mod.ts";
+import { parseInstanceId } from "../../host/home/mod.ts";
+import { assertOwnSandbox } from "../../service/mod.ts";
+import { packageSchema, roleOf } from "../../project/package/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+import { checkBounds, settingsAfter, unknownServiceError } from "../deployed/mod.ts";
+import { assertRulesFit, modeOf } from "../autoscaler/mod.ts";
+
+/** The cluster as far as the methods need it. */
+export interface ScalingDependencies {
+  ownName(): string;
+  readonly fleet: Pick<Fleet, "isKept" | "plan">;
+  readonly editor: Pick<FleetEditor, "free">;
+  readonly deploys: { ruleCheck(service: string, sha256: string, species?: string): Promise<RuleCheck> };
+}
+
+/** The agent's methods about scaling by load. For a kept service they mean the cluster. */
+export class ScalingService implements ScalingApi {
+  constructor(private readonly local: LocalServices, private readonly cluster: ScalingDependencies) {}
+
+  async scaling(service: string): Promise<ScalingReport> {
+    const { scaled, deployed } = this.local.supervisor;
+    // A starting node first hears the cluster's records.
+    await this.cluster.fleet.isKept(service);
+    const report = scaled.report(service, this.cluster.ownName());
+    if (report === undefined) throw unknownServiceError(`asking how ${service} scales: `, service, deployed);
+    return report;
+  }
+
+  async scaleByLoad(service: string, change: ScalingChange = { rules: {} }): Promise<void> {
+    const what = `scaling ${service} by its load`;
+    this.local.assertOpen(what);
+    const { rules: _, ...bounds } = change;
+    checkBounds({ service, package: "", mode: "deploy", ...bounds });
+    await (await this.cluster.fleet.isKept(service)
+      ? this.#freeKept(what, service, change)
+      : this.#free(what, service, change));
+  }
+
+  reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void> {
+    const id = parseInstanceId(instance);
+    assertOwnSandbox("reporting the load of another service", id?.service);
+    if (id !== undefined) this.local.supervisor.scaled.onReport(id.service, pid, sample);
+    return Promise.resolve();
+  }
+
+  mayFinish(instance: string, pid: number): Promise<boolean> {
+    const { service, number } = parseInstanceId(instance) ?? {};
+    assertOwnSandbox("prolonging the drain of another service", service);
+    const { supervisor } = this.local;
+    if (service === undefined || number === undefined) return Promise.resolve(false);
+    const isScaledAway = supervisor.scaled.isScaledByCluster(service);
+    const effects = supervisor.core.prolongDrain({ service, number }, pid, isScaledAway, supervisor.now());
+    if (effects !== "refused") supervisor.apply(effects);
+    return Promise.resolve(effects !== "refused");
+  }
+
+  async #freeKept(what: string, service: string, change: ScalingChange): Promise<void> {
+    const { fleet, editor, deploys } = this.cluster;
+    const [release] = fleet.plan(service)?.releases ?? [];
+    if (release === undefined) throw new CellError("FAILED_PRECONDITION", `${what}: it has no release`);
+    const check = await deploys.ruleCheck(service, release.package, release.species);
+    await editor.free(service, change, (rules, maxReplicas) => {
+      assertTarget(what, modeOf(rules, false));
+      check(rules, maxReplicas);
+    });
+    this.local.supervisor.scaled.review(service);
+  }
+
+  async #free(what: string, service: string, change: ScalingChange): Promise<void> {
+    const { local } = this;
+    const { scaled, deployed } = local.supervisor;
+    await local.withLock(service, async () => {
+      const stored = deployed.get(service);
+      if (stored === undefined) throw unknownServiceError(`${what}: `, service, deployed);
+      const { package: sha256 } = stored.releases.at(-1)!;
+      if (roleOf(sha256) !== undefined) throw new CellError("FAILED_PRECONDITION", `${what}: it is a role`);
+      const { rules: given, ...bounds } = change;
+      const rules = rulesAfter(scaled.rules.rulesOf(stored), given);
+      assertTarget(what, modeOf(rules, false));
+      const replicas = scaled.rules.fixedAfter(stored) ?? stored.replicas;
+      const settings = settingsAfter({ ...stored, replicas }, { service, package: sha256, mode: "deploy", ...bounds });
+      const idleMemoryBytes = given.memoryTargetBytes === undefined ? undefined : scaled.idleMemoryBytes(service);
+      assertRulesFit(rules, {
+        schema: await packageSchema(sha256),
+        maxReplicas: settings.maxReplicas,
+        idleMemoryBytes,
+      });
+      local.store.configure(service, { ...settings, cpuTarget: rules.cpuTarget });
+      try {
+        scaled.rules.set(service, rules, undefined);
+      } finally {
+        local.supervisor.reload(service);
+      }
+    });
+  }
+}
+
+function assertTarget(what: string, mode: ScalingReport["mode"]): void {
+  if (mode !== "manual") return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${what}: it has no target. Write one below [cell.biology] in cell.toml, such as cpu_target = "70%", and deploy it again.`,
+    { data: { started: false } },
+  );
+}

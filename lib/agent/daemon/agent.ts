@@ -1,0 +1,234 @@
+import { type NodeStatus, SANDBOX_METHODS } from "../../service/agent_api/mod.ts";
+import { answerWithin, CellError, counted, SECOND, toCellError } from "../../base/mod.ts";
+import { Cluster, ClusterService, HolderService } from "../../cluster/mod.ts";
+import {
+  home,
+  initHome,
+  type InitResult,
+  keysDirectory,
+  restrictSecretFiles,
+  scalingFile,
+  stateFile,
+  swapsFile,
+} from "../../host/home/mod.ts";
+import { BridgeProcesses, BridgeService } from "../bridge/mod.ts";
+import type { Role, RoleHost } from "../../service/role/mod.ts";
+import { findWorkers, Supervisor } from "../supervisor/mod.ts";
+import { EventHubAdapter } from "./event_hub_adapter.ts";
+import { AgentFleet, heldBackOf } from "../kept/mod.ts";
+import { ClusterAdapter } from "./cluster_adapter.ts";
+import { recoverRestore } from "../backup/mod.ts";
+import { START_TIMEOUT_MS } from "../core/mod.ts";
+import { AgentService, InstallService } from "../api/mod.ts";
+import { autodeployGateway } from "./gateway_autodeploy.ts";
+import { LocalRoles, LocalServices } from "../services/mod.ts";
+import type { AgentOptions } from "./agent_options.ts";
+import { reapInheritedChildren, replaceFormerAgents, Sandboxes, sweepSandboxes } from "../process/mod.ts";
+import { RuleStore } from "../autoscaler/mod.ts";
+import { StateStore } from "../state/mod.ts";
+import { SwapModeStore } from "../deployed/mod.ts";
+import { assertAtHome, checkBinary, executeAgain, isResumed } from "./binary_upgrade.ts";
+
+/** Container runtimes and service managers lose patience at some time; a drain of 12 s fits in. */
+const SHUTDOWN_MS_MAX = 15 * SECOND;
+/** The answer to whoever asked for it leaves before the program that sends it is replaced. */
+const EXECUTE_DELAY_MS = 50;
+
+/** The node's agent: keeps what was deployed running. */
+export class Agent implements Role {
+  readonly forSandboxes = SANDBOX_METHODS;
+  readonly startedAt = new Date();
+  readonly #startedAtMs = performance.now();
+  #leaving: readonly Promise<void>[] = [];
+  #host: RoleHost | undefined;
+  #home: InitResult | undefined;
+  #services: LocalServices | undefined;
+  #service: AgentService | undefined;
+  #cluster: Cluster | undefined;
+  #kept: AgentFleet | undefined;
+  #events: EventHubAdapter | undefined;
+  readonly #bridges: BridgeProcesses;
+  #isServing = false;
+  readonly #stopped = Promise.withResolvers<void>();
+
+  constructor(private readonly options: AgentOptions) {
+    this.#bridges = new BridgeProcesses(options.bridgeCommand, options.log);
+  }
+
+  get needs(): readonly string[] {
+    return [stateFile()];
+  }
+
+  get heartbeatMs(): number {
+    return this.#home!.heartbeatMs;
+  }
+
+  /** What this agent looks after; there from its start on. */
+  get services(): LocalServices {
+    return this.#services!;
+  }
+
+  async start(host: RoleHost): Promise<readonly object[]> {
+    this.#host = host;
+    const { workerCommand, confineCommand, log } = this.options;
+    await replaceFormerAgents(home());
+    const settled = recoverRestore();
+    if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
+    this.#home = initHome();
+    const store = StateStore.open(stateFile());
+    for (const path of restrictSecretFiles()) {
+      log(`warn: other users could read ${path}, now closed: renew its secrets if one may have`);
+    }
+    const swapModes = new SwapModeStore(swapsFile(), log);
+    const { heartbeatMs } = this;
+    const roles = new LocalRoles(this.options);
+    const sandboxes = sweepSandboxes();
+    const { workers, leaving } = findWorkers(home(), START_TIMEOUT_MS);
+    const heldBack = heldBackOf(store.services(), workers.map(({ id }) => id.service));
+    const supervisor = new Supervisor({
+      store,
+      swapModes,
+      rules: new RuleStore(scalingFile(), log),
+      inProcessRoles: roles.inProcess,
+      isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
+      environmentOf: (service, stored) => this.#kept!.environmentOf(service, stored),
+      onEvent: (service) => this.#kept?.fleet.look(service),
+      onApplied: () => this.#events?.scheduleRefresh(),
+      workerCommand,
+      sandboxes: confineCommand && new Sandboxes(confineCommand, log),
+      heartbeatMs,
+      log,
+    });
+    this.#services = new LocalServices(store, supervisor, roles, log);
+    for (const worker of workers) supervisor.adopt(worker, sandboxes);
+    this.#leaving = leaving;
+    if (isResumed(host.claim)) void reapInheritedChildren(supervisor.processes.launcherPids());
+    return this.#parts(heldBack);
+  }
+
+  /** What answers calls: about this node, and about the others. */
+  #parts(heldBack: Set<string>): readonly object[] {
+    const { log, version } = this.options;
+    this.#service = new AgentService(this.services, this);
+    const parts: object[] = [this.#service];
+    const node = new ClusterAdapter(this.services, parts, log);
+    this.#cluster = new Cluster({
+      keys: keysDirectory(),
+      settings: this.#home!,
+      version,
+      node,
+      tell: (isOnline) => this.#host!.claim.setOnline(isOnline),
+      log,
+    });
+    const dependencies = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
+    node.kept = this.#kept = new AgentFleet({ ...dependencies, heldBack, log });
+    parts.push(new InstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
+    const events = node.events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
+    this.services.announce = () => events.announce();
+    parts.unshift(...this.#kept.parts, events);
+    parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new BridgeService(this.#bridges));
+    return parts;
+  }
+
+  /** Workers can register from now on, so what is missing is started. */
+  serving(): void {
+    this.#isServing = true;
+    const { supervisor, roles } = this.services;
+    this.#kept!.tenures.begin();
+    supervisor.begin();
+    this.#events!.begin();
+    void roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log)
+      .then(() => autodeployGateway(this.#home!.gateway, supervisor.deployed, this.#service!, this.options));
+    this.services.prune();
+    const { size } = supervisor.deployed;
+    this.options.log(
+      `nucleus is up: node ${this.#home!.id}, pid ${process.pid}, version ${this.options.version}, ` +
+        `${counted(size, "service")}, home ${home()}`,
+    );
+    void this.#cluster!.begin().then(() => this.#kept!.begin());
+  }
+
+  async stop(lost?: CellError): Promise<void> {
+    const { store, supervisor } = this.services;
+    this.services.close();
+    // An agent that cannot serve ends as if it had never been: the workers go on.
+    if (!this.#isServing) return store.close();
+    if (lost?.code === "ALREADY_EXISTS") return await this.#giveWay(lost);
+    this.options.log(`${lost === undefined ? "" : `error: ${lost.message}. `}nucleus is going down: services drain`);
+    try {
+      await Promise.all([
+        this.#kept!.end(),
+        this.#kept!.tenures.end((service) => supervisor.endEarly(service), () => supervisor.end(SHUTDOWN_MS_MAX)),
+        answerWithin(Promise.all(this.#leaving), SHUTDOWN_MS_MAX),
+      ]);
+      if (this.#leaving.length > 0) sweepSandboxes();
+      // After the workers, whose last calls may cross a bridge.
+      await this.#bridges.end();
+      await this.#events!.end();
+      await this.#cluster!.end();
+      store.close();
+    } finally {
+      this.#stopped.resolve();
+    }
+    this.options.log("nucleus is down");
+  }
+
+  /** The agent that has this one's place looks after the workers, as after a crash. */
+  async #giveWay({ message }: CellError): Promise<void> {
+    this.options.log(`error: ${message}. This agent ends and leaves the services to that one`);
+    this.#kept!.tenures.close();
+    await this.#events!.end();
+    await Promise.all([
+      this.#kept!.end(),
+      this.#cluster!.pause(),
+      this.services.supervisor.processes.inProcessRoles.pause(),
+    ]);
+    this.services.store.close();
+  }
+
+  /** Ends the agent and all workers; resolves when the workers have ended. */
+  async shutdown(): Promise<void> {
+    this.#host!.end();
+    await this.#stopped.promise;
+  }
+
+  /** Executes the binary anew when it runs. Resolves before it does, so that whoever asked hears of it. */
+  async upgrade(): Promise<void> {
+    const what = "executing the binary anew";
+    this.services.assertOpen(what);
+    assertAtHome(what, this.#host!.claim);
+    // The next program reads it, too, and could not say so to anybody.
+    initHome();
+    const version = await checkBinary(this.options);
+    this.services.assertOpen(what);
+    this.options.log(`executing ${this.options.command[0]} anew: version ${version} after ${this.options.version}`);
+    setTimeout(async () => {
+      await this.services.changesDone();
+      try {
+        this.services.assertOpen(what);
+        await this.services.supervisor.processes.inProcessRoles.pause();
+        await this.#cluster!.pause();
+        await this.#events!.flushed();
+        executeAgain(this.options, this.#host!.claim);
+      } catch (error) {
+        this.options.log(`error: ${toCellError(error).message}; this program goes on`);
+        await this.#cluster!.resume();
+        this.services.supervisor.processes.inProcessRoles.resume();
+      }
+    }, EXECUTE_DELAY_MS);
+  }
+
+  status(): NodeStatus {
+    return {
+      node: this.#cluster!.name,
+      pid: process.pid,
+      version: this.options.version,
+      home: home(),
+      startedAt: this.startedAt,
+      uptimeMs: performance.now() - this.#startedAtMs,
+      heartbeatMs: this.heartbeatMs,
+      network: this.#cluster!.condition,
+      services: this.services.statuses(),
+    };
+  }
+}

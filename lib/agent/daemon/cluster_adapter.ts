@@ -1,0 +1,105 @@
+import { METHODS, NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import type { Condition, LocalNode } from "../../cluster/mod.ts";
+import type { Health } from "../../cluster/gossip/catalog/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import type { Link } from "../../net/mod.ts";
+import { packageSchema } from "../../project/package/mod.ts";
+import { roleHandlers } from "../../service/role/mod.ts";
+import { createServer, type RpcServer } from "../../rpc/mod.ts";
+import type { AgentFleet } from "../kept/mod.ts";
+import { isStopped, stoppedError } from "../supervisor/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+
+const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "degraded" };
+
+/** The agent as the other machines' agents need it. */
+export class ClusterAdapter implements LocalNode {
+  /** Set before the network is turned on. */
+  kept: AgentFleet | undefined;
+  events: LocalNode["events"];
+  #server: RpcServer | undefined;
+
+  /** `parts` answer the agent's methods; they are complete when the first connection comes. */
+  constructor(
+    private readonly services: LocalServices,
+    private readonly parts: readonly object[],
+    private readonly log: (line: string) => void,
+  ) {}
+
+  get fleet(): LocalNode["fleet"] {
+    return this.kept?.fleet;
+  }
+
+  get cargo(): LocalNode["cargo"] {
+    return this.kept?.cargo.cargo;
+  }
+
+  async *lend(item: string): AsyncGenerator<Uint8Array, void, void> {
+    yield* (await import("../../registry/mod.ts")).serveItem(item);
+  }
+
+  has(service: string): boolean {
+    const deployed = this.services.supervisor.deployed.get(service);
+    if (deployed === undefined) return false;
+    if (isStopped(deployed)) throw stoppedError(service);
+    return true;
+  }
+
+  startsHere(service: string): boolean {
+    const { supervisor } = this.services;
+    const deployed = supervisor.deployed.get(service);
+    return deployed !== undefined && !isStopped(deployed) && supervisor.core.service(service)?.state !== "down";
+  }
+
+  async wake(service: string): Promise<boolean> {
+    if (!this.has(service)) return false;
+    await this.services.supervisor.wake(service, undefined);
+    return true;
+  }
+
+  async schemaOf(species: string): Promise<string | undefined> {
+    const releases = this.services.supervisor.deployed.all().flatMap((service) => service.releases);
+    const release = releases.find((one) => one.species === species);
+    return release === undefined ? undefined : JSON.stringify(await packageSchema(release.package));
+  }
+
+  conditions(): ReadonlyMap<string, Condition> {
+    return new Map(
+      this.services.instances().map(({ instance, state, load, release }) => [
+        instance,
+        { health: HEALTHS[state] ?? "down", load: Math.min(1, load?.cpuShare ?? 0), release },
+      ]),
+    );
+  }
+
+  acceptAgent(link: Link): void {
+    this.#server ??= this.#serve();
+    this.#server.accept(link);
+  }
+
+  #serve(): RpcServer {
+    const handlers = roleHandlers(NUCLEUS_SCHEMA, this.parts);
+    for (const [method, { remote }] of Object.entries(METHODS)) {
+      if (!remote) handlers[method] = { fn: () => Promise.reject(notForOthers(method)) };
+    }
+    return createServer({
+      schema: NUCLEUS_SCHEMA,
+      handlers,
+      instance: NUCLEUS,
+      log: ({ level, message }) => {
+        if (level !== "debug") this.log(`${level}: ${message}`);
+      },
+    });
+  }
+}
+
+function notForOthers(method: string): CellError {
+  return new CellError(
+    "PERMISSION_DENIED",
+    `calling nucleus.${method} from another node: only this node's own processes may`,
+    {
+      data: { started: false },
+    },
+  );
+}

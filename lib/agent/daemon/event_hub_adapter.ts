@@ -1,0 +1,208 @@
+import { existsSync } from "node:fs";
+import {
+  CANARY_VARIABLE,
+  type DeadLetter,
+  type EventParty,
+  type EventsApi,
+  type EventsStatus,
+  type OutgoingEvent,
+  type PublishOutcome,
+} from "../../service/agent_api/mod.ts";
+import { toCellError } from "../../base/mod.ts";
+import type { Cluster, EventAsker, EventListener } from "../../cluster/mod.ts";
+import type { EventCluster, EventHub, EventsService, LocalParty } from "../../events/mod.ts";
+import { eventsFolder, formatInstanceId, parseInstanceId } from "../../host/home/mod.ts";
+import { packageManifest } from "../../project/package/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { ServiceEvents } from "../../schema/mod.ts";
+import { isStopped } from "../supervisor/mod.ts";
+import type { Effect, InstanceId, SupervisorCore } from "../core/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+
+interface Opened {
+  readonly hub: EventHub;
+  readonly service: EventsService;
+}
+
+/** A release that has events. */
+interface EventRelease extends Omit<LocalParty, "instances"> {
+  readonly number: number;
+}
+
+/** Puts `lib/events` together with this agent's supervisor and network. It is loaded at the first need. */
+export class EventHubAdapter implements EventsApi, EventListener {
+  #opening: Promise<Opened> | undefined;
+  #opened: Opened | undefined;
+  #releases: { readonly revision: number; readonly all: readonly EventRelease[] } = { revision: -1, all: [] };
+  /** By package. */
+  #events = new Map<string, ServiceEvents | undefined>();
+  #isRefreshing = false;
+
+  constructor(
+    private readonly local: LocalServices,
+    private readonly cluster: Cluster,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  /** Goes on with the events of the agent before. */
+  begin(): void {
+    if (existsSync(eventsFolder())) void this.#open();
+    this.scheduleRefresh();
+  }
+
+  /** The supervisor has done something. */
+  scheduleRefresh(): void {
+    if (this.#isRefreshing || (this.#opened === undefined && this.#eventReleases().length === 0)) return;
+    this.#isRefreshing = true;
+    void this.#open().then(({ hub }) => {
+      this.#isRefreshing = false;
+      hub.look();
+    });
+  }
+
+  /** Resolves when the nodes that answer know the handlers that are deployed here. */
+  async announce(): Promise<void> {
+    if (this.#eventReleases().length === 0) return;
+    const { hub } = await this.#open();
+    hub.look();
+    await hub.news.spread();
+  }
+
+  /** Resolves when the outcomes so far are on disk, so that the next program does not deliver them again. */
+  async flushed(): Promise<void> {
+    await this.#opened?.hub.store.flushed();
+  }
+
+  async end(): Promise<void> {
+    await (await this.#opening)?.hub.close();
+  }
+
+  async publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
+    // Every call takes the same steps, or a later event could pass one that waits for the start.
+    return await (await this.#open()).service.publishEvents(events);
+  }
+
+  async eventParties(event?: string): Promise<EventParty[]> {
+    return await (await this.#open()).service.eventParties(event);
+  }
+
+  async *offerEvents(service: string, instance: string, events: string): AsyncGenerator<boolean, void, void> {
+    yield* (await this.#open()).service.offerEvents(service, instance, events);
+  }
+
+  async eventsStatus(): Promise<EventsStatus> {
+    return await (await this.#open()).service.eventsStatus();
+  }
+
+  async deadLetters(id?: string): Promise<DeadLetter[]> {
+    return await (await this.#open()).service.deadLetters(id);
+  }
+
+  async retryEvent(id: string): Promise<string[]> {
+    return await (await this.#open()).service.retryEvent(id);
+  }
+
+  async dropEvent(id: string): Promise<string[]> {
+    return await (await this.#open()).service.dropEvent(id);
+  }
+
+  async answerAgent(asker: EventAsker, question: string, argument: Uint8Array): Promise<Uint8Array> {
+    return await (await this.#open()).service.answerAgent(asker, question, argument);
+  }
+
+  async *acceptLine(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    yield* (await this.#open()).service.acceptLine(node, requests);
+  }
+
+  /** See `ClusterApi.leave`. The other nodes first hear that they need not keep events for this one. */
+  async leave(): Promise<void> {
+    const leave = () => this.cluster.leave();
+    await (this.#opening === undefined ? leave() : (await this.#opening).hub.leaving(leave));
+  }
+
+  #open(): Promise<Opened> {
+    return this.#opening ??= outsideCalls(async () => {
+      const { EventHub, EventsService } = await import("../../events/mod.ts");
+      const cluster = this.#eventCluster();
+      const hub = await EventHub.open({
+        folder: eventsFolder(),
+        cluster,
+        deployed: () => this.#parties(),
+        wake: (service) => queueMicrotask(() => this.#wake(service)),
+        pardon: (instance) => this.#supervise(instance, (core, id, now) => core.resetFailures(id, now)),
+        renew: (instance, pid) => this.#supervise(instance, (core, id, now) => core.renew(id, pid, now)),
+        log: this.log,
+      });
+      return this.#opened = { hub, service: new EventsService(hub, cluster) };
+    });
+  }
+
+  #eventCluster(): EventCluster {
+    const { cluster } = this;
+    const isAlone = () => ["off", "left", "removed"].includes(cluster.condition.state);
+    return {
+      name: () => cluster.name,
+      link: () => cluster.network?.events ?? (isAlone() ? "alone" : "away"),
+      changed: cluster.changed,
+    };
+  }
+
+  #wake(service: string): void {
+    const { supervisor, isEnding } = this.local;
+    const deployed = supervisor.deployed.get(service);
+    if (deployed === undefined || isStopped(deployed) || isEnding) return;
+    supervisor.apply(supervisor.core.demand(service, supervisor.now()));
+  }
+
+  /** Does nothing for a process of `cell run`, which has no supervisor. */
+  #supervise(instance: string, act: (core: SupervisorCore, id: InstanceId, now: number) => Effect[]): void {
+    const { supervisor, isEnding } = this.local;
+    const { service, number } = parseInstanceId(instance)!;
+    if (number === undefined || isEnding) return;
+    supervisor.apply(act(supervisor.core, { service, number }, supervisor.now()));
+  }
+
+  #parties(): LocalParty[] {
+    const releases = this.#eventReleases();
+    const { core, workers } = this.local.supervisor;
+    const serving = releases.length === 0 ? [] : core.instances().filter(({ state }) => /^(up|degraded)$/.test(state));
+    return releases.map((release) => ({
+      ...release,
+      instances: serving.filter((one) => one.id.service === release.party.service && one.release === release.number)
+        .map((one) => ({
+          name: formatInstanceId(one.id),
+          pid: one.pid!,
+          cpuShare: workers.loadOf(one)?.cpuShare ?? 0,
+        })),
+    }));
+  }
+
+  #eventReleases(): readonly EventRelease[] {
+    const { deployed } = this.local.supervisor;
+    if (this.#releases.revision === deployed.revision) return this.#releases.all;
+    const known = this.#events;
+    this.#events = new Map();
+    const all = deployed.all().flatMap(({ name, releases }) =>
+      releases.flatMap(({ number, package: sha256, role, env, createdAt }) => {
+        const events = known.has(sha256) ? known.get(sha256) : this.#read(name, sha256);
+        this.#events.set(sha256, events);
+        if (events === undefined) return [];
+        const isCandidate = role === "candidate";
+        const share = isCandidate ? Number.parseFloat(env[CANARY_VARIABLE] ?? "") : NaN;
+        const party = { service: name, sinceMs: createdAt.getTime(), isCandidate, events: JSON.stringify(events) };
+        return [{ number, party, events, share: Number.isNaN(share) ? null : share }];
+      })
+    );
+    this.#releases = { revision: deployed.revision, all };
+    return all;
+  }
+
+  #read(service: string, sha256: string): ServiceEvents | undefined {
+    try {
+      return packageManifest(sha256).events;
+    } catch (error) {
+      this.log(`warn: ${service} gets no events: ${toCellError(error).message}`);
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,90 @@
+import type { CellError } from "../../base/mod.ts";
+import type { StateStore, StoredService } from "../state/mod.ts";
+import { markOf } from "./kept_release_mark.ts";
+
+/** Releases of one service whose numbers are remembered: the instances of those before have long ended. */
+const NUMBERS_KEPT = 8;
+
+/**
+ * What is deployed, as the store says, and what has become of it since this program began. Kept in memory: every call that
+ * wakes a service asks for it.
+ */
+export class DeployedServices {
+  /** Grows with every change of a service. */
+  revision = 0;
+  readonly #services = new Map<string, StoredService>();
+  /** Why the last change of a service was undone, until something else is asked for. */
+  readonly #failures = new Map<string, CellError>();
+  /** Services of which an instance has answered. */
+  readonly #served = new Set<string>();
+
+  /** By service: the cluster's numbers of its latest kept releases, by this node's. */
+  readonly #keptNumbers = new Map<string, Map<number, number>>();
+
+  /** Services for which `isOff` is true are left alone as if they were not deployed. */
+  constructor(private readonly store: StateStore, isOff: (service: StoredService) => boolean) {
+    for (const service of store.services()) if (!isOff(service)) this.#put(service);
+  }
+
+  get size(): number {
+    return this.#services.size;
+  }
+
+  /** By name. */
+  all(): StoredService[] {
+    return [...this.#services.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  get(name: string): StoredService | undefined {
+    return this.#services.get(name);
+  }
+
+  /** The candidate of a service, if that has this number. */
+  hasCandidate(name: string, release?: number): boolean {
+    return this.#services.get(name)?.releases.some(({ role, number }) =>
+      role === "candidate" && (release === undefined || release === number)
+    ) === true;
+  }
+
+  /** Reads a service that has just been changed; undefined when it was removed. */
+  reload(name: string): StoredService | undefined {
+    const service = this.store.service(name);
+    this.revision++;
+    this.#failures.delete(name);
+    if (service !== undefined) this.#put(service);
+    else {
+      this.#services.delete(name);
+      this.#served.delete(name);
+    }
+    return service;
+  }
+
+  /** The number of a release that people are told: of a kept service it is the cluster's. */
+  shownNumber(name: string, release: number): number {
+    return this.#keptNumbers.get(name)?.get(release) ?? release;
+  }
+
+  failed(name: string, error: CellError): void {
+    this.#failures.set(name, error);
+  }
+
+  failureOf(name: string): CellError | undefined {
+    return this.#failures.get(name);
+  }
+
+  /** An instance of a service has answered. */
+  hasAnswered(name: string): void {
+    this.#served.add(name);
+  }
+
+  isKnownToAnswer(name: string): boolean {
+    return this.#served.has(name);
+  }
+
+  #put(service: StoredService): void {
+    const before = this.#services.has(service.name) ? this.#keptNumbers.get(service.name) ?? [] : [];
+    const now = service.releases.map((release) => [release.number, markOf(release)?.number ?? release.number] as const);
+    this.#keptNumbers.set(service.name, new Map([...new Map([...before, ...now])].slice(-NUMBERS_KEPT)));
+    this.#services.set(service.name, service);
+  }
+}

@@ -1,0 +1,104 @@
+import { IDLE_MS_MIN, type ScaledDeployRequest } from "../../service/agent_api/mod.ts";
+import { CPU_TARGET_MAX } from "../../service/scaling_rules/mod.ts";
+import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
+import { INSTANCES_MAX } from "../../host/home/mod.ts";
+import { checkEnvironment } from "../../project/package/mod.ts";
+import type { StoredSettings } from "../state/mod.ts";
+
+/** What a service has been told about how it is to run, whichever release. */
+export type Settings = Omit<StoredSettings, "stopped">;
+
+/** A minimum that is never below what is wanted. It is `minReplicas` where nobody has said how many may stop when idle. */
+export const ALWAYS_ALL = INSTANCES_MAX;
+
+/** How long an instance above the minimum may have nothing to do where nobody says. */
+export const IDLE_MS_DEFAULT = 5 * MINUTE;
+
+/** What a new service is given where its deploy says nothing. */
+const DEFAULTS: Settings = {
+  replicas: 1,
+  minReplicas: ALWAYS_ALL,
+  maxReplicas: undefined,
+  idleMs: IDLE_MS_DEFAULT,
+  cpuTarget: undefined,
+};
+
+/** Timers of the runtime hold no longer time: 24.8 days. */
+const IDLE_MS_MAX = 2 ** 31 - 1;
+const OBSERVE_MS_MAX = 60 * MINUTE;
+/** How long old and new run side by side where nobody says. */
+export const OBSERVE_MS_DEFAULT = 2 * SECOND;
+
+/** Throws INVALID_ARGUMENT unless `count` instances can be asked for. */
+export function assertCount(what: string, count: number): void {
+  assertWhole(what, count, 0, INSTANCES_MAX);
+}
+
+/**
+ * The settings of a service after a deploy: what the request says, else what was, else the defaults. Throws
+ * INVALID_ARGUMENT for what cannot be, or cannot be together.
+ */
+export function settingsAfter(before: Settings | undefined, request: ScaledDeployRequest): Settings {
+  checkBounds(request);
+  const { minReplicas, maxReplicas, idleMs, cpuTarget } = { ...(before ?? DEFAULTS), ...given(request) };
+  const floor = minReplicas === ALWAYS_ALL ? 0 : minReplicas;
+  const replicas = request.replicas ?? clamp(before?.replicas ?? DEFAULTS.replicas, floor, maxReplicas);
+  const settings = { replicas, minReplicas, maxReplicas, idleMs, cpuTarget };
+  assertTogether(settings);
+  return settings;
+}
+
+/** Throws INVALID_ARGUMENT when the numbers of instances contradict each other. */
+export function assertTogether({ replicas, minReplicas, maxReplicas = INSTANCES_MAX }: Settings): void {
+  if (replicas > maxReplicas) {
+    throw invalid(
+      `${replicas} instances: the maximum of this service is ${maxReplicas}. Raise it with cell deploy FILE --max N.`,
+    );
+  }
+  if (minReplicas !== ALWAYS_ALL && minReplicas > maxReplicas) {
+    throw invalid(
+      `a minimum of ${minReplicas} instances: the maximum of this service is ${maxReplicas}. ` +
+        `Lower --min or min_replicas in cell.toml, such as min_replicas = ${maxReplicas}, or raise --max.`,
+    );
+  }
+}
+
+/** Throws INVALID_ARGUMENT for a setting of a request that cannot be. */
+export function checkBounds(
+  { replicas, minReplicas, maxReplicas, idleMs, observeMs, cpuTarget, env }: ScaledDeployRequest,
+): void {
+  if (replicas !== undefined) assertCount("instances", replicas);
+  if (minReplicas !== undefined) assertCount("the minimum of instances", minReplicas);
+  if (maxReplicas !== undefined) assertWhole("the maximum of instances", maxReplicas, 1, INSTANCES_MAX);
+  if (idleMs !== undefined) assertWhole("idleMs", idleMs, IDLE_MS_MIN, IDLE_MS_MAX);
+  if (observeMs !== undefined) assertWhole("observeMs", observeMs, 0, OBSERVE_MS_MAX);
+  if (cpuTarget !== undefined && !(cpuTarget > 0 && cpuTarget <= CPU_TARGET_MAX)) {
+    throw invalid(`cpuTarget: expected a share of a core above 0 and up to ${CPU_TARGET_MAX}, found ${cpuTarget}`);
+  }
+  if (replicas !== undefined && minReplicas !== undefined && replicas !== 0 && replicas < minReplicas) {
+    throw invalid(`${replicas} instances with a minimum of ${minReplicas}: ask for at least the minimum`);
+  }
+  if (env !== undefined) checkEnvironment(env, "the environment");
+}
+
+/** Only the settings that the request has. */
+function given({ minReplicas, maxReplicas, idleMs, cpuTarget, scaling }: ScaledDeployRequest): Partial<Settings> {
+  const all = Object.entries({ minReplicas, maxReplicas, idleMs, cpuTarget }).filter(([, value]) =>
+    value !== undefined
+  );
+  // The rules are replaced together.
+  return { ...scaling !== undefined && { cpuTarget: scaling.cpuTarget }, ...Object.fromEntries(all) };
+}
+
+function clamp(count: number, minimum: number, maximum = INSTANCES_MAX): number {
+  return Math.min(Math.max(count, minimum), maximum);
+}
+
+function assertWhole(what: string, value: number, minimum: number, maximum: number): void {
+  if (Number.isInteger(value) && value >= minimum && value <= maximum) return;
+  throw invalid(`${what}: expected a whole number from ${minimum} to ${maximum}, found ${value}`);
+}
+
+function invalid(message: string): CellError {
+  return new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
+}

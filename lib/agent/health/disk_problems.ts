@@ -1,0 +1,43 @@
+import { statfsSync } from "node:fs";
+import { join } from "node:path";
+import { MIB } from "../../base/mod.ts";
+import { home, isHomeReadOnly } from "../../host/home/mod.ts";
+
+/** The log of one instance may grow by this much. */
+const FREE_BYTES_MIN = 8 * MIB;
+/** What grows, and may lie on a disk of its own. */
+const FOLDERS = ["", "logs", "packages", "data"];
+
+/** The disks below the home that take nothing more, one line each. What runs goes on without them. */
+export function diskProblems(): string[] {
+  if (isHomeReadOnly()) {
+    return [
+      `the disk of ${home()} is read-only. What runs goes on, and nothing can be deployed, changed or started again. ` +
+      "dmesg says what is wrong with it",
+    ];
+  }
+  const found = new Map<string, string>();
+  for (const path of FOLDERS.map((folder) => join(home(), folder))) {
+    const why = lackOf(path);
+    // The folders of one disk have the same figures.
+    if (why !== undefined && !found.has(why)) found.set(why, path);
+  }
+  return [...found].map(([why, path]) =>
+    `the disk of ${path} is full: ${why}. Deploys and changes fail and log lines are lost until there is room`
+  );
+}
+
+function lackOf(path: string): string | undefined {
+  try {
+    const { bavail, bsize, blocks, files, ffree } = statfsSync(path);
+    // Some network file systems do not tell their size.
+    if (blocks === 0) return undefined;
+    const [free, size] = [bavail * bsize, blocks * bsize];
+    if (free < FREE_BYTES_MIN) return `${(free / MIB).toFixed(1)} of ${Math.round(size / MIB)} MiB free`;
+    // Some file systems do not count files.
+    return files > 0 && ffree === 0 ? `it takes no further file, of ${files}` : undefined;
+  } catch {
+    // A folder that is missing fills no disk.
+    return undefined;
+  }
+}

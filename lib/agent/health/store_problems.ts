@@ -1,0 +1,14 @@
+import { type InstanceStatus, NO_MAJORITY } from "../../service/agent_api/mod.ts";
+import { MS } from "../../base/mod.ts";
+import { roleWarnings } from "./role_warnings.ts";
+
+const STORE = "consensus";
+/** A gateway waits one second for the agent's whole answer. */
+const ANSWER_MS_MAX = 750 * MS;
+
+/** A line for `cell health` if this node's member of the store has no majority. A node without a member asks nobody. */
+export async function storeProblems(instances: readonly InstanceStatus[]): Promise<string[]> {
+  if (!instances.some(({ service, state }) => service === STORE && state === "up")) return [];
+  const warnings = await roleWarnings(STORE, ANSWER_MS_MAX) ?? [];
+  return warnings.filter((warning) => warning.startsWith(NO_MAJORITY)).map((warning) => `${STORE}: ${warning}`);
+}

@@ -1,0 +1,153 @@
+import { SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
+import { type Cluster, ClusterService } from "../../cluster/mod.ts";
+import { Fleet, FleetEditor, FleetService } from "../../cluster/fleet/mod.ts";
+import { type NodeSettings, recordsFile, takeoversFile } from "../../host/home/mod.ts";
+import { Tenures } from "../../cluster/fleet/exactly_one/mod.ts";
+import type { StoredService } from "../state/mod.ts";
+import { FleetArtifacts } from "./fleet_artifacts.ts";
+import { DeployChecks } from "./deploy_checks.ts";
+import { keptEnvironment } from "./kept_environment.ts";
+import { markOf } from "../deployed/mod.ts";
+import { RequestRouter } from "./request_router.ts";
+import { OrderExecutor } from "./order_executor.ts";
+import type { LocalServices } from "../services/mod.ts";
+import { type AgentService, ScalingService } from "../api/mod.ts";
+import { ClusterScope } from "../autoscaler/mod.ts";
+import { SecretsService } from "./secrets_service.ts";
+import { TakeoverStore } from "./takeover_store.ts";
+import { FailoverWait } from "./failover_wait.ts";
+
+/** The parts of the agent that the fleet is put together from. */
+export interface AgentFleetOptions {
+  readonly local: LocalServices;
+  readonly node: AgentService;
+  readonly cluster: Cluster;
+  readonly settings: NodeSettings;
+  /** See `heldBackOf`. */
+  readonly heldBack: Set<string>;
+  log(line: string): void;
+}
+
+/** The kept services that a starting agent does not start before it has listened: all of which no worker runs. */
+export function heldBackOf(services: readonly StoredService[], running: readonly string[]): Set<string> {
+  const kept = services.filter(({ releases }) => releases.some((release) => markOf(release) !== undefined));
+  return new Set(kept.map(({ name }) => name).filter((name) => !running.includes(name)));
+}
+
+/** Puts the fleet together with this agent's supervisor, network, artifacts and leases. */
+export class AgentFleet {
+  readonly fleet: Fleet;
+  readonly editor: FleetEditor;
+  readonly tenures: Tenures;
+  /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
+  readonly parts: readonly object[];
+  readonly #takeovers: TakeoverStore;
+  #cargo: FleetArtifacts | undefined;
+
+  constructor(private readonly options: AgentFleetOptions) {
+    const { local, node, cluster, settings, heldBack, log } = options;
+    const cargo = {
+      prepare: (...args: Parameters<FleetArtifacts["prepare"]>) => this.cargo.prepare(...args),
+      changesSecrets: (...args: Parameters<FleetArtifacts["changesSecrets"]>) => this.cargo.changesSecrets(...args),
+      endWaiting: (...args: Parameters<FleetArtifacts["endWaiting"]>) => this.cargo.endWaiting(...args),
+      obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.cargo.obtain(...args),
+      retain: (...args: Parameters<FleetArtifacts["retain"]>) => this.cargo.retain(...args),
+    };
+    const leases = this.tenures = new Tenures({
+      node: () => cluster.name,
+      onChange: (name) => this.fleet.look(name),
+      log,
+    });
+    const flush = async () => await this.fleet.session?.file.flush();
+    const takeovers = this.#takeovers = new TakeoverStore(takeoversFile(), local, log);
+    const host = new OrderExecutor({ local, cargo, takeovers, heldBack, flush, log });
+    const sealKey = () => this.cargo.key.publicKey;
+    const { scaled, deployed } = local.supervisor;
+    const onWishes = (name?: string) => scaled.review(name);
+    const fleet = this.fleet = new Fleet({
+      path: recordsFile(),
+      cluster,
+      settings,
+      host,
+      cargo,
+      leases,
+      sealKey,
+      onWishes,
+      log,
+    });
+    scaled.join(new ClusterScope(fleet, deployed));
+    const deploys = new DeployChecks(local, cluster);
+    const editor = this.editor = new FleetEditor({ fleet, deploys, cargo, leases });
+    const service = new FleetService({
+      fleet,
+      editor,
+      deploys,
+      members: () => cluster.overview.members(),
+      failureText: (name, reason) => host.failures.find(name, reason),
+    });
+    const scaling = new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys });
+    const failover = new FailoverWait({
+      fleet,
+      isHere: (name) => local.supervisor.deployed.get(name)?.stopped === false,
+      isElsewhere: (name) => cluster.network?.neighbours.hasInstance(name) === true,
+    });
+    const isHeldBack = (name: string) => heldBack.has(name);
+    const isHere = (name: string) => deployed.get(name) !== undefined;
+    const others = new ClusterService(cluster);
+    const routing = new RequestRouter({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
+    this.parts = [scaling, routing, service, new SecretsService(this)];
+    local.sparedPackages = () =>
+      fleet.shipments()?.map((one) => one.package).concat(takeovers.releases().map((one) => one.package));
+  }
+
+  /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */
+  get cargo(): FleetArtifacts {
+    const { local, cluster, log } = this.options;
+    return this.#cargo ??= new FleetArtifacts({
+      self: () => this.fleet.session?.core.self ?? { id: "", name: cluster.name },
+      nodes: () =>
+        this.fleet.nodes().flatMap((node) =>
+          node.offer === undefined ? [] : [{ ...node, sealKey: node.offer.sealKey }]
+        ),
+      current: (service) => this.fleet.current(service),
+      isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
+      keeps: (sha256) => this.fleet.shipments()?.some((shipment) => shipment.package === sha256) === true,
+      failedFirstOf: (service) => {
+        const plan = this.fleet.session?.changes.current(service);
+        return plan?.releases.length === 0 ? plan.code.id : undefined;
+      },
+      deployedSettings: () =>
+        [...local.store.services().flatMap(({ releases }) => releases), ...this.#takeovers.releases()].flatMap((
+          { env },
+        ) => env[SEALED_VARIABLE] ?? []),
+      peer: (node) => {
+        if (cluster.network === undefined) throw new CellError("UNAVAILABLE", "the network of this node is off");
+        return cluster.network.neighbours.agentOf(node);
+      },
+      log,
+    });
+  }
+
+  /** See `keptEnvironment`. */
+  environmentOf(service: string, stored: Variables): Variables {
+    return keptEnvironment(service, stored, {
+      open: (name, settings) => this.cargo.cargo.settings.open(name, settings),
+      fenceOf: (name) => this.tenures.fenceOf(name),
+    });
+  }
+
+  /** To be called when the cluster has looked whether its network is on. */
+  async begin(): Promise<void> {
+    const isUnread = this.fleet.shipments() === undefined;
+    await this.fleet.begin();
+    if (isUnread && !this.options.local.isEnding) this.options.local.prune();
+  }
+
+  /** Gives no more orders. */
+  async end(): Promise<void> {
+    await this.fleet.end();
+    this.#cargo?.cargo.close();
+  }
+}

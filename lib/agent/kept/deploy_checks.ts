@@ -1,0 +1,83 @@
+import { CANARY_VARIABLE, INSTALLED_VARIABLE, type KeepRequest, SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
+import { CellError, counted } from "../../base/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
+import type { DeploySeam, Release, RuleCheck } from "../../cluster/fleet/mod.ts";
+import { assertUserServiceName } from "../../host/home/mod.ts";
+import { packageSchema, roleOf } from "../../project/package/mod.ts";
+import { compareSchemas, parseSchema } from "../../schema/mod.ts";
+import { codeOf, type LocalServices } from "../services/mod.ts";
+import { checkBounds, markOf } from "../deployed/mod.ts";
+import { hasData } from "./order_executor.ts";
+import { assertRulesFit } from "../autoscaler/mod.ts";
+
+/** Checks a deploy to the cluster as one to this node is checked. */
+export class DeployChecks implements DeploySeam {
+  constructor(private readonly local: LocalServices, private readonly cluster: Cluster) {}
+
+  async inspect(request: KeepRequest): Promise<string> {
+    const { service } = request;
+    this.local.assertOpen(`deploying ${service}`);
+    assertUserServiceName(service);
+    checkBounds(request);
+    const { species } = await codeOf(request);
+    if (request.keep === "exactly-one" && roleOf(request.package) !== undefined) {
+      throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
+    }
+    await this.local.roles.assertFits(request, this.local.supervisor.deployed.get(service));
+    return species;
+  }
+
+  /** `species` names the schema of a package that this node may not hold. */
+  async ruleCheck(service: string, sha256: string, species?: string): Promise<RuleCheck> {
+    const { deployed, scaled } = this.local.supervisor;
+    const isHere = deployed.get(service)?.releases.at(-1)?.package === sha256;
+    const schema = isHere || species === undefined
+      ? await packageSchema(sha256)
+      : parseSchema(JSON.parse(await this.cluster.overview.speciesSchema(species)));
+    const idleMemoryBytes = isHere ? scaled.idleMemoryBytes(service) : undefined;
+    return (rules, maxReplicas) => assertRulesFit(rules, { schema, maxReplicas, idleMemoryBytes });
+  }
+
+  /** A schema that no live node has belongs to no instance that callers could be using. */
+  async assertCompatible({ service, package: sha256 }: KeepRequest, current: Release | undefined): Promise<void> {
+    const { overview } = this.cluster;
+    const schema = await packageSchema(sha256);
+    const running = current === undefined
+      ? (await overview.instances(service)).map(({ species, release }) => ({ species, number: release }))
+      : [current];
+    if (running.some(({ species }) => species === schema.species)) return;
+    for (const { species, number } of new Map(running.map((one) => [one.species, one])).values()) {
+      const text = await overview.speciesSchema(species).catch(() => undefined);
+      const changes = text === undefined ? [] : compareSchemas(parseSchema(JSON.parse(text)), schema);
+      const breaking = changes.filter(({ compatible }) => !compatible).length;
+      if (breaking === 0) continue;
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `replacing ${service}: ${counted(breaking, "change breaks", "changes break")} its callers. ` +
+          "Deploy it under another name, or replace it nevertheless with --force.",
+        { data: { changes, release: number } },
+      );
+    }
+  }
+
+  environmentOf(service: string): Readonly<Record<string, string>> | undefined {
+    const release = this.local.supervisor.deployed.get(service)?.releases.at(-1);
+    if (release === undefined || markOf(release) !== undefined || SEALED_VARIABLE in release.env) return undefined;
+    const { [CANARY_VARIABLE]: _, [INSTALLED_VARIABLE]: _origin, ...env } = release.env;
+    return env;
+  }
+
+  sealedOf(service: string): ReturnType<DeploySeam["sealedOf"]> {
+    const release = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
+    const settings = release?.env[SEALED_VARIABLE];
+    return settings === undefined ? undefined : { settings, isMarked: markOf(release) !== undefined };
+  }
+
+  hasData(service: string): boolean {
+    return hasData(service);
+  }
+
+  names(): string[] {
+    return this.local.supervisor.deployed.all().map(({ name }) => name);
+  }
+}

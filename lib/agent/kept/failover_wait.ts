@@ -1,0 +1,62 @@
+import { CellError, MS, SECOND } from "../../base/mod.ts";
+import type { Fleet } from "../../cluster/fleet/mod.ts";
+
+/** A lease, an election and a start. */
+const FAILOVER_MS_MAX = 20 * SECOND;
+const POLL_MS = 20 * MS;
+
+/** Where an instance may be. */
+export interface FailoverWaitOptions {
+  readonly fleet: Fleet;
+  /** Whether this node runs or starts one. */
+  isHere(service: string): boolean;
+  /** Whether another node lists one. */
+  isElsewhere(service: string): boolean;
+}
+
+/** Has callers of an `exactly-one` service wait while its lease passes from one node to the next, and no instance runs. */
+export class FailoverWait {
+  readonly #waits = new Map<string, Promise<void>>();
+
+  constructor(private readonly options: FailoverWaitOptions) {}
+
+  /** Whether a service is to run exactly once, and not on this node now. */
+  isAway(service: string): boolean {
+    const plan = this.options.fleet.plan(service);
+    const isWanted = plan?.size.keep === "exactly-one" && !plan.size.isStopped && plan.releases.length > 0;
+    return isWanted && !this.options.isHere(service);
+  }
+
+  /** Resolves at once for any other service. Throws FAILED_PRECONDITION, with the reason, when no instance comes. */
+  async untilRunning(service: string): Promise<void> {
+    if (!this.#isFailingOver(service)) return;
+    let wait = this.#waits.get(service);
+    if (wait === undefined) {
+      this.#waits.set(
+        service,
+        wait = this.#wait(service).finally(() => this.#waits.delete(service)),
+      );
+    }
+    await wait;
+  }
+
+  #isFailingOver(service: string): boolean {
+    return this.isAway(service) && !this.options.isElsewhere(service);
+  }
+
+  async #wait(service: string): Promise<void> {
+    const { fleet } = this.options;
+    const untilMs = performance.now() + FAILOVER_MS_MAX;
+    do {
+      const { holders, problems } = fleet.session!.core.report(fleet.plan(service)!).service;
+      const haveAllFailed = holders.every(({ state }) => state === "failed" || state === "skipped");
+      if (haveAllFailed || performance.now() > untilMs || fleet.ended.aborted) {
+        const why = problems.length === 0 ? "See cell status --all" : problems.join("; ");
+        throw new CellError("FAILED_PRECONDITION", `${service} is kept as exactly-one, and no instance runs: ${why}`, {
+          data: { started: false },
+        });
+      }
+      await Bun.sleep(POLL_MS);
+    } while (this.#isFailingOver(service));
+  }
+}

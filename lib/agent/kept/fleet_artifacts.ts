@@ -1,0 +1,118 @@
+import { SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
+import { type Labels, toCellError, unmetCondition } from "../../base/mod.ts";
+import {
+  Cargo,
+  type CargoCluster,
+  HOLDERS,
+  HOME_PACKAGES,
+  type Reader,
+  SealKey,
+  type SettingsChange,
+  type Spread,
+} from "../../cluster/fleet/artifacts/mod.ts";
+import type { CargoSeam, Prepared, Release, Shipment } from "../../cluster/fleet/mod.ts";
+import { keysDirectory, sealedFolder } from "../../host/home/mod.ts";
+
+/** A warning gives the reasons of so many nodes. */
+const REASONS_MAX = 5;
+
+/** A member that has published its record. */
+export interface ArtifactNode extends Reader {
+  readonly isLive: boolean;
+  /** With the built-in ones. */
+  readonly labels: Labels;
+}
+
+/** The cluster, as `FleetArtifacts` needs it. */
+export interface FleetArtifactsOptions extends Omit<CargoCluster, "self" | "others" | "readersOf"> {
+  self(): { readonly id: string; readonly name: string };
+  /** With this node. */
+  nodes(): readonly ArtifactNode[];
+  /** The release that runs, or is being rolled out. */
+  current(service: string): Shipment | undefined;
+}
+
+/** Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which moves and seals. */
+export class FleetArtifacts implements CargoSeam {
+  readonly key = SealKey.load(keysDirectory());
+  readonly cargo: Cargo;
+
+  constructor(private readonly options: FleetArtifactsOptions) {
+    const { self, nodes, current } = options;
+    const dependencies = {
+      ...options,
+      self: () => ({ ...self(), sealKey: this.key.publicKey }),
+      others: () => nodes().filter(({ id, isLive }) => isLive && id !== self().id),
+      readersOf: (service: string) => {
+        const shipment = current(service);
+        return shipment === undefined ? [] : this.#readersOf(shipment);
+      },
+    };
+    this.cargo = new Cargo({ around: dependencies, packages: HOME_PACKAGES, folder: sealedFolder(), key: this.key });
+  }
+
+  prepare(shipment: Shipment, { env, current }: Parameters<CargoSeam["prepare"]>[1]): Promise<Prepared> {
+    if (current === undefined) return this.change(shipment, { env, before: undefined, heirOf: shipment });
+    const envOf = shipment.settings === current.settings ? undefined : shipment;
+    return this.change(shipment, { env, envOf, before: { ...shipment, settings: current.settings } });
+  }
+
+  /** Seals a change of a release's settings, and has three nodes hold the result. */
+  async change(shipment: Shipment, change: Omit<SettingsChange, "service" | "readers">): Promise<Prepared> {
+    const { service } = shipment;
+    const settings = await this.cargo.settings.seal({ ...change, service, readers: this.#readersOf(shipment) });
+    const spread = await this.cargo.spread({ ...shipment, settings });
+    for (const { node, reason } of spread.refusals) {
+      this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
+    }
+    return { settings, warnings: shortageOf(service, spread, this.options.nodes()) };
+  }
+
+  /** Settings that no node has any more cannot be lost again. */
+  changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean> {
+    return this.cargo.settings.changesSecrets({ ...release, service }, before && { ...before, service })
+      .catch(() => false);
+  }
+
+  /** The records are written by now, so a failure must not fail the command. */
+  endWaiting(service: string, release?: string): void {
+    try {
+      if (release === undefined) this.cargo.settings.dropWaiting(service);
+      else this.cargo.settings.takeWaiting(service, release);
+    } catch (error) {
+      this.options.log(`warn: ${service}: its secrets go on waiting: ${toCellError(error).message}`);
+    }
+  }
+
+  async obtain(shipment: Shipment): Promise<Readonly<Record<string, string>>> {
+    await this.cargo.obtain(shipment);
+    return shipment.settings === undefined ? {} : { [SEALED_VARIABLE]: shipment.settings };
+  }
+
+  retain(shipments: readonly Shipment[]): void {
+    this.cargo.retain(shipments.map((shipment) => {
+      const current = this.options.current(shipment.service);
+      return {
+        ...shipment,
+        isCurrent: current?.package === shipment.package && current.settings === shipment.settings,
+      };
+    }));
+  }
+
+  #readersOf({ where }: Shipment): ArtifactNode[] {
+    return this.options.nodes().filter(({ labels }) => unmetCondition(where, labels) === undefined);
+  }
+}
+
+/** A warning if fewer nodes hold a package than could in a cluster of this size, with the reason of each other node. */
+function shortageOf(service: string, { holders, refusals }: Spread, nodes: readonly ArtifactNode[]): string[] {
+  const wanted = Math.min(HOLDERS, nodes.length);
+  if (holders.length >= wanted) return [];
+  const reasons = [
+    ...refusals.map(({ node, reason }) => `${node}: ${reason}`),
+    ...nodes.filter(({ isLive }) => !isLive).map(({ name }) => `${name} is off`),
+  ];
+  const headline = `${service}: its package is on ${holders.length} of ${wanted} nodes. ` +
+    `Without ${holders.join(" and ")}, no other node can start it`;
+  return [[headline, ...reasons.slice(0, REASONS_MAX)].join("\n  ")];
+}

@@ -1,0 +1,263 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { KEPT_VARIABLE, LEASED_VARIABLE } from "../../service/agent_api/mod.ts";
+import { MINUTE, toCellError } from "../../base/mod.ts";
+import {
+  type CargoSeam,
+  type Ending,
+  type FleetHost,
+  type LocalState,
+  NO_VERSION,
+  type Order,
+} from "../../cluster/fleet/mod.ts";
+import { home } from "../../host/home/mod.ts";
+import type { StoredService, StoredSettings } from "../state/mod.ts";
+import { type Code, codeOf, type LocalServices, refuseTaken } from "../services/mod.ts";
+import { RecentFailures } from "./recent_failures.ts";
+import { ALWAYS_ALL, IDLE_MS_DEFAULT, markOf, markVariable } from "../deployed/mod.ts";
+import { hasKeptActive, type TakeoverStore } from "./takeover_store.ts";
+
+/** How the supervisor words a failure that is the machine's and not the code's. */
+const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
+
+/** Pruning reads all services, so it is done once for many new releases. */
+const PRUNE_AFTER_MS = 1 * MINUTE;
+
+/** The dependencies of `OrderExecutor`. */
+export interface OrderExecutorOptions {
+  readonly local: LocalServices;
+  readonly cargo: CargoSeam;
+  readonly takeovers: TakeoverStore;
+  /** Services that the supervisor has not been told of since this agent began. */
+  readonly heldBack: Set<string>;
+  /** Resolves when the records that led to an order are on the disk. */
+  flush(): Promise<void>;
+  log(line: string): void;
+}
+
+/** Carries the fleet's orders out with this node's store and supervisor. A kept service is a deployed one with a mark. */
+export class OrderExecutor implements FleetHost {
+  readonly failures = new RecentFailures();
+  /** Each change waits for the disk, so many of them take turns with the agent's other work. */
+  #queue: Promise<unknown> = Promise.resolve();
+
+  #pruning: Timer | undefined;
+
+  constructor(private readonly options: OrderExecutorOptions) {}
+
+  heldBack(): string[] {
+    return [...this.options.heldBack];
+  }
+
+  view(service: string): LocalState | undefined {
+    const { supervisor } = this.options.local;
+    const stored = this.#stored(service);
+    if (stored === undefined) return undefined;
+    const active = markOf(stored.releases.findLast(({ role }) => role === "active"));
+    const view = supervisor.core.service(service);
+    const failure = view && supervisor.failureOf(service, true)?.message.replace(`${service}: `, "");
+    const reason = failure === undefined ? undefined : this.failures.add(service, failure);
+    const hasArrived = view?.phase === "settled" || view?.phase === "draining";
+    return {
+      active: active?.id ?? NO_VERSION,
+      number: active?.number ?? 0,
+      candidate: markOf(stored.releases.find(({ role }) => role === "candidate"))?.id,
+      replicas: stored.replicas,
+      up: view?.up ?? 0,
+      isUp: hasArrived && view.up >= view.wanted,
+      isSettled: view?.phase === "settled" && !supervisor.lostPorts.isUndecided(service),
+      isStopped: stored.stopped,
+      isHeldBack: this.options.heldBack.has(service),
+      failure: reason === undefined ? undefined : { reason, isOfNode: OF_NODE.test(reason) },
+      canGoBack: this.options.takeovers.has(service),
+      hasData: hasData(service),
+      createdAtMs: stored.createdAt.getTime(),
+    };
+  }
+
+  hasData(service: string): boolean {
+    return hasData(service);
+  }
+
+  carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void {
+    this.#report(`${service}: release ${order.release.number}`, this.#carryOut(service, order), done);
+  }
+
+  remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void {
+    this.#report(`${service}: its removal`, this.#remove(service, ending), done);
+  }
+
+  endTakeover(service: string): void {
+    this.#report(
+      `${service}: the end of its take-over`,
+      Promise.try(() => this.options.takeovers.forget(service)),
+      () => {},
+    );
+  }
+
+  /** Turns all kept services into ones that were deployed by hand. Throws as the store does. */
+  disown(): void {
+    const { local: { store, supervisor }, takeovers, heldBack } = this.options;
+    for (const { name, releases } of store.services()) {
+      takeovers.forget(name);
+      if (releases.every((release) => markOf(release) === undefined)) continue;
+      store.unsetVariable(name, KEPT_VARIABLE);
+      if (!heldBack.has(name)) supervisor.reload(name);
+    }
+  }
+
+  resume(service: string): void {
+    if (this.options.heldBack.has(service) && !this.options.local.isEnding) this.#reload(service);
+  }
+
+  #report(what: string, work: Promise<void>, done: (trouble: string | undefined) => void): void {
+    work.then(() => done(undefined), (error) => {
+      const { message } = toCellError(error);
+      if (!this.options.local.isEnding) this.options.log(`warn: ${what} is put off on this node: ${message}`);
+      done(message);
+    });
+  }
+
+  async #carryOut(service: string, order: Order): Promise<void> {
+    const { local, cargo } = this.options;
+    const { release, where } = order;
+    const isThere = this.#stored(service)?.releases.some((one) => isOrdered(one, order)) === true;
+    // A release that fails may have lost its package or its sealed settings, which other nodes have.
+    const isFailing = !order.isStopped && this.view(service)?.failure !== undefined;
+    if (isThere && !isFailing && !this.options.heldBack.has(service)) {
+      return await this.#change(service, () => this.#configure(service, order));
+    }
+    const sealed = await cargo.obtain({ service, package: release.package, settings: release.settings, where });
+    const request = { service, package: release.package, mode: "deploy" } as const;
+    const code = await codeOf(request);
+    await local.roles.assertFits(request, this.#stored(service));
+    const env = { ...sealed, ...markVariable(release), ...(order.isLeased && { [LEASED_VARIABLE]: "1" }) };
+    await this.#change(
+      service,
+      () => (isThere ? this.#configure(service, order) : this.#install(service, order, code, env)),
+    );
+    this.#pruning ??= setTimeout(() => {
+      this.#pruning = undefined;
+      if (!local.isEnding) local.prune();
+    }, PRUNE_AFTER_MS).unref();
+  }
+
+  /** A new release is tried beside the old one only where that runs. Elsewhere the old one must not start again. */
+  #install(service: string, order: Order, { sha256, species, swap }: Code, env: Record<string, string>): void {
+    const { store, supervisor } = this.options.local;
+    refuseTaken(service);
+    const before = this.#stored(service);
+    if (before === undefined) this.options.takeovers.forget(service);
+    else this.options.takeovers.remember(before);
+    // The cluster's rules replace those of a copy that was deployed by hand.
+    supervisor.scaled.rules.set(service, {}, undefined);
+    if (order.isLeased || swap !== undefined) supervisor.swapModes.set(service, order.isLeased ? "after" : swap!);
+    const release = { package: sha256, species, env, numberMin: order.release.number };
+    const isTried = before?.stopped === false && !order.isStopped && !this.options.heldBack.has(service);
+    store.atomically(() => {
+      if (before === undefined) return store.create({ name: service, ...settingsOf(order) }, release);
+      const number = store.addCandidate(service, { ...release, parallel: false, observeMs: order.observeMs });
+      if (!isTried) store.promote(service, number);
+      store.configure(service, settingsOf(order));
+    });
+    this.options.log(`${service}: this node takes the cluster's release ${order.release.number}`);
+    this.#reload(service);
+  }
+
+  /** The ordered release is here already. Every other one goes, but for the one that it is still tried against. */
+  #configure(service: string, order: Order): void {
+    const { store, supervisor } = this.options.local;
+    const before = this.#stored(service)!;
+    const ordered = before.releases.findLast((release) => isOrdered(release, order));
+    // The supervisor has given it up meanwhile. The fleet's reconciler sees that, and why.
+    if (ordered === undefined) return;
+    const isHeldBack = this.options.heldBack.has(service);
+    const isTried = ordered.role === "candidate" && !order.isStopped && !isHeldBack;
+    const settings = settingsOf(order);
+    const isSame = Object.entries(settings).every(([key, value]) => before[key as keyof StoredSettings] === value);
+    if (!isSame || isHeldBack || (!isTried && before.releases.length > 1)) {
+      store.atomically(() => {
+        store.configure(service, settings);
+        if (isTried) return;
+        if (ordered.role === "candidate") store.promote(service, ordered.number);
+        for (const { number, role, species } of store.service(service)!.releases) {
+          if (role === "candidate") store.abort(service, number, "the cluster has given it up");
+          else if (species !== ordered.species) store.removeSpecies(service, species);
+        }
+      });
+      this.#reload(service);
+    } else if (order.isRestart || supervisor.deployed.failureOf(service) !== undefined) this.#reload(service);
+    if (order.isRestart) supervisor.restart(service);
+  }
+
+  async #remove(service: string, ending: Ending): Promise<void> {
+    const { local: { store, supervisor }, takeovers, log } = this.options;
+    await this.#change(service, () => {
+      const stored = this.#stored(service);
+      const goesBack = ending === "undone" && takeovers.has(service);
+      if (stored !== undefined && ending !== "moved" && (goesBack || !hasKeptActive(stored))) {
+        for (const { number } of stored.releases.filter(markOf)) {
+          store.abort(service, number, "the cluster has given it up");
+        }
+        takeovers.goBack(stored);
+        log(`${service}: the cluster has no release of it: its deployment by hand goes on`);
+      } else if (stored !== undefined) {
+        store.remove(service);
+        log(
+          `${service}: ${ending === "moved" ? "other nodes run it" : "the cluster has no release of it"}: it ends here`,
+        );
+      }
+      if (ending === "removed") supervisor.sparedLogs.delete(service);
+      else supervisor.sparedLogs.add(service);
+      this.#reload(service);
+      takeovers.forget(service);
+    });
+    const isOver = () =>
+      supervisor.deployed.get(service) !== undefined || supervisor.core.service(service) === undefined;
+    await supervisor.followers.until(service, isOver);
+  }
+
+  async #change(service: string, change: () => void): Promise<void> {
+    const { local } = this.options;
+    await this.options.flush();
+    await (this.#queue = this.#queue.then(() => new Promise(setImmediate)));
+    await local.withLock(service, () => {
+      local.assertOpen(`changing ${service}`);
+      return Promise.resolve(change());
+    });
+  }
+
+  #reload(service: string): void {
+    this.options.heldBack.delete(service);
+    this.options.local.supervisor.reload(service);
+  }
+
+  #stored(service: string): StoredService | undefined {
+    const { local, heldBack } = this.options;
+    return heldBack.has(service) ? local.store.service(service) : local.supervisor.deployed.get(service);
+  }
+}
+
+/** Whether a service has files in `data/`. A folder that cannot be read may have some. */
+export function hasData(service: string): boolean {
+  try {
+    return readdirSync(join(home(), "data", service)).length > 0;
+  } catch (error) {
+    return (error as { code?: string }).code !== "ENOENT";
+  }
+}
+
+function isOrdered(release: StoredService["releases"][number], { release: { id }, isLeased }: Order): boolean {
+  return markOf(release)?.id === id && (LEASED_VARIABLE in release.env) === isLeased;
+}
+
+function settingsOf({ replicas, minReplicas, maxReplicas, idleMs, isStopped }: Order): StoredSettings {
+  return {
+    replicas,
+    minReplicas: minReplicas ?? ALWAYS_ALL,
+    maxReplicas,
+    idleMs: idleMs ?? IDLE_MS_DEFAULT,
+    cpuTarget: undefined,
+    stopped: isStopped,
+  };
+}

@@ -1,0 +1,136 @@
+import type {
+  AgentApi,
+  CatalogInstance,
+  ClusterApi,
+  DeployAnswer,
+  DeployRequest,
+  KeptService,
+  Progress,
+  ScaledDeployRequest,
+} from "../../service/agent_api/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import type { Fleet, FleetEditor, FleetService } from "../../cluster/fleet/mod.ts";
+import { stoppedError } from "../supervisor/mod.ts";
+import type { FailoverWait } from "./failover_wait.ts";
+
+type Routed = Pick<
+  AgentApi,
+  "deploy" | "deployCanary" | "scale" | "stop" | "restart" | "remove" | "follow" | "activate"
+>;
+
+/** The two sides that `RequestRouter` chooses between. */
+export interface RequestRouterOptions {
+  readonly node: Routed;
+  readonly others: Pick<ClusterApi, "lookup">;
+  readonly failover: FailoverWait;
+  readonly fleet: Fleet;
+  readonly editor: FleetEditor;
+  readonly service: FleetService;
+  isHeldBack(service: string): boolean;
+  /** Whether a service is deployed on this node. */
+  isHere(service: string): boolean;
+}
+
+/**
+ * Sends the agent's older methods to the cluster when they name a kept service. Done on this node alone, the fleet would take
+ * them back at once, so scripts and commands of any age mean the cluster.
+ */
+export class RequestRouter implements Routed, Pick<AgentApi, "deployScaled"> {
+  constructor(private readonly options: RequestRouterOptions) {}
+
+  async deploy(request: DeployRequest): Promise<DeployAnswer> {
+    if (!await this.#isKept(request.service)) return await this.options.node.deploy(request);
+    const { again: _, id: _id, warnings: _logged, ...answer } = await this.options.editor.keep(request);
+    return answer;
+  }
+
+  async deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
+    if (!await this.#isKept(request.service)) return await this.options.node.deployCanary(request, share);
+    throw refused(`deploying a canary of ${request.service}`, "It tries each release on one node first");
+  }
+
+  deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer> {
+    return canaryShare === undefined ? this.deploy(request) : this.deployCanary(request, canaryShare);
+  }
+
+  async scale(service: string, replicas: number): Promise<void> {
+    const { node, editor } = this.options;
+    await (await this.#isKept(service) ? editor : node).scale(service, replicas);
+  }
+
+  async stop(service: string): Promise<void> {
+    if (!await this.#isKept(service)) return await this.options.node.stop(service);
+    await this.options.editor.resize(service, () => ({ isStopped: true }));
+  }
+
+  async restart(service: string): Promise<void> {
+    if (!await this.#isKept(service)) return await this.options.node.restart(service);
+    await this.options.editor.resize(service, ({ restarts }) => ({ isStopped: false, restarts: restarts + 1 }));
+  }
+
+  async remove(service: string, species?: string): Promise<void> {
+    if (!await this.#isKept(service)) return await this.#removeHere(service, species);
+    if (species !== undefined) throw refused(`removing a species of ${service}`, "It has only one");
+    await this.options.editor.remove(service);
+    await Array.fromAsync(this.options.service.followKept(service));
+  }
+
+  async *follow(service: string): AsyncGenerator<Progress, void, void> {
+    if (!await this.#isKept(service)) return yield* this.options.node.follow(service);
+    let wasRollingOut = false;
+    for await (const { service: kept, isSettled } of this.options.service.followKept(service)) {
+      if (kept !== null && isSettled) assertArrived(kept, wasRollingOut);
+      wasRollingOut ||= kept?.isRollingOut === true;
+      yield { phase: isSettled ? "settled" : "starting", up: kept?.up ?? 0, wanted: kept?.wanted ?? 0, message: "" };
+    }
+  }
+
+  /** A caller waits while a starting node finds out which release is the current one. */
+  async activate(service: string): Promise<{ instances: number }> {
+    const { node, fleet, failover, isHeldBack } = this.options;
+    await fleet.until(() => !isHeldBack(service));
+    await failover.untilRunning(service);
+    if (!failover.isAway(service)) return await node.activate(service);
+    throw new CellError("UNAVAILABLE", `the one instance of ${service} runs on another node`, {
+      retryable: true,
+      data: { started: false },
+    });
+  }
+
+  /** A caller waits while the one instance of a service passes to another node. */
+  async lookup(service: string): Promise<CatalogInstance[]> {
+    await this.options.failover.untilRunning(service);
+    return await this.options.others.lookup(service).catch((error: unknown) => {
+      // The error of the lookup advises --on, which a kept name refuses.
+      throw this.options.fleet.wishes(service)?.size.isStopped ? stoppedError(service) : error;
+    });
+  }
+
+  /** An undone first release stays listed until its name is removed from the last node that has it. */
+  async #removeHere(service: string, species: string | undefined): Promise<void> {
+    const { fleet, node, editor, isHere } = this.options;
+    const { changes, core } = fleet.session ?? {};
+    const plan = species === undefined ? changes?.current(service) : undefined;
+    const isLast = plan !== undefined && core!.report(plan).service.byHand.every((name) => name === core!.self.name);
+    if (!isLast || isHere(service)) await node.remove(service, species);
+    if (isLast) await editor.remove(service);
+  }
+
+  #isKept(service: string): Promise<boolean> {
+    return this.options.fleet.isKept(service);
+  }
+}
+
+/** Throws ABORTED as `follow` of one node does. */
+function assertArrived({ name, undone, holders, problems }: KeptService, wasRollingOut: boolean): void {
+  if (undone !== null && wasRollingOut) {
+    const why = `It failed on ${undone.node}: ${undone.reason}. Its log: cell logs ${undone.node}/${name}`;
+    throw new CellError("ABORTED", `${name}: release ${undone.release} was undone on all nodes. ${why}`);
+  }
+  if (holders.every(({ state }) => state !== "failed" && state !== "skipped")) return;
+  throw new CellError("ABORTED", `${name}: ${problems.join("; ")}`);
+}
+
+function refused(what: string, why: string): CellError {
+  return new CellError("FAILED_PRECONDITION", `${what}: the cluster keeps it. ${why}`, { data: { started: false } });
+}

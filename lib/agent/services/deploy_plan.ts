@@ -1,0 +1,159 @@
+import { CellError, counted } from "../../base/mod.ts";
+import { type Change, compareSchemas, type Schema } from "../../schema/mod.ts";
+import {
+  CANARY_VARIABLE,
+  type DeployAnswer,
+  INSTALLED_VARIABLE,
+  KEPT_VARIABLE,
+  LEASED_VARIABLE,
+  type Origin,
+  originIn,
+  originVariable,
+  type ScaledDeployRequest,
+} from "../../service/agent_api/mod.ts";
+import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "../deployed/mod.ts";
+import type { StoredRelease, StoredService } from "../state/mod.ts";
+
+/** A package that was built of a service. */
+export interface Code {
+  readonly sha256: string;
+  readonly species: string;
+  readonly schema: Schema;
+  /** How it takes the place of the release before, if its cell.toml says it. */
+  readonly swap?: "beside" | "after" | undefined;
+}
+
+/** What `deploy` and `deployCanary` ask for. */
+export interface ReleaseRequest extends ScaledDeployRequest {
+  readonly canary?: number;
+  /** Marks the release as installed from elsewhere. */
+  readonly origin?: Origin;
+  /** The release becomes active at once, without an instance that proves it. */
+  readonly isUntried?: boolean;
+}
+
+/** What a deploy comes to. */
+export interface DeployPlan {
+  readonly action: DeployAnswer["action"];
+  readonly settings: Settings;
+  /** Of "created" and "swapping". */
+  readonly env: StoredRelease["env"];
+  /** Of "swapping". */
+  readonly parallel: boolean;
+  readonly observeMs: number;
+  /** Of "configured" and "unchanged": what runs already. */
+  readonly release: StoredRelease | undefined;
+}
+
+/**
+ * Decides what a deploy comes to: a new service, a new release of one that exists, other settings, or nothing. What a
+ * process is given when it starts makes a release, so another environment is one, too: it has to prove itself like other
+ * code, and is rolled back when it does not. Throws
+ * INVALID_ARGUMENT for settings that cannot be, and FAILED_PRECONDITION, with `data.changes` and the `data.release` that
+ * they are about, when the new schema breaks callers and neither `parallel` nor `force` is set. `schemaOf` reads the
+ * schema of a package.
+ */
+export async function planDeploy(
+  existing: StoredService | undefined,
+  request: ReleaseRequest,
+  code: Code,
+  schemaOf: (sha256: string) => Promise<Schema>,
+): Promise<DeployPlan> {
+  const settings = settingsAfter(existing, request);
+  const { force = false, observeMs = OBSERVE_MS_DEFAULT } = request;
+  const isBeside = request.parallel === true;
+  // What was stopped does not run again beside what is deployed.
+  const parallel = isBeside && existing?.stopped !== true;
+  const previous = previousOf(existing?.releases ?? [], code);
+  // A package stays marked as installed, whatever request deploys it again.
+  const origin = request.origin ?? originIn(existing?.releases.find((one) => one.package === code.sha256)?.env ?? {});
+  const { [INSTALLED_VARIABLE]: _, ...variables } = inherited(request.env ?? previous?.env ?? {});
+  const env = { ...variables, ...origin && originVariable(origin) };
+  const plan = { settings, env, parallel, observeMs, release: undefined };
+  if (existing === undefined) return { ...plan, action: "created" };
+  if (previous?.package === code.sha256 && isSameEnvironment(inherited(previous.env), env) && !isBeside) {
+    const isSame = !existing.stopped && isSameSettings(existing, settings);
+    return { ...plan, action: isSame ? "unchanged" : "configured", release: previous };
+  }
+  const active = existing.releases.filter(({ role }) => role === "active");
+  if (isBeside) refuseSameSpecies(request.service, active, code);
+  else if (!force) await refuseBreaking(request.service, active, code, schemaOf);
+  const { canary } = request;
+  if (canary === undefined) return { ...plan, action: "swapping" };
+  refuseCanary(request, canary, code);
+  const ofSpecies = active.filter(({ species }) => species === code.species);
+  const replaced = (ofSpecies.length > 0 ? ofSpecies : active).map(({ number }) => number);
+  return { ...plan, env: { ...env, [CANARY_VARIABLE]: [canary, ...replaced].join(" ") }, action: "swapping" };
+}
+
+/**
+ * The variables that the next release inherits: it is no canary, and one that is deployed by hand is not kept. It goes on with
+ * the sealed settings of a service that was kept.
+ */
+function inherited(env: StoredRelease["env"]): StoredRelease["env"] {
+  const marks = [CANARY_VARIABLE, KEPT_VARIABLE, LEASED_VARIABLE];
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !marks.includes(name)));
+}
+
+/** Throws INVALID_ARGUMENT for a release that cannot be a canary. */
+function refuseCanary({ service, parallel }: ScaledDeployRequest, canary: number, { swap }: Code): void {
+  const why = !(canary > 0 && canary <= 1)
+    ? `expected a share above 0 and at most 1, found ${canary}`
+    : parallel
+    ? "with --parallel each species keeps its own callers"
+    : swap === "after"
+    ? 'its cell.toml says swap = "after", so it never runs beside the release before'
+    : undefined;
+  if (why !== undefined) throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: ${why}`);
+}
+
+/** The release that a new one continues: where several species run side by side, that of its own, else the newest. */
+function previousOf(releases: readonly StoredRelease[], { species }: Code): StoredRelease | undefined {
+  const newest = releases.at(-1);
+  if (newest?.role === "candidate" && !newest.parallel) return newest;
+  return releases.findLast((release) => release.species === species) ?? newest;
+}
+
+/** Two releases of one species cannot be told apart by callers, so keeping both would be of no use. */
+function refuseSameSpecies(service: string, active: readonly StoredRelease[], code: Code): void {
+  const same = active.find(({ species }) => species === code.species);
+  if (same === undefined) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `deploying ${service} beside what runs: release ${same.number} has the same species ${code.species}, so callers ` +
+      "could not choose. Deploy without --parallel to replace it.",
+  );
+}
+
+/** A release of a species that is active replaces that one alone. One of another species replaces all, so all count. */
+async function refuseBreaking(
+  service: string,
+  active: readonly StoredRelease[],
+  code: Code,
+  schemaOf: (sha256: string) => Promise<Schema>,
+): Promise<void> {
+  if (active.some(({ species }) => species === code.species)) return;
+  for (const { number, package: sha256 } of active.toReversed()) {
+    const changes: Change[] = compareSchemas(await schemaOf(sha256), code.schema);
+    const breaking = changes.filter(({ compatible }) => !compatible);
+    if (breaking.length === 0) continue;
+    const count = counted(breaking.length, "change breaks", "changes break");
+    const [both, it] = active.length === 1 ? ["both", "it"] : ["all", `all ${active.length} releases`];
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `replacing release ${number} of ${service}: ${count} its callers. Keep ${both} running with --parallel, or ` +
+        `replace ${it} nevertheless with --force.`,
+      { data: { changes, release: number } },
+    );
+  }
+}
+
+function isSameSettings(a: Settings, b: Settings): boolean {
+  return a.replicas === b.replicas && a.minReplicas === b.minReplicas && a.maxReplicas === b.maxReplicas &&
+    a.idleMs === b.idleMs && a.cpuTarget === b.cpuTarget;
+}
+
+function isSameEnvironment(a: StoredRelease["env"], b: StoredRelease["env"]): boolean {
+  const names = Object.keys(a);
+  return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
+}

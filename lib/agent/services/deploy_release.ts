@@ -1,0 +1,125 @@
+import { realpathSync } from "node:fs";
+import type { DeployAnswer, DeployRequest } from "../../service/agent_api/mod.ts";
+import { isScaling, rulesAfterDeploy } from "../../service/scaling_rules/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import { home, nameOwners } from "../../host/home/mod.ts";
+import { assertRunsHere, openPackage, packageSchema, roleOf } from "../../project/package/mod.ts";
+import { whyUnloadable } from "../../host/sys/mod.ts";
+import { isStopped, type Supervisor } from "../supervisor/mod.ts";
+import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";
+import { assertRulesFit } from "../autoscaler/mod.ts";
+import type { StateStore, StoredService } from "../state/mod.ts";
+
+/**
+ * The package of a request, whole. Throws INVALID_ARGUMENT when it is of another service, FAILED_PRECONDITION when no code
+ * can be loaded from this home, and what `assertRunsHere` throws.
+ */
+export async function codeOf({ service, package: sha256 }: DeployRequest): Promise<Code> {
+  const { schema, manifest } = await openPackage(sha256);
+  if (manifest.service !== service) {
+    throw new CellError("INVALID_ARGUMENT", `deploying ${service}: the package was built as ${manifest.service}`);
+  }
+  assertRunsHere(manifest);
+  // The code of a role is in the binary.
+  const why = roleOf(sha256) === undefined ? whyUnloadable(home()) ?? whyUnloadable(realpathSync(home())) : undefined;
+  if (why !== undefined) {
+    throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Set CELL_HOME to another folder.`);
+  }
+  return { sha256, species: schema.species, schema, swap: manifest.swap };
+}
+
+/** Plans a deploy, stores what it comes to, and has it done. */
+export async function deploy(
+  request: ReleaseRequest,
+  code: Code,
+  store: StateStore,
+  supervisor: Supervisor,
+): Promise<DeployAnswer> {
+  const { service } = request;
+  refuseTaken(service);
+  // A version that has never answered has no callers that another one could break.
+  const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
+  const before = supervisor.deployed.get(service);
+  const plan = await planDeploy(before, asked, code, packageSchema);
+  const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, env: plan.env })?.warnings ?? [];
+  const hasOtherRules = storeRules(request, code, plan, supervisor);
+  if (code.swap !== undefined) supervisor.swapModes.set(service, code.swap);
+  const release = storePlan(store, request, code, plan, before);
+  // Also where nothing has changed: how the deploy before ended says nothing about this one.
+  supervisor.reload(service);
+  if (request.replicas !== undefined) supervisor.rescale(service);
+  // Whoever deploys the same again means it: what had been given up is tried again.
+  if (plan.action === "unchanged" && supervisor.core.service(service)?.state === "down") supervisor.restart(service);
+  const action = plan.action === "unchanged" && hasOtherRules ? "configured" : plan.action;
+  return {
+    service,
+    release,
+    action,
+    species: code.species,
+    ...sandboxWarnings.length > 0 && { sandboxWarnings: [...sandboxWarnings] },
+  };
+}
+
+/** Checks and stores the scaling rules that hold after a deploy. Says whether they have changed. */
+function storeRules(
+  request: ReleaseRequest,
+  { schema }: Code,
+  plan: DeployPlan,
+  { scaled, deployed }: Supervisor,
+): boolean {
+  const { service } = request;
+  const before = deployed.get(service);
+  const rules = rulesAfterDeploy(before === undefined ? {} : scaled.rules.rulesOf(before), request);
+  const idleMemoryBytes = plan.release === undefined ? undefined : scaled.idleMemoryBytes(service);
+  assertRulesFit(rules, { schema, maxReplicas: plan.settings.maxReplicas, idleMemoryBytes });
+  const isFreed = before === undefined || request.replicas !== undefined || !isScaling(rules);
+  return scaled.rules.set(service, rules, isFreed ? undefined : scaled.rules.fixedAfter(before));
+}
+
+/** Makes a plan durable; returns the number of the release that it is about. */
+function storePlan(
+  store: StateStore,
+  { service, isUntried }: ReleaseRequest,
+  { sha256, species }: Code,
+  plan: DeployPlan,
+  before: StoredService | undefined,
+): number {
+  const { action, settings, env, parallel, observeMs, release } = plan;
+  switch (action) {
+    case "created":
+      store.create({ name: service, ...settings }, { package: sha256, species, env });
+      return store.service(service)!.releases[0]!.number;
+    case "swapping":
+      return store.atomically(() => {
+        store.configure(service, settings);
+        const number = store.addCandidate(service, { package: sha256, species, env, parallel, observeMs });
+        if (isUntried) store.promote(service, number);
+        return number;
+      });
+    case "configured":
+      store.configure(service, { ...settings, stopped: before !== undefined && staysStopped(before) });
+      return release!.number;
+    case "unchanged":
+      return release!.number;
+  }
+}
+
+/**
+ * Whether what was stopped stays so when the service is asked to run: what was deployed since is on its way, and ends the
+ * stop when it has come up.
+ */
+export function staysStopped(service: StoredService): boolean {
+  return service.stopped && !isStopped(service);
+}
+
+/** Somebody who serves the whole name with `cell run` would keep every instance from starting. */
+export function refuseTaken(service: string): void {
+  const owner = nameOwners().find((other) => other.service === service && other.number === undefined);
+  if (owner === undefined) return;
+  const who = owner.pid === undefined ? "a process" : `pid ${owner.pid}`;
+  throw new CellError(
+    "ALREADY_EXISTS",
+    `deploying ${service}: ${who} serves this name outside of the nucleus (cell run). Stop it, or deploy under another ` +
+      "name with --name.",
+  );
+}

@@ -1,0 +1,114 @@
+import { statSync } from "node:fs";
+import type { DeployRequest } from "../../service/agent_api/mod.ts";
+import { CellError, MIB, toCellError } from "../../base/mod.ts";
+import { packageManifest, packRole, roleOf } from "../../project/package/mod.ts";
+import { findRole, type RoleEntry, roleSchema } from "../../service/role/mod.ts";
+import type { StoredService } from "../state/mod.ts";
+import { markOf } from "../deployed/mod.ts";
+import type { Supervisor } from "../supervisor/mod.ts";
+
+/** With less memory a node has no headroom for a process per role. */
+export const APART_BYTES_MIN = 1024 * MIB;
+
+/** What an agent is told about roles. */
+export interface RolesOptions {
+  /** The roles that it plays when they are deployed; undefined for an agent that plays none. */
+  readonly roles: readonly RoleEntry[] | undefined;
+  /** The memory that this node has for all that runs on it. */
+  readonly memoryBytes: number;
+}
+
+/** Deploys like a call of the agent. */
+type Deploy = (request: DeployRequest) => Promise<unknown>;
+
+/** The roles that are, or may be, deployed on this node. */
+export class LocalRoles {
+  readonly #table: readonly RoleEntry[] | undefined;
+  /** Those that are played in the agent's own process. */
+  readonly inProcess: readonly RoleEntry[];
+
+  constructor({ roles, memoryBytes }: RolesOptions) {
+    this.#table = roles;
+    this.inProcess = memoryBytes < APART_BYTES_MIN ? roles?.filter(({ isApart }) => !isApart) ?? [] : [];
+  }
+
+  /** The advice for a caller of a role that is not deployed; empty for any other name. */
+  adviceFor(name: string): string {
+    return this.#table?.some((role) => role.name === name) === true ? ` It is a role: cell deploy ${name}` : "";
+  }
+
+  /** Whether a stored service is left alone because this agent plays no roles. */
+  isOff({ releases }: StoredService): boolean {
+    return this.#table === undefined && releases.some((release) => roleOf(release.package) !== undefined);
+  }
+
+  /**
+   * Throws FAILED_PRECONDITION when a package is a role that cannot be played here, and ALREADY_EXISTS when a role would take
+   * the name of a user's service, or a user's service that of a role.
+   */
+  async assertFits({ service, package: sha256 }: DeployRequest, before: StoredService | undefined): Promise<void> {
+    const role = roleOf(sha256);
+    if (role !== undefined) {
+      if (this.#table === undefined) {
+        const advice = "End it with cell down, and start one that plays roles with cell up.";
+        throw refused(service, `the agent of this node was started as a worker and plays no roles. ${advice}`);
+      }
+      findRole(this.#table, role);
+    }
+    const newest = before?.releases.at(-1);
+    if (newest === undefined) return;
+    const held = roleOf(newest.package);
+    if (held === role) return;
+    const owner = held === undefined
+      ? `a service that was deployed from ${packageManifest(newest.package).entry}`
+      : `the role ${held}`;
+    throw new CellError(
+      "ALREADY_EXISTS",
+      `deploying ${
+        role === undefined ? service : `the role ${role}`
+      }: ${owner} has the name ${service} here and keeps it. ` +
+        "Choose another one with --name.",
+      { data: { service } },
+    );
+  }
+
+  /**
+   * Has the roles that run here run this program's code: after an update of cell their processes still have that of the old
+   * one. Each is replaced like a service that is deployed anew.
+   */
+  async renew(supervisor: Supervisor, deploy: Deploy, log: (line: string) => void): Promise<void> {
+    if (this.#table === undefined || this.#table.length === 0) return;
+    for (const { name, stopped, releases } of supervisor.deployed.all()) {
+      const { package: sha256 } = releases.at(-1)!;
+      const role = stopped ? undefined : roleOf(sha256);
+      if (role === undefined) continue;
+      try {
+        const entry = findRole(this.#table, role);
+        const renewed = packRole({ role, schema: await roleSchema(entry, name), swap: entry.swap });
+        // The package of a kept role is the cluster's to change.
+        const isNew = renewed.sha256 !== sha256 && markOf(releases.at(-1)) === undefined;
+        // The old types went with the old program: no process can answer their callers.
+        if (isNew) await deploy({ service: name, package: renewed.sha256, mode: "deploy", force: true });
+        else if (!pidsOf(name, supervisor).every(runsThisProgram)) supervisor.restart(name);
+      } catch (error) {
+        log(`error: renewing the role ${name}: ${toCellError(error).message}`);
+      }
+    }
+  }
+}
+
+function pidsOf(service: string, { core }: Supervisor): number[] {
+  return core.instances().flatMap(({ id, pid }) => id.service === service && pid !== undefined ? [pid] : []);
+}
+
+/** Whether a process was started from the same file as this one, which may have been replaced since. */
+function runsThisProgram(pid: number): boolean {
+  if (pid === process.pid) return true;
+  const [own, other] = [process.pid, pid].map((one) => statSync(`/proc/${one}/exe`, { throwIfNoEntry: false }));
+  // Where the kernel does not tell, a restart too many does no harm.
+  return own !== undefined && (other === undefined || (own.ino === other.ino && own.dev === other.dev));
+}
+
+function refused(service: string, why: string): CellError {
+  return new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}`, { data: { started: false } });
+}

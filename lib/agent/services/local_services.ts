@@ -1,0 +1,90 @@
+import type { InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.ts";
+import { toCellError } from "../../base/mod.ts";
+import { prunePackages, trimOffered } from "../../project/package/mod.ts";
+import type { LocalRoles } from "./local_roles.ts";
+import type { StateStore } from "../state/mod.ts";
+import { endingError, type Supervisor } from "../supervisor/mod.ts";
+import { instanceStatus, serviceStatus } from "./service_status.ts";
+
+/** The services that are deployed on this node: what is stored of them, what runs of them, and the order of changes. */
+export class LocalServices {
+  /** Packages that stay although no release here needs them; undefined while that is not known. */
+  sparedPackages: () => readonly string[] | undefined = () => [];
+  /** Resolves when the other nodes know the event handlers that are deployed here. */
+  announce: () => Promise<void> = () => Promise.resolve();
+  readonly #queues = new Map<string, Promise<unknown>>();
+  #isEnding = false;
+
+  constructor(
+    readonly store: StateStore,
+    readonly supervisor: Supervisor,
+    readonly roles: LocalRoles,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  get isEnding(): boolean {
+    return this.#isEnding;
+  }
+
+  /** Nothing new is begun from now on. */
+  close(): void {
+    this.#isEnding = true;
+  }
+
+  /** Throws FAILED_PRECONDITION after `close`. */
+  assertOpen(what: string): void {
+    if (this.#isEnding) throw endingError(what);
+  }
+
+  /** Runs changes of one service one after the other. */
+  withLock<T>(service: string, change: () => Promise<T>): Promise<T> {
+    const result = (this.#queues.get(service) ?? Promise.resolve()).then(change, change);
+    const done = result.catch(() => {}).then(() => {
+      if (this.#queues.get(service) === done) this.#queues.delete(service);
+    });
+    this.#queues.set(service, done);
+    return result;
+  }
+
+  /** Resolves when the changes that have begun are done. */
+  async changesDone(): Promise<void> {
+    await Promise.all(this.#queues.values());
+  }
+
+  /** Removes packages that no release needs. A failure is logged: it must not fail the change that called this. */
+  prune(): void {
+    try {
+      const spared = this.sparedPackages();
+      if (spared === undefined) return;
+      const needed = this.store.services().flatMap(({ releases }) => releases.map((release) => release.package));
+      const offered = trimOffered(new Set(needed));
+      for (const sha256 of prunePackages(new Set([...needed, ...spared, ...offered]))) {
+        this.log(`removed the package ${sha256}`);
+      }
+    } catch (error) {
+      this.log(`warn: removing packages that nobody needs: ${toCellError(error).message}`);
+    }
+  }
+
+  statuses(): ServiceStatus[] {
+    const { core, deployed, scaled } = this.supervisor;
+    return deployed.all().flatMap((stored) => {
+      const view = core.service(stored.name);
+      if (view === undefined) return [];
+      // The number that the load has led to is the one that was asked for.
+      const target = scaled.rules.modeOf(stored) === "auto"
+        ? core.scaling(stored.name, this.supervisor.now())!.target
+        : 0;
+      return [{ ...serviceStatus(stored, view), ...target > 0 && { replicas: target } }];
+    });
+  }
+
+  instances(): InstanceStatus[] {
+    const { core, workers, deployed } = this.supervisor;
+    const now = this.supervisor.now();
+    return core.instances().map((view) => ({
+      ...instanceStatus(view, { load: workers.loadOf(view), uptimeMs: workers.uptimeMs(view, now) }),
+      release: deployed.shownNumber(view.id.service, view.release),
+    }));
+  }
+}

@@ -1,0 +1,77 @@
+import { HEARTBEAT_PAGE_BYTES, HeartbeatPage, type IdleLoad } from "../../service/agent_api/mod.ts";
+import { formatInstanceId } from "../../host/home/mod.ts";
+import { effectiveUserId, openSharedMemory, type SharedMemory } from "../../host/sys/mod.ts";
+import type { InstanceId } from "../core/mod.ts";
+
+/** With two readings in an interval, no heartbeat is overwritten before it was read. */
+const READINGS_PER_INTERVAL = 2;
+
+/** Hears of a heartbeat that was written `ageMs` ago. After "unknown" the worker's next heartbeat is a call. */
+export type OnIdleHeartbeat = (id: InstanceId, pid: number, load: IdleLoad, ageMs: number) => "known" | "unknown";
+
+interface OpenPage {
+  readonly id: InstanceId;
+  readonly pid: number;
+  readonly memory: SharedMemory;
+  readonly page: HeartbeatPage;
+}
+
+/** The pages in which idle workers leave their heartbeats. One timer reads them all; it keeps no process alive. */
+export class HeartbeatPages {
+  readonly #pages = new Map<string, OpenPage>();
+  readonly #periodMs: number;
+  #timer: Timer | undefined;
+
+  constructor(heartbeatMs: number, private readonly onHeartbeat: OnIdleHeartbeat) {
+    this.#periodMs = heartbeatMs / READINGS_PER_INTERVAL;
+  }
+
+  /** Reads the page that is the descriptor `fd` of a worker from now on. Throws like `openSharedMemory`. */
+  open(id: InstanceId, pid: number, fd: number): void {
+    const instance = formatInstanceId(id);
+    // A worker has one page for life, so offers cannot fill the agent with mappings.
+    const open = this.#pages.get(instance) ?? openPage(id, pid, fd);
+    this.#pages.set(instance, open);
+    open.page.isRead = true;
+    this.#timer ??= setInterval(() => this.read(), this.#periodMs).unref();
+  }
+
+  /** Passes on the heartbeats that were written since the last reading. */
+  read(): void {
+    for (const { id, pid, page } of this.#pages.values()) {
+      const heartbeat = page.take();
+      if (heartbeat === undefined) continue;
+      // The wall clock may have been set in between.
+      const ageMs = Math.min(Math.max(0, Date.now() - heartbeat.writtenAtMs), this.#periodMs);
+      if (this.onHeartbeat(id, pid, heartbeat.load, ageMs) === "unknown") page.isRead = false;
+    }
+  }
+
+  /** The next heartbeat of the workers of a service, or of all, shall be a call: the answer tells them of a change. */
+  recall(service?: string): void {
+    for (const { id, page } of this.#pages.values()) {
+      if (service === undefined || id.service === service) page.isRead = false;
+    }
+  }
+
+  /** The worker has ended. */
+  close(id: InstanceId): void {
+    const instance = formatInstanceId(id);
+    this.#pages.get(instance)?.memory.release();
+    this.#pages.delete(instance);
+    if (this.#pages.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+}
+
+function openPage(id: InstanceId, pid: number, fd: number): OpenPage {
+  const memory = openSharedMemory({ fd }, HEARTBEAT_PAGE_BYTES, { pid, uid: effectiveUserId() });
+  try {
+    memory.allocate(0, HEARTBEAT_PAGE_BYTES);
+  } catch (error) {
+    memory.release();
+    throw error;
+  }
+  return { id, pid, memory, page: new HeartbeatPage(memory.buffer) };
+}

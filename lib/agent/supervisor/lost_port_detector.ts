@@ -1,0 +1,187 @@
+import { MS, SECOND } from "../../base/mod.ts";
+import { formatInstanceId } from "../../host/home/mod.ts";
+import { mentionsPort, openPorts } from "../../host/sys/mod.ts";
+import type { Effect, InstanceId, InstanceView, SupervisorCore } from "../core/mod.ts";
+import { ADDRESS_IN_USE, SWAP_ADVICE } from "./failure_error.ts";
+import { LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
+import { countProcesses, heldPorts } from "../process/mod.ts";
+import type { SwapModeStore } from "../deployed/mod.ts";
+
+/** Servers that find their port taken usually try again after a second. */
+const REOPENING_MS = 1.5 * SECOND;
+const POLL_MS = 100 * MS;
+/** Some programs do not say which port is taken. */
+const NAMES_PORT = /(?::|\bport )\d/i;
+
+/** What a restart or a new release does to the ports of a service. */
+interface Change {
+  /** Ports of the instances that were replaced. */
+  readonly before: Set<number>;
+  /** Of how many processes the largest replaced instance consisted. */
+  processesMax: number;
+  /** The instances were started again because of these ports. */
+  readonly restartedFor: readonly number[];
+  /** Since when all instances are as they were asked for. */
+  settledAt: number | undefined;
+  /** An instance has printed that a port was taken. */
+  hasComplained: boolean;
+  /** Ports that did not open again; undefined until that is known. */
+  lost: readonly number[] | undefined;
+}
+
+/**
+ * Finds ports that a service has lost because its new instances began beside the old ones. The agent sees no failure if a
+ * child process owns the port: the child ends, the instance goes on without it, and then the old instance ends, too.
+ *
+ * A port that has closed proves little: a new release may not want it, or its server takes long to start.
+ * - If the log of a new instance also says that an address was taken, the instances are replaced once more, after the end of
+ *   the old ones. That is not done if somebody has said how they are replaced.
+ * - If a new instance only has fewer processes than the old one had, people are told.
+ */
+export class LostPortDetector {
+  readonly #changes = new Map<string, Change>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(
+    private readonly core: SupervisorCore,
+    private readonly swapModes: SwapModeStore,
+    private readonly apply: (effects: readonly Effect[]) => void,
+  ) {}
+
+  /** An instance is about to be asked to end. Its ports are remembered if another instance takes its place. */
+  ending({ service, number }: InstanceId): void {
+    if (this.core.service(service)?.isChanging !== true) return;
+    const all = this.#instancesOf(service);
+    const leaving = all.find(({ id }) => id.number === number);
+    const hasSuccessor = all.some((other) =>
+      other.state !== "draining" && other.release >= (leaving?.release ?? Infinity)
+    );
+    if (leaving === undefined || !hasSuccessor) return;
+    const known = this.#changes.get(service);
+    const change = known?.lost === undefined && known !== undefined ? known : begin([], 0);
+    change.processesMax = Math.max(change.processesMax, countProcesses(leaving));
+    for (const { port } of heldPorts([leaving])) change.before.add(port);
+    this.#changes.set(service, change);
+  }
+
+  /** Checks the services whose change may be done by now. */
+  check(now: number): void {
+    for (const [service, change] of this.#changes) {
+      if (change.lost === undefined) this.#checkService(service, change, now);
+    }
+  }
+
+  /** Whether it is not known yet if the last change has cost a service a port. */
+  isUndecided(service: string): boolean {
+    const change = this.#changes.get(service);
+    return change !== undefined && change.lost === undefined;
+  }
+
+  /** The ports that a service has lost by its last change and that are still closed, in words. */
+  lossOf(service: string): string | undefined {
+    const lost = closed(this.#changes.get(service)?.lost ?? []);
+    if (lost.length === 0) return undefined;
+    const advice = this.swapModes.of(service) === "after" ? `See: cell logs ${service}` : SWAP_ADVICE;
+    return `${nameOf(lost)}, which the instance before had, is open no more. ${advice}`;
+  }
+
+  /** What people should know about the ports of a service after its last change. */
+  warningOf(service: string): string | undefined {
+    const { restartedFor = [] } = this.#changes.get(service) ?? {};
+    return this.lossOf(service) ?? (restartedFor.length === 0 ? undefined : restartMessage(restartedFor));
+  }
+
+  #checkService(service: string, change: Change, now: number): void {
+    const view = this.core.service(service);
+    if (view !== undefined && view.phase !== "settled") {
+      change.settledAt = undefined;
+      return;
+    }
+    // Stopped, removed or failed: that is told elsewhere.
+    if (!this.core.isUp(service)) return void this.#changes.delete(service);
+    change.settledAt ??= now;
+    const instances = this.#instancesOf(service);
+    const isEarly = now - change.settledAt < REOPENING_MS;
+    if (isEarly && isClosing(change.before, instances)) return this.#scheduleCheck();
+    const lost = lostPorts(change.before, instances);
+    if (lost.length > 0) {
+      change.hasComplained ||= instances.some(({ id }) => complainsOf(lost, formatInstanceId(id)));
+      if (isEarly) return this.#scheduleCheck();
+      if (change.hasComplained && this.swapModes.of(service) === "auto") {
+        return this.#restartStopFirst(service, lost, change.processesMax, now);
+      }
+    }
+    const isChildGone = Math.max(...instances.map(countProcesses)) < change.processesMax;
+    change.lost = change.hasComplained || isChildGone ? lost : [];
+  }
+
+  #restartStopFirst(service: string, lost: readonly number[], processesMax: number, now: number): void {
+    // The instances that end now do not have these ports, but their successors should.
+    this.#changes.set(service, begin(lost, processesMax));
+    this.apply(this.core.restartStopFirst(service, restartMessage(lost), now));
+  }
+
+  #scheduleCheck(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      this.apply([]);
+    }, POLL_MS).unref();
+  }
+
+  #instancesOf(service: string): InstanceView[] {
+    return this.core.instances().filter(({ id }) => id.service === service);
+  }
+}
+
+function begin(restartedFor: readonly number[], processesMax: number): Change {
+  return {
+    before: new Set(restartedFor),
+    processesMax,
+    restartedFor,
+    settledAt: undefined,
+    hasComplained: false,
+    lost: undefined,
+  };
+}
+
+/**
+ * Ports from before that nobody listens at, without those that have another port in their place: the system may choose
+ * ports, from the highest ones, and an instance may derive its port from its number.
+ */
+function lostPorts(before: ReadonlySet<number>, instances: readonly InstanceView[]): number[] {
+  const lost = closed([...before]).sort((a, b) => a - b);
+  if (lost.length === 0) return [];
+  const fresh = new Set(heldPorts(instances).map(({ port }) => port).filter((port) => !before.has(port)));
+  return lost.slice(0, Math.max(0, lost.length - fresh.size));
+}
+
+/** Whether a port from before is open and not the instances' own: a process that was killed keeps its ports for a moment. */
+function isClosing(before: ReadonlySet<number>, instances: readonly InstanceView[]): boolean {
+  const shut = closed([...before]);
+  const own = new Set(heldPorts(instances).map(({ port }) => port));
+  return [...before].some((port) => !own.has(port) && !shut.includes(port));
+}
+
+/** Those of the ports that no process of this machine listens at. */
+function closed(ports: readonly number[]): number[] {
+  if (ports.length === 0) return [];
+  const open = new Set([...openPorts().values()].map(({ port }) => port));
+  return ports.filter((port) => !open.has(port));
+}
+
+function complainsOf(ports: readonly number[], instance: string): boolean {
+  return readCrashLog(instance, LINES_SEARCHED_MAX).some((text) =>
+    ADDRESS_IN_USE.test(text) && (!NAMES_PORT.test(text) || ports.some((port) => mentionsPort(text, port)))
+  );
+}
+
+function restartMessage(ports: readonly number[]): string {
+  return `${
+    nameOf(ports)
+  } was taken when the new instance began beside the old one. The service is replaced once more, and ` +
+    "from now on a new instance begins after the end of the old one";
+}
+
+function nameOf(ports: readonly number[]): string {
+  return `port ${ports.join(" and port ")}`;
+}

@@ -1,0 +1,17 @@
+import { expect, test } from "bun:test";
+import { conflictIn } from "./port_conflict.ts";
+
+const TCP = { id: { service: "web", number: 1 }, port: 8080, isUdp: false };
+const UDP = { id: { service: "log", number: 1 }, port: 514, isUdp: true };
+
+test.each([
+  ["the runtime's own server", "Error: Failed to start server. Is port 8080 in use?", TCP, "web@1 has port 8080"],
+  ["a server as Node has it", "listen EADDRINUSE: address already in use 127.0.0.1:8080", TCP, "web@1 has port 8080"],
+  ["a UDP port, whose number is not said", "Error: bind EADDRINUSE 0.0.0.0", UDP, "log@1 has port 514"],
+  ["another port", "listen EADDRINUSE: address already in use 127.0.0.1:80800", TCP, undefined],
+  ["a TCP port without a number", "Error: bind EADDRINUSE 0.0.0.0", TCP, undefined],
+])("%s", (_what, complaint, held, holder) => {
+  const found = conflictIn([complaint], [held]);
+  if (holder === undefined) expect(found).toBeUndefined();
+  else expect(found).toEqual({ owner: 1, reason: expect.stringContaining(holder) });
+});

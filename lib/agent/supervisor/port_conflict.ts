@@ -1,0 +1,61 @@
+import { formatInstanceId } from "../../host/home/mod.ts";
+import { packageManifest } from "../../project/package/mod.ts";
+import { OPENING_MS } from "../../service/mod.ts";
+import type { StoredService } from "../state/mod.ts";
+import { mentionsPort } from "../../host/sys/mod.ts";
+import type { ExitStatus, InstanceId, InstanceView, ResourceConflict, SwapMode } from "../core/mod.ts";
+import { ADDRESS_IN_USE } from "./failure_error.ts";
+import { errorIn, LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
+import { type HeldPort, heldPorts } from "../process/mod.ts";
+
+/**
+ * Why a process that has ended could not run beside another instance of its service: "hello@1 has port 8080, ...".
+ * Undefined when it ended for another reason, as far as its log and the system's tables say. `upMs` is how long it had been
+ * up, null for one that never was.
+ */
+export function portConflictOf(
+  id: InstanceId,
+  { code, signal }: ExitStatus,
+  upMs: number | null,
+  instances: readonly InstanceView[],
+): ResourceConflict | undefined {
+  const hasFailed = code !== null && code !== 0 && signal === null;
+  if (!hasFailed || (upMs !== null && upMs > OPENING_MS)) return undefined;
+  const instance = formatInstanceId(id);
+  const complaints = errorIn(instance, readCrashLog(instance, LINES_SEARCHED_MAX)).filter((text) =>
+    ADDRESS_IN_USE.test(text)
+  );
+  if (complaints.length === 0) return undefined;
+  return conflictIn(
+    complaints,
+    heldPorts(instances.filter((other) => other.id.service === id.service && other.id.number !== id.number)),
+  );
+}
+
+/**
+ * Whether the old instances of a service end before the new ones begin because of a port: they have one, and no cell.toml
+ * asks for this order.
+ */
+export async function endsForPort(
+  { name, releases }: StoredService,
+  swap: SwapMode,
+  instances: readonly InstanceView[],
+): Promise<boolean> {
+  const newest = releases.at(-1);
+  if (swap !== "after" || newest === undefined) return false;
+  if (heldPorts(instances.filter(({ id }) => id.service === name)).length === 0) return false;
+  return packageManifest(newest.package).swap === undefined;
+}
+
+/**
+ * Which of the ports that others have is the one of a complaint. The complaint alone proves nothing, nor does the port. The
+ * runtime does not say the number of a UDP port.
+ */
+export function conflictIn(complaints: readonly string[], held: readonly HeldPort[]): ResourceConflict | undefined {
+  const found = held.find(({ port, isUdp }) =>
+    complaints.some((text) => mentionsPort(text, port) || (isUdp && /bind EADDRINUSE [^:]+$/.test(text)))
+  );
+  if (found === undefined) return undefined;
+  const advice = "which two processes can share only with reusePort: true (Bun.serve)";
+  return { owner: found.id.number, reason: `${formatInstanceId(found.id)} has port ${found.port}, ${advice}` };
+}

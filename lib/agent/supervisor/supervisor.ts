@@ -1,0 +1,411 @@
+import { join } from "node:path";
+import type { IdleLoad, InstanceLoad } from "../../service/agent_api/mod.ts";
+import { CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
+import type { StoredSandbox } from "../../host/sandbox/mod.ts";
+import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
+import { formatInstanceId, runDirectory } from "../../host/home/mod.ts";
+import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
+import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";
+import type { FoundWorker } from "./worker_adoption.ts";
+import { DeployedServices, type SwapModeStore } from "../deployed/mod.ts";
+import { type Effect, type ExitStatus, type InstanceId, type ServiceSpec, SupervisorCore } from "../core/mod.ts";
+import { portConflictOf } from "./port_conflict.ts";
+import { failureError } from "./failure_error.ts";
+import { ProgressFollowers } from "./progress_followers.ts";
+import { HeartbeatPages } from "./heartbeat_pages.ts";
+import { LostPortDetector } from "./lost_port_detector.ts";
+import { MemoryWatch } from "./memory_watch.ts";
+import { ping, type Pong, ProcessManager, type Sandboxes } from "../process/mod.ts";
+import { RestartCounts } from "./restart_counts.ts";
+import { type RuleStore, ScaledServices } from "../autoscaler/mod.ts";
+import type { RoleEntry } from "../../service/role/mod.ts";
+import { type StateStore, type StoredService, survivingReleases } from "../state/mod.ts";
+import { TickTimer } from "./tick_timer.ts";
+import { HeldWorkers } from "./held_workers.ts";
+import { recordRolloutResult, type ResultEffect } from "./record_rollout_result.ts";
+import { WorkerStats } from "./worker_stats.ts";
+
+/** What could not be written, because the disk is full, is tried again after this time. */
+const STORE_RETRY_MS = 5 * SECOND;
+/** What SIGKILL has not ended after this time waits in the kernel, and the agent does not wait for it. */
+const KILLED_MS_MAX = 2 * SECOND;
+
+/** What the supervisor works with. */
+export interface SupervisorOptions {
+  readonly store: StateStore;
+  readonly swapModes: SwapModeStore;
+  readonly rules: RuleStore;
+  /** Roles that are played in this process. */
+  readonly inProcessRoles: readonly RoleEntry[];
+  /** Services that are left alone as if they were not deployed. */
+  readonly isOff: (service: StoredService) => boolean;
+  /** The variables of a worker, from those that are stored with its release. An error fails its start. */
+  environmentOf?(service: string, stored: Variables): Variables;
+  /** Something has happened to an instance of a service. */
+  onEvent?(service: string): void;
+  /** The services or their instances may have changed. */
+  onApplied?(): void;
+  readonly workerCommand: readonly string[];
+  readonly sandboxes: Sandboxes | undefined;
+  readonly heartbeatMs: number;
+  log(line: string): void;
+}
+
+type EffectOf<Kind extends Effect["kind"]> = Extract<Effect, { kind: Kind }>;
+
+/**
+ * Connects the core, which decides, with processes, clock and store: what happens goes in, what the core wants is done.
+ * One timer, one queue of effects: nothing is done while the core is being asked.
+ */
+export class Supervisor {
+  readonly deployed: DeployedServices;
+  readonly core: SupervisorCore;
+  readonly processes: ProcessManager;
+  readonly activations = new ActivationWaiters();
+  readonly followers = new ProgressFollowers();
+  readonly workers = new WorkerStats();
+  readonly heldWorkers = new HeldWorkers();
+  readonly pages: HeartbeatPages;
+  readonly swapModes: SwapModeStore;
+  readonly sandboxes: Sandboxes | undefined;
+  readonly lostPorts: LostPortDetector;
+  readonly scaled: ScaledServices;
+  /** Services whose logs stay when they end here: nobody has removed them. */
+  readonly sparedLogs = new Set<string>();
+  readonly #restarts: RestartCounts;
+  readonly #queue: Effect[] = [];
+  #isApplying = false;
+  #isEnding = false;
+  readonly #timer = new TickTimer(() => this.#attempt("looking after the services", () => this.tick()));
+  readonly #memory = new MemoryWatch();
+  #onAllEnded: (() => void) | undefined;
+
+  constructor(private readonly options: SupervisorOptions) {
+    const { store, inProcessRoles, isOff, workerCommand, heartbeatMs, log } = options;
+    this.swapModes = options.swapModes;
+    this.sandboxes = options.sandboxes;
+    this.deployed = new DeployedServices(store, isOff);
+    this.#restarts = new RestartCounts(store, log);
+    this.core = new SupervisorCore({ heartbeatMs }, Math.random, () => this.#memory.startHeadroom());
+    for (const { name } of this.deployed.all()) this.core.setRestarts(name, this.#restarts.read(name));
+    this.pages = new HeartbeatPages(heartbeatMs, (id, pid, load, ageMs) => this.#onIdleHeartbeat(id, pid, load, ageMs));
+    this.lostPorts = new LostPortDetector(this.core, this.swapModes, (effects) => this.apply(effects));
+    this.scaled = new ScaledServices(this, options.rules, heartbeatMs, log);
+    this.processes = new ProcessManager({
+      workerCommand,
+      sandboxes: this.sandboxes,
+      inProcessRoles,
+      log,
+      onExit: (id, pid, status) => this.#onExit(id, pid, status),
+    });
+  }
+
+  /** The monotonic clock: what the wall clock does is of no interest here. */
+  now(): number {
+    return performance.now();
+  }
+
+  /** Looks after a worker that runs already; one that nobody wants is drained. */
+  adopt({ id, release, species, pid }: FoundWorker, stored?: readonly StoredSandbox[]): void {
+    this.workers.adopted(id, pid, this.now());
+    this.processes.adopt(id, pid, stored);
+    this.apply(this.core.adopt({ id, release, species, pid }, this.now()));
+  }
+
+  /** Begins: what is wanted and does not run is started. */
+  begin(): void {
+    this.scaled.review();
+    for (const service of this.deployed.all()) this.apply(this.core.setSpec(this.#specOf(service), this.now()));
+    this.tick();
+  }
+
+  /** The settings of a service have just been stored, or it was removed. */
+  reload(name: string): void {
+    const service = this.deployed.reload(name);
+    this.scaled.review(name);
+    if (service !== undefined) this.sparedLogs.delete(name);
+    if (service !== undefined) return this.apply(this.core.setSpec(this.#specOf(service), this.now()));
+    this.#restarts.forget(name);
+    this.#attempt(`forgetting how ${name} is replaced`, () => this.swapModes.set(name, "auto"));
+    this.#attempt(`forgetting how ${name} scales`, () => this.scaled.rules.set(name, {}, undefined));
+    this.apply(this.core.removeService(name, this.now()));
+    this.#forget(name);
+  }
+
+  /** As many instances shall run as were asked for, whatever calls and idleness have made of that. */
+  rescale(service: string): void {
+    this.apply(this.core.rescale(service, this.now()));
+  }
+
+  /** Every instance of a service shall be a fresh one. */
+  restart(service: string): void {
+    this.apply(this.core.restart(service, this.now()));
+  }
+
+  /** Somebody calls a service: resolves to the number of its instances when one answers. */
+  async wake(service: string, signal: AbortSignal | undefined): Promise<number> {
+    const answer = this.activations.wait(service, signal);
+    this.apply(this.core.demand(service, this.now()));
+    this.scaled.onWaiting(service, this.activations.countOf(service));
+    return await answer;
+  }
+
+  /** A process is ready to run the code of its service: resolves when it may. */
+  async awaitStartPermission(id: InstanceId, pid: number, signal: AbortSignal | undefined): Promise<void> {
+    const permission = this.heldWorkers.wait(pid, signal);
+    this.apply(this.core.onHeld(id, pid, this.now()));
+    await permission;
+  }
+
+  onRegistered(id: InstanceId, pid: number, species: string): void {
+    this.processes.showSocket(id);
+    this.deployed.hasAnswered(id.service);
+    this.apply(this.core.onRegistered(id, pid, species, this.now()));
+  }
+
+  /** A worker has said `ageMs` ago how it is. "unknown": it shall register again. */
+  onHeartbeat(id: InstanceId, pid: number, load: InstanceLoad, ageMs = 0): "known" | "unknown" {
+    const effects = this.core.onHeartbeat(id, pid, load, this.now(), ageMs);
+    if (effects === "unknown") return "unknown";
+    this.workers.reported(id, pid, load);
+    this.processes.watchLog(id);
+    this.sandboxes?.followResolver(this.processes.planOf(id));
+    this.#memory.poll();
+    this.apply(effects);
+    return this.scaled.onHeartbeat(id.service, pid, load) === "known" ? "known" : "unknown";
+  }
+
+  /** False for a service that fails to start and has never done otherwise, as far as this program knows. */
+  mayHaveCallers(service: string): boolean {
+    return this.deployed.isKnownToAnswer(service) || this.core.service(service)?.state !== "down";
+  }
+
+  /** Why the last thing that was asked for has failed; what was undone has failed when all is as it was before. */
+  failureOf(service: string, isSettled: boolean): CellError | undefined {
+    const undone = isSettled ? this.deployed.failureOf(service) ?? this.scaled.failureOf(service) : undefined;
+    const blockage = this.#blockageOf(service);
+    return undone ?? (blockage === undefined ? undefined : this.#failure("ABORTED", service, blockage));
+  }
+
+  /** Does what the core wants, and what it wants because of that. */
+  apply(effects: readonly Effect[]): void {
+    this.#queue.push(...effects);
+    if (this.#isApplying) return;
+    this.#isApplying = true;
+    for (let effect = this.#queue.shift(); effect !== undefined; effect = this.#queue.shift()) {
+      const { kind } = effect;
+      this.#attempt(kind, () => this.#perform(effect));
+    }
+    this.#isApplying = false;
+    this.#attempt("answering who waits", () => this.activations.settle((service) => this.#availability(service)));
+    this.#attempt("looking for lost ports", () => this.lostPorts.check(this.now()));
+    this.followers.wake();
+    this.options.onApplied?.();
+    this.#timer.set(this.core.nextTickAt() - this.now());
+  }
+
+  /** Time has passed. */
+  tick(): void {
+    this.pages.read();
+    this.apply(this.core.tick(this.now()));
+  }
+
+  /** Drains one service of an agent that ends, ahead of the others. It stays deployed. */
+  endEarly(service: string): void {
+    this.apply(this.core.removeService(service, this.now()));
+  }
+
+  /** Drains everything; resolves when all have ended. What is left after `timeoutMs` is killed. */
+  async end(timeoutMs: number): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#onAllEnded = resolve;
+    this.#isEnding = true;
+    this.scaled.end();
+    this.apply(this.core.drainAll(this.now()));
+    if (this.processes.size === 0) resolve();
+    const killing = setTimeout(() => this.processes.killAll(), timeoutMs);
+    const leaving = setTimeout(resolve, timeoutMs + KILLED_MS_MAX);
+    await promise;
+    clearTimeout(killing);
+    clearTimeout(leaving);
+    this.#timer.clear();
+  }
+
+  /** The other figures are those of the worker's last call. */
+  #onIdleHeartbeat(id: InstanceId, pid: number, idle: IdleLoad, ageMs: number): "known" | "unknown" {
+    const told = this.workers.loadOf({ id, pid });
+    let answer: "known" | "unknown" = "unknown";
+    if (told !== null) {
+      this.#attempt("a heartbeat", () => answer = this.onHeartbeat(id, pid, { ...told, ...idle }, ageMs));
+    }
+    return answer;
+  }
+
+  #perform(effect: Effect): void {
+    switch (effect.kind) {
+      case "spawn":
+        return this.#spawn(effect);
+      case "proceed":
+        return this.heldWorkers.proceed(this.processes.pidOf(effect.id));
+      case "drain":
+        this.lostPorts.ending(effect.id);
+        return this.processes.drain(effect.id);
+      case "kill":
+        return this.processes.kill(effect.id);
+      case "ping":
+        return void this.#ping(effect.id);
+      case "promote":
+      case "abort":
+      case "limit":
+        return this.#settle(effect);
+      case "remember":
+        return this.swapModes.set(effect.service, effect.swap);
+      case "undone":
+        return this.#undone(effect.service, effect.reason);
+      case "event":
+        return this.#tell(effect);
+    }
+  }
+
+  #spawn({ id, release, isHeld }: EffectOf<"spawn">): void {
+    const code = this.deployed.get(id.service)?.releases.find(({ number }) => number === release);
+    let pid: number;
+    try {
+      if (code === undefined) throw new Error(`release ${release} is gone`);
+      this.#memory.assertHeadroom();
+      const env = this.options.environmentOf?.(id.service, code.env) ?? code.env;
+      pid = this.processes.spawn(id, { release, package: code.package, env, isHeld });
+    } catch (error) {
+      this.#queue.push(...this.core.onSpawnFailed(id, (error as Error).message, this.now()));
+      return;
+    }
+    this.#queue.push(...this.core.onSpawned(id, pid, this.now()));
+    this.#restarts.write(this.core.instances().filter((instance) => instance.id.service === id.service));
+  }
+
+  async #ping(id: InstanceId): Promise<void> {
+    const pid = this.processes.pidOf(id);
+    const pong = await pingInstance(id).catch(() => undefined);
+    // What a process that has ended meanwhile has said is nothing that the next one should answer for.
+    if (pid === undefined || this.processes.pidOf(id) !== pid) return;
+    this.#attempt("ping", () => {
+      if (pong?.hello.pid !== pid) return this.apply(this.core.onPingFailed(id, this.now()));
+      this.deployed.hasAnswered(id.service);
+      this.apply(this.core.onPingAnswered(id, pong!.counts, this.now()));
+    });
+  }
+
+  /** Durable first: the core hears of it when the store has it. */
+  #settle(effect: ResultEffect): void {
+    const { service } = effect;
+    try {
+      if (!recordRolloutResult(effect, this.deployed, this.options.store)) return;
+      const undone = this.deployed.failureOf(service);
+      this.reload(service);
+      // A release may take over with fewer instances than were asked for with it.
+      if (undone !== undefined) this.deployed.failed(service, undone);
+    } catch (error) {
+      const seconds = STORE_RETRY_MS / SECOND;
+      this.options.log(`error: ${service}: ${toCellError(error).message}; trying again in ${seconds} s`);
+      setTimeout(() => this.apply([effect]), STORE_RETRY_MS).unref();
+      return;
+    }
+    if (effect.kind !== "promote") this.#undone(service, effect.reason);
+  }
+
+  /** Its log is read now: the instance that failed may have a successor soon. */
+  #undone(service: string, reason: string): void {
+    this.deployed.failed(service, this.#failure("ABORTED", service, reason));
+  }
+
+  #failure(code: Code, service: string, reason: string): CellError {
+    return failureError(code, service, reason, this.core.instances());
+  }
+
+  #tell({ service, number, level, message }: EffectOf<"event">): void {
+    const instance = number === undefined ? undefined : formatInstanceId({ service, number });
+    const text = `${instance ?? service}: ${message}`;
+    this.options.log(level === "info" ? text : `${level}: ${text}`);
+    if (instance !== undefined) appendSystemLine(instance, message);
+    this.options.onEvent?.(service);
+    const view = this.core.service(service);
+    if (view === undefined) return;
+    this.followers.tell(service, { phase: view.phase, ...view.arrived, message: text });
+  }
+
+  #onExit(id: InstanceId, pid: number, status: ExitStatus): void {
+    const upMs = this.#upMsOf(id);
+    this.workers.ended(id, pid);
+    this.pages.close(id);
+    this.scaled.onExit(id.service, pid);
+    this.#attempt("the end of a worker", () => {
+      const conflict = portConflictOf(id, status, upMs, this.core.instances());
+      const isOutOfMemory = this.#memory.hasEnded(status);
+      this.apply(this.core.onExit(id, pid, { ...status, conflict, isOutOfMemory }, this.now()));
+    });
+    this.#forget(id.service);
+    if (this.processes.size === 0) this.#onAllEnded?.();
+  }
+
+  /** Null for an instance that is not up. */
+  #upMsOf({ service, number }: InstanceId): number | null {
+    const view = this.core.instances().find(({ id }) => id.service === service && id.number === number);
+    return view === undefined ? null : this.workers.uptimeMs(view, this.now());
+  }
+
+  /** What the core wants to know of a service. */
+  #specOf(service: StoredService): ServiceSpec {
+    const swap = this.swapModes.of(service.name);
+    const releases = service.releases.map((release) => {
+      const beside = release.role === "active"
+        ? []
+        : survivingReleases(service.releases, release).map(({ number }) => number);
+      return { ...release, beside };
+    });
+    const mode = this.scaled.rules.modeOf(service);
+    const minReplicas = Math.min(mode === "fixed" ? Infinity : service.minReplicas, service.replicas);
+    return { ...service, swap, releases, minReplicas, isScaled: mode === "auto" };
+  }
+
+  /** Nothing is kept of a service that was removed and whose last instance has ended, but its data. */
+  #forget(service: string): void {
+    if (this.deployed.get(service) !== undefined || this.core.service(service) !== undefined) return;
+    if (!this.sparedLogs.has(service)) this.#attempt(`removing the logs of ${service}`, () => removeLogs(service));
+  }
+
+  #availability(service: string): Availability {
+    const up = this.core.service(service)?.up ?? 0;
+    if (this.core.isUp(service)) return { kind: "up", instances: up };
+    const error = this.#refusal(service);
+    return error === undefined ? { kind: "wait" } : { kind: "failed", error };
+  }
+
+  /** Why nothing of a service will come up. */
+  #refusal(service: string): CellError | undefined {
+    const stored = this.deployed.get(service);
+    if (stored === undefined) return new CellError("NOT_FOUND", `${service} was removed`);
+    if (isStopped(stored)) return stoppedError(service);
+    if (this.#isEnding) return endingError(`waking ${service}`);
+    const failure = this.#blockageOf(service);
+    return failure === undefined ? undefined : this.#failure("FAILED_PRECONDITION", service, failure);
+  }
+
+  /** What ails the release that runs is in nobody's way while another one is coming to take its place. */
+  #blockageOf(service: string): string | undefined {
+    return this.deployed.hasCandidate(service) ? undefined : this.core.service(service)?.failure;
+  }
+
+  /** What goes wrong with one thing is told, and ends neither the agent nor what else it does. */
+  #attempt(what: string, work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.options.log(`error: ${what}: ${toCellError(error).message}`);
+    }
+  }
+}
+
+/** Asks whoever listens where an instance should. */
+async function pingInstance(id: InstanceId): Promise<Pong> {
+  return await ping(join(runDirectory(), `${formatInstanceId(id)}.sock`));
+}

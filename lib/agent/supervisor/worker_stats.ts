@@ -1,0 +1,41 @@
+import type { InstanceLoad } from "../../service/agent_api/mod.ts";
+import { formatInstanceId } from "../../host/home/mod.ts";
+import type { InstanceId, InstanceView } from "../core/mod.ts";
+import { processEntry } from "../process/mod.ts";
+
+/** What callers of the agent want to know of a worker and the core does not. */
+export class WorkerStats {
+  /** Full reports of the last heartbeats. */
+  readonly #loads = new Map<string, InstanceLoad>();
+  /** When adopted workers began, on the caller's clock. */
+  readonly #bornAtMs = new Map<string, number>();
+
+  reported(id: InstanceId, pid: number, load: InstanceLoad): void {
+    this.#loads.set(keyOf(id, pid), load);
+  }
+
+  /** A worker runs already, nobody here has seen since when. */
+  adopted(id: InstanceId, pid: number, now: number): void {
+    this.#bornAtMs.set(keyOf(id, pid), now - (processEntry(pid)?.ageMs ?? 0));
+  }
+
+  ended(id: InstanceId, pid: number): void {
+    this.#loads.delete(keyOf(id, pid));
+    this.#bornAtMs.delete(keyOf(id, pid));
+  }
+
+  loadOf({ id, pid }: Pick<InstanceView, "id" | "pid">): InstanceLoad | null {
+    return pid === undefined ? null : this.#loads.get(keyOf(id, pid)) ?? null;
+  }
+
+  /** For how long an instance has been up: an adopted one since its process began. */
+  uptimeMs({ id, pid, upSince }: InstanceView, now: number): number | null {
+    if (pid === undefined || upSince === undefined) return null;
+    return Math.max(0, now - (this.#bornAtMs.get(keyOf(id, pid)) ?? upSince));
+  }
+}
+
+/** Several instances may share the agent's process, and an instance may have another process soon. */
+function keyOf(id: InstanceId, pid: number): string {
+  return `${formatInstanceId(id)} ${pid}`;
+}
