@@ -24,9 +24,9 @@ export async function runBridge([caller = "", service = "", species]: readonly s
   console.log("listening");
   const agentEnded = new AbortController();
   // Only an agent that goes down writes something before the pipe closes.
-  const lastWords = Bun.stdin.text().finally(() => agentEnded.abort());
-  const drained = lastWords.then((words) => {
-    if (words === "") return new Promise<never>(() => {});
+  const finalInput = Bun.stdin.text().finally(() => agentEnded.abort());
+  const drained = finalInput.then((input) => {
+    if (input === "") return new Promise<never>(() => {});
     bridge.drain();
     return answerWithin(allLeft(bridge, clientLeft), DRAIN_GRACE_MS);
   });

@@ -3,14 +3,18 @@ import type { Slot } from "./slot.ts";
 import type { SlotTable } from "./slot_table.ts";
 import type { ReleaseSpec } from "./service_spec.ts";
 import type { StepContext } from "./step_context.ts";
-import type { Wanted } from "./desired_state.ts";
+import type { DesiredState } from "./desired_state.ts";
 
 /** A service's candidate among its other releases: who is compared, who is asked, and what is told to the driver. */
 export class CandidateTrial {
   /** Of the candidate; stays until the driver has recorded how it ended. */
   rollout: Rollout | undefined;
 
-  constructor(private readonly service: string, private readonly desired: Wanted, private readonly slots: SlotTable) {}
+  constructor(
+    private readonly service: string,
+    private readonly desired: DesiredState,
+    private readonly slots: SlotTable,
+  ) {}
 
   /** Begins with a candidate that is new, which it says, and forgets one that is none any more. */
   setCandidate(candidate: ReleaseSpec | undefined): boolean {

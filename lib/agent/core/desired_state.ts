@@ -1,7 +1,7 @@
 import type { ReleaseSpec, ScalingAdvice, ServiceSpec } from "./service_spec.ts";
 
 /** What is wanted of one service now: what its spec asks for, less what had nothing to do. */
-export class Wanted {
+export class DesiredState {
   spec: ServiceSpec | undefined;
   /** How many instances of each active release: fewer than `replicas` when they had nothing to do. */
   target = 0;

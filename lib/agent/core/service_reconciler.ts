@@ -15,14 +15,14 @@ import { hasPredecessor, slotsToProceed } from "./stop_first_swap.ts";
 import { CandidateTrial } from "./candidate_trial.ts";
 import type { StepContext } from "./step_context.ts";
 import type { LoadReport } from "./status_views.ts";
-import { Wanted } from "./desired_state.ts";
+import { DesiredState } from "./desired_state.ts";
 
 /**
  * One service: what is wanted of it, its slots, and how the one becomes the other. Slots say what happened to them; what
  * follows from it for the service is decided here, and `reconcile` is the only place that adds slots or gives them up.
  */
 export class ServiceReconciler {
-  readonly desired = new Wanted();
+  readonly desired = new DesiredState();
   readonly slots: SlotTable;
   readonly trial: CandidateTrial;
   readonly downtime = new Downtime();

@@ -21,25 +21,25 @@ function exclusive(): CoreHarness {
 
 test("a service that ends and comes back when no change goes on has no downtime because of one", () => {
   const harness = exclusive();
-  const gapMs = () => harness.core.service("hello")?.downtimeMs;
+  const downtimeMs = () => harness.core.service("hello")?.downtimeMs;
   const crash = () => {
     harness.exit(1);
     harness.wait(1 * SECOND);
     harness.up(1);
   };
   crash();
-  expect(gapMs()).toBeUndefined();
+  expect(downtimeMs()).toBeUndefined();
   harness.restart();
   harness.held(2);
   harness.wait(40);
   harness.exit(1, ENDED);
   harness.registered(2);
   harness.wait(1 * SECOND);
-  expect(gapMs()).toBe(40);
+  expect(downtimeMs()).toBe(40);
   harness.exit(2);
   harness.wait(1 * SECOND);
   harness.up(2);
-  expect(gapMs()).toBe(40);
+  expect(downtimeMs()).toBe(40);
 });
 
 test("a release that cannot run beside the old one gets ready, and begins when that has ended", () => {

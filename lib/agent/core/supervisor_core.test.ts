@@ -280,12 +280,12 @@ test("what has nothing to do for long enough goes, down to the minimum", () => {
   const harness = new CoreHarness();
   harness.spec({ replicas: 3, minReplicas: 1 });
   harness.up(1, 2, 3);
-  const words: string[] = [];
+  const effects: string[] = [];
   for (let seconds = 5; seconds <= 120; seconds += 5) {
-    words.push(...harness.wait(5 * SECOND));
-    words.push(...[1, 2, 3].flatMap((number) => harness.beat(number, { calls: number === 1 ? seconds : 0 })));
+    effects.push(...harness.wait(5 * SECOND));
+    effects.push(...[1, 2, 3].flatMap((number) => harness.beat(number, { calls: number === 1 ? seconds : 0 })));
   }
-  expect(words.filter((word) => word.startsWith("drain"))).toEqual(["drain 2", "drain 3"]);
+  expect(effects.filter((effect) => effect.startsWith("drain"))).toEqual(["drain 2", "drain 3"]);
   expect(harness.instances[0]).toBe("1 up");
 });
 

@@ -21,7 +21,7 @@ class TestAgent implements AsyncDisposable {
   readonly agent: Agent;
   #end: (() => Promise<void>) | undefined;
   #disposed: Promise<void> | undefined;
-  nucleus!: NucleusClient;
+  client!: NucleusClient;
 
   private constructor(versionCommand: readonly string[]) {
     this.agent = new Agent({
@@ -45,7 +45,7 @@ class TestAgent implements AsyncDisposable {
         log: (line) => test.lines.push(line),
       });
       test.#end = () => hosted.drain();
-      test.nucleus = await connectNucleus();
+      test.client = await connectNucleus();
       return test;
     } catch (error) {
       await test[Symbol.asyncDispose]();
@@ -67,7 +67,7 @@ class TestAgent implements AsyncDisposable {
 
   async #dispose(): Promise<void> {
     try {
-      await this.nucleus?.close();
+      await this.client?.close();
       await this.#end?.();
     } finally {
       if (this.#saved === undefined) delete process.env["CELL_HOME"];
@@ -78,29 +78,29 @@ class TestAgent implements AsyncDisposable {
 }
 
 /** What must not change when a change was refused. */
-async function everything({ nucleus }: TestAgent) {
-  const { services } = await nucleus.status();
+async function everything({ client }: TestAgent) {
+  const { services } = await client.status();
   return {
     services,
-    instances: (await nucleus.instances()).map(({ instance, pid, state }) => ({ instance, pid, state })),
+    instances: (await client.instances()).map(({ instance, pid, state }) => ({ instance, pid, state })),
   };
 }
 
 test("an agent says who it is and what it looks after", async () => {
   await using test = await TestAgent.start();
   test.create("hello", 2);
-  expect(await test.nucleus.status()).toMatchObject({
+  expect(await test.client.status()).toMatchObject({
     pid: process.pid,
     version: "1.2.3",
     home: process.env["CELL_HOME"],
     heartbeatMs: 5000,
     services: [{ name: "hello", state: "starting", replicas: 2, minReplicas: 0, maxReplicas: 4, up: 0 }],
   });
-  expect(await test.nucleus.instances()).toMatchObject([
+  expect(await test.client.instances()).toMatchObject([
     { instance: "hello@1", number: 1, release: 1, state: "starting", pid: expect.any(Number), restarts: 0, load: null },
     { instance: "hello@2", number: 2, release: 1, state: "starting", pid: expect.any(Number), restarts: 0, load: null },
   ]);
-  expect(await test.nucleus.health()).toEqual({ healthy: false, problems: ["hello is starting, 0 of 2 up"] });
+  expect(await test.client.health()).toEqual({ healthy: false, problems: ["hello is starting, 0 of 2 up"] });
 });
 
 test("a change that cannot be stored is an error and changes nothing that runs", async () => {
@@ -112,8 +112,8 @@ test("a change that cannot be stored is an error and changes nothing that runs",
   store.configure = store.remove = store.removeSpecies = () => {
     throw full;
   };
-  const { nucleus } = test;
-  const changes = [() => nucleus.scale("hello", 1), () => nucleus.stop("hello"), () => nucleus.remove("hello")];
+  const { client } = test;
+  const changes = [() => client.scale("hello", 1), () => client.stop("hello"), () => client.remove("hello")];
   for (const change of changes) await expect(change()).rejects.toMatchObject({ code: "RESOURCE_EXHAUSTED" });
   expect(await everything(test)).toEqual(before);
 });
@@ -122,24 +122,24 @@ test("counts that cannot be, names that are unknown and a binary that is gone ar
   await using test = await TestAgent.start();
   test.create("hello", 1);
   const before = await everything(test);
-  const { nucleus } = test;
+  const { client } = test;
   for (const count of [-1, 0.5, NaN, Infinity, 1e9, 5]) {
-    await expect(nucleus.scale("hello", count)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    await expect(client.scale("hello", count)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
   }
   const unknown = [
-    () => nucleus.scale("helo", 1),
-    () => nucleus.stop("helo"),
-    () => nucleus.restart("helo"),
-    () => nucleus.remove("helo"),
-    () => nucleus.activate("helo"),
-    () => nucleus.follow("helo").next(),
+    () => client.scale("helo", 1),
+    () => client.stop("helo"),
+    () => client.restart("helo"),
+    () => client.remove("helo"),
+    () => client.activate("helo"),
+    () => client.follow("helo").next(),
   ];
   for (const call of unknown) {
     await expect(call()).rejects.toMatchObject({ code: "NOT_FOUND", message: expect.stringContaining("hello") });
   }
-  await expect(nucleus.remove("hello", "f".repeat(16))).rejects.toMatchObject({ code: "NOT_FOUND" });
-  await expect(nucleus.restart("nucleus")).rejects.toMatchObject({ code: "FAILED_PRECONDITION" });
-  const [{ pid, release }] = await nucleus.instances() as [InstanceStatus];
+  await expect(client.remove("hello", "f".repeat(16))).rejects.toMatchObject({ code: "NOT_FOUND" });
+  await expect(client.restart("nucleus")).rejects.toMatchObject({ code: "FAILED_PRECONDITION" });
+  const [{ pid, release }] = await client.instances() as [InstanceStatus];
   const worker = { service: "hello", number: 1, release, pid: pid!, startedAt: new Date() };
   for (
     const wrong of [{ species: "x".repeat(1_000_000) }, { species: SPECIES, number: NaN }, {
@@ -147,25 +147,25 @@ test("counts that cannot be, names that are unknown and a binary that is gone ar
       number: 0.5,
     }]
   ) {
-    await expect(nucleus.register({ ...worker, ...wrong })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    await expect(client.register({ ...worker, ...wrong })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
   }
   const request = { service: "hello", package: "b".repeat(64), mode: "deploy" } as const;
-  await expect(nucleus.deploy(request)).rejects.toMatchObject({ code: "NOT_FOUND" });
-  await expect(nucleus.deploy({ ...request, package: "../x" })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
-  await expect(nucleus.deploy({ ...request, service: "nucleus" })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+  await expect(client.deploy(request)).rejects.toMatchObject({ code: "NOT_FOUND" });
+  await expect(client.deploy({ ...request, package: "../x" })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+  await expect(client.deploy({ ...request, service: "nucleus" })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
   expect(await everything(test)).toEqual(before);
 });
 
 test("whoever wakes a service that is stopped is told how to start it, also when it is stopped meanwhile", async () => {
   await using test = await TestAgent.start();
   test.create("hello", 0);
-  const waking = test.nucleus.activate("hello").catch((error: unknown) => error);
-  await test.nucleus.stop("hello");
+  const waking = test.client.activate("hello").catch((error: unknown) => error);
+  await test.client.stop("hello");
   expect(await waking).toMatchObject({
     code: "FAILED_PRECONDITION",
     message: expect.stringContaining("cell restart hello"),
   });
-  await expect(test.nucleus.activate("hello")).rejects.toMatchObject({ code: "FAILED_PRECONDITION" });
+  await expect(test.client.activate("hello")).rejects.toMatchObject({ code: "FAILED_PRECONDITION" });
 });
 
 test("an agent that goes down while its binary is asked is not executed anew", async () => {
@@ -186,7 +186,7 @@ test("a node.toml that the next program could not read keeps this one in charge"
   await using test = await TestAgent.start(["echo", "cell 2.0.0"]);
   const path = join(process.env["CELL_HOME"]!, "node.toml");
   writeFileSync(path, "[node]\nid = 7\n");
-  await expect(test.nucleus.restart("nucleus")).rejects.toMatchObject({
+  await expect(test.client.restart("nucleus")).rejects.toMatchObject({
     code: "FAILED_PRECONDITION",
     message: expect.stringContaining(path),
   });
@@ -198,9 +198,9 @@ test("whoever follows or wakes a service is told when the agent goes down", asyn
   test.create("sleeper", 0);
   const { followers, activations } = test.agent.services.supervisor;
   const following = (async () => {
-    for await (const _ of test.nucleus.follow("hello"));
+    for await (const _ of test.client.follow("hello"));
   })().catch((error: unknown) => error);
-  const waking = test.nucleus.activate("sleeper").catch((error: unknown) => error);
+  const waking = test.client.activate("sleeper").catch((error: unknown) => error);
   await until(() => followers.size === 1 && activations.services.length === 1, "both to wait");
   await test.agent.shutdown();
   for (const error of [await following, await waking]) {
@@ -216,8 +216,8 @@ test("a service is removed however many follow what becomes of it", async () => 
   for (let count = 0; count < FOLLOWERS_MAX; count++) {
     await test.agent.services.supervisor.followers.follow("other", () => standing).next();
   }
-  await test.nucleus.remove("hello");
-  expect((await test.nucleus.status()).services.map(({ name }) => name)).toEqual(["other"]);
+  await test.client.remove("hello");
+  expect((await test.client.status()).services.map(({ name }) => name)).toEqual(["other"]);
 });
 
 test("logs that cannot be removed, or be read, end neither the agent nor what it does", async () => {
@@ -227,9 +227,9 @@ test("logs that cannot be removed, or be read, end neither the agent nor what it
   const logs = join(home, "logs");
   chmodSync(home, 0o711);
   chmodSync(logs, 0o777);
-  await test.nucleus.remove("hello");
+  await test.client.remove("hello");
   await until(() => test.lines.some((line) => line.includes(logs)), "the agent to say so");
-  expect((await test.nucleus.status()).services).toEqual([]);
+  expect((await test.client.status()).services).toEqual([]);
   chmodSync(logs, 0o700);
 });
 
@@ -243,19 +243,19 @@ test("a promotion whose outcome cannot be read is tried again", async () => {
   store.service = () => {
     throw new CellError("UNAVAILABLE", "reading state.db: input/output error");
   };
-  for (const { number, pid } of await test.nucleus.instances()) {
+  for (const { number, pid } of await test.client.instances()) {
     supervisor.onRegistered({ service: "hello", number }, pid!, SPECIES);
   }
   await until(() => test.lines.some((line) => line.includes("trying again")), "the promotion to be tried again");
   store.service = read;
-  await until(async () => (await test.nucleus.status()).services[0]?.releases[0]?.number === 2, "the promotion");
-  await until(async () => (await test.nucleus.instances()).length === 1, "the old release to be gone");
+  await until(async () => (await test.client.status()).services[0]?.releases[0]?.number === 2, "the promotion");
+  await until(async () => (await test.client.instances()).length === 1, "the old release to be gone");
 });
 
 test("an agent that ends leaves no process and no name", async () => {
   await using test = await TestAgent.start();
   test.create("hello", 3);
-  const pids = (await test.nucleus.instances()).map(({ pid }) => pid!);
+  const pids = (await test.client.instances()).map(({ pid }) => pid!);
   await test[Symbol.asyncDispose]();
   for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow();
   expect(nameOwners()).toEqual([]);

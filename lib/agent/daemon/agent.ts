@@ -134,7 +134,7 @@ export class Agent implements Role {
   serving(): void {
     this.#isServing = true;
     const { supervisor, roles } = this.services;
-    this.#kept!.tenures.begin();
+    this.#kept!.leases.begin();
     supervisor.begin();
     this.#events!.begin();
     void roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log)
@@ -158,7 +158,7 @@ export class Agent implements Role {
     try {
       await Promise.all([
         this.#kept!.end(),
-        this.#kept!.tenures.end((service) => supervisor.endEarly(service), () => supervisor.end(SHUTDOWN_MS_MAX)),
+        this.#kept!.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(SHUTDOWN_MS_MAX)),
         answerWithin(Promise.all(this.#leaving), SHUTDOWN_MS_MAX),
       ]);
       if (this.#leaving.length > 0) sweepSandboxes();
@@ -176,7 +176,7 @@ export class Agent implements Role {
   /** The agent that has this one's place looks after the workers, as after a crash. */
   async #giveWay({ message }: CellError): Promise<void> {
     this.options.log(`error: ${message}. This agent ends and leaves the services to that one`);
-    this.#kept!.tenures.close();
+    this.#kept!.leases.close();
     await this.#events!.end();
     await Promise.all([
       this.#kept!.end(),

@@ -32,7 +32,7 @@ export class ClusterAdapter implements LocalNode {
   }
 
   get cargo(): LocalNode["cargo"] {
-    return this.kept?.cargo.cargo;
+    return this.kept?.artifacts.manager;
   }
 
   async *lend(item: string): AsyncGenerator<Uint8Array, void, void> {

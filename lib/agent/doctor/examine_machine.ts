@@ -34,7 +34,7 @@ const CHECKS: readonly Check[] = [
   KEY_FILES,
   IDENTITY,
   SOCKETS,
-  // Every later look at what runs removes them.
+  // Every later listing of what runs removes them.
   STALE_SOCKETS,
   SHARED_MEMORY,
   SANDBOX,

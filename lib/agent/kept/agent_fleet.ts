@@ -40,30 +40,30 @@ export function heldBackOf(services: readonly StoredService[], running: readonly
 export class AgentFleet {
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
-  readonly tenures: Tenures;
+  readonly leases: Tenures;
   /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
   readonly parts: readonly object[];
   readonly #takeovers: TakeoverStore;
-  #cargo: FleetArtifacts | undefined;
+  #artifacts: FleetArtifacts | undefined;
 
   constructor(private readonly options: AgentFleetOptions) {
     const { local, node, cluster, settings, heldBack, log } = options;
-    const cargo = {
-      prepare: (...args: Parameters<FleetArtifacts["prepare"]>) => this.cargo.prepare(...args),
-      changesSecrets: (...args: Parameters<FleetArtifacts["changesSecrets"]>) => this.cargo.changesSecrets(...args),
-      endWaiting: (...args: Parameters<FleetArtifacts["endWaiting"]>) => this.cargo.endWaiting(...args),
-      obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.cargo.obtain(...args),
-      retain: (...args: Parameters<FleetArtifacts["retain"]>) => this.cargo.retain(...args),
+    const artifacts = {
+      prepare: (...args: Parameters<FleetArtifacts["prepare"]>) => this.artifacts.prepare(...args),
+      changesSecrets: (...args: Parameters<FleetArtifacts["changesSecrets"]>) => this.artifacts.changesSecrets(...args),
+      endWaiting: (...args: Parameters<FleetArtifacts["endWaiting"]>) => this.artifacts.endWaiting(...args),
+      obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.artifacts.obtain(...args),
+      retain: (...args: Parameters<FleetArtifacts["retain"]>) => this.artifacts.retain(...args),
     };
-    const leases = this.tenures = new Tenures({
+    const leases = this.leases = new Tenures({
       node: () => cluster.name,
       onChange: (name) => this.fleet.look(name),
       log,
     });
     const flush = async () => await this.fleet.session?.file.flush();
     const takeovers = this.#takeovers = new TakeoverStore(takeoversFile(), local, log);
-    const host = new OrderExecutor({ local, cargo, takeovers, heldBack, flush, log });
-    const sealKey = () => this.cargo.key.publicKey;
+    const host = new OrderExecutor({ local, artifacts, takeovers, heldBack, flush, log });
+    const sealKey = () => this.artifacts.key.publicKey;
     const { scaled, deployed } = local.supervisor;
     const onWishes = (name?: string) => scaled.review(name);
     const fleet = this.fleet = new Fleet({
@@ -71,7 +71,7 @@ export class AgentFleet {
       cluster,
       settings,
       host,
-      cargo,
+      cargo: artifacts,
       leases,
       sealKey,
       onWishes,
@@ -79,7 +79,7 @@ export class AgentFleet {
     });
     scaled.join(new ClusterScope(fleet, deployed));
     const deploys = new DeployChecks(local, cluster);
-    const editor = this.editor = new FleetEditor({ fleet, deploys, cargo, leases });
+    const editor = this.editor = new FleetEditor({ fleet, deploys, cargo: artifacts, leases });
     const service = new FleetService({
       fleet,
       editor,
@@ -103,9 +103,9 @@ export class AgentFleet {
   }
 
   /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */
-  get cargo(): FleetArtifacts {
+  get artifacts(): FleetArtifacts {
     const { local, cluster, log } = this.options;
-    return this.#cargo ??= new FleetArtifacts({
+    return this.#artifacts ??= new FleetArtifacts({
       self: () => this.fleet.session?.core.self ?? { id: "", name: cluster.name },
       nodes: () =>
         this.fleet.nodes().flatMap((node) =>
@@ -133,8 +133,8 @@ export class AgentFleet {
   /** See `keptEnvironment`. */
   environmentOf(service: string, stored: Variables): Variables {
     return keptEnvironment(service, stored, {
-      open: (name, settings) => this.cargo.cargo.settings.open(name, settings),
-      fenceOf: (name) => this.tenures.fenceOf(name),
+      open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
+      fenceOf: (name) => this.leases.fenceOf(name),
     });
   }
 
@@ -148,6 +148,6 @@ export class AgentFleet {
   /** Gives no more orders. */
   async end(): Promise<void> {
     await this.fleet.end();
-    this.#cargo?.cargo.close();
+    this.#artifacts?.manager.close();
   }
 }

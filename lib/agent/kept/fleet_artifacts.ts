@@ -35,7 +35,7 @@ export interface FleetArtifactsOptions extends Omit<CargoCluster, "self" | "othe
 /** Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which moves and seals. */
 export class FleetArtifacts implements CargoSeam {
   readonly key = SealKey.load(keysDirectory());
-  readonly cargo: Cargo;
+  readonly manager: Cargo;
 
   constructor(private readonly options: FleetArtifactsOptions) {
     const { self, nodes, current } = options;
@@ -48,7 +48,7 @@ export class FleetArtifacts implements CargoSeam {
         return shipment === undefined ? [] : this.#readersOf(shipment);
       },
     };
-    this.cargo = new Cargo({ around: dependencies, packages: HOME_PACKAGES, folder: sealedFolder(), key: this.key });
+    this.manager = new Cargo({ around: dependencies, packages: HOME_PACKAGES, folder: sealedFolder(), key: this.key });
   }
 
   prepare(shipment: Shipment, { env, current }: Parameters<CargoSeam["prepare"]>[1]): Promise<Prepared> {
@@ -60,8 +60,8 @@ export class FleetArtifacts implements CargoSeam {
   /** Seals a change of a release's settings, and has three nodes hold the result. */
   async change(shipment: Shipment, change: Omit<SettingsChange, "service" | "readers">): Promise<Prepared> {
     const { service } = shipment;
-    const settings = await this.cargo.settings.seal({ ...change, service, readers: this.#readersOf(shipment) });
-    const spread = await this.cargo.spread({ ...shipment, settings });
+    const settings = await this.manager.settings.seal({ ...change, service, readers: this.#readersOf(shipment) });
+    const spread = await this.manager.spread({ ...shipment, settings });
     for (const { node, reason } of spread.refusals) {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
     }
@@ -70,27 +70,27 @@ export class FleetArtifacts implements CargoSeam {
 
   /** Settings that no node has any more cannot be lost again. */
   changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean> {
-    return this.cargo.settings.changesSecrets({ ...release, service }, before && { ...before, service })
+    return this.manager.settings.changesSecrets({ ...release, service }, before && { ...before, service })
       .catch(() => false);
   }
 
   /** The records are written by now, so a failure must not fail the command. */
   endWaiting(service: string, release?: string): void {
     try {
-      if (release === undefined) this.cargo.settings.dropWaiting(service);
-      else this.cargo.settings.takeWaiting(service, release);
+      if (release === undefined) this.manager.settings.dropWaiting(service);
+      else this.manager.settings.takeWaiting(service, release);
     } catch (error) {
       this.options.log(`warn: ${service}: its secrets go on waiting: ${toCellError(error).message}`);
     }
   }
 
   async obtain(shipment: Shipment): Promise<Readonly<Record<string, string>>> {
-    await this.cargo.obtain(shipment);
+    await this.manager.obtain(shipment);
     return shipment.settings === undefined ? {} : { [SEALED_VARIABLE]: shipment.settings };
   }
 
   retain(shipments: readonly Shipment[]): void {
-    this.cargo.retain(shipments.map((shipment) => {
+    this.manager.retain(shipments.map((shipment) => {
       const current = this.options.current(shipment.service);
       return {
         ...shipment,

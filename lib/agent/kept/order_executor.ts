@@ -26,7 +26,7 @@ const PRUNE_AFTER_MS = 1 * MINUTE;
 /** The dependencies of `OrderExecutor`. */
 export interface OrderExecutorOptions {
   readonly local: LocalServices;
-  readonly cargo: CargoSeam;
+  readonly artifacts: CargoSeam;
   readonly takeovers: TakeoverStore;
   /** Services that the supervisor has not been told of since this agent began. */
   readonly heldBack: Set<string>;
@@ -119,7 +119,7 @@ export class OrderExecutor implements FleetHost {
   }
 
   async #carryOut(service: string, order: Order): Promise<void> {
-    const { local, cargo } = this.options;
+    const { local, artifacts } = this.options;
     const { release, where } = order;
     const isThere = this.#stored(service)?.releases.some((one) => isOrdered(one, order)) === true;
     // A release that fails may have lost its package or its sealed settings, which other nodes have.
@@ -127,7 +127,7 @@ export class OrderExecutor implements FleetHost {
     if (isThere && !isFailing && !this.options.heldBack.has(service)) {
       return await this.#change(service, () => this.#configure(service, order));
     }
-    const sealed = await cargo.obtain({ service, package: release.package, settings: release.settings, where });
+    const sealed = await artifacts.obtain({ service, package: release.package, settings: release.settings, where });
     const request = { service, package: release.package, mode: "deploy" } as const;
     const code = await codeOf(request);
     await local.roles.assertFits(request, this.#stored(service));

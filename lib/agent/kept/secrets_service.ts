@@ -8,7 +8,7 @@ import type { FleetArtifacts } from "./fleet_artifacts.ts";
 export interface SecretsParts {
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
-  readonly cargo: FleetArtifacts;
+  readonly artifacts: FleetArtifacts;
 }
 
 /** Answers the agent's methods for secrets. */
@@ -17,19 +17,19 @@ export class SecretsService implements SecretsApi {
 
   async setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null> {
     assertUserServiceName(service);
-    const { fleet, editor, cargo } = this.parts;
+    const { fleet, editor, artifacts } = this.parts;
     await fleet.opened(`changing a secret of ${service}`);
     const secret = { name, value: value ?? undefined };
-    const setAside = () => cargo.cargo.settings.setWaiting(service, secret);
-    return await editor.amend(service, (current) => cargo.change(current, { before: current, secret }), setAside);
+    const setAside = () => artifacts.manager.settings.setWaiting(service, secret);
+    return await editor.amend(service, (current) => artifacts.change(current, { before: current, secret }), setAside);
   }
 
   async secrets(service: string): Promise<SecretStatus[]> {
     assertUserServiceName(service);
-    const { fleet, cargo } = this.parts;
+    const { fleet, artifacts } = this.parts;
     // Names and readers are no secret, so the records of any writer count here.
     const release = (await fleet.informed())?.core.plan(service)?.releases[0];
-    const secrets = await cargo.cargo.settings.secretsOf(service, release && { ...release, service });
+    const secrets = await artifacts.manager.settings.secretsOf(service, release && { ...release, service });
     const nodes = fleet.nodes();
     // A machine keeps its key when it founds a cluster, and gets another id.
     const memberOf = ({ id, sealKey }: Reader) =>

@@ -168,8 +168,8 @@ test.skipIf(!HAS_PROC)(
       await until(() => instanceProcesses(place).some((found) => found.pid === pid), "the others to be there");
     }
     const found = await until(() => {
-      const leftovers = findOrphans(home, new Set());
-      return leftovers.orphans.length === 2 ? leftovers : undefined;
+      const remaining = findOrphans(home, new Set());
+      return remaining.orphans.length === 2 ? remaining : undefined;
     }, "the orphans to be orphans");
     expect(found.workers.map(({ pid, release, instance }) => ({ pid, release, instance })))
       .toEqual([{ pid: worker, release: 3, instance: "hello@1" }]);

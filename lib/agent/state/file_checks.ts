@@ -15,7 +15,7 @@ const OWNER_WRITES_AND_ENTERS = 0o300;
  */
 export function checkFolder(path: string): void {
   const folder = dirname(path);
-  const found = look(folder);
+  const found = statIfPresent(folder);
   if (found === undefined) {
     throw new CellError("FAILED_PRECONDITION", `opening ${path}: there is no folder ${folder}. Run cell init.`);
   }
@@ -25,7 +25,7 @@ export function checkFolder(path: string): void {
 
 /** Whether there is a state at `path`; throws when there is something that can be none. */
 export function checkFile(path: string): "present" | "missing" {
-  const found = look(path);
+  const found = statIfPresent(path);
   if (found === undefined) return "missing";
   if (!found.isFile()) throw notAState(path, "it is not a file");
   assertOwn(path, found);
@@ -36,7 +36,7 @@ export function checkFile(path: string): "present" | "missing" {
   return "present";
 }
 
-function look(path: string): Stats | undefined {
+function statIfPresent(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });
   } catch (error) {

@@ -9,7 +9,7 @@ import { framesOf } from "./wal_frames.ts";
 const MARK_OFFSET = 60;
 const PREVIOUS_OFFSET = 68;
 const HEADER_BYTES = 100;
-/** A process that uses the database changes both files between two looks, or is held up in the middle of a change. */
+/** A process that uses the database changes both files between two reads, or is held up in the middle of a change. */
 const STRAY_MS_MIN = 300 * MS;
 const LOOK_MS = 5 * MS;
 /** Files that change for longer than this are in use, so the log belongs to its database. */

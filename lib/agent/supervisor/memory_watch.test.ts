@@ -35,7 +35,7 @@ test("a worker that somebody killed is not taken for one that the kernel ended f
   setKills(6);
   pass(2);
   expect(watch.hasEnded(killed)).toBe(false);
-  // The end of a worker is told a moment after a look.
+  // The end of a worker is told a moment after a poll.
   setKills(7);
   pass(1);
   expect(watch.hasEnded(killed)).toBe(true);

@@ -10,8 +10,8 @@ test.each([
   ["a UDP port, whose number is not said", "Error: bind EADDRINUSE 0.0.0.0", UDP, "log@1 has port 514"],
   ["another port", "listen EADDRINUSE: address already in use 127.0.0.1:80800", TCP, undefined],
   ["a TCP port without a number", "Error: bind EADDRINUSE 0.0.0.0", TCP, undefined],
-])("%s", (_what, complaint, held, holder) => {
+])("%s", (_what, complaint, held, owner) => {
   const found = conflictIn([complaint], [held]);
-  if (holder === undefined) expect(found).toBeUndefined();
-  else expect(found).toEqual({ owner: 1, reason: expect.stringContaining(holder) });
+  if (owner === undefined) expect(found).toBeUndefined();
+  else expect(found).toEqual({ owner: 1, reason: expect.stringContaining(owner) });
 });

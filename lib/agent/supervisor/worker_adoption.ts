@@ -8,7 +8,7 @@ export interface FoundWorker extends FoundInstance {
 }
 
 /** What runs of an agent that is gone. */
-export interface Found {
+export interface FoundWorkers {
   /** To be looked after. */
   readonly workers: readonly FoundWorker[];
   /** The end of those that finish their last calls. */
@@ -20,7 +20,7 @@ export interface Found {
  * are on their way to it. What has lost its worker is ended; workers that have given their name up and finish their calls
  * are left alone until they have had their time.
  */
-export function findWorkers(home: string, startingMsMax: number): Found {
+export function findWorkers(home: string, startingMsMax: number): FoundWorkers {
   const named = nameOwners().flatMap(workerOf);
   const { workers, orphans } = findOrphans(home, new Set(named.map(({ pid }) => pid)));
   killOrphans(orphans);

@@ -79,14 +79,14 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
 }
 
 /** When the code of the service may run. */
-interface Turn {
+interface StartCondition {
   readonly isHeld: boolean;
   untilAllowed(species: string): Promise<void>;
 }
 
 async function start(
   worker: WorkerArguments,
-  { isHeld, untilAllowed }: Turn,
+  { isHeld, untilAllowed }: StartCondition,
   { sdk, threadPreload, roles }: WorkerOptions,
   note: (line: string) => void,
   fail: (error: unknown) => never,

@@ -111,7 +111,7 @@ class SandboxedClaim implements Claim {
       await agent.register();
       this.note(`warn: the files of ${this.instance} were removed from ${home()}/run; they are back`);
     } catch (error) {
-      // Any other failure is the agent's absence, and the next look asks again.
+      // Any other failure is the agent's absence, and the next poll asks again.
       this.#isTaken = ["ALREADY_EXISTS", "FAILED_PRECONDITION"].includes(toCellError(error).code);
     } finally {
       agent.close();

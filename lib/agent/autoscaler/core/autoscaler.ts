@@ -74,7 +74,7 @@ export class Autoscaler {
     const demands = members.flatMap(({ demand }) => demand ?? []);
     const clusterDemand = clusterDemandOf(demands, policy);
     const min = Math.min(policy.max, Math.max(policy.min, sumOf(members, ({ base }) => base)));
-    const { count, reason } = this.#controller.rule(this.#wanted, clusterDemand, { ...policy, min }, now);
+    const { count, reason } = this.#controller.decide(this.#wanted, clusterDemand, { ...policy, min }, now);
     const decision = this.#decide(count, reason ?? "", now);
     // Without the others' records every node would take the whole gap for its own.
     const awaitsRecords = own.isAsking && now < this.startedAt + LISTEN_MS;

@@ -24,7 +24,7 @@ export interface Demand extends Measured {
   readonly wanted: number;
   /** The node's weight for new instances: its free cores, or its free GiB if they are fewer. */
   readonly weight: number;
-  /** Further instances that the node has memory for. */
+  /** The node's headroom: further instances that it has memory for. */
   readonly room: number;
   /** A swap or a restart goes on. */
   readonly isChanging: boolean;

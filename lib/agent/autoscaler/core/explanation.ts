@@ -2,7 +2,7 @@ import type { Gauge } from "./cluster_demand.ts";
 
 /** One change of the number. */
 export interface Decision {
-  /** On the clock of `look`. */
+  /** On the clock of `tick`. */
   readonly at: number;
   readonly from: number;
   readonly to: number;

@@ -55,7 +55,7 @@ export class ReplicaController {
   }
 
   /** The number after `count`, within the policy's bounds. */
-  rule(count: number, measured: ClusterDemand, policy: Policy, now: number): CountDecision {
+  decide(count: number, measured: ClusterDemand, policy: Policy, now: number): CountDecision {
     const { serving } = measured;
     const memory = measured.gauges.find(({ metric }) => metric === "memory");
     const isOver = isAbove(memory?.instances ?? 0, count);

@@ -10,10 +10,10 @@ import { type ClusterSimulationOptions, simulateCluster } from "./testing/cluste
 const ROUGH = { lateSeconds: 6, loss: 0.1, isUneven: true };
 
 /** Runs a scenario with fixed seeds; `make soak` adds fresh ones. */
-function scenario(name: string, play: (seed: number) => void, seeds = 8): void {
+function scenario(name: string, run: (seed: number) => void, seeds = 8): void {
   test(
     name,
-    () => forEachSeed({ file: "lib/agent/autoscaler/core/simulation", test: name, count: soakSize(1, seeds) }, play),
+    () => forEachSeed({ file: "lib/agent/autoscaler/core/simulation", test: name, count: soakSize(1, seeds) }, run),
     SOAK_LIMIT_MS,
   );
 }

@@ -1,6 +1,6 @@
 /**
  * A process that changes a state without a pause: `bun writer_process.ts PATH`. Every round moves all services together from one
- * consistent picture to the next, and then says on its standard output which round is durable.
+ * consistent state to the next, and then says on its standard output which round is durable.
  */
 import { StateStore } from "../mod.ts";
 

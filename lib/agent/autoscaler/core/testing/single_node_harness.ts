@@ -37,7 +37,7 @@ export class SingleNodeHarness {
   }
 
   /** Lets seconds pass under a load, given as sums over all instances. Returns each new count with its second. */
-  play(
+  run(
     seconds: number,
     load: Partial<Sample> | ((count: number) => Partial<Sample>),
   ): [second: number, count: number][] {
