@@ -9,7 +9,7 @@ import { MIB } from "../../lib/base/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { dialQuic } from "../../lib/net/quic/mod.ts";
 import { DEFAULT_QUIC_OPTIONS } from "../../lib/net/quic/quic_options.ts";
-import { loadQuic, type QuicEndpoint, type QuicSession } from "../../lib/net/quic/runtime.ts";
+import { loadQuic, type QuicEndpoint, type QuicSession } from "../../lib/net/quic/runtime_bindings.ts";
 import { connectOptions, SOCKET_OPTIONS } from "../../lib/net/quic/session_options.ts";
 import { dialTls } from "../../lib/net/tls/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";

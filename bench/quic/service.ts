@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type Link, listenUnix } from "../../lib/net/mod.ts";
 import { listenQuic } from "../../lib/net/quic/mod.ts";
 import { DEFAULT_QUIC_OPTIONS } from "../../lib/net/quic/quic_options.ts";
-import { loadQuic, type QuicStream } from "../../lib/net/quic/runtime.ts";
+import { loadQuic, type QuicStream } from "../../lib/net/quic/runtime_bindings.ts";
 import { listenOptions, SOCKET_OPTIONS } from "../../lib/net/quic/session_options.ts";
 import { listenTls } from "../../lib/net/tls/mod.ts";
 import { createServer } from "../../lib/rpc/mod.ts";

@@ -8,7 +8,7 @@ import {
   PUBLIC_KEY_BYTES,
   type Trust,
 } from "../../lib/net/identity/mod.ts";
-import { cluster, instanceOn } from "../../lib/net/identity/testing/cluster.ts";
+import { cluster, instanceOn } from "../../lib/net/identity/testing/certified_nodes.ts";
 
 /** Which process of a pair. */
 export type Side = "server" | "client";

@@ -10,7 +10,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { loadQuic, type QuicSession, type QuicStream } from "../../lib/net/quic/runtime.ts";
+import { loadQuic, type QuicSession, type QuicStream } from "../../lib/net/quic/runtime_bindings.ts";
 import { connectOptions, listenOptions } from "../../lib/net/quic/session_options.ts";
 import { DEFAULT_QUIC_OPTIONS } from "../../lib/net/quic/quic_options.ts";
 import { LossyRelay } from "../../lib/net/quic/testing/mod.ts";

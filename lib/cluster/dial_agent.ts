@@ -1,7 +1,7 @@
 import type { NodeRecord, StreamTarget } from "./gossip/mod.ts";
 import { NUCLEUS } from "../host/home/mod.ts";
 import { shortId, type Trust } from "../net/identity/mod.ts";
-import { type Dial, type DialCandidate, dialFirst, type Link, tlsFirst } from "../net/mod.ts";
+import { type Dial, type DialCandidate, type Link, staggeredDial, tlsFirst } from "../net/mod.ts";
 import { dialQuic } from "../net/quic/mod.ts";
 import { bytePipe, type CredentialsSource, dialTls, type LinkRegistry } from "../net/tls/mod.ts";
 import type { PeerApi } from "./peer_schema.ts";
@@ -45,5 +45,5 @@ export function dialAgent(
   };
   const target = node === undefined ? `an agent at ${hosts[0]}` : `the agent of node ${shortId(node)}`;
   const direct = node !== undefined && dialer.isTlsFaster(node) ? tlsFirst([...quic, ...tls]) : [...quic, ...tls];
-  return dialFirst([...carried, ...direct], dial, { target, signal });
+  return staggeredDial([...carried, ...direct], dial, { target, signal });
 }

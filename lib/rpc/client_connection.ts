@@ -75,7 +75,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     const { promise, resolve } = Promise.withResolvers<CellError | undefined>();
     this.closed = promise;
     this.resolveClosed = resolve;
-    this.lineWatch = link.lookAtLine && new LineWatch(this, link);
+    this.lineWatch = link.readTcpState && new LineWatch(this, link);
     this.frames = new ClientFrames(link, owner);
     // A script ends when its calls are answered, not when its connections are closed.
     link.unref();

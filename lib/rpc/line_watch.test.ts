@@ -20,7 +20,7 @@ class Connection {
   constructor() {
     this.watch.onCall();
   }
-  lookAtLine(): this {
+  readTcpState(): this {
     return this;
   }
   sendPing(): void {

@@ -8,7 +8,7 @@ const PING_LOOKS = 5;
 const SILENT_LOOKS_MAX = 15;
 
 /** The parts of a link that a `LineWatch` uses. */
-export type WatchedLink = Pick<Link, "committedBytes" | "destroy" | "lookAtLine">;
+export type WatchedLink = Pick<Link, "committedBytes" | "destroy" | "readTcpState">;
 
 /**
  * Gives up a dead connection over TCP as soon as QUIC would. TCP's own keep-alive rests while data is unacknowledged, and the
@@ -46,7 +46,7 @@ export class LineWatch {
   }
 
   private look(): void {
-    const line = this.link.lookAtLine?.();
+    const line = this.link.readTcpState?.();
     if (line === undefined) return this.stop();
     const isHeard = line.receivedBytes > this.receivedBytes;
     const isMoving = line.deliveredBytes > this.deliveredBytes;

@@ -68,7 +68,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
       intervalMs: limits.keepAliveIntervalMs,
       timeoutMs: limits.keepAliveTimeoutMs,
     });
-    this.lineWatch = link.lookAtLine && new LineWatch(this, link);
+    this.lineWatch = link.readTcpState && new LineWatch(this, link);
     this.handshakeTimer = setTimeout(() => this.onHandshakeTimeout(), limits.handshakeMs);
     this.handshakeTimer.unref();
   }

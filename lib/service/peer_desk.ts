@@ -7,7 +7,7 @@ import { closeSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { MS, SECOND, toCellError } from "../base/mod.ts";
 import { home, NUCLEUS } from "../host/home/mod.ts";
-import { knockAt, type LocalPeer, Mailbox, postLetter } from "../net/mod.ts";
+import { DescriptorMailbox, knockAt, type LocalPeer, postToMailbox } from "../net/mod.ts";
 import type { ProcessOrigin } from "../rpc/mod.ts";
 import { isReadableWithin, peerCredentials, sendNow, socketPair } from "../host/sys/mod.ts";
 
@@ -26,7 +26,7 @@ interface Answer {
 
 /** The agent's side. */
 export class PeerDesk {
-  readonly #mailbox = new Mailbox(agentFile("mailbox"));
+  readonly #mailbox = new DescriptorMailbox(agentFile("mailbox"));
 
   constructor(
     private readonly originOf: (peer: LocalPeer) => ProcessOrigin | undefined,
@@ -91,7 +91,7 @@ function isAgentStuck(): boolean {
 /** False when no agent runs. */
 function post(descriptors: readonly number[], untilMs: number): boolean {
   try {
-    while (!postLetter(agentFile("mailbox"), { bytes: QUESTION, descriptors })) {
+    while (!postToMailbox(agentFile("mailbox"), { bytes: QUESTION, descriptors })) {
       if (!knockAtAgent() || performance.now() >= untilMs) return false;
       Bun.sleepSync(FULL_MAILBOX_PAUSE_MS);
     }

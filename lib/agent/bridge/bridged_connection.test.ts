@@ -35,7 +35,7 @@ test("calls and streams in both directions pass a bridge, far beyond their first
 test("over TLS the bridge answers a ping for a client that is busy", async () => {
   const [, toClient] = memoryLinks();
   const [toInstance, instanceEnd] = memoryLinks();
-  new BridgedConnection(toClient, Object.assign(toInstance, { lookAtLine: () => undefined }));
+  new BridgedConnection(toClient, Object.assign(toInstance, { readTcpState: () => undefined }));
   const instance = new RawPeer(instanceEnd);
   instance.send(Kind.ping, { callId: 7 });
   await instance.frame(Kind.pong, 7);

@@ -33,7 +33,7 @@ export class BridgedConnection {
   #pingedAtMs: number | undefined;
 
   constructor(private readonly client: Link, private readonly instance: Link) {
-    this.#lineWatch = instance.lookAtLine && new LineWatch(this, instance);
+    this.#lineWatch = instance.readTcpState && new LineWatch(this, instance);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.closed = promise;
     const { messageBytesMax } = DEFAULT_LIMITS;

@@ -1,7 +1,7 @@
 import { CellError, ConnectionQuota, SECOND } from "../../base/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
-import { dialFirst } from "../../net/mod.ts";
+import { staggeredDial } from "../../net/mod.ts";
 import { listenTls, type TlsListener } from "../../net/tls/mod.ts";
 import { createClient, createServer, currentCall, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import { loadRelay, loadTransports, localAgent, type OwnCredentials } from "../../service/network/mod.ts";
@@ -80,7 +80,7 @@ async function* pass(
   if (known === undefined) throw new CellError("NOT_FOUND", `${what}: it does not run any more`);
   const [{ dialAgentAt }, { relaySchema }] = await Promise.all([loadTransports(), loadRelay()]);
   const routes = agentRoutes(known, (await localAgent().members()).find(({ isSelf }) => isSelf));
-  const { link, through } = await dialFirst(routes, async (route, signal) => {
+  const { link, through } = await staggeredDial(routes, async (route, signal) => {
     const link = await dialAgentAt(route, node, credentials, signal);
     return { link, through: route.through, destroy: () => link.destroy() };
   }, { target: `the agent of node ${shortId(node)}` });

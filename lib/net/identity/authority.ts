@@ -7,7 +7,7 @@ import { issueCertificate } from "./issue_certificate.ts";
 import { createKeyPair, type KeyPair } from "./key_pair.ts";
 import { assertNodeName } from "./node_name.ts";
 import { type NodeId, nodeIdOf } from "./node_id.ts";
-import { readNodeRequest } from "./node_request.ts";
+import { readNodeRequest } from "./node_signing_request.ts";
 import { formatPem } from "./pem.ts";
 import { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 import { encodeRevocation } from "./revocation.ts";

@@ -11,8 +11,8 @@ import { issueCertificate } from "./issue_certificate.ts";
 import { createKeyPair, verifyRaw } from "./key_pair.ts";
 import { keyIdOf } from "./node_id.ts";
 import type { NodeIdentity } from "./node_identity.ts";
-import { cluster, FOUNDED_MS, instanceOn } from "./testing/cluster.ts";
-import { forge, type Forgery } from "./testing/forge.ts";
+import { cluster, FOUNDED_MS, instanceOn } from "./testing/certified_nodes.ts";
+import { forge, type Forgery } from "./testing/forge_certificate.ts";
 
 let one: NodeIdentity;
 let hello: Credentials;

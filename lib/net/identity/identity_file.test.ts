@@ -6,9 +6,9 @@ import { diskWithPowerFor } from "../../host/sys/testing/failing_disk.ts";
 import { type Authority, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
 import { type AdoptedIdentity, adoptIdentity, initIdentity, loadIdentity } from "./identity_file.ts";
 import { createKeyPair } from "./key_pair.ts";
-import { createNodeRequest } from "./node_request.ts";
+import { createNodeRequest } from "./node_signing_request.ts";
 import { PEM_BYTES_MAX } from "./pem.ts";
-import { FOUNDED_MS, instanceOn } from "./testing/cluster.ts";
+import { FOUNDED_MS, instanceOn } from "./testing/certified_nodes.ts";
 
 let folder: string;
 let there: Authority;

@@ -5,7 +5,7 @@ import { createFile, replaceFile } from "../../host/sys/mod.ts";
 import { Authority, createAuthority } from "./authority.ts";
 import { createKeyPair, type KeyPair, privateKeyPem, readPrivateKey } from "./key_pair.ts";
 import { NodeIdentity } from "./node_identity.ts";
-import { createNodeRequest } from "./node_request.ts";
+import { createNodeRequest } from "./node_signing_request.ts";
 import { formatPem, PEM_BYTES_MAX, type PemBlock, readPemBlocks } from "./pem.ts";
 import { readKeyFile } from "./read_key_file.ts";
 

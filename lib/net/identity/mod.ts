@@ -82,7 +82,7 @@
  * signature 1` and so on), so no signature passes for another kind of statement, nor for a certificate, which begins
  * with 0x30. Bytes from outside are bounded before they are read, and no reader recurses.
  */
-export { alertError, alertOfErrorCode } from "./alert.ts";
+export { alertError, alertOfErrorCode } from "./tls_alert.ts";
 export { Authority, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
 export { type Certificate, readCertificate } from "./certificate.ts";
 export { createCredentials, createInstanceKey, type Credentials } from "./credentials.ts";
@@ -110,9 +110,9 @@ export {
   type StoredIdentity,
 } from "./identity_file.ts";
 export { isNodeId, type NodeId, nodeIdOf, shortId } from "./node_id.ts";
-export { createNodeRequest, NODE_REQUEST_BYTES_MAX, readNodeRequest } from "./node_request.ts";
+export { createNodeRequest, NODE_REQUEST_BYTES_MAX, readNodeRequest } from "./node_signing_request.ts";
 export { formatPem, readPem } from "./pem.ts";
-export { PROOF_BYTES_MAX, proveIdentity, verifyProof } from "./proof.ts";
+export { PROOF_BYTES_MAX, proveIdentity, verifyProof } from "./identity_proof.ts";
 export { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 export { type Revocation, REVOCATION_BYTES } from "./revocation.ts";
 export { REVOCATIONS_MAX, RevocationSet } from "./revocation_set.ts";
@@ -125,3 +125,4 @@ export { canRecertify, recertify } from "./recertify.ts";
 export { createPinnedTrust, createTrust, fingerprintOf, type Trust } from "./trust.ts";
 export { verifyIdentity } from "./verify_identity.ts";
 export { verifyNode } from "./verify_node.ts";
+export { RefusalLog } from "./refusal_log.ts";

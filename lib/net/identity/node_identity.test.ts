@@ -5,11 +5,11 @@ import { createCredentials, createInstanceKey } from "./credentials.ts";
 import { createKeyPair, privateKeyPem, readPrivateKey, SIGNATURE_BYTES, verifyRaw } from "./key_pair.ts";
 import { isNodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { INSTANCE_LIFETIME_MS, NodeIdentity, verifyNodeSignature } from "./node_identity.ts";
-import { createNodeRequest, NODE_REQUEST_BYTES_MAX } from "./node_request.ts";
+import { createNodeRequest, NODE_REQUEST_BYTES_MAX } from "./node_signing_request.ts";
 import { formatPem } from "./pem.ts";
 import { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
-import { admit, cluster, FOUNDED_MS, instanceOn } from "./testing/cluster.ts";
-import { forge } from "./testing/forge.ts";
+import { admit, cluster, FOUNDED_MS, instanceOn } from "./testing/certified_nodes.ts";
+import { forge } from "./testing/forge_certificate.ts";
 import { createPinnedTrust, createTrust, fingerprintOf } from "./trust.ts";
 import { verifyIdentity } from "./verify_identity.ts";
 

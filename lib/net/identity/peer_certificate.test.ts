@@ -8,12 +8,12 @@ import { once } from "node:events";
 import { type AddressInfo } from "node:net";
 import * as quic from "node:quic";
 import * as tls from "node:tls";
-import { alertOfErrorCode } from "./alert.ts";
+import { alertOfErrorCode } from "./tls_alert.ts";
 import type { Credentials } from "./credentials.ts";
 import type { NodeIdentity } from "./node_identity.ts";
 import { formatPem } from "./pem.ts";
-import { proveIdentity, verifyProof } from "./proof.ts";
-import { admit, cluster, instanceOn } from "./testing/cluster.ts";
+import { proveIdentity, verifyProof } from "./identity_proof.ts";
+import { admit, cluster, instanceOn } from "./testing/certified_nodes.ts";
 import { verifyIdentity } from "./verify_identity.ts";
 
 /** The stacks look at the clock themselves. */

@@ -1,6 +1,6 @@
 import { createAuthority } from "./authority.ts";
 import type { AdoptedIdentity, StoredIdentity } from "./identity_file.ts";
-import { createNodeRequest } from "./node_request.ts";
+import { createNodeRequest } from "./node_signing_request.ts";
 
 /**
  * Whether a certificate is not valid that this node can make anew by itself, for it is a holder. So it is on a

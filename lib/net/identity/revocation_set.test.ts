@@ -43,7 +43,7 @@ test("nobody can be revoked who has no id, nor at no time", () => {
   }
 });
 
-test("a set has who was merged into it, and tells what was news", () => {
+test("a set has who was merged into it, and tells what was new", () => {
   const set = emptySet();
   expect(set.merge(revoke(1), NOW_MS)).toEqual([{ node: nodeOf(1), by: BY, revokedAtMs: NOW_MS }]);
   expect(set.merge(revoke(1), NOW_MS)).toEqual([]);

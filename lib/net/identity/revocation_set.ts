@@ -74,7 +74,7 @@ export class RevocationSet {
   }
 
   /**
-   * Takes over what is news of the bytes that `encode` gave, or of one revocation, and gives it. What is cut off or too old
+   * Takes over what is new in the bytes that `encode` gave, or of one revocation, and gives it. What is cut off or too old
    * is passed over. Nothing is looked at behind what no root has signed, nor more than REVOCATIONS_MAX at a time.
    */
   merge(bytes: Uint8Array, nowMs: number): Revocation[] {
@@ -82,7 +82,7 @@ export class RevocationSet {
   }
 
   private take(bytes: Uint8Array, nowMs: number, source: "heard" | "stored"): Revocation[] {
-    const news: Revocation[] = [];
+    const added: Revocation[] = [];
     const end = Math.min(bytes.length, REVOCATIONS_MAX * REVOCATION_BYTES);
     for (let offset = 0; offset + REVOCATION_BYTES <= end; offset += REVOCATION_BYTES) {
       const slice = Uint8Array.from(bytes.subarray(offset, offset + REVOCATION_BYTES));
@@ -97,9 +97,9 @@ export class RevocationSet {
       if (known !== undefined && compare(entry, known) <= 0) continue;
       this.entries.set(entry.node, entry);
       if (this.entries.size > REVOCATIONS_MAX) this.dropEarliest();
-      if (this.entries.get(entry.node) === entry) news.push(revocation);
+      if (this.entries.get(entry.node) === entry) added.push(revocation);
     }
-    return news;
+    return added;
   }
 
   /** Adds what this node itself has decided. Throws RESOURCE_EXHAUSTED when an earlier one would be dropped for it. */

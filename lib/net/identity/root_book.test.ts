@@ -4,7 +4,7 @@ import { MEMBERS_GRACE_MS } from "../roots/mod.ts";
 import { Authority, createAuthority } from "./authority.ts";
 import { createKeyPair } from "./key_pair.ts";
 import { NodeIdentity } from "./node_identity.ts";
-import { createNodeRequest } from "./node_request.ts";
+import { createNodeRequest } from "./node_signing_request.ts";
 import { RevocationSet } from "./revocation_set.ts";
 import { admit, demote, FOUNDED_MS, promote } from "./testing/mod.ts";
 import { createTrust, type Trust } from "./trust.ts";
@@ -99,8 +99,8 @@ test("any holder removes a node, and a demoted one does not, whatever date it wr
   const set = new RevocationSet(withoutAnn().roots);
   const late = ann.revoke(NODE, BY, FOUNDED_MS - MINUTE);
   expect(set.read(late)).toBeUndefined();
-  const news = set.merge(Buffer.concat([late, paper.revoke(BY, NODE, FOUNDED_MS)]), FOUNDED_MS);
-  expect([news.map(({ node }) => node), set.has(NODE)]).toEqual([[BY], false]);
+  const added = set.merge(Buffer.concat([late, paper.revoke(BY, NODE, FOUNDED_MS)]), FOUNDED_MS);
+  expect([added.map(({ node }) => node), set.has(NODE)]).toEqual([[BY], false]);
 });
 
 test("a removal outlasts its signer's demotion and a restart, until a holder has signed it anew", () => {

@@ -84,7 +84,7 @@ export class RootBook implements KnownRoots {
     return refusal;
   }
 
-  /** Takes the news of what `encode` gave on another node. Nothing is read behind a malformed or forged statement. */
+  /** Takes the new statements in what `encode` gave on another node. Nothing is read behind a malformed or forged statement. */
   merge(encoded: Uint8Array): Merged {
     const before = this.digest();
     const merged = this.#read(encoded);

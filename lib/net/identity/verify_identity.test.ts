@@ -9,8 +9,8 @@ import { createKeyPair } from "./key_pair.ts";
 import { keyIdOf, nodeIdOf, shortId } from "./node_id.ts";
 import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "./node_identity.ts";
 import { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
-import { admit, cluster, FOUNDED_MS, instanceOn } from "./testing/cluster.ts";
-import { CLIENT, forge, type Forgery, SERVER } from "./testing/forge.ts";
+import { admit, cluster, FOUNDED_MS, instanceOn } from "./testing/certified_nodes.ts";
+import { CLIENT, forge, type Forgery, SERVER } from "./testing/forge_certificate.ts";
 import { createTrust, type Trust } from "./trust.ts";
 import { verifyIdentity } from "./verify_identity.ts";
 

@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { CellError, formatAddress } from "../../base/mod.ts";
-import type { QuicAddress } from "./runtime.ts";
+import type { QuicAddress } from "./runtime_bindings.ts";
 
 /** Takes apart what `formatAddress` has made. */
 export function splitAddress(address: string): { readonly host: string; readonly port: number } {

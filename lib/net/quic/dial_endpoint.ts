@@ -1,5 +1,5 @@
 import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
-import type { QuicEndpoint, QuicRuntime, QuicSession } from "./runtime.ts";
+import type { QuicEndpoint, QuicRuntime, QuicSession } from "./runtime_bindings.ts";
 import { SOCKET_OPTIONS } from "./session_options.ts";
 
 /** Everything that is dialed over one version of IP goes through one socket, which is there as long as it is used. */
@@ -7,7 +7,7 @@ interface Shared {
   readonly endpoint: QuicEndpoint;
   users: number;
   /** The kernel keeps errors of its datagrams to itself. */
-  isHushed: boolean;
+  ignoresErrors: boolean;
 }
 
 const shared = new Map<"ipv4" | "ipv6", Shared>();
@@ -25,7 +25,7 @@ export async function withDialEndpoint(
   entry.users++;
   try {
     const session = await connect(entry.endpoint);
-    hushOnce(entry);
+    ignoreErrorsOnce(entry);
     const leave = () => release(family, entry);
     session.closed.then(leave, leave);
     return session;
@@ -40,15 +40,15 @@ function open(quic: QuicRuntime, family: "ipv4" | "ipv6"): Shared {
   if (known !== undefined && !known.endpoint.destroyed) return known;
   const endpoint = new quic.QuicEndpoint({ address: family === "ipv4" ? "0.0.0.0:0" : "[::]:0", ...SOCKET_OPTIONS });
   endpoint.closed.catch(() => {});
-  const entry = { endpoint, users: 0, isHushed: false };
+  const entry = { endpoint, users: 0, ignoresErrors: false };
   shared.set(family, entry);
   return entry;
 }
 
 /** A socket has its port when it is first used. */
-function hushOnce(entry: Shared): void {
+function ignoreErrorsOnce(entry: Shared): void {
   const port = entry.endpoint.address?.port;
-  if (!entry.isHushed && port !== undefined) entry.isHushed = ignoreDatagramErrors(port);
+  if (!entry.ignoresErrors && port !== undefined) entry.ignoresErrors = ignoreDatagramErrors(port);
 }
 
 function release(family: "ipv4" | "ipv6", entry: Shared): void {

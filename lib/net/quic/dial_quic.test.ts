@@ -1,16 +1,16 @@
 import { expect, test } from "bun:test";
 import { CellError, SECOND } from "../../base/mod.ts";
 import { dialQuic, type DialQuicOptions, HANDSHAKES_MAX } from "./dial_quic.ts";
-import type { QuicSession } from "./runtime.ts";
+import type { QuicSession } from "./runtime_bindings.ts";
 
 /** Dials with sessions that end as they are told to, one after the other; gives the error and how many there were. */
 async function dialWith(closed: () => Promise<void>): Promise<{ error: CellError; handshakes: number }> {
   let handshakes = 0;
   const session = { opened: new Promise(() => {}), destroy: () => {} };
   const given = { host: "192.0.2.7", port: 9, timeoutMs: 60 * SECOND } as DialQuicOptions;
-  const error = await dialQuic(given, (_given, _options, departure) => {
+  const error = await dialQuic(given, (_given, _options, handshake) => {
     handshakes++;
-    departure.begin({ ...session, closed: closed() } as Partial<QuicSession> as QuicSession, {} as never);
+    handshake.begin({ ...session, closed: closed() } as Partial<QuicSession> as QuicSession, {} as never);
     return Promise.resolve();
   }).then(() => undefined, (thrown: unknown) => thrown);
   expect(error).toBeInstanceOf(CellError);

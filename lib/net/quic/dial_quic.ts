@@ -3,13 +3,13 @@ import { CellError, formatAddress, toCellError } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import type { CredentialsSource, DialTlsOptions } from "../tls/mod.ts";
 import { resolveHost } from "./address.ts";
-import { Departure } from "./departure.ts";
+import { OutboundHandshake } from "./outbound_handshake.ts";
 import { withDialEndpoint } from "./dial_endpoint.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import type { QuicLink } from "./quic_link.ts";
-import { loadQuic } from "./runtime.ts";
+import { loadQuic } from "./runtime_bindings.ts";
 import { connectOptions } from "./session_options.ts";
-import { whyNoWayOut } from "./way_out.ts";
+import { whyUnroutable } from "./route_check.ts";
 
 /**
  * A handshake that ends without a word is begun anew, so often in all. The runtime ends one that way now and then when this
@@ -35,21 +35,21 @@ export interface DialQuicOptions extends Pick<DialTlsOptions, "host" | "port" | 
 export async function dialQuic(given: DialQuicOptions, begin: Begin = connect): Promise<QuicLink> {
   const options = { ...DEFAULT_QUIC_OPTIONS, ...given.options };
   const timeoutMs = given.timeoutMs ?? options.handshakeMs;
-  let departure = new Departure(given, options);
-  const timer = setTimeout(() => departure.giveUp(timeoutMs), timeoutMs);
-  const onAbort = () => departure.cancel();
+  let handshake = new OutboundHandshake(given, options);
+  const timer = setTimeout(() => handshake.giveUp(timeoutMs), timeoutMs);
+  const onAbort = () => handshake.cancel();
   given.signal?.addEventListener("abort", onAbort);
   if (given.signal?.aborted) onAbort();
   try {
     for (let handshakes = 1;; handshakes++) {
-      const current = departure;
+      const current = handshake;
       begin(given, options, current).catch((error) => current.fail(toCellError(error, "INTERNAL")));
       try {
         return await current.done;
       } catch (error) {
-        if (!current.isForsaken || handshakes === HANDSHAKES_MAX) throw error;
+        if (!current.hasEndedSilently || handshakes === HANDSHAKES_MAX) throw error;
       }
-      departure = new Departure(given, options);
+      handshake = new OutboundHandshake(given, options);
     }
   } finally {
     clearTimeout(timer);
@@ -57,18 +57,18 @@ export async function dialQuic(given: DialQuicOptions, begin: Begin = connect): 
   }
 }
 
-/** Sends the first packet of a connection that `departure` is. */
-export type Begin = (given: DialQuicOptions, options: QuicOptions, departure: Departure) => Promise<void>;
+/** Sends the first packet of a connection that `handshake` is. */
+export type Begin = (given: DialQuicOptions, options: QuicOptions, handshake: OutboundHandshake) => Promise<void>;
 
-async function connect(given: DialQuicOptions, options: QuicOptions, departure: Departure): Promise<void> {
+async function connect(given: DialQuicOptions, options: QuicOptions, handshake: OutboundHandshake): Promise<void> {
   const [quic, host] = await Promise.all([loadQuic(), resolveHost(given.host)]);
   // The runtime (Bun 1.4.5) would hold back all that this process has dialed while the kernel refuses these packets.
-  const obstacle = await whyNoWayOut(host, given.port);
-  if (departure.isSettled) return;
-  if (obstacle !== undefined) {
+  const reason = await whyUnroutable(host, given.port);
+  if (handshake.isSettled) return;
+  if (reason !== undefined) {
     throw new CellError(
       "UNAVAILABLE",
-      `connecting to ${formatAddress(host, given.port)} by QUIC: this machine cannot send there (${obstacle})`,
+      `connecting to ${formatAddress(host, given.port)} by QUIC: this machine cannot send there (${reason})`,
       { data: { started: false } },
     );
   }
@@ -78,5 +78,5 @@ async function connect(given: DialQuicOptions, options: QuicOptions, departure: 
     isIPv6(host) ? "ipv6" : "ipv4",
     (endpoint) => quic.connect(formatAddress(host, given.port), connectOptions(endpoint, credentials, options)),
   );
-  departure.begin(session, credentials);
+  handshake.begin(session, credentials);
 }

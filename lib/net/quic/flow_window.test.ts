@@ -1,7 +1,7 @@
 import { afterEach, expect, jest, test } from "bun:test";
-import { turnsUntil } from "../testing/turns_until.ts";
+import { pollUntil } from "../testing/poll_until.ts";
 import { FlowWindow, INITIAL_WINDOW_BYTES, REPEAT_MS } from "./flow_window.ts";
-import type { QuicStream } from "./runtime.ts";
+import type { QuicStream } from "./runtime_bindings.ts";
 
 const WINDOW_BYTES = 100_000;
 
@@ -55,7 +55,7 @@ test("a side repeats its grant until the stream is over", async () => {
   jest.advanceTimersByTime(2 * REPEAT_MS);
   expect(grants).toEqual([WINDOW_BYTES, WINDOW_BYTES, WINDOW_BYTES]);
   end.reject(new Error("the session is over"));
-  await turnsUntil(() => jest.getTimerCount() === 0);
+  await pollUntil(() => jest.getTimerCount() === 0);
   jest.advanceTimersByTime(REPEAT_MS);
   expect(grants.length).toBe(3);
 });

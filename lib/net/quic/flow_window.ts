@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import type { QuicStream } from "./runtime.ts";
+import type { QuicStream } from "./runtime_bindings.ts";
 
 /** What a side may send before the other one has said anything: enough for introductions and the first calls. */
 export const INITIAL_WINDOW_BYTES = 64 * 1024;

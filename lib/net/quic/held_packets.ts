@@ -2,7 +2,7 @@ import { formatAddress } from "../../base/mod.ts";
 import { loseNextDatagram } from "../../host/sys/mod.ts";
 import type { CredentialsSource } from "../tls/mod.ts";
 import type { QuicOptions } from "./quic_options.ts";
-import { loadQuic, type QuicEndpoint } from "./runtime.ts";
+import { loadQuic, type QuicEndpoint } from "./runtime_bindings.ts";
 import { connectOptions } from "./session_options.ts";
 
 /** What every connection of a socket is made with. */
@@ -13,7 +13,7 @@ export interface ConnectionBasis {
 
 /** The port for discarded datagrams (RFC 863): nobody answers there. */
 const DISCARD_PORT = 9;
-/** So many refused packets are lost in one go at most; the next look finds the others. */
+/** So many refused packets are lost in one go at most; the next check finds the others. */
 const LOST_MAX = 32;
 
 /**

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { createTrust, formatPem, type Identity } from "../identity/mod.ts";
-import { AdmissionReader } from "../tls/admission.ts";
-import { verifyEndorsement } from "./endorsement.ts";
+import { AdmissionReader } from "../tls/admission_frame.ts";
+import { verifyEndorsement } from "./certificate_endorsement.ts";
 import { encodeIntroduction, IntroductionKind, IntroductionReader } from "./introduction.ts";
 import { introductionsDocument } from "./testing/introduction_vectors.ts";
 

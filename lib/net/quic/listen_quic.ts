@@ -1,15 +1,20 @@
 import { constants } from "node:os";
 import { CellError, type Code, formatAddress } from "../../base/mod.ts";
-import type { Trust } from "../identity/mod.ts";
+import { RefusalLog, type Trust } from "../identity/mod.ts";
 import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
-import { FloodGate } from "../flood_gate.ts";
+import { FloodGate } from "../link/mod.ts";
 import { type CredentialsSource, type ListenTlsOptions, portsOf, type TlsListener } from "../tls/mod.ts";
-import { Arrival } from "./arrival.ts";
+import { InboundHandshake } from "./inbound_handshake.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import type { QuicLink } from "./quic_link.ts";
 import { describeAddress } from "./address.ts";
-import { RefusalReports } from "../refusal_reports.ts";
-import { loadQuic, type QuicAddress, type QuicEndpoint, type QuicRuntime, type QuicSession } from "./runtime.ts";
+import {
+  loadQuic,
+  type QuicAddress,
+  type QuicEndpoint,
+  type QuicRuntime,
+  type QuicSession,
+} from "./runtime_bindings.ts";
 import { listenOptions, SOCKET_OPTIONS } from "./session_options.ts";
 import { unrefLinger } from "./unref_linger.ts";
 
@@ -37,7 +42,7 @@ export interface ListenerContext {
   readonly options: QuicOptions;
   onLink(link: QuicLink): void;
   /** The client is let in, or not because of `error`. Called once for each. */
-  onDecided(arrival: Arrival, error: CellError | undefined): void;
+  onDecided(handshake: InboundHandshake, error: CellError | undefined): void;
 }
 
 /**
@@ -58,8 +63,8 @@ class PortListener implements QuicListener, ListenerContext {
   readonly trust: Trust;
   port = 0;
   address = "";
-  private readonly arrivals = new Set<Arrival>();
-  private readonly refusals: RefusalReports;
+  private readonly handshakes = new Set<InboundHandshake>();
+  private readonly refusals: RefusalLog;
   private readonly gate = new FloodGate(() => this.port, "handshakes");
   private endpoint: QuicEndpoint | undefined;
 
@@ -67,11 +72,11 @@ class PortListener implements QuicListener, ListenerContext {
     this.credentials = given.credentials;
     this.shownCertificate = given.credentials().certificate;
     this.trust = given.trust;
-    this.refusals = new RefusalReports((error) => given.onRefused?.(error));
+    this.refusals = new RefusalLog((error) => given.onRefused?.(error));
   }
 
-  get strangers(): number {
-    return this.arrivals.size;
+  get unauthenticated(): number {
+    return this.handshakes.size;
   }
 
   async bind(quic: QuicRuntime): Promise<void> {
@@ -100,7 +105,7 @@ class PortListener implements QuicListener, ListenerContext {
     this.endpoint = undefined;
     // It ends, and frees its port, with the last of its connections.
     void endpoint.close();
-    for (const arrival of [...this.arrivals]) arrival.abandon("this instance stopped listening");
+    for (const handshake of [...this.handshakes]) handshake.abandon("this instance stopped listening");
     unrefLinger.onListenEnd();
     return Promise.resolve();
   }
@@ -109,8 +114,8 @@ class PortListener implements QuicListener, ListenerContext {
     this.given.onLink(link);
   }
 
-  onDecided(arrival: Arrival, error: CellError | undefined): void {
-    this.arrivals.delete(arrival);
+  onDecided(handshake: InboundHandshake, error: CellError | undefined): void {
+    this.handshakes.delete(handshake);
     if (error !== undefined) this.refusals.report(error);
   }
 
@@ -124,11 +129,11 @@ class PortListener implements QuicListener, ListenerContext {
 
   private accept(session: QuicSession): void {
     this.gate.onDatagram();
-    if (this.arrivals.size >= this.options.strangersMax) {
-      const [oldest] = this.arrivals;
+    if (this.handshakes.size >= this.options.unauthenticatedMax) {
+      const [oldest] = this.handshakes;
       oldest?.abandon("others came after it, and no more strangers are let in at once");
     }
-    this.arrivals.add(new Arrival(session, this));
+    this.handshakes.add(new InboundHandshake(session, this));
   }
 }
 

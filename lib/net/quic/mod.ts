@@ -10,7 +10,7 @@
  *
  * **Renewal.** A listener always shows the certificate that it began with, because `setSNIContexts` replaces it but
  * forgets that clients need one. So a client accepts an expired certificate if the server endorses it with its current
- * one, of the same instance of the same node (`endorsement.ts`). All other checks stay. Connections outlive
+ * one, of the same instance of the same node (`certificate_endorsement.ts`). All other checks stay. Connections outlive
  * certificates; those of a revoked node are closed at once (`closeQuicLinksOf`).
  *
  * **Streams.** All frames of a connection go over one stream. `docs/decisions/0021-one-stream-per-connection.md` has
@@ -20,9 +20,9 @@
  * was made to hold 150 MB, whatever windows were set. So both sides grant each other bytes on a second stream
  * (`flow_window.ts`). A sender that exceeds its grant while the reader is paused is disconnected.
  *
- * **Strangers.** A client is a stranger from its first packet until its proof. There are at most `strangersMax`, each
- * for `handshakeMs`. One more pushes out the oldest. So a flood of half handshakes keeps out only a client that needs
- * longer for its own than the flood for that many. The runtime answers each
+ * **Unauthenticated peers.** A client is unauthenticated from its first packet until its proof. There are at most
+ * `unauthenticatedMax`, each for `handshakeMs`. One more pushes out the oldest. So a flood of half handshakes keeps out
+ * only a client that needs longer for its own than the flood for that many. The runtime answers each
  * first packet (0.2 ms of processor) before it asks anybody, also when it is told to be busy, and does nothing else
  * while more come. So from 50 ms on the kernel drops first packets for a while (`FloodGate`): existing connections go
  * on, and new ones take several attempts, or TLS. Garbage costs 3 to 5 us per datagram and is not reported; 200,000 a
@@ -50,7 +50,7 @@
  *   switched off. A process that is gone without a word is therefore noticed by the idle time only. An ICMP
  *   "unreachable" ends nothing either.
  * - When the kernel refuses a packet (no route, a firewall of this machine), the runtime takes that for a full buffer. It
- *   sends nothing more through the socket, and begins with the same packet again a second later. So `send_watch.ts`
+ *   sends nothing more through the socket, and begins with the same packet again a second later. So `send_stall_watch.ts`
  *   notices that nothing leaves, and `held_packets.ts` has the refused packet lost: the other connections wait for 50 ms
  *   instead of up to 11 s. On macOS a packet cannot be lost: there they wait until the connection is over that the packet
  *   belongs to, or the handshake that a client has begun.

@@ -19,7 +19,7 @@ test.skipIf(!canMake).each([
   ["a client that cannot be answered holds up no other client of the listener", "stranger"],
   ["a peer to which the way is lost holds up no other one that was dialed", "dialed"],
 ])("%s", async (_title, name) => {
-  const script = Bun.spawn([...NETWORK, process.execPath, join(import.meta.dir, "testing", "no_route.ts"), name], {
+  const script = Bun.spawn([...NETWORK, process.execPath, join(import.meta.dir, "testing/no_route_script.ts"), name], {
     stdout: "pipe",
     stderr: "pipe",
   });

@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { join } from "node:path";
-import { turnsUntil } from "../testing/turns_until.ts";
+import { pollUntil } from "../testing/poll_until.ts";
 import { EchoClient, QuicWorld, until } from "./testing/mod.ts";
 
 afterEach(() => void jest.useRealTimers());
@@ -12,7 +12,7 @@ test("nobody there: the error says so within its time, and that nothing was star
   const silent = await Bun.udpSocket({ hostname: "127.0.0.1", socket: { data: () => void (isSpokenTo = true) } });
   const attempt = world.dial(silent.port, { timeoutMs: 50 });
   attempt.catch(() => {});
-  await turnsUntil(() => isSpokenTo);
+  await pollUntil(() => isSpokenTo);
   jest.advanceTimersByTime(50);
   await expect(attempt).rejects.toMatchObject({
     code: "UNAVAILABLE",
@@ -119,7 +119,7 @@ test("a script whose links are let go of ends by itself", async () => {
   await using world = await QuicWorld.create();
   const { port } = await world.listen();
   const { chainPem, privateKeyPem, authorityPem, notAfterMs } = world.client;
-  const script = Bun.spawn([process.execPath, join(import.meta.dir, "testing", "script.ts")], {
+  const script = Bun.spawn([process.execPath, join(import.meta.dir, "testing/client_script.ts")], {
     stdin: new Blob([JSON.stringify({ port, chainPem, privateKeyPem, authorityPem, notAfterMs })]),
     stdout: "pipe",
     stderr: "pipe",

@@ -1,16 +1,14 @@
 import { CellError, SECOND } from "../../base/mod.ts";
 import { type NodeId, shortId, type VerifiedIdentity } from "../identity/mod.ts";
-import type { RemotePeer } from "../link.ts";
-import { lost } from "../stall_watch.ts";
-import { StreamLink } from "../stream_link.ts";
+import { lost, type RemotePeer, StreamLink } from "../link/mod.ts";
 import { splitAddress } from "./address.ts";
-import { CloseCode, REASON_LENGTH_MAX } from "./close.ts";
+import { CloseCode, REASON_LENGTH_MAX } from "./close_codes.ts";
 import { type ConnectionBasis, sendHeldPackets } from "./held_packets.ts";
 import type { QuicByteStream } from "./quic_stream.ts";
-import type { QuicEndpoint } from "./runtime.ts";
-import { SendWatch } from "./send_watch.ts";
+import type { QuicEndpoint } from "./runtime_bindings.ts";
+import { SendStallWatch } from "./send_stall_watch.ts";
 import { unrefLinger } from "./unref_linger.ts";
-import { whyNoWayOut } from "./way_out.ts";
+import { whyUnroutable } from "./route_check.ts";
 
 /** While this machine can send to none of its peers, it is found out so often whether that is still so. */
 const ASK_AGAIN_MS = 1 * SECOND;
@@ -20,7 +18,7 @@ const links = new Set<QuicLink>();
 
 /** A link over the one stream of a QUIC connection. */
 export class QuicLink extends StreamLink<RemotePeer> {
-  private readonly sendWatch: SendWatch | undefined;
+  private readonly sendWatch: SendStallWatch | undefined;
 
   constructor(
     private readonly bytes: QuicByteStream,
@@ -31,7 +29,7 @@ export class QuicLink extends StreamLink<RemotePeer> {
   ) {
     super(bytes, peer, "quic");
     if (bytes.endpoint !== null) {
-      this.sendWatch = SendWatch.of(bytes.endpoint, (endpoint) => freeOthers(endpoint, basis));
+      this.sendWatch = SendStallWatch.of(bytes.endpoint, (endpoint) => freeOthers(endpoint, basis));
     }
     links.add(this);
     bytes.handOver({
@@ -89,22 +87,22 @@ let isAsking = false;
 async function endCutOff(): Promise<void> {
   if (isAsking) return;
   isAsking = true;
-  const obstacles = new Map<string, string>();
+  const reasons = new Map<string, string>();
   const hosts = new Map([...links].map(({ peer }) => {
     const { host, port } = splitAddress(peer.address);
     return [host, port];
   }));
   for (const [host, port] of hosts) {
-    const obstacle = await whyNoWayOut(host, port);
-    if (obstacle !== undefined) obstacles.set(host, obstacle);
+    const reason = await whyUnroutable(host, port);
+    if (reason !== undefined) reasons.set(host, reason);
   }
   isAsking = false;
-  if (obstacles.size === 0) return;
-  if (obstacles.size === hosts.size) return void setTimeout(() => void endCutOff(), ASK_AGAIN_MS).unref();
+  if (reasons.size === 0) return;
+  if (reasons.size === hosts.size) return void setTimeout(() => void endCutOff(), ASK_AGAIN_MS).unref();
   for (const link of links) {
     const { host } = splitAddress(link.peer.address);
-    const obstacle = obstacles.get(host);
-    if (obstacle !== undefined) link.destroy(lost(`this machine cannot send to ${host} any more (${obstacle})`));
+    const reason = reasons.get(host);
+    if (reason !== undefined) link.destroy(lost(`this machine cannot send to ${host} any more (${reason})`));
   }
 }
 

@@ -1,6 +1,6 @@
 import { MIB, SECOND } from "../../base/mod.ts";
 
-/** What a QUIC connection waits for, holds and lets strangers do. */
+/** What a QUIC connection waits for, holds and lets unauthenticated peers do. */
 export interface QuicOptions {
   /**
    * How long a connection may take from its first packet to both sides knowing each other: two round trips and what gets
@@ -36,7 +36,7 @@ export interface QuicOptions {
    * takes some 60 KiB.
    * @default 512
    */
-  strangersMax: number;
+  unauthenticatedMax: number;
 }
 
 export const DEFAULT_QUIC_OPTIONS: QuicOptions = {
@@ -45,7 +45,7 @@ export const DEFAULT_QUIC_OPTIONS: QuicOptions = {
   keepAliveMs: 5 * SECOND,
   unrefLingerMs: 250,
   windowBytes: 4 * MIB,
-  strangersMax: 512,
+  unauthenticatedMax: 512,
 };
 
 /** No connection is lost for less silence. */

@@ -1,10 +1,9 @@
 import { type CellError, SECOND } from "../../base/mod.ts";
-import { lost } from "../stall_watch.ts";
-import type { ByteStream } from "../stream_link.ts";
-import { CloseCode, endError } from "./close.ts";
+import { type ByteStream, lost } from "../link/mod.ts";
+import { CloseCode, endError } from "./close_codes.ts";
 import { FlowWindow } from "./flow_window.ts";
 import { IDLE_MS_MIN } from "./quic_options.ts";
-import { DRAINABLE, type QuicEndpoint, type QuicSession, type QuicStream } from "./runtime.ts";
+import { DRAINABLE, type QuicEndpoint, type QuicSession, type QuicStream } from "./runtime_bindings.ts";
 
 /** How long an ended connection waits for its peer to have read all and to close it. */
 export const END_LINGER_MS = 2 * SECOND;
@@ -39,7 +38,7 @@ export class QuicByteStream implements ByteStream {
   private resumed: (() => void) | undefined;
   private isOver = false;
   private isEnding = false;
-  private isWaitingForRoom = false;
+  private isWaitingForDrain = false;
   private heardAtMs = performance.now();
   private readonly window: FlowWindow;
   private overrunTimer: ReturnType<typeof setInterval> | undefined;
@@ -81,7 +80,7 @@ export class QuicByteStream implements ByteStream {
   write(bytes: Uint8Array<ArrayBuffer>, offset: number, byteCount: number): number {
     if (this.isOver || this.isEnding) return -1;
     // A writer that somebody waits for takes nothing.
-    if (this.isWaitingForRoom) return 0;
+    if (this.isWaitingForDrain) return 0;
     const { writer } = this.stream;
     const room = writer.desiredSize;
     if (room === null) return -1;
@@ -89,7 +88,7 @@ export class QuicByteStream implements ByteStream {
     if (taken > 0 && !writer.writeSync(bytes.subarray(offset, offset + taken))) return -1;
     this.window.onSent(taken);
     // Room in the window is told by the peer.
-    if (taken < byteCount && taken === room) this.waitForRoom();
+    if (taken < byteCount && taken === room) this.waitForDrain();
     return taken;
   }
 
@@ -132,19 +131,19 @@ export class QuicByteStream implements ByteStream {
     this.session.destroy(undefined, { code, type: "application", reason });
   }
 
-  private waitForRoom(): void {
-    if (this.isWaitingForRoom) return;
-    this.isWaitingForRoom = true;
+  private waitForDrain(): void {
+    if (this.isWaitingForDrain) return;
+    this.isWaitingForDrain = true;
     const drained = this.stream.writer[DRAINABLE]() ?? Promise.resolve();
     // Rejects with the stream's end, which is told otherwise.
     drained.then(() => {
-      this.isWaitingForRoom = false;
+      this.isWaitingForDrain = false;
       this.onRoom();
     }, () => {});
   }
 
   private onRoom(): void {
-    if (!this.isOver && !this.isWaitingForRoom) this.owner.onDrain();
+    if (!this.isOver && !this.isWaitingForDrain) this.owner.onDrain();
   }
 
   /** A peer that sends more than it may would fill the memory of who has paused. */

@@ -7,7 +7,7 @@ import type {
   QuicEndpointOptions,
   QuicListenOptions,
   QuicSessionOptions,
-} from "./runtime.ts";
+} from "./runtime_bindings.ts";
 
 /** The most that the runtime can be told. */
 const CONNECTIONS_MAX = 65_535;

@@ -30,7 +30,7 @@ class UnrefLinger {
     let entry = this.links.get(link);
     if (entry === undefined) this.links.set(link, entry = { lingerMs, releasedAtMs: undefined, timer: undefined });
     entry.releasedAtMs ??= performance.now();
-    if (entry.timer === undefined && this.listenerCount === 0) this.lookAfter(lingerMs, link, entry);
+    if (entry.timer === undefined && this.listenerCount === 0) this.checkAfter(lingerMs, link, entry);
   }
 
   /** The link is closed. */
@@ -45,19 +45,19 @@ class UnrefLinger {
 
   onListenEnd(): void {
     if (--this.listenerCount > 0) return;
-    for (const [link, entry] of this.links) this.lookAfter(entry.lingerMs, link, entry);
+    for (const [link, entry] of this.links) this.checkAfter(entry.lingerMs, link, entry);
   }
 
-  private lookAfter(waitMs: number, link: Closable, entry: Lingering): void {
+  private checkAfter(waitMs: number, link: Closable, entry: Lingering): void {
     clearTimeout(entry.timer);
-    entry.timer = setTimeout(() => this.look(link, entry), waitMs).unref();
+    entry.timer = setTimeout(() => this.check(link, entry), waitMs).unref();
   }
 
-  private look(link: Closable, entry: Lingering): void {
+  private check(link: Closable, entry: Lingering): void {
     entry.timer = undefined;
     if (entry.releasedAtMs === undefined || this.listenerCount > 0) return;
     const leftMs = entry.releasedAtMs + entry.lingerMs - performance.now();
-    if (leftMs > 0) return this.lookAfter(leftMs, link, entry);
+    if (leftMs > 0) return this.checkAfter(leftMs, link, entry);
     this.links.delete(link);
     link.close();
   }

@@ -19,7 +19,7 @@ export const LIST_BYTES_MAX = 8 * MIB;
 /** Certificates of a demoted root count for this long at most: none that it made before lasts longer. */
 export const MEMBERS_GRACE_MS = 90 * 24 * 60 * MINUTE;
 
-/** Room that grants and votes leave, so that a holder cannot fill the list against its own demotion. */
+/** Headroom that grants and votes leave, so that a holder cannot fill the list against its own demotion. */
 const DEMOTIONS_RESERVED = 2 * ROOTS_MAX;
 
 /** Why a statement is not taken. */
@@ -112,7 +112,7 @@ export class RootList {
     if (!this.isRoot(signer)) return "unknown root";
     if (this.#isKnown(statement)) return "known";
     if (this.#demotions.get(signer)?.some(({ cited }) => !cited.includes(id))) return "demoted signer";
-    if (statement.kind !== "demotion" && !this.#hasRoomFor(statement)) return "full";
+    if (statement.kind !== "demotion" && !this.#hasCapacityFor(statement)) return "full";
     switch (statement.kind) {
       case "grant":
         return this.lineage(signer).length >= LINEAGE_MAX ? "too deep" : undefined;
@@ -138,7 +138,7 @@ export class RootList {
     }
   }
 
-  #hasRoomFor({ kind, bytes }: Statement): boolean {
+  #hasCapacityFor({ kind, bytes }: Statement): boolean {
     if (kind === "grant" && this.#grants.size + 1 >= ROOTS_MAX) return false;
     const all = this.statements();
     if (all.length >= STATEMENTS_MAX - (kind === "demotion" ? 0 : DEMOTIONS_RESERVED)) return false;
@@ -163,7 +163,7 @@ export class RootList {
     }
     // It rests on a statement that it makes void itself.
     if (!rest.#stands(demotion)) return "not entitled";
-    if (!rest.#hasRoomFor(demotion)) return "full";
+    if (!rest.#hasCapacityFor(demotion)) return "full";
     rest.#append(demotion);
     [this.#log, this.#grants, this.#demotions] = [rest.#log, rest.#grants, rest.#demotions];
     for (const [pair, { signer, target }] of this.#votes) {

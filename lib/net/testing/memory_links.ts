@@ -1,6 +1,6 @@
 import { KIB } from "../../base/mod.ts";
-import type { Link, LocalPeer } from "../link.ts";
-import { type ByteStream, StreamLink } from "../stream_link.ts";
+import type { Link, LocalPeer } from "../link/link.ts";
+import { type ByteStream, StreamLink } from "../link/stream_link.ts";
 
 /** As much as one direction holds before its writer has to wait, like a socket's buffer. */
 const PIPE_BYTES = 256 * KIB;

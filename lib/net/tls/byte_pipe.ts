@@ -9,7 +9,7 @@ export interface Pipe extends Duplex {
 }
 
 /** What carries the bytes of a pipe, such as the link of a relay. */
-export type Carrier = Required<Pick<Pipe, "ref" | "unref">>;
+export type RelayHandle = Required<Pick<Pipe, "ref" | "unref">>;
 
 /** Gives bytes to the far end and returns those that come from there: what a call with a stream each way is. */
 export type Exchange = (outgoing: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
@@ -17,9 +17,9 @@ export type Exchange = (outgoing: AsyncIterable<Uint8Array>) => AsyncIterable<Ui
 /**
  * A stream of bytes both ways through `exchange`, which is called at once. Neither direction holds more than PIPE_BYTES and
  * one write for a far end that does not keep up. The end of what comes back ends everything, as that of the pipe itself
- * does. A link over this pipe lets `carrier` keep the process alive, or not.
+ * does. A link over this pipe lets `relay` keep the process alive, or not.
  */
-export function bytePipe(exchange: Exchange, carrier?: Carrier): Pipe {
+export function bytePipe(exchange: Exchange, relay?: RelayHandle): Pipe {
   const outbox = new PipeOutbox();
   const incoming = exchange(outbox.chunks())[Symbol.asyncIterator]();
   const pipe = new Duplex({
@@ -44,6 +44,6 @@ export function bytePipe(exchange: Exchange, carrier?: Carrier): Pipe {
       done(error);
     },
   });
-  if (carrier === undefined) return pipe;
-  return Object.assign(pipe, { ref: () => carrier.ref(), unref: () => carrier.unref() });
+  if (relay === undefined) return pipe;
+  return Object.assign(pipe, { ref: () => relay.ref(), unref: () => relay.unref() });
 }

@@ -1,13 +1,13 @@
 import type { TLSSocket } from "node:tls";
-import type { ByteStream } from "../stream_link.ts";
+import type { ByteStream } from "../link/mod.ts";
 import type { Pipe } from "./byte_pipe.ts";
 import { PIPE_BYTES } from "./pipe_outbox.ts";
-import type { Outgoing } from "./outgoing.ts";
+import type { OutboundHandshake } from "./outbound_handshake.ts";
 import { chainOf } from "./peer_certificate.ts";
 import type { SecureOptions } from "./secure_options.ts";
 
 /** Connects `outgoing` to whatever is at the far end of `pipe`, with TLS as `tls` says. */
-export async function connectPipe(pipe: Pipe, tls: SecureOptions, outgoing: Outgoing): Promise<void> {
+export async function connectPipe(pipe: Pipe, tls: SecureOptions, outgoing: OutboundHandshake): Promise<void> {
   pipe.on("error", (error) => outgoing.fail(error));
   pipe.on("drain", () => outgoing.onDrain());
   // Only connections through a relay need it.

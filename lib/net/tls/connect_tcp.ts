@@ -1,18 +1,18 @@
 import { formatAddress } from "../../base/mod.ts";
 import { abandonConnect, nextDescriptor } from "../../host/sys/mod.ts";
-import type { Outgoing } from "./outgoing.ts";
-import { shownTo } from "./peer_certificate.ts";
+import type { OutboundHandshake } from "./outbound_handshake.ts";
+import { presentedTo } from "./peer_certificate.ts";
 import type { SecureOptions } from "./secure_options.ts";
-import { prepare } from "./tcp.ts";
+import { prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
 
-const EVENTS: Bun.SocketHandler<Outgoing> = {
+const EVENTS: Bun.SocketHandler<OutboundHandshake> = {
   binaryType: "uint8array",
   open(socket) {
     prepare(socket);
     socket.data.begin(socket);
   },
-  handshake: (socket, _, error) => socket.data.onHandshake(shownTo(socket), error),
+  handshake: (socket, _, error) => socket.data.onHandshake(presentedTo(socket), error),
   data: (socket, chunk) => socket.data.onData(chunk),
   drain: (socket) => socket.data.onDrain(),
   close: (socket, error) => socket.data.onClosed(error),
@@ -26,12 +26,17 @@ const EVENTS: Bun.SocketHandler<Outgoing> = {
 };
 
 /** Connects `outgoing` to a port, with TLS as `tls` says. Rejects when there is no connection. */
-export async function connectTcp(host: string, port: number, tls: SecureOptions, outgoing: Outgoing): Promise<void> {
+export async function connectTcp(
+  host: string,
+  port: number,
+  tls: SecureOptions,
+  outgoing: OutboundHandshake,
+): Promise<void> {
   // The runtime cannot take back a connect. One that nobody answers would keep the process alive for two minutes.
   let fd = nextDescriptor();
   outgoing.done.catch(() => abandonConnect(fd, port));
   try {
-    await Bun.connect<Outgoing>({ hostname: host, port, tls, data: outgoing, socket: EVENTS });
+    await Bun.connect<OutboundHandshake>({ hostname: host, port, tls, data: outgoing, socket: EVENTS });
   } catch (error) {
     throw networkError(`connecting to ${formatAddress(host, port)}`, error);
   } finally {

@@ -1,11 +1,11 @@
 import { CellError, formatAddress, SECOND } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
-import type { RemotePeer, StreamLink } from "../mod.ts";
+import type { RemotePeer, StreamLink } from "../link/mod.ts";
 import type { Pipe } from "./byte_pipe.ts";
 import { connectPipe } from "./connect_pipe.ts";
 import { connectTcp } from "./connect_tcp.ts";
 import type { LinkRegistry } from "./link_registry.ts";
-import { type Expected, Outgoing, type Pin } from "./outgoing.ts";
+import { type Expected, OutboundHandshake, type Pin } from "./outbound_handshake.ts";
 import { clientOptions, type CredentialsSource } from "./secure_options.ts";
 
 /** Everything of a connection until the server has let this side in takes no longer. */
@@ -42,7 +42,7 @@ export interface DialTlsOptions {
 export async function dialTls(options: DialTlsOptions): Promise<StreamLink<RemotePeer>> {
   const { host, port, pipe, timeoutMs = DIAL_MS, signal } = options;
   const address = formatAddress(host, port);
-  const outgoing = new Outgoing({
+  const outgoing = new OutboundHandshake({
     trust: options.trust,
     expect: options.expect ?? {},
     registry: options.registry,
@@ -62,7 +62,7 @@ export async function dialTls(options: DialTlsOptions): Promise<StreamLink<Remot
   }
 }
 
-async function connect({ host, port, pipe, credentials }: DialTlsOptions, outgoing: Outgoing): Promise<void> {
+async function connect({ host, port, pipe, credentials }: DialTlsOptions, outgoing: OutboundHandshake): Promise<void> {
   const tls = clientOptions(credentials?.());
   await (pipe === undefined ? connectTcp(host, port, tls, outgoing) : connectPipe(pipe, tls, outgoing));
 }

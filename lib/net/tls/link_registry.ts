@@ -1,5 +1,5 @@
 import type { CellError } from "../../base/mod.ts";
-import type { Link, RemotePeer } from "../mod.ts";
+import type { Link, RemotePeer } from "../link/mod.ts";
 
 /** A link to an instance that proved who it is. */
 export type InstanceLink = Link & { readonly peer: RemotePeer };

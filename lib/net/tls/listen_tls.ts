@@ -1,16 +1,15 @@
 import { rmSync } from "node:fs";
 import { CellError, errorCode, formatAddress, toCellError } from "../../base/mod.ts";
-import type { Trust } from "../identity/mod.ts";
-import type { AnonymousPeer, RemotePeer, StreamLink } from "../mod.ts";
-import type { AdmitsCluster } from "./guest_identity.ts";
-import { Incoming, type IncomingOwner, type IncomingSocket } from "./incoming.ts";
+import { RefusalLog, type Trust } from "../identity/mod.ts";
+import type { AnonymousPeer, RemotePeer, StreamLink } from "../link/mod.ts";
+import type { AdmitsCluster } from "./foreign_identity.ts";
+import { InboundHandshake, type InboundOwner, type InboundSocket } from "./inbound_handshake.ts";
 import { DEFAULT_TLS_LIMITS, type TlsLimits } from "./tls_limits.ts";
 import { LinkRegistry } from "./link_registry.ts";
-import { RefusalReports } from "../refusal_reports.ts";
-import { socketPath } from "../socket_path.ts";
+import { socketPath } from "../unix/mod.ts";
 import { type CredentialsSource, serverOptions } from "./secure_options.ts";
-import { networkOf, type Refusal, StrangerGate } from "./stranger_gate.ts";
-import { plainAddress, type PortRange, portsOf, prepare } from "./tcp.ts";
+import { HandshakeLimiter, networkOf, type Refusal } from "./handshake_limiter.ts";
+import { plainAddress, type PortRange, portsOf, prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
 
 /** How a port is listened on. */
@@ -29,7 +28,7 @@ export interface ListenTlsOptions {
   onLink(link: StreamLink<RemotePeer>): void;
   /**
    * Receives each connection whose client has no certificate at all; without this such a client is refused, and one with a
-   * certificate that is not right always is. The link counts as a stranger's and lives `anonymousMs` at most.
+   * certificate that is not right always is. The link counts as an unauthenticated peer's and lives `anonymousMs` at most.
    */
   onAnonymous?(link: StreamLink<AnonymousPeer>): void;
   /** Hears of connections that were not let in: in a second of REPORTS_MAX refused ones, and as many turned away, at most. */
@@ -44,7 +43,7 @@ export interface TlsListener {
   /** Such as "0.0.0.0:9043". */
   readonly address: string;
   /** Clients that have not proved who they are. */
-  readonly strangers: number;
+  readonly unauthenticated: number;
   /** Ends at once every link whose peer `isMeant`, with `error` for its owner, and returns how many there were. */
   closeWhere(isMeant: (peer: RemotePeer) => boolean, error: CellError): number;
   /** Stops accepting. Handshakes end, links that exist live on. */
@@ -60,39 +59,39 @@ export function listenTls(options: ListenTlsOptions): Promise<TlsListener> {
   return Promise.resolve().then(() => new PortListener(options));
 }
 
-class PortListener implements TlsListener, IncomingOwner {
+class PortListener implements TlsListener, InboundOwner {
   readonly port: number;
   readonly address: string;
   readonly trust: Trust;
   readonly limits: TlsLimits;
   readonly takesAnonymous: boolean;
   readonly admitsCluster: AdmitsCluster | undefined;
-  private readonly gate: StrangerGate;
-  private readonly handshakes = new Set<Incoming>();
+  private readonly gate: HandshakeLimiter;
+  private readonly handshakes = new Set<InboundHandshake>();
   /** Who is inside of the gate, the first to come first. */
-  private readonly inside = new Set<Incoming>();
+  private readonly inside = new Set<InboundHandshake>();
   private readonly registry = new LinkRegistry();
-  private readonly listener: Bun.SocketListener<Incoming | undefined>;
+  private readonly listener: Bun.SocketListener<InboundHandshake | undefined>;
   /** Of those who were heard, and of those who were too many: neither shall hide the other. */
-  private readonly refusals: RefusalReports;
-  private readonly turnedAway: RefusalReports;
+  private readonly refusals: RefusalLog;
+  private readonly turnedAway: RefusalLog;
 
   constructor(private readonly options: ListenTlsOptions) {
     this.trust = options.trust;
     this.limits = { ...DEFAULT_TLS_LIMITS, ...options.limits };
     this.takesAnonymous = options.onAnonymous !== undefined;
     this.admitsCluster = options.admitsCluster;
-    this.gate = new StrangerGate(this.limits);
+    this.gate = new HandshakeLimiter(this.limits);
     const tell = (error: CellError) => options.onRefused?.(error);
-    this.refusals = new RefusalReports(tell);
-    this.turnedAway = new RefusalReports(tell);
+    this.refusals = new RefusalLog(tell);
+    this.turnedAway = new RefusalLog(tell);
     const listener = options.path === undefined ? this.bind(options.host, options.port) : this.bindPath(options.path);
     this.listener = listener;
     this.port = options.path === undefined ? (listener as Bun.TCPSocketListener).port : 0;
     this.address = options.path ?? formatAddress(options.host, this.port);
   }
 
-  get strangers(): number {
+  get unauthenticated(): number {
     return this.gate.inside;
   }
 
@@ -106,7 +105,7 @@ class PortListener implements TlsListener, IncomingOwner {
     return Promise.resolve();
   }
 
-  onAdmitted(incoming: Incoming, link: StreamLink<RemotePeer> | StreamLink<AnonymousPeer>): void {
+  onAdmitted(incoming: InboundHandshake, link: StreamLink<RemotePeer> | StreamLink<AnonymousPeer>): void {
     this.handshakes.delete(incoming);
     if (isInstance(link)) {
       this.inside.delete(incoming);
@@ -120,7 +119,7 @@ class PortListener implements TlsListener, IncomingOwner {
     this.refusals.report(error);
   }
 
-  onGone(incoming: Incoming): void {
+  onGone(incoming: InboundHandshake): void {
     const { link } = incoming;
     this.handshakes.delete(incoming);
     if (link !== undefined && isInstance(link)) this.registry.remove(link);
@@ -138,12 +137,12 @@ class PortListener implements TlsListener, IncomingOwner {
     const why = this.gate.enter(host);
     if (why !== "too many at once" && why !== "too many of this address") return why;
     const network = networkOf(host);
-    const isInTheWay = (other: Incoming) => why === "too many at once" || networkOf(other.host) === network;
+    const isInTheWay = (other: InboundHandshake) => why === "too many at once" || networkOf(other.host) === network;
     this.inside.values().find(isInTheWay)?.giveWay();
     return this.gate.enter(host);
   }
 
-  private bind(host: string, port: number | PortRange): Bun.TCPSocketListener<Incoming | undefined> {
+  private bind(host: string, port: number | PortRange): Bun.TCPSocketListener<InboundHandshake | undefined> {
     const ports = portsOf(port);
     for (const candidate of ports) {
       try {
@@ -157,7 +156,7 @@ class PortListener implements TlsListener, IncomingOwner {
     throw new CellError("INTERNAL", "a range of ports has at least one");
   }
 
-  private bindPath(path: string): Bun.UnixSocketListener<Incoming | undefined> {
+  private bindPath(path: string): Bun.UnixSocketListener<InboundHandshake | undefined> {
     const bindable = socketPath(path);
     try {
       rmSync(path, { force: true });
@@ -170,12 +169,12 @@ class PortListener implements TlsListener, IncomingOwner {
   }
 
   /** The records of TLS are seen here first. */
-  private events(): Bun.SocketHandler<Incoming | undefined> {
+  private events(): Bun.SocketHandler<InboundHandshake | undefined> {
     return { open: (socket) => this.accept(socket), data: (socket, chunk) => socket.data?.onRecord(chunk) };
   }
 
   /** A client has connected and has sent nothing yet. */
-  private accept(raw: IncomingSocket): void {
+  private accept(raw: InboundSocket): void {
     const { remotePort } = raw;
     // It has none when its client has gone in the meantime, which the declared type does not say.
     const remoteAddress = this.options.path === undefined ? raw.remoteAddress as string | undefined : "127.0.0.1";
@@ -188,12 +187,12 @@ class PortListener implements TlsListener, IncomingOwner {
       return this.turnedAway.report(new CellError("RESOURCE_EXHAUSTED", `${attempted}: ${why}. It may try again.`));
     }
     prepare(raw);
-    const incoming = new Incoming(this, host, formatAddress(host, remotePort));
+    const incoming = new InboundHandshake(this, host, formatAddress(host, remotePort));
     raw.data = incoming;
     this.handshakes.add(incoming);
     this.inside.add(incoming);
     try {
-      const [, socket] = raw.upgradeTLS<Incoming | undefined>(this.upgrade(incoming));
+      const [, socket] = raw.upgradeTLS<InboundHandshake | undefined>(this.upgrade(incoming));
       incoming.begin(socket);
     } catch (error) {
       // There are no credentials, or such that the stack does not take.
@@ -202,14 +201,14 @@ class PortListener implements TlsListener, IncomingOwner {
     }
   }
 
-  private upgrade(incoming: Incoming): Bun.TLSUpgradeOptions<Incoming | undefined> {
+  private upgrade(incoming: InboundHandshake): Bun.TLSUpgradeOptions<InboundHandshake | undefined> {
     const upgrade = { data: incoming, tls: serverOptions(this.options.credentials()), socket: EVENTS };
     // The runtime has this option, as node:tls needs it; its type declarations do not.
-    return { ...upgrade, isServer: true } as Bun.TLSUpgradeOptions<Incoming | undefined>;
+    return { ...upgrade, isServer: true } as Bun.TLSUpgradeOptions<InboundHandshake | undefined>;
   }
 }
 
-const EVENTS: Bun.SocketHandler<Incoming | undefined> = {
+const EVENTS: Bun.SocketHandler<InboundHandshake | undefined> = {
   binaryType: "uint8array",
   handshake: (socket, _, error) => socket.data?.onHandshake(error),
   data: (socket, chunk) => socket.data?.onData(chunk),

@@ -18,12 +18,12 @@
  * server sends its authority's certificate behind its own (300 bytes per handshake), and the machine checks everything
  * from there.
  *
- * **Clients of other clusters** are let in only where `admitsCluster` says so (`guest_identity.ts`).
+ * **Clients of other clusters** are let in only where `admitsCluster` says so (`foreign_identity.ts`).
  *
- * **Strangers.** A connection is a stranger until it has proved who it is; one without a certificate stays one.
- * `StrangerGate` bounds their number and how fast they come, by address (by /64 for IPv6) and altogether, before any
+ * **Unauthenticated peers.** A peer is unauthenticated until it has proved who it is; one without a certificate stays so.
+ * `HandshakeLimiter` bounds their number and how fast they come, by address (by /64 for IPv6) and altogether, before any
  * state of TLS exists. A handshake has 5 seconds, whatever trickles in. When all places are taken, or all of one
- * address, the oldest stranger makes room, so silent connections keep nobody out. Connections that were let in notice
+ * address, the oldest unauthenticated peer is closed, so silent connections keep nobody out. Connections that were let in notice
  * nothing of this.
  *
  * **Relays.** `bytePipe` makes a stream of a call with a stream each way. `pipeToTcp` is the other end of that call:
@@ -56,7 +56,7 @@
  *   event loop writes after its first write (`StreamLinkOptions.gathers`).
  *
  * **Invariants.** A link is handed out only after both sides have accepted each other. Every connection is given to
- * `onLink`, or told to `onRefused`, or counted. Every stranger that is counted is uncounted exactly once. No
+ * `onLink`, or told to `onRefused`, or counted. Every unauthenticated peer that is counted is uncounted exactly once. No
  * certificate, however broken, makes an anonymous peer. `data.started` is false in every error of `dialTls`.
  */
 export { bytePipe } from "./byte_pipe.ts";
@@ -64,9 +64,9 @@ export { DIAL_MS, dialTls, type DialTlsOptions } from "./dial_tls.ts";
 export { DEFAULT_TLS_LIMITS } from "./tls_limits.ts";
 export { LinkRegistry } from "./link_registry.ts";
 export { listenTls, type ListenTlsOptions, type TlsListener } from "./listen_tls.ts";
-export type { Expected } from "./outgoing.ts";
+export type { Expected } from "./outbound_handshake.ts";
 export { PIPE_BYTES } from "./pipe_outbox.ts";
 export { pipeToTcp, RELAY_IDLE_MS } from "./pipe_to_tcp.ts";
 export type { CredentialsSource } from "./secure_options.ts";
-export { networkOf } from "./stranger_gate.ts";
-export { portsOf } from "./tcp.ts";
+export { networkOf } from "./handshake_limiter.ts";
+export { portsOf } from "./tcp_tuning.ts";

@@ -2,7 +2,7 @@ import { LINEAGE_MAX } from "../roots/mod.ts";
 import { type Trust, type VerifiedIdentity, verifyIdentity } from "../identity/mod.ts";
 
 /** What the stack can say about the other side once the handshake is done. */
-export interface Shown {
+export interface PresentedCertificates {
   /** DER of the peer's own certificate, of which it has proved to hold the key; undefined when it showed none. */
   readonly leaf: Uint8Array | undefined;
   /** The protocol that both sides agreed on. */
@@ -21,7 +21,7 @@ interface ChainLink {
 const CHAIN_LENGTH_MAX = LINEAGE_MAX + 3;
 
 /** What a socket of the runtime has been shown. */
-export function shownTo(socket: Bun.Socket<unknown>): Shown {
+export function presentedTo(socket: Bun.Socket<unknown>): PresentedCertificates {
   return {
     leaf: socket.getPeerX509Certificate()?.raw,
     protocol: socket.alpnProtocol,
@@ -44,7 +44,7 @@ export function chainOf(leaf: ChainLink | undefined): Uint8Array[] {
  * Says who a peer is, as `verifyIdentity` does. A peer whose root is not known yet is looked at again with the grants in its
  * chain: a node that was off during a promotion has no other way to hear of it.
  */
-export function verifyShown(shown: Shown, trust: Trust, address: string): VerifiedIdentity {
+export function verifyPresented(shown: PresentedCertificates, trust: Trust, address: string): VerifiedIdentity {
   try {
     return verifyIdentity(shown.leaf, trust, Date.now(), address);
   } catch (error) {

@@ -1,6 +1,6 @@
 import { answerWithin, CellError, formatAddress, MINUTE, SECOND } from "../../base/mod.ts";
 import { piecesOf, PIPE_BYTES } from "./pipe_outbox.ts";
-import { prepare } from "./tcp.ts";
+import { prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
 
 /** A relayed pipe through which nothing went for so long, or up to twice as long, is closed. */

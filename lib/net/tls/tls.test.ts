@@ -3,8 +3,8 @@ import { networkInterfaces } from "node:os";
 import { CellError, MINUTE } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { createAuthority, createTrust, INSTANCE_LIFETIME_MS } from "../identity/mod.ts";
-import { admit, instanceOn } from "../identity/testing/cluster.ts";
-import { turnsUntil as until } from "../testing/turns_until.ts";
+import { admit, instanceOn } from "../identity/testing/certified_nodes.ts";
+import { pollUntil as until } from "../testing/poll_until.ts";
 import { DIAL_MS, LinkRegistry } from "./mod.ts";
 import { Asker } from "./testing/echo.ts";
 import { TlsWorld } from "./testing/tls_world.ts";
@@ -162,9 +162,9 @@ test("a machine that joins knows the server by its authority's fingerprint, and 
     address: expect.stringMatching(/^127\.0\.0\.1:\d+$/),
   });
   expect(await new Asker(link).ask("join")).toBe("join");
-  expect(listener.strangers).toBe(1);
+  expect(listener.unauthenticated).toBe(1);
   link.close();
-  await until(() => listener.strangers === 0);
+  await until(() => listener.unauthenticated === 0);
 });
 
 test("whoever answers for another authority than the token's is not talked to", async () => {
@@ -262,7 +262,7 @@ test("without credentials of its own a side connects to nobody, says so, and for
   const unready = await world.listen({ credentials });
   expect((await dialFailure(world.dial(unready))).code).toBe("UNAVAILABLE");
   expect(world.refused).toEqual([missing]);
-  expect([listener.strangers, unready.strangers]).toEqual([0, 0]);
+  expect([listener.unauthenticated, unready.unauthenticated]).toEqual([0, 0]);
   world.client = { ...world.client, privateKeyPem: "no key", chainPem: "no certificate" };
   expect((await dialFailure(world.dial(listener))).message).toStartWith(`connecting to 127.0.0.1:${listener.port}: `);
 });
@@ -276,9 +276,9 @@ test("closing a listener ends handshakes and nothing else", async () => {
     port: listener.port,
     socket: { data() {}, close: () => closed.resolve() },
   });
-  await until(() => listener.strangers === 1);
+  await until(() => listener.unauthenticated === 1);
   await listener.close();
   await closed.promise;
   expect(await asker.ask("still here")).toBe("still here");
-  expect(listener.strangers).toBe(0);
+  expect(listener.unauthenticated).toBe(0);
 });

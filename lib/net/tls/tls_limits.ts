@@ -16,12 +16,12 @@ export interface TlsLimits {
    * make it easier to keep others out.
    * @default 512
    */
-  strangersMax: number;
+  unauthenticatedMax: number;
   /** The same for one address, or one /64 of IPv6, of which the one that came first must go. @default 64 */
-  strangersPerAddressMax: number;
+  unauthenticatedPerAddressMax: number;
   /**
-   * New connections per second. A handshake takes 0.7 ms of the processor, so the default lets strangers have a third of
-   * one; as many again may come at once after a pause of a second.
+   * New connections per second. A handshake takes 0.7 ms of the processor, so the default lets unauthenticated peers
+   * have a third of one; as many again may come at once after a pause of a second.
    * @default 400
    */
   connectionsPerSecond: number;
@@ -32,8 +32,8 @@ export interface TlsLimits {
 export const DEFAULT_TLS_LIMITS: TlsLimits = {
   handshakeMs: 5 * SECOND,
   anonymousMs: 60 * SECOND,
-  strangersMax: 512,
-  strangersPerAddressMax: 64,
+  unauthenticatedMax: 512,
+  unauthenticatedPerAddressMax: 64,
   connectionsPerSecond: 400,
   connectionsPerSecondPerAddress: 100,
 };

@@ -1,7 +1,7 @@
 import { optionError } from "../../base/mod.ts";
 import { enlargeReceiveBuffer } from "../../host/sys/mod.ts";
 import type { DatagramOptions, DatagramSocket, UdpKind } from "./datagram_socket.ts";
-import { bindRingSocket } from "./ring_socket.ts";
+import { bindRingSocket } from "./io_uring_socket.ts";
 import { bindRuntimeSocket } from "./runtime_socket.ts";
 import { SendBatch } from "./send_batch.ts";
 

@@ -1,5 +1,5 @@
 import { datagramDescriptors, ignoreDatagramErrors } from "../../host/sys/mod.ts";
-import { FloodGate } from "../flood_gate.ts";
+import { FloodGate } from "../link/mod.ts";
 import { type BoundSocket, DATAGRAM_BYTES_MAX, type DatagramOptions } from "./datagram_socket.ts";
 
 /** The flag that node:dgram passes for `ipv6Only` (Bun 1.4.5); the runtime does not declare it. */

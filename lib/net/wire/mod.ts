@@ -17,7 +17,7 @@
  *
  * **Memory that the peer can change.** Chunks may lie in shared memory. The reader reads each header once, into the
  * frame that it hands on, and never looks at it again. Text becomes a string only from a checked copy. Of a chunk that
- * is only lent, the reader keeps nothing but copies.
+ * is only `"lent"`, the reader keeps nothing but copies.
  *
  * **Invariants.** Every frame is delivered exactly once and in order, however the chunks are cut. Between two frames
  * the reader holds only the bytes of an incomplete one. `pause` takes effect between two frames, not between two

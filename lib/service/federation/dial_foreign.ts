@@ -1,13 +1,13 @@
 import { CellError, parsePublicKey, toCellError } from "../../base/mod.ts";
 import { fingerprintOf, shortId } from "../../net/identity/mod.ts";
-import { type Dial, type DialCandidate, dialFirst, type Link } from "../../net/mod.ts";
+import { type Dial, type DialCandidate, type Link, staggeredDial } from "../../net/mod.ts";
 import { dialTls } from "../../net/tls/mod.ts";
 import type { TransportChoice } from "../../rpc/routing/mod.ts";
 import { loadRelay, localAgent, type NetworkDialer, notOnline, routesOf } from "../network/mod.ts";
 import type { ForeignName } from "./foreign_name.ts";
 import type { RecordedInstance } from "./service_record.ts";
 
-/** Connects to an instance of another cluster, directly or through one of `relays`. Throws as `dialFirst`. */
+/** Connects to an instance of another cluster, directly or through one of `relays`. Throws as `staggeredDial`. */
 export async function dialForeign(
   { service, cluster }: ForeignName,
   { nodeId: node, instance, endpoints }: RecordedInstance,
@@ -42,7 +42,7 @@ export async function dialForeign(
   );
 }
 
-/** As `dialFirst`, but if every way refuses, only the last says why: a cluster that is not let in hears the same on each. */
+/** As `staggeredDial`, but if every way refuses, only the last says why: a cluster that is not let in hears the same on each. */
 async function dialAny(
   routes: readonly DialCandidate[],
   dial: Dial<DialCandidate, Link>,
@@ -55,7 +55,7 @@ async function dialAny(
       throw error;
     });
   try {
-    return await dialFirst(routes, noting, { target });
+    return await staggeredDial(routes, noting, { target });
   } catch (error) {
     throw routes.every((route) => refusals.has(route)) ? refusals.get(routes.at(-1)!) ?? error : error;
   }

@@ -17,7 +17,7 @@
  * else as a command. A renewed certificate counts for new handshakes only. When a node is removed, the connections to
  * it end at once.
  *
- * **Three ways lead to an instance** (`dialFirst` of `lib/net`): QUIC; a quarter of a second later TLS over TCP; then
+ * **Three ways lead to an instance** (`staggeredDial` of `lib/net`): QUIC; a quarter of a second later TLS over TCP; then
  * TLS inside a call to the agent of its node, which sees only encrypted bytes. Where the agent says that TLS is faster
  * (`isTlsFaster`), TLS gets a short head start before QUIC. The way that worked for a node is tried first for ten
  * minutes. The certificate must be that of the instance that was meant.

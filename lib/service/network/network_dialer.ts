@@ -1,6 +1,6 @@
 import type { CatalogInstance } from "../agent_api/mod.ts";
 import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
-import { dialFirst, type Link, tlsFirst } from "../../net/mod.ts";
+import { type Link, staggeredDial, tlsFirst } from "../../net/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { ownInstance, ownService } from "../identity.ts";
 import type { TransportChoice } from "../../rpc/routing/mod.ts";
@@ -33,7 +33,7 @@ export class NetworkDialer {
     // A way that won under the other order says nothing of this one.
     const path = `${known.nodeId} ${known.isTlsFaster === true}`;
     let isDecidedAtOnce = false;
-    const { link, route } = await dialFirst(
+    const { link, route } = await staggeredDial(
       remembered.inOrder(path, known.isTlsFaster ? tlsFirst(routes) : routes),
       async (route, signal, onAnswer) => {
         const onOpen = (): void => {

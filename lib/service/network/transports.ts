@@ -2,7 +2,7 @@ import type { CatalogInstance } from "../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { NUCLEUS, ownFolder, ownNetwork, relaySocket } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
-import { dialFirst, type Link, type RemotePeer } from "../../net/mod.ts";
+import { type Link, type RemotePeer, staggeredDial } from "../../net/mod.ts";
 import { closeQuicLinks, dialQuic, listenQuic } from "../../net/quic/mod.ts";
 import { dialTls, LinkRegistry, listenTls, type ListenTlsOptions } from "../../net/tls/mod.ts";
 import type { OwnCredentials, Standing } from "./own_credentials.ts";
@@ -74,7 +74,7 @@ export async function dialAgentAt(
   const standing = await own.ready();
   const toAgent = { node: through ?? node, service: NUCLEUS };
   const ways = (["quic", "tls"] as const).map((transport): Route => ({ transport, host, port }));
-  return await dialFirst(
+  return await staggeredDial(
     remembered.inOrder(toAgent.node, ways),
     async (way, given) => {
       const link = await dialDirectly(way, toAgent, standing, own, given);

@@ -3,7 +3,7 @@ import { closeSync, linkSync, mkdirSync, mkdtempSync, openSync, readdirSync, rea
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Writer } from "../../base/mod.ts";
-import { type Link, listenUnix, postLetter } from "../../net/mod.ts";
+import { type Link, listenUnix, postToMailbox } from "../../net/mod.ts";
 import { HEADER_BYTES } from "../../net/wire/mod.ts";
 import { RING_BYTES_INITIAL } from "../memory/layout.ts";
 import { dialLocal } from "./local_transport.ts";
@@ -61,7 +61,7 @@ describe.skipIf(process.platform !== "linux")("a segment in a mailbox", () => {
   test("is refused when it is another kind of file, or of another size", () => {
     const mailbox = new SegmentMailbox(socket, own);
     const device = openSync("/dev/null", "r+");
-    postLetter(join(folder, mailbox.name), { bytes: PROOF, descriptors: [device] });
+    postToMailbox(join(folder, mailbox.name), { bytes: PROOF, descriptors: [device] });
     closeSync(device);
     expect(() => mailbox.take(PROOF, RING_BYTES)).toThrow("expected shared memory, found a file of type");
     const small = Segment.create(RING_BYTES);

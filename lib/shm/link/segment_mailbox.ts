@@ -1,5 +1,5 @@
 import { dirname, join, relative } from "node:path";
-import { Mailbox, postLetter } from "../../net/mod.ts";
+import { DescriptorMailbox, postToMailbox } from "../../net/mod.ts";
 import { Segment } from "../memory/mod.ts";
 import type { MailedMemory } from "../upgrade/mod.ts";
 
@@ -9,13 +9,13 @@ const NAME_BYTES = 8;
 export class SegmentMailbox {
   /** The mailbox's path from the folder of the server's socket. That folder has another path in a container. */
   readonly name: string;
-  readonly #mailbox: Mailbox;
+  readonly #mailbox: DescriptorMailbox;
 
   /** Makes the mailbox in `folder`, or throws. `socket` is the path that clients connect to. */
   constructor(socket: string, folder: string) {
     const path = join(folder, `${crypto.getRandomValues(Buffer.alloc(NAME_BYTES)).toString("hex")}.mailbox`);
     this.name = relative(dirname(socket), path);
-    this.#mailbox = new Mailbox(path);
+    this.#mailbox = new DescriptorMailbox(path);
   }
 
   /**
@@ -40,5 +40,5 @@ export class SegmentMailbox {
 export function postSegment({ handle }: Segment, socket: string, { mailbox, proof }: MailedMemory): void {
   if (!("fd" in handle)) return;
   const path = join(dirname(socket), mailbox);
-  if (!postLetter(path, { bytes: proof, descriptors: [handle.fd] })) throw new Error(`${path} is full`);
+  if (!postToMailbox(path, { bytes: proof, descriptors: [handle.fd] })) throw new Error(`${path} is full`);
 }

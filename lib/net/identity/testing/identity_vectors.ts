@@ -5,12 +5,12 @@ import { fingerprintOf } from "../trust.ts";
 import { formatIdentity, type VerifiedIdentity } from "../identity_uri.ts";
 import { formatToken } from "../join_token.ts";
 import { keyIdOf, nodeIdOf } from "../node_id.ts";
-import { createNodeRequest } from "../node_request.ts";
+import { createNodeRequest } from "../node_signing_request.ts";
 import { readPem } from "../pem.ts";
-import { proveIdentity } from "../proof.ts";
+import { proveIdentity } from "../identity_proof.ts";
 import { CLOCK_TOLERANCE_MS } from "../identity_refusal.ts";
 import { tokenIdOf } from "../token_record.ts";
-import { forge, type Forgery, SERVER } from "./forge.ts";
+import { forge, type Forgery, SERVER } from "./forge_certificate.ts";
 import {
   HOLDERS,
   keyOf,

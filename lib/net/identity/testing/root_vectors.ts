@@ -1,7 +1,7 @@
 import { Authority } from "../authority.ts";
 import { formatToken } from "../join_token.ts";
 import { keyPairOfSeed } from "../key_pair.ts";
-import { createNodeRequest } from "../node_request.ts";
+import { createNodeRequest } from "../node_signing_request.ts";
 import { formatRecoveryKey } from "../recovery_key.ts";
 import { RootBook } from "../root_book.ts";
 import { memberTagOf, statementIdOf } from "../root_statement.ts";

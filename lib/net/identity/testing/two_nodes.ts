@@ -7,7 +7,7 @@ import {
   type NodeIdentity,
   type Trust,
 } from "../mod.ts";
-import { admit, instanceOn } from "./cluster.ts";
+import { admit, instanceOn } from "./certified_nodes.ts";
 
 /** A cluster of two nodes with an instance each: what tests of connections stand on. */
 export class TwoNodes {

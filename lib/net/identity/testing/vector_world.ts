@@ -4,7 +4,7 @@ import { issueCertificate } from "../issue_certificate.ts";
 import { type KeyPair, readPrivateKey } from "../key_pair.ts";
 import { nodeIdOf } from "../node_id.ts";
 import { INSTANCE_LIFETIME_MS, NodeIdentity } from "../node_identity.ts";
-import { createNodeRequest } from "../node_request.ts";
+import { createNodeRequest } from "../node_signing_request.ts";
 import { formatPem } from "../pem.ts";
 import { CLOCK_TOLERANCE_MS } from "../identity_refusal.ts";
 

@@ -1,7 +1,7 @@
 import { assert, seededRandom } from "../../../base/mod.ts";
 
 /** What a relay does to datagrams; each direction for itself. */
-export interface Weather {
+export interface Impairments {
   /** One way. @default 0 */
   delayMs?: number;
   /** Share that never arrives, 0 to 1. @default 0 */
@@ -23,7 +23,7 @@ export interface Weather {
 export const UNDER_WAY_MAX = 64 * 1024;
 
 /** A datagram under way. */
-interface Parcel {
+interface DelayedDatagram {
   readonly dueMs: number;
   readonly bytes: Uint8Array;
   readonly deliver: (bytes: Uint8Array) => void;
@@ -46,26 +46,26 @@ interface Client {
  */
 export class LossyRelay {
   /** What happens to datagrams from now on. */
-  weather: Weather;
+  impairments: Impairments;
   /** Datagrams that were given to the relay, and those of them that it lost. */
   passed = 0;
   lost = 0;
   private readonly random: () => number;
   private readonly clients = new Map<string, Client>();
-  private readonly underWay: Parcel[] = [];
+  private readonly underWay: DelayedDatagram[] = [];
   private readonly ways = { toServer: { lossRun: 0 }, toClient: { lossRun: 0 } };
   private timer: ReturnType<typeof setTimeout> | undefined;
   private front!: Bun.udp.Socket<"uint8array">;
   private isClosed = false;
 
-  private constructor(private readonly serverPort: number, weather: Weather) {
-    this.weather = weather;
-    this.random = seededRandom(weather.seed ?? 1);
+  private constructor(private readonly serverPort: number, impairments: Impairments) {
+    this.impairments = impairments;
+    this.random = seededRandom(impairments.seed ?? 1);
   }
 
   /** Starts a relay in front of `serverPort` of this machine. */
-  static async start(serverPort: number, weather: Weather = {}): Promise<LossyRelay> {
-    const relay = new LossyRelay(serverPort, weather);
+  static async start(serverPort: number, impairments: Impairments = {}): Promise<LossyRelay> {
+    const relay = new LossyRelay(serverPort, impairments);
     relay.front = await Bun.udpSocket({
       hostname: "127.0.0.1",
       binaryType: "uint8array",
@@ -122,7 +122,7 @@ export class LossyRelay {
   }
 
   private carry(bytes: Uint8Array, way: Way, deliver: (bytes: Uint8Array) => void): void {
-    const { delayMs = 0, loss = 0, lossRunMax = Infinity, reorder = 0, duplicate = 0 } = this.weather;
+    const { delayMs = 0, loss = 0, lossRunMax = Infinity, reorder = 0, duplicate = 0 } = this.impairments;
     this.passed++;
     const isLost = this.random() < loss && way.lossRun < lossRunMax;
     if (isLost || this.underWay.length >= UNDER_WAY_MAX) {
@@ -140,11 +140,11 @@ export class LossyRelay {
   }
 
   /** Keeps the parcels in the order in which they are due. */
-  private enqueue(parcel: Parcel): void {
+  private enqueue(delayed: DelayedDatagram): void {
     const { underWay } = this;
     let place = underWay.length;
-    while (place > 0 && underWay[place - 1]!.dueMs > parcel.dueMs) place--;
-    underWay.splice(place, 0, parcel);
+    while (place > 0 && underWay[place - 1]!.dueMs > delayed.dueMs) place--;
+    underWay.splice(place, 0, delayed);
     if (this.timer === undefined) this.wait();
   }
 

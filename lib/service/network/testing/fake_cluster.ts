@@ -1,5 +1,5 @@
 import { type Authority, createAuthority } from "../../../net/identity/mod.ts";
-import { admit } from "../../../net/identity/testing/cluster.ts";
+import { admit } from "../../../net/identity/testing/certified_nodes.ts";
 import { ServiceClient, type TransportChoice } from "../../../rpc/routing/mod.ts";
 import { ClusterDirectory, NetworkDialer } from "../mod.ts";
 import { FakeAgent, FakeCatalog, ownNode } from "./fake_agent.ts";

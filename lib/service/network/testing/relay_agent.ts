@@ -1,5 +1,5 @@
 import { createTrust } from "../../../net/identity/mod.ts";
-import { instanceOn } from "../../../net/identity/testing/cluster.ts";
+import { instanceOn } from "../../../net/identity/testing/certified_nodes.ts";
 import { listenTls, pipeToTcp } from "../../../net/tls/mod.ts";
 import { createServer } from "../../../rpc/mod.ts";
 import { NUCLEUS } from "../../../host/home/service_names/name_validation.ts";

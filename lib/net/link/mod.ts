@@ -1,0 +1,55 @@
+/**
+ * What all transports share. `link.ts` is the interface, and `stream_link.ts` implements it over any stream of bytes.
+ * `stall_watch.ts` gives up a peer that moves no bytes, `staggered_dial.ts` tries several addresses and keeps the first that
+ * connects, and `flood_gate.ts` keeps a flooded UDP socket from blocking the event loop.
+ *
+ * **Sending.** Frames are encoded in place, into the link's buffer. The first commit of a turn schedules one flush in a
+ * microtask, so all frames of the turn leave in one system call. Above FLUSH_BYTES they leave earlier. Bytes that the
+ * kernel does not take stay in the buffer until it drains.
+ *
+ * **Memory.** A link with more than QUEUE_HIGH_BYTES in its queue is not writable. The protocol then encodes no further
+ * result or stream item for it, and stops reading from it. So a peer that never reads holds up its own queue and no
+ * other. The link holds for it at most the high-water mark, one message, and the small frames that one chunk of the
+ * peer's own can provoke. A peer that takes nothing for STALL_MS, or stops in the middle of a frame for as long, is
+ * disconnected.
+ *
+ * **Turned down.**
+ * - One write per frame: a system call costs more than encoding a call.
+ * - Flushing with setImmediate: it comes half a microsecond and a poll later than a microtask, which already runs after
+ *   everything that the same chunk set off.
+ *
+ * **Invariants.** `onClose` is called exactly once, and last. Frames arrive in order, each exactly once, and none after
+ * `destroy` or `close`. `committedBytes - queuedBytes` never counts a byte that the kernel did not take.
+ */
+export { FloodGate } from "./flood_gate.ts";
+export {
+  type AnonymousPeer,
+  describePeer,
+  type Link,
+  type LinkReceiver,
+  type LinkTransport,
+  type LocalPeer,
+  type Peer,
+  type RemotePeer,
+  type TcpState,
+} from "./link.ts";
+export {
+  ANSWERED_STAGGER_MS,
+  CANDIDATES_MAX,
+  type Dial,
+  type DialCandidate,
+  STAGGER_MS,
+  staggeredDial,
+  type StaggeredDialOptions,
+  tlsFirst,
+} from "./staggered_dial.ts";
+export { lost, STALL_MS, type Stallable, StallWatch } from "./stall_watch.ts";
+export {
+  type ByteStream,
+  CLOSE_LINGER_MS,
+  FLUSH_BYTES,
+  QUEUE_HIGH_BYTES,
+  QUEUE_LOW_BYTES,
+  StreamLink,
+  type StreamLinkOptions,
+} from "./stream_link.ts";

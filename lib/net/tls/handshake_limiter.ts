@@ -1,0 +1,107 @@
+import { assert, TokenBucket } from "../../base/mod.ts";
+import type { TlsLimits } from "./tls_limits.ts";
+
+/**
+ * Addresses that are remembered. When one more comes, the longest known of those without an unauthenticated peer inside
+ * is forgotten; it may then be as fast as a new one, and whoever has so many addresses is held up by the rate for all.
+ */
+export const ADDRESSES_MAX = 4096;
+
+/** The unauthenticated peers of one address. */
+interface AddressState {
+  /** Unauthenticated peers of it that are inside. */
+  inside: number;
+  readonly rate: TokenBucket;
+}
+
+/** Why somebody is not let in. */
+export type Refusal = "too many at once" | "too many of this address" | "too fast" | "too fast from this address";
+
+/**
+ * Who may begin a handshake: counts those who have not proved who they are, altogether and by address, and how fast new
+ * ones come (a token bucket of one second's worth, altogether and by address). Whoever is refused costs nothing but the
+ * accept; whoever is let in must `leave` exactly once.
+ */
+export class HandshakeLimiter {
+  private readonly byAddress = new Map<string, AddressState>();
+  private readonly rate: TokenBucket;
+  private insideCount = 0;
+
+  constructor(private readonly limits: TlsLimits) {
+    this.rate = new TokenBucket(limits.connectionsPerSecond, limits.connectionsPerSecond, performance.now());
+  }
+
+  /** Unauthenticated peers inside. */
+  get inside(): number {
+    return this.insideCount;
+  }
+
+  /** Addresses that are remembered. */
+  get addressCount(): number {
+    return this.byAddress.size;
+  }
+
+  /** Lets a client of `address` in, or says why not. */
+  enter(address: string): Refusal | undefined {
+    const { limits } = this;
+    const nowMs = performance.now();
+    const state = this.stateOf(networkOf(address), nowMs);
+    // One address must not use up what the others may do.
+    if (!state.rate.hasToken(nowMs)) return "too fast from this address";
+    if (!this.rate.hasToken(nowMs)) return "too fast";
+    // Last: whoever hears one of these may come in when another has left.
+    if (state.inside >= limits.unauthenticatedPerAddressMax) return "too many of this address";
+    if (this.insideCount >= limits.unauthenticatedMax) return "too many at once";
+    state.rate.take(nowMs);
+    this.rate.take(nowMs);
+    state.inside++;
+    this.insideCount++;
+    return undefined;
+  }
+
+  /** A client of `address` that was let in is gone, or has proved who it is. */
+  leave(address: string): void {
+    const state = this.byAddress.get(networkOf(address));
+    assert(state !== undefined && state.inside > 0, "whoever leaves has been let in");
+    state.inside--;
+    this.insideCount--;
+  }
+
+  private stateOf(network: string, nowMs: number): AddressState {
+    let state = this.byAddress.get(network);
+    if (state === undefined) {
+      if (this.byAddress.size >= ADDRESSES_MAX) this.forgetOldest();
+      const { connectionsPerSecondPerAddress: perSecond } = this.limits;
+      state = { inside: 0, rate: new TokenBucket(perSecond, perSecond, nowMs) };
+      this.byAddress.set(network, state);
+    }
+    return state;
+  }
+
+  /**
+   * Makes room for one address. Those with an unauthenticated peer inside stay, of which there are at most `unauthenticatedMax`.
+   */
+  private forgetOldest(): void {
+    for (let count = this.byAddress.size; count > 0; count--) {
+      const [oldest] = this.byAddress;
+      if (oldest === undefined) return;
+      const [network, state] = oldest;
+      this.byAddress.delete(network);
+      if (state.inside === 0) return;
+      this.byAddress.set(network, state);
+    }
+  }
+}
+
+/** Whom an address belongs to: itself for IPv4, its first 64 bits for IPv6, of which one customer has all. */
+export function networkOf(address: string): string {
+  if (!address.includes(":")) return address;
+  const [head = "", tail] = address.replace(/%.*$/, "").split("::");
+  const groups = head === "" ? [] : head.split(":");
+  if (tail !== undefined) {
+    const behind = tail === "" ? 0 : tail.split(":").length;
+    while (groups.length + behind < 8) groups.push("0");
+    groups.push(...tail.split(":"));
+  }
+  return groups.slice(0, 4).map((group) => parseInt(group || "0", 16).toString(16)).join(":");
+}

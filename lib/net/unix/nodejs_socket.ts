@@ -1,0 +1,71 @@
+import { statSync } from "node:fs";
+import type { Socket } from "node:net";
+import { KIB } from "../../base/mod.ts";
+import { type ByteStream, type LocalPeer, StreamLink } from "../link/mod.ts";
+import { attempt, isTrusted, refused } from "./socket_errors.ts";
+import { socketPath } from "./socket_path.ts";
+
+/** Node queues what the kernel does not take. It gets no more than this at once, so the link's own queue stays the bound. */
+const WRITE_BYTES_MAX = 64 * KIB;
+
+/**
+ * Connects like `dialUnix`, through `node:net`. Node does not tell who is at the other end: the socket's owner stands for the
+ * peer's user, and `pid` is taken on trust.
+ */
+export async function dialNodeSocket(path: string, pid: number): Promise<StreamLink<LocalPeer>> {
+  // A static import would load it into every process of the binary, which never comes here: 1.5 MB each.
+  const { connect } = require("node:net") as typeof import("node:net");
+  return await attempt("connecting to", path, async () => {
+    const { uid } = statSync(path);
+    const own = process.geteuid?.() ?? uid;
+    if (own !== 0 && !isTrusted(uid, own)) {
+      throw refused(`connecting to ${path}`, `it belongs to user ${uid}, and this process to user ${own}`);
+    }
+    const reachable = socketPath(path);
+    try {
+      const socket = connect(reachable.path);
+      await new Promise((resolve, reject) => socket.once("connect", resolve).once("error", reject));
+      return nodeSocketLink(socket, { kind: "process", uid, pid });
+    } finally {
+      reachable.release();
+    }
+  });
+}
+
+/** A link over a connected socket of `node:net`. */
+export function nodeSocketLink(socket: Socket, peer: LocalPeer): StreamLink<LocalPeer> {
+  let isBlocked = false;
+  const onWritten = (): void => {
+    if (!isBlocked || socket.writableLength > 0) return;
+    isBlocked = false;
+    link.onDrain();
+  };
+  const stream: ByteStream = {
+    write(bytes, offset, byteCount) {
+      if (!socket.writable) return -1;
+      let taken = 0;
+      while (taken < byteCount && socket.writableLength === 0) {
+        const end = Math.min(byteCount, taken + WRITE_BYTES_MAX);
+        // A copy, since the link writes over its buffer. Small ones come from Node's pool.
+        socket.write(Buffer.from(bytes.subarray(offset + taken, offset + end)), onWritten);
+        // The peer was gone before: a call in these bytes has certainly not started, and may be made elsewhere.
+        if (socket.errored !== null) return taken === 0 ? -1 : taken;
+        taken = end;
+      }
+      isBlocked = taken < byteCount;
+      return taken;
+    },
+    pause: () => void socket.pause(),
+    resume: () => void socket.resume(),
+    ref: () => void socket.ref(),
+    unref: () => void socket.unref(),
+    end: () => socket.destroySoon(),
+    terminate: () => void socket.destroy(),
+  };
+  const link = new StreamLink(stream, peer, "uds");
+  // Not as a Buffer: its `slice` makes no copy.
+  socket.on("data", (chunk: Buffer) => link.onData(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length)));
+  socket.on("error", (error) => link.onClosed(error));
+  socket.on("close", () => link.onClosed());
+  return link;
+}

@@ -1,0 +1,143 @@
+import { chmodSync, lstatSync, renameSync, rmSync, unlinkSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { type CellError, Writer } from "../../base/mod.ts";
+import { effectiveUserId, peerCredentials, unlessReadOnly } from "../../host/sys/mod.ts";
+import { writeGoaway } from "../wire/mod.ts";
+import { type LocalPeer, StreamLink } from "../link/mod.ts";
+import { attempt, isTrusted, refused } from "./socket_errors.ts";
+import { type Shortening, socketPath } from "./socket_path.ts";
+
+/** How a Unix socket is listened on. */
+export interface ListenUnixOptions {
+  /** Receives each connection whose peer is the same user or root. */
+  onLink(link: StreamLink<LocalPeer>): void;
+  /** Hears of each connection that was refused because of its user. */
+  onRefused?(error: CellError): void;
+  /** @default what suits the platform */
+  shortening?: Shortening;
+}
+
+/** A Unix socket that accepts connections. */
+export interface Listener {
+  readonly path: string;
+  /** Stops accepting and removes the socket file. Links that exist live on. */
+  close(): Promise<void>;
+}
+
+/** How a Unix socket is connected to. */
+export interface DialUnixOptions {
+  /** @default what suits the platform */
+  shortening?: Shortening;
+}
+
+/** The runtime's socket with the link that lives on it. */
+type LinkSocket = Bun.Socket<StreamLink<LocalPeer> | undefined>;
+
+const EVENTS: Bun.SocketHandler<StreamLink<LocalPeer> | undefined> = {
+  binaryType: "uint8array",
+  data: (socket, chunk) => socket.data?.onData(chunk),
+  drain: (socket) => socket.data?.onDrain(),
+  close: (socket, error) => socket.data?.onClosed(error),
+  error: (socket, error) => socket.data?.onClosed(error),
+};
+
+/**
+ * Listens at `path` with mode 0600; longer paths than sockaddr_un holds work. A socket file that lies there is replaced:
+ * whoever calls this holds the name's lock.
+ *
+ * The socket is bound to a name beside the final one and moved there once it listens and has its mode, so that whoever
+ * finds the file can connect.
+ */
+export async function listenUnix(path: string, options: ListenUnixOptions): Promise<Listener> {
+  const temporary = join(dirname(path), `.${basename(path)}.${process.pid}`);
+  const { listener, inode } = await attempt("listening at", path, () => {
+    const bindable = socketPath(temporary, options.shortening);
+    try {
+      rmSync(temporary, { force: true });
+      const listener = Bun.listen<StreamLink<LocalPeer> | undefined>({
+        unix: bindable.path,
+        data: undefined,
+        socket: { ...EVENTS, open: (socket) => accept(socket, path, options) },
+      });
+      try {
+        chmodSync(temporary, 0o600);
+        renameSync(temporary, path);
+        return { listener, inode: lstatSync(path).ino };
+      } catch (error) {
+        listener.stop();
+        throw error;
+      }
+    } finally {
+      bindable.release();
+    }
+  });
+  return {
+    path,
+    close() {
+      listener.stop();
+      // Another process may have taken the name over; its socket is not ours to remove.
+      if (lstatSync(path, { throwIfNoEntry: false })?.ino === inode) unlessReadOnly(() => unlinkSync(path));
+      return Promise.resolve();
+    },
+  };
+}
+
+/**
+ * Connects to the socket at `path`; the kernel answers at once. Throws NOT_FOUND when there is no such file, UNAVAILABLE
+ * when nobody accepts there (the socket of a process that died, or one with 512 connections waiting: the runtime reports
+ * both as ECONNREFUSED), PERMISSION_DENIED when the file or its owner is another user's.
+ */
+export async function dialUnix(path: string, options: DialUnixOptions = {}): Promise<StreamLink<LocalPeer>> {
+  const socket = await attempt("connecting to", path, async () => {
+    const reachable = socketPath(path, options.shortening);
+    try {
+      return await Bun.connect<StreamLink<LocalPeer> | undefined>({
+        unix: reachable.path,
+        data: undefined,
+        socket: EVENTS,
+      });
+    } finally {
+      reachable.release();
+    }
+  });
+  const peer = credentialsOf(socket);
+  const own = effectiveUserId();
+  if (own !== 0 && !isTrusted(peer.uid, own)) {
+    socket.terminate();
+    throw refused(`connecting to ${path}`, `it belongs to user ${peer.uid}, and this process to user ${own}`);
+  }
+  return linkOf(socket, peer);
+}
+
+function accept(socket: LinkSocket, path: string, { onLink, onRefused }: ListenUnixOptions): void {
+  let error: CellError;
+  try {
+    const peer = credentialsOf(socket);
+    const own = effectiveUserId();
+    if (isTrusted(peer.uid, own)) return onLink(linkOf(socket, peer));
+    error = refused(
+      `accepting process ${peer.pid} at ${path}`,
+      `it runs as user ${peer.uid}, the service as user ${own}`,
+    );
+  } catch (thrown) {
+    error = refused(`accepting a connection at ${path}`, (thrown as Error).message);
+  }
+  const writer = new Writer();
+  writeGoaway(writer, 0, "permission", error.message);
+  socket.end(writer.written());
+  onRefused?.(error);
+}
+
+function linkOf(socket: LinkSocket, peer: LocalPeer): StreamLink<LocalPeer> {
+  const link = new StreamLink(socket, peer, "uds");
+  socket.data = link;
+  return link;
+}
+
+function credentialsOf(socket: LinkSocket): LocalPeer {
+  // The runtime has the property; its type declarations do not.
+  const { fd } = socket as unknown as { fd: number };
+  const peer: LocalPeer = { kind: "process", ...peerCredentials(fd) };
+  // The number of a closed socket may be another connection's.
+  return Object.defineProperty(peer, "descriptor", { get: () => socket.readyState > 0 ? fd : undefined });
+}
