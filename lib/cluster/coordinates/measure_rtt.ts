@@ -1,4 +1,4 @@
-import type { PeerApi } from "../peer_schema.ts";
+import type { PeerApi } from "../peer_api/mod.ts";
 
 /** The first call may have to connect, and any may wait in a queue. */
 const CALLS = 5;

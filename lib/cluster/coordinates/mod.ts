@@ -6,8 +6,8 @@
  * `extra_pings.ts` adds pings for the first seconds, and for near peers in a large cluster. A round trip without a
  * coordinate moves nothing, but callers are told it.
  *
- * **Published coordinates** are signed statements (`statement.ts`) that travel as broadcasts. A node passes on only a
- * valid one that is newer than its own copy (`coordinate_book.ts`). All nodes together broadcast at most four a second.
+ * **Published coordinates** are signed statements (`coordinate_statement.ts`) that travel as broadcasts. A node passes on only a
+ * valid one that is newer than its own copy (`coordinate_table.ts`). All nodes together broadcast at most four a second.
  *
  * **Repair.** An answer to a ping also names the version of the node's statement. A node that has an older one asks that node
  * for all its statements. So a new node, a restarted one and the halves of a healed partition catch up, and a cluster at
@@ -18,5 +18,5 @@
  *
  * `docs/decisions/0050-coordinates-travel-beside-the-record.md` has the alternatives.
  */
-export { CoordinateKeeper, NO_COORDINATES } from "./coordinate_keeper.ts";
+export { CoordinateKeeper, NO_COORDINATES } from "./coordinate_manager.ts";
 export { measureRtt } from "./measure_rtt.ts";

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { CellError, MS, Notifier, toCellError } from "../../base/mod.ts";
-import type { Cluster, FleetListener } from "../mod.ts";
+import type { Cluster } from "../lifecycle/mod.ts";
+import type { FleetListener } from "../peer_api/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
   type FleetHost,

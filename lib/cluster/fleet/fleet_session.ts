@@ -1,5 +1,5 @@
 import { DeadlineTimer, ifWellFormed, toCellError } from "../../base/mod.ts";
-import type { FleetLink } from "../mod.ts";
+import type { FleetLink } from "../network/mod.ts";
 import type { StoredIdentity } from "../../net/identity/mod.ts";
 import {
   FleetCore,

@@ -1,4 +1,4 @@
-import type { FleetLink } from "../mod.ts";
+import type { FleetLink } from "../network/mod.ts";
 import { type NodeIdentity, nodeIdOf, readCertificate, verifyNodeSignature } from "../../net/identity/mod.ts";
 import type { FleetKeys, RecordWriter } from "./core/mod.ts";
 

@@ -9,7 +9,7 @@ import {
   parseToken,
 } from "../../net/identity/mod.ts";
 import { admit, type Door } from "./admit_node.ts";
-import { ClusterFile } from "../cluster_file.ts";
+import { ClusterFile } from "../persistence/cluster_file.ts";
 import { Tokens } from "./tokens.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
 

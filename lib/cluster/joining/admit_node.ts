@@ -8,9 +8,9 @@ import {
   shortId,
 } from "../../net/identity/mod.ts";
 import { numbered } from "./numbered_name.ts";
-import { type JoinAnswer, type JoinRequest, KNOWS_ROOTS } from "../peer_schema.ts";
+import { type JoinAnswer, type JoinRequest, KNOWS_ROOTS } from "../peer_api/mod.ts";
 import type { Tokens } from "./tokens.ts";
-import type { WrongTokens } from "./wrong_tokens.ts";
+import type { WrongTokens } from "./invalid_token_log.ts";
 
 /** Nodes that a new member is told to gossip with. */
 const CONTACTS_MAX = 8;

@@ -12,7 +12,7 @@ import {
 import { createClient } from "../../rpc/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { isNumbered, numbered } from "./numbered_name.ts";
-import { JOIN_SCHEMA, type JoinAnswer, KNOWS_ROOTS } from "../peer_schema.ts";
+import { JOIN_SCHEMA, type JoinAnswer, KNOWS_ROOTS } from "../peer_api/mod.ts";
 
 /** For everything that is asked of a node that answers. */
 const ANSWER_MS_MAX = 10 * SECOND;

@@ -1,5 +1,5 @@
 /**
- * How a machine becomes a member: the side that asks (`ask_to_join.ts`) and the side that admits (`gatekeeper.ts`).
+ * How a machine becomes a member: the side that asks (`ask_to_join.ts`) and the side that admits (`admission.ts`).
  *
  * **A token** (`tokens.ts`) has the fingerprint of the authority, a secret, and addresses.
  * 1. The machine makes a key, and finds a node by those addresses or by asking the LAN.
@@ -17,8 +17,8 @@
  * **Invariant.** A use of a token is taken before a certificate is made.
  */
 export { askToJoin, type Doors, type JoinAttempt, type Joined } from "./ask_to_join.ts";
-export { doorsOf } from "./doors.ts";
-export { Gatekeeper } from "./gatekeeper.ts";
+export { doorsOf } from "./join_dialer.ts";
+export { Gatekeeper } from "./admission.ts";
 export { isNumbered } from "./numbered_name.ts";
 export { Tokens } from "./tokens.ts";
-export { WrongTokens } from "./wrong_tokens.ts";
+export { WrongTokens } from "./invalid_token_log.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { MINUTE } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder } from "../../base/testing/mod.ts";
 import { parseToken } from "../../net/identity/mod.ts";
-import { ClusterFile } from "../cluster_file.ts";
+import { ClusterFile } from "../persistence/cluster_file.ts";
 import { SPENT_MAX, Tokens, TOKENS_MAX } from "./tokens.ts";
 
 const TARGET = { fingerprint: new Uint8Array(32).fill(7), addresses: ["192.0.2.1:9043"] };

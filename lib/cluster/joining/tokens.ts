@@ -8,7 +8,7 @@ import {
   type TokenRecord,
 } from "../../net/identity/mod.ts";
 import type { IssuedToken, OpenToken, TokenRequest } from "../../service/agent_api/mod.ts";
-import type { ClusterFile, StoredToken } from "../cluster_file.ts";
+import type { ClusterFile, StoredToken } from "../persistence/mod.ts";
 
 /** Tokens that can be used at the same time. */
 export const TOKENS_MAX = 64;

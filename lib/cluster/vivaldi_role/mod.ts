@@ -5,5 +5,5 @@
  * The agent keeps the coordinates, whether or not the role runs (`lib/cluster/coordinates`). The role has no state: it asks
  * its node's agent at each call.
  */
-export { Atlas, type Estimate, type Placed } from "./atlas.ts";
+export { Atlas, type Estimate, type Placed } from "./coordinate_snapshot.ts";
 export { vivaldiRole } from "./vivaldi_service.ts";

@@ -2,7 +2,7 @@ import type { NucleusApi } from "../../service/agent_api/mod.ts";
 import { AgentRole } from "../../service/agent_client/mod.ts";
 import { CellError, optionError } from "../../base/mod.ts";
 import { type Coordinate, flawOf, VALID_COORDINATE } from "../../vivaldi/mod.ts";
-import { Atlas } from "./atlas.ts";
+import { Atlas } from "./coordinate_snapshot.ts";
 import type * as Api from "./role_api.ts";
 
 const RESULTS = { usual: 3, max: 10_000 };

@@ -1,6 +1,6 @@
 /**
  * The list of roots: which keys may admit and remove nodes, and who may change that. A pure core. Signatures, bytes and
- * certificates are in `lib/net/identity`, the agent's part in `lib/cluster/holders`.
+ * certificates are in `lib/net/identity`, the agent's part in `lib/cluster/authorities`.
  *
  * A **root** is a key that certifies nodes. A **holder** is a root that has not been demoted. The list begins with the
  * founder's key and grows by three kinds of signed statements (`list_statement.ts`):

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { ByteReader, ByteWriter, MalformedError } from "../../../base/mod.ts";
-import { SEALED_FILE_BYTES_MAX } from "../../mod.ts";
+import { SEALED_FILE_BYTES_MAX } from "../../peer_api/mod.ts";
 import { decrypt, encrypt, KEY_BYTES } from "./cipher.ts";
 import { hashOf } from "./content_id.ts";
 import { SealKey, WRAPPED_BYTES } from "./seal_key.ts";

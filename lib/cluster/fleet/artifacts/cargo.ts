@@ -1,5 +1,5 @@
 import { CellError, MINUTE, MS, SECOND, toCellError } from "../../../base/mod.ts";
-import type { CargoHost } from "../../mod.ts";
+import type { CargoHost } from "../../peer_api/mod.ts";
 import type { Box, Reader } from "./box.ts";
 import { boxesOf } from "./box_list.ts";
 import { Fetcher } from "./fetcher.ts";

@@ -1,4 +1,4 @@
-import type { CargoPeer } from "../../mod.ts";
+import type { CargoPeer } from "../../peer_api/mod.ts";
 import type { Reader } from "./box.ts";
 
 /** The part of a release that does not fit into its record. */

@@ -1,0 +1,122 @@
+import { currentCall } from "../../rpc/mod.ts";
+import {
+  type Advertisement,
+  type CatalogInstance,
+  type ClusterApi,
+  type ClusterStatus,
+  type Coordinates,
+  type CredentialsRequest,
+  findMember,
+  type IssuedCredentials,
+  type LogQuery,
+  type Member,
+  type RemoteLogLine,
+} from "../../service/agent_api/mod.ts";
+import { NO_COORDINATES } from "../coordinates/mod.ts";
+import { storeReceived } from "./receive_package.ts";
+import { logLines } from "./remote_logs.ts";
+import type { Cluster } from "../lifecycle/mod.ts";
+import type { MembershipApi } from "../authorities/mod.ts";
+import { issueCredentials, LocalProcess } from "../credentials/mod.ts";
+
+/** The agent's methods about the other machines; `HolderService` answers the rest. */
+export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
+  constructor(private readonly clusterOfNode: Cluster) {}
+
+  cluster(): Promise<ClusterStatus> {
+    return this.clusterOfNode.overview.status();
+  }
+
+  members(): Promise<Member[]> {
+    return this.clusterOfNode.overview.members();
+  }
+
+  discover(service?: string): Promise<CatalogInstance[]> {
+    return this.clusterOfNode.overview.instances(service);
+  }
+
+  services(): Promise<string[]> {
+    return Promise.resolve(this.clusterOfNode.overview.services());
+  }
+
+  watch(service?: string): AsyncGenerator<CatalogInstance[], void, void> {
+    return this.clusterOfNode.overview.watch(service, currentCall()!.signal);
+  }
+
+  coordinates(): Promise<Coordinates> {
+    return Promise.resolve(this.clusterOfNode.network?.coordinates?.report() ?? NO_COORDINATES);
+  }
+
+  async measureRtt(node: string): Promise<number> {
+    const { id, isSelf } = findMember(await this.members(), node);
+    return isSelf
+      ? 0
+      : await this.clusterOfNode.networkFor(`measuring the round trip to ${node.slice(0, 64)}`).measureRtt(id);
+  }
+
+  async join(token?: string, address?: string): Promise<ClusterStatus> {
+    await this.clusterOfNode.join(token, address);
+    return await this.clusterOfNode.overview.status();
+  }
+
+  leave(): Promise<void> {
+    return this.clusterOfNode.leave();
+  }
+
+  credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {
+    return this.#certify({ ...request, knowsRoots: false });
+  }
+
+  credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {
+    return this.#certify({ ...request, knowsRoots: true });
+  }
+
+  async *#certify(
+    request: CredentialsRequest & { knowsRoots: boolean },
+  ): AsyncGenerator<IssuedCredentials, void, void> {
+    const { service, instance } = request;
+    const process = LocalProcess.calling(`certifying ${instance.slice(0, 128)}`);
+    process.identify(service, instance);
+    const { signal } = currentCall()!;
+    const network = await this.clusterOfNode.whenOn(signal);
+    if (network === undefined) return;
+    using _process = network.holders.processes.add(instance, request.knowsRoots);
+    yield* issueCredentials(request, process, network, AbortSignal.any([signal, network.ended]));
+  }
+
+  async *advertise(advertisement: Advertisement): AsyncGenerator<boolean, void, void> {
+    const { service, instance } = advertisement;
+    const what = `offering ${instance.slice(0, 128)} to others`;
+    const network = this.clusterOfNode.networkFor(what);
+    LocalProcess.calling(what).assertInstance(service, instance);
+    const { signal } = currentCall()!;
+    const takeBack = network.presences.add(advertisement);
+    try {
+      yield true;
+      await network.untilEnded(signal);
+    } finally {
+      takeBack();
+    }
+  }
+
+  async lookup(service: string): Promise<CatalogInstance[]> {
+    const { network, overview } = this.clusterOfNode;
+    return overview.withEstimates(await network?.lookup.find(service) ?? []);
+  }
+
+  speciesSchema(species: string): Promise<string> {
+    return this.clusterOfNode.overview.speciesSchema(species);
+  }
+
+  tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    return this.clusterOfNode.networkFor(`reaching the agent of ${node.slice(0, 64)}`).tunnel(node, bytes);
+  }
+
+  storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
+    return storeReceived(sha256, archive);
+  }
+
+  logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void> {
+    return logLines(query, currentCall()!.signal);
+  }
+}

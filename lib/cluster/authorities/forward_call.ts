@@ -1,0 +1,108 @@
+import { agentCalls, type Member, NUCLEUS_SCHEMA, type NucleusApi, tunnelLink } from "../../service/agent_api/mod.ts";
+import { answerWithin, CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import { createClient } from "../../rpc/mod.ts";
+import type { AuthorityNetwork } from "./dependencies.ts";
+import { agentPeer } from "../peer_api/mod.ts";
+
+/** A holder has this long for one call. A promotion asks all members, each within seconds. */
+const CALL_MS_MAX = 25 * SECOND;
+/** The reason why a tunnel has ended arrives within this. */
+const END_MS_MAX = 1 * SECOND;
+/** After these, nothing has changed at the holder that was asked, and another one may do better. */
+const NEXT_HOLDER: ReadonlySet<Code> = new Set(["PERMISSION_DENIED", "FAILED_PRECONDITION"]);
+
+/** A call at a holder's agent. */
+export type HolderCall<T> = (agent: NucleusApi, holder: Member) => Promise<T>;
+
+/**
+ * Makes a call at the first of `holders` that answers and allows it. Holders that are behind a router come last: a machine
+ * with their token could not reach them. Throws FAILED_PRECONDITION with each holder's reason, or what the call has thrown
+ * where no other holder would answer differently.
+ */
+export async function passOn<T>(
+  what: string,
+  network: AuthorityNetwork,
+  holders: readonly Member[],
+  call: HolderCall<T>,
+): Promise<T> {
+  const older = holders.filter(({ id }) => !network.holders.knowsRoots(id));
+  const reasons = older.map(({ name }) => `${name} runs an older version: run the command there`);
+  const silent: string[] = [];
+  const asked = holders.filter((one) => !older.includes(one));
+  const isHidden = ({ id }: Member) => network.neighbours.carriersOf(id).length > 0;
+  for (const group of [asked.filter((one) => !isHidden(one)), asked.filter(isHidden)]) {
+    // A holder that has just died is still alive to gossip, and must not keep the others waiting.
+    const probes = new Map(group.map((holder) => [holder, probe(network, holder)]));
+    while (probes.size > 0) {
+      const { holder, failure } = await Promise.race(probes.values());
+      probes.delete(holder);
+      try {
+        if (failure === undefined) return await callAt(network, holder, call);
+        silent.push(holder.name);
+      } catch (thrown) {
+        const error = toCellError(thrown);
+        const { waitsFor, started } = (error.data ?? {}) as { waitsFor?: unknown; started?: unknown };
+        const isUnsent = error.code === "UNAVAILABLE" && started === false;
+        if (waitsFor !== undefined || !(isUnsent || NEXT_HOLDER.has(error.code))) throw error;
+        reasons.push(reasonOf(network, holder, error));
+      }
+    }
+  }
+  throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder, and ${withoutHolder(reasons, silent)}`);
+}
+
+/** The answers of all `holders` that answer and allow the call, and the names of the others. */
+export async function askAll<T>(
+  network: AuthorityNetwork,
+  holders: readonly Member[],
+  call: HolderCall<T>,
+): Promise<{ readonly answers: T[]; readonly unasked: string[] }> {
+  const outcomes = await Promise.allSettled(holders.map(async (holder) => {
+    await network.neighbours.agentOf(holder.id).probe();
+    return await callAt(network, holder, call);
+  }));
+  return {
+    answers: outcomes.flatMap((outcome) => outcome.status === "fulfilled" ? [outcome.value] : []),
+    unasked: holders.filter((_, index) => outcomes[index]!.status === "rejected").map(({ name }) => name),
+  };
+}
+
+async function probe(network: AuthorityNetwork, holder: Member): Promise<{ holder: Member; failure?: unknown }> {
+  try {
+    await network.neighbours.agentOf(holder.id).probe();
+    return { holder };
+  } catch (failure) {
+    return { holder, failure };
+  }
+}
+
+async function callAt<T>(network: AuthorityNetwork, holder: Member, call: HolderCall<T>): Promise<T> {
+  const peer = agentPeer(network.identity.clusterId, holder.id, holder.name);
+  const { link, ended } = tunnelLink((bytes) => network.neighbours.agentOf(holder.id).agent(bytes), peer);
+  const client = createClient(link, { schema: NUCLEUS_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
+  try {
+    await client.hello().catch(async (error: unknown) => {
+      // The reason of the tunnel's end says more than that the connection has ended.
+      const { code, message } = toCellError(await answerWithin(ended, END_MS_MAX) ?? error);
+      throw new CellError(code, message, { data: { started: false } });
+    });
+    return await call(agentCalls<NucleusApi>(NUCLEUS_SCHEMA, client), holder);
+  } finally {
+    await client.close();
+  }
+}
+
+function reasonOf(network: AuthorityNetwork, { name }: Member, { code, message }: CellError): string {
+  if (code !== "PERMISSION_DENIED") return `${name} did not do it: ${message.replace(/\.$/, "")}`;
+  return `${name} does not have ${network.identity.name} among the managers in its node.toml: run the command there`;
+}
+
+function withoutHolder(reasons: readonly string[], silent: readonly string[]): string {
+  const each = [...reasons, ...silent.map((name) => `${name} does not answer`)].map((reason) => ` Node ${reason}.`);
+  if (reasons.length > 0) return `no holder does it for this one.${each.join("")}`;
+  return `no holder answers.${
+    each.join("")
+  } See cell members holders. If all are gone for good, make this node one with ` +
+    "cell members promote NODE --recovery FILE, or found a new cluster with cell leave and cell token create.";
+}

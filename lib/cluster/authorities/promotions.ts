@@ -1,0 +1,71 @@
+import type { Member } from "../../service/agent_api/mod.ts";
+import { CellError, toCellError } from "../../base/mod.ts";
+import { type Authority, nodeIdOf, PUBLIC_KEY_BYTES } from "../../net/identity/mod.ts";
+import type { RootId } from "../../net/roots/mod.ts";
+import type { AuthorityNetwork } from "./dependencies.ts";
+import { assertStored, assertTaken } from "./demotions.ts";
+import { assertReady } from "./version_check.ts";
+
+/** A promotion that was asked for. */
+export interface PromotionRequest {
+  /** For errors: "promoting bob". */
+  readonly what: string;
+  readonly network: AuthorityNetwork;
+  /** This node included. */
+  readonly members: readonly Member[];
+  readonly signer: Authority;
+}
+
+/** Makes a member a holder, and gives its key's id. Throws as `assertReady`, and UNAVAILABLE for a member that is off. */
+export async function promoteMember(request: PromotionRequest, member: Member): Promise<RootId> {
+  const { what, network: { holders, neighbours } } = request;
+  if (member.state === "failed" || member.state === "left") {
+    throw new CellError(
+      "UNAVAILABLE",
+      `${what}: it has ${member.state}, and has to run to make its key. Start it first.`,
+    );
+  }
+  await assertUnderstood(request);
+  if (member.isSelf) return await grant(request, holders.holding.makeKey(), member.id);
+  const agent = neighbours.agentOf(member.id);
+  const publicKey = await agent.holderKey().catch((error: unknown) => {
+    const { code, message } = toCellError(error);
+    throw new CellError(code, `${what}: ${message}`, { cause: error });
+  });
+  const root = await grant(request, publicKey, member.id);
+  // This node may be switched off as soon as the command has ended.
+  await holders.spreading.compare(agent);
+  return root;
+}
+
+/** Makes a recovery key a holder, and gives its id. Throws as `assertReady`. */
+export async function promoteKey(request: PromotionRequest, publicKey: Uint8Array): Promise<RootId> {
+  await assertUnderstood(request);
+  return await grant(request, publicKey, undefined);
+}
+
+/** Only the first promotion waits. Later a stolen node could hold up its own demotion by calling itself outdated. */
+async function assertUnderstood({ what, network: { holders, neighbours }, members }: PromotionRequest): Promise<void> {
+  if (!holders.book.list.isEmpty) return;
+  const here = { outdated: () => Promise.resolve(holders.processes.outdated()) };
+  await assertReady(what, {
+    members,
+    knowsRoots: (node) => holders.knowsRoots(node),
+    agentOf: ({ id, isSelf }) => isSelf ? here : neighbours.agentOf(id),
+  });
+}
+
+async function grant(request: PromotionRequest, publicKey: Uint8Array, node: string | undefined): Promise<RootId> {
+  const { what, signer, network: { holders, identity } } = request;
+  if (publicKey.length !== PUBLIC_KEY_BYTES || holders.book.list.isRoot(nodeIdOf(publicKey))) {
+    throw new CellError("INVALID_ARGUMENT", `${what}: expected a new public key of ${PUBLIC_KEY_BYTES} bytes`);
+  }
+  const signerNode = signer.id === holders.own?.id ? identity.nodeId : undefined;
+  assertTaken(what, holders.book.add(await signer.grant({ publicKey, node, signerNode })));
+  try {
+    assertStored(what, holders.holding);
+  } finally {
+    await holders.spreading.tellAll();
+  }
+  return nodeIdOf(publicKey);
+}

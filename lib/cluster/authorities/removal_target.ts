@@ -1,0 +1,50 @@
+import { findMember, isIdOf, type Member } from "../../service/agent_api/mod.ts";
+import { CellError, toCellError } from "../../base/mod.ts";
+import { isNodeId, shortId } from "../../net/identity/mod.ts";
+
+type Remembered = Pick<Member, "id" | "name">;
+
+/**
+ * The member that is to be removed, named as commands name nodes. A `remembered` node counts too: one that was shut down in order is
+ * no longer among the `members` after a restart. Throws INVALID_ARGUMENT for this node, and NOT_FOUND.
+ */
+export function findRemoved(node: string, members: readonly Member[], remembered: readonly Remembered[]): Member {
+  if (members.some(({ isSelf, name, id }) => isSelf && (node === name || isIdOf(node, id)))) {
+    throw new CellError("INVALID_ARGUMENT", `removing ${node}: that is this node itself. To leave: cell leave`);
+  }
+  // A name means the listed node, if an earlier one had it too.
+  const listed = new Set(members.flatMap(({ id, name }) => [id, name]));
+  const unlisted = remembered.filter(({ id, name }) => !listed.has(id) && !listed.has(name)).map(unheard);
+  return find(node, [...members.filter(({ isSelf }) => !isSelf), ...unlisted]);
+}
+
+/** Also one that this node does not remember, if it is named by its whole id: a stolen node may keep quiet. */
+function find(node: string, members: readonly Member[]): Member {
+  try {
+    return findMember(members, node);
+  } catch (thrown) {
+    const { code, message, data } = toCellError(thrown);
+    if (code !== "NOT_FOUND") throw thrown;
+    if (isNodeId(node)) return unheard({ id: node, name: shortId(node) });
+    const whole = "One that this node does not remember is removed by its whole id, all 32 digits: " +
+      "cell logs nucleus has that of each node that joined";
+    throw new CellError(code, `${message} ${whole}`, { data, cause: thrown });
+  }
+}
+
+/** A member of which nothing is known but its id and its name. */
+function unheard({ id, name }: Remembered): Member {
+  return {
+    name,
+    id,
+    address: "",
+    state: "failed",
+    sinceMs: 0,
+    region: "",
+    zone: "",
+    version: "",
+    instances: 0,
+    isAuthority: false,
+    isSelf: false,
+  };
+}

@@ -1,0 +1,82 @@
+import { answerWithin, SECOND } from "../../base/mod.ts";
+import { type RootBook, shortId } from "../../net/identity/mod.ts";
+import type { RootPeer, RootsMessage } from "../peer_api/mod.ts";
+
+/** Nodes that are told by a node that has heard news. The rest hear it with the next exchange of gossip at the latest. */
+const FANOUT = 4;
+/** Nodes that are told at the same time by the node that has changed the list. */
+const TOLD_AT_ONCE = 16;
+/** The command that changed the list waits no longer for nodes that do not answer. */
+const TELL_ALL_MS_MAX = 3 * SECOND;
+const NOTHING = new Uint8Array(0);
+
+/** The parts of a `RootSpreading`. */
+export interface RootSpreadingOptions {
+  readonly book: RootBook;
+  /** Ids of the other members that live and understand several roots. */
+  listeners(): string[];
+  agentOf(node: string): Pick<RootPeer, "roots">;
+  log(line: string): void;
+}
+
+/** Makes this node's list of roots and those of the others the same. */
+export class RootSpreading {
+  /** Each is logged once. */
+  readonly #defiant = new Set<string>();
+  #lastFault = "";
+
+  constructor(private readonly options: RootSpreadingOptions) {}
+
+  /** See `RootPeer.roots`. */
+  answer(message: RootsMessage): RootsMessage {
+    const { book } = this.options;
+    this.#take(message.list);
+    const digest = book.digest();
+    return { digest, list: digest === message.digest ? NOTHING : book.encode() };
+  }
+
+  /** Compares lists with one agent; afterwards each has the other's news. Throws what the calls throw. */
+  async compare(agent: Pick<RootPeer, "roots">): Promise<void> {
+    const { book } = this.options;
+    const answer = await agent.roots({ digest: book.digest(), list: NOTHING });
+    this.#take(answer.list);
+    if (book.digest() !== answer.digest) await agent.roots({ digest: book.digest(), list: book.encode() });
+  }
+
+  /** Tells a few members, chosen by chance. */
+  tellSome(): void {
+    const ranked = this.options.listeners().map((node) => ({ node, rank: Math.random() }));
+    for (const { node } of ranked.sort((a, b) => a.rank - b.rank).slice(0, FANOUT)) void this.#tell(node);
+  }
+
+  /** Tells all members. Resolves when they have answered, or after a few seconds; the telling goes on. */
+  async tellAll(): Promise<void> {
+    const waiting = this.options.listeners();
+    const work = async () => {
+      for (let node = waiting.pop(); node !== undefined; node = waiting.pop()) await this.#tell(node);
+    };
+    await answerWithin(Promise.all(Array.from({ length: TOLD_AT_ONCE }, work)), TELL_ALL_MS_MAX);
+  }
+
+  async #tell(node: string): Promise<void> {
+    try {
+      await this.compare(this.options.agentOf(node));
+    } catch {
+      // A node that cannot be reached now compares its list before its next exchange.
+    }
+  }
+
+  #take(list: Uint8Array): void {
+    if (list.length === 0) return;
+    const { book, log } = this.options;
+    const { defiant, fault = this.#lastFault } = book.merge(list);
+    if (fault !== this.#lastFault) log(`warn: another node's list of roots is refused: ${this.#lastFault = fault}`);
+    for (const root of defiant.filter((root) => !this.#defiant.has(root))) {
+      this.#defiant.add(root);
+      log(
+        `warn: another node has changes of the holders that were signed by key ${shortId(root)}, which is demoted. ` +
+          "They are ignored. Compare cell members holders on all nodes",
+      );
+    }
+  }
+}

@@ -1,0 +1,68 @@
+import type { Member } from "../../service/agent_api/mod.ts";
+import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { nameOwners as runningInstances, NUCLEUS } from "../../host/home/mod.ts";
+import { OUTDATED_MAX, type RootPeer } from "../peer_api/mod.ts";
+
+/** A process asks for its certificate within 5 s after the network came on, and later on a busy machine. */
+const ASKED_MS_MAX = 15 * SECOND;
+/** More reasons than this do not help. */
+const REASONS_MAX = 8;
+
+/** The processes of this node that understand several roots. Each says so when it asks for certificates. */
+export class ProcessVersions {
+  readonly #startedAtMs = performance.now();
+  readonly #processes = new Set<{ readonly instance: string; readonly knowsRoots: boolean }>();
+
+  /** A process gets certificates until the result is disposed. */
+  add(instance: string, knowsRoots: boolean): Disposable {
+    const process = { instance, knowsRoots };
+    this.#processes.add(process);
+    return { [Symbol.dispose]: () => void this.#processes.delete(process) };
+  }
+
+  /** See `RootPeer.outdated`. */
+  outdated(): string[] {
+    const asked = [...this.#processes];
+    const older = asked.filter(({ knowsRoots }) => !knowsRoots).map(({ instance }) => instance);
+    const isEarly = performance.now() - this.#startedAtMs < ASKED_MS_MAX;
+    const silent = (isEarly ? runningInstances() : [])
+      .filter(({ service, instance }) => service !== NUCLEUS && !asked.some((one) => one.instance === instance));
+    return [...new Set([...older, ...silent.map(({ instance }) => instance)])].slice(0, OUTDATED_MAX);
+  }
+}
+
+/** The cluster, as `assertReady` asks it. */
+export interface Readiness {
+  /** This node included. */
+  readonly members: readonly Member[];
+  /** Whether a member's agent understood several roots when it was last heard of. */
+  knowsRoots(node: string): boolean;
+  agentOf(member: Member): Pick<RootPeer, "outdated">;
+}
+
+/** Throws FAILED_PRECONDITION, with the reasons in `data.waitsFor`, unless all agents and workers understand several roots. */
+export async function assertReady(what: string, cluster: Readiness): Promise<void> {
+  const reasons = await Promise.all(cluster.members.map((member) => reasonOf(member, cluster)));
+  const waitsFor = reasons.filter((reason) => reason !== undefined).slice(0, REASONS_MAX);
+  if (waitsFor.length === 0) return;
+  const message = `${what}: all agents and workers have to understand several holders first. ${waitsFor.join(". ")}.`;
+  throw new CellError("FAILED_PRECONDITION", message, { data: { waitsFor } });
+}
+
+async function reasonOf(member: Member, { knowsRoots, agentOf }: Readiness): Promise<string | undefined> {
+  const { id, name, state, isSelf } = member;
+  const isOff = state === "failed" || state === "left";
+  if (!isSelf && !knowsRoots(id)) {
+    return isOff
+      ? `Node ${name} is off, and last ran an older version: update and start it, or cell members remove ${name}`
+      : `Node ${name} runs an older version: install this one there, then cell restart nucleus --on ${name}`;
+  }
+  if (isOff) return undefined;
+  try {
+    const outdated = await agentOf(member).outdated();
+    if (outdated.length === 0) return undefined;
+    return `On node ${name}, ${outdated.join(", ")} may run an older version: cell restart SERVICE --on ${name}`;
+  } catch (error) {
+    return `Node ${name} cannot be asked: ${toCellError(error).message.replace(/\.$/, "")}`;
+  }
+}

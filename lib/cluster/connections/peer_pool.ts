@@ -1,0 +1,323 @@
+import { CellError, MS, SECOND } from "../../base/mod.ts";
+import { EXCHANGE_TIMEOUT_MS, type StreamTarget } from "../gossip/mod.ts";
+import { shortId } from "../../net/identity/mod.ts";
+import type { Link } from "../../net/mod.ts";
+import { createClient, type RpcClient } from "../../rpc/mod.ts";
+import { EVENT_ANSWER_MS_MAX, PEER_SCHEMA, type PeerApi, RECORDS_MS_MAX, type RootsMessage } from "../peer_api/mod.ts";
+
+/** Connections to other agents that are kept: beyond, of those without a call the one that was used longest ago is closed. */
+export const PEER_CONNECTIONS_MAX = 64;
+/** QUIC ends a connection on which nothing was said for a minute. One that comes near that is not used for another call. */
+export const UNUSED_MS_MAX = 45 * SECOND;
+/** How long a node that is asked for its life has. */
+const PROBE_MS_MAX = 5 * SECOND;
+/** Who asks whether a name is known somewhere waits no longer. */
+export const HAS_MS_MAX = 500 * MS;
+const RENEW_MS_MAX = 10 * SECOND;
+const SCHEMA_MS_MAX = 10 * SECOND;
+const COORDINATES_MS_MAX = 10 * SECOND;
+/** The other agent answers these without any work, so their duration is a round trip. */
+const INSTANT_METHODS: ReadonlySet<string> = new Set(["probe", "has", "isBehindRouter"]);
+
+/** Connects to the agent of a node. Throws UNAVAILABLE, UNAUTHENTICATED, CANCELLED by `signal`. */
+export type DialAgent = (target: StreamTarget, signal: AbortSignal) => Promise<Link>;
+
+/** A connection that exists, or is being made. */
+interface Connection {
+  readonly link: Promise<Link>;
+  readonly client: Promise<RpcClient>;
+  open: RpcClient | undefined;
+  openLink?: Link;
+  /** Where the node was, and which of its agents it was, when this was begun; undefined while nobody knew. */
+  whereabouts: string | undefined;
+  /** When it was last asked for. */
+  usedAtMs: number;
+}
+
+/** This agent's connections to the others': made when one is needed, used for everything that the two say. */
+export class Peers {
+  /** By node id, or by address where that is not known; those used last at the end. */
+  readonly #connections = new Map<string, Connection>();
+  /** By node id: connections that the other agent has made, because it cannot be reached. */
+  readonly #tethers = new Map<string, { readonly link: Link; readonly client: RpcClient }>();
+  /** Connections that get no further calls, each with its node. */
+  readonly #retired = new Map<Connection, string>();
+  readonly #ending = new AbortController();
+
+  /**
+   * `whereabouts` is another text whenever a node is somewhere else, or its agent has begun anew. `onRoundTrip` hears what
+   * calls show of the direct way to a node.
+   */
+  constructor(
+    private readonly dial: DialAgent,
+    private readonly whereabouts: (node: string) => string | undefined = () => undefined,
+    private readonly onRoundTrip: (node: string, rttMs: number) => void = () => {},
+  ) {}
+
+  /** The other agent's methods. Its connection is made by the first call. */
+  of(target: StreamTarget): PeerCalls {
+    return new PeerCalls(() => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
+  }
+
+  /** Calls a node's agent over `link` for as long as that lives. An earlier tether of the node is ended. */
+  takeTether(node: string, link: Link): void {
+    this.#tethers.get(node)?.link.destroy(moved(node));
+    const client = clientOver(link, node);
+    this.#tethers.set(node, { link, client });
+    void client.closed.then(() => {
+      if (this.#tethers.get(node)?.link === link) this.#tethers.delete(node);
+    });
+  }
+
+  /** The methods of an agent that is tethered to this one; undefined for any other. */
+  tethered(node: string): PeerCalls | undefined {
+    const tether = this.#tethers.get(node);
+    return tether && new PeerCalls(() => Promise.resolve(tether.client));
+  }
+
+  /** Ends the connection to a node that is gone, with everything that is under way on it: nobody would answer. */
+  drop(node: string, why: CellError): void {
+    const connection = this.#connections.get(node);
+    this.#connections.delete(node);
+    void connection?.link.then((open) => open.destroy(why), () => {});
+    this.#tethers.get(node)?.link.destroy(why);
+    for (const [retired, to] of this.#retired) if (to === node) this.#dropRetired(retired, why);
+  }
+
+  /** Ends the connection to a node that is not where it led to any more. */
+  dropMoved(node: string): void {
+    const now = this.whereabouts(node);
+    for (const [retired, to] of this.#retired) {
+      if (to === node && retired.whereabouts !== now) this.#dropRetired(retired, moved(node));
+    }
+    const connection = this.#connections.get(node);
+    if (connection === undefined) return;
+    if (connection.whereabouts !== undefined && connection.whereabouts !== now) this.drop(node, moved(node));
+    else connection.whereabouts = now;
+  }
+
+  /** The next call to a node makes a new connection. Calls in flight finish on the old one. */
+  renew(node: string): void {
+    const connection = this.#connections.get(node);
+    if (connection === undefined) return;
+    this.#connections.delete(node);
+    this.#retired.set(connection, node);
+    connection.client.catch(() => this.#retired.delete(connection));
+  }
+
+  #dropRetired(connection: Connection, why: CellError): void {
+    this.#retired.delete(connection);
+    void connection.link.then((open) => open.destroy(why), () => {});
+  }
+
+  #closeFinished(): void {
+    for (const connection of this.#retired.keys()) {
+      if (connection.open?.inFlight !== 0) continue;
+      this.#retired.delete(connection);
+      void connection.open.close();
+    }
+  }
+
+  #dropAt(key: string): void {
+    const connection = this.#connections.get(key);
+    this.#connections.delete(key);
+    void connection?.client.then((open) => open.close(), () => {});
+  }
+
+  /** Ends all connections, and gives up those that are being made. */
+  async close(): Promise<void> {
+    this.#ending.abort();
+    const connections = [...this.#connections.values(), ...this.#retired.keys()];
+    this.#retired.clear();
+    this.#connections.clear();
+    for (const { link } of this.#tethers.values()) link.destroy();
+    await Promise.allSettled(connections.map(async ({ client }) => (await client).close()));
+  }
+
+  #client(target: StreamTarget): Promise<RpcClient> {
+    if (this.#ending.signal.aborted) {
+      return Promise.reject(new CellError("UNAVAILABLE", "the network of this node is being turned off"));
+    }
+    const key = keyOf(target);
+    const tether = this.#tethers.get(key);
+    if (tether !== undefined) return Promise.resolve(tether.client);
+    this.#closeFinished();
+    this.#dropStale(key);
+    const connection = this.#connections.get(key) ?? this.#connect(key, target);
+    connection.usedAtMs = performance.now();
+    this.#connections.delete(key);
+    this.#connections.set(key, connection);
+    if (this.#connections.size > PEER_CONNECTIONS_MAX) this.#makeRoom(connection);
+    return connection.client;
+  }
+
+  /** An instant answer is a sample. After any other, QUIC's own estimate is one. */
+  #onAnswer({ node }: StreamTarget, method: string, tookMs: number): void {
+    if (node === undefined || this.#tethers.has(node)) return;
+    const link = this.#connections.get(node)?.openLink;
+    if (link === undefined || link.transport === "relay") return;
+    const rttMs = INSTANT_METHODS.has(method) ? tookMs : link.rttMs;
+    if (rttMs !== undefined && rttMs > 0) this.onRoundTrip(node, rttMs);
+  }
+
+  #dropStale(key: string): void {
+    const connection = this.#connections.get(key);
+    if (connection?.open?.inFlight !== 0) return;
+    if (performance.now() - connection.usedAtMs > UNUSED_MS_MAX) this.#dropAt(key);
+  }
+
+  #connect(key: string, target: StreamTarget): Connection {
+    const link = this.dial(target, this.#ending.signal);
+    const client: Promise<RpcClient> = link.then((made) => clientOver(connection.openLink = made, key));
+    const whereabouts = target.node === undefined ? undefined : this.whereabouts(target.node);
+    const connection: Connection = { link, client, open: undefined, whereabouts, usedAtMs: 0 };
+    const forget = () => {
+      if (this.#connections.get(key) === connection) this.#connections.delete(key);
+    };
+    client.then((open) => {
+      connection.open = open;
+      void open.closed.then(forget);
+    }, forget);
+    return connection;
+  }
+
+  /** Whoever holds a connection in the middle of something keeps it, even if there are more than the bound then. */
+  #makeRoom(except: Connection): void {
+    for (const [key, connection] of this.#connections) {
+      if (connection === except || connection.open?.inFlight !== 0) continue;
+      return this.#dropAt(key);
+    }
+  }
+}
+
+function clientOver(link: Link, key: string): RpcClient {
+  return createClient(link, { schema: PEER_SCHEMA, service: `the agent of node ${key.slice(0, 8)}` });
+}
+
+function moved(node: string): CellError {
+  const message = `node ${shortId(node)} has changed its addresses, or its agent has begun anew`;
+  return new CellError("UNAVAILABLE", message, { retryable: true });
+}
+
+function keyOf({ node, hosts, nodePort }: StreamTarget): string {
+  return node ?? `${hosts[0]}:${nodePort}`;
+}
+
+/** How long a call may take. */
+interface Bounds {
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** `PeerApi` as calls over one connection. */
+export class PeerCalls implements PeerApi {
+  /** `onAnswer` hears how long a call took, without the time to connect. */
+  constructor(
+    private readonly client: () => Promise<RpcClient>,
+    private readonly onAnswer: (method: string, tookMs: number) => void = () => {},
+  ) {}
+
+  exchange(request: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
+    return this.#ask("exchange", [request], { timeoutMs: EXCHANGE_TIMEOUT_MS, signal });
+  }
+
+  records(request: Uint8Array): Promise<Uint8Array> {
+    return this.#ask("records", [request], { timeoutMs: RECORDS_MS_MAX });
+  }
+
+  probe(signal?: AbortSignal): Promise<boolean> {
+    return this.#ask("probe", [], { timeoutMs: PROBE_MS_MAX, signal });
+  }
+
+  has(service: string): Promise<boolean> {
+    return this.#ask("has", [service], { timeoutMs: HAS_MS_MAX });
+  }
+
+  wake(service: string): Promise<boolean> {
+    return this.#ask("wake", [service]);
+  }
+
+  speciesSchema(species: string): Promise<string> {
+    return this.#ask("speciesSchema", [species], { timeoutMs: SCHEMA_MS_MAX });
+  }
+
+  coordinates(): Promise<Uint8Array[]> {
+    return this.#ask("coordinates", [], { timeoutMs: COORDINATES_MS_MAX });
+  }
+
+  renew(request: Uint8Array): Promise<string> {
+    return this.#ask("renew", [request], { timeoutMs: RENEW_MS_MAX });
+  }
+
+  roots(message: RootsMessage): Promise<RootsMessage> {
+    return this.#ask("roots", [message], { timeoutMs: EXCHANGE_TIMEOUT_MS });
+  }
+
+  holderKey(): Promise<Uint8Array> {
+    return this.#ask("holderKey", [], { timeoutMs: RENEW_MS_MAX });
+  }
+
+  outdated(): Promise<string[]> {
+    return this.#ask("outdated", [], { timeoutMs: PROBE_MS_MAX });
+  }
+
+  relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("relay", [instance, bytes]);
+  }
+
+  pass(node: string, instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("pass", [node, instance, bytes]);
+  }
+
+  holdLoad(service: string, sha256: string, settings: string): Promise<void> {
+    return this.#ask("holdLoad", [service, sha256, settings]);
+  }
+
+  keptPackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("keptPackage", [sha256]);
+  }
+
+  sealedFile(id: string): Promise<Uint8Array> {
+    return this.#ask("sealedFile", [id]);
+  }
+
+  lend(item: string): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("lend", [item]);
+  }
+
+  askEvents(question: string, argument: Uint8Array): Promise<Uint8Array> {
+    return this.#ask("askEvents", [question, argument], { timeoutMs: EVENT_ANSWER_MS_MAX });
+  }
+
+  eventLine(requests: AsyncIterable<Uint8Array>, signal?: AbortSignal): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("eventLine", [requests], signal);
+  }
+
+  isBehindRouter(): Promise<boolean> {
+    return this.#ask("isBehindRouter", [], { timeoutMs: PROBE_MS_MAX });
+  }
+
+  tether(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("tether", [bytes]);
+  }
+
+  agent(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    return this.#stream("agent", [bytes]);
+  }
+
+  async #ask<T>(method: string, args: unknown[], { timeoutMs, signal }: Bounds = {}): Promise<T> {
+    const client = await this.client();
+    const sentAtMs = performance.now();
+    const answer = await client.call(method, args, {
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+      ...(signal === undefined ? {} : { signal }),
+    }) as T;
+    this.onAnswer(method, performance.now() - sentAtMs);
+    return answer;
+  }
+
+  async *#stream(method: string, args: unknown[], signal?: AbortSignal): AsyncGenerator<Uint8Array, void, void> {
+    const client = await this.client();
+    yield* client.stream(method, args, signal && { signal }) as AsyncGenerator<Uint8Array, void, void>;
+  }
+}

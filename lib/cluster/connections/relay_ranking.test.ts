@@ -1,0 +1,35 @@
+import { expect, test } from "bun:test";
+import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
+import { isBehindRouter, rankCarriers } from "./relay_ranking.ts";
+
+function member(nodeId: string, address: string, facts: Partial<NodeRecord> = {}, state = "alive"): ClusterMember {
+  const record = { nodeId, addresses: [address], startedAtMs: 5, isAuthority: false, ...facts };
+  return { record, state, isHeardDirectly: false } as ClusterMember;
+}
+
+test("carriers are ranked by a public address, the authority, and the age of the agent", () => {
+  const members = [
+    member("self", "203.0.113.1"),
+    member("lan", "192.168.1.2"),
+    member("authority", "10.0.0.1", { isAuthority: true }),
+    member("young", "203.0.113.2", { startedAtMs: 9 }),
+    member("old", "2001:db8::1"),
+    member("failed", "203.0.113.3", {}, "failed"),
+    member("hidden", "2001:db8::2", { isBehindRouter: true }),
+    member("loopback", "127.0.0.1"),
+  ];
+  for (const order of [members, members.toReversed()]) {
+    expect(rankCarriers(order, "self").map(({ nodeId }) => nodeId)).toEqual(["old", "young", "authority", "lan"]);
+  }
+});
+
+test("a member is behind a router only when nothing comes from its own addresses", () => {
+  const board = member("board", "192.168.1.10");
+  expect(isBehindRouter(board, "203.0.113.1")).toBe(true);
+  for (const host of ["192.168.1.10", "[::ffff:192.168.1.10]", "127.0.0.1", "[::1]", ""]) {
+    expect(isBehindRouter(board, host), host).toBe(false);
+  }
+  expect(isBehindRouter({ ...board, isHeardDirectly: true }, "203.0.113.1")).toBe(false);
+  expect(isBehindRouter(member("six", "2001:db8::1"), "[2001:db8::1]")).toBe(false);
+  expect(isBehindRouter(member("named", "pi.example"), "203.0.113.1")).toBe(false);
+});

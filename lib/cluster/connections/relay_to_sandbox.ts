@@ -1,0 +1,29 @@
+import { closeSync, constants, fstatSync, openSync } from "node:fs";
+import { CellError } from "../../base/mod.ts";
+import { storedSandboxes } from "../../host/sandbox/mod.ts";
+import { ownerOf, parseInstanceId, relaySocket } from "../../host/home/mod.ts";
+import { pipeToTcp } from "../../net/tls/mod.ts";
+
+/** Of open(2) on Linux: names a file of any kind without opening it. */
+const O_PATH = 0o10000000;
+
+/** The socket of an instance whose sandbox has no network; undefined for every other instance. */
+export function sandboxSocketOf(instance: string): string | undefined {
+  const id = parseInstanceId(instance);
+  const pid = id && ownerOf(id)?.pid;
+  const found = storedSandboxes().find(({ plan, worker }) => plan.instance === instance && worker?.pid === pid);
+  return found === undefined || found.plan.network === "all" ? undefined : relaySocket(found.plan.ownFolder);
+}
+
+/** Like `pipeToTcp`, to a socket that a worker has made. A link in its place is refused: it could lead to any socket. */
+export async function* relayToSandbox(bytes: AsyncIterable<Uint8Array>, path: string): AsyncGenerator<Uint8Array> {
+  const fd = openSync(path, O_PATH | constants.O_NOFOLLOW);
+  try {
+    if (!fstatSync(fd).isSocket()) {
+      throw new CellError("UNAVAILABLE", `relaying to ${path}: it is no socket`, { data: { started: false } });
+    }
+    yield* pipeToTcp(bytes, { port: 0, path: `/proc/self/fd/${fd}` });
+  } finally {
+    closeSync(fd);
+  }
+}

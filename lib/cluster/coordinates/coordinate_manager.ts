@@ -1,0 +1,248 @@
+import type { CatalogInstance, Coordinates } from "../../service/agent_api/mod.ts";
+import { MINUTE, MS, SECOND } from "../../base/mod.ts";
+import type { ClusterMember, GossipNode } from "../gossip/mod.ts";
+import { type Coordinate, movementMs, Vivaldi } from "../../vivaldi/mod.ts";
+import { CoordinateBook } from "./coordinate_table.ts";
+import { CoordinateFile } from "./coordinate_file.ts";
+import { ExtraPings } from "./extra_pings.ts";
+import { SHOWN_MS_MIN, ShownEstimates } from "./rtt_estimates.ts";
+import { decodeSample, encodeSample, signStatement } from "./coordinate_statement.ts";
+
+/** A node publishes nothing and estimates nothing with fewer samples, unless it has the coordinate of an earlier run. */
+export const SAMPLES_MIN = 8;
+/** A node waits so long for each live member between two broadcasts, and between two fetches. */
+export const PAUSE_PER_MEMBER_MS = 250 * MS;
+/**
+ * The pause between broadcasts also grows with the time since the first sample, so that a noisy network becomes quiet. It grows
+ * faster for a small move, which changes no caller's choice.
+ */
+const PAUSES = { large: { share: 0.1, maxMs: 30 * SECOND }, small: { share: 0.75, maxMs: 30 * MINUTE } };
+/** The file is first written after this time, and then seldom: it may be on an SD card. */
+export const SAVE = { firstMs: 1 * MINUTE, againMs: 30 * MINUTE };
+
+/** The report of a node whose network is off. */
+export const NO_COORDINATES: Coordinates = {
+  nodes: [],
+  error: null,
+  samples: 0,
+  broadcasts: 0,
+  resets: 0,
+  rejected: { malformed: 0, signature: 0, dimension: 0, extent: 0, height: 0, error: 0, roundTrip: 0 },
+};
+
+/** The parts of a keeper. */
+export interface CoordinateKeeperOptions {
+  readonly gossip: Pick<
+    GossipNode,
+    "id" | "live" | "member" | "members" | "ping" | "answerPingsWith" | "tellCoordinate" | "isSignedBy"
+  >;
+  /** Where the coordinate is remembered. */
+  readonly path: string;
+  /** Signs with the node's key. */
+  sign(bytes: Uint8Array): Uint8Array;
+  /** Asks a node for all its statements. */
+  fetch(node: string): Promise<Uint8Array[]>;
+  /** The estimate for a node has changed so much that callers should know. */
+  onEstimate(node: string): void;
+  log(line: string): void;
+}
+
+/** Keeps this node's coordinate up to date, and knows those of the others. */
+export class CoordinateKeeper {
+  readonly #vivaldi: Vivaldi;
+  readonly #book: CoordinateBook;
+  readonly #file: CoordinateFile;
+  readonly #pings: ExtraPings;
+  readonly #shown = new ShownEstimates();
+  readonly #samplesMin: number;
+  #firstSampleAtMs: number | undefined;
+  #broadcasts = 0;
+  /** When it was last broadcast. */
+  #toldAtMs: number | undefined;
+  #fetchAtMs = 0;
+  #saveAtMs = performance.now() + SAVE.firstMs;
+  /** The published coordinate when it was last broadcast, and when it was last saved. */
+  #told: Coordinate | undefined;
+  #saved: Coordinate;
+  #isStopped = false;
+
+  constructor(private readonly options: CoordinateKeeperOptions) {
+    const { gossip, path, log } = options;
+    this.#file = new CoordinateFile(path, gossip.id, log);
+    const restored = this.#file.read();
+    const vivaldi = this.#vivaldi = new Vivaldi(Math.random, restored);
+    this.#samplesMin = restored === undefined ? SAMPLES_MIN : 1;
+    this.#saved = vivaldi.published;
+    this.#book = new CoordinateBook({
+      isLive: (node) => isLive(gossip.member(node)),
+      admits: (coordinate) => vivaldi.admits(coordinate),
+      isSignedBy: (node, bytes, signature) => gossip.isSignedBy(node, bytes, signature),
+    });
+    const others = () => this.#book.all().filter(({ id }) => id !== gossip.id);
+    this.#pings = new ExtraPings(gossip, () => vivaldi.nearPeerAmong(others())?.id);
+    this.#pings.hurry(gossip.live - 1);
+    this.#answerPings();
+  }
+
+  /** A node has answered a ping. An older version sends no sample. */
+  onRoundTrip(node: string, rttMs: number, bytes: Uint8Array | undefined): void {
+    if (this.#isStopped) return;
+    const sample = bytes && decodeSample(bytes);
+    if (bytes !== undefined && sample === undefined) this.#book.rejected.malformed++;
+    if (sample === undefined || !this.#vivaldi.admits(sample.coordinate)) return this.#measure(node, rttMs);
+    if (!this.#observe(node, rttMs, sample.coordinate)) return;
+    if (sample.version > this.#book.versionOf(node)) void this.#fetch(node);
+    this.#pings.onSample(node);
+  }
+
+  /** A call to a node's agent has shown a round trip. */
+  onCallTrip(node: string, rttMs: number): void {
+    if (this.#isStopped) return;
+    const statement = this.#book.of(node);
+    if (statement === undefined) this.#measure(node, rttMs);
+    else this.#observe(node, rttMs, statement.coordinate);
+  }
+
+  /** A broadcast has arrived. One that comes much sooner than its node may send it is left to a later fetch. */
+  onCoordinate(bytes: Uint8Array): void {
+    this.#spread(bytes, this.#turnMs / 2);
+  }
+
+  /** Another node has come, gone, or changed. */
+  onMember(member: ClusterMember): void {
+    if (!isLive(member)) return this.forget(member.id);
+    if (!this.#isStopped && this.#vivaldi.measuredMs(member.id) === undefined) this.#pings.hurry(1);
+  }
+
+  forget(node: string): void {
+    this.#vivaldi.forget(node);
+    this.#book.forget(node);
+    this.#shown.forget(node);
+  }
+
+  /** See `PeerApi.coordinates`. */
+  statements(): Uint8Array[] {
+    return this.#book.all().map(({ bytes }) => bytes);
+  }
+
+  /** The instances with `CatalogInstance.rttMs`. `region` is this node's. */
+  withEstimates(instances: readonly CatalogInstance[], region: string): CatalogInstance[] {
+    for (const { nodeId } of instances) this.#estimate(nodeId);
+    return this.#shown.addTo(instances, { id: this.options.gossip.id, region });
+  }
+
+  /** See `ClusterApi.coordinates`. */
+  report(): Coordinates {
+    const { samples, resets, rejected: { round_trip: roundTrip, ...flaws } } = this.#vivaldi.stats;
+    const nodes = this.#book.all().flatMap(({ id, coordinate }) => {
+      const member = this.options.gossip.member(id);
+      const measuredMs = this.#vivaldi.measuredMs(id) ?? null;
+      return member ? [{ node: member.record.name, nodeId: id, isSelf: member.isSelf, coordinate, measuredMs }] : [];
+    });
+    return {
+      nodes: nodes.sort((a, b) => a.node < b.node ? -1 : 1),
+      error: samples === 0 ? null : this.#vivaldi.coordinate.error,
+      samples,
+      broadcasts: this.#broadcasts,
+      resets,
+      rejected: { ...this.#book.rejected, ...flaws, roundTrip },
+    };
+  }
+
+  /** Saves the coordinate. Nothing is sampled or published afterwards. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#pings.stop();
+    this.#save();
+  }
+
+  /** The least time between two broadcasts of a node, and between two fetches. */
+  get #turnMs(): number {
+    return this.options.gossip.live * PAUSE_PER_MEMBER_MS;
+  }
+
+  #measure(node: string, rttMs: number): void {
+    if (this.#vivaldi.measure(rttMs, node) && this.#estimate(node)) this.options.onEstimate(node);
+  }
+
+  #observe(node: string, rttMs: number, coordinate: Coordinate): boolean {
+    if (!this.#vivaldi.observe(rttMs, coordinate, node)) return false;
+    const nowMs = performance.now();
+    this.#publishIfDue(nowMs);
+    this.#answerPings();
+    if (nowMs >= this.#saveAtMs) this.#save();
+    if (this.#estimate(node)) this.options.onEstimate(node);
+    return true;
+  }
+
+  #answerPings(): void {
+    const { gossip } = this.options;
+    const version = this.#book.versionOf(gossip.id);
+    gossip.answerPingsWith(encodeSample({ version, coordinate: this.#vivaldi.coordinate }));
+  }
+
+  #publishIfDue(nowMs: number): void {
+    const { gossip, sign } = this.options;
+    const { published: coordinate, stats } = this.#vivaldi;
+    this.#firstSampleAtMs ??= nowMs;
+    if (coordinate === this.#told || stats.samples < this.#samplesMin) return;
+    // Nodes that have started together do not broadcast together.
+    this.#toldAtMs ??= nowMs - Math.random() * this.#turnMs;
+    const isSmall = this.#told !== undefined && movementMs(this.#told, coordinate) < SHOWN_MS_MIN;
+    const { share, maxMs } = isSmall ? PAUSES.small : PAUSES.large;
+    const grownMs = this.#told === undefined ? 0 : Math.min(share * (nowMs - this.#firstSampleAtMs), maxMs);
+    if (nowMs - this.#toldAtMs < Math.max(this.#turnMs, grownMs)) return;
+    this.#toldAtMs = nowMs;
+    this.#broadcasts++;
+    const version = Math.max(Date.now(), this.#book.versionOf(gossip.id) + 1);
+    this.#spread(signStatement(gossip.id, { version, coordinate }, sign), 0);
+    this.#told = coordinate;
+  }
+
+  #spread(bytes: Uint8Array, pauseMs: number): void {
+    const node = this.#book.takeBroadcast(bytes, performance.now(), pauseMs)?.id;
+    if (node === undefined) return;
+    this.#onStatement(node);
+    this.options.gossip.tellCoordinate(node, bytes);
+  }
+
+  #onStatement(node: string): void {
+    // A statement of an earlier run has to be replaced.
+    if (node === this.options.gossip.id) this.#told = undefined;
+    else if (this.#estimate(node)) this.options.onEstimate(node);
+  }
+
+  async #fetch(node: string): Promise<void> {
+    if (performance.now() < this.#fetchAtMs) return;
+    this.#fetchAtMs = Infinity;
+    // After a failure, the next sample with a newer version tries again.
+    const statements = await this.options.fetch(node).catch(() => []);
+    this.#fetchAtMs = performance.now() + this.#turnMs;
+    if (this.#isStopped) return;
+    for (const { id } of this.#book.takeFetched(statements)) this.#onStatement(id);
+  }
+
+  /** Brings a node's estimate up to date. Returns whether callers should hear of it soon. */
+  #estimate(node: string): boolean {
+    const { gossip } = this.options, vivaldi = this.#vivaldi;
+    if (node === gossip.id || vivaldi.roundTrips < this.#samplesMin) return false;
+    const statement = this.#book.of(node);
+    if (statement !== undefined && vivaldi.stats.samples >= this.#samplesMin) {
+      return this.#shown.update(node, vivaldi.estimateMs(node, statement.coordinate));
+    }
+    const measuredMs = vivaldi.measuredMs(node);
+    return measuredMs !== undefined && isLive(gossip.member(node)) && this.#shown.update(node, measuredMs);
+  }
+
+  #save(): void {
+    const { published } = this.#vivaldi;
+    if (published === this.#saved) return;
+    this.#saved = published;
+    this.#saveAtMs = performance.now() + SAVE.againMs;
+    this.#file.write(published);
+  }
+}
+
+function isLive(member: ClusterMember | undefined): boolean {
+  return member?.state === "alive" || member?.state === "suspect";
+}

@@ -1,0 +1,81 @@
+import type { Coordinate } from "../../vivaldi/mod.ts";
+import { decodeStatement, signedPartsOf, type Statement } from "./coordinate_statement.ts";
+
+/** How a book checks a statement. */
+export interface StatementChecks {
+  /** Whether a node is this one or a live member. That bounds the book. */
+  isLive(node: string): boolean;
+  admits(coordinate: Coordinate): boolean;
+  isSignedBy(node: string, bytes: Uint8Array, signature: Uint8Array): boolean;
+}
+
+/** The newest valid statement of each live node. */
+export class CoordinateBook {
+  readonly rejected = { malformed: 0, signature: 0 };
+  readonly #statements = new Map<string, Statement>();
+  /** When each node's last broadcast was taken. */
+  readonly #heardAtMs = new Map<string, number>();
+
+  constructor(private readonly checks: StatementChecks) {}
+
+  of(node: string): Statement | undefined {
+    return this.#statements.get(node);
+  }
+
+  /** 0 without a statement. */
+  versionOf(node: string): number {
+    return this.of(node)?.version ?? 0;
+  }
+
+  all(): Statement[] {
+    return [...this.#statements.values()];
+  }
+
+  /**
+   * Takes a broadcast statement. Returns it if it is valid and new, and the last broadcast of its node was taken at least
+   * `pauseMs` ago.
+   */
+  takeBroadcast(bytes: Uint8Array, nowMs: number, pauseMs: number): Statement | undefined {
+    const statement = this.#newsOf(bytes);
+    if (statement === undefined || nowMs - (this.#heardAtMs.get(statement.id) ?? -Infinity) < pauseMs) return undefined;
+    if (!this.#keepIfSigned(statement)) return undefined;
+    this.#heardAtMs.set(statement.id, nowMs);
+    return statement;
+  }
+
+  /**
+   * Takes the statements that a node has sent on request, and returns the new ones. An honest node sends one for each node,
+   * and none with a bad signature. So this checks at most one signature for each live node, and stops at a bad one.
+   */
+  takeFetched(list: readonly Uint8Array[]): Statement[] {
+    const taken = new Map<string, Statement>();
+    for (const bytes of list) {
+      const statement = this.#newsOf(bytes);
+      if (statement === undefined) continue;
+      if (taken.has(statement.id) || !this.#keepIfSigned(statement)) break;
+      taken.set(statement.id, statement);
+    }
+    return [...taken.values()];
+  }
+
+  forget(node: string): void {
+    this.#statements.delete(node);
+    this.#heardAtMs.delete(node);
+  }
+
+  /** Makes every check but that of the signature, which costs the most. */
+  #newsOf(bytes: Uint8Array): Statement | undefined {
+    const statement = decodeStatement(bytes);
+    if (statement === undefined) return void this.rejected.malformed++;
+    const { id, version, coordinate } = statement;
+    const isNews = version > this.versionOf(id) && this.checks.isLive(id) && this.checks.admits(coordinate);
+    return isNews ? statement : undefined;
+  }
+
+  #keepIfSigned(statement: Statement): boolean {
+    const isSigned = this.checks.isSignedBy(statement.id, ...signedPartsOf(statement));
+    if (isSigned) this.#statements.set(statement.id, statement);
+    else this.rejected.signature++;
+    return isSigned;
+  }
+}

@@ -1,0 +1,121 @@
+import { CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  type AdoptedIdentity,
+  createNodeRequest,
+  issuerOf,
+  NODE_LIFETIME_MS,
+  NodeIdentity,
+  type StoredIdentity,
+} from "../../net/identity/mod.ts";
+import type { PeerCalls } from "../connections/mod.ts";
+
+/** How often the age of the certificate is looked at. */
+const CHECK_MS = 10 * MINUTE;
+/** A node whose root was demoted asks again after this, and twice as late each further time. */
+const RETRY_FIRST_MS = 2 * SECOND;
+/** How old it is before a new one is asked for; then there is a third of its life to get one. */
+export const RENEW_NODE_AFTER_MS = NODE_LIFETIME_MS * 2 / 3;
+
+/** The parts of a `NodeRenewal`. */
+export interface NodeRenewalOptions {
+  /** `authority` is this node's key as a holder. */
+  current(): StoredIdentity;
+  isDemoted(root: string): boolean;
+  /** The agents of the other holders that live, in any order. */
+  authorities(): PeerCalls[];
+  /** Keeps the renewed identity. */
+  adopt(identity: AdoptedIdentity): void;
+  log(line: string): void;
+}
+
+/** Gets this node a new certificate before its own expires, and when the root that signed it is demoted. The node keeps its key, and so its id. */
+export class NodeRenewal implements Disposable {
+  readonly #timer: ReturnType<typeof setInterval>;
+  #retry: ReturnType<typeof setTimeout> | undefined;
+  #retryMs = RETRY_FIRST_MS;
+  #isRunning = false;
+  #isEnded = false;
+
+  constructor(private readonly options: NodeRenewalOptions) {
+    this.#timer = setInterval(() => void this.check(), CHECK_MS);
+    this.#timer.unref();
+  }
+
+  /** Asks for a new certificate if it is time; what goes wrong is told, and tried again at the next check. */
+  async check(): Promise<void> {
+    const { current, log } = this.options;
+    const leftMs = current().node.notAfterMs - Date.now();
+    const isDue = leftMs <= NODE_LIFETIME_MS - RENEW_NODE_AFTER_MS || this.#isOrphan(current().node);
+    if (this.#isRunning || this.#isEnded || !isDue) return;
+    this.#isRunning = true;
+    try {
+      await this.#renew(current());
+      log(`this node's certificate was renewed; it is good until ${new Date(current().node.notAfterMs).toISOString()}`);
+    } catch (error) {
+      if (!this.#isEnded) log(`error: ${failure(leftMs, toCellError(error).message)}`);
+    } finally {
+      this.#isRunning = false;
+      this.#retryIfOrphan();
+    }
+  }
+
+  /** A certificate that comes later is not adopted: this node may be of another cluster by then. */
+  [Symbol.dispose](): void {
+    this.#isEnded = true;
+    clearInterval(this.#timer);
+    clearTimeout(this.#retry);
+  }
+
+  #isOrphan({ certificate }: NodeIdentity): boolean {
+    return this.options.isDemoted(issuerOf(certificate));
+  }
+
+  #retryIfOrphan(): void {
+    clearTimeout(this.#retry);
+    const isOver = this.#isEnded || !this.#isOrphan(this.options.current().node);
+    this.#retryMs = isOver ? RETRY_FIRST_MS : this.#retryMs;
+    if (isOver || this.#retryMs >= CHECK_MS) return;
+    this.#retry = setTimeout(() => void this.check(), this.#retryMs);
+    this.#retry.unref();
+    this.#retryMs *= 2;
+  }
+
+  async #renew({ node, authority }: StoredIdentity): Promise<void> {
+    const request = createNodeRequest(node.key, node.name);
+    const certificatePem = authority === undefined
+      ? await this.#ask(request, node)
+      : (await authority.issueNode(request, Date.now())).certificatePem;
+    if (this.#isEnded) throw new CellError("CANCELLED", "the network of this node was turned off meanwhile");
+    this.options.adopt({ key: node.key, certificatePem, authorityPem: node.authorityPem });
+  }
+
+  /** Asks one agent after the other, and checks each answer: an agent may be wrong about being a holder. */
+  async #ask(request: Uint8Array, node: NodeIdentity): Promise<string> {
+    const { key, authorityPem, notAfterMs } = node;
+    const failures: string[] = [];
+    for (const agent of this.options.authorities()) {
+      try {
+        const certificatePem = await agent.renew(request);
+        const renewed = new NodeIdentity(key, certificatePem, authorityPem);
+        if (this.#isOrphan(renewed)) failures.push("a certificate came from a holder that is demoted");
+        else if (renewed.notAfterMs > notAfterMs || this.#isOrphan(node)) return certificatePem;
+        else failures.push("a certificate came that is good for no longer than this one");
+      } catch (error) {
+        failures.push(toCellError(error).message);
+      }
+    }
+    const why = failures.length === 0 ? "no node that holds the authority's key is there" : failures.join("; ");
+    throw new CellError("UNAVAILABLE", why);
+  }
+}
+
+function failure(leftMs: number, why: string): string {
+  const what = "renewing this node's certificate";
+  if (leftMs <= 0) {
+    return `${what}, which has expired: ${why}. The other nodes talk to this one no more: ` +
+      "cell leave, then join again with a new token: cell join TOKEN";
+  }
+  const hours = Math.floor(leftMs / (60 * MINUTE));
+  const left = hours >= 48 ? `${Math.floor(hours / 24)} days` : `${hours} hours`;
+  return `${what}, which is good for ${left}: ${why}`;
+}

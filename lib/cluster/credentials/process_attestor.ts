@@ -1,0 +1,78 @@
+import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
+import { formatInstanceId, instanceOfProcess, NUCLEUS, ownersOf, serviceOfProcess } from "../../host/home/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import { isSandboxed } from "../../service/mod.ts";
+import { processEntry } from "../../host/sys/mod.ts";
+
+/** What a certificate says of a process. */
+export interface Certified {
+  readonly service: string;
+  readonly instance: string;
+}
+
+/** A process of this node that calls the agent, as the kernel told when it connected. */
+export class LocalProcess {
+  /** Another process may get the pid, while a child of this one holds the connection. */
+  readonly #startTicks: number | undefined;
+
+  /** `sandbox` is the service of a sandboxed process, which can be certified as nothing else. */
+  private constructor(private readonly what: string, private readonly pid: number, private readonly sandbox?: string) {
+    this.#startTicks = processEntry(pid)?.startTicks;
+  }
+
+  /** The one that makes the running call. Throws PERMISSION_DENIED for calls that come from another node. */
+  static calling(what: string): LocalProcess {
+    const call = currentCall();
+    const { pid, service } = call?.caller ?? {};
+    if (pid === undefined) throw denied(what, "only a process of this node itself is told that");
+    return new LocalProcess(what, pid, isSandboxed(call!.peer) ? service : undefined);
+  }
+
+  /** Throws PERMISSION_DENIED unless it is the instance that it says it is: now, for it may have given that up. */
+  assertInstance(service: string, instance: string): void {
+    const mayBe = service !== NUCLEUS && service !== COMMAND_SERVICE && service === (this.sandbox ?? service);
+    if (mayBe && this.#serves(service, instance)) return;
+    throw denied(this.what, `process ${this.pid} does not serve ${instance.slice(0, 128)}`);
+  }
+
+  /**
+   * What the process is certified as that calls itself `instance` of `service`: that, if it is so. A command that a service has
+   * started is certified as the service, since access lists name it. The agent's own process is certified as the agent.
+   *
+   * Throws PERMISSION_DENIED for a process that is something else than it says, one that serves and calls itself a command, and
+   * one that has ended.
+   */
+  identify(service: string, instance: string): Certified {
+    if (service !== COMMAND_SERVICE) {
+      this.assertInstance(service, instance);
+      return { service, instance };
+    }
+    // In a pid namespace, a process does not know the pid that it has here.
+    if (this.sandbox === undefined && instance !== String(this.pid)) {
+      throw denied(this.what, `the caller is process ${this.pid} and calls itself ${instance.slice(0, 16)}`);
+    }
+    const own = instanceOfProcess(this.pid);
+    // The agent is a client, too: of the store, for its leases.
+    if (own?.service === NUCLEUS && this.sandbox === undefined) return { service: NUCLEUS, instance: NUCLEUS };
+    if (own !== undefined) {
+      throw denied(this.what, `process ${this.pid} is no command at a shell: it serves ${formatInstanceId(own)}`);
+    }
+    const found = processEntry(this.pid)?.startTicks === this.#startTicks ? serviceOfProcess(this.pid) : undefined;
+    if (found === undefined || found !== (this.sandbox ?? found)) {
+      throw denied(this.what, `process ${this.pid} has ended, or its service is forgotten`);
+    }
+    return found === COMMAND_SERVICE ? { service, instance } : { service: found, instance: found };
+  }
+
+  /** The agent's own process may serve several: roles live in it where memory is short. */
+  #serves(service: string, instance: string): boolean {
+    const found = instanceOfProcess(this.pid);
+    if (found?.service === service && formatInstanceId(found) === instance) return true;
+    return found?.service === NUCLEUS &&
+      ownersOf(service).some((holder) => holder.instance === instance && holder.pid === this.pid);
+  }
+}
+
+function denied(what: string, why: string): CellError {
+  return new CellError("PERMISSION_DENIED", `${what}: ${why}`, { data: { started: false } });
+}

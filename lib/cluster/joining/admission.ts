@@ -1,0 +1,75 @@
+import { CellError, SECOND, setBounded } from "../../base/mod.ts";
+import { EVERY_NODE } from "../../host/home/mod.ts";
+import { type Authority, isNodeId } from "../../net/identity/mod.ts";
+import { admit, type Door } from "./admit_node.ts";
+import type { JoinAnswer, JoinRequest } from "../peer_api/mod.ts";
+import { renewFor } from "./renew_certificate.ts";
+
+/**
+ * A node that was let in is a member for the others when gossip has brought its record: nobody else gets its name until then. No
+ * longer than this, for the answer may have been lost, and the same machine asks again with another key.
+ */
+export const ARRIVAL_MS_MAX = 10 * SECOND;
+/** More nodes do not join within that time by one node. */
+export const ARRIVING_MAX = 1024;
+
+/** The facts that a `Gatekeeper` decides by. */
+export interface GatekeeperOptions extends Omit<Door, "authority"> {
+  /** Undefined where this node is no holder. */
+  authority(): Authority | undefined;
+  /** As its certificate says; undefined of a node that is not known. */
+  nameOf(node: string): string | undefined;
+  /** Names or ids of nodes whose agents may manage this one. */
+  readonly managers: readonly string[];
+}
+
+/** Decides who becomes a member, whose certificate is renewed, and who may manage this node. */
+export class Gatekeeper {
+  /** Nodes that were let in a moment ago, by name. */
+  readonly #arriving = new Map<string, { readonly id: string; readonly untilMs: number }>();
+
+  constructor(private readonly options: GatekeeperOptions) {}
+
+  /** Throws as `admit` does, FAILED_PRECONDITION on a node that is no holder. */
+  async admit(request: JoinRequest, address: string): Promise<JoinAnswer> {
+    const authority = this.#authority(
+      "joining",
+      "it was demoted, or did not make the token. Make another: cell token create",
+    );
+    const holderOf = (name: string) => this.options.holderOf(name) ?? this.#arrivingAs(name);
+    const onAdmitted = (name: string, id: string) => this.#reserve(name, id);
+    return await admit(request, address, { ...this.options, authority, holderOf, onAdmitted });
+  }
+
+  /** Throws as `renewFor` does, FAILED_PRECONDITION on a node that is no holder. */
+  async renew(request: Uint8Array, caller: string): Promise<string> {
+    const authority = this.#authority("renewing a certificate", "ask one that does");
+    return await renewFor(authority, request, { id: caller, name: this.options.nameOf(caller) });
+  }
+
+  isManager(node: string): boolean {
+    const { managers } = this.options;
+    if (managers.includes(EVERY_NODE) || managers.includes(node)) return true;
+    const name = this.options.nameOf(node);
+    // A node whose name is another node's id is no manager.
+    return name !== undefined && !isNodeId(name) && managers.includes(name);
+  }
+
+  #authority(what: string, advice: string): Authority {
+    const authority = this.options.authority();
+    if (authority !== undefined) return authority;
+    throw new CellError("FAILED_PRECONDITION", `${what}: this node does not hold the authority's key; ${advice}`);
+  }
+
+  #arrivingAs(name: string): string | undefined {
+    const arriving = this.#arriving.get(name);
+    if (arriving === undefined || performance.now() >= arriving.untilMs) return undefined;
+    // A node that has arrived is known by its record; one that was removed meanwhile does not come.
+    const { nameOf, isRevoked } = this.options;
+    return nameOf(arriving.id) === undefined && !isRevoked(arriving.id) ? arriving.id : undefined;
+  }
+
+  #reserve(name: string, id: string): void {
+    setBounded(this.#arriving, name, { id, untilMs: performance.now() + ARRIVAL_MS_MAX }, ARRIVING_MAX);
+  }
+}

@@ -1,0 +1,133 @@
+import type { CatalogInstance, ClusterStatus, Member, NetworkCondition } from "../../service/agent_api/mod.ts";
+import { CellError, compareText } from "../../base/mod.ts";
+import type { NodeSettings } from "../../host/home/mod.ts";
+import type { StoredIdentity } from "../../net/identity/mod.ts";
+import {
+  type Changes,
+  compareInstances,
+  type LocalFacts,
+  localInstances,
+  LocalLook,
+  Watchers,
+} from "../service_discovery/mod.ts";
+import type { LocalNode } from "../peer_api/mod.ts";
+import type { Network } from "../network/mod.ts";
+import { ownAddresses } from "../connections/mod.ts";
+
+/** What is shown of this node and the others. */
+export interface OverviewOptions {
+  readonly settings: NodeSettings;
+  readonly version: string;
+  readonly node: LocalNode;
+  readonly changes: Changes;
+  /** `authority` is this node's key as a holder. */
+  who(): Promise<StoredIdentity>;
+  /** While it is on. */
+  network(): Network | undefined;
+  condition(): NetworkCondition;
+}
+
+/** This node among others, as callers see it: also while it is alone. */
+export class Overview {
+  readonly #look: LocalLook;
+  readonly #watchers: Watchers;
+
+  constructor(private readonly options: OverviewOptions) {
+    const { node, changes } = options;
+    this.#look = new LocalLook(node, changes.any);
+    this.#watchers = new Watchers(
+      changes,
+      async (service) => this.withEstimates(await this.#instances(this.#look.recent(), service)),
+    );
+  }
+
+  async status(): Promise<ClusterStatus> {
+    const { node, authority } = await this.options.who();
+    const { settings } = this.options;
+    const network = this.options.network();
+    const { state, problem } = this.options.condition();
+    return {
+      cluster: node.clusterId,
+      nodeId: node.nodeId,
+      node: network?.identity.name ?? settings.id,
+      region: settings.region,
+      zone: settings.zone,
+      network: network !== undefined,
+      state,
+      problem,
+      authority: authority !== undefined,
+      addresses: network?.addresses ?? ownAddresses(settings.network),
+      nodePort: network?.nodePort ?? null,
+      gossipPort: network?.gossipPort ?? null,
+      certificateExpiresAt: new Date(node.notAfterMs),
+    };
+  }
+
+  async members(): Promise<Member[]> {
+    const own = await this.#self(this.#look.now());
+    const network = this.options.network();
+    const all = network === undefined
+      ? [own]
+      : [own, ...network.neighbours.members()].map((one) => network.holders.marked(one));
+    return all.sort((a, b) => compareText(a.name, b.name) || compareText(a.id, b.id));
+  }
+
+  /** All that can be called, here and elsewhere; of one service when it is named. */
+  instances(service: string | undefined): Promise<CatalogInstance[]> {
+    return this.#instances(this.#look.now(), service);
+  }
+
+  /** The instances with `rttMs` and `isTlsFaster`, for callers. */
+  withEstimates(instances: CatalogInstance[]): CatalogInstance[] {
+    const network = this.options.network();
+    const marked = instances.map((one) => network?.isTlsFaster(one.nodeId) ? { ...one, isTlsFaster: true } : one);
+    return network?.coordinates?.withEstimates(marked, this.options.settings.region) ?? marked;
+  }
+
+  /** Names of all services that run, here and elsewhere, sorted. */
+  services(): string[] {
+    const here = this.#look.now().holders.map(({ service }) => service);
+    return [...new Set([...here, ...this.options.network()?.neighbours.services() ?? []])].sort();
+  }
+
+  /** See `Watchers.watch`. */
+  watch(service: string | undefined, signal: AbortSignal): AsyncGenerator<CatalogInstance[], void, void> {
+    return this.#watchers.watch(service, signal);
+  }
+
+  /** Throws NOT_FOUND when nobody has it. */
+  async speciesSchema(species: string): Promise<string> {
+    const network = this.options.network();
+    const schema = await (network === undefined ? this.options.node.schemaOf(species) : network.schemas.find(species));
+    if (schema !== undefined) return schema;
+    throw new CellError("NOT_FOUND", `looking for the schema of species ${species.slice(0, 16)}: nobody here has it`, {
+      data: { started: false },
+    });
+  }
+
+  async #instances(facts: LocalFacts, service: string | undefined): Promise<CatalogInstance[]> {
+    const self = await this.#self(facts);
+    const network = this.options.network();
+    const own = localInstances(self, facts, network, service);
+    return [...own, ...network?.neighbours.instances(service) ?? []].sort(compareInstances);
+  }
+
+  async #self({ holders }: LocalFacts): Promise<Member> {
+    const { node, authority } = await this.options.who();
+    const { settings, version } = this.options;
+    const network = this.options.network();
+    return {
+      name: network?.identity.name ?? settings.id,
+      id: node.nodeId,
+      address: network?.hints[0] ?? "",
+      state: "alive",
+      sinceMs: network?.onForMs ?? 0,
+      region: settings.region,
+      zone: settings.zone,
+      version,
+      instances: holders.length,
+      isAuthority: authority !== undefined,
+      isSelf: true,
+    };
+  }
+}

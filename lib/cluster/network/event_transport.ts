@@ -1,0 +1,65 @@
+import { CellError } from "../../base/mod.ts";
+import type { GossipNode } from "../gossip/mod.ts";
+import { shortId } from "../../net/identity/mod.ts";
+import type { KnownMembers } from "../persistence/mod.ts";
+import type { Neighbours } from "../service_discovery/mod.ts";
+
+/** The network, as events need it. */
+export class EventLink {
+  constructor(
+    private readonly gossip: GossipNode,
+    private readonly neighbours: Neighbours,
+    private readonly known: KnownMembers,
+    private readonly removed: { has(node: string): boolean },
+  ) {}
+
+  get selfId(): string {
+    return this.gossip.id;
+  }
+
+  /** True while a member that lived before this agent's start is neither heard of nor missed. */
+  get isArriving(): boolean {
+    const present = new Set(this.gossip.members().map(({ id }) => id));
+    return this.known.missing(present, Infinity).length > this.neighbours.missing(present).length;
+  }
+
+  /** All nodes that may come back: failed ones, and ones whose agent has said goodbye. */
+  memberIds(): Set<string> {
+    const ids = [...this.gossip.members(), ...this.known.everybody()].map(({ id }) => id);
+    return new Set(ids.filter((id) => !this.removed.has(id)));
+  }
+
+  /** Without this node. */
+  liveMembers(): { id: string; startedAtMs: number }[] {
+    return this.gossip.members().filter(({ isSelf, state }) => !isSelf && (state === "alive" || state === "suspect"))
+      .map(({ id, record }) => ({ id, startedAtMs: record.startedAtMs }));
+  }
+
+  failedNames(): string[] {
+    return this.neighbours.members().filter(({ state }) => state === "failed").map(({ name }) => name);
+  }
+
+  nameOf(node: string): string {
+    return this.neighbours.nameOf(node) ?? this.known.everybody().find(({ id }) => id === node)?.name ?? shortId(node);
+  }
+
+  /** Undefined from an agent of a version without events. */
+  async ask(node: string, question: string, argument: Uint8Array): Promise<Uint8Array | undefined> {
+    try {
+      return await this.neighbours.agentOf(node).askEvents(question, argument);
+    } catch (error) {
+      if (error instanceof CellError && (error.code === "NOT_FOUND" || error.code === "UNIMPLEMENTED")) {
+        return undefined;
+      }
+      throw error;
+    }
+  }
+
+  async *line(
+    node: string,
+    requests: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array, void, void> {
+    yield* this.neighbours.agentOf(node).eventLine(requests, signal);
+  }
+}

@@ -1,0 +1,45 @@
+import { CellError } from "../../base/mod.ts";
+import type { ClusterMember } from "../gossip/mod.ts";
+import { shortId } from "../../net/identity/mod.ts";
+import { closeQuicLinksOf } from "../../net/quic/mod.ts";
+import { memberOf } from "../service_discovery/mod.ts";
+import type { NetworkContext } from "./network_context.ts";
+
+/**
+ * What waits for a node that has gone, or that is somewhere else, need not wait until its connection is silent for long. Who
+ * follows what it does not have is left alone: in a large cluster that is nearly everybody, and members change all the time.
+ */
+export function onMember(context: NetworkContext, member: ClusterMember): void {
+  const { id, state, isSelf, record } = member;
+  const { changes } = context.options;
+  if (context.gossip === undefined) changes.ring();
+  else changes.notifyEach(context.gossip.catalog.servicesOf(id));
+  context.tethers?.lookSoon();
+  if (isSelf) return;
+  context.coordinates?.onMember(member);
+  context.known.see(memberOf(member, 0), record.knowsRoots);
+  if (state !== "failed" && state !== "left") return context.peers.dropMoved(id);
+  context.peers.drop(id, gone(record.name, state));
+  context.transports.forget(id);
+}
+
+/** Closes all connections to a node that was removed or ousted, and forgets it. `why` ends the logged sentence. */
+export function shutOut(context: NetworkContext, node: string, why: string): void {
+  const { log, changes } = context.options;
+  const error = new CellError("UNAUTHENTICATED", `node ${shortId(node)} ${why}`);
+  log(error.message);
+  closeQuicLinksOf(node);
+  context.links.closeWhere((peer) => peer.node === node, error);
+  context.doorstep?.closeConnectionsOf(node, error);
+  context.peers.drop(node, error);
+  context.known.forget(node);
+  context.transports.forget(node);
+  context.coordinates?.forget(node);
+  context.renewed.notify();
+  changes.ring();
+}
+
+function gone(name: string, state: "failed" | "left"): CellError {
+  const why = state === "failed" ? "has failed: it does not answer the others any more" : "has left the cluster";
+  return new CellError("UNAVAILABLE", `node ${name} ${why}`, { retryable: true });
+}

@@ -1,0 +1,310 @@
+import { findMember } from "../../service/agent_api/mod.ts";
+import { CellError, MS, type Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { NODE_PORT } from "../../host/home/mod.ts";
+import {
+  type AdoptedIdentity,
+  canRecertify,
+  type NodeIdentity,
+  shortId,
+  type StoredIdentity,
+} from "../../net/identity/mod.ts";
+import { type CoordinateKeeper, measureRtt } from "../coordinates/mod.ts";
+import { ANY_HOSTS, Doorstep, isNowhere, listeningHost, ownAddresses, portsToTry } from "../connections/mod.ts";
+import { EventLink } from "./event_transport.ts";
+import { FleetLink } from "./fleet_transport.ts";
+import type { Gatekeeper } from "../joining/mod.ts";
+import type { Holders } from "../authorities/mod.ts";
+import { AgentCredentials, type CredentialsIssuer, NodeRenewal } from "../credentials/mod.ts";
+import { Lookup, type Neighbours, type Presences, Published, type SpeciesSchemas } from "../service_discovery/mod.ts";
+import type { CopyFacts, SkewFacts } from "./network_condition.ts";
+import { Upkeep } from "./periodic_refresh.ts";
+import {
+  joinGossip,
+  makeCoordinates,
+  makeGatekeeper,
+  makeHolders,
+  makePeerService,
+  makeSchemas,
+  makeTethers,
+} from "./component_factories.ts";
+import { shutOut } from "./member_events.ts";
+import { NetworkContext, type NetworkInputs } from "./network_context.ts";
+
+/** How long a machine without an address is given to get one before it invites others, and between two looks. */
+const ADDRESS_MS_MAX = 3 * SECOND;
+const ADDRESS_LOOK_MS = 100 * MS;
+
+/** What a network is made from, and whom it tells that it has to end. */
+export interface NetworkOptions extends NetworkInputs {
+  /** This node was removed from its cluster. */
+  onRemoved(network: Network): void;
+  /** Its certificates have ended, and it can make others by itself. */
+  onOutlived(network: Network): void;
+}
+
+/** What a node is to others while its network is on: reachable, part of the gossip, and in touch with their agents. */
+export class Network implements CredentialsIssuer {
+  readonly presences: Presences;
+  readonly neighbours: Neighbours;
+  readonly holders: Holders;
+  readonly schemas: SpeciesSchemas;
+  readonly lookup: Lookup;
+  readonly renewed: Notifier;
+  /** Where instances of this node are reached from this machine. */
+  readonly instanceHost: string;
+  readonly portFirst: number;
+  readonly portLast: number;
+  readonly #context: NetworkContext;
+  readonly #ended = new AbortController();
+  readonly #gatekeeper: Gatekeeper;
+  #fleet: FleetLink | undefined;
+  #events: EventLink | undefined;
+  #upkeep: Upkeep | undefined;
+
+  private constructor(private readonly options: NetworkOptions, readonly host: string) {
+    const { settings: { network }, node, changes } = options;
+    const context = this.#context = new NetworkContext(options, host);
+    this.presences = context.presences;
+    this.neighbours = context.neighbours;
+    this.renewed = context.renewed;
+    this.instanceHost = context.instanceHost;
+    this.portFirst = network.instancePorts?.first ?? 0;
+    this.portLast = network.instancePorts?.last ?? 0;
+    this.holders = makeHolders(context);
+    this.#gatekeeper = makeGatekeeper(context, this.holders);
+    this.schemas = makeSchemas(context);
+    this.lookup = new Lookup({ neighbours: this.neighbours, node, changes, ended: this.ended });
+  }
+
+  /** Listens, and joins the gossip. Throws what keeps it from that; then nothing is left of it. */
+  static async start(options: NetworkOptions): Promise<Network> {
+    const network = new Network(options, await listeningHost(options.settings.network.host));
+    try {
+      await network.#start();
+      return network;
+    } catch (error) {
+      await network.stop("silently");
+      throw error;
+    }
+  }
+
+  get identity(): NodeIdentity {
+    return this.#context.identity;
+  }
+
+  /** Aborted when the network is turned off. */
+  get ended(): AbortSignal {
+    return this.#ended.signal;
+  }
+
+  get addresses(): string[] {
+    return [...this.#context.addresses];
+  }
+
+  get nodePort(): number {
+    return this.#context.nodePort;
+  }
+
+  get gossipPort(): number {
+    return this.#context.begun().port;
+  }
+
+  /** HOST:PORT where other nodes reach this one's agent. */
+  get hints(): string[] {
+    return this.#context.hints;
+  }
+
+  /** For how long it is on. */
+  get onForMs(): number {
+    return this.#context.onForMs;
+  }
+
+  /** A node that does not hear this one, and is not heard, for their clocks; undefined where there is none. */
+  get skew(): SkewFacts | undefined {
+    const skew = this.#context.gossip?.clockSkew;
+    if (skew === undefined) return undefined;
+    const { node, from, aheadMs } = skew;
+    return { name: this.neighbours.nameOf(node) ?? shortId(node), from, aheadMs };
+  }
+
+  /** A node that has run twice lately; undefined where there is none. */
+  get copy(): CopyFacts | undefined {
+    const copied = this.#context.gossip?.copiedKey;
+    if (copied === undefined) return undefined;
+    const { node, addresses } = copied;
+    const name = node === this.identity.nodeId ? this.identity.name : this.neighbours.nameOf(node);
+    return { name: name ?? shortId(node), addresses };
+  }
+
+  /** Undefined until the gossip has begun. */
+  get coordinates(): CoordinateKeeper | undefined {
+    return this.#context.coordinates;
+  }
+
+  /** The same object for as long as the network is on. */
+  get fleet(): FleetLink {
+    const own = { identity: () => this.identity, trust: () => this.#context.trust };
+    return this.#fleet ??= new FleetLink(this.#context.begun(), this.neighbours, own);
+  }
+
+  /** The same object for as long as the network is on. */
+  get events(): EventLink {
+    const context = this.#context;
+    return this.#events ??= new EventLink(context.begun(), this.neighbours, context.known, context.revocations);
+  }
+
+  /** See `ClusterApi.measureRtt`. `node` is the id of another node. */
+  measureRtt(node: string): Promise<number> {
+    return measureRtt(this.neighbours.agentOf(node));
+  }
+
+  /** See `CatalogInstance.isTlsFaster`. Never on a platform where a firewall that drops TCP would keep a caller from ending. */
+  isTlsFaster(node: string): boolean {
+    return this.#context.isTlsFaster(node);
+  }
+
+  revoked(): string[] {
+    return this.#context.revocations.nodes();
+  }
+
+  roots(): Uint8Array {
+    return this.#context.trust.roots.encode();
+  }
+
+  /** See `ClusterApi.tunnel`. */
+  tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    return this.neighbours.agentOf(findMember(this.neighbours.members(), node).id).agent(bytes);
+  }
+
+  /** Shuts a node out, by a revocation that was signed here. Throws as `GossipNode.revoke`, and when it cannot be stored. */
+  revoke(revocation: Uint8Array): void {
+    this.#context.begun().revoke(revocation);
+    // The caller may pull the plug as soon as it has the answer.
+    this.options.file.flush();
+  }
+
+  /** Resolves when the network is turned off, or `signal` aborts. */
+  async untilEnded(signal: AbortSignal): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const onAbort = () => resolve();
+    const both = [signal, this.ended];
+    for (const one of both) one.addEventListener("abort", onAbort, { once: true });
+    if (!both.some(({ aborted }) => aborted)) await promise;
+    for (const one of both) one.removeEventListener("abort", onAbort);
+  }
+
+  /** Ends everything, whatever goes wrong on the way. With "goodbye" the others are told before, within a bound. */
+  async stop(how: "goodbye" | "silently"): Promise<void> {
+    const context = this.#context;
+    const { file, log } = this.options;
+    this.#ended.abort();
+    this.holders[Symbol.dispose]();
+    this.#upkeep?.[Symbol.dispose]();
+    context.tethers?.[Symbol.dispose]();
+    context.renewal?.[Symbol.dispose]();
+    context.coordinates?.stop();
+    if (how === "goodbye") await context.gossip?.leave();
+    context.gossip?.stop();
+    const closed = await Promise.allSettled([context.doorstep?.close(), context.peers.close()]);
+    for (const one of closed) {
+      if (one.status === "rejected") log(`warn: turning the network off: ${toCellError(one.reason).message}`);
+    }
+    context.credentials?.[Symbol.dispose]();
+    context.known.flush();
+    try {
+      file.flush();
+    } catch (error) {
+      log(`error: ${toCellError(error).message}`);
+    }
+  }
+
+  async #start(): Promise<void> {
+    const context = this.#context;
+    const { settings: { network }, node, file, log } = this.options;
+    const { nodeId, clusterId } = this.identity;
+    if (context.revocations.has(nodeId)) {
+      throw new CellError("FAILED_PRECONDITION", "this node was removed from its cluster. Join again: cell join TOKEN");
+    }
+    context.credentials = await AgentCredentials.make(() => this.identity, log);
+    context.doorstep = await Doorstep.open({
+      host: this.host,
+      ports: portsToTry(network.port, file.memory.nodePort, NODE_PORT),
+      credentials: context.credentials.current,
+      trust: context.trust,
+      peers: makePeerService(context, this.holders, this.#gatekeeper, this.schemas),
+      join: (request, address) => this.#gatekeeper.admit(request, address),
+      log,
+    });
+    context.gossip = await joinGossip(context, this.holders, (node) => this.#onRevoked(node));
+    context.coordinates = makeCoordinates(context, context.gossip);
+    const { nodePort, gossipPort } = this;
+    // A node whose disk is full is to be there for others all the same.
+    if (file.memory.nodePort !== nodePort || file.memory.gossipPort !== gossipPort) file.note({ nodePort, gossipPort });
+    context.published = new Published(context.gossip, node, this.presences, log);
+    context.renewal = new NodeRenewal({
+      current: () => this.#standing,
+      isDemoted: (root) => context.trust.roots.list.isRoot(root) && !context.trust.roots.list.isHolder(root),
+      authorities: () => this.holders.others().map(({ id }) => this.neighbours.agentOf(id)),
+      adopt: (identity) => this.#adopt(identity),
+      log,
+    });
+    void context.renewal.check();
+    this.holders.reviewSoon();
+    context.tethers = makeTethers(context);
+    this.#upkeep = new Upkeep({
+      network,
+      addresses: () => context.addresses,
+      onAddresses: (addresses) => this.#move(addresses),
+      onClockJump: () => canRecertify(this.#standing, Date.now()) ? this.options.onOutlived(this) : this.#certifyAnew(),
+      refresh: () => context.published.refresh(),
+      log,
+    });
+    log(
+      `the network is on: node ${shortId(nodeId)} of cluster ${shortId(clusterId)}, ports ${this.nodePort} ` +
+        `(QUIC and TLS) and ${this.gossipPort} (gossip)`,
+    );
+  }
+
+  /** This node with its key as a holder. */
+  get #standing(): StoredIdentity {
+    return { node: this.identity, authority: this.holders.own };
+  }
+
+  #adopt(identity: AdoptedIdentity): void {
+    this.#context.stored = this.options.adopt(identity);
+    this.#context.begun().describe({}, this.identity);
+    this.#certifyAnew();
+  }
+
+  #certifyAnew(): void {
+    void this.#context.credentials.renew();
+    this.renewed.notify();
+    void this.#context.renewal.check();
+  }
+
+  /** Resolves when this machine has a network address, or after a while: an interface may be coming up. */
+  async untilSomewhere(): Promise<void> {
+    const { settings: { network } } = this.options;
+    if (!ANY_HOSTS.has(network.host)) return;
+    for (
+      let waitedMs = 0;
+      isNowhere(this.#context.addresses) && waitedMs < ADDRESS_MS_MAX;
+      waitedMs += ADDRESS_LOOK_MS
+    ) {
+      await Bun.sleep(ADDRESS_LOOK_MS);
+      const found = ownAddresses(network);
+      if (!isNowhere(found)) this.#move(found);
+    }
+  }
+
+  #move(addresses: string[]): void {
+    this.#context.addresses = addresses;
+    this.#context.begun().describe({ addresses });
+  }
+
+  #onRevoked(node: string): void {
+    shutOut(this.#context, node, "was removed from the cluster");
+    this.holders.reviewSoon();
+    if (node === this.identity.nodeId) this.options.onRemoved(this);
+  }
+}

@@ -1,0 +1,153 @@
+import { CellError, formatAddress, Notifier } from "../../base/mod.ts";
+import type { GossipNode } from "../gossip/mod.ts";
+import type { NodeSettings } from "../../host/home/mod.ts";
+import {
+  type AdoptedIdentity,
+  createTrust,
+  type Holding,
+  type NodeIdentity,
+  RevocationSet,
+  type StoredIdentity,
+  type Trust,
+} from "../../net/identity/mod.ts";
+import { LinkRegistry } from "../../net/tls/mod.ts";
+import { canAbandonConnect } from "../../host/sys/mod.ts";
+import { type Changes, Neighbours, Presences, type Published } from "../service_discovery/mod.ts";
+import { type ClusterFile, KnownMembers } from "../persistence/mod.ts";
+import type { CoordinateKeeper } from "../coordinates/mod.ts";
+import {
+  ANY_HOSTS,
+  dialAgent,
+  type Doorstep,
+  FasterTransports,
+  ownAddresses,
+  Peers,
+  type Tethers,
+} from "../connections/mod.ts";
+import type { Tokens } from "../joining/mod.ts";
+import type { LocalNode } from "../peer_api/mod.ts";
+import type { AgentCredentials, NodeRenewal } from "../credentials/mod.ts";
+
+/** What a network is made from. */
+export interface NetworkInputs {
+  readonly stored: StoredIdentity;
+  readonly holding: Holding;
+  /** Keeps a renewed identity. */
+  adopt(identity: AdoptedIdentity): StoredIdentity;
+  readonly file: ClusterFile;
+  /** Where the other members are remembered. */
+  readonly membersFile: string;
+  /** Where this node's coordinate is remembered. */
+  readonly coordinateFile: string;
+  readonly tokens: Tokens;
+  readonly changes: Changes;
+  readonly settings: NodeSettings;
+  readonly version: string;
+  readonly node: LocalNode;
+  readonly log: (line: string) => void;
+}
+
+/**
+ * The state that the components of one network share. The constructor makes the components that need no port. `Network` sets
+ * the others, one after the other, while it starts.
+ */
+export class NetworkContext {
+  readonly presences = new Presences((instance, advertisement) => this.published.onPresence(instance, advertisement));
+  readonly neighbours: Neighbours;
+  readonly renewed = new Notifier();
+  /** Where instances of this node are reached from this machine. */
+  readonly instanceHost: string;
+  readonly #startedAt = performance.now();
+  readonly links = new LinkRegistry();
+  readonly transports = new FasterTransports((node) => this.#onTransport(node));
+  readonly peers: Peers;
+  readonly known: KnownMembers;
+  readonly revocations: RevocationSet;
+  readonly trust: Trust;
+  stored: StoredIdentity;
+  addresses: string[];
+  credentials!: AgentCredentials;
+  doorstep!: Doorstep;
+  gossip: GossipNode | undefined;
+  coordinates: CoordinateKeeper | undefined;
+  published!: Published;
+  renewal!: NodeRenewal;
+  tethers: Tethers | undefined;
+
+  /** `host` is the one that the agent listens at. */
+  constructor(readonly options: NetworkInputs, host: string) {
+    const { stored, holding: { book: roots }, settings: { network }, file } = options;
+    this.stored = stored;
+    this.addresses = ownAddresses(network);
+    this.instanceHost = ANY_HOSTS.has(host) ? "127.0.0.1" : host;
+    this.revocations = new RevocationSet(roots);
+    this.revocations.restore(Buffer.from(file.memory.revocations, "base64"), Date.now());
+    this.trust = { ...createTrust(stored.node.authorityPem, (node) => this.revocations.has(node)), roots };
+    this.peers = new Peers(
+      (target, signal) =>
+        dialAgent(
+          target,
+          {
+            credentials: this.credentials.current,
+            trust: this.trust,
+            registry: this.links,
+            carriersOf: (node) =>
+              this.neighbours.carriersOf(node).filter(({ nodeId }) => nodeId !== this.identity.nodeId),
+            agentOf: (node) => this.neighbours.agentOf(node),
+            isTlsFaster: (node) => this.isTlsFaster(node),
+          },
+          signal,
+        ),
+      (node) => this.#whereabouts(node),
+      (node, rttMs) => this.coordinates?.onCallTrip(node, rttMs),
+    );
+    this.known = new KnownMembers(options.membersFile, this.identity.clusterId, options.log);
+    const missing = (present: ReadonlySet<string>) => this.known.missing(present, this.onForMs);
+    this.neighbours = new Neighbours(() => this.begun(), this.peers, missing);
+  }
+
+  get identity(): NodeIdentity {
+    return this.stored.node;
+  }
+
+  get nodePort(): number {
+    return this.doorstep.port;
+  }
+
+  /** HOST:PORT where other nodes reach this one's agent. */
+  get hints(): string[] {
+    return this.addresses.map((host) => formatAddress(host, this.nodePort));
+  }
+
+  /** For how long it is on. */
+  get onForMs(): number {
+    return performance.now() - this.#startedAt;
+  }
+
+  /** See `CatalogInstance.isTlsFaster`. Never on a platform where a firewall that drops TCP would keep a caller from ending. */
+  isTlsFaster(node: string): boolean {
+    return canAbandonConnect() && this.transports.isTlsFaster(node);
+  }
+
+  /** The gossip. Throws UNAVAILABLE before there is any: the port answers a little earlier. */
+  begun(): GossipNode {
+    if (this.gossip !== undefined) return this.gossip;
+    throw new CellError("UNAVAILABLE", "the network of this node is being turned on. Try again.", {
+      retryable: true,
+      data: { started: false },
+    });
+  }
+
+  /** Another transport has become the faster one to a node. */
+  #onTransport(node: string): void {
+    this.peers.renew(node);
+    this.options.changes.notifyEach(this.gossip?.catalog.servicesOf(node) ?? []);
+  }
+
+  #whereabouts(node: string): string | undefined {
+    const record = this.gossip?.member(node)?.record;
+    if (record === undefined) return undefined;
+    const { addresses, nodePort, tlsPort, startedAtMs } = record;
+    return JSON.stringify([addresses, nodePort, tlsPort, startedAtMs]);
+  }
+}

@@ -1,0 +1,70 @@
+import { SECOND, toCellError } from "../../base/mod.ts";
+import type { NetworkSettings } from "../../host/home/mod.ts";
+import { ClockWatch } from "./clock_jump_detector.ts";
+import { isNowhere, ownAddresses } from "../connections/mod.ts";
+
+/** How often others are told how instances do, and it is looked at this machine's addresses and clock. */
+const REFRESH_MS = 5 * SECOND;
+
+/** The parts of an `Upkeep`. */
+export interface UpkeepOptions {
+  readonly network: Pick<NetworkSettings, "host" | "addresses">;
+  /** The addresses that other nodes know. */
+  addresses(): readonly string[];
+  /** Called when this machine has other addresses. */
+  onAddresses(addresses: string[]): void;
+  /** Called when the time of day has jumped: older certificates may have expired, or not be valid yet. */
+  onClockJump(): void;
+  /** Tells others how instances do. */
+  refresh(): void;
+  log(line: string): void;
+}
+
+/** Looks every few seconds whether what others know of this node is still so. */
+export class Upkeep implements Disposable {
+  readonly #clock = new ClockWatch();
+  readonly #timer: ReturnType<typeof setInterval>;
+  #lastTold = "";
+
+  constructor(private readonly options: UpkeepOptions) {
+    this.#timer = setInterval(() => this.look(), REFRESH_MS);
+    this.#timer.unref();
+  }
+
+  /** Looks now. An error is logged once, and the other checks go on. */
+  look(): void {
+    for (const part of [this.options.refresh, () => this.#followClock(), () => this.#followAddresses()]) {
+      try {
+        part();
+      } catch (error) {
+        this.#tell(`error: telling others of this node: ${toCellError(error).message}`);
+      }
+    }
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
+
+  #followClock(): void {
+    const jumpMs = this.#clock.look();
+    if (jumpMs === 0) return;
+    const seconds = Math.round(jumpMs / SECOND);
+    this.options.log(`the time of day has jumped by ${seconds} s: this node's certificates are made anew`);
+    this.options.onClockJump();
+  }
+
+  #followAddresses(): void {
+    const before = this.options.addresses().join(", ");
+    const addresses = ownAddresses(this.options.network);
+    // A machine whose network is away for a moment will have it again; meanwhile nobody hears of anything.
+    if (addresses.join(", ") === before || isNowhere(addresses)) return;
+    this.options.log(`this machine's addresses have changed: ${addresses.join(", ")} after ${before}`);
+    this.options.onAddresses(addresses);
+  }
+
+  #tell(line: string): void {
+    if (line !== this.#lastTold) this.options.log(line);
+    this.#lastTold = line;
+  }
+}

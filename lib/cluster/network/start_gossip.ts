@@ -1,0 +1,112 @@
+import { toCellError } from "../../base/mod.ts";
+import { LAN, LOCAL, WAN } from "../gossip/membership/mod.ts";
+import { type ClusterMember, type GossipEvents, GossipNode, type GossipStreams } from "../gossip/mod.ts";
+import { GOSSIP_PORT, type NodeSettings } from "../../host/home/mod.ts";
+import type { NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
+import type { Changes } from "../service_discovery/mod.ts";
+import type { ClusterFile } from "../persistence/mod.ts";
+import type { Holders } from "../authorities/mod.ts";
+import { type Peers, portsToTry } from "../connections/mod.ts";
+import type { Tokens } from "../joining/mod.ts";
+
+const PRESETS = { lan: LAN, wan: WAN, local: LOCAL };
+
+/** What an agent's gossip is made from. */
+export interface AgentGossipOptions {
+  readonly identity: NodeIdentity;
+  readonly holders: Pick<Holders, "book" | "own" | "spreading">;
+  readonly addresses: readonly string[];
+  /** UDP and TCP. */
+  readonly nodePort: number;
+  readonly settings: NodeSettings;
+  readonly version: string;
+  readonly revocations: RevocationSet;
+  readonly file: ClusterFile;
+  readonly tokens: Tokens;
+  readonly peers: Pick<Peers, "of">;
+  readonly changes: Changes;
+  /** Another node has come, gone, or changed. */
+  onMember(member: ClusterMember): void;
+  onRevoked(node: string): void;
+  onRecord(record: Uint8Array): void;
+  readonly coordinates: Required<Pick<GossipEvents, "onRoundTrip" | "onUnanswered" | "onCoordinate">>;
+  /** Where other nodes may be found. */
+  readonly contacts: readonly string[];
+  /** HOST:PORT where machines join. */
+  hints(): string[];
+  log(line: string): void;
+}
+
+/**
+ * Begins to gossip: at the port of the settings, else at the one of last time, else the usual one, else any. Throws UNAVAILABLE
+ * when it cannot listen, INVALID_ARGUMENT for what others cannot be told of this node.
+ */
+export async function startGossip(options: AgentGossipOptions): Promise<GossipNode> {
+  const { settings: { network }, file } = options;
+  const [first = 0, ...others] = portsToTry(network.gossipPort, file.memory.gossipPort, GOSSIP_PORT);
+  try {
+    return await gossipAt(first, options);
+  } catch (error) {
+    if (others.length === 0) throw error;
+    return await gossipAt(0, options);
+  }
+}
+
+function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode> {
+  const { identity, holders, addresses, nodePort, settings, version, revocations, file, tokens, log } = options;
+  const { network, region, zone } = settings;
+  return GossipNode.start({
+    identity,
+    facts: {
+      addresses,
+      nodePort,
+      tlsPort: nodePort,
+      region,
+      zone,
+      version,
+      startedAtMs: Date.now(),
+      isAuthority: holders.own !== undefined,
+      knowsRoots: true,
+    },
+    streams: streamsOver(options),
+    events: {
+      onMember: (_change, member) => options.onMember(member),
+      onCatalog: (service) => options.changes.ring(service),
+      onRevoked: (node) => options.onRevoked(node),
+      onRoundTrip: (node, rttMs, sample) => options.coordinates.onRoundTrip(node, rttMs, sample),
+      onUnanswered: (node) => options.coordinates.onUnanswered(node),
+      onCoordinate: (statement) => options.coordinates.onCoordinate(statement),
+      onRecord: (record) => options.onRecord(record),
+      onKeys: (keys) => file.note({ gossipKeys: Buffer.from(keys).toString("base64") }),
+      onRevocations: (bytes) => file.note({ revocations: Buffer.from(bytes).toString("base64") }),
+      onContacts: (contacts) => file.note({ contacts }),
+      log,
+    },
+    revocations,
+    roots: holders.book,
+    keys: Buffer.from(file.memory.gossipKeys, "base64"),
+    waitsForKeys: holders.own?.id !== identity.clusterId,
+    host: network.host,
+    port,
+    seeds: network.seeds,
+    remembered: options.contacts,
+    multicast: network.isMulticast && { port: network.multicastPort },
+    seekKeys: () => tokens.seekKeys().map(({ key }) => key),
+    joinAddresses: () => options.hints(),
+    membership: PRESETS[network.preset],
+  });
+}
+
+function streamsOver({ peers, holders }: AgentGossipOptions): GossipStreams {
+  return {
+    async exchange(target, request, signal) {
+      const agent = peers.of(target);
+      // Records and removals may rest on roots that one side has not heard of. A released agent has no such method.
+      await holders.spreading.compare(agent).catch((error: unknown) => {
+        if (toCellError(error).code !== "NOT_FOUND") throw error;
+      });
+      return await agent.exchange(request, signal);
+    },
+    probe: async (target, signal) => void await peers.of(target).probe(signal),
+  };
+}

@@ -1,0 +1,87 @@
+import {
+  type AdoptedIdentity,
+  adoptIdentity,
+  canRecertify,
+  createNodeRequest,
+  Holding,
+  initIdentity,
+  loadIdentity,
+  NodeIdentity,
+  recertify,
+  refoundIdentity,
+  type StoredIdentity,
+} from "../../net/identity/mod.ts";
+
+/** Who this node is, read once and made at the first need: making it takes some 50 ms. */
+export class OwnIdentity {
+  #stored: Promise<StoredIdentity> | undefined;
+  #holding: Holding | undefined;
+
+  /** `keys` is the folder of keys; a new node is called `name`. */
+  constructor(
+    private readonly keys: string,
+    private readonly name: string,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  /** Throws as `loadIdentity` and `initIdentity`. */
+  get(): Promise<StoredIdentity> {
+    return this.#stored ??= this.#find().catch((error: unknown) => {
+      this.#stored = undefined;
+      throw error;
+    });
+  }
+
+  /** The list of roots, and this node's own key as a holder. Throws as `get` and `Holding`. */
+  async holding(): Promise<Holding> {
+    const { node } = await this.get();
+    return this.#holding ??= new Holding(this.keys, node, this.log);
+  }
+
+  /** This node with the key by which it admits others now, if it is a holder. Throws as `holding`. */
+  async standing(): Promise<StoredIdentity> {
+    const holding = await this.holding();
+    const stored = await this.get();
+    return { node: stored.node, authority: holding.authorityOf(stored) };
+  }
+
+  /** Becomes the member that a cluster has let in. Throws as `adopt`. */
+  join(adopted: AdoptedIdentity): void {
+    Holding.forgetIfContrary(this.keys, new NodeIdentity(adopted.key, adopted.certificatePem, adopted.authorityPem));
+    this.#holding = undefined;
+    this.adopt(adopted);
+  }
+
+  /** Becomes the first node of a new cluster. Throws as `refoundIdentity`; then it is who it was. */
+  async refound(): Promise<void> {
+    this.#stored = Promise.resolve(await refoundIdentity(this.keys, this.name, Date.now()));
+    this.#holding = undefined;
+  }
+
+  /** Throws as `adoptIdentity`; then it is who it was. */
+  adopt(adopted: AdoptedIdentity): StoredIdentity {
+    const stored = adoptIdentity(this.keys, adopted);
+    this.#stored = Promise.resolve(stored);
+    return stored;
+  }
+
+  /** The same with certificates that are valid now, where this node can make them by itself. */
+  async certified(): Promise<StoredIdentity> {
+    const standing = await this.standing();
+    const nowMs = Date.now();
+    return canRecertify(standing, nowMs) ? this.adopt(await recertify(standing, nowMs)) : await this.get();
+  }
+
+  /** The same node under the name that it is to have now; only a holder can say so. */
+  async rename(): Promise<StoredIdentity> {
+    const stored = await this.certified();
+    const { node: { key, authorityPem, name }, authority } = await this.standing();
+    if (authority === undefined || name === this.name) return stored;
+    const { certificatePem } = await authority.issueNode(createNodeRequest(key, this.name), Date.now());
+    return this.adopt({ key, certificatePem, authorityPem });
+  }
+
+  async #find(): Promise<StoredIdentity> {
+    return loadIdentity(this.keys) ?? await initIdentity(this.keys, this.name, Date.now());
+  }
+}

@@ -1,0 +1,154 @@
+import { readFileSync } from "node:fs";
+import type { Member } from "../../service/agent_api/mod.ts";
+import { errorCode, SECOND, setBounded, toCellError } from "../../base/mod.ts";
+import { GOSSIP_PORT, parseHostPort } from "../../host/home/mod.ts";
+import { NODE_LIFETIME_MS } from "../../net/identity/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+
+const FORMAT = 1;
+/** News of several members is written at once. */
+const WRITE_AFTER_MS = 1 * SECOND;
+/** Who lives is heard of within this time after the network was turned on. Who is not heard of by then is missed. */
+const ARRIVAL_MS = 3 * SECOND;
+/** More are not remembered: whoever was known first makes way. */
+const MEMBERS_MAX = 4096;
+
+/** A member as the file has it. */
+type Known = Pick<Member, "id" | "name" | "address" | "region" | "zone" | "version" | "isAuthority"> & {
+  /** Epoch milliseconds; null while it lives. */
+  readonly missingSince: number | null;
+  /** Whether its agent understands several roots. Absent is no. */
+  readonly knowsRoots?: boolean;
+};
+
+/** A node that has said goodbye, and can come back while its certificate lasts. */
+interface Departed extends Pick<Member, "id" | "name"> {
+  /** Epoch milliseconds. */
+  readonly leftAt: number;
+}
+
+/**
+ * The other members of the cluster, remembered across restarts. Gossip tells of those that live. One that was off while
+ * this agent, or the whole site, began anew would otherwise be missed by nobody.
+ *
+ * A member is missed no more when it leaves, is removed, or another one has its name.
+ */
+export class KnownMembers {
+  readonly #members: Map<string, Known>;
+  readonly #departed: Map<string, Departed>;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  /** `cluster` is the one that they are members of: what the file says of another one is of no use. */
+  constructor(
+    private readonly path: string,
+    private readonly cluster: string,
+    private readonly log: (line: string) => void,
+  ) {
+    const { members = [], departed = [] } = this.#read();
+    this.#members = new Map(members.map((member) => [member.id, member]));
+    this.#departed = new Map(departed.map((member) => [member.id, member]));
+  }
+
+  /** Gossip has news of a member. */
+  see({ id, name, address, region, zone, version, isAuthority, state }: Member, knowsRoots = false): void {
+    if (state === "left") return this.#depart({ id, name, leftAt: Date.now() });
+    this.#departed.delete(id);
+    const before = this.#members.get(id);
+    const missingSince = state === "failed" ? before?.missingSince ?? Date.now() : null;
+    const known: Known = { id, name, address, region, zone, version, isAuthority, missingSince, knowsRoots };
+    if (before !== undefined && JSON.stringify(before) === JSON.stringify(known)) return;
+    for (const other of this.#members.values()) {
+      if (other.name === name && other.id !== id && missingSince === null) this.#members.delete(other.id);
+    }
+    this.#members.set(id, known);
+    const [first] = this.#members.keys();
+    if (this.#members.size > MEMBERS_MAX && first !== undefined) this.#members.delete(first);
+    this.#writeSoon();
+  }
+
+  forget(id: string): void {
+    if (this.#members.delete(id) || this.#departed.delete(id)) this.#writeSoon();
+  }
+
+  /** All nodes that may come back, also those that have said goodbye. */
+  everybody(): Pick<Member, "id" | "name">[] {
+    return [...this.#members.values(), ...this.#recentlyDeparted()];
+  }
+
+  knowsRoots(id: string): boolean {
+    return this.#members.get(id)?.knowsRoots === true;
+  }
+
+  /** Those that gossip does not know, when the network has been on for `onForMs`. */
+  missing(present: ReadonlySet<string>, onForMs: number): Member[] {
+    if (onForMs < ARRIVAL_MS) return [];
+    return [...this.#members.values()].filter(({ id }) => !present.has(id)).map((
+      { missingSince, knowsRoots: _, ...member },
+    ) => ({
+      ...member,
+      state: "failed",
+      sinceMs: missingSince === null ? onForMs : Math.max(0, Date.now() - missingSince),
+      instances: 0,
+      isSelf: false,
+    }));
+  }
+
+  /** HOST:GOSSIPPORT/NODEPORT of all of them. Their gossip ports are not known: whoever is knocked at is asked by the other. */
+  contacts(): string[] {
+    return [...this.#members.values()].flatMap(({ address }) => {
+      const at = parseHostPort(address);
+      if (at === undefined) return [];
+      return [`${address.slice(0, address.lastIndexOf(":"))}:${GOSSIP_PORT}/${at.port}`];
+    });
+  }
+
+  /** Writes what is not on the disk yet. */
+  flush(): void {
+    if (this.#timer === undefined) return;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    try {
+      const nodes = { members: [...this.#members.values()], departed: this.#recentlyDeparted() };
+      replaceFile(this.path, `${JSON.stringify({ format: FORMAT, cluster: this.cluster, ...nodes }, null, 2)}\n`);
+    } catch (error) {
+      this.log(`warn: remembering the members of the cluster: ${toCellError(error).message}`);
+    }
+  }
+
+  #depart(node: Departed): void {
+    this.#members.delete(node.id);
+    setBounded(this.#departed, node.id, node, MEMBERS_MAX);
+    this.#writeSoon();
+  }
+
+  #recentlyDeparted(): Departed[] {
+    return [...this.#departed.values()].filter(({ leftAt }) => Date.now() - leftAt < NODE_LIFETIME_MS);
+  }
+
+  #writeSoon(): void {
+    this.#timer ??= setTimeout(() => this.flush(), WRITE_AFTER_MS);
+    this.#timer.unref();
+  }
+
+  #read(): { readonly members?: Known[]; readonly departed?: Departed[] } {
+    try {
+      const { format, cluster, members, departed = [] } = JSON.parse(readFileSync(this.path, "utf8"));
+      if (format !== FORMAT || cluster !== this.cluster) return {};
+      return { members: members.filter(isKnown), departed: departed.filter(isDeparted) };
+    } catch (error) {
+      if (errorCode(error) !== "ENOENT") this.log(`warn: reading ${this.path}: ${toCellError(error).message}`);
+      return {};
+    }
+  }
+}
+
+function isDeparted(value: unknown): value is Departed {
+  const { id, name, leftAt } = (value ?? {}) as Partial<Departed>;
+  return typeof id === "string" && typeof name === "string" && typeof leftAt === "number";
+}
+
+function isKnown(value: unknown): value is Known {
+  const { id, name, address, region, zone, version, isAuthority, missingSince } = (value ?? {}) as Partial<Known>;
+  return [id, name, address, region, zone, version].every((text) => typeof text === "string") &&
+    typeof isAuthority === "boolean" && (missingSince === null || typeof missingSince === "number");
+}

@@ -1,0 +1,77 @@
+import { formatAddress, type Notifier } from "../../base/mod.ts";
+import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
+import { type NameOwner, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
+import type { Condition, LocalNode } from "../peer_api/mod.ts";
+import type { Presences } from "./advertisement_table.ts";
+
+/** How an instance does of which the agent knows no more than that it runs. */
+export const UNTOLD: Condition = { health: "up", load: 0 };
+/** A look is used again for so long, unless something has changed. */
+const LOOK_MS = 1000;
+
+/** The instances on this node, and how they do. */
+export interface LocalFacts {
+  readonly holders: readonly NameOwner[];
+  readonly conditions: ReadonlyMap<string, Condition>;
+}
+
+/** Where instances of this node listen to others. */
+export interface Listening {
+  readonly presences: Presences;
+  /** The host that they are reached at from this machine. */
+  readonly instanceHost: string;
+}
+
+/** Looks at what runs on this node: each time costs opening a file for each instance. */
+export class LocalLook {
+  #last: { readonly facts: LocalFacts; readonly seen: number; readonly atMs: number } | undefined;
+
+  /** `changed` rings when what was seen may be over. */
+  constructor(private readonly node: Pick<LocalNode, "conditions">, private readonly changed: Notifier) {}
+
+  /** The instances that run now. */
+  now(): LocalFacts {
+    const facts = {
+      holders: nameOwners().filter(({ service }) => service !== NUCLEUS),
+      conditions: this.node.conditions(),
+    };
+    this.#last = { facts, seen: this.changed.count, atMs: performance.now() };
+    return facts;
+  }
+
+  /** The instances as of the last change at least: for many that ask at once. */
+  recent(): LocalFacts {
+    const last = this.#last;
+    const isRecent = last?.seen === this.changed.count && performance.now() - last.atMs < LOOK_MS;
+    return isRecent ? last!.facts : this.now();
+  }
+}
+
+/** The instances of this node, whether or not others can reach them; of one service when it is named. */
+export function localInstances(
+  { name, id, region, zone }: Pick<Member, "name" | "id" | "region" | "zone">,
+  { holders, conditions }: LocalFacts,
+  listening: Listening | undefined,
+  wanted?: string,
+): CatalogInstance[] {
+  const found = wanted === undefined ? holders : holders.filter(({ service }) => service === wanted);
+  return found.map(({ service, instance, species, release, socket }) => {
+    const advertised = listening?.presences.of(instance);
+    const { health, load, release: shown = release } = conditions.get(instance) ?? UNTOLD;
+    const at = (transport: string, port: number | undefined) =>
+      port === undefined || port === 0 ? [] : [`${transport}:${formatAddress(listening!.instanceHost, port)}`];
+    return {
+      service,
+      instance,
+      species: advertised?.species ?? species ?? "",
+      release: shown ?? null,
+      node: name,
+      nodeId: id,
+      region,
+      zone,
+      health,
+      load,
+      endpoints: [`uds:${socket}`, ...at("quic", advertised?.quicPort), ...at("tls", advertised?.tlsPort)],
+    };
+  });
+}

@@ -1,0 +1,21 @@
+import { formatAddress } from "../../base/mod.ts";
+import type { ClusterMember } from "../gossip/mod.ts";
+import type { Member } from "../../service/agent_api/mod.ts";
+
+/** Another node as callers of the agent see it, with so many `instances` in the catalog. */
+export function memberOf({ id, state, record, forMs }: ClusterMember, instances: number): Member {
+  const [host = ""] = record.addresses;
+  return {
+    name: record.name,
+    id,
+    address: formatAddress(host, record.nodePort),
+    state,
+    sinceMs: forMs,
+    region: record.region,
+    zone: record.zone,
+    version: record.version,
+    instances,
+    isAuthority: record.isAuthority,
+    isSelf: false,
+  };
+}
