@@ -9,7 +9,7 @@
  */
 import { CellError } from "../../lib/base/mod.ts";
 import { createClient, createServer, type RpcClient } from "../../lib/rpc/mod.ts";
-import { type PumpedLink, pumpedLinks } from "../../lib/rpc/testing/pumped_links.ts";
+import { type PolledLink, polledLinks } from "../../lib/rpc/testing/polled_links.ts";
 import { finishSchema } from "../../lib/schema/mod.ts";
 import { drainMicrotasks } from "../../lib/host/sys/mod.ts";
 
@@ -32,8 +32,8 @@ const schema = finishSchema({
 const greet = async ({ name }: { name: string }) => ({ greeting: `Hello, ${name}!` });
 
 /** A client and a server that were introduced to each other, and their ends of the connection. */
-async function pair(): Promise<{ client: RpcClient; here: PumpedLink; there: PumpedLink }> {
-  const [there, here] = pumpedLinks();
+async function pair(): Promise<{ client: RpcClient; here: PolledLink; there: PolledLink }> {
+  const [there, here] = polledLinks();
   createServer({ schema, handlers: { greet: { fn: greet } }, instance: "cost" }).accept(there);
   const client = createClient(here, { schema });
   const hello = client.hello();
@@ -84,7 +84,7 @@ async function synchronous(): Promise<() => void> {
 }
 
 /** One recorded frame in a writer, as if the other side had written it, for call `id`. */
-function write({ writer }: PumpedLink, frame: Uint8Array, id: number): void {
+function write({ writer }: PolledLink, frame: Uint8Array, id: number): void {
   writer.reserve(frame.length);
   const { bytes, view, length } = writer;
   for (let index = 0; index < frame.length; index++) bytes[length + index] = frame[index]!;

@@ -54,7 +54,7 @@ export class InstanceLine {
     return this.client.closed;
   }
 
-  /** `stuckMs`: see `EventTurns.stuckMs`. */
+  /** `stuckMs`: see `EventSequencer.stuckMs`. */
   async deliver(
     { handler, id, attempt, publishedAtMs, payload }: Delivery,
   ): Promise<{ outcome: Outcome; stuckMs?: number }> {

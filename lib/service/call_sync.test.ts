@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { createServer } from "../rpc/mod.ts";
-import { type PumpedLink, pumpedLinks } from "../rpc/testing/pumped_links.ts";
+import { type PolledLink, polledLinks } from "../rpc/testing/polled_links.ts";
 import { serviceOf, STRING, unary } from "../rpc/testing/test_service.ts";
 import { type Directory, type Endpoint, ServiceClient, TRANSPORT_VARIABLE } from "../rpc/routing/mod.ts";
 import { thrownBy } from "../base/testing/mod.ts";
 
 /** A service whose instances work whenever somebody waits for them, with a connection to each over what `transports` says. */
 function serviceWith(...transports: ("shm" | "uds" | "tls")[]) {
-  const clientLinks: PumpedLink[] = [];
+  const clientLinks: PolledLink[] = [];
   const { schema, handlers } = serviceOf({ who: unary([], STRING, () => "me") });
   const endpoints = transports.map((transport, index): Endpoint => ({
     id: `demo@${index + 1}`,
@@ -15,7 +15,7 @@ function serviceWith(...transports: ("shm" | "uds" | "tls")[]) {
     release: 1,
     distance: 0,
     dial: () => {
-      const [there, here] = pumpedLinks();
+      const [there, here] = polledLinks();
       here.transport = transport;
       here.beforeReceiving = () => there.receiveNow();
       clientLinks.push(here);
@@ -31,7 +31,7 @@ function serviceWith(...transports: ("shm" | "uds" | "tls")[]) {
 }
 
 /** Waits for something that takes the event loop, while everybody works. */
-async function whileWorking<T>(clientLinks: PumpedLink[], promise: Promise<T>): Promise<T> {
+async function whileWorking<T>(clientLinks: PolledLink[], promise: Promise<T>): Promise<T> {
   let isOver = false;
   const over = promise.finally(() => isOver = true);
   over.catch(() => {});

@@ -13,7 +13,7 @@ test("an error is shown with the user's frames, by the names that the files had"
   const error = thrown(
     new TypeError("bad thing"),
     `deep (${PACKAGE}/errs.ts:1:32)`,
-    "begin (lib/rpc/active_call.ts:107:34)",
+    "begin (lib/rpc/server/active_call.ts:107:34)",
     `async ${PACKAGE}/src/main.ts:3:9`,
   );
   expect(errorText(error)).toBe(

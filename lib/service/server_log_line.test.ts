@@ -14,7 +14,7 @@ const STACK = `RangeError: out of cheese
     at async /srv/shop/counter (old).ts:10:1
     at file:///srv/shop/cheese.ts:12:3
     at run (/$bunfs/root/main-w9s7.js:272:38911)
-    at begin (lib/rpc/active_call.ts:96:24)
+    at begin (lib/rpc/server/active_call.ts:96:24)
     at new Promise (native)
     at <anonymous>`;
 

@@ -38,7 +38,7 @@ function isHeavy(target: string): boolean {
 
 test.each(Object.entries(STARTS))("%s starts without the heavy rooms and modules", (_, entry) => {
   const importers = importersFrom([...COMMON, entry]);
-  expect(importers.has("lib/rpc/server.ts")).toBe(true);
+  expect(importers.has("lib/rpc/server/server.ts")).toBe(true);
   const heavy = [...importers].filter(([target, importer]) => isHeavy(target) && !isHeavy(importer));
   expect(heavy.map(([target, importer]) => `${importer} imports ${target}`)).toEqual([]);
 });

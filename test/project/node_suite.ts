@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { dialNodeSocket, nodeSocketLink } from "../../lib/net/mod.ts";
-import { describeTransport } from "../../lib/rpc/testing/conformance.ts";
+import { describeTransport } from "../../lib/rpc/testing/call_conformance.ts";
 
 describeTransport({
   name: "node:net",

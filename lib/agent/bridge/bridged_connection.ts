@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import { DEFAULT_LIMITS, isNewerCall, LineWatch, writeError } from "../../rpc/mod.ts";
+import { DeadPeerDetector, DEFAULT_LIMITS, isNewerCall, writeError } from "../../rpc/mod.ts";
 import { beginFrame, endFrame, type Frame, type GoawayReason, Kind, writeGoaway } from "../../net/wire/mod.ts";
 
 /** In bytes 12 to 19 of the bridge's own pings, whose pongs the client does not get: "cellping". */
@@ -28,12 +28,12 @@ export class BridgedConnection {
   readonly #calls = new Set<number>();
   #isDraining = false;
   #doubt: ReturnType<typeof setTimeout> | undefined;
-  readonly #lineWatch: LineWatch | undefined;
+  readonly #lineWatch: DeadPeerDetector | undefined;
   /** When the first ping came since the client's last frame. */
   #pingedAtMs: number | undefined;
 
   constructor(private readonly client: Link, private readonly instance: Link) {
-    this.#lineWatch = instance.readTcpState && new LineWatch(this, instance);
+    this.#lineWatch = instance.readTcpState && new DeadPeerDetector(this, instance);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.closed = promise;
     const { messageBytesMax } = DEFAULT_LIMITS;

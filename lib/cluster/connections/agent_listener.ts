@@ -19,7 +19,7 @@ const DRAIN_MS_MAX = 1 * SECOND;
 
 /**
  * What is said to a machine that asks to join: no more than joining takes. There may be hundreds at once. What is read from it
- * has limits of its own, below (`lib/rpc/stranger.ts`, `lib/net/tls/inbound_handshake.ts`).
+ * has limits of its own, below (`lib/rpc/server/unauthenticated_peer.ts`, `lib/net/tls/inbound_handshake.ts`).
  */
 const STRANGER_LIMITS = { messageBytesMax: 16 * KIB, connectionCallsMax: 4 };
 

@@ -5,7 +5,7 @@ import type { ByteStream, StreamLink, TcpState } from "../link/mod.ts";
 /**
  * After this long without a byte the kernel asks whether the other machine is still there, once a second, and gives the
  * connection up after ten questions: a machine that lost its power says nothing. Together that is QUIC's `idleMs`.
- * The kernel asks only while nothing is unacknowledged. A connection with calls has `LineWatch` of `lib/rpc`.
+ * The kernel asks only while nothing is unacknowledged. A connection with calls has `DeadPeerDetector` of `lib/rpc`.
  */
 export const KEEP_ALIVE_MS = 5 * SECOND;
 /**

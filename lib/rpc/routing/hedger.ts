@@ -1,5 +1,6 @@
 import { type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
-import { type FailedCall, OVERTAKEN, type RunningCall } from "../mod.ts";
+import type { FailedCall, RunningCall } from "../client/mod.ts";
+import { OVERTAKEN } from "../protocol/mod.ts";
 import { certainlyNotStarted, outcomeOf } from "./call_outcome.ts";
 import { TICK_MS } from "./core/mod.ts";
 import type { Pool, PooledConnection } from "./pool/mod.ts";
@@ -72,7 +73,7 @@ export class Hedger {
     const { policy } = this.pool.lineup;
     const { hedge = policy.hedge, attempts = policy.attempts }: RemoteCallOptions = call.options ?? {};
     const used = this.#hedges.get(call)?.tried.size ?? 1;
-    return call.mayHaveRival && hedge && used < attempts && connection.isIdempotent(call.name);
+    return call.canBeHedged && hedge && used < attempts && connection.isIdempotent(call.name);
   }
 
   /** A call on an instance that answers no pings is slow, whatever is known of its method. */
@@ -101,14 +102,14 @@ export class Hedger {
     // The hedge may outlive the first attempt, which is what listens to the caller's signal.
     const signal = options?.signal === undefined ? loser.signal : AbortSignal.any([loser.signal, options.signal]);
     const onOver = (error: CellError | undefined): void => void (isFinal(error) && loser.abort(OVERTAKEN));
-    const answer = call.beginRival(() => other.client.call(name, args, { ...options, timeoutMs, signal }), onOver);
+    const answer = call.beginHedge(() => other.client.call(name, args, { ...options, timeoutMs, signal }), onOver);
     hedges.running = { answer, connection: other };
     const onEnd = (error?: CellError): void => {
-      if (!call.mayHaveRival) return;
+      if (!call.canBeHedged) return;
       hedges.running = undefined;
       if (error !== undefined && (outcomeOf(error) !== "rejected" || certainlyNotStarted(error))) return;
       traffic.counters.hedgesWon++;
-      call.concede(answer, this.pool.lineup.onTrial.includes(slow));
+      call.yieldToHedge(answer, this.pool.lineup.onTrial.includes(slow));
     };
     answer.then(() => onEnd(), (thrown: unknown) => onEnd(toCellError(thrown)));
     return true;

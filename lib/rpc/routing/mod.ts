@@ -7,7 +7,7 @@
  * and learns from the outcome. Turned down: a balancer process, and connections that the agent hands out. Both would stand
  * in the way of every call, or of every call after a crash.
  *
- * **The usual call pays next to nothing.** It is picked and sent, without a promise, a timer or a look at the clock of its
+ * **The usual call pays next to nothing.** It is picked and sent, without a promise, a timer or a clock read of its
  * own. A call with options, a key or a fault takes a slower way. A call that fails is taken over by a `RetriedCall`, and
  * one timer looks for calls to hedge (`hedger.ts`).
  *

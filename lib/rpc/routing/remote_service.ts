@@ -1,6 +1,6 @@
 import type { CellError } from "../../base/mod.ts";
 import type { LinkTransport } from "../../net/mod.ts";
-import type { CallTiming, Hello, ServerStats } from "../mod.ts";
+import type { CallTiming, Hello, ServerStats } from "../protocol/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Priority } from "../../net/wire/mod.ts";
 import type { RouteView } from "./route_view.ts";

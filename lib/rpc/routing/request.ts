@@ -1,5 +1,5 @@
 import type { CellError } from "../../base/mod.ts";
-import type { CallOptions, RpcClient } from "../mod.ts";
+import type { CallOptions, RpcClient } from "../client/mod.ts";
 import { certainlyNotStarted, fieldOf, isRefusal } from "./call_outcome.ts";
 import type { Need } from "./pool/mod.ts";
 import type { RemoteCallOptions } from "./remote_service.ts";

@@ -1,5 +1,6 @@
 import { CellError, MS, toCellError } from "../../base/mod.ts";
-import { markNested, maybeStarted, notStarted, openCall } from "../mod.ts";
+import { markNested, maybeStarted, notStarted } from "../protocol/mod.ts";
+import { openCall } from "../server/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { Absence } from "./absence.ts";
 import { certainlyNotStarted, retryAfterMs } from "./call_outcome.ts";

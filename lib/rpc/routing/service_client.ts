@@ -1,6 +1,8 @@
 import { CellError, hashText, toCellError } from "../../base/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
-import { createClient, type Fallback, type Hello, openCall, type RpcClient, type ServerStats } from "../mod.ts";
+import { createClient, type Fallback, type RpcClient } from "../client/mod.ts";
+import type { Hello, ServerStats } from "../protocol/mod.ts";
+import { openCall } from "../server/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { keyOfCall } from "./call_key.ts";
 import type { Directory, Endpoint } from "./directory.ts";

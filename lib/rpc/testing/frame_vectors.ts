@@ -11,8 +11,8 @@ import {
   writeGoaway,
   writeUint,
 } from "../../net/wire/mod.ts";
-import { writeError } from "../error_payload.ts";
-import { type Hello, PROTOCOL_VERSION, Reflection } from "../reflection.ts";
+import { writeError } from "../protocol/error_payload.ts";
+import { type Hello, PROTOCOL_VERSION, Reflection } from "../protocol/reflection.ts";
 import { UPGRADE_SECRET, UPGRADE_VECTORS } from "./upgrade_vectors.ts";
 
 /** One golden frame: the bytes, and what a reader must find in them. */

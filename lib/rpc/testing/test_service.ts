@@ -11,7 +11,7 @@ import {
   type ServerLogEntry,
   type ServerOptions,
 } from "../mod.ts";
-import type { DeadlineQueue, Timed } from "../deadline_queue.ts";
+import type { DeadlineQueue, Timed } from "../connection/deadline_queue.ts";
 import { takeLinks } from "./test_transports.ts";
 
 /** A service for tests, written as data: what a method takes and gives, and its function. */

@@ -1,5 +1,5 @@
 import { answerWithin, MINUTE, Notifier, SECOND } from "../../base/mod.ts";
-import { outsideCalls } from "../mod.ts";
+import { outsideCalls } from "../server/mod.ts";
 import { type Attributes, type EndedSpan, exportJson } from "./otlp_json.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 

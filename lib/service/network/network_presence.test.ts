@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
-import { HeldTimers } from "../../rpc/testing/held_timers.ts";
+import { ManualTimers } from "../../rpc/testing/manual_timers.ts";
 import { LOOK_FIRST_MS, LOOK_MS, NetworkPresence } from "./network_presence.ts";
 import type { FakeAgent } from "./testing/fake_agent.ts";
 import { FakeCluster } from "./testing/fake_cluster.ts";
@@ -34,7 +34,7 @@ test.each(["absent", "offline"] as const)("nothing is begun and nobody asked whi
 test("an instance that is started with its agent is there soon after the network is", async () => {
   const agent = await agentOfOne();
   agent.current = "starting";
-  using timers = new HeldTimers(LOOK_FIRST_MS, LOOK_MS);
+  using timers = new ManualTimers(LOOK_FIRST_MS, LOOK_MS);
   const { presence } = presenceOn(agent);
   expect([timers.count(LOOK_FIRST_MS), timers.count(LOOK_MS)]).toEqual([1, 0]);
   agent.current = "online";

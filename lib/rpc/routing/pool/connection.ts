@@ -1,5 +1,6 @@
 import { type CellError, MINUTE, MS } from "../../../base/mod.ts";
-import { type CallObserver, type Fallback, type Hello, type RpcClient, type RunningCall } from "../../mod.ts";
+import type { CallObserver, Fallback, RpcClient, RunningCall } from "../../client/mod.ts";
+import type { Hello } from "../../protocol/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
 import { outcomeOf, retryAfterMs } from "../call_outcome.ts";
 import { KnownInstance, type Outcome } from "../core/mod.ts";
@@ -14,7 +15,7 @@ import type { Traffic } from "./traffic.ts";
  */
 export const DETOUR_MS_MAX = 5 * MINUTE;
 
-/** About one call in this time is timed. Two looks at the clock would cost a call in shared memory a tenth of its time. */
+/** About one call in this time is timed. Two clock reads would cost a call in shared memory a tenth of its time. */
 const TIMED_EVERY_MS = 0.5 * MS;
 const STRIDE_MAX = 512;
 

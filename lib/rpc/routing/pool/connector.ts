@@ -1,5 +1,6 @@
 import { answerWithin, CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
-import { notStarted, type RpcClient } from "../../mod.ts";
+import { notStarted } from "../../protocol/mod.ts";
+import type { RpcClient } from "../../client/mod.ts";
 import { bandOf, rankOf } from "../core/mod.ts";
 import type { Endpoint } from "../directory.ts";
 import { type Try, withTries } from "../tries.ts";

@@ -1,5 +1,5 @@
 import { SECOND } from "../../../base/mod.ts";
-import { LatencyHistogram } from "../../mod.ts";
+import { LatencyHistogram } from "../../stats/mod.ts";
 
 /** The recent latencies are those of a generation of at least so many samples... */
 export const SAMPLES_MIN = 20;

@@ -1,6 +1,6 @@
 import { answerWithin, MS, SECOND } from "../../../base/mod.ts";
 import type { LinkTransport } from "../../../net/mod.ts";
-import type { RpcClient } from "../../mod.ts";
+import type { RpcClient } from "../../client/mod.ts";
 import { TICK_MS } from "../core/mod.ts";
 import type { Directory, Endpoint, Reach } from "../directory.ts";
 import type { RoutingOptions } from "../routing_options.ts";

@@ -146,9 +146,9 @@ const CALL: RunningCall = {
   isSent: true,
   isUnread: true,
   hasStreams: false,
-  mayHaveRival: false,
-  beginRival: unused,
-  concede: unused,
+  canBeHedged: false,
+  beginHedge: unused,
+  yieldToHedge: unused,
 };
 
 /** A client without a server. Its calls begin and end when a test says so. */

@@ -1,0 +1,127 @@
+import { CellError, MS, SECOND } from "../../base/mod.ts";
+import { PRIORITIES, type Priority } from "../../net/wire/mod.ts";
+
+/** A queue in which a call has waited this long stands: it does not only absorb a burst. */
+export const STANDING_MS = 1 * SECOND;
+/** A queue is overloaded when it has grown in two periods of this length in a row, and stays so for two more. */
+export const GROWTH_PERIOD_MS = 250 * MS;
+/** Growth in a period is at least so many calls. */
+const GROWTH_MIN = 4;
+/** A call that is withdrawn with less than this share of its time left was given up for its deadline. */
+const LATE_SHARE = 0.1;
+/** The bounds of the rest that a refusal asks for: a quarter of what the refused call has waited. */
+const RETRY_AFTER_MS = { min: 10 * MS, max: 1 * SECOND };
+
+/** A call that has to wait for its turn. Times are milliseconds of `performance.now`. */
+export interface Waiting {
+  readonly priority: Priority | undefined;
+  readonly arrivedAt: number;
+  readonly deadlineAt: number;
+  /** Ends the call, as not started. */
+  shed(error: CellError): void;
+  /** Ends the call for its deadline. */
+  onDeadline(): void;
+}
+
+/** What a queue is for. */
+export interface CallQueueOptions {
+  /** What the calls wait for, in errors: "calling hello: 4 calls run". */
+  describe(): string;
+  readonly callsMax: number;
+  /** Calls of one priority keep their order, and the queue never holds more than `callsMax`. */
+  readonly isStrict: boolean;
+}
+
+/**
+ * Calls that wait, the highest priority first.
+ *
+ * Within a priority the oldest call goes first, so a batch that the server can finish in time loses nothing. Under
+ * overload the newest goes first: then some calls are lost anyway, and the others should be fast. A queue is overloaded
+ * while it keeps growing or loses calls. When it stands and is full, the oldest call of the lowest priority is shed.
+ */
+export class CallQueue<W extends Waiting> {
+  size = 0;
+  /** How many calls were refused. */
+  shedCalls = 0;
+  /** By priority, in order of arrival. */
+  private readonly lanes: W[][] = PRIORITIES.map(() => []);
+  private overloadedUntil = -Infinity;
+  private period = { beganAt: -Infinity, size: 0, hasGrown: false };
+
+  constructor(private readonly options: CallQueueOptions) {}
+
+  /** Adds a call, and sheds it or another one where there is no room. */
+  add(call: W, now: number): void {
+    this.laneOf(call).push(call);
+    this.size++;
+    const { callsMax, isStrict } = this.options;
+    if (isStrict) {
+      if (this.size > callsMax) this.shed(this.lanes.find(({ length }) => length > 0)!.pop()!, undefined);
+      return;
+    }
+    this.watchGrowth(now);
+    const stands = ([oldest]: readonly W[]): boolean => oldest !== undefined && now - oldest.arrivedAt >= STANDING_MS;
+    const refuseOldest = (lane: W[]): void => {
+      const waitedMs = now - lane[0]!.arrivedAt;
+      this.shed(lane.shift()!, Math.min(RETRY_AFTER_MS.max, Math.max(RETRY_AFTER_MS.min, waitedMs / 4)));
+    };
+    // Calls of low priority never form a standing queue.
+    while (stands(this.lanes[0]!)) refuseOldest(this.lanes[0]!);
+    while (this.size > callsMax && this.lanes.some(stands)) {
+      this.onLoss(now);
+      refuseOldest(this.lanes.find(({ length }) => length > 0)!);
+    }
+  }
+
+  /** The call whose turn it is; undefined when none is left. Calls whose time is over end without having run. */
+  take(now: number): W | undefined {
+    while (this.size > 0) {
+      const lane = this.lanes.findLast(({ length }) => length > 0)!;
+      const call = (now < this.overloadedUntil && !this.options.isStrict ? lane.pop() : lane.shift())!;
+      this.size--;
+      if (call.deadlineAt > now) return call;
+      this.onLoss(now);
+      call.onDeadline();
+    }
+    return undefined;
+  }
+
+  /** Takes back a call that waits; false when it does not. */
+  withdraw(call: W, now: number): boolean {
+    const lane = this.laneOf(call);
+    const index = lane.indexOf(call);
+    if (index === -1) return false;
+    lane.splice(index, 1);
+    this.size--;
+    if (call.deadlineAt - now < LATE_SHARE * (call.deadlineAt - call.arrivedAt)) this.onLoss(now);
+    return true;
+  }
+
+  private laneOf({ priority = "medium" }: W): W[] {
+    return this.lanes[PRIORITIES.indexOf(priority)]!;
+  }
+
+  private watchGrowth(now: number): void {
+    const { beganAt, size, hasGrown: hadGrown } = this.period;
+    if (now - beganAt < GROWTH_PERIOD_MS) return;
+    const hasGrown = now - beganAt < 2 * GROWTH_PERIOD_MS && this.size >= size + GROWTH_MIN;
+    if (hasGrown && hadGrown) this.onLoss(now);
+    this.period = { beganAt: now, size: this.size, hasGrown };
+  }
+
+  private onLoss(now: number): void {
+    this.overloadedUntil = now + 2 * GROWTH_PERIOD_MS;
+  }
+
+  private shed(call: W, retryAfterMs: number | undefined): void {
+    this.size--;
+    this.shedCalls++;
+    const rest = retryAfterMs === undefined ? {} : { retryAfterMs: Math.round(retryAfterMs) };
+    call.shed(
+      new CellError("RESOURCE_EXHAUSTED", `${this.options.describe()} and ${this.size} wait already`, {
+        retryable: true,
+        data: { started: false, limit: "queuedCallsMax", ...rest },
+      }),
+    );
+  }
+}

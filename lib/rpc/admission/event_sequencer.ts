@@ -1,0 +1,80 @@
+import { CellError } from "../../base/mod.ts";
+
+/** An instance holds this many events of one handler at most, running or waiting. The others stay on disk. */
+export const EVENTS_AHEAD_MAX = 64;
+
+/** A call that delivers an event. */
+export interface Delivery {
+  /** No earlier event of its key runs any more. */
+  onKeyFree(): void;
+}
+
+/**
+ * Lets one event of a key run at a time, in the order of arrival. The agent keeps this order, too, but it forgets a running
+ * event when the event times out or the agent crashes. Only the instance knows when the handler has really returned.
+ */
+export class EventSequencer {
+  /** The key of each event that runs or waits. */
+  readonly #keys = new Map<Delivery, string | undefined>();
+  /** By key; the first one may run. */
+  readonly #queues = new Map<string, Delivery[]>();
+  /** The handlers that still run after the end of their call, with the time of that end. Oldest first. */
+  readonly #abandoned = new Map<Delivery, number>();
+
+  constructor(private readonly method: string, private readonly keyOf: (event: unknown) => string | undefined) {}
+
+  /** Throws RESOURCE_EXHAUSTED, as not started, when the window is full. `abandoned` handlers do not count. */
+  admit(abandoned: number): void {
+    if (this.#keys.size - abandoned < EVENTS_AHEAD_MAX) return;
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `delivering to ${this.method}: it has ${EVENTS_AHEAD_MAX} events already`,
+      {
+        retryable: true,
+        data: { started: false, limit: "EVENTS_AHEAD_MAX" },
+      },
+    );
+  }
+
+  /** Lets the delivery run now, or when the earlier ones of its key have left. */
+  enter(delivery: Delivery, event: unknown): void {
+    const key = this.keyOf(event);
+    this.#keys.set(delivery, key);
+    const queue = key === undefined ? undefined : this.#queues.get(key);
+    if (queue !== undefined) return void queue.push(delivery);
+    if (key !== undefined) this.#queues.set(key, [delivery]);
+    delivery.onKeyFree();
+  }
+
+  /** The delivery's call has ended, and its handler runs on. */
+  abandon(delivery: Delivery, now: number): void {
+    this.#abandoned.set(delivery, now);
+  }
+
+  /** Whether an earlier event of its key keeps the delivery from running. */
+  isBehind(delivery: Delivery): boolean {
+    const key = this.#keys.get(delivery);
+    return key !== undefined && this.#queues.get(key)![0] !== delivery;
+  }
+
+  /** For how long abandoned handlers have held the key of a waiting delivery, or all `places`. Undefined if they do not. */
+  stuckMs(delivery: Delivery, places: number, now: number): number | undefined {
+    const since = this.isBehind(delivery)
+      ? this.#abandoned.get(this.#queues.get(this.#keys.get(delivery)!)![0]!)
+      : [...this.#abandoned.values()][Math.ceil(places) - 1];
+    return since === undefined ? undefined : Math.round(now - since);
+  }
+
+  /** The delivery's handler has returned, or will never run. A second call does nothing. */
+  leave(delivery: Delivery): void {
+    const key = this.#keys.get(delivery);
+    this.#keys.delete(delivery);
+    this.#abandoned.delete(delivery);
+    if (key === undefined) return;
+    const queue = this.#queues.get(key)!;
+    const place = queue.indexOf(delivery);
+    queue.splice(place, 1);
+    if (queue.length === 0) this.#queues.delete(key);
+    else if (place === 0) queue[0]!.onKeyFree();
+  }
+}

@@ -1,0 +1,109 @@
+import { MS } from "../../base/mod.ts";
+import { CallQueue, type Waiting } from "./call_queue.ts";
+import { ConcurrencyLimit } from "./adaptive_concurrency_limit.ts";
+
+/** While calls wait, an adaptive limit is reviewed so often: the running calls may be long polls, or wait for the waiting. */
+export const REVIEW_MS = 500 * MS;
+
+/** A call that waits at a gate. */
+export interface Gated extends Waiting {
+  /** It has to wait. */
+  hold(): void;
+  /** Its turn has come. */
+  run(): void;
+}
+
+/** Lets a limited number of a method's calls run at once; further ones wait in a `CallQueue`. */
+export class MethodLimiter {
+  private admitting = false;
+  private queue: CallQueue<Gated> | undefined;
+  private readonly adaptive: ConcurrencyLimit | undefined;
+  private endedCalls = 0;
+  private watchdog: ReturnType<typeof setTimeout> | undefined;
+  /** How many calls may run now; Infinity without a limit. */
+  limit: number;
+
+  /** `maxConcurrency` is the method's own, or "adaptive" for one that follows its latency. */
+  constructor(
+    private readonly method: string,
+    maxConcurrency: number | "adaptive",
+    private readonly queuedCallsMax: number,
+    /** Calls that run already. */
+    private running = 0,
+  ) {
+    this.adaptive = maxConcurrency === "adaptive" ? new ConcurrencyLimit() : undefined;
+    this.limit = maxConcurrency === "adaptive" ? Infinity : maxConcurrency;
+  }
+
+  get queuedCalls(): number {
+    return this.queue?.size ?? 0;
+  }
+
+  get shedCalls(): number {
+    return this.queue?.shedCalls ?? 0;
+  }
+
+  /** Runs the call now or when a running one leaves, or sheds it. */
+  enter(call: Gated): void {
+    if (this.running >= this.limit || (this.queue !== undefined && this.queue.size > 0)) return this.hold(call);
+    this.running++;
+    call.run();
+  }
+
+  private hold(call: Gated): void {
+    this.queue ??= new CallQueue({
+      describe: () => `calling ${this.method}: ${this.running} calls run`,
+      callsMax: this.queuedCallsMax,
+      isStrict: this.adaptive === undefined,
+    });
+    call.hold();
+    this.queue.add(call, performance.now());
+    if (this.adaptive !== undefined && this.watchdog === undefined) this.watch(this.adaptive);
+    this.admit();
+  }
+
+  /** A running call that has waited for something is about to leave, after `tookMs`. */
+  measure(tookMs: number, now: number): void {
+    if (this.adaptive === undefined) return;
+    this.endedCalls++;
+    this.adaptive.measure(tookMs, this.running, now);
+    this.limit = this.adaptive.limit;
+  }
+
+  /** A call that ran has ended. */
+  leave(): void {
+    this.running--;
+    if (this.queue !== undefined) this.admit();
+  }
+
+  /** Takes back a call that still waits; false when it does not. */
+  withdraw(call: Gated): boolean {
+    return this.queue?.withdraw(call, performance.now()) ?? false;
+  }
+
+  /** The next call may end at once, and so may all behind it: they are let in by a loop, not by each other. */
+  private admit(): void {
+    if (this.admitting) return;
+    this.admitting = true;
+    while (this.running < this.limit && this.queuedCalls > 0) {
+      const next = this.queue!.take(performance.now());
+      if (next === undefined) break;
+      this.running++;
+      next.run();
+    }
+    this.admitting = false;
+  }
+
+  private watch(adaptive: ConcurrencyLimit): void {
+    const { endedCalls } = this;
+    this.watchdog = setTimeout(() => {
+      this.watchdog = undefined;
+      if (this.queuedCalls === 0) return;
+      adaptive.review(this.endedCalls - endedCalls, REVIEW_MS, performance.now());
+      this.limit = adaptive.limit;
+      this.admit();
+      if (this.queuedCalls > 0 && this.watchdog === undefined) this.watch(adaptive);
+    }, REVIEW_MS);
+    this.watchdog.unref();
+  }
+}

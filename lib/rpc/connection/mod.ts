@@ -1,0 +1,13 @@
+/**
+ * The mechanisms that both ends of a connection use. `CallTable` finds the calls in flight, and `DeadlineQueue` and
+ * `DeadlineSweep` end them at their deadlines. `IncomingStream` and `OutgoingStream` are streams with flow control.
+ * `KeepAlive` and `DeadPeerDetector` close a connection whose peer is silent.
+ */
+export { type Context, keepContext } from "./async_context.ts";
+export { CallTable } from "./call_table.ts";
+export { DeadPeerDetector } from "./dead_peer_detector.ts";
+export { DeadlineQueue, type QueueEntry } from "./deadline_queue.ts";
+export { DeadlineSweep, type Swept, SWEPT_FROM_MS, UNFIXED } from "./deadline_sweep.ts";
+export { IncomingStream, type IncomingStreamOwner, itemCost } from "./incoming_stream.ts";
+export { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
+export { isStreamSource, OutgoingStream, type OutgoingStreamOwner, type StreamSource } from "./outgoing_stream.ts";

@@ -1,0 +1,42 @@
+/**
+ * What client and server agree on above the frames of `lib/net/wire`: the limits, the reserved methods of every server
+ * (`reflection.ts`), the payload of an error, the reasons of a cancellation, and the W3C trace context.
+ *
+ * **Errors say whether anything happened.** `data.started === false` promises that the call was not executed: it was
+ * refused, it never left, or the server's goaway excludes it. Only Cell's own code may promise that. A handler that
+ * passes on such an error of a nested call does not (`../server/active_call.ts`). So every layer above may retry on it without
+ * knowing the method.
+ */
+export {
+  DEFAULT_LIMITS,
+  DEFAULT_TIMEOUT_MS,
+  type ServerLimits,
+  STREAM_WINDOW_BYTES,
+  TIMEOUT_MS_MAX,
+  validateLimits,
+} from "./call_limits.ts";
+export { LATE, OVERTAKEN } from "./cancel_reasons.ts";
+export { readError, writeError } from "./error_payload.ts";
+export { markNested, passedOn } from "./nested_error.ts";
+export { maybeStarted, notStarted } from "./not_started_error.ts";
+export {
+  type CallTiming,
+  type Hello,
+  type LoadReport,
+  type MethodStats,
+  PROTOCOL_VERSION,
+  Reflection,
+  REFLECTION_FIRST,
+  type ServerStats,
+} from "./reflection.ts";
+export {
+  childContext,
+  continueTrace,
+  isSampled,
+  readTraceparent,
+  SAMPLED_SHARE,
+  type Span,
+  type TraceContext,
+  type Tracer,
+  writeTraceparent,
+} from "./trace_context.ts";

@@ -1,0 +1,23 @@
+import { CellError } from "../../base/mod.ts";
+
+/** By error of a call that this process has made: whether that call has used its retries. */
+const nested = new WeakMap<CellError, boolean>();
+
+/** Marks the error of a call that this process has made, in case a handler passes it on. */
+export function markNested(error: CellError, wasRetried: boolean): CellError {
+  nested.set(error, wasRetried);
+  return error;
+}
+
+/**
+ * A handler's error without what another service has said about itself. Its push-back is not this instance's. And what was
+ * retried here is not retryable further up, or each tier would multiply the attempts of the next.
+ */
+export function passedOn(error: CellError): CellError {
+  const wasRetried = nested.get(error);
+  const { code, message, retryable, data } = error;
+  const asksForRest = typeof data === "object" && data !== null && "retryAfterMs" in data;
+  if (wasRetried === undefined || !(wasRetried || asksForRest)) return error;
+  const own = asksForRest ? Object.fromEntries(Object.entries(data).filter(([name]) => name !== "retryAfterMs")) : data;
+  return new CellError(code, message, { retryable: retryable && !wasRetried, data: own, cause: error });
+}

@@ -1,0 +1,389 @@
+import { CellError, type Code, CODES, toCellError } from "../../base/mod.ts";
+import type { Link, Peer } from "../../net/mod.ts";
+import type { EventStamp, Priority } from "../../net/wire/mod.ts";
+import { continueTrace, LATE, maybeStarted, passedOn, type Span } from "../protocol/mod.ts";
+import { callerOf } from "./caller_identity.ts";
+import {
+  IncomingStream,
+  type IncomingStreamOwner,
+  isStreamSource,
+  OutgoingStream,
+  type OutgoingStreamOwner,
+  type QueueEntry,
+  type Swept,
+  UNFIXED,
+} from "../connection/mod.ts";
+import type { Delivery, Gated, Sliced } from "../admission/mod.ts";
+import { type ServedMethod, UNTIMED } from "./served_method.ts";
+import { runAs, type ServerCall } from "./call_context.ts";
+import type { ServerConnection } from "./connection.ts";
+
+/** Something that ends early when the call that set it off does. */
+export interface Child {
+  abort(error: CellError): void;
+}
+
+/**
+ * One call on the server, from its request to its last answer:
+ *
+ *     waiting --(key, slice, gate)--> running --(answer, error)--> over
+ *        \______________________________\________(shed, cancel, deadline, lost connection)__/
+ *
+ * Over means that the caller has its answer or is gone. The handler may still run then; whatever it gives is dropped.
+ */
+export class ActiveCall
+  implements Swept, ServerCall, Gated, Sliced, Delivery, IncomingStreamOwner, OutgoingStreamOwner {
+  // What few calls have is not set before they do: with seven such fields a call took 50 ns more.
+  /** Items that the caller streams. */
+  declare incoming: IncomingStream | undefined;
+  /** Items that the handler streams. */
+  declare outgoing: OutgoingStream | undefined;
+  declare queueEntry: QueueEntry | undefined;
+  declare priority: Priority | undefined;
+  /** The caller will ask how long it took. */
+  declare isTimed: true | undefined;
+  /** Of a call that delivers an event. */
+  declare event: EventStamp | undefined;
+  /** The size of the arguments of such a call. */
+  declare private eventBytes: number | undefined;
+  /** When the handler of a call was called that had to wait for its turn. */
+  declare ranAt: number | undefined;
+  /** How it ended, if it failed. */
+  declare errorCode: Code | undefined;
+  /** Of a call that its server's tracer has sampled. */
+  declare span: Span | undefined;
+  declare private abortReason: CellError | undefined;
+  declare private controller: AbortController | undefined;
+  declare private children: Set<Child> | undefined;
+  declare private ownTrace: string | undefined;
+
+  fixedAt: number;
+  isOver = false;
+  /** The handler was called: nobody may say any more that nothing was executed. */
+  hasStarted = false;
+  /** Its handler returned before there was an answer. */
+  hasWaited = false;
+  private isRunning = false;
+  private args: unknown[] | undefined = undefined;
+
+  constructor(
+    readonly connection: ServerConnection,
+    readonly served: ServedMethod,
+    readonly id: number,
+    /** In milliseconds of `performance.now`; `UNTIMED` when nobody wants to know how long the call takes. */
+    public arrivedAt: number,
+    /** The call's time; Infinity without a limit. */
+    private readonly limitMs: number,
+    readonly receivedTrace: string | undefined,
+    private readonly callerService: string | undefined,
+  ) {
+    this.fixedAt = limitMs === Infinity ? Infinity : UNFIXED;
+  }
+
+  get link(): Link {
+    return this.connection.link;
+  }
+
+  get peer(): Peer {
+    return this.link.peer;
+  }
+
+  get service(): string {
+    return this.connection.server.schema.name;
+  }
+
+  get method(): string {
+    return this.served.name;
+  }
+
+  get deadlineAt(): number {
+    if (this.fixedAt === UNFIXED) this.fixDeadline(performance.now());
+    return this.fixedAt;
+  }
+
+  /** Counts from the call's arrival where that is known. */
+  fixDeadline(now: number): void {
+    this.fixedAt = (this.arrivedAt === UNTIMED ? now : this.arrivedAt) + this.limitMs;
+  }
+
+  get deadline(): number | undefined {
+    return this.deadlineAt === Infinity ? undefined : performance.timeOrigin + this.deadlineAt;
+  }
+
+  remainingMs(): number {
+    return this.deadlineAt === Infinity ? Infinity : Math.max(0, this.deadlineAt - performance.now());
+  }
+
+  get signal(): AbortSignal {
+    if (this.controller === undefined) {
+      this.controller = new AbortController();
+      if (this.abortReason !== undefined) this.controller.abort(this.abortReason);
+    }
+    return this.controller.signal;
+  }
+
+  get caller(): ServerCall["caller"] {
+    return this.connection.callerClaiming(this.callerService);
+  }
+
+  /** The service that the caller has proved or claimed to be. Unlike `caller`, it never looks at the caller's process. */
+  get namedCaller(): string | undefined {
+    return callerOf(this.link.peer, this.callerService).service;
+  }
+
+  get trace(): string {
+    // A tracer has decided when the call arrived.
+    const sampled = this.connection.server.tracer === undefined ? undefined : false;
+    return this.ownTrace ??= this.span?.traceparent ?? continueTrace(this.receivedTrace, sampled);
+  }
+
+  /** A nested call that is to end when this one is aborted. */
+  adopt(child: Child): void {
+    (this.children ??= new Set()).add(child);
+  }
+
+  /** The nested call has ended by itself. */
+  release(child: Child): void {
+    this.children?.delete(child);
+  }
+
+  /** Takes the arguments, which had `bytes`, and runs the handler now or when its turn comes. */
+  begin(args: unknown[], bytes: number): void {
+    const { streamParam, method } = this.served;
+    if (method.resultStream === true) this.outgoing = new OutgoingStream(this);
+    if (streamParam !== -1) args[streamParam] = this.incoming = new IncomingStream(this);
+    this.args = args;
+    if (this.event === undefined) return this.onKeyFree(bytes);
+    this.eventBytes = bytes;
+    this.hold();
+    this.served.sequencer.enter(this, args[0]);
+  }
+
+  onKeyFree(bytes = this.eventBytes!): void {
+    const { slices } = this.connection.server;
+    if (slices !== undefined && slices.isBusy) slices.add(this, bytes);
+    else this.proceed();
+  }
+
+  proceed(): void {
+    const { gate } = this.served;
+    if (gate === undefined) this.run();
+    else gate.enter(this);
+  }
+
+  hold(): void {
+    if (this.arrivedAt === UNTIMED) this.arrivedAt = this.served.lateArrival();
+    this.ranAt = this.arrivedAt;
+  }
+
+  shed(error: CellError): void {
+    this.connection.refuseCall(this, error);
+  }
+
+  run(): void {
+    this.hasStarted = this.isRunning = true;
+    if (this.ranAt !== undefined) {
+      this.ranAt = performance.now();
+      if (this.event !== undefined) this.restartDeadline(this.ranAt);
+    }
+    let result: unknown;
+    try {
+      result = runAs(this, invoke);
+      if (this.served.method.resultStream === true) {
+        runAs(this, () => this.pump(result)).then(
+          (ended) => this.streamDone(ended),
+          (thrown) => this.handlerFailed(thrown),
+        );
+        return;
+      }
+      if (isThenable(result)) {
+        const thenable = result;
+        // One of user code may throw, may answer twice, and may begin its work when it is asked: as part of this call.
+        if (!isPlainPromise(thenable)) return this.wait(runAs(this, () => Promise.resolve(thenable)));
+        if (Bun.peek.status(thenable) !== "fulfilled") return this.wait(thenable);
+        // An async function that waited for nothing: looking at its promise saves 60 ns for being told of it later.
+        result = Bun.peek(thenable);
+      }
+    } catch (thrown) {
+      return this.handlerFailed(thrown);
+    }
+    this.handlerDone(result);
+  }
+
+  /** The time of an event counts from the start of its handler, so that a wait for its turn does not fail it. */
+  private restartDeadline(now: number): void {
+    this.fixedAt = now + this.limitMs;
+    if (this.queueEntry !== undefined) this.connection.server.requeue(this, now);
+  }
+
+  /** Ends the call before its handler gave an answer: `error` is what the handler's signal and streams report. */
+  abort(error: CellError, isError = true): void {
+    if (this.isOver) return;
+    this.abortReason = error;
+    if (this.isRunning) this.served.abandoned++;
+    else if (!this.hasStarted && !this.served.gate?.withdraw(this)) {
+      this.connection.server.slices?.queue.withdraw(this, performance.now());
+    }
+    this.close(isError ? (error.cause === LATE ? LATE : error).code : undefined);
+    this.incoming?.fail(error);
+    this.controller?.abort(error);
+    const { children } = this;
+    this.children = undefined;
+    for (const child of children ?? []) child.abort(error);
+    if (this.event === undefined) return;
+    if (!this.hasStarted) this.releaseKey(this.event);
+    else if (this.isRunning) this.served.sequencer.abandon(this, performance.now());
+  }
+
+  /** A handler that never returns blocks its key, and this log tells why its successors wait. */
+  private releaseKey({ id }: EventStamp): void {
+    const { sequencer: turns } = this.served;
+    if (turns.isBehind(this)) {
+      const message = `${this.method}: the event ${id} could not start, since an earlier event of its key still runs`;
+      this.connection.server.log({ level: "warn", message });
+    }
+    turns.leave(this);
+  }
+
+  onDeadline(): void {
+    const stuckMs = this.event === undefined || this.hasStarted
+      ? undefined
+      : this.served.sequencer.stuckMs(this, this.served.gate?.limit ?? Infinity, performance.now());
+    const error = new CellError(
+      "DEADLINE_EXCEEDED",
+      `${this.service}.${this.method} did not answer within ${Math.round(this.limitMs)} ms`,
+      stuckMs === undefined ? {} : { data: { stuckMs } },
+    );
+    this.connection.refuseCall(this, error);
+  }
+
+  grantCredit(bytes: number): void {
+    this.connection.sendCredit(this, bytes);
+  }
+
+  onReturn(): void {
+    this.connection.sendCancel(this);
+  }
+
+  whenWritable(callback: () => void): void {
+    this.connection.whenWritable(callback);
+  }
+
+  sendItem(value: unknown): number {
+    return this.connection.sendItem(this, value);
+  }
+
+  /** The caller has its last frame, or never gets one. */
+  close(errorCode: Code | undefined): void {
+    if (errorCode !== undefined) this.errorCode = errorCode;
+    this.isOver = true;
+    this.args = undefined;
+    this.connection.forget(this, errorCode);
+    this.outgoing?.stop();
+    if (this.abortReason === undefined) this.incoming?.end();
+  }
+
+  /** Sends what the handler's stream yields; true when it ended by itself. */
+  private async pump(result: unknown): Promise<boolean> {
+    const source = await result;
+    if (!isStreamSource(source)) {
+      throw new CellError("INTERNAL", `${this.method} is declared to return a stream and returned ${typeof source}`);
+    }
+    return this.outgoing!.run(source);
+  }
+
+  /** For what is not there yet. */
+  private wait(promise: Promise<unknown>): void {
+    this.hasWaited = true;
+    this.served.onWait();
+    if (this.arrivedAt === UNTIMED) this.arrivedAt = this.served.lateArrival();
+    else this.connection.server.slices?.spend(performance.now() - (this.ranAt ?? this.arrivedAt));
+    promise.then((value) => this.handlerDone(value), (thrown) => this.handlerFailed(thrown));
+  }
+
+  private streamDone(ended: boolean): void {
+    this.settled();
+    if (ended && !this.isOver) this.connection.sendEnd(this);
+    this.makeWay();
+  }
+
+  private handlerDone(value: unknown): void {
+    this.settled();
+    this.answer(value);
+    this.makeWay();
+  }
+
+  private answer(value: unknown): void {
+    if (this.isOver) return;
+    if (this.link.writable) this.connection.sendResponse(this, value);
+    else this.connection.whenWritable(() => this.answer(value));
+  }
+
+  private handlerFailed(thrown: unknown): void {
+    this.settled();
+    if (!this.isOver) this.connection.failCall(this, thrown);
+    this.makeWay();
+  }
+
+  /** Lets the calls in that have waited for this one's handler. */
+  private makeWay(): void {
+    this.served.gate?.leave();
+    if (this.event !== undefined) this.served.sequencer.leave(this);
+  }
+
+  /** The handler has returned, thrown or run out of items. Its caller hears of it before another call gets its place. */
+  private settled(): void {
+    this.isRunning = false;
+    if (this.abortReason !== undefined) this.served.abandoned--;
+  }
+
+  /** For `invoke`: hands the arguments over once. */
+  takeArgs(): unknown[] {
+    const { args } = this;
+    this.args = undefined;
+    return args!;
+  }
+}
+
+function invoke(call: ActiveCall): unknown {
+  const { fn, self } = call.served.handler;
+  const args = call.takeArgs() as never[];
+  // `apply` copies the arguments in the runtime, and keeps the compiler from seeing into the function.
+  return args.length === 1 ? fn.call(self, args[0]!) : fn.apply(self, args);
+}
+
+function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof value === "object" && value !== null && typeof (value as { then?: unknown }).then === "function";
+}
+
+const { then } = Promise.prototype;
+
+/** Whether nothing else than the promise itself decides what it is resolved to: a subclass may begin its work in `then`. */
+function isPlainPromise(value: PromiseLike<unknown>): value is Promise<unknown> {
+  return value.then === then && value instanceof Promise;
+}
+
+/** What a handler threw, as the caller gets it: without stack, and without a claim about this call that it cannot make. */
+export function handlerError(thrown: unknown): CellError {
+  try {
+    const error = toCellError(thrown);
+    const { code, message, retryable, data } = error;
+    const isWellFormed = CODES.includes(code) && typeof message === "string" && typeof retryable === "boolean";
+    // What says that it did not start is a call that the handler made; this one did.
+    return maybeStarted(
+      isWellFormed ? passedOn(error) : new CellError("UNKNOWN", String(message), { data, cause: error }),
+    );
+  } catch {
+    return new CellError("UNKNOWN", "an error was thrown that throws when it is looked at");
+  }
+}
+
+/**
+ * Like `handlerError` for an event, where `retryable` decides between another attempt and the dead letters. A `CellError`
+ * keeps its word, also after a nested call has used its own retries. Any other error may be a passing one.
+ */
+export function deliveryError(thrown: unknown): CellError {
+  const { code, message, data, cause } = handlerError(thrown);
+  const retryable = thrown instanceof CellError ? thrown.retryable === true : true;
+  return new CellError(code, message, { retryable, data, cause });
+}

@@ -1,0 +1,11 @@
+/**
+ * The server's end of calls. `createServer` accepts links, and a `ServerConnection` reads the frames of each. A request
+ * becomes an `ActiveCall` of a `ServedMethod`, and `ServerFrames` writes the answer. A handler finds its call through
+ * `call_context.ts`, and its caller through `caller_identity.ts`. `ServerReflection` answers the reserved methods, and
+ * `unauthenticated_peer.ts` limits what a peer without a certificate may ask.
+ */
+export type { ActiveCall, Child } from "./active_call.ts";
+export { currentActiveCall, currentCall, openCall, outsideCalls, runAs } from "./call_context.ts";
+export type { ProcessOrigin } from "./caller_identity.ts";
+export type { Handler, HandlerOptions } from "./served_method.ts";
+export { createServer, type RpcServer, type ServerLogEntry, type ServerOptions } from "./server.ts";

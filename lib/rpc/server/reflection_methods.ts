@@ -1,0 +1,130 @@
+import { CellError, didYouMean, type Writer } from "../../base/mod.ts";
+import type { Peer } from "../../net/mod.ts";
+import {
+  type Codec,
+  compareMethods,
+  parseMethod,
+  READER_FORMS,
+  type Schema,
+  schemaForEarlier,
+  unknownCodec,
+} from "../../schema/mod.ts";
+import { type Gene, geneOf } from "../../net/wire/mod.ts";
+import { UsageMeter } from "../stats/mod.ts";
+import { type Hello, PROTOCOL_VERSION, Reflection, REFLECTION_FIRST } from "../protocol/mod.ts";
+import type { Server } from "./server.ts";
+import { assertAnswered, isUnauthenticated, messageBytesMaxOf } from "./unauthenticated_peer.ts";
+
+/** Answers the reserved methods, which every server has: who it is, what it offers, whether a signature fits, how it does. */
+export class ServerReflection {
+  private codec: Codec | undefined;
+  private earlier: Schema | undefined;
+  private usage: UsageMeter | undefined;
+
+  constructor(private readonly server: Server) {}
+
+  /**
+   * The answer to the reserved method `method`; negotiating adds to `negotiated`. Throws NOT_FOUND for one that does not
+   * exist, PERMISSION_DENIED for one that `peer` is not answered.
+   */
+  answer(
+    peer: Peer,
+    method: number,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    negotiated: Map<number, Gene>,
+  ): unknown {
+    assertAnswered(peer, method);
+    switch (method) {
+      case Reflection.hello:
+        return this.hello(peer, end - start > 1);
+      case Reflection.schema:
+        return this.schemaFor(this.args(bytes, start, end)[0]);
+      case Reflection.negotiate:
+        return this.negotiate(this.args(bytes, start, end)[0], negotiated);
+      case Reflection.stats:
+        return end - start > 1 ? { ...this.server.stats(), totals: this.server.totals() } : this.server.stats();
+      default:
+        throw new CellError(
+          "NOT_FOUND",
+          `method 0x${method.toString(16)} is not defined; from 0x${
+            REFLECTION_FIRST.toString(16)
+          } on they are reserved`,
+          { data: { started: false } },
+        );
+    }
+  }
+
+  encode(answer: unknown, writer: Writer): void {
+    this.codec ??= unknownCodec("result");
+    this.codec.encode(answer, writer);
+  }
+
+  /**
+   * An unauthenticated peer learns nothing of the process. Its client expects the fields all the same. Any argument
+   * asks for usage.
+   */
+  private hello(peer: Peer, wantsUsage: boolean): Hello {
+    const { schema, instance, limits, startedAt, advice, uptimeMs } = this.server;
+    const usage = (): object => wantsUsage ? (this.usage ??= new UsageMeter()).now() : {};
+    const isKnown = !isUnauthenticated(peer);
+    return {
+      protocol: PROTOCOL_VERSION,
+      service: schema.name,
+      instance,
+      species: schema.species,
+      pid: isKnown ? process.pid : 0,
+      uid: isKnown ? process.geteuid?.() ?? 0 : 0,
+      startedAt: isKnown ? startedAt : 0,
+      messageBytesMax: messageBytesMaxOf(peer, limits),
+      connectionCallsMax: limits.connectionCallsMax,
+      ...(isKnown && { routing: { ...advice?.(), uptimeMs, ...usage() } }),
+    };
+  }
+
+  /** The schema as a client can read it that understands these forms of types. */
+  private schemaFor(forms: unknown): Schema {
+    const isCurrent = Array.isArray(forms) && READER_FORMS.every((form) => forms.includes(form));
+    return isCurrent ? this.server.schema : this.earlierSchema();
+  }
+
+  private earlierSchema(): Schema {
+    return this.earlier ??= schemaForEarlier(this.server.schema);
+  }
+
+  private negotiate(document: unknown, negotiated: Map<number, Gene>): { method: number } {
+    const { name, method, types } = parseMethod(document);
+    const { schema } = this.server;
+    const served = this.server.methodNamed(name);
+    if (served === undefined) {
+      throw new CellError(
+        "NOT_FOUND",
+        `${schema.name} has no method ${name}.${didYouMean(name, Object.keys(schema.methods))}`,
+        { data: { started: false } },
+      );
+    }
+    const changes = compareMethods({ method, types }, { method: served.method, types: schema.types });
+    const breaking = changes.filter(({ compatible }) => !compatible);
+    if (breaking.length > 0) {
+      const differences = breaking.map(({ path, message }) => `${path}: ${message}`).join("; ");
+      const isHidden = method.gene === this.earlierSchema().methods[name]!.gene;
+      const advice = isHidden ? ". An earlier version of Cell cannot read these types: update the caller" : "";
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `calling ${schema.name}.${name}: the caller was compiled against a signature that does not fit: ` +
+          `${differences}${advice}`,
+        { data: { started: false, reason: "gene", name, changes, method: served.method, types: schema.types } },
+      );
+    }
+    negotiated.set(served.index, geneOf(method.gene));
+    return { method: served.index };
+  }
+
+  private args(bytes: Uint8Array, start: number, end: number): unknown[] {
+    this.codec ??= unknownCodec("args");
+    const args = this.codec.decode(bytes, start, end);
+    if (Array.isArray(args)) return args;
+    throw new CellError("INVALID_ARGUMENT", "args: expected an array");
+  }
+}

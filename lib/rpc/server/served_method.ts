@@ -1,0 +1,184 @@
+import { CellError, type Code } from "../../base/mod.ts";
+import { compileMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
+import { type Gene, geneOf, type OutcomeTotals } from "../../net/wire/mod.ts";
+import { EventSequencer, MethodLimiter } from "../admission/mod.ts";
+import { LatencyHistogram, LatencySampler } from "../stats/mod.ts";
+import { DEFAULT_TIMEOUT_MS, type MethodStats, type ServerLimits } from "../protocol/mod.ts";
+
+/** Stands for the arrival of a call that is not timed. */
+export const UNTIMED = 0;
+
+/** The function behind a method. */
+export interface Handler {
+  fn: (...args: never[]) => unknown;
+  /** `this` of the function. */
+  self?: object;
+  options?: HandlerOptions;
+}
+
+/** What a method's types cannot say. */
+export interface HandlerOptions {
+  idempotent?: boolean;
+  /**
+   * The longest a call may take. Without it a caller's deadline of any length counts, and a caller without one has 30
+   * seconds; calls with streams have no limit then.
+   */
+  timeoutMs?: number;
+  /** @default Infinity */
+  maxConcurrency?: number;
+  /** The key of an event: deliveries with one key run one at a time. @default events have no key */
+  keyOf?: (event: unknown) => string | undefined;
+}
+
+/** One method of a server: its signature, its function, its counters. */
+export class ServedMethod {
+  readonly method: Method;
+  readonly gene: Gene;
+  /** Place of the stream parameter among the arguments; -1 without one. */
+  readonly streamParam: number;
+  /** Its calls may wait before their handler runs or go on when it has returned: all of them are timed. */
+  private readonly mayWait: boolean;
+  readonly hasStreams: boolean;
+  /** With `maxConcurrency`; where the server sheds load, also once a call without streams has waited for something. */
+  gate: MethodLimiter | undefined;
+  private readonly wantsGate: boolean;
+
+  private readonly limitMs: number | undefined;
+  private readonly defaultLimitMs: number;
+
+  calls = 0;
+  errors = 0;
+  inFlight = 0;
+  /** Calls whose caller has its answer while the handler still runs. */
+  abandoned = 0;
+
+  /** Of calls that are over when their handler returns. */
+  private readonly sampler = new LatencySampler();
+  /** Of calls that succeeded. */
+  private histogram: LatencyHistogram | undefined;
+  private failures: Map<Code, LatencyHistogram> | undefined;
+  /** The time of the last timed call that succeeded at once. It stands for calls that were not timed. */
+  private lastMicros = 0;
+  private compiled: MethodCodec | undefined;
+  private eventSequencer: EventSequencer | undefined;
+
+  constructor(
+    private readonly schema: Schema,
+    readonly name: string,
+    readonly index: number,
+    readonly handler: Handler,
+    private readonly limits: ServerLimits,
+    shedsLoad: boolean,
+  ) {
+    this.method = schema.methods[name]!;
+    this.gene = geneOf(this.method.gene);
+    this.streamParam = this.method.params.findIndex(({ stream }) => stream === true);
+    const { maxConcurrency = Infinity, timeoutMs } = handler.options ?? {};
+    const hasStreams = this.hasStreams = this.streamParam !== -1 || this.method.resultStream === true;
+    this.limitMs = timeoutMs;
+    this.defaultLimitMs = timeoutMs ?? (hasStreams ? Infinity : DEFAULT_TIMEOUT_MS);
+    this.mayWait = hasStreams || maxConcurrency !== Infinity;
+    if (!(maxConcurrency >= 1)) {
+      throw new CellError("INVALID_ARGUMENT", `${name}: maxConcurrency is at least 1, found ${maxConcurrency}`);
+    }
+    this.gate = maxConcurrency === Infinity
+      ? undefined
+      : new MethodLimiter(name, maxConcurrency, limits.queuedCallsMax);
+    this.wantsGate = shedsLoad && !hasStreams;
+  }
+
+  /** Compiled by the first call. */
+  get codec(): MethodCodec {
+    return this.compiled ??= compileMethod(this.schema, this.name);
+  }
+
+  /** Made by the first event. */
+  get sequencer(): EventSequencer {
+    return this.eventSequencer ??= new EventSequencer(this.name, this.handler.options?.keyOf ?? (() => undefined));
+  }
+
+  /** How long a call may take whose caller waits for `callerMs`; Infinity without a limit. */
+  timeoutMs(callerMs: number | undefined): number {
+    if (callerMs === undefined) return this.defaultLimitMs;
+    return this.limitMs === undefined ? callerMs : Math.min(this.limitMs, callerMs);
+  }
+
+  /** Throws RESOURCE_EXHAUSTED when too many handlers run for nobody. */
+  admit(): void {
+    if (this.abandoned < this.limits.abandonedCallsMax) return;
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `calling ${this.name}: ${this.abandoned} calls of it were given up by their callers and still run`,
+      { data: { started: false, limit: "abandonedCallsMax" } },
+    );
+  }
+
+  /** A call's handler has returned without its answer. Until the first one does, no two calls have run at once. */
+  onWait(): void {
+    if (this.wantsGate) this.gate ??= new MethodLimiter(this.name, "adaptive", this.limits.queuedCallsMax, 1);
+  }
+
+  /** When a call arrived that begins now, or `UNTIMED`. */
+  arrival(): number {
+    return this.mayWait || this.sampler.isNextTimed ? performance.now() : UNTIMED;
+  }
+
+  /** When a call arrived that was not to be timed and waits for something: about now. */
+  lateArrival(): number {
+    this.sampler.timeNext();
+    return performance.now();
+  }
+
+  /** A call succeeded that was not timed. */
+  passOver(): void {
+    this.sampler.passOver();
+  }
+
+  /** A timed call succeeded; whether it had been over when its handler returned. Returns how many calls it stands for. */
+  record(micros: number, wasAtOnce: boolean): number {
+    const calls = wasAtOnce ? this.sampler.take(this.lastMicros = micros) : 1;
+    (this.histogram ??= new LatencyHistogram()).record(micros, calls);
+    return calls;
+  }
+
+  /** A call failed, or a request was refused. Each is counted under its own code, timed or not. */
+  recordFailure(code: Code, micros = this.lastMicros): void {
+    this.failures ??= new Map();
+    if (!this.failures.has(code)) this.failures.set(code, new LatencyHistogram());
+    this.failures.get(code)!.record(micros);
+  }
+
+  /** Every call that has ended is in exactly one of these. */
+  totals(): OutcomeTotals[] {
+    const { name: method, hasStreams, histogram, failures = [] } = this;
+    histogram?.record(this.lastMicros, this.sampler.takePassed());
+    const outcomes = [...(histogram === undefined ? [] : [["OK", histogram] as const]), ...failures];
+    return outcomes.map(([code, calls]) => ({ method, code, hasStreams, durations: calls.durations() }));
+  }
+
+  stats(): MethodStats {
+    const { calls, errors, inFlight, abandoned, hasStreams } = this;
+    const histogram = this.allDurations();
+    const limit = this.gate?.limit ?? Infinity;
+    const micros = (share: number) => histogram?.percentileMicros(share) ?? 0;
+    return {
+      calls,
+      errors,
+      inFlight,
+      abandoned,
+      ...(limit !== Infinity && { limit: Math.ceil(limit) }),
+      ...(hasStreams && { hasStreams }),
+      p50Micros: micros(0.5),
+      p90Micros: micros(0.9),
+      p99Micros: micros(0.99),
+      maxMicros: histogram?.maxMicros ?? 0,
+    };
+  }
+
+  private allDurations(): LatencyHistogram | undefined {
+    if (this.failures === undefined) return this.histogram;
+    const all = new LatencyHistogram();
+    for (const part of [this.histogram, ...this.failures.values()]) if (part !== undefined) all.add(part);
+    return all;
+  }
+}

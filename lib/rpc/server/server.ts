@@ -1,0 +1,353 @@
+import { CellError, type Code, SECOND } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import type { Link, LocalPeer, Peer } from "../../net/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import type { CallTotals } from "../../net/wire/mod.ts";
+import type { ActiveCall } from "./active_call.ts";
+import { callerOf, type ProcessOrigin } from "./caller_identity.ts";
+import { CallerStatsTable } from "../stats/mod.ts";
+import { DeadlineQueue, DeadlineSweep, UNFIXED } from "../connection/mod.ts";
+import { TimeSlicer } from "../admission/mod.ts";
+import {
+  type LoadReport,
+  REFLECTION_FIRST,
+  type ServerLimits,
+  type ServerStats,
+  type Tracer,
+  validateLimits,
+} from "../protocol/mod.ts";
+import { type Handler, ServedMethod, UNTIMED } from "./served_method.ts";
+import { drainingError, ServerConnection } from "./connection.ts";
+import { ServerReflection } from "./reflection_methods.ts";
+
+/** A drain that is past its time asks this often whether it may go on. */
+const DRAIN_ASK_MS = 1000;
+
+/** Weight of one timed call in the moving average of latencies: 1/16. */
+const LATENCY_WEIGHT = 1 / 16;
+/** After a pause of this length one call replaces the average: what it says is over. */
+const LATENCY_STALE_MS = 2 * SECOND;
+
+/** What the header's field for the latency holds. */
+const LATENCY_MICROS_MAX = 0xffffffff;
+
+/** Refusals that count as failed calls. After the others a client negotiates, or goes to another instance. */
+const COUNTED_REFUSALS: ReadonlySet<Code> = new Set(["INVALID_ARGUMENT", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED"]);
+
+/** Something that the service's log should hold. */
+export interface ServerLogEntry {
+  level: "debug" | "info" | "warn" | "error";
+  message: string;
+  method?: string;
+  /** With the stack of where it was thrown. */
+  error?: Error;
+}
+
+/** What a server serves. */
+export interface ServerOptions {
+  schema: Schema;
+  /** By method name; every method of the schema has one. */
+  handlers: Record<string, Handler>;
+  /** This process's name among the service's instances. */
+  instance: string;
+  limits?: Partial<ServerLimits>;
+  log?: (entry: ServerLogEntry) => void;
+  /**
+   * Says what speaks against answering a peer: asked at the first request of a connection, and its answer holds for all of
+   * them. What every server answers about itself is answered to processes of this machine all the same, so that whoever
+   * operates it sees it. If it throws, the request fails and the next one asks again. @default everybody is answered
+   */
+  authorize?: (peer: Peer) => CellError | undefined;
+  /** Says what speaks against one call of a peer that is answered. Asked before its arguments are read. @default nothing */
+  restrict?: ((peer: Peer, method: string) => CellError | undefined) | undefined;
+  /**
+   * The origin of a process of this machine; undefined while it cannot be told. Asked whenever a handler looks at its caller.
+   * @default each process is what it says
+   */
+  originOf?: (peer: LocalPeer) => ProcessOrigin | undefined;
+  /** Throws unless the peer may mark a call as the delivery of an event. @default every peer may */
+  assertDeliverer?: (peer: Peer) => void;
+  /**
+   * Whether the server protects itself from overload: by a limit for each method that follows its latency
+   * (`../admission/adaptive_concurrency_limit.ts`), and a queue for handlers that compute
+   * (`../admission/time_slicer.ts`). @default false
+   */
+  shedsLoad?: boolean;
+  /** What `hello` tells callers that choose between instances. */
+  advice?: () => object;
+  /** @default no call is recorded */
+  tracer?: Tracer | undefined;
+}
+
+/** Answers calls on any number of links. */
+export interface RpcServer {
+  /** Takes over a link that was just made. */
+  accept(link: Link): void;
+  /**
+   * Refuses new calls in a way that callers may retry elsewhere, lets running ones finish for `graceMs`, aborts the rest
+   * and closes every link. After `graceMs`, calls without streams go on for as long as `mayGoOn` says so every second.
+   */
+  drain(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
+  stats(): ServerStats;
+  /** The durations of the calls that have ended, by method and code, and by caller. */
+  totals(): CallTotals;
+  readonly draining: boolean;
+}
+
+/** Makes a server; nothing is listened on: `accept` takes links. Throws when a method of the schema has no handler. */
+export function createServer(options: ServerOptions): RpcServer {
+  return new Server(options);
+}
+
+/** What the connections of a server share. */
+export class Server implements RpcServer, LoadReport {
+  readonly schema: Schema;
+  readonly instance: string;
+  readonly limits: ServerLimits;
+  readonly log: (entry: ServerLogEntry) => void;
+  readonly authorize: ServerOptions["authorize"];
+  readonly restrict: ServerOptions["restrict"];
+  readonly originOf: ServerOptions["originOf"];
+  readonly assertDeliverer: ServerOptions["assertDeliverer"];
+  readonly advice: ServerOptions["advice"];
+  readonly tracer: Tracer | undefined;
+  readonly slices: TimeSlicer | undefined;
+  /** For people. The time of day may be changed while the server runs. */
+  readonly startedAt = Date.now();
+  private readonly steadyStartMs = performance.now();
+  readonly deadlines = new DeadlineQueue();
+  private readonly sweep = new DeadlineSweep(this.deadlines, () => this.callsInFlight());
+  readonly reflection = new ServerReflection(this);
+  readonly callers = new CallerStatsTable();
+  draining = false;
+  inFlight = 0;
+  latencyMicros = 0;
+
+  /** By index. */
+  private readonly methods: ServedMethod[];
+  private readonly connections = new Set<ServerConnection>();
+  private lastTimedAt = -Infinity;
+  private onAllClosed: (() => void) | undefined;
+
+  constructor(options: ServerOptions) {
+    const { schema, handlers, instance, limits, log, authorize, restrict, originOf, shedsLoad = false } = options;
+    this.schema = schema;
+    this.instance = instance;
+    this.limits = validateLimits(limits);
+    this.log = log === undefined ? () => {} : unfailing(log);
+    this.authorize = authorize;
+    this.restrict = restrict;
+    this.originOf = originOf;
+    this.assertDeliverer = options.assertDeliverer;
+    this.advice = options.advice;
+    this.tracer = options.tracer;
+    this.slices = shedsLoad ? new TimeSlicer(schema.name, this.limits.queuedCallsMax) : undefined;
+    this.methods = Object.keys(schema.methods).sort().map((name, index) => {
+      const handler = Object.hasOwn(handlers, name) ? handlers[name] : undefined;
+      if (handler === undefined) {
+        throw new CellError("INVALID_ARGUMENT", `serving ${schema.name}: its method ${name} has no handler`);
+      }
+      return new ServedMethod(schema, name, index, handler, this.limits, shedsLoad);
+    });
+  }
+
+  get uptimeMs(): number {
+    return Math.round(performance.now() - this.steadyStartMs);
+  }
+
+  accept(link: Link): void {
+    const { connectionsMax } = this.limits;
+    const connection = new ServerConnection(this, link);
+    const isFull = this.connections.size >= connectionsMax && !this.makeRoom() &&
+      this.connections.size >= connectionsMax + this.roomFor(link.peer, connection.callerClaiming(undefined).service);
+    this.connections.add(connection);
+    link.start(connection, connection.messageBytesMax);
+    if (this.draining) connection.goaway("draining", drainingError(this.schema.name).message);
+    else if (isFull) {
+      connection.goaway(
+        "limit",
+        `${this.schema.name} has ${connectionsMax} busy connections, its limit connectionsMax`,
+      );
+      link.close();
+    }
+  }
+
+  async drain(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void> {
+    this.draining = true;
+    if (this.connections.size === 0) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.onAllClosed = resolve;
+    const error = new CellError("UNAVAILABLE", `${this.schema.name} stopped before the call was done`);
+    const onTime = async (): Promise<void> => {
+      const hasCalls = [...this.methods.values()].some(({ hasStreams, inFlight }) => !hasStreams && inFlight > 0);
+      if (mayGoOn !== undefined && hasCalls && await mayGoOn()) timer = setTimeout(onTime, DRAIN_ASK_MS).unref();
+      else for (const connection of [...this.connections]) connection.end(error);
+    };
+    let timer = setTimeout(onTime, graceMs);
+    for (const connection of [...this.connections]) {
+      connection.goaway("draining", drainingError(this.schema.name).message);
+    }
+    await promise;
+    clearTimeout(timer);
+  }
+
+  stats(): ServerStats {
+    const { schema, instance, connections, inFlight, draining, methods, uptimeMs, slices } = this;
+    const gates = methods.flatMap(({ gate }) => gate ?? []);
+    return {
+      service: schema.name,
+      instance,
+      uptimeMs,
+      connections: connections.size,
+      inFlight,
+      calls: methods.reduce((sum, { calls }) => sum + calls, 0),
+      errors: methods.reduce((sum, { errors }) => sum + errors, 0),
+      queued: gates.reduce((sum, gate) => sum + gate.queuedCalls, slices?.queue.size ?? 0),
+      shed: gates.reduce((sum, gate) => sum + gate.shedCalls, slices?.queue.shedCalls ?? 0),
+      draining,
+      methods: Object.fromEntries(methods.map((served) => [served.name, served.stats()])),
+    };
+  }
+
+  totals(): CallTotals {
+    return { outcomes: this.methods.flatMap((served) => served.totals()), callers: this.callers.totals() };
+  }
+
+  /**
+   * Throws RESOURCE_EXHAUSTED when a connection with `connectionCalls` in flight may not have one more. `claimed` is the
+   * service that its client says it is.
+   */
+  admit(connectionCalls: number, peer: Peer, claimed: string | undefined): void {
+    const { connectionCallsMax, callsMax } = this.limits;
+    const limit = connectionCalls >= connectionCallsMax
+      ? "connectionCallsMax"
+      : this.inFlight >= callsMax && this.inFlight >= callsMax + this.roomFor(peer, claimed)
+      ? "callsMax"
+      : undefined;
+    if (limit === undefined) return;
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `calling ${this.schema.name}: ${this.limits[limit]} calls are in flight, its limit ${limit}`,
+      { retryable: true, data: { started: false, limit } },
+    );
+  }
+
+  methodAt(index: number): ServedMethod {
+    const served = this.methods[index];
+    if (served !== undefined) return served;
+    throw new CellError(
+      "NOT_FOUND",
+      `calling method ${index} of ${this.schema.name}: it has ${this.methods.length}, from 0 on`,
+      { data: { started: false } },
+    );
+  }
+
+  methodNamed(name: string): ServedMethod | undefined {
+    return this.methods.find((served) => served.name === name);
+  }
+
+  /** A method's name for a message, whatever the index. */
+  describe(index: number): string {
+    const served = this.methods[index];
+    if (served !== undefined) return `${this.schema.name}.${served.name}`;
+    return index >= REFLECTION_FIRST ? "a reserved method" : `method ${index} of ${this.schema.name}`;
+  }
+
+  onCallStarted(call: ActiveCall): void {
+    const { served } = call;
+    this.inFlight++;
+    served.calls++;
+    served.inFlight++;
+    if (this.tracer !== undefined) call.span = this.tracer.serve(this.schema.name, served.name, call.receivedTrace);
+    if (call.fixedAt === UNFIXED) this.sweep.onCall();
+    else this.deadlines.add(call, call.arrivedAt);
+  }
+
+  /** The deadline of a call in the queue has moved. */
+  requeue(call: ActiveCall, now: number): void {
+    this.deadlines.remove(call);
+    this.deadlines.add(call, now);
+  }
+
+  /** A call has its last answer, or nobody waits for one any more. */
+  onCallEnded(call: ActiveCall, errorCode: Code | undefined): void {
+    const { served, arrivedAt } = call;
+    const caller = call.connection.caller!;
+    this.inFlight--;
+    served.inFlight--;
+    caller.calls++;
+    if (errorCode !== undefined) {
+      caller.errors++;
+      served.errors++;
+    }
+    if (arrivedAt !== UNTIMED) this.record(call, errorCode, performance.now());
+    else if (errorCode === undefined) served.passOver();
+    else served.recordFailure(errorCode);
+    if (call.queueEntry !== undefined) this.deadlines.remove(call);
+    call.span?.end(errorCode);
+  }
+
+  /** A request did not become a call. */
+  onRefused(method: number, code: Code): void {
+    if (COUNTED_REFUSALS.has(code)) this.methods[method]?.recordFailure(code, 0);
+  }
+
+  onConnectionClosed(connection: ServerConnection): void {
+    this.connections.delete(connection);
+    if (this.connections.size === 0) this.onAllClosed?.();
+  }
+
+  /** A timed call has ended. How long a stream lasts says nothing of the server's load. */
+  private record(call: ActiveCall, errorCode: Code | undefined, now: number): void {
+    const { served, arrivedAt, ranAt = arrivedAt, hasStarted, hasWaited } = call;
+    const micros = Math.min((now - arrivedAt) * 1000, LATENCY_MICROS_MAX);
+    if (errorCode !== undefined) served.recordFailure(errorCode, micros);
+    const calls = errorCode === undefined ? served.record(micros, !hasWaited) : 1;
+    if (call.isTimed) {
+      const queueMicros = hasStarted ? (ranAt - arrivedAt) * 1000 : micros;
+      call.connection.timing = { queueMicros, handlerMicros: micros - queueMicros };
+    }
+    if (served.hasStreams) return;
+    call.connection.caller!.histogram.record(micros, calls);
+    const weight = Math.min(1, Math.max(LATENCY_WEIGHT, (now - this.lastTimedAt) / LATENCY_STALE_MS));
+    this.latencyMicros += (micros - this.latencyMicros) * weight;
+    this.lastTimedAt = now;
+    if (hasWaited) served.gate?.measure(now - ranAt, now);
+    else if (hasStarted) this.slices?.spend(now - ranAt);
+  }
+
+  private *callsInFlight(): Generator<ActiveCall> {
+    for (const connection of this.connections) yield* connection.callsInFlight();
+  }
+
+  /**
+   * Calls, and connections, that a caller may have beyond the limit: whatever clients do, instances of the service can go on
+   * together, and the node agent can look after them.
+   */
+  private roomFor(peer: Peer, claimed: string | undefined): number {
+    const { service } = callerOf(peer, claimed);
+    return service === this.schema.name || service === NUCLEUS ? this.limits.connectionCallsMax : 0;
+  }
+
+  /** Sends the oldest connection that has nothing in flight away; false when all of them are busy. */
+  private makeRoom(): boolean {
+    for (const connection of this.connections) {
+      if (connection.isBusy || connection.isLeaving) continue;
+      connection.goaway("idle", `${this.schema.name} needs room for another connection`);
+      connection.link.close();
+      return true;
+    }
+    return false;
+  }
+}
+
+/** A log entry shows what user code threw, and that may throw when it is looked at: no call may hang because of it. */
+function unfailing(log: (entry: ServerLogEntry) => void): (entry: ServerLogEntry) => void {
+  return (entry) => {
+    try {
+      log(entry);
+    } catch {
+      log({ level: entry.level, message: entry.message });
+    }
+  };
+}

@@ -1,4 +1,0 @@
-import { describeTransport } from "./testing/conformance.ts";
-import { RELAYED, TRANSPORTS } from "./testing/test_transports.ts";
-
-for (const transport of [...TRANSPORTS, RELAYED]) describeTransport(transport);
