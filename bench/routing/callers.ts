@@ -1,12 +1,12 @@
 import { SECOND } from "../../lib/base/mod.ts";
 import {
   Balancer,
-  KnownInstance,
   STRATEGIES,
   type StrategyKind,
   subsetFor,
   subsetOf,
   TICK_MS,
+  TrackedInstance,
 } from "../../lib/rpc/routing/core/mod.ts";
 import type { Random, Timeline } from "../../lib/base/sim/mod.ts";
 import type { SimulatedServer } from "./server.ts";
@@ -39,7 +39,7 @@ export const OURS: ReadonlyMap<string, (around: Surroundings) => Caller> = new M
   Object.entries(STRATEGIES).map(([name, kind]) => [name, (around) => routedCaller(kind, around)]),
 );
 
-class Connection extends KnownInstance {
+class Connection extends TrackedInstance {
   readonly startedAtMs: number;
 
   constructor(readonly server: SimulatedServer, zone: number) {

@@ -38,7 +38,7 @@ export async function* routeSamples(
   service: RemoteService,
   call: (() => Promise<unknown>) | undefined,
 ): AsyncGenerator<RouteSample, void, void> {
-  const survey = service.survey();
+  const survey = service.prober();
   const snapshot = async (): Promise<CounterSnapshot> => {
     const stats = await survey.stats();
     return { atMs: performance.now(), view: service.route(), stats };

@@ -16,7 +16,7 @@ import {
 } from "../host/home/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { dialLocal, type LocalTransport } from "../shm/mod.ts";
-import { brokenFile, type Directory, type Endpoint, type TransportChoice } from "../rpc/routing/mod.ts";
+import { brokenFileError, type Directory, type Endpoint, type TransportChoice } from "../rpc/routing/mod.ts";
 import { DirectoryMemory } from "./directory_memory.ts";
 
 /** How many running services an error lists when none has a near name. */
@@ -138,7 +138,7 @@ async function dial(access: MachineAccess, holder: NameOwner, transport: Transpo
 
 function notAccepting(holder: NameOwner, cause?: CellError): CellError {
   const { instance, pid, broken } = holder;
-  if (broken !== undefined) return brokenFile(instance, pid, broken);
+  if (broken !== undefined) return brokenFileError(instance, pid, broken);
   const who = pid === undefined ? "its process" : `its process (pid ${pid})`;
   return new CellError("UNAVAILABLE", `${instance} does not accept connections: ${who} is starting or stopping`, {
     data: { started: false },

@@ -10,12 +10,13 @@
  *   (`activate.ts`).
  * - Without an agent, or for a name that the agent does not know, the call fails with NOT_FOUND at once. A client that
  *   has reached the service before gives a restart two seconds.
- * - When no node has the service, the error names the nodes that could not be asked (`lib/rpc/routing/nowhere.ts`).
+ * - When no node has the service, the error names the nodes that could not be asked
+ *   (`lib/rpc/routing/errors/service_not_found.ts`).
  *
- * **The caller chooses the transport** (`lib/rpc/routing/transport.ts`), once for each client: by its option, by the environment, else
- * the fastest that works. A server says in its lock file that it takes shared memory, because an older server would end
- * the connection if it were asked. Commands that look into a service or speak with the agent keep to the socket,
- * whatever the environment says.
+ * **The caller chooses the transport** (`lib/rpc/routing/transport_choice.ts`), once for each client: by its option, by
+ * the environment, else the fastest that works. A server says in its lock file that it takes shared memory, because an
+ * older server would end the connection if it were asked. Commands that look into a service or speak with the agent
+ * keep to the socket, whatever the environment says.
  *
  * **Ending.** A draining service stops listening and gives its name up first. Then it finishes its calls, while a
  * successor starts. New calls that still reach it are refused as not started, and clients make them again on the

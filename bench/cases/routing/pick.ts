@@ -1,5 +1,5 @@
 import { heapStats } from "bun:jsc";
-import { Balancer, KnownInstance, STRATEGIES, type StrategyName } from "../../../lib/rpc/routing/core/mod.ts";
+import { Balancer, STRATEGIES, type StrategyName, TrackedInstance } from "../../../lib/rpc/routing/core/mod.ts";
 import { type Case, compare, type Measurement } from "../../harness/mod.ts";
 
 const PICKS = 100_000;
@@ -36,7 +36,7 @@ export const routingPick: Case = {
 /** Makes what picks `PICKS` times among instances with different loads and latencies, and gives the nanoseconds of one. */
 function pickerOf(strategy: StrategyName, count: number): () => number {
   const balancer = new Balancer(STRATEGIES[strategy], Math.random);
-  const instances = Array.from({ length: count }, (_, index) => new KnownInstance(`s@${index}`, 1));
+  const instances = Array.from({ length: count }, (_, index) => new TrackedInstance(`s@${index}`, 1));
   balancer.update(instances, [], 0);
   for (const instance of instances) {
     instance.report(Math.floor(8 * Math.random()), 1 + Math.random(), 0);

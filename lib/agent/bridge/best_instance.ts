@@ -1,5 +1,5 @@
 import type { Link } from "../../net/mod.ts";
-import { DIALS_MAX, type Endpoint, firstReached, REACH_PATIENCE_MS, speciesInOrder } from "../../rpc/routing/mod.ts";
+import { DIAL_STAGGER_MS, DIALS_MAX, dialStaggered, type Endpoint, speciesInOrder } from "../../rpc/routing/mod.ts";
 
 /** A connection, and the instance at its other end. */
 export interface DialedInstance {
@@ -33,5 +33,5 @@ export function dialBest(endpoints: readonly Endpoint[], species: string | undef
     isDecided = true;
     return { endpoint, link };
   };
-  return firstReached(bestFirst(endpoints, species).slice(0, DIALS_MAX), dial, REACH_PATIENCE_MS);
+  return dialStaggered(bestFirst(endpoints, species).slice(0, DIALS_MAX), dial, DIAL_STAGGER_MS);
 }

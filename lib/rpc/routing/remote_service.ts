@@ -5,8 +5,8 @@ import type { Schema } from "../../schema/mod.ts";
 import type { Priority } from "../../net/wire/mod.ts";
 import type { RouteView } from "./route_view.ts";
 import type { RoutingOptions } from "./routing_options.ts";
-import type { Survey } from "./survey.ts";
-import type { TransportChoice } from "./transport.ts";
+import type { InstanceProber } from "./instance_prober.ts";
+import type { TransportChoice } from "./transport_choice.ts";
 
 /** How a client of a service calls. */
 export interface ConnectServiceOptions {
@@ -88,7 +88,7 @@ export interface RemoteService {
   /** The instances as this client sees them, and its counters. */
   route(): RouteView;
   /** Looks at the instances without calling a method. */
-  survey(): Survey;
+  prober(): InstanceProber;
   /** Cancels what is in flight; later calls fail. */
   close(): Promise<void>;
 }

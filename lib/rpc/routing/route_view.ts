@@ -52,9 +52,9 @@ export interface RouteView {
 }
 
 /** What a pool knows at this moment. */
-export function viewOf(service: string, { lineup, traffic }: Pool): RouteView {
+export function viewOf(service: string, { endpointSet, traffic }: Pool): RouteView {
   const nowMs = traffic.clock.now();
-  const picks = lineup.usable.reduce((sum, connection) => sum + connection.picks, 0);
+  const picks = endpointSet.usable.reduce((sum, connection) => sum + connection.picks, 0);
   const routeOf = (connection: PooledConnection): InstanceRoute => {
     const { name, release = null, distance, client, latency, inFlight, health, breaker, weight } = connection;
     const load = connection.load;
@@ -72,7 +72,7 @@ export function viewOf(service: string, { lineup, traffic }: Pool): RouteView {
       ejectedUntil: breaker.state === "open" ? Math.round(Date.now() + breaker.openUntilMs - nowMs) : null,
       ejections: breaker.openings,
       weight,
-      isOnTrial: lineup.onTrial.includes(connection),
+      isOnTrial: endpointSet.onTrial.includes(connection),
       picks: connection.picks,
       share: picks === 0 ? 0 : connection.picks / picks,
       failures: connection.failures,
@@ -87,10 +87,12 @@ export function viewOf(service: string, { lineup, traffic }: Pool): RouteView {
   }]);
   return {
     service,
-    strategy: lineup.policy.strategy,
-    listed: lineup.listed.length,
-    instances: lineup.usable.map(routeOf).sort((a, b) => a.instance.localeCompare(b.instance, "en", { numeric: true })),
-    unreachable: lineup.unreached,
+    strategy: endpointSet.policy.strategy,
+    listed: endpointSet.listed.length,
+    instances: endpointSet.usable.map(routeOf).sort((a, b) =>
+      a.instance.localeCompare(b.instance, "en", { numeric: true })
+    ),
+    unreachable: endpointSet.unreached,
     counters: { calls: traffic.calls, ...traffic.counters },
     methods: Object.fromEntries(methods),
   };

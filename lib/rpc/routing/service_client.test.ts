@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { rejection, thrownBy } from "../../base/testing/mod.ts";
 import { currentCall } from "../mod.ts";
 import { until } from "../../../test/harness/until.ts";
-import { FAILURES_TO_OPEN } from "./core/breaker.ts";
+import { FAILURES_TO_OPEN } from "./core/circuit_breaker.ts";
 import { SUBSET_DEFAULT } from "./core/mod.ts";
 import { ServiceClient } from "./service_client.ts";
 import { tally, TestFleet } from "./testing/test_fleet.ts";

@@ -4,20 +4,20 @@ import { createClient, type Fallback, type RpcClient } from "../client/mod.ts";
 import type { Hello, ServerStats } from "../protocol/mod.ts";
 import { openCall } from "../server/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { keyOfCall } from "./call_key.ts";
-import type { Directory, Endpoint } from "./directory.ts";
-import { Hedger, isFinal } from "./hedger.ts";
-import { hopeless } from "./hopeless_call.ts";
-import { CoarseClock, HOPELESS_MS, Pool, type PooledConnection } from "./pool/mod.ts";
+import { keyOfCall } from "./hash_key.ts";
+import type { Directory, Endpoint } from "./service_directory.ts";
+import { Hedger, isFinal } from "./retry/hedger.ts";
+import { checkDeadline } from "./retry/deadline_check.ts";
+import { CoarseClock, DEADLINE_CHECK_MS, Pool, type PooledConnection } from "./pool/mod.ts";
 import type { ConnectServiceOptions, RemoteCallOptions, RemoteService, TransportInUse } from "./remote_service.ts";
-import type { Request } from "./request.ts";
-import { RetriedCall } from "./retried_call.ts";
-import { RetriedStream } from "./retried_stream.ts";
+import type { Request } from "./retry/retry_decision.ts";
+import { RetriedCall } from "./retry/retried_call.ts";
+import { RetriedStream } from "./retry/retried_stream.ts";
 import { type RouteView, viewOf } from "./route_view.ts";
 import { checkedRouting, routingProblem } from "./routing_options.ts";
-import { Survey } from "./survey.ts";
-import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "./transport.ts";
-import { watchStreams } from "./watched_streams.ts";
+import { InstanceProber } from "./instance_prober.ts";
+import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "./transport_choice.ts";
+import { watchStreams } from "./retry/replayable_arguments.ts";
 
 /** See `RemoteService`. Gives calls to the connections of a pool, and makes those again that may be made again. */
 export class ServiceClient implements RemoteService {
@@ -55,7 +55,7 @@ export class ServiceClient implements RemoteService {
   }
 
   connectedSchema(): Schema | undefined {
-    return this.#pool.lineup.preferred.find(({ client }) => !client.draining)?.schema;
+    return this.#pool.endpointSet.preferred.find(({ client }) => !client.draining)?.schema;
   }
 
   hello(): Promise<Hello> {
@@ -72,9 +72,10 @@ export class ServiceClient implements RemoteService {
 
   /** The first attempt on a connection that exists costs little more than the call itself. */
   call(method: string, args: readonly unknown[], options?: RemoteCallOptions): Promise<unknown> {
-    const { lineup, traffic } = this.#pool;
+    const { endpointSet, traffic } = this.#pool;
     if (!Array.isArray(args)) return Promise.reject(this.#noArray(method));
-    const isPlain = options === undefined && lineup.isPlain && traffic.nowMs - traffic.missedAtMs >= HOPELESS_MS;
+    const isPlain = options === undefined && endpointSet.isPlain &&
+      traffic.nowMs - traffic.missedAtMs >= DEADLINE_CHECK_MS;
     return isPlain ? this.#send(method, args, undefined, undefined) : this.#callWithCare(method, args, options ?? {});
   }
 
@@ -121,8 +122,8 @@ export class ServiceClient implements RemoteService {
     return viewOf(this.service, this.#pool);
   }
 
-  survey(): Survey {
-    return new Survey(this.#pool);
+  prober(): InstanceProber {
+    return new InstanceProber(this.#pool);
   }
 
   async close(): Promise<void> {
@@ -145,18 +146,18 @@ export class ServiceClient implements RemoteService {
 
   /** A call with options, a key or a priority, or whose deadline may be too short. */
   #callWithCare(method: string, args: readonly unknown[], options: RemoteCallOptions): Promise<unknown> {
-    const { lineup, traffic } = this.#pool;
+    const { endpointSet, traffic } = this.#pool;
     const problem = this.#problemOf(method, options);
     if (problem !== undefined) return Promise.reject(problem);
-    if (options.onAttempt !== undefined || lineup.injectsFaults) {
+    if (options.onAttempt !== undefined || endpointSet.injectsFaults) {
       return this.#run(this.#callRequest(method, args, options));
     }
-    if (traffic.clock.now() - traffic.missedAtMs < HOPELESS_MS) {
+    if (traffic.clock.now() - traffic.missedAtMs < DEADLINE_CHECK_MS) {
       const leftMs = Math.min(
         options.timeoutMs ?? this.defaults.timeoutMs ?? Infinity,
         openCall()?.remainingMs() ?? Infinity,
       );
-      const refusal = hopeless(this.#pool, `calling ${this.service}.${method}`, method, leftMs);
+      const refusal = checkDeadline(this.#pool, `calling ${this.service}.${method}`, method, leftMs);
       if (refusal !== undefined) return Promise.reject(refusal);
     }
     return this.#send(method, args, this.#prioritised(options), this.#keyHash(method, args, options));
@@ -164,7 +165,7 @@ export class ServiceClient implements RemoteService {
 
   /** A call's options with the client's priority, where the call has none of its own. */
   #prioritised(options: RemoteCallOptions | undefined): RemoteCallOptions | undefined {
-    const { priority } = this.#pool.lineup.policy;
+    const { priority } = this.#pool.endpointSet.policy;
     return priority === undefined || (options?.priority ?? openCall()?.priority) !== undefined
       ? options
       : { ...options, priority };
@@ -183,7 +184,7 @@ export class ServiceClient implements RemoteService {
 
   /** Undefined unless the strategy has keys. A call without a key gets a random one. */
   #keyHash(method: string, args: readonly unknown[], options: RemoteCallOptions | undefined): number | undefined {
-    const { isKeyed, policy, usable } = this.#pool.lineup;
+    const { isKeyed, policy, usable } = this.#pool.endpointSet;
     if (!isKeyed || usable.length === 0) return undefined;
     const key = options?.key ?? keyOfCall(policy.key, usable[0]!.schema.methods[method], args);
     return hashText(String(key ?? Math.random()));

@@ -2,7 +2,7 @@ import { afterEach, expect, jest, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import { rejection, settled } from "../../base/testing/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import { type Endpoint, isNowhere } from "../../rpc/routing/mod.ts";
+import { type Endpoint, isServiceNotFound } from "../../rpc/routing/mod.ts";
 import type { AgentState } from "./node_agent.ts";
 import {
   ClusterDirectory,
@@ -187,14 +187,14 @@ test.each(
     `no service named hello is deployed here. ${said}`,
     true,
   ]);
-  expect(isNowhere(error)).toBe(true);
+  expect(isServiceNotFound(error)).toBe(true);
 });
 
 test("a service is not said to be nowhere when the agent did not say so", async () => {
   const world = new World();
   world.agent.onLookup = () => Promise.reject(new CellError("DEADLINE_EXCEEDED", "no answer"));
   const error = await rejection(world.find());
-  expect([error.code, error.message, isNowhere(error)]).toEqual([
+  expect([error.code, error.message, isServiceNotFound(error)]).toEqual([
     "UNAVAILABLE",
     "no service named hello is deployed here. Whether another node has it the node agent does not say: no answer",
     false,
@@ -207,7 +207,7 @@ test("a service is not said to be nowhere when the agent is too slow to name its
   const answering = world.agent.self;
   world.agent.self = () => Promise.reject(new CellError("DEADLINE_EXCEEDED", "no answer"));
   const error = await rejection(world.find());
-  expect([error.code, error.retryable, isNowhere(error)]).toEqual(["UNAVAILABLE", true, false]);
+  expect([error.code, error.retryable, isServiceNotFound(error)]).toEqual(["UNAVAILABLE", true, false]);
   world.agent.self = answering;
   expect(await world.find()).toEqual(["near/hello@1 1"]);
 });
@@ -216,13 +216,13 @@ test("a service is not said to be nowhere when the agent does not say which node
   const world = new World();
   world.agent.members = () => Promise.reject(new CellError("DEADLINE_EXCEEDED", "no answer"));
   const error = await rejection(world.find());
-  expect([error.code, error.retryable, isNowhere(error)]).toEqual(["UNAVAILABLE", true, false]);
+  expect([error.code, error.retryable, isServiceNotFound(error)]).toEqual(["UNAVAILABLE", true, false]);
 });
 
 test("an agent that lacks the list of services only costs the near names", async () => {
   const world = new World();
   world.agent.services = () => Promise.reject(new CellError("NOT_FOUND", "no such method"));
-  expect(isNowhere(await rejection(world.find()))).toBe(true);
+  expect(isServiceNotFound(await rejection(world.find()))).toBe(true);
 });
 
 test("a listing outlasts an error of the agent, but hides no fault of the program", async () => {

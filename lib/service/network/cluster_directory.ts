@@ -1,7 +1,7 @@
 import type { CatalogInstance } from "../agent_api/mod.ts";
 import { answerWithin, CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted } from "../../rpc/mod.ts";
-import { type Directory, type Endpoint, nowhere, type Reach } from "../../rpc/routing/mod.ts";
+import { type Directory, type Endpoint, type SearchScope, serviceNotFound } from "../../rpc/routing/mod.ts";
 import type { NodeAgent, OwnNode } from "./node_agent.ts";
 import { notOnline } from "./not_online.ts";
 import { type InstanceDialer, remoteEndpoint } from "./remote_endpoint.ts";
@@ -66,7 +66,7 @@ export class ClusterDirectory implements Directory {
     return this.#self === undefined ? here : [...this.#named(here), ...elsewhere];
   }
 
-  async find(service: string, reach: Reach = "near"): Promise<Endpoint[]> {
+  async find(service: string, reach: SearchScope = "near"): Promise<Endpoint[]> {
     const { local, agent, isInsisting } = this.options;
     const here = isInsisting ? [] : this.#named(local.ready(service));
     const known = [...here, ...this.#elsewhere()];
@@ -198,7 +198,13 @@ export class ClusterDirectory implements Directory {
     const services = names instanceof CellError ? [] : names;
     const others = members instanceof CellError ? [] : members.filter(({ isSelf }) => !isSelf);
     const silent = others.filter(({ state }) => SILENT.has(state)).map(({ name }) => name);
-    return nowhere({ service, here, services, silent, wasAsked: others.some(({ state }) => state === "alive") });
+    return serviceNotFound({
+      service,
+      here,
+      services,
+      silent,
+      wasAsked: others.some(({ state }) => state === "alive"),
+    });
   }
 }
 

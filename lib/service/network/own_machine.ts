@@ -1,5 +1,5 @@
 import { CellError, toCellError } from "../../base/mod.ts";
-import { type Directory, type Endpoint, someOf } from "../../rpc/routing/mod.ts";
+import { abbreviatedList, type Directory, type Endpoint } from "../../rpc/routing/mod.ts";
 import type { NodeAgent } from "./node_agent.ts";
 
 /** What a directory of this machine only is made of. */
@@ -34,7 +34,7 @@ export class OwnMachine implements Directory {
     if (agent.state() !== "online") return undefined;
     const known = await agent.discover(service).catch(() => []);
     if (known.length === 0) return undefined;
-    const nodes = someOf([...new Set(known.map(({ node }) => node))]);
+    const nodes = abbreviatedList([...new Set(known.map(({ node }) => node))]);
     const message =
       `connecting to ${service}: the transport ${transport} reaches this machine only, and ${service} runs on ` +
       `${nodes}. Use the transport auto, quic or tls.`;

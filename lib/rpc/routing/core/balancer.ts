@@ -1,15 +1,15 @@
 import { MS, SECOND } from "../../../base/mod.ts";
-import { OPEN_FIRST_MS } from "./breaker.ts";
-import { eligibleOf, hasWeight, isHealthy } from "./eligible.ts";
-import { type KnownInstance, type Outcome, PUSH_BACK_MS_MAX, REPORT_MS_MAX } from "./known_instance.ts";
-import { OutlierSearch } from "./outliers.ts";
+import { OPEN_FIRST_MS } from "./circuit_breaker.ts";
+import { eligibleOf, hasWeight, isHealthy } from "./eligible_instances.ts";
+import { type Outcome, PUSH_BACK_MS_MAX, REPORT_MS_MAX, type TrackedInstance } from "./tracked_instance.ts";
+import { OutlierDetector } from "./outlier_detector.ts";
 import type { Strategy, StrategyKind } from "./strategies/strategy.ts";
 
 /** How often the driver calls `tick` while calls are made. */
 export const TICK_MS = 100 * MS;
 /** How often outliers are looked for. */
 export const OUTLIER_PERIOD_MS = 5 * SECOND;
-/** Farther instances get calls for this long after the near ones last lacked room. Shorter would swing between the two. */
+/** Farther instances get calls for this long after the near ones last lacked headroom. Shorter would swing between the two. */
 export const SPILL_MS = 10 * SECOND;
 /** An instance that has lost every comparison for this long, and for so many rounds of picks, gets one call. */
 export const RETRIAL = { afterMs: 10 * SECOND, afterRounds: 20 };
@@ -21,7 +21,7 @@ export const WEIGHT_KEPT_MS = 15 * SECOND;
 const TRIP_MS = [0, 0.5 * MS, 2 * MS, 50 * MS];
 
 /** Picks among the instances that one caller is connected to, and learns from the outcomes of its calls. */
-export class Balancer<T extends KnownInstance> {
+export class Balancer<T extends TrackedInstance> {
   /** How many calls were begun. */
   picks = 0;
   /** The greatest distance at which instances are wanted; undefined where the strategy takes no account of distance. */
@@ -39,7 +39,7 @@ export class Balancer<T extends KnownInstance> {
   #besides: Strategy<T>;
   /** The candidates as they were when they were last chosen. */
   #chosenAs: readonly Pick<T, "share" | "globalId">[] = [];
-  readonly #outliers = new OutlierSearch<T>();
+  readonly #outliers = new OutlierDetector<T>();
   #searchedAtMs = -Infinity;
   #spilledAtMs = -Infinity;
   #picksAtPing = 0;
@@ -190,12 +190,12 @@ export class Balancer<T extends KnownInstance> {
     for (const instance of unknown) instance.guess(workMs + tripMsOf(instance));
   }
 
-  /** The nearest distance at which an instance has room, or may have: one that is not connected yet. */
+  /** The nearest distance at which an instance has headroom, or may have: one that is not connected yet. */
   #reachAt(nowMs: number): number {
     const distances = TRIP_MS.map((_, distance) => distance).filter((distance) =>
       (this.#spare[distance] ?? 0) > 0 || this.#instances.some((instance) => instance.distance === distance)
     );
-    const hasRoom = (distance: number): boolean => {
+    const hasHeadroom = (distance: number): boolean => {
       const peers = this.#instances.filter((instance) => instance.distance === distance);
       const nextTripMs = TRIP_MS[distances.find((other) => other > distance) ?? distance]!;
       const roomy = peers.filter((instance) =>
@@ -205,7 +205,7 @@ export class Balancer<T extends KnownInstance> {
       return 2 * roomy.length >= peers.length;
     };
     const [nearest = 0] = distances;
-    const needed = distances.find(hasRoom) ?? distances.at(-1) ?? 0;
+    const needed = distances.find(hasHeadroom) ?? distances.at(-1) ?? 0;
     if (needed > nearest && needed >= this.reach!) this.#spilledAtMs = nowMs;
     return Math.abs(nowMs - this.#spilledAtMs) < SPILL_MS ? Math.max(needed, this.reach!) : needed;
   }
@@ -248,6 +248,6 @@ export class Balancer<T extends KnownInstance> {
   }
 }
 
-function tripMsOf({ tripMs, distance }: KnownInstance): number {
+function tripMsOf({ tripMs, distance }: TrackedInstance): number {
   return tripMs ?? TRIP_MS[distance]!;
 }

@@ -1,5 +1,5 @@
 import { hashText, mixBits, MS } from "../../../base/mod.ts";
-import type { Distance } from "./known_instance.ts";
+import type { Distance } from "./tracked_instance.ts";
 import type { StrategyKind } from "./strategies/strategy.ts";
 
 /** A caller connects to so many instances. More spread one busy caller further; with fewer, what it knows of each is fresher. */
@@ -40,7 +40,7 @@ export function rankOf(id: string, seed: number): number {
 
 /**
  * 0 for the nearest instances and for those without an estimate, and one more for each doubling of the round trip. Callers
- * choose by chance within a band: by exact estimates, all callers of a site would choose the same instances.
+ * choose at random within a band: by exact estimates, all callers of a site would choose the same instances.
  */
 export function bandOf({ rttMs = 0 }: Listed): number {
   return rttMs >= BAND_FIRST_MS ? 1 + Math.floor(Math.log2(rttMs / BAND_FIRST_MS)) : 0;

@@ -2,12 +2,12 @@ import { type CellError, MINUTE, MS } from "../../../base/mod.ts";
 import type { CallObserver, Fallback, RpcClient, RunningCall } from "../../client/mod.ts";
 import type { Hello } from "../../protocol/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
-import { outcomeOf, retryAfterMs } from "../call_outcome.ts";
-import { KnownInstance, type Outcome } from "../core/mod.ts";
-import type { Endpoint } from "../directory.ts";
+import { outcomeOf, retryAfterMs } from "../errors/call_outcome.ts";
+import { type Outcome, TrackedInstance } from "../core/mod.ts";
+import type { Endpoint } from "../service_directory.ts";
 import { adviceIn, type InstanceAdvice } from "../instance_advice.ts";
-import type { Species, Versioned } from "./species.ts";
-import type { Traffic } from "./traffic.ts";
+import type { Species, Versioned } from "./species_preference.ts";
+import type { TrafficStats } from "./traffic_stats.ts";
 
 /**
  * So old, a connection through a relay is made anew: the relay may have been taken because the direct ways were slow for a moment,
@@ -28,7 +28,7 @@ export interface Greeted {
 }
 
 /** One connection of a pool. It tells the balancer what becomes of every call on it. */
-export class PooledConnection extends KnownInstance implements Versioned, CallObserver {
+export class PooledConnection extends TrackedInstance implements Versioned, CallObserver {
   /** For people. */
   readonly name: string;
   readonly client: RpcClient;
@@ -63,7 +63,11 @@ export class PooledConnection extends KnownInstance implements Versioned, CallOb
   #untilTimed = 1;
   #timedAt = -Infinity;
 
-  constructor(endpoint: Omit<Endpoint, "dial">, { client, hello, schema }: Greeted, private readonly traffic: Traffic) {
+  constructor(
+    endpoint: Omit<Endpoint, "dial">,
+    { client, hello, schema }: Greeted,
+    private readonly traffic: TrafficStats,
+  ) {
     super(endpoint.id, endpoint.distance);
     this.name = endpoint.name ?? endpoint.id;
     this.client = client;
@@ -128,7 +132,7 @@ export class PooledConnection extends KnownInstance implements Versioned, CallOb
 
   onEnd(call: RunningCall, error: CellError | undefined): void {
     const { traffic } = this;
-    // The only instance has no rival: what its timed calls tell is enough.
+    // The only instance is compared with no other: what its timed calls tell is enough.
     if (error !== undefined || call.timedAt !== 0 || !this.isAlone) return this.#learnFrom(call, error);
     this.unansweredSinceMs = Infinity;
     traffic.balancer.end(this, "served", traffic.nowMs);

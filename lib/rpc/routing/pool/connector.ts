@@ -2,15 +2,15 @@ import { answerWithin, CellError, MS, SECOND, toCellError } from "../../../base/
 import { notStarted } from "../../protocol/mod.ts";
 import type { RpcClient } from "../../client/mod.ts";
 import { bandOf, rankOf } from "../core/mod.ts";
-import type { Endpoint } from "../directory.ts";
-import { type Try, withTries } from "../tries.ts";
+import type { Endpoint } from "../service_directory.ts";
+import { type FailedAttempt, withFailedAttempts } from "../errors/failed_attempts.ts";
 import type { Greeted, PooledConnection } from "./connection.ts";
-import { firstReached } from "./first_reached.ts";
-import type { Clock } from "./traffic.ts";
-import { Unreachable } from "./unreachable.ts";
+import { dialStaggered } from "./staggered_dial.ts";
+import type { Clock } from "./traffic_stats.ts";
+import { UnreachableInstances } from "./unreachable_instances.ts";
 
 /** When an instance has not been reached after so long, the next one is tried as well. */
-export const REACH_PATIENCE_MS = 500 * MS;
+export const DIAL_STAGGER_MS = 500 * MS;
 /** A call tries to connect to at most so many instances before it waits. */
 export const DIALS_MAX = 8;
 /** A further instance that does not say who it is within this time gets no calls. */
@@ -33,7 +33,7 @@ export interface ConnectorOptions {
 /** Makes a pool's connections: one at a time to each instance, shared by all callers that need it. */
 export class Connector {
   isClosed = false;
-  readonly unreachable = new Unreachable();
+  readonly unreachable = new UnreachableInstances();
   readonly #dialing = new Map<string, Promise<PooledConnection>>();
   /** Clients that calls wait for, and whose instances have not said yet who they are. */
   readonly #greeting = new Map<string, RpcClient>();
@@ -51,14 +51,14 @@ export class Connector {
    */
   async reachAny(candidates: readonly Endpoint[]): Promise<PooledConnection> {
     const ordered = this.#inOrder(candidates).slice(0, DIALS_MAX);
-    const tries: Try[] = [];
+    const failedAttempts: FailedAttempt[] = [];
     const reach = (endpoint: Endpoint): Promise<PooledConnection> =>
       this.#dial(endpoint, "call").catch((thrown: unknown) => {
-        tries.push({ instance: endpoint.name ?? endpoint.id, error: toCellError(thrown) });
+        failedAttempts.push({ instance: endpoint.name ?? endpoint.id, error: toCellError(thrown) });
         throw thrown;
       });
-    const connection = await firstReached(ordered, reach, REACH_PATIENCE_MS).catch((thrown: unknown) => {
-      throw withTries(toCellError(thrown), tries);
+    const connection = await dialStaggered(ordered, reach, DIAL_STAGGER_MS).catch((thrown: unknown) => {
+      throw withFailedAttempts(toCellError(thrown), failedAttempts);
     });
     this.giveUp(ordered.map(({ id }) => id));
     return connection;
@@ -66,7 +66,7 @@ export class Connector {
 
   /** A connection to one instance that a call would like; undefined when it is not there soon, and then it is passed over. */
   async reachIfSoon(endpoint: Endpoint): Promise<PooledConnection | undefined> {
-    const connection = await answerWithin(this.#dial(endpoint, "spread"), REACH_PATIENCE_MS).catch(() => undefined);
+    const connection = await answerWithin(this.#dial(endpoint, "spread"), DIAL_STAGGER_MS).catch(() => undefined);
     const nowMs = this.options.clock.now();
     if (connection === undefined && !this.unreachable.has(endpoint.id, nowMs)) this.unreachable.add(endpoint.id, nowMs);
     return connection;

@@ -1,5 +1,5 @@
 import { HashRing } from "../core/mod.ts";
-import type { Endpoint } from "../directory.ts";
+import type { Endpoint } from "../service_directory.ts";
 
 /**
  * Which listed instance owns a key, connected or not. The owner among all instances is also the owner among any part of them

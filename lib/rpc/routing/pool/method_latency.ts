@@ -5,8 +5,10 @@ import { LatencyHistogram } from "../../stats/mod.ts";
 export const SAMPLES_MIN = 20;
 /** ...which ends after this many, or after this time. */
 const GENERATION = { samples: 1_000, ms: 5 * SECOND };
-/** After a call has missed its deadline, calls with a hopeless one are held back for this long. Then one is tried again. */
-export const HOPELESS_MS = 1 * SECOND;
+/**
+ * After a call has missed its deadline, calls whose deadline is too short are held back for this long. Then one is tried again.
+ */
+export const DEADLINE_CHECK_MS = 1 * SECOND;
 
 /** How long one caller's calls of one method take, on all instances together. */
 export class MethodLatency {
@@ -40,7 +42,7 @@ export class MethodLatency {
   }
 
   /** Whether a call with so much time cannot be answered: no recent call was that fast, and one has just been too late. */
-  isHopeless(leftMs: number, nowMs: number): boolean {
-    return leftMs < this.fastestMs && nowMs - this.missedAtMs < HOPELESS_MS;
+  cannotFinishIn(leftMs: number, nowMs: number): boolean {
+    return leftMs < this.fastestMs && nowMs - this.missedAtMs < DEADLINE_CHECK_MS;
   }
 }

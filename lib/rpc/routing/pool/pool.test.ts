@@ -3,11 +3,11 @@ import { seededRandom } from "../../../base/mod.ts";
 import { eachOnSteadyClock, rejection, settled } from "../../../base/testing/mod.ts";
 import { DETOUR_MS_MAX, type PooledConnection } from "./connection.ts";
 import { SUBSET_DEFAULT } from "../core/mod.ts";
-import { verdictWithoutClient } from "../request.ts";
-import { REACH_PATIENCE_MS } from "./connector.ts";
+import { retryDecisionWithoutClient } from "../retry/retry_decision.ts";
+import { DIAL_STAGGER_MS } from "./connector.ts";
 import { NEAR_MS_MAX, Pool, REFRESH_MS, SPREAD_AFTER_MS } from "./pool.ts";
 import { type FakeClient, type FakeInstance, FakeService } from "./testing/fake_service.ts";
-import { PASSED_OVER_FIRST_MS, PASSED_OVER_MS_MAX } from "./unreachable.ts";
+import { PASSED_OVER_FIRST_MS, PASSED_OVER_MS_MAX } from "./unreachable_instances.ts";
 
 const clock = eachOnSteadyClock();
 const { random } = Math;
@@ -17,7 +17,7 @@ afterEach(() => {
   Math.random = random;
 });
 
-/** A pool at the beginning of time, in a process whose chance is seeded. */
+/** A pool at the beginning of time, in a process whose randomness is seeded. */
 class World {
   readonly service = new FakeService();
   readonly random: () => number;
@@ -43,7 +43,7 @@ class World {
 
   /** How many connections take new calls. */
   get size(): number {
-    return this.pool.lineup.usable.length;
+    return this.pool.endpointSet.usable.length;
   }
 
   /** Lets `ms` pass with a call at the end, and everything settle that the call has set off. */
@@ -230,12 +230,12 @@ test("a method that does not fit the best species is called on the next one, oth
   world.service.start(2, { species: "newer", release: 2 });
   const first = (await world.use("gone"))!;
   expect(first.species).toBe("newest");
-  world.pool.noteMisfit(first, "gone");
+  world.pool.noteMismatch(first, "gone");
   const second = (await world.pool.acquire({ method: "gone" }, new Set([first.id])))!;
   expect(second.species).toBe("newer");
   expect(world.picked("gone")).toEqual(["s@2"]);
   expect(world.picked("kept")).toEqual(["s@1"]);
-  world.pool.noteMisfit(second, "gone");
+  world.pool.noteMismatch(second, "gone");
   expect(await world.pool.acquire({ method: "gone" }, new Set([first.id, second.id]))).toBeUndefined();
   // The next call is told by the best species what is wrong.
   expect(world.picked("gone")).toEqual(["s@1"]);
@@ -330,7 +330,7 @@ test("a near instance that keeps quiet when it is connected to is not waited for
   let reached: string | undefined;
   const using = world.use().then((connection) => void (reached = connection!.id));
   await settled();
-  jest.advanceTimersByTime(REACH_PATIENCE_MS - 1);
+  jest.advanceTimersByTime(DIAL_STAGGER_MS - 1);
   await settled();
   expect([reached, world.service.dials]).toEqual([undefined, 1]);
   jest.advanceTimersByTime(1);
@@ -347,7 +347,7 @@ test("when an instance of this machine takes a connection and says nothing, the 
   const using = world.use().then((connection) => void (reached = connection!.id));
   await settled();
   expect([reached, world.service.dials]).toEqual([undefined, 1]);
-  jest.advanceTimersByTime(REACH_PATIENCE_MS);
+  jest.advanceTimersByTime(DIAL_STAGGER_MS);
   await using;
   expect([reached, world.service.dials]).toEqual(["s@2", 2]);
 });
@@ -360,9 +360,9 @@ test("a call that waits for a slow instance while another call reaches a faster 
   const waiting = rejection(world.pool.acquire({ method: "m" }, new Set(["s@2"])));
   const other = world.use();
   await settled();
-  jest.advanceTimersByTime(REACH_PATIENCE_MS);
+  jest.advanceTimersByTime(DIAL_STAGGER_MS);
   expect((await other)?.id).toBe("s@2");
-  expect(verdictWithoutClient(await waiting)).toBe("again");
+  expect(retryDecisionWithoutClient(await waiting)).toBe("again");
 });
 
 test("when all instances nearby say nothing, the other nodes are asked as well", async () => {

@@ -2,14 +2,14 @@ import { answerWithin, MS, SECOND } from "../../../base/mod.ts";
 import type { LinkTransport } from "../../../net/mod.ts";
 import type { RpcClient } from "../../client/mod.ts";
 import { TICK_MS } from "../core/mod.ts";
-import type { Directory, Endpoint, Reach } from "../directory.ts";
+import type { Directory, Endpoint, SearchScope } from "../service_directory.ts";
 import type { RoutingOptions } from "../routing_options.ts";
 import { type Greeted, PooledConnection } from "./connection.ts";
 import { Connector } from "./connector.ts";
-import { nodeOf } from "./new_releases.ts";
-import { Lineup, listedFirst } from "./lineup.ts";
-import { Misfits, type Species, speciesInOrder } from "./species.ts";
-import { type Clock, Traffic } from "./traffic.ts";
+import { nodeOf } from "./trial_releases.ts";
+import { EndpointSet, listedFirst } from "./endpoint_set.ts";
+import { SchemaMismatches, type Species, speciesInOrder } from "./species_preference.ts";
+import { type Clock, TrafficStats } from "./traffic_stats.ts";
 
 /** How often the instances are listed again while calls are made. */
 export const REFRESH_MS = 1 * SECOND;
@@ -47,12 +47,12 @@ const NONE: ReadonlySet<string> = new Set();
 export class Pool {
   /** Whether an instance was ever reached. */
   wasReached = false;
-  readonly traffic: Traffic;
-  readonly lineup: Lineup;
+  readonly traffic: TrafficStats;
+  readonly endpointSet: EndpointSet;
   readonly #connector: Connector;
   readonly #closing = new AbortController();
-  readonly #misfits = new Misfits();
-  readonly #finding = new Map<Reach, Promise<Endpoint[]>>();
+  readonly #mismatches = new SchemaMismatches();
+  readonly #finding = new Map<SearchScope, Promise<Endpoint[]>>();
   /** Each call adds the share of a release on trial, and the call that fills it goes there. */
   #trialCredit = Math.random();
   #tickAt = Infinity;
@@ -66,9 +66,9 @@ export class Pool {
   constructor(private readonly options: PoolOptions) {
     const { service, directory, clock, connect, pinned, routing } = options;
     const seed = Math.floor(Math.random() * 2 ** 32);
-    const traffic = this.traffic = new Traffic(clock);
+    const traffic = this.traffic = new TrafficStats(clock);
     this.#connector = new Connector({ service, clock, seed, connect, adopt: (...args) => this.#adopt(...args) });
-    this.lineup = new Lineup({ traffic, unreachable: this.#connector.unreachable, seed, pinned, routing });
+    this.endpointSet = new EndpointSet({ traffic, unreachable: this.#connector.unreachable, seed, pinned, routing });
     directory.onChange?.(() => this.#onChanged());
   }
 
@@ -94,8 +94,8 @@ export class Pool {
   pick(method: string | undefined, keyHash?: number, tried: ReadonlySet<string> = NONE): PooledConnection | undefined {
     const nowMs = this.tick();
     for (;;) {
-      const isPlain = tried.size === 0 && keyHash === undefined && this.lineup.trialShare === 0 &&
-        this.#misfits.isEmpty;
+      const isPlain = tried.size === 0 && keyHash === undefined && this.endpointSet.trialShare === 0 &&
+        this.#mismatches.isEmpty;
       const connection = isPlain
         ? this.traffic.balancer.pick(nowMs)
         : this.#pickWithCare(method, keyHash, tried, nowMs);
@@ -128,7 +128,7 @@ export class Pool {
   /** Whether an instance runs that is none of `tried`. */
   async listsOthers(tried: ReadonlySet<string>): Promise<boolean> {
     if (!this.#hasListed) await this.#list();
-    return this.lineup.listed.some(({ id }) => !tried.has(id));
+    return this.endpointSet.listed.some(({ id }) => !tried.has(id));
   }
 
   /** Does what is due: pings, ejections, a new listing. Calls drive it, so a client that makes none does nothing. */
@@ -139,16 +139,16 @@ export class Pool {
   }
 
   /** Remembers that `method` as the caller knows it does not fit the species of `connection`. */
-  noteMisfit(connection: PooledConnection, method: string): void {
-    this.#misfits.add(connection.species, method);
+  noteMismatch(connection: PooledConnection, method: string): void {
+    this.#mismatches.add(connection.species, method);
   }
 
   /** Cancels what is in flight; nothing is picked or connected any more. */
   async close(): Promise<void> {
     const greetings = this.#connector.close();
     this.#closing.abort();
-    this.lineup.retire(() => true);
-    await Promise.all([greetings, ...[...this.lineup.open].map(({ client }) => client.close())]);
+    this.endpointSet.retire(() => true);
+    await Promise.all([greetings, ...[...this.endpointSet.open].map(({ client }) => client.close())]);
   }
 
   #pickWithCare(
@@ -164,25 +164,28 @@ export class Pool {
     const isFirst = tried.size === 0;
     const onTrial = isFirst && method !== undefined ? this.#onTrial(method, keyHash, nowMs) : undefined;
     if (onTrial !== undefined) return onTrial;
-    const fits = this.#misfits.isEmpty || this.#misfits.fitting([this.lineup.preferred[0]?.species], method).length > 0;
+    const fits = this.#mismatches.isEmpty ||
+      this.#mismatches.fitting([this.endpointSet.preferred[0]?.species], method).length > 0;
     if (isFirst && fits) return balancer.pick(nowMs, keyHash);
     return balancer.pickAmong(this.#fitting(method, tried), nowMs, keyHash);
   }
 
   /** An instance of the release on trial, if this call is of its share. A key stays on its side. */
   #onTrial(method: string, keyHash: number | undefined, nowMs: number): PooledConnection | undefined {
-    const { onTrial, trialShare, preferred } = this.lineup;
+    const { onTrial, trialShare, preferred } = this.endpointSet;
     if (onTrial.length === 0 || preferred.length === 0) return undefined;
     this.#trialCredit = keyHash === undefined ? this.#trialCredit % 1 + trialShare : keyHash % 1024 / 1024 + trialShare;
     if (this.#trialCredit < 1) return undefined;
-    const fit = onTrial.filter((one) => one.health === "up" && this.#misfits.fitting([one.species], method).length > 0);
+    const fit = onTrial.filter((one) =>
+      one.health === "up" && this.#mismatches.fitting([one.species], method).length > 0
+    );
     return this.traffic.balancer.pickAmong(fit, nowMs, keyHash);
   }
 
   /** The owner of a key, if there is no connection to it yet. */
   #missingOwner(keyHash: number | undefined, tried: ReadonlySet<string>): Endpoint | undefined {
     if (keyHash === undefined || !this.traffic.balancer.hasSpare) return undefined;
-    const { owners, preferred } = this.lineup;
+    const { owners, preferred } = this.endpointSet;
     const nowMs = this.traffic.clock.now();
     const owner = owners.ownerOf(keyHash, (id) => tried.has(id) || this.#connector.unreachable.has(id, nowMs));
     return preferred.some(({ id }) => id === owner?.id) ? undefined : owner;
@@ -190,8 +193,8 @@ export class Pool {
 
   /** The connections of the best species that has the method, other than to the instances `tried`. */
   #fitting(method: string | undefined, tried: ReadonlySet<string>): readonly PooledConnection[] {
-    for (const species of this.#fittingSpecies(this.lineup.order, method, tried)) {
-      const ofSpecies = this.lineup.usable.filter((connection) => connection.species === species);
+    for (const species of this.#fittingSpecies(this.endpointSet.order, method, tried)) {
+      const ofSpecies = this.endpointSet.usable.filter((connection) => connection.species === species);
       if (ofSpecies.length > 0) return listedFirst(ofSpecies.filter(({ id }) => !tried.has(id)));
     }
     return [];
@@ -203,7 +206,7 @@ export class Pool {
     method: string | undefined,
     tried: ReadonlySet<string>,
   ): readonly Species[] {
-    const fitting = this.#misfits.fitting(order, method);
+    const fitting = this.#mismatches.fitting(order, method);
     return fitting.length === 0 && tried.size === 0 ? order : fitting;
   }
 
@@ -220,7 +223,11 @@ export class Pool {
     return connection;
   }
 
-  async #acquireFrom(reach: Reach, need: Need, tried: ReadonlySet<string>): Promise<PooledConnection | undefined> {
+  async #acquireFrom(
+    reach: SearchScope,
+    need: Need,
+    tried: ReadonlySet<string>,
+  ): Promise<PooledConnection | undefined> {
     const { counters } = this.traffic;
     this.#connector.refuseIfClosed();
     const beganAt = performance.now();
@@ -228,7 +235,7 @@ export class Pool {
     const foundAt = performance.now();
     counters.findingMs += foundAt - beganAt;
     this.#connector.refuseIfClosed();
-    this.lineup.learn(endpoints);
+    this.endpointSet.learn(endpoints);
     let reached: PooledConnection | undefined;
     try {
       for (let step = 0; step < STEPS_MAX; step++) {
@@ -260,7 +267,7 @@ export class Pool {
     tried: ReadonlySet<string>,
   ): Promise<PooledConnection> {
     if (!this.#hasListed) await this.#list();
-    const known = new Set(this.lineup.usable.map(nodeOf));
+    const known = new Set(this.endpointSet.usable.map(nodeOf));
     const others = this.#toDial(need.method, tried).filter((endpoint) => !known.has(nodeOf(endpoint)));
     const other = others.length === 0 ? undefined : await this.#connector.reachAny(others).catch(() => undefined);
     if (other === undefined) return standby;
@@ -269,13 +276,13 @@ export class Pool {
 
   /** An instance that has to say which share its release gets, before even a single call can be placed. */
   #unaskedTrial(tried: ReadonlySet<string>): Endpoint | undefined {
-    const { parted: { unasked }, nearTrial } = this.lineup;
+    const { releaseGroups: { unasked }, nearTrial } = this.endpointSet;
     return nearTrial.find((endpoint) => unasked.includes(endpoint) && !tried.has(endpoint.id));
   }
 
   /** The instances of the best species that has the method. Those on trial are the last resort. */
   #toDial(method: string | undefined, tried: ReadonlySet<string>): Endpoint[] {
-    const { parted: { ranked, onTrial }, usable } = this.lineup;
+    const { releaseGroups: { ranked, onTrial }, usable } = this.endpointSet;
     const [species] = this.#fittingSpecies(speciesInOrder(ranked, this.options.pinned), method, tried);
     const trialIds = new Set(onTrial.map(({ id }) => id));
     const settled = ranked.filter((one) => one.species === species && !tried.has(one.id) && !trialIds.has(one.id));
@@ -284,7 +291,7 @@ export class Pool {
   }
 
   /** Callers that look for the same share what is found. */
-  #find(reach: Reach): Promise<Endpoint[]> {
+  #find(reach: SearchScope): Promise<Endpoint[]> {
     let finding = this.#finding.get(reach);
     if (finding === undefined) {
       finding = this.options.directory.find(this.options.service, reach).finally(() => this.#finding.delete(reach));
@@ -297,9 +304,9 @@ export class Pool {
     const { balancer } = this.traffic;
     const { reach } = balancer;
     this.#tickAt = nowMs + TICK_MS;
-    for (const connection of balancer.tick(nowMs, this.lineup.onTrial)) connection.ping();
+    for (const connection of balancer.tick(nowMs, this.endpointSet.onTrial)) connection.ping();
     const isDue = nowMs >= this.#refreshAt || balancer.reach !== reach;
-    if (isDue && this.lineup.usable.length > 0) void this.#refresh();
+    if (isDue && this.endpointSet.usable.length > 0) void this.#refresh();
   }
 
   /** Lists the instances again and connects to further ones, in the background of the calls that are made. */
@@ -314,7 +321,7 @@ export class Pool {
     try {
       await this.#list();
       // Waiting for a connection would hide the other changes.
-      for (const endpoint of this.lineup.endPeriod()) this.#connector.spreadTo(endpoint);
+      for (const endpoint of this.endpointSet.endPeriod()) this.#connector.spreadTo(endpoint);
     } catch {
       // A directory that cannot be read stops nobody who is connected already.
     } finally {
@@ -324,28 +331,28 @@ export class Pool {
   }
 
   async #list(): Promise<void> {
-    const { lineup, options: { directory, service } } = this;
+    const { endpointSet, options: { directory, service } } = this;
     const listed = await directory.list(service).finally(() => this.#hasListed = true);
-    lineup.usable = lineup.usable.filter(({ client }) => !client.draining);
-    lineup.learn(listed);
-    for (const connection of listed.length > 1 ? lineup.usable : []) connection.askServed();
+    endpointSet.usable = endpointSet.usable.filter(({ client }) => !client.draining);
+    endpointSet.learn(listed);
+    for (const connection of listed.length > 1 ? endpointSet.usable : []) connection.askServed();
   }
 
   /** A caller that waits picks no connection, so nothing else would look. */
   #onChanged(): void {
-    if (!this.isClosed && this.lineup.open.size > 0) void this.#refresh();
+    if (!this.isClosed && this.endpointSet.open.size > 0) void this.#refresh();
   }
 
   #adopt(endpoint: Endpoint, greeted: Greeted): PooledConnection {
     const connection = new PooledConnection(endpoint, greeted, this.traffic);
-    const isFirst = this.lineup.usable.length === 0;
-    this.lineup.add(connection);
-    if (this.lineup.listed.length > 1) connection.askServed();
+    const isFirst = this.endpointSet.usable.length === 0;
+    this.endpointSet.add(connection);
+    if (this.endpointSet.listed.length > 1) connection.askServed();
     this.traffic.counters.connections++;
     this.wasReached = true;
     void connection.client.closed.then(() => {
-      this.lineup.open.delete(connection);
-      if (this.lineup.usable.includes(connection)) this.#drop(connection);
+      this.endpointSet.open.delete(connection);
+      if (this.endpointSet.usable.includes(connection)) this.#drop(connection);
     });
     if (isFirst) this.#tickAt = this.#refreshAt = this.traffic.clock.now() + SPREAD_AFTER_MS;
     return connection;
@@ -353,7 +360,7 @@ export class Pool {
 
   /** Gives no more calls to an instance that leaves, and looks at the next call which one has taken its place. */
   #drop(connection: PooledConnection): void {
-    this.lineup.retire((other) => other === connection);
+    this.endpointSet.retire((other) => other === connection);
     this.#tickAt = this.#refreshAt = -Infinity;
   }
 }

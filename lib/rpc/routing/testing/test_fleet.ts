@@ -4,7 +4,7 @@ import type { Link } from "../../../net/mod.ts";
 import { createServer, type RpcServer, type ServerOptions } from "../../mod.ts";
 import { finishSchema, type Method, type Schema } from "../../../schema/mod.ts";
 import { until } from "../../../../test/harness/until.ts";
-import type { Directory, Endpoint } from "../directory.ts";
+import type { Directory, Endpoint } from "../service_directory.ts";
 import type { InstanceAdvice } from "../instance_advice.ts";
 import type { ConnectServiceOptions } from "../remote_service.ts";
 import { ServiceClient } from "../service_client.ts";

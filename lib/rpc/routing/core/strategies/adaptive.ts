@@ -1,6 +1,6 @@
-import type { KnownInstance } from "../known_instance.ts";
+import type { TrackedInstance } from "../tracked_instance.ts";
 import { NOISE_MS } from "../latency_estimate.ts";
-import { Staying } from "./staying.ts";
+import { Sticky } from "./sticky.ts";
 import type { Strategy, StrategyKind } from "./strategy.ts";
 
 /** An instance is hot above this quantile of the known loads. */
@@ -18,16 +18,16 @@ export const PATIENCE_ROUNDS = 16;
 /**
  * The default: the rule of Prequal (Wydrowski et al., "Load is not what you should balance", NSDI 2024), fed by answers
  * instead of probes. Of the cold instances it takes the one with the lowest latency at its present load, and the least
- * loaded one if all are hot. Equally fast instances take turns, by their weights, except in a loop of quick calls (`staying.ts`).
+ * loaded one if all are hot. Equally fast instances take turns, by their weights, except in a loop of quick calls (`sticky.ts`).
  */
 export const adaptive: StrategyKind = {
   scope: "nearest",
   learnsByTrial: true,
   seeksFaster: true,
-  create: (random) => new Staying(new HotAndCold(random), random),
+  create: (random) => new Sticky(new HotAndCold(random), random),
 };
 
-class HotAndCold<T extends KnownInstance> implements Strategy<T> {
+class HotAndCold<T extends TrackedInstance> implements Strategy<T> {
   #candidates: readonly T[] = [];
   /** Of many candidates, those that are compared. Each pick replaces one: the worst and the oldest in turn. */
   #shortlist: T[] = [];
@@ -89,7 +89,7 @@ class HotAndCold<T extends KnownInstance> implements Strategy<T> {
   }
 }
 
-function leastLoadedOf<T extends KnownInstance>(instances: readonly T[]): T {
+function leastLoadedOf<T extends TrackedInstance>(instances: readonly T[]): T {
   let least = instances[0]!;
   let leastLoad = Infinity;
   for (let index = 0; index < instances.length; index++) {

@@ -1,25 +1,25 @@
 import { describe, expect, test } from "bun:test";
-import { FAILURES_TO_OPEN, OPEN_FIRST_MS } from "../breaker.ts";
-import { DEGRADED_AFTER_MS } from "../known_instance.ts";
-import { OneCaller } from "../testing/one_caller.ts";
-import { STRATEGIES, type StrategyName } from "./by_name.ts";
+import { FAILURES_TO_OPEN, OPEN_FIRST_MS } from "../circuit_breaker.ts";
+import { DEGRADED_AFTER_MS } from "../tracked_instance.ts";
+import { SimulatedCaller } from "../testing/simulated_caller.ts";
+import { STRATEGIES, type StrategyName } from "./strategy_table.ts";
 
 describe.each(Object.keys(STRATEGIES) as StrategyName[])("%s", (name) => {
   test("has no instance without candidates, and the only one with one", () => {
-    expect(new OneCaller(name, 0).balancer.pick(0)).toBeUndefined();
-    expect(new OneCaller(name, 1).call(10)).toEqual([10]);
+    expect(new SimulatedCaller(name, 0).balancer.pick(0)).toBeUndefined();
+    expect(new SimulatedCaller(name, 1).call(10)).toEqual([10]);
   });
 
   test.each([2, 5, 40])("spreads calls over %d equal instances", (count) => {
-    for (const calls of new OneCaller(name, count).call(500 * count)) expect(calls).toBeWithin(325, 675);
+    for (const calls of new SimulatedCaller(name, count).call(500 * count)) expect(calls).toBeWithin(325, 675);
   });
 
   test("makes the same picks from the same seed", () => {
-    expect(new OneCaller(name, 7, 3).call(500)).toEqual(new OneCaller(name, 7, 3).call(500));
+    expect(new SimulatedCaller(name, 7, 3).call(500)).toEqual(new SimulatedCaller(name, 7, 3).call(500));
   });
 
   test("picks only among the instances that a call has not tried", () => {
-    const { balancer, instances, random } = new OneCaller(name, 6);
+    const { balancer, instances, random } = new SimulatedCaller(name, 6);
     const untried = instances.slice(3);
     for (let draw = 0; draw < 200; draw++) {
       expect(untried).toContain(balancer.pickAmong(untried, 0, random() * 2 ** 32 >>> 0)!);
@@ -27,7 +27,7 @@ describe.each(Object.keys(STRATEGIES) as StrategyName[])("%s", (name) => {
   });
 
   test("gives an instance that is added calls, and one that is removed none", () => {
-    const caller = new OneCaller(name, 3);
+    const caller = new SimulatedCaller(name, 3);
     caller.call(300);
     caller.add(1);
     expect(caller.call(1_000)[3]).toBeGreaterThan(100);
@@ -36,7 +36,7 @@ describe.each(Object.keys(STRATEGIES) as StrategyName[])("%s", (name) => {
   });
 
   test("stops calling an instance that fails fast, and returns to it when it has recovered", () => {
-    const caller = new OneCaller(name, 4);
+    const caller = new SimulatedCaller(name, 4);
     const bad = Object.assign(caller.instances[0]!, { takesMs: () => 0.01, outcome: () => "failed" });
     expect(caller.call(10_000)[0]).toBeLessThanOrEqual(FAILURES_TO_OPEN);
     Object.assign(bad, { takesMs: () => 1, outcome: () => "served" });
@@ -45,7 +45,7 @@ describe.each(Object.keys(STRATEGIES) as StrategyName[])("%s", (name) => {
   });
 
   test("stops calling an instance that has stalled", () => {
-    const caller = new OneCaller(name, 4);
+    const caller = new SimulatedCaller(name, 4);
     caller.call(500);
     caller.instances[0]!.takesMs = () => Infinity;
     caller.call(DEGRADED_AFTER_MS, 2);
@@ -53,7 +53,7 @@ describe.each(Object.keys(STRATEGIES) as StrategyName[])("%s", (name) => {
   });
 
   test("gives an instance of weight 0 calls only when no other one can take them", () => {
-    const caller = new OneCaller(name, 1);
+    const caller = new SimulatedCaller(name, 1);
     caller.add(1, 0, { weight: 0 });
     expect(caller.call(100)).toEqual([100, 0]);
     caller.instances[0]!.outcome = () => "failed";
@@ -61,14 +61,14 @@ describe.each(Object.keys(STRATEGIES) as StrategyName[])("%s", (name) => {
   });
 
   test("gives an instance that rejects every call at once no more than its share", () => {
-    const caller = new OneCaller(name, 4);
+    const caller = new SimulatedCaller(name, 4);
     for (const instance of caller.instances) instance.takesMs = () => 100;
     Object.assign(caller.instances[0]!, { takesMs: () => 0.01, outcome: () => "rejected" });
     expect(caller.call(2_000)[0]).toBeLessThan(600);
   });
 
   test("spreads first attempts as before while other picks are made between them", () => {
-    const caller = new OneCaller(name, 4);
+    const caller = new SimulatedCaller(name, 4);
     const counts = [0, 0, 0, 0];
     for (let call = 0; call < 1_000; call++) {
       counts[caller.call(1).indexOf(1)]!++;
@@ -78,20 +78,20 @@ describe.each(Object.keys(STRATEGIES) as StrategyName[])("%s", (name) => {
   });
 
   test("calls all instances when all fail", () => {
-    const caller = new OneCaller(name, 3);
+    const caller = new SimulatedCaller(name, 3);
     for (const instance of caller.instances) instance.outcome = () => "failed";
     caller.call(300);
     expect(Math.min(...caller.call(600))).toBeGreaterThan(50);
   });
 
   test.each([0, -1, NaN, Infinity, "2"])("works when every weight is %p", (weight) => {
-    const caller = new OneCaller(name, 0);
+    const caller = new SimulatedCaller(name, 0);
     caller.add(3, 0, { weight, cpu: weight, memory: weight, uptimeMs: weight });
     expect(Math.min(...caller.call(3_000))).toBeGreaterThan(200);
   });
 
   test.each([NaN, -5, Infinity, 2 ** 32])("works when an instance reports a load of %p", (load) => {
-    const caller = new OneCaller(name, 3);
+    const caller = new SimulatedCaller(name, 3);
     caller.instances[0]!.says = () => [load, load];
     expect(Math.min(...caller.call(3_000).slice(1))).toBeGreaterThan(600);
     caller.instances[0]!.says = (...truth) => truth;
@@ -100,7 +100,7 @@ describe.each(Object.keys(STRATEGIES) as StrategyName[])("%s", (name) => {
   });
 
   test.each([3_600_000, -3_600_000])("goes on after the clock has jumped by %d ms", (jumpMs) => {
-    const caller = new OneCaller(name, 3);
+    const caller = new SimulatedCaller(name, 3);
     caller.instances[0]!.outcome = () => "failed";
     caller.call(3_000);
     caller.instances[0]!.outcome = () => "served";
@@ -110,7 +110,7 @@ describe.each(Object.keys(STRATEGIES) as StrategyName[])("%s", (name) => {
   });
 
   test("picks among thousands of instances", () => {
-    const caller = new OneCaller(name, 5_000);
+    const caller = new SimulatedCaller(name, 5_000);
     expect(Math.max(...caller.call(2_000, 0.01).filter((calls) => calls > 0))).toBeLessThan(50);
   });
 });

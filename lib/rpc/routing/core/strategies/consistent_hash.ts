@@ -1,5 +1,5 @@
 import { HashRing } from "../hash_ring.ts";
-import type { KnownInstance } from "../known_instance.ts";
+import type { TrackedInstance } from "../tracked_instance.ts";
 import type { Strategy, StrategyKind } from "./strategy.ts";
 
 /** An instance takes calls of its keys up to this many times the mean load. Less moves keys more often. */
@@ -13,7 +13,7 @@ export const LOAD_BOUND_MIN = 16;
  */
 export const consistentHash: StrategyKind = { scope: "owners", create: () => new BoundedRing() };
 
-class BoundedRing<T extends KnownInstance> implements Strategy<T> {
+class BoundedRing<T extends TrackedInstance> implements Strategy<T> {
   #candidates: readonly T[] = [];
   /** Kept when candidates go: the keys of the others stay where they are. */
   #ring: HashRing | undefined;
@@ -48,7 +48,7 @@ class BoundedRing<T extends KnownInstance> implements Strategy<T> {
 }
 
 /** Calls in flight for one unit of weight, the call that is being placed included. */
-function meanLoad(candidates: readonly KnownInstance[]): number {
+function meanLoad(candidates: readonly TrackedInstance[]): number {
   let calls = 1;
   let weight = 0;
   for (let index = 0; index < candidates.length; index++) {

@@ -1,4 +1,4 @@
-import type { KnownInstance } from "../known_instance.ts";
+import type { TrackedInstance } from "../tracked_instance.ts";
 import { NOISE_MS } from "../latency_estimate.ts";
 import type { StrategyKind } from "./strategy.ts";
 import { TwoChoices } from "./two_choices.ts";
@@ -10,6 +10,6 @@ export const fastest: StrategyKind = {
   create: (random) => new TwoChoices(random, cost),
 };
 
-function cost({ latency, inFlight, penalty, share }: KnownInstance): number {
+function cost({ latency, inFlight, penalty, share }: TrackedInstance): number {
   return (latency.peakMs + NOISE_MS) * (inFlight / share + 1) * penalty;
 }

@@ -1,4 +1,4 @@
-import type { KnownInstance } from "../known_instance.ts";
+import type { TrackedInstance } from "../tracked_instance.ts";
 import type { Strategy, StrategyKind } from "./strategy.ts";
 import { TwoChoices } from "./two_choices.ts";
 
@@ -6,11 +6,11 @@ import { TwoChoices } from "./two_choices.ts";
  * This machine, then its zone, then its region, then the rest, of which the fastest is the nearest. A call spills over to
  * the next distance only if it would queue here and not there.
  */
-export const geographic: StrategyKind = { scope: "nearest", create: (random) => new NearestWithRoom(random) };
+export const geographic: StrategyKind = { scope: "nearest", create: (random) => new NearestWithHeadroom(random) };
 
 const FARTHEST = 3;
 
-class NearestWithRoom<T extends KnownInstance> implements Strategy<T> {
+class NearestWithHeadroom<T extends TrackedInstance> implements Strategy<T> {
   readonly #choices: Strategy<T>;
   #candidates: readonly T[] = [];
   /** The candidates by distance, the nearest first; none is empty. */
@@ -37,7 +37,7 @@ class NearestWithRoom<T extends KnownInstance> implements Strategy<T> {
   }
 }
 
-function cost(instance: KnownInstance): number {
+function cost(instance: TrackedInstance): number {
   const tripMs = instance.distance === FARTHEST ? instance.latency.meanMs : Math.max(1, instance.tripMs ?? 1);
   return (instance.load / instance.share + 1) * tripMs * instance.penalty;
 }

@@ -1,4 +1,4 @@
-import type { KnownInstance } from "../known_instance.ts";
+import type { TrackedInstance } from "../tracked_instance.ts";
 import type { StrategyKind } from "./strategy.ts";
 import { TwoChoices } from "./two_choices.ts";
 
@@ -12,7 +12,7 @@ export const leastLoaded: StrategyKind = {
   create: (random) => new TwoChoices(random, cost),
 };
 
-function cost(instance: KnownInstance): number {
+function cost(instance: TrackedInstance): number {
   const spare = Math.max(1, Math.round(STEPS * (1 - Math.max(instance.cpu, instance.memory))));
   return (instance.load / instance.share + 1) * instance.penalty / spare;
 }

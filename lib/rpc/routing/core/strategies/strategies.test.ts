@@ -1,26 +1,26 @@
 import { expect, test } from "bun:test";
 import { SPILL_MS } from "../balancer.ts";
-import { SLOW_START_MS } from "../known_instance.ts";
-import { OneCaller } from "../testing/one_caller.ts";
+import { SLOW_START_MS } from "../tracked_instance.ts";
+import { SimulatedCaller } from "../testing/simulated_caller.ts";
 import { hashText } from "../../../../base/mod.ts";
-import { strategyNamed } from "./by_name.ts";
+import { strategyNamed } from "./strategy_table.ts";
 import { LOAD_BOUND_MIN, LOAD_FACTOR } from "./consistent_hash.ts";
 
 /** An instance that does one call at a time, each in `workMs`. */
 const oneAtATime = (workMs: number) => (inFlight: number): number => workMs * (inFlight + 1);
 
 test("round-robin gives each instance exactly its turn", () => {
-  expect(new OneCaller("round-robin", 3).call(300)).toEqual([100, 100, 100]);
+  expect(new SimulatedCaller("round-robin", 3).call(300)).toEqual([100, 100, 100]);
 });
 
 test("weighted gives calls by weight, evenly spaced", () => {
-  const caller = new OneCaller("weighted", 0);
+  const caller = new SimulatedCaller("weighted", 0);
   for (const weight of [5, 1, 2]) caller.add(1, 0, { weight });
   for (let round = 0; round < 20; round++) expect(caller.call(8)).toEqual([5, 1, 2]);
 });
 
 test("weighted follows a weight that has grown at once", () => {
-  const caller = new OneCaller("weighted", 1);
+  const caller = new SimulatedCaller("weighted", 1);
   const [light] = caller.add(1, 0, { weight: 0.001 });
   caller.call(10, 100);
   light!.describe({ weight: 1 }, caller.nowMs);
@@ -28,29 +28,29 @@ test("weighted follows a weight that has grown at once", () => {
 });
 
 test("least-connections heeds weights while instances are idle", () => {
-  const caller = new OneCaller("least-connections", 1);
+  const caller = new SimulatedCaller("least-connections", 1);
   caller.add(1, 0, { weight: 3 });
   expect(caller.call(2_000)[0]).toBeWithin(400, 600);
 });
 
 test("least-connections gives an instance that keeps calls longer fewer of them", () => {
-  const caller = new OneCaller("least-connections", 2);
+  const caller = new SimulatedCaller("least-connections", 2);
   caller.instances[0]!.takesMs = () => 50;
   expect(caller.call(2_000)[0]).toBeLessThan(100);
 });
 
 test.each([
-  ["calls of other callers", (caller: OneCaller) => caller.instances[0]!.says = (own, ms) => [own + 20, ms]],
-  ["CPU", (caller: OneCaller) => caller.instances[0]!.describe({ cpu: 0.9 }, 0)],
-  ["memory", (caller: OneCaller) => caller.instances[0]!.describe({ memory: 0.9 }, 0)],
+  ["calls of other callers", (caller: SimulatedCaller) => caller.instances[0]!.says = (own, ms) => [own + 20, ms]],
+  ["CPU", (caller: SimulatedCaller) => caller.instances[0]!.describe({ cpu: 0.9 }, 0)],
+  ["memory", (caller: SimulatedCaller) => caller.instances[0]!.describe({ memory: 0.9 }, 0)],
 ])("least-loaded avoids an instance that reports much of %s", (_, burden) => {
-  const caller = new OneCaller("least-loaded", 3);
+  const caller = new SimulatedCaller("least-loaded", 3);
   burden(caller);
   expect(caller.call(1_000)[0]).toBeLessThan(10);
 });
 
 test("fastest leaves an instance at its first slow answer, and tries it again later", () => {
-  const caller = new OneCaller("fastest", 3);
+  const caller = new SimulatedCaller("fastest", 3);
   caller.call(300);
   caller.instances[0]!.takesMs = () => 20;
   expect(caller.call(2_000)[0]).toBeLessThan(5);
@@ -58,8 +58,8 @@ test("fastest leaves an instance at its first slow answer, and tries it again la
   expect(caller.call(6_000, 20)[0]).toBeGreaterThan(5);
 });
 
-test("geographic keeps calls in the zone, spills what it has no room for, and comes back", () => {
-  const caller = new OneCaller("geographic", 0);
+test("geographic keeps calls in the zone, spills what it has no headroom for, and comes back", () => {
+  const caller = new SimulatedCaller("geographic", 0);
   for (const distance of [1, 2, 3] as const) caller.add(1, distance)[0]!.takesMs = oneAtATime(5);
   expect(caller.call(200, 10)).toEqual([200, 0, 0]);
   // A third more than one instance can do.
@@ -70,7 +70,7 @@ test("geographic keeps calls in the zone, spills what it has no room for, and co
 });
 
 test("geographic does not spill into overload", () => {
-  const caller = new OneCaller("geographic", 0);
+  const caller = new SimulatedCaller("geographic", 0);
   caller.add(1, 1)[0]!.takesMs = oneAtATime(5);
   const [far] = caller.add(1, 2);
   far!.measure(5, 0);
@@ -80,7 +80,7 @@ test("geographic does not spill into overload", () => {
 });
 
 test("consistent-hash keeps a key on its instance, and moves only the keys of one that goes", () => {
-  const { balancer, instances } = new OneCaller("consistent-hash", 10);
+  const { balancer, instances } = new SimulatedCaller("consistent-hash", 10);
   const owners = () => Array.from({ length: 2_000 }, (_, key) => balancer.pick(0, hashText(`user ${key}`))!.id);
   const before = owners();
   balancer.update(instances.slice(1).reverse(), [], 0);
@@ -88,7 +88,7 @@ test("consistent-hash keeps a key on its instance, and moves only the keys of on
 });
 
 test("consistent-hash bounds the load of a key that everybody wants", () => {
-  const { balancer, instances } = new OneCaller("consistent-hash", 10);
+  const { balancer, instances } = new SimulatedCaller("consistent-hash", 10);
   const place = (count: number): number => {
     for (let call = 0; call < count; call++) balancer.begin(balancer.pick(0, hashText("hot"))!, 0);
     return Math.max(...instances.map(({ inFlight }) => inFlight));
@@ -99,7 +99,7 @@ test("consistent-hash bounds the load of a key that everybody wants", () => {
 
 test("adaptive gives an instance that is ten times slower under a hundredth of the calls", () => {
   for (const everyMs of [20, 2, 0.2]) {
-    const caller = new OneCaller("adaptive", 2);
+    const caller = new SimulatedCaller("adaptive", 2);
     caller.instances.forEach((instance, index) => instance.takesMs = () => index === 0 ? 50 : 5);
     caller.call(500, everyMs);
     expect(caller.call(10_000, everyMs)[0], `a call every ${everyMs} ms`).toBeLessThan(100);
@@ -107,7 +107,7 @@ test("adaptive gives an instance that is ten times slower under a hundredth of t
 });
 
 test("adaptive loads instances by what they can do when one cannot do it all", () => {
-  const caller = new OneCaller("adaptive", 3);
+  const caller = new SimulatedCaller("adaptive", 3);
   caller.instances.forEach((instance, index) => instance.takesMs = oneAtATime([1, 2, 4][index]!));
   const [fast, middle, slow] = caller.call(20_000, 0.7);
   expect([fast! > middle!, middle! > slow!]).toEqual([true, true]);
@@ -117,7 +117,7 @@ test("adaptive loads instances by what they can do when one cannot do it all", (
 test.each([["is", 200, 200], ["has become", 10, 80]])(
   "adaptive leaves a near instance that %s slow, also with few calls",
   (_, firstMs, laterMs) => {
-    const caller = new OneCaller("adaptive", 1);
+    const caller = new SimulatedCaller("adaptive", 1);
     caller.add(1, 1)[0]!.takesMs = () => 20;
     caller.instances[0]!.takesMs = () => caller.nowMs < 10_000 ? firstMs : laterMs;
     caller.call(80, 250);
@@ -126,34 +126,34 @@ test.each([["is", 200, 200], ["has become", 10, 80]])(
 );
 
 test("adaptive stays on its machine while that is fast enough", () => {
-  const caller = new OneCaller("adaptive", 1);
+  const caller = new SimulatedCaller("adaptive", 1);
   caller.add(1, 1);
   caller.instances[0]!.takesMs = () => 20;
   expect(caller.call(1_000, 30)).toEqual([1_000, 0]);
 });
 
 test("adaptive gives an instance that has stalled a few calls at most", () => {
-  const caller = new OneCaller("adaptive", 3);
+  const caller = new SimulatedCaller("adaptive", 3);
   caller.call(5_000, 0.2);
   caller.instances[0]!.takesMs = () => Infinity;
   expect(caller.call(20_000, 0.2)[0]).toBeLessThanOrEqual(5);
 });
 
 test("adaptive believes its own measurements more than an instance that lies about its load", () => {
-  const caller = new OneCaller("adaptive", 3);
+  const caller = new SimulatedCaller("adaptive", 3);
   for (const instance of caller.instances) instance.says = (own, ms) => [own + 3, ms];
   Object.assign(caller.instances[0]!, { takesMs: () => 40, says: () => [0, 0] });
   expect(caller.call(5_000)[0]).toBeLessThan(50);
 });
 
 test("adaptive avoids an instance that other callers keep busy", () => {
-  const caller = new OneCaller("adaptive", 8);
+  const caller = new SimulatedCaller("adaptive", 8);
   caller.instances[0]!.says = (own) => [own + 30, 10];
   expect(caller.call(8_000)[0]).toBeLessThan(100);
 });
 
 test("adaptive is not put off by one slow call", () => {
-  const caller = new OneCaller("adaptive", 3);
+  const caller = new SimulatedCaller("adaptive", 3);
   let calls = 0;
   caller.instances[0]!.takesMs = () => ++calls === 50 ? 100 : 1;
   caller.call(300);
@@ -161,7 +161,7 @@ test("adaptive is not put off by one slow call", () => {
 });
 
 test("adaptive gives equally fast instances calls by their weights", () => {
-  const caller = new OneCaller("adaptive", 1);
+  const caller = new SimulatedCaller("adaptive", 1);
   caller.add(1, 0, { weight: 2 });
   const [light, heavy] = caller.call(3_000);
   expect(heavy! / light!).toBeWithin(1.5, 2.5);
@@ -170,7 +170,7 @@ test("adaptive gives equally fast instances calls by their weights", () => {
 test.each(["adaptive", "weighted"] as const)(
   "%s gives a new instance few calls at first, and its share after a while",
   (name) => {
-    const caller = new OneCaller(name, 3);
+    const caller = new SimulatedCaller(name, 3);
     caller.call(300);
     caller.add(1, 0, { uptimeMs: 0 });
     expect(caller.call(400)[3]).toBeWithin(1, 40);

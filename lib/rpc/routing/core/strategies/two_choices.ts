@@ -1,14 +1,14 @@
-import type { KnownInstance } from "../known_instance.ts";
+import type { TrackedInstance } from "../tracked_instance.ts";
 import type { Strategy } from "./strategy.ts";
 
 /**
  * Picks the cheaper one of two random candidates. That is nearly as even as looking at all of them, and callers that know
  * the same do not all choose the same one (Mitzenmacher, "The Power of Two Choices in Randomized Load Balancing", 2001).
  */
-export class TwoChoices<T extends KnownInstance> implements Strategy<T> {
+export class TwoChoices<T extends TrackedInstance> implements Strategy<T> {
   constructor(
     private readonly random: () => number,
-    private readonly cost: (instance: KnownInstance) => number,
+    private readonly cost: (instance: TrackedInstance) => number,
   ) {}
 
   pick(candidates: readonly T[]): T {
@@ -17,7 +17,7 @@ export class TwoChoices<T extends KnownInstance> implements Strategy<T> {
     const first = candidates[index]!;
     const second = candidates[(index + 1 + Math.floor(this.random() * (length - 1))) % length]!;
     const difference = this.cost(first) - this.cost(second);
-    // Idle instances cost the same, so chance has to heed their weights.
+    // Idle instances cost the same, so the random choice has to heed their weights.
     if (difference === 0) return this.random() * (first.share + second.share) < first.share ? first : second;
     return difference < 0 ? first : second;
   }

@@ -2,7 +2,7 @@ import { CellError } from "../../../../base/mod.ts";
 import type { LinkTransport } from "../../../../net/mod.ts";
 import type { CallObserver, Hello, RpcClient, RunningCall } from "../../../mod.ts";
 import { finishSchema, type Schema } from "../../../../schema/mod.ts";
-import type { Directory, Endpoint, Reach } from "../../directory.ts";
+import type { Directory, Endpoint, SearchScope } from "../../service_directory.ts";
 
 /** What a test knows of an instance. */
 export interface FakeInstance {
@@ -28,7 +28,7 @@ export class FakeService implements Directory {
   /** How often instances were listed, and connected to. */
   lists = 0;
   dials = 0;
-  onFind: (reach: Reach) => void = () => {};
+  onFind: (reach: SearchScope) => void = () => {};
   #onDial: () => void = () => {};
   #onChange: () => void = () => {};
 
@@ -93,7 +93,7 @@ export class FakeService implements Directory {
     return Promise.resolve([...this.instances.values()].map(endpoint));
   }
 
-  async find(_service: string, reach: Reach = "near"): Promise<Endpoint[]> {
+  async find(_service: string, reach: SearchScope = "near"): Promise<Endpoint[]> {
     this.onFind(reach);
     const found = await this.list();
     if (found.length === 0) throw new CellError("NOT_FOUND", "nobody is there", { data: { started: false } });

@@ -1,0 +1,32 @@
+import type { TrackedInstance } from "./tracked_instance.ts";
+
+/** When less than this share of the instances is healthy, health is ignored: the few would be crushed. */
+export const HEALTHY_SHARE_MIN = 0.5;
+
+/** Whether nothing speaks against calling an instance. */
+export function isHealthy(instance: TrackedInstance, nowMs: number): boolean {
+  return !instance.isSpent && nowMs >= instance.restsUntilMs;
+}
+
+/** An instance of weight 0 stands by: it gets calls only when no other one can. */
+export function hasWeight({ weight }: TrackedInstance): boolean {
+  return weight > 0;
+}
+
+/**
+ * The instances that may get calls: the healthy ones. If those are too few, also the degraded ones; then also the ejected
+ * ones; the ones that are down only if there is no other. `spare` instances could be connected to, and count as healthy.
+ */
+export function eligibleOf<T extends TrackedInstance>(
+  instances: readonly T[],
+  spare: number,
+  nowMs: number,
+): readonly T[] {
+  const needed = Math.max(1, instances.length * HEALTHY_SHARE_MIN - spare * (1 - HEALTHY_SHARE_MIN));
+  const healthy = instances.filter((instance) => isHealthy(instance, nowMs));
+  if (healthy.length >= needed) return healthy.some(hasWeight) ? healthy.filter(hasWeight) : healthy;
+  const alive = instances.filter(({ health }) => health !== "down");
+  const admitted = alive.filter(({ breaker }) => breaker.state === "closed");
+  if (admitted.length >= needed) return admitted;
+  return alive.length > 0 ? alive : instances;
+}

@@ -1,0 +1,43 @@
+import type { CellError, Code } from "../../../base/mod.ts";
+import { type Outcome, PUSH_BACK_MS_MAX } from "../core/mod.ts";
+
+/** The codes that count against an instance. All others say what is wrong with the call, and other instances should say the same. */
+const FAILURES: ReadonlySet<Code> = new Set(["UNKNOWN", "INTERNAL", "DATA_LOSS", "UNAVAILABLE", "DEADLINE_EXCEEDED"]);
+
+/** What an error says of the instance that a call was sent to. */
+export function outcomeOf(error: CellError): Outcome {
+  if (isRefusal(error)) return "refused";
+  // `AbortSignal.timeout` is a deadline in all but name.
+  if (error.code === "CANCELLED") {
+    return (error.cause as Error | undefined)?.name === "TimeoutError" ? "failed" : "withdrawn";
+  }
+  return isFailure(error) ? "failed" : "rejected";
+}
+
+/** Whether an error blames the instance, not the call. */
+export function isFailure({ code }: CellError): boolean {
+  return FAILURES.has(code);
+}
+
+/** Whether an instance had no headroom for a call that another one may have headroom for. */
+export function isRefusal(error: CellError): boolean {
+  if (error.code !== "RESOURCE_EXHAUSTED") return false;
+  return retryAfterMs(error) !== undefined ||
+    (certainlyNotStarted(error) && fieldOf(error, "limit") !== "messageBytesMax");
+}
+
+/** How long a refusal asks its caller to stay away; undefined if it does not say. */
+export function retryAfterMs(error: CellError): number | undefined {
+  const delayMs = error.code === "RESOURCE_EXHAUSTED" ? fieldOf(error, "retryAfterMs") : undefined;
+  return typeof delayMs === "number" && delayMs >= 0 ? Math.min(delayMs, PUSH_BACK_MS_MAX) : undefined;
+}
+
+/** Whether the error promises that nothing was executed. */
+export function certainlyNotStarted(error: CellError): boolean {
+  return fieldOf(error, "started") === false;
+}
+
+/** A field of an error's data; undefined where the data is no object. */
+export function fieldOf({ data }: CellError, name: "started" | "limit" | "reason" | "retryAfterMs"): unknown {
+  return typeof data === "object" && data !== null ? (data as { [field: string]: unknown })[name] : undefined;
+}

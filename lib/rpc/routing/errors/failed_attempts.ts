@@ -1,0 +1,27 @@
+import { CellError } from "../../../base/mod.ts";
+import { certainlyNotStarted } from "./call_outcome.ts";
+
+/** An error names at most so many instances. */
+const NAMED_MAX = 8;
+
+/** An instance that did not take a call, and why. */
+export interface FailedAttempt {
+  readonly instance: string;
+  readonly error: CellError;
+}
+
+/**
+ * The error of a call that no instance took, with a line for each instance that was tried and the same in `data.tried`. An
+ * error of a handler stays as it is, and so does one that says everything: that of a single instance.
+ */
+export function withFailedAttempts(error: CellError, failedAttempts: readonly FailedAttempt[]): CellError {
+  const last = new Map(failedAttempts.map(({ instance, error }) => [instance, error]));
+  if (last.size < 2 || !certainlyNotStarted(error) || "tried" in (error.data as object)) return error;
+  const tried = [...last].slice(0, NAMED_MAX).map(([instance, { code, message }]) => ({ instance, code, message }));
+  const lines = tried.map(({ instance, code, message }) => `\n  tried ${instance}: ${code}: ${message}`);
+  return new CellError(error.code, error.message + lines.join(""), {
+    retryable: error.retryable,
+    data: { ...error.data as object, tried },
+    cause: error.cause,
+  });
+}

@@ -1,0 +1,44 @@
+import { answerWithin, hashText, MS } from "../../base/mod.ts";
+import type { ServerStats } from "../protocol/mod.ts";
+import type { Pool } from "./pool/mod.ts";
+import { wait } from "./retry/cancellable_wait.ts";
+
+/** An instance that has not answered after this time is left out. */
+const ANSWER_MS_MAX = 250 * MS;
+
+/** What a client can find out about a service's instances without calling a method of it. */
+export class InstanceProber {
+  constructor(private readonly pool: Pool) {}
+
+  /**
+   * Picks an instance as for a call, and asks for its counters instead. The pick counts as a call that took the round trip
+   * plus what the instance says its calls take.
+   */
+  async probe(): Promise<void> {
+    const { balancer, clock } = this.pool.traffic;
+    const connection =
+      this.pool.pick(undefined, this.pool.endpointSet.isKeyed ? hashText(`${Math.random()}`) : undefined) ??
+        await this.pool.acquire({ method: undefined });
+    if (connection === undefined) return;
+    const { client } = connection;
+    const beganAt = performance.now();
+    balancer.begin(connection, clock.now());
+    const answered = client.stats().then(async () => {
+      const workMs = client.load.latencyMicros / 1000;
+      connection.report(client.load.inFlight + connection.inFlight, workMs, clock.now());
+      connection.measure(performance.now() - beganAt + workMs, clock.now());
+      await wait(Math.min(workMs, ANSWER_MS_MAX), "probing", undefined);
+    });
+    const ended = answered.then(() => "served" as const, () => "withdrawn" as const);
+    await answerWithin(ended.then((outcome) => balancer.end(connection, outcome, clock.now())), ANSWER_MS_MAX);
+  }
+
+  /** By instance, the counters of the connected ones that answer at once. */
+  async stats(): Promise<Map<string, ServerStats>> {
+    const answers = await Promise.all(this.pool.endpointSet.usable.map(async ({ name, client }) => {
+      const stats = await answerWithin(client.stats(), ANSWER_MS_MAX).catch(() => undefined);
+      return stats === undefined ? [] : [[name, stats] as const];
+    }));
+    return new Map(answers.flat());
+  }
+}

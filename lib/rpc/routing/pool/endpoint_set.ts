@@ -1,0 +1,223 @@
+import { SECOND } from "../../../base/mod.ts";
+import { STRATEGIES, SUBSET_MAX, subsetFor, subsetOf } from "../core/mod.ts";
+import type { Endpoint } from "../service_directory.ts";
+import { DEFAULTS, type RoutingOptions, type RoutingPolicy } from "../routing_options.ts";
+import type { PooledConnection } from "./connection.ts";
+import { KeyOwners } from "./key_owners.ts";
+import { type ReleaseGroups, TrialReleases } from "./trial_releases.ts";
+import { type Species, speciesInOrder } from "./species_preference.ts";
+import type { TrafficStats } from "./traffic_stats.ts";
+import type { UnreachableInstances } from "./unreachable_instances.ts";
+
+/**
+ * An instance of another machine that is no longer listed while calls wait for it, or whose machine has fallen silent, either
+ * lives, and then answers a ping, or is gone, which nothing tells before the transport gives up after a quarter of a minute.
+ */
+export const DOUBT_MS = 3 * SECOND;
+
+/** The parts of an endpoint set. */
+export interface EndpointSetOptions {
+  readonly traffic: TrafficStats;
+  readonly unreachable: UnreachableInstances;
+  /** See `SubsetOptions.seed`. */
+  readonly seed: number;
+  /** The species that the caller was compiled against. */
+  readonly pinned: Species;
+  /** What the caller itself says. */
+  readonly routing: RoutingOptions;
+}
+
+/** Which instances are listed, which are connected, and which connections are wanted. It makes none itself. */
+export class EndpointSet {
+  /** The instances that ran when they were last listed. */
+  listed: readonly Endpoint[] = [];
+  releaseGroups: ReleaseGroups = { onTrial: [], settled: [], ranked: [], unasked: [], canary: undefined };
+  /** Connections that take new calls. */
+  usable: readonly PooledConnection[] = [];
+  /** Those of them that the balancer picks from: of the best species, and not on trial. */
+  preferred: readonly PooledConnection[] = [];
+  /** Those of a release on trial, and the share of calls that they get. */
+  onTrial: readonly PooledConnection[] = [];
+  trialShare = 0;
+  /** The listed instances on trial that this caller would call. */
+  nearTrial: readonly Endpoint[] = [];
+  /** The species of what is listed or usable, the best first. */
+  order: readonly Species[] = [];
+  policy: RoutingPolicy = DEFAULTS;
+  /** Whether the policy delays calls or fails them on purpose. */
+  injectsFaults = false;
+  /** Whether the policy has nothing to add to a call: no key, no priority, no fault. */
+  isPlain = true;
+  readonly owners = new KeyOwners();
+  /** Not closed yet: some finish their last calls. */
+  readonly open = new Set<PooledConnection>();
+  readonly #releases = new TrialReleases();
+  /** The listed instances of the best species that are not on trial. */
+  #best: readonly Endpoint[] = [];
+
+  constructor(private readonly options: EndpointSetOptions) {
+    this.#follow({});
+  }
+
+  /** Whether calls are placed by their keys. */
+  get isKeyed(): boolean {
+    return this.options.traffic.balancer.kind.scope === "owners";
+  }
+
+  /** The names of the listed instances whose last connection could not be made. */
+  get unreached(): string[] {
+    return this.listed.filter(({ id }) => this.options.unreachable.has(id, -Infinity)).map(({ id, name = id }) => name);
+  }
+
+  get #subset(): number {
+    return this.policy.subset ?? subsetFor(this.options.traffic.balancer.kind);
+  }
+
+  /** Takes a listing. */
+  learn(endpoints: readonly Endpoint[]): void {
+    this.listed = endpoints;
+    const listed = new Map(endpoints.map((endpoint) => [endpoint.id, endpoint]));
+    for (const connection of this.open) this.#learnOf(connection, listed.get(connection.id));
+    this.sort();
+  }
+
+  /** Takes a new connection, in the place of an older one to its instance. */
+  add(connection: PooledConnection): void {
+    const others = this.usable.filter(({ id }) => id !== connection.id);
+    // Each distance may have a subset, and as many again that are ejected.
+    const connectionsMax = this.isKeyed ? SUBSET_MAX : 8 * this.#subset;
+    if (others.length >= connectionsMax) others.sort((a, b) => b.lastPick - a.lastPick).length = connectionsMax - 1;
+    this.usable = [...others, connection];
+    this.open.add(connection);
+    this.#releases.learn(connection, connection.advice);
+    this.sort();
+  }
+
+  /**
+   * Gives no more calls to some connections. Each is closed at the end of a period in which it has nothing in flight: a caller
+   * that has just picked it may still call.
+   */
+  retire(isRetired: (connection: PooledConnection) => boolean): void {
+    this.usable = this.usable.filter((connection) => !isRetired(connection));
+    this.sort();
+  }
+
+  /** Closes and retires what the last period had no use for, and returns the instances to connect to. */
+  endPeriod(): Endpoint[] {
+    const nowMs = this.options.traffic.clock.now();
+    for (const connection of this.open) {
+      if (!this.usable.includes(connection) && connection.inFlight === 0) void connection.client.close();
+    }
+    const wanted = this.#wanted(nowMs);
+    const settled = new Set(this.usable.filter((one) => one.isListed && !one.isDetour(nowMs)).map(({ id }) => id));
+    const missing = wanted.filter(({ id }) => !settled.has(id));
+    const wantedIds = new Set(wanted.map(({ id }) => id));
+    const isReplaced = (connection: PooledConnection): boolean =>
+      missing.length === 0 && !this.isKeyed && this.preferred.includes(connection);
+    this.retire((connection) => {
+      const wasUnused = connection.endPeriod();
+      return wanted.length > 0 && !wantedIds.has(connection.id) && (wasUnused || isReplaced(connection));
+    });
+    return missing;
+  }
+
+  /** Decides anew which connections get calls. */
+  sort(): void {
+    const { traffic, pinned } = this.options;
+    const releaseGroups = this.releaseGroups = this.#releases.group(this.listed);
+    for (const connection of this.usable) connection.isAlone = this.listed.length < 2;
+    const trialIds = new Set(releaseGroups.onTrial.map(({ id }) => id));
+    const settled = this.usable.filter(({ id }) => !trialIds.has(id));
+    this.order = speciesInOrder([...releaseGroups.ranked, ...settled], pinned);
+    const connected = this.order.find((species) => settled.some((connection) => connection.species === species));
+    this.preferred = listedFirst(settled.filter(({ species }) => species === connected));
+    const [best] = speciesInOrder(releaseGroups.ranked, pinned);
+    this.#best = releaseGroups.settled.filter(({ species }) => species === best);
+    const advisers = this.preferred.length > 0 ? this.preferred : this.usable;
+    if (advisers.length > 0) this.#follow(mostAdvised(advisers));
+    this.#sortTrial();
+    if (this.isKeyed) this.owners.update(this.#best);
+    const nowMs = traffic.clock.now();
+    traffic.balancer.update(this.preferred, this.#spare(nowMs), nowMs);
+  }
+
+  /** Takes what the service says of its routing. */
+  #follow(advised: RoutingOptions | undefined): void {
+    const policy = this.policy = { ...DEFAULTS, ...advised, ...this.options.routing };
+    this.options.traffic.balancer.use(STRATEGIES[policy.strategy]);
+    this.injectsFaults = policy.injectDelayMs > 0 || policy.injectError !== undefined;
+    this.isPlain = !this.injectsFaults && !this.isKeyed && policy.priority === undefined;
+  }
+
+  /** A release on trial that is no canary gets as many calls as its instances would get in turn, from callers near it. */
+  #sortTrial(): void {
+    const { onTrial, canary } = this.releaseGroups;
+    const near = this.nearTrial = this.#near(onTrial).filter(({ species }) =>
+      canary !== undefined || species === this.#best[0]?.species
+    );
+    const ids = new Set(near.map(({ id }) => id));
+    this.onTrial = this.usable.filter(({ id }) => ids.has(id));
+    this.trialShare = near.length === 0 ? 0 : canary ?? near.length / (near.length + this.#near(this.#best).length);
+  }
+
+  /** Those of some instances that the strategy would call, by their distance. */
+  #near(endpoints: readonly Endpoint[]): Endpoint[] {
+    const nearest = this.#best.reduce((least: number, { distance }) => Math.min(least, distance), Infinity);
+    const farthest = Math.max(nearest, this.options.traffic.balancer.reach ?? Infinity);
+    return endpoints.filter(({ distance }) => distance <= farthest);
+  }
+
+  /** By distance, how many of the best instances could still be connected to. */
+  #spare(nowMs: number): number[] {
+    const connected = new Set(this.preferred.map(({ id }) => id));
+    const spare = [0, 0, 0, 0];
+    for (const { id, distance } of this.#best) {
+      if (!connected.has(id) && !this.options.unreachable.has(id, nowMs)) spare[distance]!++;
+    }
+    return spare;
+  }
+
+  /** This caller's subset of the best instances, and of those on trial. */
+  #wanted(nowMs: number): Endpoint[] {
+    const { seed, unreachable, traffic: { balancer: { reach } } } = this.options;
+    const spent = new Set(this.usable.filter(({ isSpent }) => isSpent).map(({ id }) => id));
+    const choose = (endpoints: readonly Endpoint[], size: number): Endpoint[] => {
+      const reachable = endpoints.filter(({ id }) => !unreachable.has(id, nowMs));
+      return subsetOf(reachable, { seed, size, reach }, ({ id }) => spent.has(id));
+    };
+    const unasked = this.#near(this.releaseGroups.unasked);
+    const subset = this.#subset;
+    return [...new Set([...choose(this.#best, subset), ...choose(this.nearTrial, subset), ...choose(unasked, 1)])];
+  }
+
+  #learnOf(connection: PooledConnection, endpoint: Endpoint | undefined): void {
+    const { isListed: wasListed, isSilent: wasSilent } = connection;
+    // A process that listens elsewhere now is another one of the same name.
+    connection.isListed = endpoint !== undefined && endpoint.place === connection.place;
+    connection.isSilent = endpoint?.isSilent ?? false;
+    connection.fasterTransport = endpoint?.fasterTransport ?? connection.fasterTransport;
+    connection.globalId = endpoint?.globalId ?? connection.globalId;
+    connection.list(endpoint?.health, endpoint?.load);
+    connection.estimateTrip(endpoint?.rttMs);
+    const isGone = wasListed && !connection.isListed;
+    const hasFallenSilent = !wasSilent && connection.isSilent;
+    // One of this machine says itself when it ends.
+    if (connection.distance === 0) return;
+    if (isGone || hasFallenSilent) connection.client.doubt(DOUBT_MS);
+    else if (connection.isListed && !connection.isSilent) connection.client.believe();
+    // It drains, or is dead and says nothing. Where there are others it gets no calls any more.
+    if (isGone && this.listed.length > 0) this.usable = this.usable.filter((other) => other !== connection);
+  }
+}
+
+/** The options that most instances advise: nodes may run different releases. Of equally many, those that came last. */
+function mostAdvised(connections: readonly PooledConnection[]): RoutingOptions | undefined {
+  const groups = [...Map.groupBy(connections, ({ advice }) => JSON.stringify(advice.options)).values()];
+  return groups.reduce((most, group) => group.length >= most.length ? group : most)[0]!.advice.options;
+}
+
+/** The connections whose instances are listed; all, if none is. */
+export function listedFirst(connections: readonly PooledConnection[]): readonly PooledConnection[] {
+  const listed = connections.filter(({ isListed }) => isListed);
+  return listed.length > 0 ? listed : connections;
+}

@@ -1,0 +1,73 @@
+import type { Endpoint } from "../service_directory.ts";
+import type { InstanceAdvice } from "../instance_advice.ts";
+
+/** What tells the releases of instances apart. Each node numbers its own. */
+type Released = Pick<Endpoint, "id" | "species" | "release">;
+
+/** The listed instances in two parts. */
+export interface ReleaseGroups {
+  /** Instances of a release that is on trial: its agent compares it with the one before, and may roll it back. */
+  readonly onTrial: readonly Endpoint[];
+  readonly settled: readonly Endpoint[];
+  /** All but canaries: these decide which species is the best. */
+  readonly ranked: readonly Endpoint[];
+  /** Instances of a new release that has not said yet whether it is a canary. */
+  readonly unasked: readonly Endpoint[];
+  /** The share of calls that the canaries among `onTrial` ask for; undefined without one. */
+  readonly canary: number | undefined;
+}
+
+/**
+ * Which instances belong to a release that is on trial: the newest release of a node on which an older one still runs, if it
+ * is a canary or has the same species. A release with another species gets the callers that prefer that species.
+ *
+ * Such a release gets a fixed share of the calls. A balancer would avoid one that fails, and then its agent would see no
+ * errors and let it take over.
+ */
+export class TrialReleases {
+  /** By node and release: what it has said. */
+  #advice = new Map<string, InstanceAdvice>();
+
+  /** An instance has said whether it is a canary. */
+  learn(instance: Released, advice: InstanceAdvice): void {
+    this.#advice.set(keyOf(instance), advice);
+  }
+
+  group(listed: readonly Endpoint[]): ReleaseGroups {
+    const onTrial = new Set<Endpoint>();
+    const canaries = new Set<Endpoint>();
+    const unasked: Endpoint[] = [];
+    let share: number | undefined;
+    for (const here of Map.groupBy(listed, nodeOf).values()) {
+      const newest = here.reduce((highest, { release = 0 }) => Math.max(highest, release), 0);
+      const older = here.filter(({ release = 0 }) => release < newest);
+      if (older.length === 0) continue;
+      const olderSpecies = new Set(older.map(({ species }) => species));
+      const olderReleases = new Set(older.map(({ release }) => release));
+      for (const endpoint of here.filter(({ release }) => release === newest)) {
+        const advice = this.#advice.get(keyOf(endpoint));
+        const isCanary = advice?.canary?.replaces.some((release) => olderReleases.has(release)) === true;
+        if (advice === undefined) unasked.push(endpoint);
+        if (isCanary || olderSpecies.has(endpoint.species)) onTrial.add(endpoint);
+        if (!isCanary) continue;
+        canaries.add(endpoint);
+        share ??= advice.canary!.share;
+      }
+    }
+    if (this.#advice.size > 2 * listed.length) {
+      const keys = new Set(listed.map(keyOf));
+      this.#advice = new Map([...this.#advice].filter(([key]) => keys.has(key)));
+    }
+    const without = (some: ReadonlySet<Endpoint>) => some.size === 0 ? listed : listed.filter((one) => !some.has(one));
+    return { onTrial: [...onTrial], settled: without(onTrial), ranked: without(canaries), unasked, canary: share };
+  }
+}
+
+/** Equal for the instances of one node. */
+export function nodeOf({ id }: Pick<Endpoint, "id">): string {
+  return id.slice(0, id.lastIndexOf("/") + 1);
+}
+
+function keyOf(instance: Released): string {
+  return `${nodeOf(instance)}${instance.release}`;
+}

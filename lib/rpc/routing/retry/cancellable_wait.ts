@@ -1,0 +1,35 @@
+import { answerWithin, CellError } from "../../../base/mod.ts";
+
+/** Timers of the runtime hold 31 bits. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+/**
+ * `answerWithin` for what comes before a call starts: it also throws CANCELLED as soon as `signal` aborts. `what` is the call,
+ * for the error.
+ */
+export async function waitFor<T, Late>(
+  answer: Promise<T>,
+  what: string,
+  timeoutMs: number,
+  signal: AbortSignal | undefined,
+  late: () => Late,
+): Promise<T | Late> {
+  const { promise: cancelled, reject } = Promise.withResolvers<never>();
+  const onAbort = () => {
+    const options = { cause: signal?.reason, data: { started: false } };
+    reject(new CellError("CANCELLED", `${what}: cancelled before it started`, options));
+  };
+  signal?.addEventListener("abort", onAbort, { once: true });
+  if (signal?.aborted) onAbort();
+  try {
+    const either = Promise.race([answer, cancelled]);
+    return await (timeoutMs > TIMER_MS_MAX ? either : answerWithin(either, timeoutMs, late));
+  } finally {
+    signal?.removeEventListener("abort", onAbort);
+  }
+}
+
+/** Resolves after `delayMs`; throws as `waitFor`. */
+export function wait(delayMs: number, what: string, signal: AbortSignal | undefined): Promise<void> {
+  return waitFor(new Promise<void>(() => {}), what, delayMs, signal, () => {});
+}

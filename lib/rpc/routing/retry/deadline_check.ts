@@ -1,0 +1,17 @@
+import { CellError } from "../../../base/mod.ts";
+import type { Pool } from "../pool/mod.ts";
+
+/** The error for a call whose deadline cannot be met, and which is not sent; undefined for one that has a chance. */
+export function checkDeadline(
+  { traffic }: Pool,
+  what: string,
+  method: string,
+  leftMs = Infinity,
+): CellError | undefined {
+  const latency = traffic.methods.get(method);
+  if (latency === undefined || !latency.cannotFinishIn(leftMs, traffic.clock.now())) return undefined;
+  traffic.counters.hopeless++;
+  const [left, fastest] = [leftMs, latency.fastestMs].map((ms) => `${Number(ms.toPrecision(3))} ms`);
+  const message = `${what}: it was not sent, because ${left} are left and its fastest recent answer took ${fastest}`;
+  return new CellError("DEADLINE_EXCEEDED", message, { data: { started: false } });
+}

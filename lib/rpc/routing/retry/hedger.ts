@@ -1,0 +1,123 @@
+import { type CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
+import type { FailedCall, RunningCall } from "../../client/mod.ts";
+import { OVERTAKEN } from "../../protocol/mod.ts";
+import { certainlyNotStarted, outcomeOf } from "../errors/call_outcome.ts";
+import { TICK_MS } from "../core/mod.ts";
+import type { Pool, PooledConnection } from "../pool/mod.ts";
+import type { RemoteCallOptions } from "../remote_service.ts";
+
+/** No call is hedged sooner, however fast its method is: a process waits that long for a busy processor. */
+export const HEDGE_MS_MIN = 10 * MS;
+/** A release on trial is overtaken only after this time, and then counts an error: its agent has to see that it hangs. */
+export const TRIAL_HEDGE_MS = 1 * SECOND;
+/** Looking for slow calls takes about this share of the time at most. */
+const SWEEP_SHARE_MAX = 0.01;
+/** How often slow calls are looked for while calls are in flight. */
+export const HEDGE_SWEEP_MS = 5 * MS;
+
+/** The attempts that have run beside a call's first one. */
+export interface Hedges {
+  /** The instances that have had the call, the first one included. */
+  readonly tried: Set<string>;
+  /** The hedge that has no answer yet. */
+  running?: { readonly answer: Promise<unknown>; readonly connection: PooledConnection } | undefined;
+}
+
+/**
+ * Sends a call of an idempotent method to a second instance when it takes longer than 95 % of that method's calls (Dean and
+ * Barroso, "The Tail at Scale", 2013). The first answer counts, and the other attempt is cancelled. One that fails leaves the
+ * other its chance. One timer looks through the calls in flight, so a call that is answered in time pays nothing.
+ */
+export class Hedger {
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #hedges = new WeakMap<FailedCall, Hedges>();
+
+  constructor(private readonly pool: Pool, private readonly keyHashOf: (call: RunningCall) => number | undefined) {}
+
+  /** A call was sent to an instance with idempotent methods. */
+  onCall(options: RemoteCallOptions | undefined): void {
+    const { listed, policy } = this.pool.endpointSet;
+    if (this.#timer === undefined && listed.length > 1 && (options?.hedge ?? policy.hedge)) this.#wait(HEDGE_SWEEP_MS);
+  }
+
+  /** Undefined for a call that was never hedged. */
+  hedgesOf(call: FailedCall): Hedges | undefined {
+    return this.#hedges.get(call);
+  }
+
+  #wait(delayMs: number): void {
+    const dueAt = performance.now() + delayMs;
+    this.#timer = setTimeout(() => this.#sweep(dueAt), delayMs);
+    this.#timer.unref();
+  }
+
+  #sweep(dueAt: number): void {
+    this.#timer = undefined;
+    const now = performance.now();
+    // After a pause of this process, the answers may be there and unread.
+    const judgedAt = now - dueAt > HEDGE_MS_MIN ? dueAt - HEDGE_SWEEP_MS : now;
+    this.pool.tick();
+    let isWaiting = false;
+    for (const connection of [...this.pool.endpointSet.open].filter(({ inFlight }) => inFlight > 0)) {
+      for (const call of connection.client.running()) {
+        if (!this.#mayHedge(call, connection)) continue;
+        isWaiting = true;
+        if (this.#isSlow(call, connection, judgedAt) && !this.#hedge(call, connection, now)) break;
+      }
+    }
+    const pauseMs = Math.min(TICK_MS, (performance.now() - now) / SWEEP_SHARE_MAX);
+    if (isWaiting) this.#wait(Math.max(HEDGE_SWEEP_MS, pauseMs));
+  }
+
+  #mayHedge(call: RunningCall, connection: PooledConnection): boolean {
+    const { policy } = this.pool.endpointSet;
+    const { hedge = policy.hedge, attempts = policy.attempts }: RemoteCallOptions = call.options ?? {};
+    const used = this.#hedges.get(call)?.tried.size ?? 1;
+    return call.canBeHedged && hedge && used < attempts && connection.isIdempotent(call.name);
+  }
+
+  /** A call on an instance that answers no pings is slow, whatever is known of its method. */
+  #isSlow({ name, madeAt }: RunningCall, connection: PooledConnection, now: number): boolean {
+    const leastMs = this.pool.endpointSet.onTrial.includes(connection) ? TRIAL_HEDGE_MS : HEDGE_MS_MIN;
+    const p95Ms = connection.health === "up" ? this.pool.traffic.methods.get(name)?.p95Ms ?? Infinity : 0;
+    return now - madeAt > Math.max(leastMs, p95Ms);
+  }
+
+  /** Returns false when no hedge can be had at the moment. */
+  #hedge(call: RunningCall, slow: PooledConnection, now: number): boolean {
+    const { traffic } = this.pool;
+    const { name, args, options } = call;
+    const hedges = this.#hedges.get(call) ?? { tried: new Set([slow.id]) };
+    const timeoutMs = call.deadlineAt - now;
+    if (hedges.running !== undefined || timeoutMs <= (traffic.methods.get(name)?.fastestMs ?? 0)) return true;
+    const other = this.pool.pick(name, this.keyHashOf(call), hedges.tried);
+    if (other === undefined || other.isSpent || other.species !== slow.species || !other.isIdempotent(name)) {
+      return hedges.tried.size > 1;
+    }
+    if (other.isStrained(now) || !traffic.mayRepeat()) return false;
+    traffic.counters.hedges++;
+    hedges.tried.add(other.id);
+    this.#hedges.set(call, hedges);
+    const loser = new AbortController();
+    // The hedge may outlive the first attempt, which is what listens to the caller's signal.
+    const signal = options?.signal === undefined ? loser.signal : AbortSignal.any([loser.signal, options.signal]);
+    const onOver = (error: CellError | undefined): void => void (isFinal(error) && loser.abort(OVERTAKEN));
+    const answer = call.beginHedge(() => other.client.call(name, args, { ...options, timeoutMs, signal }), onOver);
+    hedges.running = { answer, connection: other };
+    const onEnd = (error?: CellError): void => {
+      if (!call.canBeHedged) return;
+      hedges.running = undefined;
+      if (error !== undefined && (outcomeOf(error) !== "rejected" || certainlyNotStarted(error))) return;
+      traffic.counters.hedgesWon++;
+      call.yieldToHedge(answer, this.pool.endpointSet.onTrial.includes(slow));
+    };
+    answer.then(() => onEnd(), (thrown: unknown) => onEnd(toCellError(thrown)));
+    return true;
+  }
+}
+
+/** Whether an attempt's end is the end of its call: no other instance would do better. */
+export function isFinal(error: CellError | undefined): boolean {
+  return error === undefined || ["DEADLINE_EXCEEDED", "CANCELLED"].includes(error.code) ||
+    outcomeOf(error) === "rejected";
+}

@@ -1,0 +1,302 @@
+import { CellError, MS, toCellError } from "../../../base/mod.ts";
+import { markNested, maybeStarted, notStarted } from "../../protocol/mod.ts";
+import { openCall } from "../../server/mod.ts";
+import type { Schema } from "../../../schema/mod.ts";
+import { DiscoveryBackoff } from "./discovery_backoff.ts";
+import { certainlyNotStarted, retryAfterMs } from "../errors/call_outcome.ts";
+import { TimeBudget } from "./time_budget.ts";
+import { checkDeadline } from "./deadline_check.ts";
+import { drawFaults } from "./fault_injection.ts";
+import { DIALS_MAX, type Pool, type PooledConnection } from "../pool/mod.ts";
+import {
+  isServedIdempotent,
+  type Request,
+  type RetryDecision,
+  retryDecisionOn,
+  retryDecisionWithoutClient,
+} from "./retry_decision.ts";
+import { type FailedAttempt, withFailedAttempts } from "../errors/failed_attempts.ts";
+import { wait, waitFor } from "./cancellable_wait.ts";
+
+/** The first retry waits a random time up to this, the second one up to twice as long ("full jitter"). */
+export const RETRY_WAIT_MS = 5 * MS;
+
+/**
+ * A call that could not be made at once, or whose first attempt failed. It goes on until it is answered, may not be made
+ * again, or its time is up.
+ *
+ * An instance that was leaving never saw the call. Then the call goes to the next one at once, and waits when there is none:
+ * that is no attempt and costs no token. A call that an instance has refused, failed or lost has used one of its attempts.
+ */
+export class RetriedCall<T> {
+  readonly #signal: AbortSignal | undefined;
+  readonly #time: TimeBudget;
+  /** Why there was no answer so far. */
+  #lastError: CellError | undefined;
+  /** The instances that were tried since it last waited. */
+  readonly #tried = new Set<string>();
+  readonly #failedAttempts: FailedAttempt[] = [];
+  #attempts = 0;
+  /** Which counter the next sending belongs to; undefined for the first one. */
+  #repeatedAs: "retries" | "reroutes" | undefined;
+  #mayHaveRun = false;
+  /** What the best species said against the call: the others are not what the caller has to look at. */
+  #mismatch: CellError | undefined;
+
+  /** `defaultTimeoutMs` is the client's; `schema` is what it calls with, as far as that is known. */
+  constructor(
+    private readonly pool: Pool,
+    private readonly request: Request<T>,
+    private readonly startedAt: number,
+    defaultTimeoutMs: number | undefined,
+    schema?: Schema,
+  ) {
+    const { options } = request;
+    const caller = openCall();
+    this.#signal = options.signal ?? caller?.signal;
+    const callerMs = caller === undefined ? Infinity : caller.remainingMs() + this.#elapsedMs();
+    this.#time = new TimeBudget({ givenMs: options.timeoutMs ?? defaultTimeoutMs, callerMs });
+    this.#learn(schema);
+  }
+
+  /** Makes the first attempt. */
+  async begin(): Promise<T> {
+    let connection: PooledConnection | undefined;
+    try {
+      connection = this.#pick() ?? await this.#acquire();
+    } catch (error) {
+      return this.again(toCellError(error), undefined);
+    }
+    await this.#injectFaults();
+    try {
+      return await this.#attempt(connection!);
+    } catch (error) {
+      return this.again(toCellError(error), connection);
+    }
+  }
+
+  /**
+   * Goes on after an attempt that failed with `first`; `used` is undefined when there was no connection to make it on.
+   * `hedged` are the instances that have had a call with hedges, that of `used` included.
+   */
+  async again(first: CellError, used: PooledConnection | undefined, hedged?: ReadonlySet<string>): Promise<T> {
+    for (const id of hedged ?? []) this.#tried.add(id);
+    this.#attempts = (hedged?.size ?? 1) - 1;
+    this.#mayHaveRun = hedged !== undefined;
+    try {
+      return await this.#goOn(first, used);
+    } catch (thrown) {
+      const error = withFailedAttempts(toCellError(thrown), this.#failedAttempts);
+      // The last attempt may not have started; that says nothing of an earlier one.
+      throw markNested(this.#mayHaveRun ? maybeStarted(error) : error, this.#attempts > 1);
+    }
+  }
+
+  async #goOn(first: CellError, used: PooledConnection | undefined): Promise<T> {
+    const { what } = this.request;
+    const time = this.#time;
+    const backoff = new DiscoveryBackoff({ what, timeoutMs: () => time.limitMs, wasReached: this.pool.wasReached });
+    let error = first;
+    let connection = used;
+    for (;;) {
+      this.#lastError = error;
+      const decision = await this.#decision(error, connection);
+      if (decision === "never") throw error;
+      let next: PooledConnection | undefined;
+      if (connection !== undefined) {
+        this.#note(error, connection, decision);
+        try {
+          next = await (decision === "retry" ? this.#nextForRetry(error, connection) : this.#next());
+        } catch (thrown) {
+          if (decision === "retry" || decision === "other species") {
+            throw this.#isOver(thrown) ? thrown : this.#mismatch ?? error;
+          }
+          [error, connection] = [toCellError(thrown), undefined];
+          continue;
+        }
+        if (next === undefined && (decision === "retry" || decision === "other species")) throw this.#mismatch ?? error;
+      }
+      if (next === undefined) {
+        await wait(backoff.nextWaitMs(error, time.countedMs(this.#elapsedMs()), Math.random()), what, this.#signal);
+        this.#tried.clear();
+      }
+      connection = next;
+      try {
+        connection ??= this.#pick() ?? await this.#acquire();
+        if (this.#mayHaveRun && !await this.#mayRunAgain(connection!)) break;
+        return await this.#attempt(connection!);
+      } catch (thrown) {
+        error = toCellError(thrown);
+      }
+    }
+    throw error;
+  }
+
+  /** Writes down that an instance did not answer the call. Throws its error when that was the last attempt. */
+  #note(error: CellError, { id, name }: PooledConnection, decision: RetryDecision): void {
+    const isAttempt = decision === "retry" || decision === "lost";
+    const { attempts = this.pool.endpointSet.policy.attempts } = this.request.options;
+    this.#mayHaveRun ||= !certainlyNotStarted(error);
+    this.#tried.add(id);
+    if (decision !== "other species") this.#failedAttempts.push({ instance: name, error });
+    this.#repeatedAs = isAttempt ? "retries" : "reroutes";
+    if (isAttempt && ++this.#attempts >= attempts) throw error;
+  }
+
+  /** A connection to an instance that was not tried; undefined when there is none, or enough were. */
+  async #next(): Promise<PooledConnection | undefined> {
+    return this.#tried.size < DIALS_MAX ? this.#pick() ?? await this.#acquire() : undefined;
+  }
+
+  /** The next best instance. Without one it is the same one again, if that has said when to come back. */
+  async #nextForRetry(error: CellError, failed: PooledConnection): Promise<PooledConnection | undefined> {
+    const { traffic } = this.pool;
+    const restMs = retryAfterMs(error);
+    // For a call that has run, no sleeping instance is started.
+    const mayHaveOthers = certainlyNotStarted(error) || await this.#within(this.pool.listsOthers(this.#tried));
+    if (!mayHaveOthers && restMs === undefined) return undefined;
+    // The next attempt would take as long as those before it.
+    if (!this.#hasTimeFor(this.#elapsedMs() / this.#attempts)) return undefined;
+    if (!traffic.mayRepeat()) {
+      traffic.counters.retriesDenied++;
+      return undefined;
+    }
+    await this.#pause(Math.random() * RETRY_WAIT_MS * this.#attempts);
+    const other = mayHaveOthers ? await this.#next() : undefined;
+    // An instance that answers no ping would keep the call until its deadline.
+    const next = other !== undefined && !other.isUnresponsive ? other : restMs === undefined ? undefined : failed;
+    const pauseMs = next === failed ? restMs! : Math.max(0, (next?.restsUntilMs ?? 0) - performance.now());
+    if (pauseMs === 0) return next;
+    if (!this.#hasTimeFor(pauseMs)) return undefined;
+    await this.#pause(pauseMs + Math.random() * RETRY_WAIT_MS);
+    return next;
+  }
+
+  /** Waits, but not beyond the end of the call or of its client. */
+  #pause(delayMs: number): Promise<void> {
+    const { closing } = this.pool;
+    return wait(
+      delayMs,
+      this.request.what,
+      this.#signal === undefined ? closing : AbortSignal.any([this.#signal, closing]),
+    );
+  }
+
+  /** Whether the call can still be answered after so long. */
+  #hasTimeFor(neededMs: number): boolean {
+    const fastestMs = this.pool.traffic.methods.get(this.request.method ?? "")?.fastestMs ?? 0;
+    return this.#time.remainingMs(this.#elapsedMs()) > Math.max(neededMs, fastestMs);
+  }
+
+  /** Whether an error is the caller's own doing. */
+  #isOver(thrown: unknown): boolean {
+    return toCellError(thrown).code === "CANCELLED";
+  }
+
+  async #injectFaults(): Promise<void> {
+    const { what, isQuestion } = this.request;
+    if (isQuestion) return;
+    const { delayMs, error } = drawFaults(this.pool, what);
+    const leftMs = this.#time.remainingMs(this.#elapsedMs());
+    if (delayMs > 0) await this.#pause(Math.min(delayMs, leftMs));
+    if (delayMs > 0 && delayMs >= leftMs) {
+      const message = `${what}: no answer within ${
+        Math.round(this.#time.limitMs)
+      } ms: a delay of ${delayMs} ms is injected`;
+      throw new CellError("DEADLINE_EXCEEDED", message, { data: { started: false, injected: true } });
+    }
+    if (error !== undefined) throw error;
+  }
+
+  #pick(): PooledConnection | undefined {
+    return this.pool.pick(this.request.method, this.request.keyHash?.(), this.#tried);
+  }
+
+  /** Asks the instance itself. One that dies instead of answering was not given the call. */
+  async #mayRunAgain({ client }: PooledConnection): Promise<boolean> {
+    try {
+      return await this.#within(isServedIdempotent(client, this.request));
+    } catch (thrown) {
+      throw notStarted(toCellError(thrown));
+    }
+  }
+
+  async #decision(error: CellError, connection: PooledConnection | undefined): Promise<RetryDecision> {
+    const { pool, request } = this;
+    if (pool.isClosed || !request.canReplay()) return "never";
+    if (connection === undefined) return retryDecisionWithoutClient(error);
+    const decision = await retryDecisionOn(error, connection.client, request);
+    if (decision === "other species") {
+      this.#mismatch ??= error;
+      pool.noteMismatch(connection, request.method!);
+    }
+    return decision;
+  }
+
+  /** A connection to an instance that was not tried; none only if some were. */
+  #acquire(): Promise<PooledConnection | undefined> {
+    return this.#within(this.pool.acquire(this.request, this.#tried));
+  }
+
+  /** Waits for a step before an attempt no longer than the call may take. */
+  #within<A>(answer: Promise<A>): Promise<A> {
+    const remainingMs = this.#time.remainingMs(this.#elapsedMs());
+    return waitFor(answer, this.request.what, remainingMs, this.#signal, () => this.#late());
+  }
+
+  #late(): never {
+    const why = this.#lastError === undefined ? "" : `. ${this.#lastError.message}`;
+    const message = `${this.request.what}: no instance within ${Math.round(this.#time.limitMs)} ms${why}`;
+    throw new CellError("DEADLINE_EXCEEDED", message, { data: { started: false }, cause: this.#lastError });
+  }
+
+  async #attempt(connection: PooledConnection): Promise<T> {
+    const { what, method, options, isQuestion, invoke } = this.request;
+    const { client, schema, name } = connection;
+    this.#learn(schema);
+    const beganAt = performance.now();
+    const timeoutMs = this.#time.attemptMs(this.#elapsedMs());
+    const refusal = method === undefined || isQuestion ? undefined : checkDeadline(this.pool, what, method, timeoutMs);
+    if (refusal !== undefined) throw refusal;
+    if (this.#repeatedAs !== undefined && !isQuestion) this.pool.traffic.counters[this.#repeatedAs]++;
+    const { onAttempt, priority = openCall()?.priority ?? this.pool.endpointSet.policy.priority } = options;
+    let error: CellError | undefined;
+    try {
+      return await invoke(client, {
+        ...options,
+        ...(timeoutMs !== undefined && { timeoutMs }),
+        ...(priority !== undefined && { priority }),
+        ...(onAttempt !== undefined && { isTimed: true }),
+      });
+    } catch (thrown) {
+      error = timeoutMs === undefined ? toCellError(thrown) : this.#inItsTime(toCellError(thrown), timeoutMs);
+      throw error;
+    } finally {
+      const tookMs = performance.now() - beganAt;
+      this.#time.spend(tookMs);
+      if (onAttempt !== undefined) {
+        const timing = error === undefined ? await client.timing() : undefined;
+        onAttempt({ instance: name, transport: client.transport, tookMs, error, timing });
+      }
+    }
+  }
+
+  /** An attempt has what finding and connecting have left: that alone would surprise the caller. */
+  #inItsTime(error: CellError, attemptMs: number): CellError {
+    const [limitMs, leftMs] = [Math.round(this.#time.limitMs), Math.round(attemptMs)];
+    const isLate = error.code === "DEADLINE_EXCEEDED" && error.message.endsWith(` did not answer within ${leftMs} ms`);
+    if (!isLate || leftMs >= limitMs) return error;
+    const message = `${error.message}, which were left of ${limitMs} ms when an instance was reached`;
+    return new CellError(error.code, message, { retryable: error.retryable, data: error.data, cause: error });
+  }
+
+  #learn(schema: Schema | undefined): void {
+    const { method, isQuestion } = this.request;
+    if (schema === undefined || method === undefined || isQuestion || !Object.hasOwn(schema.methods, method)) return;
+    this.#time.learn(schema.methods[method]!);
+  }
+
+  #elapsedMs(): number {
+    return performance.now() - this.startedAt;
+  }
+}
