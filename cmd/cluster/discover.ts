@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import type { CatalogInstance } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, didYouMean } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -66,7 +66,7 @@ export function command(): AnyCommand {
         return await discoverForeign({ service, cluster }, json === true);
       }
       traceHome();
-      await using agent = await connectNucleus();
+      await using agent = await connectToAgent();
       await traceSearch(agent);
       const lines = (found: readonly Discovered[], width: number | undefined, style: Style): string[] =>
         discoverLines(found, wide === true, width, style);
@@ -112,7 +112,7 @@ function withoutRtt(found: readonly CatalogInstance[]): Discovered[] {
 
 /** Sorted by nearness to a node. A watch takes any `member`, since it goes on while that node has no coordinate. */
 async function sortedNear(
-  agent: NucleusClient,
+  agent: AgentClient,
   found: readonly CatalogInstance[],
   node: string,
   find: "member" | "source",
@@ -144,7 +144,7 @@ function row(found: Discovered, style: Style): string[] {
  * Of a service without instances: none when it is deployed here and sleeps or is stopped, and those that have come
  * since. Throws NOT_FOUND, with near names, where it is neither.
  */
-async function sleepingOrNew(agent: NucleusClient, service: string): Promise<CatalogInstance[]> {
+async function sleepingOrNew(agent: AgentClient, service: string): Promise<CatalogInstance[]> {
   const [{ services }, all] = await Promise.all([agent.status(), agent.discover()]);
   const come = all.filter((instance) => instance.service === service);
   if (come.length > 0 || services.some(({ name }) => name === service)) return come;

@@ -1,4 +1,4 @@
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
@@ -13,7 +13,7 @@ export function traceHome(): void {
 }
 
 /** Says where the agent knows instances from: its own node, and what the others have announced. */
-export async function traceSearch(agent: NucleusClient): Promise<void> {
+export async function traceSearch(agent: AgentClient): Promise<void> {
   if (!isEnabled()) return;
   const [{ node, pid, version, network }, { addresses, nodePort, gossipPort }, members] = await Promise.all([
     agent.status(),

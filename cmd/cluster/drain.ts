@@ -1,5 +1,5 @@
 import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { nameList } from "../terminal/name_list.ts";
@@ -46,7 +46,7 @@ export function command(): AnyCommand {
 
 /** Returns the last step, or with `isDetached` the first. */
 async function drain(
-  agent: NucleusClient,
+  agent: AgentClient,
   node: string,
   leaveData: boolean,
   isDetached: boolean,

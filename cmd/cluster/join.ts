@@ -1,6 +1,6 @@
 import { join as joinPath } from "node:path";
 import { type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { decodeText, KIB, MS, SECOND } from "../../lib/base/mod.ts";
 import { home, NETWORK_DEFAULTS, readNodeFile } from "../../lib/host/home/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
@@ -76,7 +76,7 @@ async function read(words: readonly string[]): Promise<JoinArguments> {
 
 /** Joins, and gives the status of this node from before and after. */
 async function join(joinArguments: JoinArguments | undefined): Promise<Joined> {
-  await using agent = await connectNucleus({ timeoutMs: JOIN_MS_MAX });
+  await using agent = await connectToAgent({ timeoutMs: JOIN_MS_MAX });
   const line = new ProgressLine();
   line.update(planOf(joinArguments));
   try {
@@ -99,7 +99,7 @@ function planOf(joinArguments: JoinArguments | undefined): string {
 }
 
 /** The others are known a moment after they have been met; who is alone is not kept waiting for long. */
-async function membersSoon(agent: NucleusClient): Promise<Member[]> {
+async function membersSoon(agent: AgentClient): Promise<Member[]> {
   for (const startedAt = performance.now();;) {
     const members = await agent.members();
     if (members.length > 1 || performance.now() - startedAt > FIRST_PEER_MS_MAX) return members;

@@ -1,5 +1,5 @@
 import { shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { decommissionRole } from "../deploy/decommission_role.ts";
 import { say } from "../terminal/stderr.ts";
@@ -17,7 +17,7 @@ export function command(program: Program): AnyCommand {
     notes: "A machine that is only restarted need not leave: the others notice both.",
   })
     .action(async () => {
-      await using agent = await connectNucleus();
+      await using agent = await connectToAgent();
       const { cluster, node, network, state, problem } = await agent.cluster();
       if (!network && state !== "failed") {
         return say(problem ?? `node ${node} is in no cluster with others: its network is off`);

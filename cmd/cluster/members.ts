@@ -1,6 +1,6 @@
 import { Argument } from "@commander-js/extra-typings";
 import { type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { SECOND } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
@@ -83,7 +83,7 @@ export function command(program: Program): AnyCommand {
       if (action === "remove") return await remove(program, node!, options.recovery);
       if (action !== undefined) return await act(action, node!, options);
       if (!watch) {
-        await using agent = await connectNucleus();
+        await using agent = await connectToAgent();
         const members = await agent.members();
         if (json) return await printJson(members);
         await printLines(memberLines(members, stdoutWidth(), stdoutStyle()));
@@ -92,7 +92,7 @@ export function command(program: Program): AnyCommand {
         for (const note of notes) say(note);
         return;
       }
-      await using agent = await connectNucleus();
+      await using agent = await connectToAgent();
       const values = pollValues(() => agent.members());
       await watchFrames({ values, lines: memberLines, changeKey, asJson: json === true });
     });
@@ -135,7 +135,7 @@ async function remove(program: Program, node: string, recovery: string | undefin
   const key = recovery === undefined
     ? undefined
     : await (await import("./recovery_key_file.ts")).readRecoveryFile(recovery);
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const warningsFor = await (await import("../store/consensus/member_loss_warnings.ts")).lossWarnings(program);
   const { name, id, isAuthority } =
     await (key === undefined ? agent.removeMember(node) : agent.removeWithKey(node, key));

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { type KeyHolder, type Member, type Promotion, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type Code, MS, toCellError } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
@@ -41,7 +41,7 @@ export interface AuthorityOptions {
 
 /** `cell members holders` */
 export async function listAuthorities(json: boolean): Promise<void> {
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const authorities = await agent.holders();
   if (json) return await printJson(authorities);
   const [members, style] = [await agent.members(), stdoutStyle()];
@@ -52,7 +52,7 @@ export async function listAuthorities(json: boolean): Promise<void> {
 /** `cell members promote NODE` */
 export async function promote(node: string, { recovery, waitMs }: AuthorityOptions): Promise<void> {
   const signer = await readRecoveryFile(recovery);
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const { holder, isNew } = await whenUnderstood(() => agent.promote(node, signer), waitMs);
   if (!isNew) return say(`${holder.name} is a holder already`);
   say(
@@ -64,7 +64,7 @@ export async function promote(node: string, { recovery, waitMs }: AuthorityOptio
 /** `cell members demote HOLDER` */
 export async function demote(name: string, { recovery }: AuthorityOptions): Promise<void> {
   const signer = await readRecoveryFile(recovery);
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const { holder, promoted } = await agent.demote(name, signer);
   say(`${holder.name} is no holder any more; members that it admitted stay, and are certified anew`);
   if (promoted.length > 0) say(`the holders that it promoted stay, too: ${promoted.join(", ")}`);
@@ -74,7 +74,7 @@ export async function demote(name: string, { recovery }: AuthorityOptions): Prom
 /** `cell members recovery FILE`; "-" prints the key. */
 export async function makeRecoveryKey(file: string, { recovery, waitMs }: AuthorityOptions): Promise<void> {
   const signer = await readRecoveryFile(recovery);
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const { publicKey, text } = newRecoveryKey((await agent.cluster()).cluster);
   // The file comes first: an authority whose key nobody has would count in every vote.
   if (file !== "-") createRecoveryFile(file, text);

@@ -1,5 +1,5 @@
 import type { Coordinates, Member } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
 import { Atlas, type Estimate } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { nearestOf } from "../../lib/vivaldi/mod.ts";
@@ -51,7 +51,7 @@ export function command(): AnyCommand {
     .option("--json", "print an object; without a node an array")
     .action(async (node, other, { probe, json }) => {
       if (probe && node === undefined) throw new UsageError("--probe: which node? `cell members` lists them");
-      await using agent = await connectNucleus();
+      await using agent = await connectToAgent();
       const coordinates = await Atlas.of(agent);
       if (node === undefined) return await printAll(coordinates, json === true);
       const [from, to] = [
@@ -102,7 +102,7 @@ function tripOf(from: Member, to: Member, estimate: Estimate | undefined): Round
 }
 
 /** This node measures if it is one of the two: the other may run an older version, or not let this one manage it. */
-async function measure(own: NucleusClient, from: Member, to: Member): Promise<number> {
+async function measure(own: AgentClient, from: Member, to: Member): Promise<number> {
   const gone = [from, to].find(({ state }) => state === "failed" || state === "left");
   if (gone !== undefined) {
     throw new CellError("UNAVAILABLE", `measuring the round trip: node ${gone.name} has ${gone.state}`);
@@ -118,6 +118,6 @@ async function measure(own: NucleusClient, from: Member, to: Member): Promise<nu
 }
 
 async function measureOn(from: Member, to: Member): Promise<number> {
-  await using remote = await connectNucleus({ node: from.id });
+  await using remote = await connectToAgent({ node: from.id });
   return await remote.measureRtt(to.id);
 }

@@ -1,4 +1,4 @@
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../lib/base/mod.ts";
 
 /** An agent that takes longer to say where a service runs is not waited for. */
@@ -9,7 +9,7 @@ const LISTED_MAX = 5;
 /** Names of other nodes on which instances of a service run, the nearest first; none without an agent. */
 export async function otherNodesWith(service: string): Promise<string[]> {
   try {
-    await using agent = await connectNucleus({ timeoutMs: ANSWER_MS_MAX });
+    await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
     const [found, { nodeId }] = await Promise.all([agent.discover(service), agent.cluster()]);
     return [...new Set(found.filter((instance) => instance.nodeId !== nodeId).map(({ node }) => node))];
   } catch (error) {
@@ -21,7 +21,7 @@ export async function otherNodesWith(service: string): Promise<string[]> {
 /** Names of the services that run on other nodes, sorted; none without an agent. */
 export async function servicesElsewhere(): Promise<string[]> {
   try {
-    await using agent = await connectNucleus({ timeoutMs: ANSWER_MS_MAX });
+    await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
     const [found, { nodeId }] = await Promise.all([agent.discover(), agent.cluster()]);
     return [...new Set(found.filter((instance) => instance.nodeId !== nodeId).map(({ service }) => service))].sort();
   } catch (error) {

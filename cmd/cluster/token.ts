@@ -1,6 +1,6 @@
 import { Argument } from "@commander-js/extra-typings";
 import { type IssuedToken, type OpenToken, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { SECOND } from "../../lib/base/mod.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -54,7 +54,7 @@ export function command(): AnyCommand {
       assertFits(action, id, options);
       if (action === "create") return await create(options);
       if (action === "ls") return await list(options.json);
-      await using agent = await connectNucleus();
+      await using agent = await connectToAgent();
       await agent.revokeToken(id!);
       say(`token ${id} is worthless from now on; who has joined with it stays`);
     });
@@ -62,7 +62,7 @@ export function command(): AnyCommand {
 
 async function create({ ttl, uses, json }: TokenOptions): Promise<void> {
   await ensureAgent();
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const { state: before, cluster: left } = await agent.cluster();
   const issued = await agent.createToken({
     ...(ttl === undefined ? {} : { ttlMs: ttl }),
@@ -75,7 +75,7 @@ async function create({ ttl, uses, json }: TokenOptions): Promise<void> {
 }
 
 /** A node that is out of its cluster, and is no authority, founds a new one with its next token. */
-async function tellOfFounding(agent: NucleusClient, before: string): Promise<void> {
+async function tellOfFounding(agent: AgentClient, before: string): Promise<void> {
   const { cluster } = await agent.cluster();
   if (cluster === before) return;
   say(`this node was out of cluster ${shortNodeId(before)}, and has founded cluster ${shortNodeId(cluster)}`);
@@ -104,7 +104,7 @@ function isLoopback(address: string): boolean {
 }
 
 async function list(json: true | undefined): Promise<void> {
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const tokens = await agent.tokens();
   if (json) return await printJson(tokens);
   if (tokens.length === 0) return say("no token can be used; `cell token create` makes one");

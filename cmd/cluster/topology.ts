@@ -1,5 +1,5 @@
 import { type CatalogInstance, type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { counted } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -44,7 +44,7 @@ export function command(): AnyCommand {
     .action(async ({ map, svg, json }) => {
       if (svg === "" || svg?.startsWith("--")) throw new UsageError(`--svg: expected a file or -, found "${svg}"`);
       if (svg === "-" && (map || json)) throw new UsageError("--svg - prints the picture: leave out --map and --json");
-      await using agent = await connectNucleus();
+      await using agent = await connectToAgent();
       if (map || svg !== undefined) {
         const { showTopologyMap } = await import("./topology_map.ts");
         return await showTopologyMap(agent, { isDrawn: map === true, svgFile: svg, asJson: json === true });

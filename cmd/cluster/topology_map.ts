@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
 import { Atlas } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { mapLines, mapSvg, nodeMapOf } from "./node_map.ts";
@@ -17,7 +17,7 @@ export interface MapOutputs {
 }
 
 /** `cell topology --map` and `--svg`. Throws UNAVAILABLE, with the reason, while no node has a coordinate. */
-export async function showTopologyMap(agent: NucleusClient, { isDrawn, svgFile, asJson }: MapOutputs): Promise<void> {
+export async function showTopologyMap(agent: AgentClient, { isDrawn, svgFile, asJson }: MapOutputs): Promise<void> {
   const coordinates = await Atlas.of(agent);
   const { placed, members } = coordinates;
   if (placed.length === 0) throw coordinates.noCoordinate(coordinates.member());

@@ -1,5 +1,5 @@
 import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { counted, SECOND } from "../../lib/base/mod.ts";
 import { assignableNames, readNames } from "../../lib/schema/json/mod.ts";
 import { describeMethod, type Method, type Schema } from "../../lib/schema/mod.ts";
@@ -277,11 +277,11 @@ async function deployedServices(): Promise<ServiceStatus[]> {
 }
 
 /** Undefined without an agent, or with one that does not answer in time. */
-async function ask<T>(question: (agent: NucleusClient) => Promise<T>): Promise<T | undefined> {
+async function ask<T>(question: (agent: AgentClient) => Promise<T>): Promise<T | undefined> {
   try {
-    const { connectNucleus } = await import("../../lib/service/agent_client/mod.ts");
+    const { connectToAgent } = await import("../../lib/service/agent_client/mod.ts");
     const deadline = new Deadline(ANSWER_TIMEOUT_MS);
-    const agent = await deadline.within(connectNucleus({ timeoutMs: ANSWER_TIMEOUT_MS }), "connecting");
+    const agent = await deadline.within(connectToAgent({ timeoutMs: ANSWER_TIMEOUT_MS }), "connecting");
     try {
       return await deadline.within(question(agent), "asking the agent");
     } finally {

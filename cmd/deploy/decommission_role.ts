@@ -1,4 +1,4 @@
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
 import type { Program } from "../cli/command.ts";
 import { onNode, onOption } from "../options/on_node_option.ts";
@@ -9,7 +9,7 @@ import { onNode, onOption } from "../options/on_node_option.ts";
  */
 export async function decommissionRole(
   { roles }: Pick<Program, "roles">,
-  agent: NucleusClient,
+  agent: AgentClient,
   service: string,
   on: string | undefined,
   remaining = 0,

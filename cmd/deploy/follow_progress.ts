@@ -1,5 +1,5 @@
 import type { Progress } from "../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { maskInstanceNumbers } from "../terminal/mask_instance_numbers.ts";
 
@@ -7,7 +7,7 @@ import { maskInstanceNumbers } from "../terminal/mask_instance_numbers.ts";
  * Shows on stderr what becomes of a service until it is as it was asked for; returns the last that was said of it. Throws
  * ABORTED when that failed.
  */
-export async function followProgress(agent: NucleusClient, service: string): Promise<Progress | undefined> {
+export async function followProgress(agent: AgentClient, service: string): Promise<Progress | undefined> {
   const line = new ProgressLine();
   let last: Progress | undefined;
   try {

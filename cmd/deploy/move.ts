@@ -1,5 +1,5 @@
 import { findMember } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
@@ -25,7 +25,7 @@ export function command(): AnyCommand {
     .option("--leave-data", "move although it has files in data/; it starts without them")
     .option("-d, --detach", "do not wait until it is done")
     .action(async (service, fromNode, toNode, { leaveData, detach }) => {
-      await using agent = await connectNucleus();
+      await using agent = await connectToAgent();
       await requireKept(agent, service);
       const members = await agent.members();
       const [from, to] = [findMember(members, fromNode), findMember(members, toNode)];

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { DeployAnswer, DeployRequest, ScaledDeployRequest } from "../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, decodeText, MINUTE } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import {
@@ -61,7 +61,7 @@ export async function buildRelease(
 }
 
 /** Sends the package to the agent of another node. Throws FAILED_PRECONDITION if that is too old for its events. */
-export async function sendPackage(agent: NucleusClient, { sha256, service, events }: BuiltPackage): Promise<void> {
+export async function sendPackage(agent: AgentClient, { sha256, service, events }: BuiltPackage): Promise<void> {
   if (events !== undefined) await assertKnowsEvents(agent, service);
   await agent.storePackage(sha256, readArchive(sha256));
 }
@@ -90,7 +90,7 @@ export function requestOf(
 
 /** Deploys on one node. Throws like `namingBreaks`. */
 export function deployPackage(
-  agent: NucleusClient,
+  agent: AgentClient,
   request: ScaledDeployRequest,
   { canary }: Pick<ReleaseOptions, "canary">,
   tell?: (lines: readonly string[]) => void,

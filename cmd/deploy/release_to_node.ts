@@ -1,5 +1,5 @@
 import type { DeployAnswer, DeployRequest, Progress, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted } from "../../lib/base/mod.ts";
 import { assertCapsidPaths } from "../../lib/project/package/mod.ts";
 import { schemaChangeLine } from "../project/schema_change_line.ts";
@@ -42,7 +42,7 @@ export async function releaseToNode({ mode, source, name }: Release, options: Re
   const { on } = options;
   const env = environmentFor(options);
   // Whether there is somebody to deploy it is known sooner than whether it can be built.
-  await using agent = await connectNucleus({ node: on });
+  await using agent = await connectToAgent({ node: on });
   const release = await buildRelease(source, name, env, on);
   await checkEvents(release.built, options);
   const { built } = release;
@@ -87,7 +87,7 @@ export async function releaseToNode({ mode, source, name }: Release, options: Re
 }
 
 /** The package of a release, to the node that is to run it. */
-async function send(agent: NucleusClient, { built }: BuiltRelease, node: string): Promise<void> {
+async function send(agent: AgentClient, { built }: BuiltRelease, node: string): Promise<void> {
   const line = new ProgressLine();
   line.update(`sending ${built.service} to ${node}`);
   try {
@@ -99,7 +99,7 @@ async function send(agent: NucleusClient, { built }: BuiltRelease, node: string)
 
 /** Follows the service; what failed is said with what is left of it. */
 async function settle(
-  agent: NucleusClient,
+  agent: AgentClient,
   answer: DeployAnswer,
   on: string | undefined,
 ): Promise<Progress | undefined> {
@@ -113,7 +113,7 @@ async function settle(
 }
 
 async function whatIsLeft(
-  agent: NucleusClient,
+  agent: AgentClient,
   { service, release }: DeployAnswer,
   on: string | undefined,
 ): Promise<string | undefined> {
@@ -137,7 +137,7 @@ async function whatIsLeft(
  * deployed another one meanwhile.
  */
 async function othersBeside(
-  agent: NucleusClient,
+  agent: AgentClient,
   { service, release }: DeployAnswer,
 ): Promise<ServiceStatus["releases"]> {
   const { services } = await agent.status();

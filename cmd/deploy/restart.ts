@@ -1,5 +1,5 @@
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -35,7 +35,7 @@ export function command(): AnyCommand {
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
     .action(async (service, { detach, on }) => {
-      await using agent = await connectNucleus({ node: on });
+      await using agent = await connectToAgent({ node: on });
       if (service === NUCLEUS) return await restartAgent(agent, on, detach === true);
       if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
       await sayingWhere(service, on, () => agent.restart(service));
@@ -47,7 +47,7 @@ export function command(): AnyCommand {
     });
 }
 
-async function restartAgent(agent: NucleusClient, node: string | undefined, detach: boolean): Promise<void> {
+async function restartAgent(agent: AgentClient, node: string | undefined, detach: boolean): Promise<void> {
   const before = await agent.status();
   await agent.restart(NUCLEUS);
   if (detach) return say(`nucleus: restarting${onNode(node)}`);

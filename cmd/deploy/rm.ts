@@ -1,4 +1,4 @@
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { SPECIES_PATTERN } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { decommissionRole } from "./decommission_role.ts";
@@ -26,7 +26,7 @@ export function command(program: Program): AnyCommand {
     .option("--species <species>", "only the releases of this species, see `cell status`", parseSpecies)
     .option("--on <node>", ON_NODE)
     .action(async (service, { species, on }) => {
-      await using agent = await connectNucleus({ node: on });
+      await using agent = await connectToAgent({ node: on });
       if (await meansCluster(agent, service, on)) return await removeKept(agent, service, species);
       if (species === undefined) await decommissionRole(program, agent, service, on);
       await sayingWhere(service, on, () => agent.remove(service, species));

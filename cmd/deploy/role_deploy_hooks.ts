@@ -1,4 +1,4 @@
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
@@ -9,7 +9,7 @@ import { say } from "../terminal/stderr.ts";
  * Sees to it that a role can do without the instances that a deployment with fewer of them ends. Throws like `decommissionRole`.
  */
 export async function decommissionSurplus(
-  agent: NucleusClient,
+  agent: AgentClient,
   source: DeploySource,
   service: string,
   { instances, on }: Pick<ReleaseOptions, "instances" | "on">,
@@ -38,7 +38,7 @@ export async function settleRole(source: DeploySource, service: string, instance
 /** Whether instances of a role go to several nodes without being told: where there are others. */
 export async function isSpreadByItself(source: DeploySource, instances: number | undefined): Promise<boolean> {
   if (typeof source === "string" || source.isSpread !== true || instances === undefined || instances < 2) return false;
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const alive = (await agent.members()).filter(({ state }) => state === "alive").length;
   if (alive > 1 && alive < instances) {
     say(`${stderrStyle().yellow("warning:")} there are ${alive} nodes for ${instances} instances: some share one`);

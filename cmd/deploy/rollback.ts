@@ -1,5 +1,5 @@
 import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
@@ -45,7 +45,7 @@ export function command(): AnyCommand {
     .option("--json", "print { service, release, again, skipped, ... }, or the list")
     .action(async (service, { to, list, ...options }) => {
       if (list && to !== undefined) throw new UsageError("--list changes nothing, --to does: give one of them");
-      await using agent = await connectNucleus();
+      await using agent = await connectToAgent();
       const before = await requireKept(agent, service);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
       const parties = await knownParties(agent);

@@ -1,5 +1,5 @@
 import { STOPPED_NOTE } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { counted } from "../../lib/base/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
@@ -47,7 +47,7 @@ export function command(program: Program): AnyCommand {
       if (asked > 1) throw new UsageError("a count, --auto and --why exclude each other: give one of them");
       if (json && !why) throw new UsageError("--json belongs to --why");
       if (count === undefined) return await (why ? explain(service, on, json) : free(service, on));
-      await using agent = await connectNucleus({ node: on });
+      await using agent = await connectToAgent({ node: on });
       if (await meansCluster(agent, service, on)) {
         await scaleKept(agent, service, count, detach);
         return await tellIfFixed(agent, service, on);
@@ -62,7 +62,7 @@ export function command(program: Program): AnyCommand {
 }
 
 async function explain(service: string, on: string | undefined, isJson: boolean | undefined): Promise<void> {
-  await using agent = await connectNucleus({ node: on });
+  await using agent = await connectToAgent({ node: on });
   const report = await sayingWhere(
     service,
     on,
@@ -72,7 +72,7 @@ async function explain(service: string, on: string | undefined, isJson: boolean 
 }
 
 async function free(service: string, on: string | undefined): Promise<void> {
-  await using agent = await connectNucleus({ node: on });
+  await using agent = await connectToAgent({ node: on });
   await sayingWhere(service, on, () => callScalingRpc(`scaling ${service}`, () => agent.scaleByLoad(service)));
   const report = await agent.scaling(service);
   say(`${service} follows its load${onNode(on)}: ${boundsText(report)}`);
@@ -80,7 +80,7 @@ async function free(service: string, on: string | undefined): Promise<void> {
 }
 
 /** An agent of an earlier version has no answer, and scales nothing by load. */
-async function tellIfFixed(agent: NucleusClient, service: string, on: string | undefined): Promise<void> {
+async function tellIfFixed(agent: AgentClient, service: string, on: string | undefined): Promise<void> {
   const report = await agent.scaling(service).catch(() => undefined);
   if (report?.mode === "fixed") {
     say(`The number is fixed. To follow the load again: cell scale ${service} --auto${onOption(on)}`);

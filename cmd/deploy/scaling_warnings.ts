@@ -1,5 +1,5 @@
 import type { ScaledDeployRequest, ScalingReport } from "../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { isScaling } from "../../lib/service/scaling_rules/mod.ts";
 import { onOption } from "../options/on_node_option.ts";
 import { boundsText } from "./scaling_lines.ts";
@@ -8,7 +8,7 @@ import { warn } from "../terminal/warn.ts";
 
 /** Runs a deploy, and says where the service's scaling does something that its author may not expect. */
 export async function withScalingWarnings<Answer>(
-  agent: NucleusClient,
+  agent: AgentClient,
   { service, scaling, replicas }: ScaledDeployRequest,
   on: string | undefined,
   deploy: () => Promise<Answer>,

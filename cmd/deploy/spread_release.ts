@@ -1,5 +1,5 @@
 import type { DeployRequest, Member, Spread } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { askNodes, NODES_AT_ONCE_MAX } from "../observe/ask_nodes.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
@@ -49,7 +49,7 @@ export async function spreadRelease(
   options: ReleaseOptions,
 ): Promise<void> {
   const env = environmentFor({ ...options, instances: replicas });
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const members = await agent.members();
   const alive = members.filter(({ state }) => state === "alive");
   const away = members.filter(({ state }) => state === "suspect" || state === "failed");
@@ -165,7 +165,7 @@ async function deployShare(
     oldRelease: null,
   };
   try {
-    await using agent = await connectNucleus({ node: id });
+    await using agent = await connectToAgent({ node: id });
     tell(`sending ${release.built.service}`);
     await sendPackage(agent, release.built);
     const answer = await deployPackage(agent, requestFor(release, share, options), options, once);
@@ -199,7 +199,7 @@ function requestFor(
   };
 }
 
-async function settle(agent: NucleusClient, service: string, tell: (text: string) => void): Promise<number> {
+async function settle(agent: AgentClient, service: string, tell: (text: string) => void): Promise<number> {
   let up = 0;
   for await (const progress of agent.follow(service)) {
     up = progress.up;
@@ -209,7 +209,7 @@ async function settle(agent: NucleusClient, service: string, tell: (text: string
 }
 
 /** Names of other nodes on which the service runs: what they have is as before. */
-async function nodesWithout(agent: NucleusClient, service: string, shares: readonly Share[]): Promise<string[]> {
+async function nodesWithout(agent: AgentClient, service: string, shares: readonly Share[]): Promise<string[]> {
   const found = await agent.discover(service);
   const given = new Set(shares.map(({ member }) => member.id));
   return [...new Set(found.filter(({ nodeId }) => !given.has(nodeId)).map(({ node }) => node))];

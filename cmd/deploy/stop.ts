@@ -1,4 +1,4 @@
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { meansCluster } from "./kept/fleet_queries.ts";
 import { stopKept } from "./kept/change_service.ts";
@@ -25,7 +25,7 @@ export function command(): AnyCommand {
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
     .action(async (service, { detach, on }) => {
-      await using agent = await connectNucleus({ node: on });
+      await using agent = await connectToAgent({ node: on });
       if (await meansCluster(agent, service, on)) return await stopKept(agent, service, detach);
       await sayingWhere(service, on, () => agent.stop(service));
       if (!detach) await followProgress(agent, service);

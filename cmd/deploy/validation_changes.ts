@@ -1,4 +1,4 @@
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import type { BuiltPackage } from "../../lib/project/package/mod.ts";
 import { type Change, compareSchemas, parseSchema } from "../../lib/schema/mod.ts";
 
@@ -6,7 +6,7 @@ import { type Change, compareSchemas, parseSchema } from "../../lib/schema/mod.t
  * What a package checks that the running release of the same species does not, or the other way round: no change that
  * breaks callers, but values may be refused from now on. To be asked before the package is deployed.
  */
-export async function validationChanges(agent: NucleusClient, built: BuiltPackage): Promise<Change[]> {
+export async function validationChanges(agent: AgentClient, built: BuiltPackage): Promise<Change[]> {
   try {
     const { services } = await agent.status();
     const releases = services.find(({ name }) => name === built.service)?.releases ?? [];

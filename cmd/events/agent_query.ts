@@ -1,9 +1,9 @@
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { withoutEvents } from "../../lib/service/mod.ts";
 
-/** Runs `ask` with this node's agent. Throws like `connectNucleus`, and FAILED_PRECONDITION for an agent without events. */
-export async function askEvents<T>(attempted: string, ask: (agent: NucleusClient) => Promise<T>): Promise<T> {
-  await using agent = await connectNucleus();
+/** Runs `ask` with this node's agent. Throws like `connectToAgent`, and FAILED_PRECONDITION for an agent without events. */
+export async function askEvents<T>(attempted: string, ask: (agent: AgentClient) => Promise<T>): Promise<T> {
+  await using agent = await connectToAgent();
   try {
     return await ask(agent);
   } catch (error) {
@@ -12,7 +12,7 @@ export async function askEvents<T>(attempted: string, ask: (agent: NucleusClient
 }
 
 /** Throws FAILED_PRECONDITION for an agent without events. It would start a handler, and tell no publisher of it. */
-export async function assertKnowsEvents(target: NucleusClient, service: string): Promise<void> {
+export async function assertKnowsEvents(target: AgentClient, service: string): Promise<void> {
   try {
     // No event has this name, so the answer is empty.
     await target.eventParties("");

@@ -1,5 +1,5 @@
 import type { EventParty, HandlerStatus, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { readParties } from "../../lib/service/mod.ts";
 import { answeringMembers, askNodes } from "../observe/ask_nodes.ts";
 
@@ -17,7 +17,7 @@ export type ServicesByNode = ReadonlyMap<string, readonly Pick<ServiceStatus, "n
 
 /** Adds the reasons. Only the nodes of handlers that stand still are asked. */
 export async function withReasons(
-  nucleus: NucleusClient,
+  nucleus: AgentClient,
   handlers: readonly HandlerStatus[],
   parties: readonly EventParty[],
 ): Promise<ExplainedStatus[]> {

@@ -1,5 +1,5 @@
 import type { Capacity, Member } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
 import type { BuiltPackage } from "../../lib/project/package/mod.ts";
 import { type Handling, NO_EVENTS } from "../../lib/schema/mod.ts";
@@ -22,7 +22,7 @@ export async function checkEvents(
   { force }: { force?: true | undefined },
 ): Promise<void> {
   if (events === undefined || eventPlaces === undefined) {
-    await using agent = await connectNucleus();
+    await using agent = await connectToAgent();
     return warn(await backlogWarnings(agent, { service, ...NO_EVENTS }, await knownParties(agent)));
   }
   const declared = { service, events, eventPlaces };
@@ -41,7 +41,7 @@ export async function checkEvents(
   }
 }
 
-async function needsProblems(agent: NucleusClient, { events, eventPlaces }: DeclaredEvents): Promise<Problem[]> {
+async function needsProblems(agent: AgentClient, { events, eventPlaces }: DeclaredEvents): Promise<Problem[]> {
   const own = await agent.capacity();
   const large = Object.entries(events.handles).filter(([, handler]) => !fits(handler, own));
   if (large.length === 0) return [];
@@ -64,7 +64,7 @@ async function needsProblems(agent: NucleusClient, { events, eventPlaces }: Decl
 /** Undefined for a node that is away, of an earlier version, or not managed by this one. */
 async function capacityOf({ id }: Member): Promise<Capacity | undefined> {
   try {
-    await using agent = await connectNucleus({ node: id, timeoutMs: ASK_MS_MAX });
+    await using agent = await connectToAgent({ node: id, timeoutMs: ASK_MS_MAX });
     return await agent.capacity();
   } catch (error) {
     if (error instanceof CellError) return undefined;

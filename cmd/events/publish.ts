@@ -1,5 +1,5 @@
 import type { Published } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { assertEventName, EventPublisher, openService, PUBLISHING, readParties } from "../../lib/service/mod.ts";
@@ -32,7 +32,7 @@ export function command(): AnyCommand {
       if (isStdin && words.length > 1) {
         throw new UsageError('"-" takes the events from stdin: give no fields beside it');
       }
-      await using nucleus = await connectNucleus();
+      await using nucleus = await connectToAgent();
       const agent = openService(NUCLEUS, PUBLISHING);
       const publisher = new EventPublisher(agent);
       let handlersMax: number | undefined;

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { eventsFolder } from "../../lib/host/home/mod.ts";
 import { packageManifest } from "../../lib/project/package/mod.ts";
@@ -7,7 +7,7 @@ import { keyRuleOf, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { breaksOfArrivals, type Party, readParties, withoutEvents } from "../../lib/service/mod.ts";
 
 /** The events of the cluster's releases; none if the agent has never met an event, or is too old for them. */
-export async function knownParties(agent: NucleusClient): Promise<Party[]> {
+export async function knownParties(agent: AgentClient): Promise<Party[]> {
   // The question would make the agent load its code for events.
   if (!existsSync(eventsFolder())) return [];
   try {
@@ -19,7 +19,7 @@ export async function knownParties(agent: NucleusClient): Promise<Party[]> {
 }
 
 /** One line for each handler with waiting events that the release `next` removes, renames or gives other keys. */
-export async function backlogWarnings(agent: NucleusClient, next: Party, parties: Party[]): Promise<string[]> {
+export async function backlogWarnings(agent: AgentClient, next: Party, parties: Party[]): Promise<string[]> {
   const changed = parties.filter(({ service }) => service === next.service)
     .flatMap(({ handles }) => Object.entries(handles))
     .map(([method, before]) => ({ name: `${next.service}.${method}`, before, after: next.handles[method] }))
@@ -40,7 +40,7 @@ export async function backlogWarnings(agent: NucleusClient, next: Party, parties
 
 /** The same for a rollback to a package of this node, with the event types that it breaks. `parties` are those from before. */
 export function rollbackWarnings(
-  agent: NucleusClient,
+  agent: AgentClient,
   service: string,
   sha256: string,
   parties: Party[],

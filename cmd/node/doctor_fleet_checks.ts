@@ -1,5 +1,5 @@
 import type { FleetNode, FleetStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../lib/base/mod.ts";
 import { type Check, type Finding, ok, warn } from "../../lib/agent/doctor/mod.ts";
 import { answeringMembers, askNodes } from "../observe/ask_nodes.ts";
@@ -21,10 +21,10 @@ export function fleetChecks(roles: readonly string[]): Check[] {
 }
 
 async function withFleet(
-  examine: (fleet: FleetStatus, agent: NucleusClient) => Finding | Promise<Finding>,
+  examine: (fleet: FleetStatus, agent: AgentClient) => Finding | Promise<Finding>,
 ): Promise<Finding> {
   try {
-    await using agent = await connectNucleus({ timeoutMs: AGENT_MS_MAX });
+    await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
     return await examine(await askFleet(agent), agent);
   } catch (error) {
     if (error instanceof CellError) return ok("not checked: no agent of this version answers");
@@ -52,7 +52,7 @@ function examineKept(fleet: FleetStatus): Finding {
   return ok(fleet.services.length === 0 ? "none" : `${fleet.services.length}, as asked for`);
 }
 
-async function examineCode(fleet: FleetStatus, agent: NucleusClient, roles: readonly string[]): Promise<Finding> {
+async function examineCode(fleet: FleetStatus, agent: AgentClient, roles: readonly string[]): Promise<Finding> {
   const answers = await askNodes(answeringMembers(await agent.members()), (remote) => remote.status(), AGENT_MS_MAX);
   const mixed = mixedReleases(answers, new Set([...roles, ...fleet.services.map(({ name }) => name)]));
   if (mixed.length > 0) return warn(mixed.map(mixedText).join("; "), MIXED_ADVICE);

@@ -1,4 +1,4 @@
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { isRunning, processEntry } from "../../lib/agent/process/mod.ts";
@@ -39,9 +39,9 @@ export function command(): AnyCommand {
     });
 }
 
-async function connectOrAbsent(): Promise<NucleusClient | undefined> {
+async function connectOrAbsent(): Promise<AgentClient | undefined> {
   try {
-    return await connectNucleus({ timeoutMs: DOWN_MS_MAX });
+    return await connectToAgent({ timeoutMs: DOWN_MS_MAX });
   } catch (error) {
     if (isAbsent(error)) return undefined;
     throw error;
@@ -49,7 +49,7 @@ async function connectOrAbsent(): Promise<NucleusClient | undefined> {
 }
 
 /** The agent may end before its answer has left. */
-async function shutDown(agent: NucleusClient): Promise<void> {
+async function shutDown(agent: AgentClient): Promise<void> {
   try {
     await agent.shutdown();
   } catch (error) {

@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { totalmem } from "node:os";
-import { takeTitle } from "../../lib/service/agent_client/mod.ts";
+import { setProcessTitle } from "../../lib/service/agent_client/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { LogFile } from "../../lib/host/logs/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
@@ -51,7 +51,7 @@ export function workerCommand(program: Program): AnyCommand {
 
 /** `command` is what the process is executed as when the binary was replaced. */
 async function runAgent(command: string[], { version, roles }: Program, detached: boolean): Promise<void> {
-  takeTitle(command);
+  setProcessTitle(command);
   const { runNodeAgent } = await import("../../lib/agent/mod.ts");
   // In the background, standard output and error are this file, too.
   const file = new LogFile(NUCLEUS, { takesOutput: detached });

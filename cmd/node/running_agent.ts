@@ -1,5 +1,5 @@
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../lib/base/mod.ts";
 
 /** An agent that has hundreds of services answers within milliseconds; one that does not within this hangs. */
@@ -8,7 +8,7 @@ const STATUS_MS_MAX = 10 * SECOND;
 /** The status of the agent, here or on another node, or undefined when none runs. */
 export async function runningAgent(node?: string): Promise<NodeStatus | undefined> {
   try {
-    await using agent = await connectNucleus({ timeoutMs: STATUS_MS_MAX, node });
+    await using agent = await connectToAgent({ timeoutMs: STATUS_MS_MAX, node });
     return await agent.status();
   } catch (error) {
     if (isAbsent(error)) return undefined;
@@ -16,7 +16,7 @@ export async function runningAgent(node?: string): Promise<NodeStatus | undefine
   }
 }
 
-/** Whether an error of `connectNucleus` says that there is no agent. */
+/** Whether an error of `connectToAgent` says that there is no agent. */
 export function isAbsent(error: unknown): boolean {
   return error instanceof CellError && error.code === "UNAVAILABLE" && !error.retryable;
 }

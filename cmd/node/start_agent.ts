@@ -1,5 +1,5 @@
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { awaitNucleus, startDetached } from "../../lib/service/agent_client/mod.ts";
+import { startDetached, waitForAgent } from "../../lib/service/agent_client/mod.ts";
 import { SECOND } from "../../lib/base/mod.ts";
 import { initHome } from "../../lib/host/home/mod.ts";
 import { DETACHED } from "./nucleus.ts";
@@ -28,7 +28,7 @@ export async function startAgent(location: NodeLocation = {}): Promise<Started> 
   sayUnread(result, running !== undefined);
   if (running !== undefined) return { status: running, isNew: false };
   const started = startDetached(selfCommand("nucleus", DETACHED));
-  const status = await awaitNucleus(START_MS_MAX, started);
+  const status = await waitForAgent(START_MS_MAX, started);
   // Of two that start one at the same instant, one finds the other's.
   return { status, isNew: status.pid === started.pid };
 }

@@ -1,5 +1,5 @@
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { counted } from "../../lib/base/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -55,7 +55,7 @@ function sayUp(status: NodeStatus, isNew: boolean): void {
 
 /** An agent that has just started lists no kept service before it has heard the other nodes. */
 async function sayWhatComes(): Promise<void> {
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const kept = await keptNames(agent);
   if (kept.length > 0) say(`the cluster keeps ${nameList(kept)}; this node starts its share: cell status --all`);
   else say(stderrStyle().dim("Try: cell deploy hello.ts --instances 3"));

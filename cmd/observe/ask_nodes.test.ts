@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Member } from "../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { askNodes, NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
 
 function member(index: number): Member {
@@ -24,10 +24,10 @@ class Connections {
   open = 0;
   most = 0;
 
-  readonly connect = (): Promise<NucleusClient> => {
+  readonly connect = (): Promise<AgentClient> => {
     this.most = Math.max(this.most, ++this.open);
     const close = (): Promise<void> => Promise.resolve(void this.open--);
-    return Promise.resolve({ close } as unknown as NucleusClient);
+    return Promise.resolve({ close } as unknown as AgentClient);
   };
 }
 
@@ -71,7 +71,7 @@ test("a node that fails, one that hangs and one that cannot be connected to are 
 
 test("a connection that comes too late is closed as well", async () => {
   const connections = new Connections();
-  const late = Promise.withResolvers<NucleusClient>();
+  const late = Promise.withResolvers<AgentClient>();
   const [answer] = await askNodes([member(0)], () => Promise.resolve("x"), 10, () => late.promise);
   expect(answer!.error?.message).toBe("connecting to node node-0 took longer than 10 ms");
   late.resolve(await connections.connect());

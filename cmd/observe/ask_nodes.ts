@@ -1,5 +1,5 @@
 import type { Member } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { Deadline } from "../options/deadline.ts";
 import { say } from "../terminal/stderr.ts";
@@ -25,9 +25,9 @@ export function answeringMembers(members: readonly Member[]): Member[] {
  */
 export async function askNodes<T>(
   members: readonly Member[],
-  ask: (agent: NucleusClient, member: Member) => Promise<T>,
+  ask: (agent: AgentClient, member: Member) => Promise<T>,
   timeoutMs: number = ANSWER_MS_MAX,
-  connect: (node: string) => Promise<NucleusClient> = (node) => connectNucleus({ node, timeoutMs }),
+  connect: (node: string) => Promise<AgentClient> = (node) => connectToAgent({ node, timeoutMs }),
 ): Promise<NodeAnswer<T>[]> {
   const answers: NodeAnswer<T>[] = [];
   const waiting = [...members.entries()];
@@ -53,9 +53,9 @@ export function sayUnanswered(answers: readonly NodeAnswer<unknown>[]): boolean 
 
 async function askOne<T>(
   member: Member,
-  ask: (agent: NucleusClient, member: Member) => Promise<T>,
+  ask: (agent: AgentClient, member: Member) => Promise<T>,
   timeoutMs: number,
-  connect: (node: string) => Promise<NucleusClient>,
+  connect: (node: string) => Promise<AgentClient>,
 ): Promise<NodeAnswer<T>> {
   const deadline = new Deadline(timeoutMs);
   const connecting = connect(member.id);

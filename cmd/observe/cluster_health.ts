@@ -5,7 +5,7 @@ import {
   type Member,
   type NodeStatus,
 } from "../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { answeringMembers, askNodes, type NodeAnswer } from "./ask_nodes.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "./mixed_releases.ts";
 import { askFleet } from "../deploy/kept/fleet_queries.ts";
@@ -20,7 +20,7 @@ export interface ClusterHealth extends Health {
 type NodeReport = NodeStatus & { readonly health: Health };
 
 /** Asks every node, and adds what only the cluster knows. `roles` differ between versions, and are not compared. */
-export async function clusterHealth(agent: NucleusClient, roles: readonly string[]): Promise<ClusterHealth> {
+export async function clusterHealth(agent: AgentClient, roles: readonly string[]): Promise<ClusterHealth> {
   const [fleet, members] = await Promise.all([askFleet(agent), agent.members()]);
   const answers = await askNodes(answeringMembers(members), async (remote) => {
     const [health, status] = await Promise.all([remote.health(), remote.status()]);

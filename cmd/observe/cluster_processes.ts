@@ -4,7 +4,7 @@ import type {
   InstanceStatus,
   ServiceStatus,
 } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { compareInstances, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { mergeProcesses, type ServiceProcess, takeSnapshot } from "../../lib/service/inspect/mod.ts";
@@ -39,7 +39,7 @@ interface NodeProcesses {
  * UNAVAILABLE without an agent here, NOT_FOUND for an unknown node. `isWide` adds the sandboxes.
  */
 export async function clusterProcesses(near?: string, isWide = false): Promise<ClusterProcesses> {
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const [members, catalog] = await Promise.all([agent.members(), agent.discover()]);
   const sorted = near === undefined ? undefined : await sorterNear(agent, near);
   const answers = await askNodes<NodeProcesses>(
@@ -69,7 +69,7 @@ export async function clusterProcesses(near?: string, isWide = false): Promise<C
 }
 
 async function sorterNear(
-  agent: NucleusClient,
+  agent: AgentClient,
   node: string,
 ): Promise<(processes: PlacedProcess[]) => PlacedProcess[]> {
   const coordinates = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).Atlas.of(agent);
@@ -79,7 +79,7 @@ async function sorterNear(
 
 /** What runs on one other node: what was deployed there, and from the catalog what `cell run` serves. */
 export async function nodeProcesses(node: string, isWide = false): Promise<ServiceProcess[]> {
-  await using agent = await connectNucleus({ node });
+  await using agent = await connectToAgent({ node });
   const [statuses, { nodeId }, catalog] = await Promise.all([
     agent.instances(),
     agent.cluster(),
@@ -90,7 +90,7 @@ export async function nodeProcesses(node: string, isWide = false): Promise<Servi
 }
 
 /** An agent of an older version has neither the method nor sandboxes. */
-async function sandboxesOn(agent: NucleusClient): Promise<InstanceSandbox[]> {
+async function sandboxesOn(agent: AgentClient): Promise<InstanceSandbox[]> {
   try {
     return await agent.sandboxes();
   } catch (error) {

@@ -1,5 +1,5 @@
 import type { Health } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../lib/base/mod.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
@@ -46,7 +46,7 @@ async function askCluster(roles: readonly string[]): Promise<Health & { warnings
   const { clusterHealth } = await import("./cluster_health.ts");
   try {
     await using agent = await new Deadline(ANSWER_MS_MAX)
-      .within(connectNucleus({ timeoutMs: ANSWER_MS_MAX }), "connecting to the nucleus");
+      .within(connectToAgent({ timeoutMs: ANSWER_MS_MAX }), "connecting to the nucleus");
     return await clusterHealth(agent, roles);
   } catch (error) {
     return unanswered(error);
@@ -58,7 +58,7 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
   const deadline = new Deadline(ANSWER_MS_MAX);
   try {
     const agent = await deadline.within(
-      connectNucleus({ timeoutMs: ANSWER_MS_MAX, node }),
+      connectToAgent({ timeoutMs: ANSWER_MS_MAX, node }),
       "connecting to the nucleus",
     );
     try {

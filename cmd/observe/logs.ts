@@ -101,8 +101,8 @@ async function printRemote(
   { last, sinceMs, instance, follow }: { last: number; sinceMs?: number; instance?: number; follow: boolean },
   format: (line: LogLine) => string,
 ): Promise<void> {
-  const { connectNucleus } = await import("../../lib/service/agent_client/mod.ts");
-  await using agent = await connectNucleus({ node });
+  const { connectToAgent } = await import("../../lib/service/agent_client/mod.ts");
+  await using agent = await connectToAgent({ node });
   const lines = agent.logs({
     service,
     last,

@@ -1,5 +1,5 @@
 import type { NodeStatus, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatDuration } from "../options/duration.ts";
@@ -44,7 +44,7 @@ export function command(): AnyCommand {
     .option("--on <node>", "the agent of another node of the cluster: its name or id")
     .option("--json", "print one object")
     .action(async ({ all, on, json }) => {
-      await using agent = await connectNucleus({ node: on });
+      await using agent = await connectToAgent({ node: on });
       if (all) return await showFleet(agent, json);
       const status = await agent.status();
       if (json) return await printJson(status);
@@ -57,7 +57,7 @@ export function command(): AnyCommand {
     });
 }
 
-async function showFleet(agent: NucleusClient, json: true | undefined): Promise<void> {
+async function showFleet(agent: AgentClient, json: true | undefined): Promise<void> {
   const fleet = await askFleet(agent);
   if (json) return await printJson(fleet);
   await printLines(fleetLines(fleet, stdoutStyle()));

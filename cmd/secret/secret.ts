@@ -1,5 +1,5 @@
 import type { KeepAnswer, SecretStatus } from "../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
 import { formatDuration } from "../options/duration.ts";
@@ -114,7 +114,7 @@ function lsCommand(): AnyCommand {
 }
 
 /** Throws NOT_FOUND unless the service is kept, or secrets wait for it. */
-async function assertKnown(agent: NucleusClient, service: string, advice = ""): Promise<void> {
+async function assertKnown(agent: AgentClient, service: string, advice = ""): Promise<void> {
   await requireKept(agent, service).catch(async (error: Error) => {
     if ((await agent.secrets(service).catch(() => [])).length > 0) return;
     error.message += advice;
@@ -122,7 +122,7 @@ async function assertKnown(agent: NucleusClient, service: string, advice = ""): 
   });
 }
 
-async function settle(agent: NucleusClient, answer: KeepAnswer, what: string, options: Waiting): Promise<void> {
+async function settle(agent: AgentClient, answer: KeepAnswer, what: string, options: Waiting): Promise<void> {
   const kept = await settleRelease(agent, answer, options);
   const change = answer.action === "unchanged" ? `${what} already` : what;
   if (kept !== undefined) say(`${answer.service}: ${change}; release ${answer.release}, ${upText(kept)}`);

@@ -1,5 +1,7 @@
 import { CellError } from "../../lib/base/mod.ts";
 import {
+  AGENT_SCHEMA,
+  type AgentMethods,
   type CatalogInstance,
   type ClusterStatus,
   type DeployRequest,
@@ -8,8 +10,6 @@ import {
   type Member,
   type NetworkCondition,
   type NodeStatus,
-  NUCLEUS_SCHEMA,
-  type NucleusApi,
   type Progress,
   type ServiceStatus,
 } from "../../lib/service/agent_api/mod.ts";
@@ -23,7 +23,7 @@ export interface Asked {
 }
 
 /** What an agent of a test answers where that is not what it would by itself. */
-export type Answers = { [Method in keyof NucleusApi]?: (...args: never[]) => unknown };
+export type Answers = { [Method in keyof AgentMethods]?: (...args: never[]) => unknown };
 
 /** What every node sees alike. */
 export interface FakeWorld {
@@ -50,10 +50,10 @@ export class FakeAgent {
   handlers(onAsked: (asked: Asked) => void): Record<string, Handler> {
     const own = this as unknown as { [method: string]: ((...args: unknown[]) => unknown) | undefined };
     return Object.fromEntries(
-      Object.keys(NUCLEUS_SCHEMA.methods).map((method) => {
+      Object.keys(AGENT_SCHEMA.methods).map((method) => {
         const fn = (...args: unknown[]): unknown => {
           onAsked({ node: this.member.name, method, args });
-          const name = method as keyof NucleusApi;
+          const name = method as keyof AgentMethods;
           const answer = (this.answers[name] ?? this.#byItself[name]) as ((...args: unknown[]) => unknown) | undefined;
           if (answer !== undefined) return answer(...args);
           if (own[method] !== undefined) return own[method](...args);

@@ -1,4 +1,4 @@
-import { type CatalogInstance, findMember, type Member, NUCLEUS_SCHEMA } from "../../lib/service/agent_api/mod.ts";
+import { AGENT_SCHEMA, type CatalogInstance, findMember, type Member } from "../../lib/service/agent_api/mod.ts";
 import { tunnelLink } from "../../lib/service/agent_api/tunnel_link.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { claimName, NUCLEUS } from "../../lib/host/home/mod.ts";
@@ -39,11 +39,11 @@ export class FakeCluster extends CommandMachine {
       const onAsked = (asked: Asked): void => void cluster.asked.push(asked);
       for (const agent of cluster.#agents) {
         const handlers = agent.handlers(onAsked);
-        cluster.#servers.set(agent, createServer({ schema: NUCLEUS_SCHEMA, instance: NUCLEUS, handlers }));
+        cluster.#servers.set(agent, createServer({ schema: AGENT_SCHEMA, instance: NUCLEUS, handlers }));
       }
       const own = cluster.#agents[0]!;
       own.answers.tunnel = cluster.#tunnel.bind(cluster) as never;
-      cluster.#service = await serve(NUCLEUS_SCHEMA, own.handlers(onAsked), await claimName(NUCLEUS), () => {});
+      cluster.#service = await serve(AGENT_SCHEMA, own.handlers(onAsked), await claimName(NUCLEUS), () => {});
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();

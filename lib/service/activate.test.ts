@@ -12,7 +12,7 @@ import { serveHandlers, serveInstance, TestHome } from "./testing/mod.ts";
 const HELLO = { greet: (name: string) => `Hello, ${name}!` };
 
 /** An agent that runs `start` when it is asked to `activate`; returns how often it was asked. */
-async function serveNucleus(home: TestHome, start: (service: string) => unknown, claim?: Claim): Promise<() => number> {
+async function serveAgent(home: TestHome, start: (service: string) => unknown, claim?: Claim): Promise<() => number> {
   let count = 0;
   const activate = async (service: string): Promise<{ instances: number }> => {
     count++;
@@ -26,7 +26,7 @@ async function serveNucleus(home: TestHome, start: (service: string) => unknown,
 
 test("a call to a deployed service of which nothing runs has an instance started, and is answered by it", async () => {
   await using home = new TestHome();
-  const asked = await serveNucleus(home, async (name) => {
+  const asked = await serveAgent(home, async (name) => {
     await serveInstance(home, { name, number: 1 }, HELLO);
   });
   const hello = openService("hello");
@@ -38,7 +38,7 @@ test("a call to a deployed service of which nothing runs has an instance started
 
 test("100 calls at once that find nobody ask for an instance once", async () => {
   await using home = new TestHome();
-  const asked = await serveNucleus(home, async (name) => {
+  const asked = await serveAgent(home, async (name) => {
     await serveInstance(home, { name, number: 1 }, HELLO);
   });
   const hello = openService("hello");
@@ -51,7 +51,7 @@ test("100 calls at once that find nobody ask for an instance once", async () => 
 
 test("the agent is not asked while somebody serves the name, or is about to", async () => {
   await using home = new TestHome();
-  const asked = await serveNucleus(home, () => {
+  const asked = await serveAgent(home, () => {
     throw new CellError("NOT_FOUND", "never deployed");
   });
   const claim = await claimName("hello");
@@ -66,7 +66,7 @@ test("the agent is not asked while somebody serves the name, or is about to", as
 
 test("what the agent says of a service that it does not know is what the caller is told, at once", async () => {
   await using home = new TestHome();
-  const asked = await serveNucleus(home, (service) => {
+  const asked = await serveAgent(home, (service) => {
     throw new CellError("NOT_FOUND", `no service named ${service} is deployed here. Did you mean hello?`);
   });
   const helo = openService("helo");
@@ -82,7 +82,7 @@ test("what the agent says of a service that it does not know is what the caller 
 
 test("what kept an instance from starting is what the caller is told", async () => {
   await using home = new TestHome();
-  await serveNucleus(home, (service) => {
+  await serveAgent(home, (service) => {
     throw new CellError("FAILED_PRECONDITION", `${service} is stopped: cell restart ${service}`);
   });
   const error = await rejection(openService("hello").call("greet", []));
@@ -94,7 +94,7 @@ test("waiting for an instance to be started ends at the caller's deadline, and w
   await using home = new TestHome();
   // Ended with the test: the next agent would be asked again.
   const start = Promise.withResolvers<void>();
-  const asked = await serveNucleus(home, () => start.promise);
+  const asked = await serveAgent(home, () => start.promise);
   const hello = openService("hello");
   const controller = new AbortController();
   const cancelled = rejection(hello.call("greet", [], { signal: controller.signal }));
@@ -113,7 +113,7 @@ test("waiting for an instance to be started ends at the caller's deadline, and w
 test("the time that starting took is taken from the call's", async () => {
   await using home = new TestHome();
   const tookMs = 40;
-  await serveNucleus(home, async (name) => {
+  await serveAgent(home, async (name) => {
     await Bun.sleep(tookMs);
     await serveInstance(home, { name, number: 1 }, { left: () => currentCall()!.remainingMs() });
   });
@@ -126,7 +126,7 @@ test("a caller that gives up does not take the start away from others that wait 
   await using home = new TestHome();
   let wasGivenUp: boolean | undefined;
   const begun = Promise.withResolvers<void>();
-  const asked = await serveNucleus(home, async (name) => {
+  const asked = await serveAgent(home, async (name) => {
     const { signal } = currentCall()!;
     await begun.promise;
     wasGivenUp = signal.aborted;
@@ -135,7 +135,7 @@ test("a caller that gives up does not take the start away from others that wait 
   const hello = openService("hello");
   await serveHandlers(home, "front", { greet: (name: string) => hello.call("greet", [name]) });
   const front = await connectService("front");
-  const nucleus = await connectService("nucleus");
+  const agent = await connectService("nucleus");
   const controller = new AbortController();
   const first = rejection(front.call("greet", ["first"], { signal: controller.signal }));
   const second = front.call("greet", ["second"]);
@@ -143,17 +143,17 @@ test("a caller that gives up does not take the start away from others that wait 
   controller.abort();
   expect((await first).code).toBe("CANCELLED");
   // Whatever the end of the first call has told the agent has arrived before these have come back.
-  for (const client of [front, nucleus, nucleus]) await client.stats();
+  for (const client of [front, agent, agent]) await client.stats();
   begun.resolve();
   expect(await second).toBe("Hello, second!");
   expect([asked(), wasGivenUp]).toEqual([1, false]);
-  await Promise.all([front.close(), hello.close(), nucleus.close()]);
+  await Promise.all([front.close(), hello.close(), agent.close()]);
 });
 
 test("an instance that is started by somebody else is waited for through the agent", async () => {
   await using home = new TestHome();
   const claim = await claimInstance("hello", 3, { species: "0123456789abcdef", release: 1 });
-  const asked = await serveNucleus(home, async (name) => {
+  const asked = await serveAgent(home, async (name) => {
     await serveHandlers(home, name, HELLO, claim);
   });
   const hello = openService("hello");
@@ -169,14 +169,14 @@ test("an agent that is starting is waited for, and one that is not there is not"
   const hello = openService("hello");
   const answer = hello.call("greet", ["World"]);
   await Promise.race([answer, Bun.sleep(30)]);
-  await serveNucleus(home, (name) => serveInstance(home, { name, number: 1 }, HELLO), claim);
+  await serveAgent(home, (name) => serveInstance(home, { name, number: 1 }, HELLO), claim);
   expect(await answer).toBe("Hello, World!");
   await hello.close();
 });
 
 test("an agent that says it started what nobody finds is asked again within the call's time", async () => {
   await using home = new TestHome();
-  const asked: () => number = await serveNucleus(home, async (name) => {
+  const asked: () => number = await serveAgent(home, async (name) => {
     if (asked() > 2) await serveInstance(home, { name, number: 1 }, HELLO);
   });
   const hello = openService("hello");

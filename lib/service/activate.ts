@@ -1,4 +1,4 @@
-import { type NucleusApi, PROCESS_SCHEMA } from "./agent_api/mod.ts";
+import { type AgentMethods, PROCESS_SCHEMA } from "./agent_api/mod.ts";
 import { CellError, MINUTE, toCellError } from "../base/mod.ts";
 import { notStarted, outsideCalls } from "../rpc/mod.ts";
 import { type MachineAccess, MachineDirectory, NATIVE_ACCESS } from "./local_directory.ts";
@@ -12,33 +12,33 @@ const ACTIVATION_MS_MAX = 1 * MINUTE;
  * Asks the node agent for a running instance of a service. False when no agent runs. It is asked on behalf of all callers
  * that wait, so the question is part of no call and outlives each of them; how long they wait is their own business.
  */
-export function activateThroughNucleus(service: string): Promise<boolean> {
+export function activateService(service: string): Promise<boolean> {
   return activateOn(NATIVE_ACCESS, service);
 }
 
-/** Like `activateThroughNucleus`, for any runtime. */
+/** Like `activateService`, for any runtime. */
 export async function activateOn(access: MachineAccess, service: string): Promise<boolean> {
-  return await askNucleus(access, "activate", service) !== undefined;
+  return await callAgent(access, "activate", service) !== undefined;
 }
 
 /** Calls a method of the agent that may start `service`. Undefined when no agent runs. Throws its errors as not started. */
-export async function askNucleus<Method extends "activate" | "reach">(
+export async function callAgent<Method extends "activate" | "reach">(
   access: MachineAccess,
   method: Method,
-  ...args: Parameters<NucleusApi[Method]>
-): Promise<Awaited<ReturnType<NucleusApi[Method]>> | undefined> {
-  const isNucleusHere = (): boolean => access.holderOf({ service: NUCLEUS, number: undefined }) !== undefined;
-  if (!isNucleusHere()) return undefined;
+  ...args: Parameters<AgentMethods[Method]>
+): Promise<Awaited<ReturnType<AgentMethods[Method]>> | undefined> {
+  const isAgentHere = (): boolean => access.holderOf({ service: NUCLEUS, number: undefined }) !== undefined;
+  if (!isAgentHere()) return undefined;
   const options = { schema: PROCESS_SCHEMA, timeoutMs: ACTIVATION_MS_MAX, transport: "uds" } as const;
-  const nucleus = new ServiceClient(NUCLEUS, new MachineDirectory(access), options);
+  const agent = new ServiceClient(NUCLEUS, new MachineDirectory(access), options);
   try {
-    return await outsideCalls(() => nucleus.call(method, args)) as Awaited<ReturnType<NucleusApi[Method]>>;
+    return await outsideCalls(() => agent.call(method, args)) as Awaited<ReturnType<AgentMethods[Method]>>;
   } catch (thrown) {
     // It may have ended at this very moment: then nobody has said that there is no such service.
-    if (!isNucleusHere()) return undefined;
+    if (!isAgentHere()) return undefined;
     throw aboutTheService(args[0], toCellError(thrown));
   } finally {
-    await nucleus.close();
+    await agent.close();
   }
 }
 

@@ -59,9 +59,9 @@ test("on this machine the lock of the caller's process decides, and who holds no
   // A peer is looked at once for each connection.
   expect(decide({ ...HERE })).toBeUndefined();
   trader.release();
-  const nucleus = await claimName("nucleus");
+  const agent = await claimName("nucleus");
   expect(decide({ ...HERE })).toBeUndefined();
-  nucleus.release();
+  agent.release();
 });
 
 test("what is no pattern is refused before anything is served", () => {

@@ -3,7 +3,7 @@ import { type CellError, toCellError } from "../base/mod.ts";
 import { NUCLEUS } from "../host/home/mod.ts";
 import { dialNodeSocket } from "../net/mod.ts";
 import type { Directory, Endpoint } from "../rpc/routing/mod.ts";
-import { activateOn, askNucleus } from "./activate.ts";
+import { activateOn, callAgent } from "./activate.ts";
 import { type MachineAccess, MachineDirectory } from "./local_directory.ts";
 
 /**
@@ -44,7 +44,7 @@ export class BridgedDirectory implements Directory {
 
   /** Throws `notHere` where no agent can say more. */
   async #reach(service: string, notHere: unknown): Promise<string> {
-    const path = await askNucleus(this.access, "reach", service, this.species).catch((thrown: unknown) => {
+    const path = await callAgent(this.access, "reach", service, this.species).catch((thrown: unknown) => {
       throw lacksMethod(toCellError(thrown)) ? notHere : thrown;
     });
     if (path === undefined) throw notHere;

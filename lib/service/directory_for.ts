@@ -1,5 +1,5 @@
 import { NUCLEUS, ownNetwork } from "../host/home/mod.ts";
-import { activateThroughNucleus } from "./activate.ts";
+import { activateService } from "./activate.ts";
 import { BridgedDirectory } from "./bridged_directory.ts";
 import { type Directory, ServiceClient, type TransportChoice } from "../rpc/routing/mod.ts";
 import { DHT_SERVICE, FederatedDirectory, parseForeignName } from "./federation/mod.ts";
@@ -18,7 +18,7 @@ export function directoryFor(service: string, transport: TransportChoice, who?: 
     const dht = new ServiceClient(DHT_SERVICE, directoryFor(DHT_SERVICE, "auto", who), { transport: "auto" });
     return new FederatedDirectory(foreign, dht, new NetworkDialer(localAgent(), who));
   }
-  const local = new LocalDirectory(activateThroughNucleus);
+  const local = new LocalDirectory(activateService);
   if (service === NUCLEUS || ownNetwork() === "none") return local;
   if (ownNetwork() === "cluster") return new BridgedDirectory(NATIVE_ACCESS, undefined);
   const agent = localAgent();

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { connectNucleus } from "../service/agent_client/mod.ts";
+import { connectToAgent } from "../service/agent_client/mod.ts";
 import { CellError, MS, SECOND } from "../base/mod.ts";
 import { dataDirectory } from "../host/home/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
@@ -44,7 +44,7 @@ export async function foundStore(member: StoreMember): Promise<void> {
  */
 export async function admitStore(service: string): Promise<void> {
   if (readStoreRecord(join(dataDirectory(), service)) !== undefined) return;
-  await using nucleus = await connectNucleus();
+  await using nucleus = await connectToAgent();
   const untilMs = performance.now() + HEARD_MS_MAX;
   while (foundingNode(await nodes() ?? [])?.isSelf === false) {
     if ((await nucleus.discover(service)).length > 0) return;

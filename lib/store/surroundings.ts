@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import type { Member as Node, NetworkState } from "../service/agent_api/mod.ts";
-import { connectNucleus } from "../service/agent_client/mod.ts";
+import { connectToAgent } from "../service/agent_client/mod.ts";
 import { SECOND } from "../base/mod.ts";
 import { home, keysDirectory } from "../host/home/mod.ts";
 import { localAgent } from "../service/network/mod.ts";
@@ -35,7 +35,7 @@ export function machineName(): string {
 export async function nodes(): Promise<Node[] | undefined> {
   if (localAgent().state() === "absent") return existsSync(join(keysDirectory(), CLUSTER_FILE)) ? undefined : [];
   try {
-    await using nucleus = await connectNucleus();
+    await using nucleus = await connectToAgent();
     const { state } = await nucleus.cluster();
     if (state === "starting" || state === "failed") return undefined;
     return await nucleus.members();
@@ -47,7 +47,7 @@ export async function nodes(): Promise<Node[] | undefined> {
 /** The cluster of this machine, or the one that it would make if it were asked to. Undefined if nobody can tell now. */
 export async function clusterId(): Promise<string | undefined> {
   try {
-    await using nucleus = await connectNucleus();
+    await using nucleus = await connectToAgent();
     return (await nucleus.cluster()).cluster;
   } catch {
     return undefined;
@@ -61,7 +61,7 @@ export async function clusterId(): Promise<string | undefined> {
 export async function isAlone(): Promise<boolean> {
   if (localAgent().state() === "absent") return !existsSync(join(keysDirectory(), CLUSTER_FILE));
   try {
-    await using nucleus = await connectNucleus();
+    await using nucleus = await connectToAgent();
     const { state } = await nucleus.cluster();
     return state === "off" || ENDED.has(state);
   } catch {
@@ -72,7 +72,7 @@ export async function isAlone(): Promise<boolean> {
 /** Whether this node was one of a cluster, and is none any more. */
 export async function hasLeftCluster(): Promise<boolean> {
   try {
-    await using nucleus = await connectNucleus();
+    await using nucleus = await connectToAgent();
     return ENDED.has((await nucleus.cluster()).state);
   } catch {
     return false;
@@ -85,7 +85,7 @@ export async function hasLeftCluster(): Promise<boolean> {
  */
 export async function wantedInstances(service: string): Promise<number | undefined> {
   try {
-    await using nucleus = await connectNucleus({ timeoutMs: ASK_MS_MAX });
+    await using nucleus = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const found = (await nucleus.status()).services.find(({ name }) => name === service);
     if (found === undefined) return 0;
     return found.replicas === 0 ? undefined : found.replicas;

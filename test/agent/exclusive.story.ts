@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { dirname } from "node:path";
 import type { DeployRequest } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { until } from "../harness/mod.ts";
 import { Load, NodeMachine } from "./harness/mod.ts";
 
@@ -43,13 +43,13 @@ const answer = async (): Promise<string> => await (await fetch(`http://127.0.0.1
 
 /** Waits until the last change of a service is done: its new release has taken over for good. */
 async function settled(service: string): Promise<void> {
-  await using nucleus = await connectNucleus();
+  await using nucleus = await connectToAgent();
   for await (const _ of nucleus.follow(service));
 }
 
 /** Makes a new release of the code that is deployed, and waits until it has taken over. */
 async function renew(service: string, round: number): Promise<number | null> {
-  await using nucleus = await connectNucleus();
+  await using nucleus = await connectToAgent();
   const found = (await nucleus.status()).services.find(({ name }) => name === service);
   const request: DeployRequest = { service, package: found!.releases[0]!.package, mode: "swap" };
   await nucleus.deploy({ ...request, env: { ROUND: String(round) }, observeMs: 0 });
@@ -117,7 +117,7 @@ const tooMany = (): RegExp => new RegExp(`web@\\d+ has port ${port}.*reusePort.*
 
 /** One instance of the service is wanted, and answers. */
 async function expectOne(version: string): Promise<void> {
-  await using nucleus = await connectNucleus();
+  await using nucleus = await connectToAgent();
   const { services } = await nucleus.status();
   expect(services.find(({ name }) => name === "web")).toMatchObject({ state: "up", replicas: 1 });
   expect(await nucleus.health()).toEqual({ healthy: true, problems: [] });
@@ -150,7 +150,7 @@ test("a minimum in cell.toml that cannot be reached is undone, too", async () =>
 });
 
 test("the agent goes on with it after it was killed in the middle", async () => {
-  await using nucleus = await connectNucleus();
+  await using nucleus = await connectToAgent();
   const { pid, services } = await nucleus.status();
   const found = services.find(({ name }) => name === "web")!.releases[0]!;
   await nucleus.deploy({ service: "web", package: found.package, mode: "swap", env: { ROUND: "killed" } });

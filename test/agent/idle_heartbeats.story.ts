@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { join } from "node:path";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { until } from "../harness/mod.ts";
@@ -54,7 +54,7 @@ describe.skipIf(process.platform !== "linux")("an idle instance", () => {
   });
 
   test("is the only one that can offer its page", async () => {
-    await using nucleus = await connectNucleus();
+    await using nucleus = await connectToAgent();
     await expect(nucleus.offerHeartbeatPage("quiet@1", 0)).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
   });
 

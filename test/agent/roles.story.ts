@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { processesOf, until } from "../harness/mod.ts";
 import { isAlive, NodeMachine } from "./harness/mod.ts";
 
@@ -153,7 +153,7 @@ test.skipIf(lacksTools("python3"))("another language asks the agent with nothing
 
 test("who asks an agent that was killed is told that none runs", async () => {
   await using machine = await NodeMachine.up();
-  await using nucleus = await connectNucleus();
+  await using nucleus = await connectToAgent();
   const { pid } = await nucleus.status();
   process.kill(pid, "SIGKILL");
   await until(() => !isAlive(pid), "the agent to end");

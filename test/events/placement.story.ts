@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import {
+  AGENT_SCHEMA,
   type DeadLetter,
   type EventsStatus,
-  NUCLEUS_SCHEMA,
   type Published,
   type PublishOutcome,
 } from "../../lib/service/agent_api/mod.ts";
@@ -35,7 +35,7 @@ export const take = method({ on: "found", shardBy: "key" }, ({ key }: { key: str
 
 /** Publishes without a command for each event, and without the checks of a publisher. */
 async function publishBytes(node: ClusterNode, payloads: readonly Uint8Array[], id?: string): Promise<Published[]> {
-  const client = createClient(await dialUnix(`${node.home}/run/nucleus.sock`), { schema: NUCLEUS_SCHEMA });
+  const client = createClient(await dialUnix(`${node.home}/run/nucleus.sock`), { schema: AGENT_SCHEMA });
   try {
     const outbox = new EventOutbox((events) => client.call("publishEvents", [events]) as Promise<PublishOutcome[]>);
     return await Promise.all(

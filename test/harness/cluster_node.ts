@@ -2,11 +2,11 @@ import { mkdirSync } from "node:fs";
 import { toCellError } from "../../lib/base/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import {
+  AGENT_SCHEMA,
   type CatalogInstance,
   type ClusterStatus,
   type Member,
   type NodeStatus,
-  NUCLEUS_SCHEMA,
 } from "../../lib/service/agent_api/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { COMMAND, CommandMachine } from "./command_machine.ts";
@@ -122,7 +122,7 @@ export class ClusterNode extends CommandMachine {
    */
   async ask<T>(method: string, ...args: string[]): Promise<T> {
     try {
-      const client = createClient(await dialUnix(`${this.home}/run/nucleus.sock`), { schema: NUCLEUS_SCHEMA });
+      const client = createClient(await dialUnix(`${this.home}/run/nucleus.sock`), { schema: AGENT_SCHEMA });
       try {
         return await client.call(method, args, { timeoutMs: ASK_MS_MAX }) as T;
       } finally {

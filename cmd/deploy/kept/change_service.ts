@@ -1,5 +1,5 @@
 /** `cell scale`, `stop`, `restart` and `rm` of a kept service: each records its change, and follows it on all nodes. */
-import type { NucleusClient } from "../../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../../cli/exit_code.ts";
 import { nameList } from "../../terminal/name_list.ts";
 import { OutcomeError } from "../../cli/outcome_error.ts";
@@ -9,7 +9,7 @@ import { followRollout, settleKept } from "./follow_rollout.ts";
 import { answeringNodes, nodeReasonText, upText } from "./status_text.ts";
 
 /** Sets the number of replicas in the whole cluster. */
-export async function scaleKept(agent: NucleusClient, service: string, count: number, detach?: true): Promise<void> {
+export async function scaleKept(agent: AgentClient, service: string, count: number, detach?: true): Promise<void> {
   const before = await agent.kept(service);
   await agent.scale(service, count);
   if (before?.keep === "every-node") {
@@ -23,7 +23,7 @@ export async function scaleKept(agent: NucleusClient, service: string, count: nu
 }
 
 /** Ends all replicas; the service stays kept. */
-export async function stopKept(agent: NucleusClient, service: string, detach?: true): Promise<void> {
+export async function stopKept(agent: AgentClient, service: string, detach?: true): Promise<void> {
   await agent.stop(service);
   if (detach) return say(`${service}: stopping on all nodes`);
   const kept = await followRollout(agent, service);
@@ -36,21 +36,21 @@ export async function stopKept(agent: NucleusClient, service: string, detach?: t
 }
 
 /** Replaces all replicas by fresh ones, and starts a service that was stopped. */
-export async function restartKept(agent: NucleusClient, service: string, detach?: true): Promise<void> {
+export async function restartKept(agent: AgentClient, service: string, detach?: true): Promise<void> {
   await agent.restart(service);
   if (detach) return say(`${service}: restarting on all nodes`);
   say(`${service}: restarted, ${upText(await settleKept(agent, service))}`);
 }
 
 /** Forgets the service on all nodes. The agent refuses a `species`: a kept service has only one. */
-export async function removeKept(agent: NucleusClient, service: string, species?: string): Promise<void> {
+export async function removeKept(agent: AgentClient, service: string, species?: string): Promise<void> {
   await agent.remove(service, species);
   await followRollout(agent, service);
   say(`${service}: removed from all nodes${await lateNote(agent)}`);
 }
 
 /** Names the nodes that are off: they learn of the change later. */
-async function lateNote(agent: NucleusClient): Promise<string> {
+async function lateNote(agent: AgentClient): Promise<string> {
   const off = (await agent.fleet()).nodes.filter(({ isLive }) => !isLive).map(({ name }) => name);
   if (off.length === 0) return "";
   return `; ${nameList(off)} ${off.length === 1 ? "is off, and follows" : "are off, and follow"} when back`;

@@ -1,5 +1,5 @@
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { answerWithin, SECOND, toCellError } from "../../../lib/base/mod.ts";
 
 /** The lines are asked of so many nodes, and each has this long. */
@@ -30,7 +30,7 @@ export async function withFailureLogs(kept: KeptService, release?: number): Prom
 
 async function wholeReason(service: string, node: string, reason: string): Promise<string> {
   const ask = async (): Promise<string> => {
-    await using agent = await connectNucleus({ node, timeoutMs: ANSWER_MS_MAX });
+    await using agent = await connectToAgent({ node, timeoutMs: ANSWER_MS_MAX });
     return await agent.keptFailure(service, reason) ?? reason;
   };
   const silent = `${reason}\nIts last lines are on ${node}, which does not answer`;

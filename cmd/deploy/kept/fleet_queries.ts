@@ -1,5 +1,5 @@
 import type { FleetStatus, KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { answerWithin, CellError, didYouMean, MS } from "../../../lib/base/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 
@@ -7,7 +7,7 @@ import { UsageError } from "../../cli/usage_error.ts";
 const HINT_MS_MAX = 300 * MS;
 
 /** The kept service of this name; null if the name is not kept, or the agent is too old to keep any. */
-export async function findKept(agent: NucleusClient, service: string): Promise<KeptService | null> {
+export async function findKept(agent: AgentClient, service: string): Promise<KeptService | null> {
   try {
     return await agent.kept(service);
   } catch (error) {
@@ -20,7 +20,7 @@ export async function findKept(agent: NucleusClient, service: string): Promise<K
  * Whether a command about `service` means the cluster. `agent` is the agent that it goes to. Throws UsageError for a kept
  * service with `--on`: the command would act on all nodes, and the user has named one.
  */
-export async function meansCluster(agent: NucleusClient, service: string, on: string | undefined): Promise<boolean> {
+export async function meansCluster(agent: AgentClient, service: string, on: string | undefined): Promise<boolean> {
   if (await findKept(agent, service) === null) return false;
   if (on === undefined) return true;
   throw new UsageError(
@@ -30,7 +30,7 @@ export async function meansCluster(agent: NucleusClient, service: string, on: st
 }
 
 /** The kept service of this name. Throws NOT_FOUND with near names, or with the way to keep one that was deployed by hand. */
-export async function requireKept(agent: NucleusClient, service: string): Promise<KeptService> {
+export async function requireKept(agent: AgentClient, service: string): Promise<KeptService> {
   const { services } = await askFleet(agent);
   const found = services.find(({ name }) => name === service);
   if (found !== undefined) return found;
@@ -42,7 +42,7 @@ export async function requireKept(agent: NucleusClient, service: string): Promis
 }
 
 /** All kept services and nodes. Throws FAILED_PRECONDITION if the agent is too old to keep any. */
-export async function askFleet(agent: NucleusClient): Promise<FleetStatus> {
+export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
   try {
     return await agent.fleet();
   } catch (error) {
@@ -51,14 +51,14 @@ export async function askFleet(agent: NucleusClient): Promise<FleetStatus> {
 }
 
 /** The names of the kept services, for a hint: none if the agent does not tell them at once. */
-export async function keptNames(agent: NucleusClient): Promise<string[]> {
+export async function keptNames(agent: AgentClient): Promise<string[]> {
   const fleet = await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX);
   return fleet?.services.map(({ name }) => name) ?? [];
 }
 
 /** Connects to the agent of this node, or of `node`, and sees that it can keep services. Throws like `askFleet`. */
-export async function connectFleet(node?: string): Promise<NucleusClient> {
-  const agent = await connectNucleus({ node });
+export async function connectFleet(node?: string): Promise<AgentClient> {
+  const agent = await connectToAgent({ node });
   try {
     await askFleet(agent);
     return agent;

@@ -1,5 +1,5 @@
 import type { KeepAnswer, KeptService } from "../../../lib/service/agent_api/mod.ts";
-import type { NucleusClient } from "../../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../../lib/base/mod.ts";
 import { EXIT } from "../../cli/exit_code.ts";
 import { nameList } from "../../terminal/name_list.ts";
@@ -12,7 +12,7 @@ import { withFailureLogs } from "./failure_logs.ts";
 import { nodeReasonText, nodesIn, resizedText, stepText, survivorText, upText } from "./status_text.ts";
 
 /** Shows on stderr the steps of a kept service until it has settled, and returns it as it is then; null once it is removed. */
-export async function followRollout(agent: NucleusClient, service: string): Promise<KeptService | null> {
+export async function followRollout(agent: AgentClient, service: string): Promise<KeptService | null> {
   const line = new ProgressLine();
   let last: KeptService | null = null;
   try {
@@ -27,7 +27,7 @@ export async function followRollout(agent: NucleusClient, service: string): Prom
 }
 
 /** Follows a change that makes no release. Throws unless every chosen node has done its part. */
-export async function settleKept(agent: NucleusClient, service: string): Promise<KeptService> {
+export async function settleKept(agent: AgentClient, service: string): Promise<KeptService> {
   const kept = await followRollout(agent, service);
   if (kept === null) throw removedError(service);
   assertComplete(await withFailureLogs(kept));
@@ -39,7 +39,7 @@ export async function settleKept(agent: NucleusClient, service: string): Promise
  * Undefined when nothing is left to say: the outcome was printed, or nobody waits for it.
  */
 export async function settleRelease(
-  agent: NucleusClient,
+  agent: AgentClient,
   answer: KeepAnswer,
   { detach, json }: { detach?: true | undefined; json?: true | undefined },
   before: KeptService | null = null,
@@ -70,7 +70,7 @@ interface AbsentNode {
 }
 
 /** Nodes that report no status for the service because they are off or too old. The first kind catches up by itself. */
-async function absentNodes(agent: NucleusClient, { holders }: KeptService): Promise<AbsentNode[]> {
+async function absentNodes(agent: AgentClient, { holders }: KeptService): Promise<AbsentNode[]> {
   const { nodes } = await agent.fleet();
   return nodes.filter(({ id }) => !holders.some(({ nodeId }) => nodeId === id)).flatMap(({ name, isLive, canKeep }) => {
     if (!isLive) return [{ node: name, reason: "is off; it catches up when it is back" }];

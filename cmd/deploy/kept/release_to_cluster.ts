@@ -1,5 +1,5 @@
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { orElse } from "../../../lib/base/mod.ts";
 import { type ServiceConfig, sourceEntry } from "../../../lib/project/package/mod.ts";
 import { validationChanges } from "../validation_changes.ts";
@@ -82,7 +82,7 @@ export async function releaseToCluster(
 }
 
 /** A take-over reads the variables of this node's deployment only: no node tells another its own. */
-async function warnOfLostVariables(agent: NucleusClient, { name, byHand }: KeptService): Promise<void> {
+async function warnOfLostVariables(agent: AgentClient, { name, byHand }: KeptService): Promise<void> {
   if (byHand.length === 0 || byHand.includes((await agent.cluster()).node)) return;
   warn([`if ${name} had variables on ${nameList(byHand)}, they were not taken over: deploy it again with --env`]);
 }
@@ -90,7 +90,7 @@ async function warnOfLostVariables(agent: NucleusClient, { name, byHand }: KeptS
 /** False without an agent: the deploy tells its wrong usage first, and then that none runs. Throws like `meansCluster`. */
 async function isKeptAlready(service: string, on: string | undefined): Promise<boolean> {
   try {
-    await using agent = await connectNucleus();
+    await using agent = await connectToAgent();
     return await meansCluster(agent, service, on);
   } catch (error) {
     if (isAbsent(error)) return false;

@@ -1,5 +1,5 @@
 import { type Member, shortNodeId } from "../../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../../lib/base/mod.ts";
 import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts";
 import { isAbsent } from "../../node/running_agent.ts";
@@ -35,7 +35,7 @@ export function isOnNode(member: string, { id }: Pick<Member, "id">): boolean {
 /** All nodes that the agent remembers; none where no agent runs. */
 async function knownNodes(): Promise<Member[]> {
   try {
-    await using agent = await connectNucleus();
+    await using agent = await connectToAgent();
     return await agent.members();
   } catch (error) {
     if (isAbsent(error)) return [];

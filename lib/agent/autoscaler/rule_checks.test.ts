@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import { NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
+import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { effectivePolicy } from "./effective_policy.ts";
 import { assertRulesFit } from "./rule_checks.ts";
 
 test("a CPU target may use all cores of the node, and no more", () => {
   const check = (cpuTarget: number) => () =>
-    assertRulesFit({ cpuTarget }, { schema: NUCLEUS_SCHEMA, maxReplicas: 4, cores: 2 });
+    assertRulesFit({ cpuTarget }, { schema: AGENT_SCHEMA, maxReplicas: 4, cores: 2 });
   expect(check(2)).not.toThrow();
   expect(check(2.5)).toThrow('cpu_target: expected at most 200% on a node with 2 cores, such as "70%", found "250%"');
 });

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { NucleusApi } from "../../service/agent_api/mod.ts";
+import type { AgentMethods } from "../../service/agent_api/mod.ts";
 import { CellError, SPECIES_PATTERN } from "../../base/mod.ts";
 import { storedSandboxes } from "../../host/sandbox/mod.ts";
 import { assertServiceName, parseInstanceId, runDirectory } from "../../host/home/mod.ts";
@@ -10,7 +10,7 @@ import type { BridgeProcesses } from "./bridge_processes.ts";
 import { bestFirst } from "./best_instance.ts";
 
 /** What the agent answers `reach` with. */
-export class BridgeService implements Pick<NucleusApi, "reach"> {
+export class BridgeService implements Pick<AgentMethods, "reach"> {
   constructor(private readonly bridges: BridgeProcesses) {}
 
   async reach(service: string, species?: string): Promise<string> {

@@ -3,8 +3,8 @@ import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
-import { type InstanceStatus, NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
+import { AGENT_SCHEMA, type InstanceStatus } from "../../service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { nameOwners } from "../../host/home/mod.ts";
 import { hostRole } from "../../service/role/mod.ts";
@@ -21,7 +21,7 @@ class TestAgent implements AsyncDisposable {
   readonly agent: Agent;
   #end: (() => Promise<void>) | undefined;
   #disposed: Promise<void> | undefined;
-  client!: NucleusClient;
+  client!: AgentClient;
 
   private constructor(versionCommand: readonly string[]) {
     this.agent = new Agent({
@@ -41,11 +41,11 @@ class TestAgent implements AsyncDisposable {
     process.env["CELL_HOME"] = join(test.folder, "home");
     try {
       const hosted = await hostRole(test.agent, {
-        schema: NUCLEUS_SCHEMA,
+        schema: AGENT_SCHEMA,
         log: (line) => test.lines.push(line),
       });
       test.#end = () => hosted.drain();
-      test.client = await connectNucleus();
+      test.client = await connectToAgent();
       return test;
     } catch (error) {
       await test[Symbol.asyncDispose]();

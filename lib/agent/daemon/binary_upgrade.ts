@@ -1,4 +1,4 @@
-import { LOCK_VARIABLE, TITLE } from "../../service/agent_client/mod.ts";
+import { LOCK_VARIABLE, PROCESS_TITLE } from "../../service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../base/mod.ts";
 import { type Claim, home, NUCLEUS, resumeClaim } from "../../host/home/mod.ts";
 import { execute, inheritable } from "../../host/sys/mod.ts";
@@ -63,7 +63,7 @@ export function executeAgain({ command }: AgentOptions, { lockFd }: Claim): neve
   const copy = inheritable(lockFd);
   try {
     const env = { ...process.env, [LOCK_VARIABLE]: String(copy.fd) };
-    return execute({ command, title: TITLE, env, ignoredSignals: ["SIGHUP"], heldSignals: ENDING_SIGNALS });
+    return execute({ command, title: PROCESS_TITLE, env, ignoredSignals: ["SIGHUP"], heldSignals: ENDING_SIGNALS });
   } finally {
     copy.close();
   }

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
-import { NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
+import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import { ClusterAdapter } from "./cluster_adapter.ts";
 
@@ -8,7 +8,7 @@ import { ClusterAdapter } from "./cluster_adapter.ts";
 function world() {
   const called: string[] = [];
   const part = Object.fromEntries(
-    Object.keys(NUCLEUS_SCHEMA.methods).map((name) => [name, () => {
+    Object.keys(AGENT_SCHEMA.methods).map((name) => [name, () => {
       called.push(name);
       return Promise.reject(new Error(`${name} was called`));
     }]),
@@ -16,7 +16,7 @@ function world() {
   const node = new ClusterAdapter(undefined as never, [part], () => {});
   const [there, here] = memoryLinks();
   node.acceptAgent(there);
-  return { called, client: createClient(here, { schema: NUCLEUS_SCHEMA, service: "nucleus" }) };
+  return { called, client: createClient(here, { schema: AGENT_SCHEMA, service: "nucleus" }) };
 }
 
 test("a command at another node gets what is meant for it, and not what is this node's processes' own", async () => {

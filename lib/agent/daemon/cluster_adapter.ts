@@ -1,4 +1,4 @@
-import { METHODS, NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
+import { AGENT_SCHEMA, METHODS } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Condition, LocalNode } from "../../cluster/mod.ts";
 import type { Health } from "../../cluster/gossip/catalog/mod.ts";
@@ -79,12 +79,12 @@ export class ClusterAdapter implements LocalNode {
   }
 
   #serve(): RpcServer {
-    const handlers = roleHandlers(NUCLEUS_SCHEMA, this.parts);
+    const handlers = roleHandlers(AGENT_SCHEMA, this.parts);
     for (const [method, { remote }] of Object.entries(METHODS)) {
       if (!remote) handlers[method] = { fn: () => Promise.reject(notForOthers(method)) };
     }
     return createServer({
-      schema: NUCLEUS_SCHEMA,
+      schema: AGENT_SCHEMA,
       handlers,
       instance: NUCLEUS,
       log: ({ level, message }) => {

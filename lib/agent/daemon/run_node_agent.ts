@@ -1,4 +1,4 @@
-import { NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
+import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { hostRole } from "../../service/role/mod.ts";
@@ -39,7 +39,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
   try {
     const claim = takeClaim();
     const { log } = options;
-    hosted = hostRole(agent, { schema: NUCLEUS_SCHEMA, log, ...(claim === undefined ? {} : { claim }) });
+    hosted = hostRole(agent, { schema: AGENT_SCHEMA, log, ...(claim === undefined ? {} : { claim }) });
     const service = await hosted;
     using _alive = startRegistryKeepalive(options);
     await service.stopped;

@@ -1,6 +1,6 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { HELD_VARIABLE } from "../../service/agent_api/mod.ts";
+import { DELAYED_START_VARIABLE } from "../../service/agent_api/mod.ts";
 import { orElse, toCellError } from "../../base/mod.ts";
 import {
   type Launch,
@@ -151,7 +151,7 @@ export class ProcessManager {
     const own = { ...ownPlaces(id.service, plan), ...code.env };
     const worker: Launch = {
       command: [...this.options.workerCommand, id.service, String(id.number), String(code.release), code.package],
-      env: workerEnvironment(instance, own, code.isHeld ? { [HELD_VARIABLE]: "1" } : {}),
+      env: workerEnvironment(instance, own, code.isHeld ? { [DELAYED_START_VARIABLE]: "1" } : {}),
       files: [],
       folder: cwd,
     };

@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
-import { NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
-import { connectNucleus } from "../../service/agent_client/mod.ts";
+import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { MIB } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { packRole } from "../../project/package/mod.ts";
@@ -56,7 +56,7 @@ async function smallAgent(roles: readonly RoleEntry[], lines: string[]) {
     roles,
     memoryBytes: 512 * MIB,
   });
-  const service = await hostRole(agent, { schema: NUCLEUS_SCHEMA, log });
+  const service = await hostRole(agent, { schema: AGENT_SCHEMA, log });
   return { [Symbol.asyncDispose]: () => service.drain() };
 }
 
@@ -68,7 +68,7 @@ test("with little memory roles live in the agent's process, each with its log an
   await using _home = new TestHome();
   const lines: string[] = [];
   await using _agent = await smallAgent([mirror()], lines);
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   const request = { service: "mirror", package: await packageOf(mirror()), mode: "deploy" } as const;
   await agent.deploy({ ...request, replicas: 2, env: { WORD: "hello" } });
   const instances = await until(async () => {
@@ -103,13 +103,13 @@ test("a role whose types have changed with the program is renewed when the agent
   const request = { service: "mirror", package: await packageOf(mirror()), mode: "deploy" } as const;
   {
     await using _agent = await smallAgent([mirror()], lines);
-    await using agent = await connectNucleus();
+    await using agent = await connectToAgent();
     await agent.deploy(request);
     for await (const _ of agent.follow("mirror"));
   }
   const schema = schemaOf([{ name: "from", type: { kind: "string" } }]);
   await using _agent = await smallAgent([mirror({ schema: () => Promise.resolve(schema) })], lines);
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   await until(async () => {
     const [service] = (await agent.status()).services;
     const [release, ...others] = service!.releases;

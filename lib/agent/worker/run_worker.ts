@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CANARY_VARIABLE, FENCE_VARIABLE, HELD_VARIABLE, originIn } from "../../service/agent_api/mod.ts";
+import { CANARY_VARIABLE, DELAYED_START_VARIABLE, FENCE_VARIABLE, originIn } from "../../service/agent_api/mod.ts";
 import { answerWithin } from "../../base/mod.ts";
 import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
@@ -50,8 +50,8 @@ export interface WorkerOptions {
  */
 export async function runWorker(options: WorkerOptions): Promise<void> {
   const worker = parseWorkerArguments(options.args);
-  const isHeld = process.env[HELD_VARIABLE] !== undefined;
-  delete process.env[HELD_VARIABLE];
+  const isHeld = process.env[DELAYED_START_VARIABLE] !== undefined;
+  delete process.env[DELAYED_START_VARIABLE];
   const log = new LogFile(worker.instance, { takesOutput: true, staysInPlace: ownFolder() !== undefined });
   captureOutput(log);
   process.on("exit", () => log.flush());

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeF
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
-import { NUCLEUS_SCHEMA } from "../../service/agent_api/mod.ts";
+import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { issuerOf, keyPairOfSeed } from "../../net/identity/mod.ts";
 import { createServer, type Handler } from "../../rpc/mod.ts";
@@ -47,7 +47,7 @@ function agent(name: string, managers = ["*"], keys = join(folder, name)) {
       schemaOf: () => Promise.resolve(undefined),
       conditions: () => new Map(),
       acceptAgent: (link) =>
-        createServer({ schema: NUCLEUS_SCHEMA, instance: "nucleus", handlers: handlersOf(service) }).accept(link),
+        createServer({ schema: AGENT_SCHEMA, instance: "nucleus", handlers: handlersOf(service) }).accept(link),
     },
     tell: () => {},
     log: (line) => lines.push(line),
@@ -71,7 +71,7 @@ type Agent = ReturnType<typeof agent>;
 function handlersOf(self: HolderService): Record<string, Handler> {
   const methods = self as unknown as Record<string, Handler["fn"] | undefined>;
   return Object.fromEntries(
-    Object.keys(NUCLEUS_SCHEMA.methods).map((name) => [name, { fn: methods[name] ?? String, self }]),
+    Object.keys(AGENT_SCHEMA.methods).map((name) => [name, { fn: methods[name] ?? String, self }]),
   );
 }
 

@@ -1,8 +1,8 @@
 import {
+  type AuthorityApi,
   type ClusterApi,
   type Demoted,
   findMember,
-  type HolderApi,
   type IssuedToken,
   type KeyHolder,
   type Member,
@@ -44,7 +44,7 @@ interface Occasion {
 }
 
 /** Answers the calls that decide who is a member and who is a holder: here, or at a holder for this node. */
-export class HolderService implements HolderApi, MembershipApi {
+export class HolderService implements AuthorityApi, MembershipApi {
   /** Nodes that this one is promoting: a second key for one of them would replace the first. */
   readonly #promoting = new Set<string>();
 

@@ -1,4 +1,4 @@
-import { agentCalls, type Member, NUCLEUS_SCHEMA, type NucleusApi, tunnelLink } from "../../service/agent_api/mod.ts";
+import { AGENT_SCHEMA, agentCalls, type AgentMethods, type Member, tunnelLink } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
@@ -13,7 +13,7 @@ const END_MS_MAX = 1 * SECOND;
 const NEXT_HOLDER: ReadonlySet<Code> = new Set(["PERMISSION_DENIED", "FAILED_PRECONDITION"]);
 
 /** A call at a holder's agent. */
-export type HolderCall<T> = (agent: NucleusApi, holder: Member) => Promise<T>;
+export type HolderCall<T> = (agent: AgentMethods, holder: Member) => Promise<T>;
 
 /**
  * Makes a call at the first of `holders` that answers and allows it. Holders that are behind a router come last: a machine
@@ -80,14 +80,14 @@ async function probe(network: AuthorityNetwork, holder: Member): Promise<{ holde
 async function callAt<T>(network: AuthorityNetwork, holder: Member, call: HolderCall<T>): Promise<T> {
   const peer = agentPeer(network.identity.clusterId, holder.id, holder.name);
   const { link, ended } = tunnelLink((bytes) => network.neighbours.agentOf(holder.id).agent(bytes), peer);
-  const client = createClient(link, { schema: NUCLEUS_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
+  const client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
   try {
     await client.hello().catch(async (error: unknown) => {
       // The reason of the tunnel's end says more than that the connection has ended.
       const { code, message } = toCellError(await answerWithin(ended, END_MS_MAX) ?? error);
       throw new CellError(code, message, { data: { started: false } });
     });
-    return await call(agentCalls<NucleusApi>(NUCLEUS_SCHEMA, client), holder);
+    return await call(agentCalls<AgentMethods>(AGENT_SCHEMA, client), holder);
   } finally {
     await client.close();
   }

@@ -1,9 +1,9 @@
 import {
+  type AgentMethods,
   type Coordinates,
   findMember,
   type Member,
   type NodeCoordinate,
-  type NucleusApi,
 } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { type Coordinate, distanceMs, errorBetween, nearestOf } from "../../vivaldi/mod.ts";
@@ -34,7 +34,7 @@ export class Atlas {
   }
 
   /** Asks an agent. */
-  static async of(agent: Pick<NucleusApi, "members" | "coordinates">): Promise<Atlas> {
+  static async of(agent: Pick<AgentMethods, "members" | "coordinates">): Promise<Atlas> {
     return new Atlas(...await Promise.all([agent.members(), agent.coordinates()]));
   }
 

@@ -1,5 +1,5 @@
-import type { NucleusApi } from "../../service/agent_api/mod.ts";
-import { AgentRole } from "../../service/agent_client/mod.ts";
+import type { AgentMethods } from "../../service/agent_api/mod.ts";
+import { AgentBackedRole } from "../../service/agent_client/mod.ts";
 import { CellError, optionError } from "../../base/mod.ts";
 import { type Coordinate, flawOf, VALID_COORDINATE } from "../../vivaldi/mod.ts";
 import { Atlas } from "./coordinate_snapshot.ts";
@@ -8,8 +8,8 @@ import type * as Api from "./role_api.ts";
 const RESULTS = { usual: 3, max: 10_000 };
 
 /** The role `vivaldi`: the agent's coordinates as a service. */
-export function vivaldiRole(): AgentRole {
-  return new AgentRole((agent) => new VivaldiService(agent));
+export function vivaldiRole(): AgentBackedRole {
+  return new AgentBackedRole((agent) => new VivaldiService(agent));
 }
 
 /** The methods of the role `vivaldi`. */
@@ -17,7 +17,7 @@ export class VivaldiService implements Pick<typeof Api, keyof typeof Api> {
   #routes = 0;
 
   /** `agent` gives this node's agent. */
-  constructor(private readonly agent: () => Promise<Pick<NucleusApi, "members" | "coordinates" | "discover">>) {}
+  constructor(private readonly agent: () => Promise<Pick<AgentMethods, "members" | "coordinates" | "discover">>) {}
 
   async get(node?: string): Promise<Api.Position> {
     const atlas = await Atlas.of(await this.agent());

@@ -1,5 +1,5 @@
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { Notifier, SECOND } from "../../base/mod.ts";
 import { nameOwners, type NodeSettings, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 
@@ -30,7 +30,7 @@ export class ClusterView {
   readonly changed: Notifier = new Notifier();
   #state: ClusterState;
   #text = "";
-  #agent: NucleusClient | undefined;
+  #agent: AgentClient | undefined;
   /** The last list of the agent's stream. */
   #watched: readonly CatalogInstance[] | undefined;
   readonly #wake = new Notifier();
@@ -44,7 +44,7 @@ export class ClusterView {
   }
 
   /** The connection to this node's agent, shared by all parts; undefined while none answers. Never offered to clients. */
-  get agent(): NucleusClient | undefined {
+  get agent(): AgentClient | undefined {
     return this.#agent;
   }
 
@@ -73,15 +73,15 @@ export class ClusterView {
     }
   }
 
-  async #connect(): Promise<NucleusClient | undefined> {
+  async #connect(): Promise<AgentClient | undefined> {
     if (ownerOf({ service: NUCLEUS, number: undefined }) === undefined) return undefined;
-    const agent = await connectNucleus({ timeoutMs: ASK_MS_MAX });
+    const agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     this.#watched = undefined;
     void this.#watch(agent);
     return agent;
   }
 
-  async #watch(agent: NucleusClient): Promise<void> {
+  async #watch(agent: AgentClient): Promise<void> {
     try {
       for await (const instances of agent.watch()) {
         this.#watched = instances;
@@ -94,7 +94,7 @@ export class ClusterView {
     await agent.close();
   }
 
-  async #ask(agent: NucleusClient): Promise<ClusterState> {
+  async #ask(agent: AgentClient): Promise<ClusterState> {
     const [members, { services }] = await Promise.all([agent.members(), agent.status()]);
     const self = members.find(({ isSelf }) => isSelf)!;
     // While the network is off, instances tell the agent nothing, and its stream is up to five seconds late.

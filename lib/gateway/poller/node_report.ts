@@ -1,4 +1,4 @@
-import type { InstanceStatus, NucleusApi, ProcessReading, ServiceStatus } from "../../service/agent_api/mod.ts";
+import type { AgentMethods, InstanceStatus, ProcessReading, ServiceStatus } from "../../service/agent_api/mod.ts";
 import { toCellError } from "../../base/mod.ts";
 import { readProcesses } from "../../service/inspect/mod.ts";
 import { takeLastReadings } from "../../service/mod.ts";
@@ -20,7 +20,7 @@ export interface NodeReport extends Deployed {
 export const NOTHING_DEPLOYED: Deployed = { services: [], instances: [], problems: [] };
 
 /** Asks with methods that agents of every version have. */
-export async function askDeployed(agent: NucleusApi): Promise<Deployed> {
+export async function askDeployed(agent: AgentMethods): Promise<Deployed> {
   const [{ services }, instances, { problems }] = await Promise.all([
     agent.status(),
     agent.instances(),
@@ -40,7 +40,7 @@ export async function readHere(): Promise<{ live: ProcessReading[]; ended: Proce
 }
 
 /** The readings of another node; undefined if its agent is too old for them. */
-export async function askReadings(agent: NucleusApi): Promise<ProcessReading[] | undefined> {
+export async function askReadings(agent: AgentMethods): Promise<ProcessReading[] | undefined> {
   try {
     return await agent.readings();
   } catch (error) {

@@ -1,5 +1,5 @@
 import type { LogQuery, RemoteLogLine } from "../../service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats } from "./node_report.ts";
 
@@ -10,7 +10,7 @@ const FOLLOWED_LOGS_MAX = 32;
 
 /** The agent of another node, over one connection that is made again after a failure. */
 export class RemoteNode {
-  #agent: Promise<NucleusClient> | undefined;
+  #agent: Promise<AgentClient> | undefined;
   #hasReadings = true;
   #followedLogs = 0;
 
@@ -54,8 +54,8 @@ export class RemoteNode {
     this.#hasReadings = true;
   }
 
-  #connect(): Promise<NucleusClient> {
-    return this.#agent ??= connectNucleus({ node: this.id, timeoutMs: REPORT_MS_MAX });
+  #connect(): Promise<AgentClient> {
+    return this.#agent ??= connectToAgent({ node: this.id, timeoutMs: REPORT_MS_MAX });
   }
 
   async #ask(): Promise<NodeReport> {

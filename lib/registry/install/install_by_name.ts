@@ -1,5 +1,5 @@
 import type { NamedRelease } from "../../service/agent_api/mod.ts";
-import { connectNucleus } from "../../service/agent_client/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { tolerating } from "../../base/mod.ts";
 import { askSources, findService, registrySettings } from "../authors/mod.ts";
 import {
@@ -35,7 +35,7 @@ export interface InstallOptions extends EventTerms {
  */
 export async function installByName(text: string, options: InstallOptions): Promise<InstallOutcome[]> {
   const { mirrors, env, node, warn } = options;
-  await using agent = await connectNucleus({ node });
+  await using agent = await connectToAgent({ node });
   const present = await releasesAt(agent);
   const renamed = renamedService(text, present);
   // A lost mirror is named once, when the history is read, and not again for each package.

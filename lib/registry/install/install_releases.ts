@@ -1,5 +1,5 @@
 import type { NamedRelease, Origin } from "../../service/agent_api/mod.ts";
-import type { NucleusClient } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
 import { isOffered, packageSchema, readArchive } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -10,7 +10,7 @@ import type { RegistryFetcher } from "./registry_fetcher.ts";
 
 /** The releases to install, and where. */
 export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided"> {
-  readonly agent: NucleusClient;
+  readonly agent: AgentClient;
   /** The agent is another node's, and has to be sent the packages. */
   readonly isRemote: boolean;
   /** The environment of the roots, instead of the one before. */

@@ -1,5 +1,5 @@
 import type { NamedRelease } from "../../service/agent_api/mod.ts";
-import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { toCellError } from "../../base/mod.ts";
 import { hasAgent } from "../peers/mod.ts";
 
@@ -12,12 +12,12 @@ export function renamedService(text: string, present: readonly NamedRelease[]): 
 /** The releases of this node. None if no agent runs, or one of a version without the registry. */
 export async function ownReleases(): Promise<readonly NamedRelease[]> {
   if (!hasAgent()) return [];
-  await using agent = await connectNucleus();
+  await using agent = await connectToAgent();
   return await releasesAt(agent);
 }
 
 /** The releases of a node. None if its agent is of a version without the registry. */
-export function releasesAt(agent: NucleusClient): Promise<readonly NamedRelease[]> {
+export function releasesAt(agent: AgentClient): Promise<readonly NamedRelease[]> {
   return agent.origins().catch((error: unknown) => {
     if (toCellError(error).code === "UNIMPLEMENTED") return [];
     throw error;

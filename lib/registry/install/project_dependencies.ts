@@ -1,4 +1,4 @@
-import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
 import { ownerOf } from "../../host/home/mod.ts";
 import { type DependencyConfig, isOffered, packageSchema } from "../../project/package/mod.ts";
@@ -164,7 +164,7 @@ async function choose(
 
 /** An author may run its own services from files while it works on them. They are not missing. */
 async function providerOf(
-  agent: NucleusClient | undefined,
+  agent: AgentClient | undefined,
   isRemote: boolean,
 ): Promise<Installation["isProvided"]> {
   const own = ownAuthor()?.authority;
@@ -197,8 +197,8 @@ async function record(
   return schemas;
 }
 
-function connectAgent({ dependencies }: DependentProject, node: string | undefined): Promise<NucleusClient> {
-  return connectNucleus({ node }).catch((error: unknown) => {
+function connectAgent({ dependencies }: DependentProject, node: string | undefined): Promise<AgentClient> {
+  return connectToAgent({ node }).catch((error: unknown) => {
     const { code, message, data } = toCellError(error);
     const names = Object.keys(dependencies).join(", ");
     throw new CellError(code, `installing ${names}: ${message}`, { data, cause: error });

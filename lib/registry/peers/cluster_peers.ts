@@ -1,9 +1,9 @@
-import { connectNucleus, type NucleusClient } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import type { PeerSource } from "./peer_source.ts";
 
 /** The connection to this node's agent, while anything is fetched through it. */
-let shared: { readonly agent: Promise<NucleusClient>; users: number } | undefined;
+let shared: { readonly agent: Promise<AgentClient>; users: number } | undefined;
 
 /** The other nodes of the cluster that may answer. None without an agent. */
 export async function clusterPeers(): Promise<PeerSource[]> {
@@ -33,8 +33,8 @@ async function* fetchFromNode(node: string, item: string, signal: AbortSignal): 
   }
 }
 
-function useAgent(): { agent: Promise<NucleusClient> } & AsyncDisposable {
-  const connection = shared ??= { agent: connectNucleus(), users: 0 };
+function useAgent(): { agent: Promise<AgentClient> } & AsyncDisposable {
+  const connection = shared ??= { agent: connectToAgent(), users: 0 };
   connection.users++;
   return {
     agent: connection.agent,

@@ -1,5 +1,5 @@
 /**
- * What the node agent offers as a service: the methods of `NucleusApi` are what `cell call nucleus ...` calls, and these
+ * What the node agent offers as a service: the methods of `AgentMethods` are what `cell call nucleus ...` calls, and these
  * types are its schema.
  */
 

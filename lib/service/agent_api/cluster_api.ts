@@ -1,4 +1,4 @@
-/** What the node agent offers about the other machines: part of `NucleusApi`. */
+/** What the node agent offers about the other machines: part of `AgentMethods`. */
 import type { Coordinate } from "../../vivaldi/mod.ts";
 
 /** "starting": it is being turned on. "failed": it should be on and is not. The others say why there is none. */

@@ -1,4 +1,4 @@
-/** The agent's methods for events: part of `NucleusApi`. An instance gets an event as a call of its handling method. */
+/** The agent's methods for events: part of `AgentMethods`. An instance gets an event as a call of its handling method. */
 
 /** The answer to a published event. */
 export interface Published {

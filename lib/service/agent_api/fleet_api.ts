@@ -1,4 +1,4 @@
-/** The agent's methods for kept services: part of `NucleusApi`. */
+/** The agent's methods for kept services: part of `AgentMethods`. */
 import type { ScaledDeployRequest } from "./api.ts";
 
 /** How many replicas the cluster keeps. */

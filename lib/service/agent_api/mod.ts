@@ -2,15 +2,15 @@
  * The API of the node agent (`lib/agent`): its methods and their types, for its callers and for the agent itself.
  *
  * The agent is a service like any other: it has a schema, a socket, and a name (`nucleus`) that is a lock. So
- * `cell call nucleus status` works without this room, and so does a client in any language. Our own commands and workers are
+ * `cell call nucleus status` works without this module, and so does a client in any language. Our own commands and workers are
  * compiled against the schema, so that an agent and a command of different versions refuse only what does not fit.
  *
- * **One declaration.** The interfaces in `api.ts` and `cluster_api.ts` say what a method takes and gives, `methods.ts` who may
- * call it. Everything else follows: `make vectors` writes the schemas, `agentCalls` makes the typed client from them. The
- * schemas are files because reading types takes the compiler, which the agent and its workers never load; a test fails when
- * they are not what the interfaces say.
+ * **One declaration.** The interfaces in `api.ts` and `cluster_api.ts` say what a method takes and gives,
+ * `method_table.ts` who may call it. Everything else follows: `make vectors` writes the schemas, `agentCalls` makes the
+ * typed client from them. The schemas are files because reading types takes the compiler, which the agent and its
+ * workers never load; a test fails when they are not what the interfaces say.
  *
- * **Two sizes.** Commands and the agent load `NUCLEUS_SCHEMA`. A process of a service loads `PROCESS_SCHEMA`, which has only
+ * **Two sizes.** Commands and the agent load `AGENT_SCHEMA`. A process of a service loads `PROCESS_SCHEMA`, which has only
  * the methods that such a process calls.
  */
 export { agentCalls, type AgentConnection } from "./agent_calls.ts";
@@ -21,18 +21,18 @@ export type * from "./fleet_api.ts";
 export type * from "./readings_api.ts";
 export type * from "./sandbox_api.ts";
 export * from "./scaling_api.ts";
-export type * from "./holder_api.ts";
+export type * from "./authority_api.ts";
 export { findMember, isIdOf, shortNodeId } from "./find_member.ts";
 export { CANARY_VARIABLE } from "./canary_variable.ts";
 export { COPIED_KEY, isClusterFault, NO_MAJORITY } from "./cluster_faults.ts";
 export { HEARTBEAT_PAGE_BYTES, HeartbeatPage, type IdleLoad } from "./heartbeat_page.ts";
-export { HELD_VARIABLE } from "./held_variable.ts";
+export { DELAYED_START_VARIABLE } from "./delayed_start_variable.ts";
 export { INSTALLED_VARIABLE } from "./installed_variable.ts";
-export { IDLE_MS_MIN } from "./idle_time.ts";
+export { IDLE_MS_MIN } from "./min_idle_time.ts";
 export { FENCE_VARIABLE, KEPT_VARIABLE, LEASED_VARIABLE, SEALED_VARIABLE } from "./kept_variables.ts";
-export { METHODS, type NucleusApi, SANDBOX_METHODS } from "./methods.ts";
+export { type AgentMethods, METHODS, SANDBOX_METHODS } from "./method_table.ts";
 export { PROCESS_SCHEMA } from "./process_schema.ts";
-export { NUCLEUS_SCHEMA } from "./nucleus_schema.ts";
+export { AGENT_SCHEMA } from "./agent_schema.ts";
 export type * from "./registry_api.ts";
 export { originIn, originVariable } from "./release_origin.ts";
 export type * from "./secrets_api.ts";

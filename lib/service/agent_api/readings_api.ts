@@ -1,4 +1,4 @@
-/** The counters of this node's processes, for the dashboard of another node: part of `NucleusApi`. */
+/** The counters of this node's processes, for the dashboard of another node: part of `AgentMethods`. */
 import type { CallTotals } from "../../net/wire/mod.ts";
 
 /** The counters that a process gives itself. */

@@ -1,4 +1,4 @@
-/** The node agent's methods about services of the registry: part of `NucleusApi`. */
+/** The node agent's methods about services of the registry: part of `AgentMethods`. */
 import type { DeployAnswer } from "./api.ts";
 
 /** Where an installed release came from. */

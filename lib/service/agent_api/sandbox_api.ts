@@ -1,4 +1,4 @@
-/** The sandboxes of this node's instances, for `cell ps --wide`: part of `NucleusApi`. */
+/** The sandboxes of this node's instances, for `cell ps --wide`: part of `AgentMethods`. */
 
 /** A limit of an instance. */
 export interface InstanceLimit {

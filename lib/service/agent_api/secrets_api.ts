@@ -1,4 +1,4 @@
-/** The agent's methods for the secrets of kept services: part of `NucleusApi`. No method gives a value back. */
+/** The agent's methods for the secrets of kept services: part of `AgentMethods`. No method gives a value back. */
 import type { KeepAnswer } from "./fleet_api.ts";
 
 /** A secret without its value. */

@@ -28,7 +28,7 @@ export function tunnelLink(open: OpenTunnel, peer: RemotePeer): TunnelLink {
 class TunnelStream {
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
-  /** The link was told that there is no room. */
+  /** The link was told that the buffer is full. */
   #isFull = false;
   #isEnded = false;
   #isPaused = false;
@@ -102,13 +102,13 @@ class TunnelStream {
       if (chunk !== undefined) {
         this.#queuedBytes -= chunk.length;
         yield chunk;
-        this.#tellRoom();
+        this.#notifyWritable();
       } else if (this.#isEnded) return;
       else await new Promise<void>((resolve) => (this.#wakeSender = resolve));
     }
   }
 
-  #tellRoom(): void {
+  #notifyWritable(): void {
     if (!this.#isFull || this.#queuedBytes > QUEUED_BYTES_MAX / 2) return;
     this.#isFull = false;
     this.#link!.onDrain();

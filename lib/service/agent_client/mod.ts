@@ -6,9 +6,9 @@
  * machine, and every method that is meant for others works there as it does here. Turned down: a parameter for the node on
  * every method, which the agent would have to pass on one by one.
  *
- * This room loads neither the store nor the supervisor.
+ * This module loads neither the store nor the supervisor.
  */
-export { connectNucleus, type NucleusClient } from "./connect_nucleus.ts";
-export { AgentRole } from "./agent_role.ts";
-export { awaitNucleus, startDetached } from "./start_detached.ts";
-export { LOCK_VARIABLE, takeTitle, TITLE } from "./title.ts";
+export { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
+export { AgentBackedRole } from "./agent_backed_role.ts";
+export { startDetached, waitForAgent } from "./start_detached.ts";
+export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";

@@ -1,9 +1,9 @@
 import {
+  AGENT_SCHEMA,
   type AgentConnection,
   type ClusterStatus,
   findMember,
   type Member,
-  NUCLEUS_SCHEMA,
   tunnelLink,
 } from "../agent_api/mod.ts";
 import { answerWithin, CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
@@ -51,7 +51,7 @@ class RemoteAgent implements AgentConnection {
       (bytes) => own.stream("tunnel", [id, bytes]) as AsyncGenerator<Uint8Array, void, void>,
       { kind: "instance", cluster, node: id, nodeName: name, service: NUCLEUS, instance: NUCLEUS, address },
     );
-    const client = createClient(link, { schema: NUCLEUS_SCHEMA, service: NUCLEUS, callerService: "cell" });
+    const client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, callerService: "cell" });
     try {
       await client.hello();
       return new RemoteAgent(own, client, ended, name);

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { CellError, KIB, MS } from "../../base/mod.ts";
 import { home, logsDirectory } from "../../host/home/mod.ts";
 import type { NodeStatus } from "../agent_api/mod.ts";
-import { askStatus } from "./connect_nucleus.ts";
-import { TITLE } from "./title.ts";
+import { askStatus } from "./connect_to_agent.ts";
+import { PROCESS_TITLE } from "./process_title.ts";
 
 const LOG_MODE = 0o600;
 /** How often an agent that starts is looked for. */
@@ -15,7 +15,7 @@ const COMPLAINT_BYTES_MAX = 4 * KIB;
 const KILLED = "Somebody killed it, and that is what the kernel does when memory is short";
 
 /** An agent that was started and may not answer yet. */
-export interface StartedNucleus {
+export interface StartedAgent {
   readonly pid: number;
   /** Whether it has ended already. */
   hasEnded(): boolean;
@@ -27,13 +27,13 @@ export interface StartedNucleus {
  * Starts the agent in a session of its own, so that it outlives the terminal: `command` is what runs it in the
  * foreground. What it prints is appended to `logs/nucleus.log`.
  */
-export function startDetached(command: readonly string[]): StartedNucleus {
+export function startDetached(command: readonly string[]): StartedAgent {
   const path = join(logsDirectory(), "nucleus.log");
   const log = openSync(path, "a", LOG_MODE);
   try {
     const { size } = fstatSync(log);
     const child = Bun.spawn([...command], {
-      argv0: TITLE,
+      argv0: PROCESS_TITLE,
       cwd: "/",
       // In the folder that it runs in, a relative path would be another home.
       env: { ...process.env, CELL_HOME: home() },
@@ -57,7 +57,7 @@ export function startDetached(command: readonly string[]): StartedNucleus {
  * Waits until the agent answers. Throws FAILED_PRECONDITION with the agent's own words when `started` has ended and no
  * other one answers, DEADLINE_EXCEEDED when nobody does in time.
  */
-export async function awaitNucleus(timeoutMs: number, started?: StartedNucleus): Promise<NodeStatus> {
+export async function waitForAgent(timeoutMs: number, started?: StartedAgent): Promise<NodeStatus> {
   const startedAt = performance.now();
   for (;;) {
     const hasEnded = started?.hasEnded() === true;

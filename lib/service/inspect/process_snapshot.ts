@@ -1,5 +1,5 @@
 import type { InstanceStatus, NodeStatus } from "../agent_api/mod.ts";
-import { connectNucleus } from "../agent_client/mod.ts";
+import { connectToAgent } from "../agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { listInstances } from "../mod.ts";
 import type { RecentProcess } from "./recent_work.ts";
@@ -38,8 +38,8 @@ const ABSENT: AgentAnswer = { agent: "absent", node: null, statuses: [] };
 
 async function askAgent(): Promise<AgentAnswer> {
   try {
-    await using nucleus = await connectNucleus({ timeoutMs: AGENT_ANSWER_MS_MAX });
-    const [node, statuses] = await Promise.all([nucleus.status(), nucleus.instances()]);
+    await using agent = await connectToAgent({ timeoutMs: AGENT_ANSWER_MS_MAX });
+    const [node, statuses] = await Promise.all([agent.status(), agent.instances()]);
     return { agent: "running", node, statuses };
   } catch (error) {
     if (!(error instanceof CellError)) throw error;

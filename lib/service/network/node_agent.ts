@@ -1,11 +1,11 @@
 import {
   type Advertisement,
+  type AgentMethods,
   type CatalogInstance,
   type ClusterStatus,
   type CredentialsRequest,
   type IssuedCredentials,
   type Member,
-  type NucleusApi,
   PROCESS_SCHEMA,
 } from "../agent_api/mod.ts";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
@@ -37,7 +37,7 @@ export interface AgentStream<T> extends AsyncIterable<T> {
 }
 
 /** The agent's methods that give an answer and no stream. */
-type Questions = Pick<NucleusApi, "discover" | "lookup" | "members" | "services" | "speciesSchema">;
+type Questions = Pick<AgentMethods, "discover" | "lookup" | "members" | "services" | "speciesSchema">;
 
 /** What a process asks its node's agent about the network. Every method but `state` throws UNAVAILABLE when there is none. */
 export interface NodeAgent extends Questions {

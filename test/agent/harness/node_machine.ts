@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import type { InstanceStatus, NodeStatus } from "../../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { connectService } from "../../../lib/service/mod.ts";
 import type { ConnectServiceOptions, RemoteService } from "../../../lib/rpc/routing/mod.ts";
 import { type CommandOptions, type Finished, Machine, until } from "../../harness/mod.ts";
@@ -71,13 +71,13 @@ export class NodeMachine extends Machine {
 
   /** The agent's view of itself. */
   async status(): Promise<NodeStatus> {
-    await using nucleus = await connectNucleus();
+    await using nucleus = await connectToAgent();
     return await nucleus.status();
   }
 
   /** The agent's view of the instances, of all services or of one. */
   async instances(service?: string): Promise<InstanceStatus[]> {
-    await using nucleus = await connectNucleus();
+    await using nucleus = await connectToAgent();
     const all = await nucleus.instances();
     return all.filter((instance) => service === undefined || instance.service === service);
   }

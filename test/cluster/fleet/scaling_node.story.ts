@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ScalingReport } from "../../../lib/service/agent_api/mod.ts";
-import { connectNucleus } from "../../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { NodeMachine } from "../../agent/harness/mod.ts";
 
@@ -34,7 +34,7 @@ export function backlog(): number { return Number(readFileSync(${
 }
 
 async function untilReport(service: string, condition: (report: ScalingReport) => boolean): Promise<ScalingReport> {
-  await using nucleus = await connectNucleus();
+  await using nucleus = await connectToAgent();
   let last: ScalingReport | undefined;
   await until(async () => condition(last = await nucleus.scaling(service)), () => `more than ${Bun.inspect(last)}`);
   return last!;
@@ -82,7 +82,7 @@ test.concurrent("a scaled service falls asleep by idle_after, and a burst wakes 
   const source = `await Bun.sleep(300);\n${PLAIN}`;
   await machine.ok(deployment("naps", 'in_flight_target = 2\nmin_replicas = 0\nidle_after = "1s"', source));
   await machine.untilUp("naps", 0);
-  await using nucleus = await connectNucleus();
+  await using nucleus = await connectToAgent();
   await Promise.all(Array.from({ length: 6 }, () => nucleus.activate("naps")));
   expect((await nucleus.scaling("naps")).decisions).toContainEqual(
     expect.objectContaining({ to: 3, reason: "5 callers wait" }),

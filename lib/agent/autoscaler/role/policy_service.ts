@@ -1,5 +1,5 @@
 import type { ScalingApi } from "../../../service/agent_api/mod.ts";
-import { AgentRole } from "../../../service/agent_client/mod.ts";
+import { AgentBackedRole } from "../../../service/agent_client/mod.ts";
 import { ruleFlaw, RULES, type ScalingRules } from "../../../service/scaling_rules/mod.ts";
 import { CellError, MIB, optionError, SECOND, toCellError } from "../../../base/mod.ts";
 import { assertOwnSandbox } from "../../../service/mod.ts";
@@ -17,8 +17,8 @@ const FIELDS = [
 ] as const;
 
 /** The role `autoscaler`: the agent's scaling policies as a service. */
-export function autoscalerRole(): AgentRole {
-  return new AgentRole((agent) => new PolicyService(agent));
+export function autoscalerRole(): AgentBackedRole {
+  return new AgentBackedRole((agent) => new PolicyService(agent));
 }
 
 /** The methods of the role `autoscaler`. */

@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from "node:dgram";
 import { join } from "node:path";
 import type { ClusterStatus, Member, NetworkCondition } from "../../../service/agent_api/mod.ts";
-import { connectNucleus } from "../../../service/agent_client/mod.ts";
+import { connectToAgent } from "../../../service/agent_client/mod.ts";
 import { answerWithin, MINUTE, MS, SECOND } from "../../../base/mod.ts";
 import { DEFAULT_MULTICAST, ownInterfaces } from "../../../cluster/gossip/discovery/mod.ts";
 import { home, readNodeFile } from "../../../host/home/mod.ts";
@@ -119,7 +119,7 @@ function spanText(spanMs: number): string {
 /** Undefined without an agent that answers in time. An agent that cannot read who it is says nothing else of the cluster. */
 async function askCondition(): Promise<NetworkCondition | undefined> {
   try {
-    await using agent = await connectNucleus({ timeoutMs: AGENT_MS_MAX });
+    await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
     return (await agent.status()).network;
   } catch {
     return undefined;
@@ -129,7 +129,7 @@ async function askCondition(): Promise<NetworkCondition | undefined> {
 /** Undefined without an agent that answers in time. */
 async function askCluster(): Promise<{ status: ClusterStatus; members: Member[] } | undefined> {
   try {
-    await using agent = await connectNucleus({ timeoutMs: AGENT_MS_MAX });
+    await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
     const [status, members] = await Promise.all([agent.cluster(), agent.members()]);
     return { status, members };
   } catch {

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { listenUnix } from "../../../net/mod.ts";
-import { type Heartbeat, NUCLEUS_SCHEMA, type Registration } from "../../../service/agent_api/mod.ts";
+import { AGENT_SCHEMA, type Heartbeat, type Registration } from "../../../service/agent_api/mod.ts";
 import { createServer } from "../../../rpc/mod.ts";
 
 /** What an agent does about workers, and what they told it. */
@@ -33,9 +33,9 @@ export async function fakeAgent(home: string, options: FakeAgentOptions = {}): P
     },
   };
   const server = createServer({
-    schema: NUCLEUS_SCHEMA,
+    schema: AGENT_SCHEMA,
     handlers: Object.fromEntries(
-      Object.keys(NUCLEUS_SCHEMA.methods).map((name) => [name, {
+      Object.keys(AGENT_SCHEMA.methods).map((name) => [name, {
         fn: api[name] ?? (() => {
           throw new Error(`a worker called ${name}`);
         }),

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { assert } from "../../../base/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
 import { readService } from "../../../schema/typescript/mod.ts";
-import { METHODS, type NucleusApi } from "../methods.ts";
+import { type AgentMethods, METHODS } from "../method_table.ts";
 
 /** The files that declare the methods, and the interfaces in them. */
 const INTERFACES = {
@@ -15,21 +15,21 @@ const INTERFACES = {
   "fleet_api.ts": "FleetApi",
   "registry_api.ts": "RegistryApi",
   "secrets_api.ts": "SecretsApi",
-  "holder_api.ts": "HolderApi",
+  "authority_api.ts": "AuthorityApi",
   "readings_api.ts": "ReadingsApi",
   "events_api.ts": "EventsApi",
 };
 
 /** The texts of `schema.json`, which has every method, and of `process_schema.json`, which has those of `process`. */
 export async function generateSchemas(): Promise<{ readonly [file: string]: string }> {
-  const all = Object.keys(METHODS) as (keyof NucleusApi)[];
+  const all = Object.keys(METHODS) as (keyof AgentMethods)[];
   const whole = await schemaOf(all);
   const part = await schemaOf(all.filter((name) => METHODS[name].process));
   const partOf = { species: whole.species, methods: Object.keys(whole.methods).sort() };
   return { "schema.json": textOf(whole), "process_schema.json": textOf({ ...part, partOf }, isDoc) };
 }
 
-async function schemaOf(names: readonly (keyof NucleusApi)[]): Promise<Schema> {
+async function schemaOf(names: readonly (keyof AgentMethods)[]): Promise<Schema> {
   const folder = mkdtempSync(join(tmpdir(), "cell-surface-"));
   try {
     const surface = join(folder, "surface.ts");
@@ -55,8 +55,8 @@ function isDoc(key: string, value: unknown): boolean {
 
 /** The methods as the exports of a service's file: the agent itself is an object that needs a running node. */
 function surfaceText(names: readonly string[]): string {
-  return `import type { NucleusApi } from ${JSON.stringify(join(import.meta.dir, "../methods.ts"))};
-declare const api: NucleusApi;
+  return `import type { AgentMethods } from ${JSON.stringify(join(import.meta.dir, "../method_table.ts"))};
+declare const api: AgentMethods;
 export const { ${names.join(", ")} } = api;
 `;
 }

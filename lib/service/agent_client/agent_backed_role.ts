@@ -1,14 +1,14 @@
 import { outsideCalls } from "../../rpc/mod.ts";
-import { connectNucleus, type NucleusClient } from "./connect_nucleus.ts";
+import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 
 /**
  * A role without state, whose service asks its node's agent. The connection is made at the first use: the role may start before
  * the agent answers, or inside it.
  */
-export class AgentRole {
-  #agent: Promise<NucleusClient> | undefined;
+export class AgentBackedRole {
+  #agent: Promise<AgentClient> | undefined;
 
-  constructor(private readonly serviceOf: (agent: () => Promise<NucleusClient>) => object) {}
+  constructor(private readonly serviceOf: (agent: () => Promise<AgentClient>) => object) {}
 
   start(): Promise<readonly object[]> {
     return Promise.resolve([this.serviceOf(() => this.#connected())]);
@@ -22,8 +22,8 @@ export class AgentRole {
     await this.#agent?.then((agent) => agent.close(), () => {});
   }
 
-  #connected(): Promise<NucleusClient> {
-    return this.#agent ??= outsideCalls(() => connectNucleus()).catch((error: unknown) => {
+  #connected(): Promise<AgentClient> {
+    return this.#agent ??= outsideCalls(() => connectToAgent()).catch((error: unknown) => {
       this.#agent = undefined;
       throw error;
     });

@@ -17,10 +17,10 @@ test("a process whose title the system replaces executes itself once, and what i
     writeFileSync(
       program,
       `import { appendFileSync, readFileSync } from "node:fs";
-      import { takeTitle } from ${JSON.stringify(join(import.meta.dir, "title.ts"))};
+      import { setProcessTitle } from ${JSON.stringify(join(import.meta.dir, "process_title.ts"))};
       appendFileSync("${count}", "x");
       if (readFileSync("${count}").length === ${EXECUTIONS_MAX}) process.exit(1);
-      takeTitle(["${command}"]);
+      setProcessTitle(["${command}"]);
       console.log(Object.keys(process.env).sort().join());`,
     );
     const env = { PATH: process.env["PATH"] ?? "", CELL_HOME: join(folder, "home") };

@@ -1,4 +1,4 @@
-/** The node agent's methods about the keys that admit and remove nodes: part of `NucleusApi`. */
+/** The node agent's methods about the keys that admit and remove nodes: part of `AgentMethods`. */
 import type { Member } from "./cluster_api.ts";
 
 /** A key that may admit nodes, remove them and renew their certificates. */
@@ -33,7 +33,7 @@ export interface Demoted {
  * A node that is no holder passes these calls on to a holder whose `managers` allow it. `recoveryKey` is the seed of a recovery
  * key, 32 bytes: it signs on this node, and is not stored.
  */
-export interface HolderApi {
+export interface AuthorityApi {
   /** The holders as this node knows them, each behind the one that promoted it. */
   holders(): Promise<KeyHolder[]>;
   /**

@@ -13,7 +13,7 @@ const AGENT_COMMANDS: ReadonlySet<string> = new Set([NUCLEUS, "worker"]);
  * Waits for an agent of this home that was started a moment ago, as by `cell nucleus &`, and has yet to take its name. False
  * at once when none is on its way.
  */
-export async function agentBegins(): Promise<boolean> {
+export async function waitForStartingAgent(): Promise<boolean> {
   const startedAt = performance.now();
   while (performance.now() - startedAt < BEGINNING_MS_MAX) {
     if (ownerOf({ service: NUCLEUS, number: undefined }) !== undefined) return true;

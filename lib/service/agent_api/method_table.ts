@@ -2,7 +2,7 @@ import type { AgentApi } from "./api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import type { EventsApi } from "./events_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
-import type { HolderApi } from "./holder_api.ts";
+import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./readings_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
@@ -10,7 +10,7 @@ import type { ScalingApi } from "./scaling_api.ts";
 import type { SecretsApi } from "./secrets_api.ts";
 
 /** The methods of the service `nucleus`. */
-export type NucleusApi =
+export type AgentMethods =
   & AgentApi
   & SandboxApi
   & ScalingApi
@@ -18,7 +18,7 @@ export type NucleusApi =
   & FleetApi
   & SecretsApi
   & RegistryApi
-  & HolderApi
+  & AuthorityApi
   & ReadingsApi
   & EventsApi;
 
@@ -38,7 +38,7 @@ interface Use {
 }
 
 /** Every method of the agent. A new one needs a row here, its declaration, and `make vectors`. */
-export const METHODS: { readonly [Method in keyof NucleusApi]: Use } = {
+export const METHODS: { readonly [Method in keyof AgentMethods]: Use } = {
   activate: { idempotent: true, remote: true, process: true },
   addRecoveryKey: { remote: true },
   advertise: { process: true },

@@ -1,18 +1,18 @@
 import {
+  AGENT_SCHEMA,
   agentCalls,
   type AgentConnection,
+  type AgentMethods,
   type NodeStatus,
-  NUCLEUS_SCHEMA,
-  type NucleusApi,
 } from "../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { connectService } from "../mod.ts";
 import { connectRemoteAgent } from "./remote_agent.ts";
-import { agentBegins } from "./starting_agent.ts";
+import { waitForStartingAgent } from "./wait_for_starting_agent.ts";
 
 /** How the agent is called. */
-export interface ConnectNucleusOptions {
+export interface ConnectToAgentOptions {
   /** The deadline of every call that gives no stream. @default 30_000 */
   timeoutMs?: number;
   /** The node whose agent is meant: its name, its id, or the first 8 digits of that. @default this node */
@@ -20,7 +20,7 @@ export interface ConnectNucleusOptions {
 }
 
 /** The agent's methods as calls. Connects again when the agent was restarted in between. */
-export interface NucleusClient extends NucleusApi, AsyncDisposable {
+export interface AgentClient extends AgentMethods, AsyncDisposable {
   /** Cancels what is in flight. */
   close(): Promise<void>;
 }
@@ -30,22 +30,22 @@ export interface NucleusClient extends NucleusApi, AsyncDisposable {
  * when none runs; waits for one that is starting. For another node: NOT_FOUND with near names when the cluster has none
  * like it, UNAVAILABLE when it has gone or cannot be reached.
  */
-export async function connectNucleus({ node, timeoutMs }: ConnectNucleusOptions = {}): Promise<NucleusClient> {
+export async function connectToAgent({ node, timeoutMs }: ConnectToAgentOptions = {}): Promise<AgentClient> {
   const own = await connectAgent();
   return clientOf(node === undefined ? own : await connectRemoteAgent(own, node, timeoutMs), timeoutMs);
 }
 
-/** Asks the agent for its status, all in all for at most `timeoutMs`. Throws like `connectNucleus`. */
+/** Asks the agent for its status, all in all for at most `timeoutMs`. Throws like `connectToAgent`. */
 export async function askStatus(timeoutMs: number): Promise<NodeStatus> {
-  await using nucleus = clientOf(await connectAgent(timeoutMs), timeoutMs);
-  return await nucleus.status();
+  await using agent = clientOf(await connectAgent(timeoutMs), timeoutMs);
+  return await agent.status();
 }
 
 /** `timeoutMs` bounds every call of the result, streams included; undefined leaves that to each call. */
 async function connectAgent(timeoutMs?: number): Promise<AgentConnection> {
   const connect = () =>
     connectService(NUCLEUS, {
-      schema: NUCLEUS_SCHEMA,
+      schema: AGENT_SCHEMA,
       callerService: "cell",
       // A transport that was chosen for the calls of services does not keep a command from the agent.
       transport: "uds",
@@ -53,7 +53,7 @@ async function connectAgent(timeoutMs?: number): Promise<AgentConnection> {
     });
   try {
     return await connect().catch(async (error: unknown) => {
-      if (isAbsence(error) && await agentBegins()) return await connect();
+      if (isNotRunning(error) && await waitForStartingAgent()) return await connect();
       throw error;
     });
   } catch (error) {
@@ -61,10 +61,10 @@ async function connectAgent(timeoutMs?: number): Promise<AgentConnection> {
   }
 }
 
-function clientOf(connection: AgentConnection, timeoutMs: number | undefined): NucleusClient {
+function clientOf(connection: AgentConnection, timeoutMs: number | undefined): AgentClient {
   const options = timeoutMs === undefined ? {} : { timeoutMs };
   const close = () => connection.close();
-  const calls = agentCalls<NucleusApi>(NUCLEUS_SCHEMA, {
+  const calls = agentCalls<AgentMethods>(AGENT_SCHEMA, {
     call: (method, args) =>
       connection.call(method, args, options).catch((error: unknown) => {
         // An agent that was killed takes connections until the kernel has closed its socket, and then there is none.
@@ -76,13 +76,13 @@ function clientOf(connection: AgentConnection, timeoutMs: number | undefined): N
 }
 
 /** Whether an error says that nobody serves the agent's name. */
-function isAbsence(error: unknown): boolean {
+function isNotRunning(error: unknown): boolean {
   return error instanceof CellError && error.code === "NOT_FOUND";
 }
 
 /** The error with what to do, where it says that nobody serves the agent's name. */
 function toldAbsent(error: unknown): unknown {
-  if (!isAbsence(error)) return error;
+  if (!isNotRunning(error)) return error;
   return new CellError("UNAVAILABLE", `the nucleus is not running in ${home()}: start it with cell up`, {
     data: { started: false },
     retryable: false,

@@ -1,2 +1,2 @@
 /** Tells a worker, in its environment, to call `awaitTurn` before it runs the code of its service. */
-export const HELD_VARIABLE = "CELL_HELD";
+export const DELAYED_START_VARIABLE = "CELL_HELD";
