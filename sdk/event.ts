@@ -1,6 +1,6 @@
 import type { Publisher } from "cell";
 import { publishEvent } from "../lib/service/mod.ts";
-import { publisherOf } from "./publisher.ts";
+import { publisherOf } from "./event_publisher.ts";
 
 /** Declares an event, and returns the function that publishes it. Throws INVALID_ARGUMENT for a name that cannot be. */
 export function event<T = unknown>(name: string): Publisher<T> {

@@ -4,7 +4,7 @@ import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
 import type { BuiltPackage } from "../../lib/project/package/mod.ts";
 import { type Handling, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { type Problem, problemLines, SchemaErrors } from "../../lib/schema/typescript/mod.ts";
-import { type DeclaredEvents, eventBreaks, readParties } from "../../lib/service/mod.ts";
+import { type DeclaredEvents, eventIncompatibilities, readParties } from "../../lib/service/mod.ts";
 import { warn } from "../terminal/warn.ts";
 import { askEvents } from "./agent_query.ts";
 import { needsAboveLimits } from "./handler_limit_check.ts";
@@ -30,7 +30,7 @@ export async function checkEvents(
     const parties = readParties(await agent.eventParties());
     warn(await backlogWarnings(agent, { service, ...events }, parties));
     return [
-      ...eventBreaks(declared, parties),
+      ...eventIncompatibilities(declared, parties),
       ...needsAboveLimits(declared, config),
       ...await needsProblems(agent, declared),
     ];

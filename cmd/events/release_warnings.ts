@@ -4,7 +4,7 @@ import { CellError } from "../../lib/base/mod.ts";
 import { eventsFolder } from "../../lib/host/home/mod.ts";
 import { packageManifest } from "../../lib/project/package/mod.ts";
 import { keyRuleOf, NO_EVENTS } from "../../lib/schema/mod.ts";
-import { breaksOfArrivals, type Party, readParties, withoutEvents } from "../../lib/service/mod.ts";
+import { incompatibilitiesOfReleases, type Party, readParties, withoutEvents } from "../../lib/service/mod.ts";
 
 /** The events of the cluster's releases; none if the agent has never met an event, or is too old for them. */
 export async function knownParties(agent: AgentClient): Promise<Party[]> {
@@ -48,7 +48,7 @@ export function rollbackWarnings(
   return orReason(async () => {
     if (parties.length === 0) return [];
     const next = { service, ...packageManifest(sha256).events ?? NO_EVENTS };
-    const breaks = breaksOfArrivals([next], parties)
+    const breaks = incompatibilitiesOfReleases([next], parties)
       .map((line) => `${line}. Such events become dead letters: see cell events dead`);
     return [...breaks, ...await backlogWarnings(agent, next, parties)];
   });

@@ -2,7 +2,7 @@ import { SECOND } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   readProcesses,
-  RecentWork,
+  RecentActivity,
   type Snapshot,
   takeSnapshot,
   withMeasuredRates,
@@ -62,7 +62,7 @@ async function snapshotOf(service: string | undefined): Promise<Snapshot> {
 async function watch(service: string | undefined): Promise<void> {
   const queue = new EventQueue<Event>();
   using screen = openScreen(queue);
-  const work = new RecentWork();
+  const work = new RecentActivity();
   const refresh = async (): Promise<void> => {
     try {
       const [snapshot] = await Promise.all([

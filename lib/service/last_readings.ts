@@ -102,7 +102,7 @@ export function takeLastReadings(): ProcessReading[] {
       readings.push(JSON.parse(text) as ProcessReading);
     }
   } catch {
-    // A file that a loss of power has cut is gone now. The next look reads the others.
+    // A file that a loss of power has cut is gone now. The next call reads the others.
   }
   return readings;
 }

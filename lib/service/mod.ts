@@ -56,10 +56,10 @@ export { countersOf, passLastReading, takeLastReadings } from "./last_readings.t
 export { addMethodOptions, assertOptions, setMethodOptions } from "./handler_options.ts";
 export {
   assertEventName,
-  breaksOfArrivals,
   type DeclaredEvents,
-  eventBreaks,
+  eventIncompatibilities,
   EventPublisher,
+  incompatibilitiesOfReleases,
   type KnownEvent,
   knownEvent,
   newEventId,

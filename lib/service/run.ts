@@ -7,7 +7,7 @@ import { handlersOf } from "./handlers.ts";
 import { setOwnService } from "./identity.ts";
 import { importFile } from "./import_file.ts";
 import { installModules } from "./modules.ts";
-import { offerEvents, warnOfEventBreaks } from "./publishing/mod.ts";
+import { registerEvents, warnOfIncompatibleEvents } from "./publishing/mod.ts";
 import { readSource } from "./read_source.ts";
 import { assertRunnable, serveDefaultExport } from "./runnable.ts";
 import { setRuntimeOptions } from "./runtime_tsconfig.ts";
@@ -69,7 +69,7 @@ export async function runFile(file: string, options: RunOptions): Promise<RunOut
     options.log(`warning: ${line}`);
   }
   const { events, eventPlaces } = source;
-  if (events && eventPlaces) await warnOfEventBreaks({ service: name, events, eventPlaces }, options.log);
+  if (events && eventPlaces) await warnOfIncompatibleEvents({ service: name, events, eventPlaces }, options.log);
   setCallerRouting(options.routing);
   setRuntimeOptions(source.runtimeOptions ?? {});
   if (options.threadPreload !== undefined) passModulesToThreads(options.threadPreload, source.files);
@@ -147,17 +147,17 @@ async function runService(
     const exports = await importFile(path, { log: options.log });
     const handlers = handlersOf(path, exports, source);
     const { allow, isPublic, routing } = options;
-    let offer: { close(): void } | undefined = undefined;
+    let registration: { close(): void } | undefined = undefined;
     const service = await serve(source.schema, handlers, claim, options.log, {
       allow,
       isPublic,
       routing,
       shedsLoad: true,
       isTraced: true,
-      onDraining: () => offer?.close(),
+      onDraining: () => registration?.close(),
     });
     guard.onServing();
-    offer = source.events && await offerEvents(service, source.events, options.log);
+    registration = source.events && await registerEvents(service, source.events, options.log);
     service.stopped.then(() => process.off("exit", release));
     return service;
   } catch (error) {

@@ -9,7 +9,7 @@ import type { CallTotals } from "../net/wire/mod.ts";
 import { parseAccessList } from "./access_list.ts";
 import { assertDeliverer, authorizer } from "./authorize.ts";
 import { directoryFor } from "./directory_for.ts";
-import { DHT_SERVICE, Exposure } from "./federation/mod.ts";
+import { DHT_SERVICE, ServiceAnnouncer } from "./federation/mod.ts";
 import { leaveLastReading } from "./last_readings.ts";
 import { listenForCalls } from "./listen_for_calls.ts";
 import { originOf } from "./peer_origin.ts";
@@ -116,8 +116,8 @@ export async function serve(
   const clusters = options.isPublic ? parseAccessList(allow ?? []).clusters : undefined;
   const presence = presenceOf(schema, claim, server, log, options, clusters);
   const who = { service: claim.name, instance: claim.instance };
-  const exposure = clusters && new Exposure(directoryFor(DHT_SERVICE, "auto", who), claim.name, [...clusters]);
-  return new Served({ schema, claim, server, listen, listener, presence, exposure, tracer, log, options });
+  const announcer = clusters && new ServiceAnnouncer(directoryFor(DHT_SERVICE, "auto", who), claim.name, [...clusters]);
+  return new Served({ schema, claim, server, listen, listener, presence, announcer, tracer, log, options });
 }
 
 /** The agent itself is known to other nodes as their equal. */
@@ -132,7 +132,7 @@ function presenceOf(
   if (service === NUCLEUS) return undefined;
   return new NetworkPresence({
     agent,
-    offer: { service, instance, species, release: origin?.release ?? null, isRestricted: allow !== undefined },
+    advertisement: { service, instance, species, release: origin?.release ?? null, isRestricted: allow !== undefined },
     admitsCluster: clusters && ((clusterKey) => clusters.has(clusterKey)),
     onLink: (link) => server.accept(link),
     onRefused: (error) => log(`warn: ${error.message}`),
@@ -147,7 +147,7 @@ interface Parts {
   readonly listen: () => Promise<Listener>;
   readonly listener: Listener;
   readonly presence: NetworkPresence | undefined;
-  readonly exposure: Exposure | undefined;
+  readonly announcer: ServiceAnnouncer | undefined;
   readonly tracer: OtlpTracer | undefined;
   readonly log: (line: string) => void;
   readonly options: ServeOptions;
@@ -235,7 +235,7 @@ class Served implements RunningService {
   async #stop(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void> {
     this.#keeper.close();
     // Nobody is sent here any more, then nobody is let in.
-    this.parts.exposure?.close();
+    this.parts.announcer?.close();
     await this.parts.presence?.close();
     await this.#listening.catch(() => {});
     await this.#listener?.close();

@@ -2,7 +2,7 @@ import type { Publisher } from "cell";
 import type { EventMock } from "cell/test";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { assertEventName, EventPublisher, newEventId, openPortably, PUBLISHING } from "../../lib/service/mod.ts";
-import { publisherOf } from "../publisher.ts";
+import { publisherOf } from "../event_publisher.ts";
 
 /** By event, the lists of its mocks; the last one takes it. */
 const mocks = new Map<string, unknown[][]>();

@@ -4,7 +4,7 @@ import { shortId } from "../../net/identity/mod.ts";
 import { staggeredDial } from "../../net/mod.ts";
 import { listenTls, type TlsListener } from "../../net/tls/mod.ts";
 import { createClient, createServer, currentCall, type Handler, type RpcServer } from "../../rpc/mod.ts";
-import { loadRelay, loadTransports, localAgent, type OwnCredentials } from "../../service/network/mod.ts";
+import { loadRelay, loadTransports, localAgent, type ProcessCredentials } from "../../service/network/mod.ts";
 import { agentRoutes } from "./instance_routes.ts";
 
 /** Connections that are relayed at once, and how many of them for one cluster. */
@@ -14,7 +14,7 @@ const DRAIN_MS_MAX = 1 * SECOND;
 
 /** Whom a relay lets through. */
 export interface ForeignCallerRelayOptions {
-  readonly credentials: OwnCredentials;
+  readonly credentials: ProcessCredentials;
   /** TCP. Another one is taken if it is not free. */
   readonly port: number;
   /** Whether a cluster may call a public service; without `service`, any of them. */
@@ -43,7 +43,7 @@ export class ForeignCallerRelay {
         host,
         port,
         trust,
-        credentials: () => own.standing!.credentials,
+        credentials: () => own.certificate!.credentials,
         admitsCluster: (clusterKey) => admits(clusterKey),
         onLink: (link) => server.accept(link),
         onRefused: (error) => log(`warn: ${error.message}`),

@@ -3,7 +3,13 @@ import { keysDirectory, parseHostPort, serviceOfProcess } from "../../host/home/
 import { loadIdentity, privateKeyPem } from "../../net/identity/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import { formatRecord } from "../../service/federation/mod.ts";
-import { type CredentialsHold, holdCredentials, localAgent, notOnline, type Who } from "../../service/network/mod.ts";
+import {
+  type CertificateSubject,
+  type CredentialsHold,
+  holdCredentials,
+  localAgent,
+  offlineError,
+} from "../../service/network/mod.ts";
 import { otherRoles } from "../network/mod.ts";
 import { addressText, hostOf, packAddress, scopeOf } from "../core/mod.ts";
 import type { DhtService } from "../service/mod.ts";
@@ -21,7 +27,7 @@ const REWRITE_MS = 20 * MINUTE;
 /** What public services need of their role. */
 export interface PublicServicesOptions {
   readonly dht: DhtService;
-  readonly who: Who;
+  readonly who: CertificateSubject;
   /** Has the router forward a TCP port, if the role may ask it. */
   mapPort(port: number): Promise<PortMapper | undefined>;
   log(line: string): void;
@@ -107,7 +113,7 @@ export class PublicServices {
     const [agent, [first]] = [localAgent(), this.#exposed];
     if (first === undefined) return await this.#closeRelay();
     const state = agent.state();
-    if (state !== "online") throw notOnline(first.service, state);
+    if (state !== "online") throw offlineError(first.service, state);
     const credentials = await (this.#hold ??= holdCredentials(agent, who)).credentials;
     const { certification: { authority } } = await credentials.ready();
     if (this.#relay?.authority !== authority) {
@@ -165,7 +171,7 @@ export class PublicServices {
 }
 
 /** Throws FAILED_PRECONDITION unless a role runs where records can be signed. */
-async function assertAuthorityHasRole({ service }: Who): Promise<void> {
+async function assertAuthorityHasRole({ service }: CertificateSubject): Promise<void> {
   const [members, roles] = await Promise.all([localAgent().members(), localAgent().discover(service)]);
   const authority = members.filter(({ isAuthority, isPromoted }) => isAuthority && !isPromoted);
   if (authority.some(({ id }) => roles.some(({ nodeId }) => nodeId === id))) return;

@@ -3,7 +3,7 @@ import { parseHostPort } from "../../host/home/mod.ts";
 import type { Endpoint } from "../../rpc/routing/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import { directoryFor } from "../../service/mod.ts";
-import type { Who } from "../../service/network/mod.ts";
+import type { CertificateSubject } from "../../service/network/mod.ts";
 import type { Stats } from "../role_api.ts";
 
 /** Instances that are asked, the farthest first. */
@@ -19,7 +19,7 @@ export interface OtherRole {
 }
 
 /** The other instances of the role, on this machine and in its cluster, as far as they answer. */
-export async function otherRoles(who: Who): Promise<OtherRole[]> {
+export async function otherRoles(who: CertificateSubject): Promise<OtherRole[]> {
   const directory = directoryFor(who.service, "auto", who);
   try {
     const others = (await directory.list(who.service)).filter(({ id }) => id !== who.instance);
@@ -34,7 +34,7 @@ export async function otherRoles(who: Who): Promise<OtherRole[]> {
 }
 
 /** HOST:PORT where the other instances of the role listen. */
-export async function clusterBootstrapNodes(who: Who): Promise<string[]> {
+export async function clusterBootstrapNodes(who: CertificateSubject): Promise<string[]> {
   return (await otherRoles(who)).filter(({ stats }) => !stats.is_read_only).flatMap(({ stats, host: reachedAt }) =>
     stats.sockets.map(({ listen }) => {
       const { host, port } = parseHostPort(listen)!;

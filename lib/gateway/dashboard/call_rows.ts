@@ -1,4 +1,4 @@
-import { DurationSum, figuresOf, type Work } from "../../service/inspect/mod.ts";
+import { figuresOf, HistogramSum, type Work } from "../../service/inspect/mod.ts";
 import type { Durations } from "../../net/wire/mod.ts";
 import type { Call } from "../poller/mod.ts";
 import { FAULT_SHARE_WARN } from "./call_troubles.ts";
@@ -70,7 +70,7 @@ export function callRows(
 }
 
 function added(parts: readonly { calls: number; errors: number; durations: Durations | undefined }[]): Rates {
-  const sum = new DurationSum();
+  const sum = new HistogramSum();
   for (const { durations } of parts) if (durations !== undefined) sum.add(durations);
   return {
     callsPerSecond: parts.reduce((total, { calls }) => total + calls, 0),

@@ -1,6 +1,6 @@
 import type { Member, ProcessReading } from "../../service/agent_api/mod.ts";
 import { type CellError, MINUTE, SECOND } from "../../base/mod.ts";
-import { RecentWork, type Work } from "../../service/inspect/mod.ts";
+import { RecentActivity, type Work } from "../../service/inspect/mod.ts";
 import type { NodeReport } from "./node_report.ts";
 
 /** A caller stays in the picture for this long after its last call, so that the picture stands still. */
@@ -39,7 +39,7 @@ export interface NodeFacts {
 export class NodeReportTracker {
   #report: NodeReport | undefined;
   #error: CellError | undefined;
-  readonly #work = new RecentWork();
+  readonly #work = new RecentActivity();
   #silentSince = new Map<string, number>();
   #restartedAt = new Map<string, number>();
   readonly #calls = new Map<string, Call & { atMs: number }>();

@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
-import { breaksOfArrivals, type Party, readParties } from "../../service/mod.ts";
+import { incompatibilitiesOfReleases, type Party, readParties } from "../../service/mod.ts";
 import { type Installation, type InstalledService, installReleases, stepsFor } from "./install_releases.ts";
 import type { RegistryFetcher } from "./registry_fetcher.ts";
 
@@ -35,7 +35,7 @@ export async function checkedInstall(
     .filter((request) => !before.some((present) => isSame(present, request)))
     .map(({ name, package: sha256 }): Party => ({ service: name, ...packageManifest(sha256).events ?? NO_EVENTS }));
   const hasEvents = incoming.some(({ handles, publishes }) => Object.keys({ ...handles, ...publishes }).length > 0);
-  const breaks = hasEvents ? breaksOfArrivals(incoming, readParties(await agent.eventParties())) : [];
+  const breaks = hasEvents ? incompatibilitiesOfReleases(incoming, readParties(await agent.eventParties())) : [];
   if (breaks.length > 0 && !isForced) throw refusal(breaks);
   breaks.forEach((line) => warn(line));
   const installed = await installReleases(installation, fetcher);

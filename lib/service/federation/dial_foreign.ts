@@ -3,7 +3,7 @@ import { fingerprintOf, shortId } from "../../net/identity/mod.ts";
 import { type Dial, type DialCandidate, type Link, staggeredDial } from "../../net/mod.ts";
 import { dialTls } from "../../net/tls/mod.ts";
 import type { TransportChoice } from "../../rpc/routing/mod.ts";
-import { loadRelay, localAgent, type NetworkDialer, notOnline, routesOf } from "../network/mod.ts";
+import { loadRelay, localAgent, type NetworkDialer, offlineError, routesOf } from "../network/mod.ts";
 import type { ForeignName } from "./foreign_name.ts";
 import type { RecordedInstance } from "./service_record.ts";
 
@@ -20,11 +20,11 @@ export async function dialForeign(
     throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
   }
   const state = localAgent().state();
-  if (state !== "online") throw notOnline(service, state);
+  if (state !== "online") throw offlineError(service, state);
   const own = await dialer.credentials();
   await own.ready();
   const credentials = () => {
-    const { credentials } = own.standing!;
+    const { credentials } = own.certificate!;
     return { ...credentials, chainPem: credentials.chainPem + credentials.authorityPem };
   };
   const trust = { authorityFingerprint: fingerprintOf(parsePublicKey(cluster)) };

@@ -10,7 +10,7 @@ export const DHT_SERVICE = "dht";
 
 /** A client that goes on calling reads the record again so often. */
 const FRESH_MS = 15 * SECOND;
-/** A client that reaches no instance reads it at most so often: its holders limit each address. */
+/** A client that reaches no instance reads it at most so often: the DHT nodes that store it limit each address. */
 const RETRY_MS = 1 * SECOND;
 const FAR = 3;
 

@@ -1,9 +1,10 @@
 /**
  * Services of other clusters: `NAME@ed25519:KEY`, where KEY is that of the other cluster's authority.
  *
- * **Being found.** A public instance tells the cluster's `dht` roles that it is one (`Exposure`). The role on the node with the
- * authority's key writes a record of the service's instances into the DHT (`service_record.ts`), as a mutable item of that key with
- * the service's name as its salt. So it lies at SHA-1(key, name), and only that cluster can write it.
+ * **Being found.** A public instance tells the cluster's `dht` roles that it is one (`ServiceAnnouncer`). The role on
+ * the node with the authority's key writes a record of the service's instances into the DHT (`service_record.ts`), as a
+ * mutable item of that key with the service's name as its salt. So it lies at SHA-1(key, name), and only that cluster
+ * can write it.
  *
  * **Finding.** `FederatedDirectory` reads the record through the caller's own `dht` role. It is a `Directory` like the others, so
  * balancing and retries are the same.
@@ -15,7 +16,7 @@
  *
  * `docs/decisions/0043-a-cluster-signs-its-public-services.md` says what was turned down.
  */
-export { Exposure } from "./exposure.ts";
+export { ServiceAnnouncer } from "./service_announcer.ts";
 export { DHT_SERVICE, FederatedDirectory, fetchRecord } from "./federated_directory.ts";
 export { assertCalledName, type ForeignName, isCalledName, ownNameOf, parseForeignName } from "./foreign_name.ts";
 export { formatRecord } from "./service_record.ts";

@@ -11,22 +11,22 @@
  * - Rates are those of the last heartbeat. A service of `cell run` sends none, so a listing reads its counters twice,
  *   and waits for that (`measured_rates.ts`).
  *
- * **Activity** (`process_readings.ts`, `recent_work.ts`), for readers that look again and again: `cell top`, the
+ * **Activity** (`process_readings.ts`, `recent_activity.ts`), for readers that look again and again: `cell top`, the
  * dashboard and `/metrics`. A reading has the counters of one process since its start. Two readings give an increase
- * (`reading_increase.ts`), and increases add up over time, processes and machines. Percentiles come from added buckets.
+ * (`counter_increase.ts`), and increases add up over time, processes and machines. Percentiles come from added buckets.
  */
 export { mergeProcesses, type ProcessState, type ServiceProcess } from "./service_processes.ts";
 export { instanceSandboxes } from "./instance_sandboxes.ts";
-export { DurationSum } from "./duration_sum.ts";
+export { HistogramSum } from "./histogram_sum.ts";
 export { withMeasuredRates } from "./measured_rates.ts";
 export { readProcesses } from "./process_readings.ts";
-export { type Increase, Increases } from "./reading_increase.ts";
+export { type Increase, Increases } from "./counter_increase.ts";
 export {
   figuresOf,
   RECENT_MS_MAX,
+  RecentActivity,
   type RecentProcess,
-  RecentWork,
   withRecentFigures,
   type Work,
-} from "./recent_work.ts";
+} from "./recent_activity.ts";
 export { type Snapshot, takeSnapshot } from "./process_snapshot.ts";

@@ -154,7 +154,7 @@ test("instances are sorted by service and number", () => {
   expect(names).toEqual(["hello@2", "hello@3", "hello@10"]);
 });
 
-test("an older process without heartbeats has the rates between two looks, not those of its life", () => {
+test("an older process without heartbeats has the rates between two readings, not those of its life", () => {
   const look = (changes: Partial<ServerStats>, cpuMs: number) =>
     mergeProcesses([found(undefined, stats(changes))], [], () => ({ memoryBytes: 1, cpuMs }));
   const first = look({}, 2000);

@@ -4,7 +4,7 @@ import { compareInstances } from "../../host/home/mod.ts";
 import { type MethodStats, serverLatencies, type ServerStats } from "../../rpc/mod.ts";
 import type { Instance } from "../mod.ts";
 import { privateMemoryBytesOf, processEntry } from "../../host/sys/mod.ts";
-import { RECENT_MS } from "./recent_work.ts";
+import { RECENT_MS } from "./recent_activity.ts";
 
 /** Where a process is in its life; "silent" when nobody looks after it and it does not answer. */
 export type ProcessState = InstanceState | "silent";

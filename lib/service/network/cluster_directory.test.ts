@@ -7,11 +7,11 @@ import type { AgentState } from "./node_agent.ts";
 import {
   ClusterDirectory,
   ENDPOINTS_MAX,
+  FIRST_UPDATE_MS_MAX,
   HEAD_START_MS,
   type MachineDirectory,
-  NEWS_MS_MAX,
 } from "./cluster_directory.ts";
-import { REOPEN_MS_MAX } from "./standing_stream.ts";
+import { REOPEN_MS_MAX } from "./reconnecting_stream.ts";
 import { FakeAgent, knownOn, ownNode } from "./testing/fake_agent.ts";
 
 afterEach(() => void jest.useRealTimers());
@@ -159,7 +159,7 @@ test("a service that nobody has is NOT_FOUND, with near names of the whole clust
   );
 });
 
-test("a name that nobody has costs the names of services, not the whole catalogue", async () => {
+test("a name that nobody has costs the names of services, not the whole catalog", async () => {
   const world = new World();
   await rejection(world.find());
   expect(world.agent.asked.sort()).toEqual(["lookup hello", "members", "self", "services", "start here"]);
@@ -190,7 +190,7 @@ test.each(
   expect(isServiceNotFound(error)).toBe(true);
 });
 
-test("a service is not said to be nowhere when the agent did not say so", async () => {
+test("a service is not reported as not found when the agent did not say so", async () => {
   const world = new World();
   world.agent.onLookup = () => Promise.reject(new CellError("DEADLINE_EXCEEDED", "no answer"));
   const error = await rejection(world.find());
@@ -201,7 +201,7 @@ test("a service is not said to be nowhere when the agent did not say so", async 
   ]);
 });
 
-test("a service is not said to be nowhere when the agent is too slow to name its own node", async () => {
+test("a service is not reported as not found when the agent is too slow to name its own node", async () => {
   const world = new World();
   world.offer(NEAR);
   const answering = world.agent.self;
@@ -212,7 +212,7 @@ test("a service is not said to be nowhere when the agent is too slow to name its
   expect(await world.find()).toEqual(["near/hello@1 1"]);
 });
 
-test("a service is not said to be nowhere when the agent does not say which nodes are silent", async () => {
+test("a service is not reported as not found when the agent does not say which nodes are silent", async () => {
   const world = new World();
   world.agent.members = () => Promise.reject(new CellError("DEADLINE_EXCEEDED", "no answer"));
   const error = await rejection(world.find());
@@ -290,7 +290,7 @@ test("an instance of this very node is listed once, by its lock", async () => {
   world.directory.close();
 });
 
-test("what was known last is used while the agent is dead, and news are heard again when it is back", async () => {
+test("what was known last is used while the agent is dead, and updates arrive again when it is back", async () => {
   jest.useFakeTimers();
   const world = new World();
   world.offer(NEAR);
@@ -316,7 +316,7 @@ test("a node that has left its cluster calls nobody there any more", async () =>
   world.directory.close();
 });
 
-test("an agent that is slow with its first news does not hold calls up", async () => {
+test("an agent that is slow with its first update does not hold calls up", async () => {
   jest.useFakeTimers();
   const world = new World();
   world.local = ["hello@1"];
@@ -327,7 +327,7 @@ test("an agent that is slow with its first news does not hold calls up", async (
   };
   const listed = world.list();
   await settled();
-  jest.advanceTimersByTime(NEWS_MS_MAX);
+  jest.advanceTimersByTime(FIRST_UPDATE_MS_MAX);
   expect(await listed).toEqual(["hello@1 0"]);
   world.directory.close();
 });

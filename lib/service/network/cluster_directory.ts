@@ -3,15 +3,15 @@ import { answerWithin, CellError, type Code, MS, SECOND, toCellError } from "../
 import { notStarted } from "../../rpc/mod.ts";
 import { type Directory, type Endpoint, type SearchScope, serviceNotFound } from "../../rpc/routing/mod.ts";
 import type { NodeAgent, OwnNode } from "./node_agent.ts";
-import { notOnline } from "./not_online.ts";
+import { offlineError } from "./offline_error.ts";
 import { type InstanceDialer, remoteEndpoint } from "./remote_endpoint.ts";
 import { routesOf } from "./route.ts";
-import { StandingStream } from "./standing_stream.ts";
+import { ReconnectingStream } from "./reconnecting_stream.ts";
 
 /** An agent that knows the instances answers before; after so long, what sleeps on this machine is started as well. */
 export const HEAD_START_MS = 20 * MS;
-/** How long a listing waits for the first news of the cluster; later ones have them. */
-export const NEWS_MS_MAX = 1 * SECOND;
+/** How long a listing waits for the first update from the cluster; later listings have it. */
+export const FIRST_UPDATE_MS_MAX = 1 * SECOND;
 /** Of a service with more instances than this the rest gets no calls from this client. */
 export const ENDPOINTS_MAX = 4_096;
 /** The agent is gone, going, or does not answer. */
@@ -45,14 +45,14 @@ interface Answer {
 
 /**
  * The instances of one service on this machine and, where its agent has a network, on all others. A machine without a
- * network pays for a look at one lock, and only when nothing runs here.
+ * network pays for checking one lock, and only when nothing runs here.
  */
 export class ClusterDirectory implements Directory {
   #self: OwnNode | undefined;
-  #watch: StandingStream<CatalogInstance[]> | undefined;
+  #watch: ReconnectingStream<CatalogInstance[]> | undefined;
   /** What the agent last said; kept while it is away. */
   #known: readonly CatalogInstance[] | undefined;
-  readonly #firstNews = Promise.withResolvers<void>();
+  readonly #firstUpdate = Promise.withResolvers<void>();
   #onChange: () => void = () => {};
 
   constructor(private readonly options: ClusterDirectoryOptions) {}
@@ -75,7 +75,7 @@ export class ClusterDirectory implements Directory {
     if (state === "online") return isInsisting ? await this.#insist(service) : await this.#ask(service, here);
     // What was known before the agent ended is as good as before.
     if (known.length > 0) return known;
-    if (isInsisting) throw notOnline(service, state);
+    if (isInsisting) throw offlineError(service, state);
     return await local.find(service, reach);
   }
 
@@ -170,24 +170,24 @@ export class ClusterDirectory implements Directory {
     return this.#self ??= await this.options.agent.self();
   }
 
-  /** Opens the stream of news, and waits for the first ones. */
+  /** Opens the stream of updates, and waits for the first one. */
   async #follow(service: string): Promise<void> {
     const { agent } = this.options;
     if (this.#watch === undefined) {
       if (agent.state() !== "online") return;
-      this.#watch = new StandingStream({
+      this.#watch = new ReconnectingStream({
         agent,
         open: () => agent.watch(service),
         onItem: (known) => {
           this.#known = known;
-          this.#firstNews.resolve();
+          this.#firstUpdate.resolve();
           this.#onChange();
         },
       });
     }
     // Without an answer a listing has this machine's instances; the next one asks again, and `find` reports the error.
     if (this.#self === undefined) await answerOrError(this.#whoIsSelf());
-    if (this.#known === undefined) await answerWithin(this.#firstNews.promise, NEWS_MS_MAX);
+    if (this.#known === undefined) await answerWithin(this.#firstUpdate.promise, FIRST_UPDATE_MS_MAX);
   }
 
   async #nowhere(service: string, here: CellError): Promise<CellError> {

@@ -4,7 +4,7 @@
  * **The agent knows, and is asked little.** The node agents tell each other which instances there are. A client asks
  * its own agent once for a service that does not run here (`lookup`). A client that goes on calling hears of changes
  * (`ClusterDirectory`). No call ends because the agent does: clients go on with what they knew last, and open their
- * streams again when it is back (`StandingStream`). Turned down: asking the agent before each connection, because its
+ * streams again when it is back (`ReconnectingStream`). Turned down: asking the agent before each connection, because its
  * crash would be everybody's; and clients that gossip themselves, because each of a machine's hundred processes would
  * have to know the whole cluster.
  *
@@ -13,7 +13,7 @@
  * seconds.
  *
  * **Each process has one key.** It makes the key and keeps it in memory. The agent certifies it for an hour at a time,
- * for as long as anything in the process wants connections (`OwnCredentials`): as the instance that the process serves,
+ * for as long as anything in the process wants connections (`ProcessCredentials`): as the instance that the process serves,
  * else as a command. A renewed certificate counts for new handshakes only. When a node is removed, the connections to
  * it end at once.
  *
@@ -31,10 +31,10 @@ export { ClusterDirectory } from "./cluster_directory.ts";
 export { localAgent } from "./local_agent.ts";
 export { NetworkDialer } from "./network_dialer.ts";
 export { NetworkPresence } from "./network_presence.ts";
-export { OwnMachine } from "./own_machine.ts";
-export { type CredentialsHold, holdCredentials } from "./held_credentials.ts";
+export { LocalOnlyDirectory } from "./local_only_directory.ts";
+export { type CredentialsHold, holdCredentials } from "./shared_credentials.ts";
 export { loadRelay, loadTransports } from "./load_transports.ts";
-export { notOnline } from "./not_online.ts";
-export type { OwnCredentials, Who } from "./own_credentials.ts";
+export { offlineError } from "./offline_error.ts";
+export type { CertificateSubject, ProcessCredentials } from "./process_credentials.ts";
 export { routesOf } from "./route.ts";
-export { StandingStream } from "./standing_stream.ts";
+export { ReconnectingStream } from "./reconnecting_stream.ts";

@@ -7,7 +7,7 @@ import { setOwnService } from "../identity.ts";
 import type { RunningService } from "../serve.ts";
 import { serveInstance, TestHome } from "../testing/mod.ts";
 import { NetworkDialer } from "./mod.ts";
-import { PIECE_BYTES_MAX } from "./relay.ts";
+import { PIECE_BYTES_MAX } from "./relayed_pipe.ts";
 import type { FakeAgent } from "./testing/fake_agent.ts";
 import { clientOn, FakeCluster } from "./testing/fake_cluster.ts";
 import { relayOn } from "./testing/relay_agent.ts";

@@ -5,8 +5,8 @@ import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { ownInstance, ownService } from "../identity.ts";
 import type { TransportChoice } from "../../rpc/routing/mod.ts";
 import type { NodeAgent } from "./node_agent.ts";
-import { type CredentialsHold, holdCredentials } from "./held_credentials.ts";
-import type { OwnCredentials, Who } from "./own_credentials.ts";
+import { type CredentialsHold, holdCredentials } from "./shared_credentials.ts";
+import type { CertificateSubject, ProcessCredentials } from "./process_credentials.ts";
 import { RememberedRoutes, type Route, routesOf } from "./route.ts";
 
 /** Of all clients of this process. */
@@ -19,7 +19,7 @@ export class NetworkDialer {
   #isClosed = false;
 
   /** `who` is the instance that calls. @default the one that this process is */
-  constructor(private readonly agent: NodeAgent, private readonly who?: Who) {}
+  constructor(private readonly agent: NodeAgent, private readonly who?: CertificateSubject) {}
 
   /**
    * Throws UNAVAILABLE when it cannot be reached or there are no credentials, UNAUTHENTICATED when one side does not believe
@@ -73,7 +73,7 @@ export class NetworkDialer {
   }
 
   /** Those of this process. Connections to nodes that are removed end for as long as the client lives. */
-  async credentials(): Promise<OwnCredentials> {
+  async credentials(): Promise<ProcessCredentials> {
     if (this.#isClosed) {
       throw new CellError("CANCELLED", "connecting over the network: this client is closed", {
         data: { started: false },
@@ -87,7 +87,7 @@ export class NetworkDialer {
 }
 
 /** A command at a shell, or a script, is known by its process. */
-function whoAmI(): Who {
+function whoAmI(): CertificateSubject {
   const service = ownService();
   if (service === undefined) return { service: COMMAND_SERVICE, instance: String(process.pid) };
   return { service, instance: ownInstance() ?? service };

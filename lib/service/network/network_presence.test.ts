@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
 import { ManualTimers } from "../../rpc/testing/manual_timers.ts";
-import { LOOK_FIRST_MS, LOOK_MS, NetworkPresence } from "./network_presence.ts";
+import { NetworkPresence, POLL_FIRST_MS, POLL_MS } from "./network_presence.ts";
 import type { FakeAgent } from "./testing/fake_agent.ts";
 import { FakeCluster } from "./testing/fake_cluster.ts";
 
-const OFFER = {
+const ADVERTISEMENT = {
   service: "hello",
   instance: "hello@1",
   species: "0123456789abcdef",
@@ -16,7 +16,10 @@ const OFFER = {
 function presenceOn(agent: FakeAgent): { presence: NetworkPresence; refused: string[] } {
   const refused: string[] = [];
   const onRefused = ({ message }: Error) => void refused.push(message);
-  return { presence: new NetworkPresence({ agent, offer: OFFER, onLink: () => {}, onRefused }), refused };
+  return {
+    presence: new NetworkPresence({ agent, advertisement: ADVERTISEMENT, onLink: () => {}, onRefused }),
+    refused,
+  };
 }
 
 async function agentOfOne(): Promise<FakeAgent> {
@@ -34,11 +37,11 @@ test.each(["absent", "offline"] as const)("nothing is begun and nobody asked whi
 test("an instance that is started with its agent is there soon after the network is", async () => {
   const agent = await agentOfOne();
   agent.current = "starting";
-  using timers = new ManualTimers(LOOK_FIRST_MS, LOOK_MS);
+  using timers = new ManualTimers(POLL_FIRST_MS, POLL_MS);
   const { presence } = presenceOn(agent);
-  expect([timers.count(LOOK_FIRST_MS), timers.count(LOOK_MS)]).toEqual([1, 0]);
+  expect([timers.count(POLL_FIRST_MS), timers.count(POLL_MS)]).toEqual([1, 0]);
   agent.current = "online";
-  timers.fire(LOOK_FIRST_MS);
+  timers.fire(POLL_FIRST_MS);
   await until(() => presence.ports !== undefined, "it to listen");
   await presence.close();
 });

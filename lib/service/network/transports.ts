@@ -5,8 +5,8 @@ import { shortId } from "../../net/identity/mod.ts";
 import { type Link, type RemotePeer, staggeredDial } from "../../net/mod.ts";
 import { closeQuicLinks, dialQuic, listenQuic } from "../../net/quic/mod.ts";
 import { dialTls, LinkRegistry, listenTls, type ListenTlsOptions } from "../../net/tls/mod.ts";
-import type { OwnCredentials, Standing } from "./own_credentials.ts";
-import { relayedPipe } from "./relay.ts";
+import type { CurrentCertificate, ProcessCredentials } from "./process_credentials.ts";
+import { relayedPipe } from "./relayed_pipe.ts";
 import { RememberedRoutes, type Route } from "./route.ts";
 
 /** Loaded where there is a network only: what is imported here takes 20 ms and some megabytes. */
@@ -24,7 +24,7 @@ type Expected = Pick<RemotePeer, "node" | "service"> & { readonly instance?: str
 export async function dialRoute(
   route: Route,
   known: CatalogInstance,
-  credentials: OwnCredentials,
+  credentials: ProcessCredentials,
   signal: AbortSignal,
   onAnswer?: () => void,
 ): Promise<Link> {
@@ -38,12 +38,12 @@ export async function dialRoute(
 function dialDirectly(
   { transport, host, port }: Route,
   expect: Expected,
-  { trust }: Standing,
-  own: OwnCredentials,
+  { trust }: CurrentCertificate,
+  own: ProcessCredentials,
   signal: AbortSignal,
   onAnswer?: () => void,
 ): Promise<Link> {
-  const options = { host, port, credentials: () => own.standing!.credentials, trust, expect, signal };
+  const options = { host, port, credentials: () => own.certificate!.credentials, trust, expect, signal };
   return transport === "quic" ? dialQuic(options) : dialTls({ ...options, registry: dialed, onConnected: onAnswer });
 }
 
@@ -51,15 +51,20 @@ function dialDirectly(
 async function dialRelayed(
   route: Route,
   expect: Expected & { readonly instance: string },
-  own: OwnCredentials,
+  own: ProcessCredentials,
   signal: AbortSignal,
 ): Promise<Link> {
   const { host, port, through } = route;
   const { trust } = await own.ready();
-  const carrier = await dialAgentAt(route, expect.node, own, signal);
+  const relayLink = await dialAgentAt(route, expect.node, own, signal);
   const onward = through === undefined ? undefined : expect.node;
-  const { pipe, ref, unref, stopping } = relayedPipe(carrier, shortId(through ?? expect.node), expect.instance, onward);
-  const credentials = () => own.standing!.credentials;
+  const { pipe, ref, unref, stopping } = relayedPipe(
+    relayLink,
+    shortId(through ?? expect.node),
+    expect.instance,
+    onward,
+  );
+  const credentials = () => own.certificate!.credentials;
   const link = await dialTls({ host, port, pipe, credentials, trust, expect, signal, registry: dialed });
   return Object.assign(link, { ref, unref, stopping, transport: "relay" as const });
 }
@@ -68,16 +73,16 @@ async function dialRelayed(
 export async function dialAgentAt(
   { host, port, through }: Route,
   node: string,
-  own: OwnCredentials,
+  own: ProcessCredentials,
   signal: AbortSignal,
 ): Promise<Link> {
-  const standing = await own.ready();
+  const certificate = await own.ready();
   const toAgent = { node: through ?? node, service: NUCLEUS };
   const ways = (["quic", "tls"] as const).map((transport): Route => ({ transport, host, port }));
   return await staggeredDial(
     remembered.inOrder(toAgent.node, ways),
     async (way, given) => {
-      const link = await dialDirectly(way, toAgent, standing, own, given);
+      const link = await dialDirectly(way, toAgent, certificate, own, given);
       remembered.note(toAgent.node, way);
       return link;
     },
@@ -104,11 +109,14 @@ export interface NetworkListenerOptions {
 }
 
 /** Listens for others by QUIC and TLS. Throws what both throw when neither can be listened at. */
-export async function listenToNetwork(own: OwnCredentials, options: NetworkListenerOptions): Promise<NetworkListener> {
+export async function listenToNetwork(
+  own: ProcessCredentials,
+  options: NetworkListenerOptions,
+): Promise<NetworkListener> {
   const { trust, certification } = await own.ready();
   const { host, portFirst, portLast } = certification;
   const port = portFirst === 0 ? 0 : { from: portFirst, to: portLast };
-  const shared = { host, port, credentials: () => own.standing!.credentials, trust, ...options };
+  const shared = { host, port, credentials: () => own.certificate!.credentials, trust, ...options };
   if (ownNetwork() !== "all") return await listenToRelay({ ...shared, path: relaySocket(ownFolder()!) });
   const [quic, tls] = await Promise.allSettled([listenQuic(shared), listenTls(shared)]);
   if (quic.status === "rejected" && tls.status === "rejected") throw tls.reason;

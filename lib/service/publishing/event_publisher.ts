@@ -4,11 +4,14 @@ import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Codec, EVENT_NAME, EVENT_NAME_RULE, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
 import { EventOutbox } from "./event_outbox.ts";
-import { codecOf, type KnownEvent, knownEvent, readParties, refusal } from "./known_event.ts";
+import { codecOf, type KnownEvent, knownEvent, readParties, refusal } from "./known_event_types.ts";
 
 /** How a publisher connects to the agent. */
 export const PUBLISHING = { schema: PROCESS_SCHEMA, transport: "uds" } as const;
-/** The cluster's types of an event are asked for at most this often. A handler deployed meanwhile makes a misfit a dead letter. */
+/**
+ * The cluster's types of an event are asked for at most this often. A handler deployed meanwhile turns an event that
+ * does not fit into a dead letter.
+ */
 const KNOWN_MS = 1 * SECOND;
 
 /** Throws INVALID_ARGUMENT for a name that no event can have. */

@@ -4,12 +4,12 @@
  *
  * **The publisher checks, the agent does not.** An event that the source declares as `event<T>("name")` is encoded by the
  * codec of T, and T was compared with every handler at deploy. A shell, Node or an untyped call has no T. Its value is checked
- * against the types that the cluster knows (`known_event.ts`).
+ * against the types that the cluster knows (`known_event_types.ts`).
  *
  * **The publisher makes the id**, so a call that is repeated after a lost answer stores the event once.
  */
-export { breaksOfArrivals, type DeclaredEvents, eventBreaks } from "./event_breaks.ts";
+export { type DeclaredEvents, eventIncompatibilities, incompatibilitiesOfReleases } from "./event_compatibility.ts";
 export { assertEventName, EventPublisher, newEventId, PUBLISHING, withoutEvents } from "./event_publisher.ts";
-export { type KnownEvent, knownEvent, type Party, readParties } from "./known_event.ts";
-export { offerEvents, warnOfEventBreaks } from "./offer_events.ts";
+export { type KnownEvent, knownEvent, type Party, readParties } from "./known_event_types.ts";
+export { registerEvents, warnOfIncompatibleEvents } from "./register_events.ts";
 export { publishEvent } from "./publish_event.ts";

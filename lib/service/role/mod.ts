@@ -11,7 +11,7 @@
  * that answer its calls. It does not know whether it has a process of its own. So it reads its options in `env`, writes into
  * `dataDirectory(claim.name)`, and neither listens for signals nor ends the process.
  *
- * **A schema is declared by an interface** in the role's room, as the agent's is in `lib/service/agent_api`. `make vectors`
+ * **A schema is declared by an interface** in the role's module, as the agent's is in `lib/service/agent_api`. `make vectors`
  * writes it to a `role_schema.json`, which the table loads. Field names of methods are words with underscores, as in
  * `store({ key, value, ttl_secs })`: clients in six languages see them.
  *

@@ -1,5 +1,5 @@
 /**
- * The scaling rules as people write them, and their bounds. A room of its own, so that the reader of `cell.toml` does not load
+ * The scaling rules as people write them, and their bounds. A module of its own, so that the reader of `cell.toml` does not load
  * the autoscaler.
  */
 export {
@@ -11,5 +11,5 @@ export {
   rulesAfterDeploy,
   type ScalingRules,
 } from "./scaling_rules.ts";
-export { decodeRules, encodeRules } from "./rule_bytes.ts";
+export { decodeRules, encodeRules } from "./rule_encoding.ts";
 export { minimumAt } from "./timetable.ts";

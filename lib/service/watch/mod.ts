@@ -11,7 +11,7 @@
  * drains and the new one starts. If the new code throws on import, the parent reports it and waits for the next change.
  * While nothing serves, the lock says why, and callers are told.
  *
- * **Finding changes** (`files.ts`). Editors replace files instead of writing them, so the system watches folders, and
+ * **Finding changes** (`file_watcher.ts`). Editors replace files instead of writing them, so the system watches folders, and
  * changes within some milliseconds count as one. Watching alone would go blind when a folder is replaced or the system
  * has no watches left, so the files are looked at every second as well.
  */

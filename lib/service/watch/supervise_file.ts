@@ -2,7 +2,7 @@ import { SECOND, toCellError } from "../../base/mod.ts";
 import { assertUserServiceName, type Claim, claimName } from "../../host/home/mod.ts";
 import { expansionFileOf, isExpansionFile } from "../../schema/typescript/mod.ts";
 import { ourImports, readSource, sourceFile } from "../mod.ts";
-import { FileWatcher } from "./files.ts";
+import { FileWatcher } from "./file_watcher.ts";
 
 /** How long calls in flight hold up a restart: whoever edits does not want to wait for a stream that never ends. */
 const DRAIN_MS_MAX = 3 * SECOND;

@@ -3,7 +3,7 @@ import { instanceOn } from "../../../net/identity/testing/certified_nodes.ts";
 import { listenTls, pipeToTcp } from "../../../net/tls/mod.ts";
 import { createServer } from "../../../rpc/mod.ts";
 import { NUCLEUS } from "../../../host/home/service_names/name_validation.ts";
-import { relaySchema } from "../relay.ts";
+import { relaySchema } from "../relayed_pipe.ts";
 import type { FakeAgent } from "./fake_agent.ts";
 
 /** The part of a node's agent that other nodes' callers use: it connects them to a port of its machine. */

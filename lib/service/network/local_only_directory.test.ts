@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import type { Directory } from "../../rpc/routing/mod.ts";
-import { OwnMachine } from "./own_machine.ts";
+import { LocalOnlyDirectory } from "./local_only_directory.ts";
 import { FakeAgent, knownOn, ownNode } from "./testing/fake_agent.ts";
 
 const absent = new CellError("NOT_FOUND", "no service named hello is running here.");
 
 function directoryOf(agent: FakeAgent, find: () => Promise<never[]> = () => Promise.reject(absent)): Directory {
-  return new OwnMachine({ local: { list: () => Promise.resolve([]), find }, agent, transport: "shm" });
+  return new LocalOnlyDirectory({ local: { list: () => Promise.resolve([]), find }, agent, transport: "shm" });
 }
 
 test("who insists on shared memory is told where a service runs that this machine does not have", async () => {

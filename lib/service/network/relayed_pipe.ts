@@ -21,14 +21,14 @@ export interface RelayedPipe {
 }
 
 /**
- * Has the agent at the other end of `carrier` connect to one of its instances, or to one of the node with the id `onward`.
- * The carrier ends with the pipe.
+ * Has the agent at the other end of `relayLink` connect to one of its instances, or to one of the node with the id `onward`.
+ * The link ends with the pipe.
  */
-export function relayedPipe(carrier: Link, node: string, instance: string, onward?: string): RelayedPipe {
-  const ref = carrier.ref.bind(carrier);
-  const unref = carrier.unref.bind(carrier);
+export function relayedPipe(relayLink: Link, node: string, instance: string, onward?: string): RelayedPipe {
+  const ref = relayLink.ref.bind(relayLink);
+  const unref = relayLink.unref.bind(relayLink);
   // The relaying call is in flight for as long as the connection lives: whether the process has to is up to what it carries.
-  const held = Object.assign(carrier, { ref: () => {}, unref: () => {} });
+  const held = Object.assign(relayLink, { ref: () => {}, unref: () => {} });
   const { promise: stopping, resolve: onDraining } = Promise.withResolvers<CellError>();
   const [method, target] = onward === undefined
     ? ["relay", [instance]] as const

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
-import { figuresOf, RecentWork, type ServiceProcess, withRecentFigures } from "./mod.ts";
+import { figuresOf, RecentActivity, type ServiceProcess, withRecentFigures } from "./mod.ts";
 import { fakeReading, withoutBuckets } from "./testing/fake_reading.ts";
 
 test("figures are those of the last five seconds, not of a process's life", () => {
-  const work = new RecentWork();
+  const work = new RecentActivity();
   work.add([fakeReading({ OK: { 15: 1e6 } })], 0);
   expect(work.last()).toEqual([]);
   for (let second = 1; second <= 20; second++) {
@@ -16,7 +16,7 @@ test("figures are those of the last five seconds, not of a process's life", () =
 });
 
 test("percentiles of two instances come from their added buckets", () => {
-  const work = new RecentWork();
+  const work = new RecentActivity();
   work.add([], 0);
   const young = { uptimeMs: 500 };
   work.add([
@@ -28,7 +28,7 @@ test("percentiles of two instances come from their added buckets", () => {
 
 test("a process in another's place, or one that began again under its pid, has counters of its own", () => {
   for (const pid of [7, 8]) {
-    const work = new RecentWork();
+    const work = new RecentActivity();
     work.add([fakeReading({ OK: { 15: 500 } })], 0);
     work.add([fakeReading({ OK: { 15: 3 } }, { pid, uptimeMs: 200 })], 1000);
     expect(figuresOf(work.last()).callsPerSecond).toBe(3);
@@ -37,7 +37,7 @@ test("a process in another's place, or one that began again under its pid, has c
 
 test("a process that does not answer loses no calls, and its past is not taken for recent work", () => {
   const silent = { ...fakeReading({}), counters: null };
-  const work = new RecentWork();
+  const work = new RecentActivity();
   work.add([silent], 0);
   work.add([fakeReading({ OK: { 15: 1e6 } })], 1000);
   work.add([silent], 2000);
@@ -48,7 +48,7 @@ test("a process that does not answer loses no calls, and its past is not taken f
 test("a released worker gets recent rates and keeps the percentiles that it tells itself", () => {
   const process = { instance: "hello@1", pid: 7, callsPerSecond: 1, p50Micros: 9, p99Micros: 99 } as ServiceProcess;
   const recent = (change: typeof withoutBuckets) => {
-    const work = new RecentWork();
+    const work = new RecentActivity();
     for (const second of [0, 1]) work.add([change(fakeReading({ OK: { 15: 20 * second } }))], second * 1000);
     return withRecentFigures([process], work.last())[0];
   };

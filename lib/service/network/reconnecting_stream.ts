@@ -8,33 +8,33 @@ export const REOPEN_FIRST_MS = 100 * MS;
 export const REOPEN_MS_MAX = 5 * SECOND;
 
 /** Where an agent runs, its network may be turned on at any time, by somebody who waits for what follows. */
-export const OFFLINE_LOOK_MS = 1 * SECOND;
+export const OFFLINE_POLL_MS = 1 * SECOND;
 
-/** A stream of the agent that stands for as long as somebody wants what it brings. */
-export interface StandingStreamOptions<T> {
+/** A stream of the agent that is reopened for as long as its items are wanted. */
+export interface ReconnectingStreamOptions<T> {
   readonly agent: Pick<NodeAgent, "state">;
   /** Opens the stream. */
   open(): AgentStream<T>;
   onItem(item: T): void;
   /** It could not be opened, or has failed. It is opened again. */
   onError?(error: CellError): void;
-  /** The agent says that its network is off. Called at each look for as long as it does. */
+  /** The agent says that its network is off. Called at each poll for as long as it does. */
   onOffline?(): void;
 }
 
 /**
  * Opens a stream of the agent, and again when it has ended, until it is closed: after growing waits, whatever became of the
  * agent, which holds no lock for a moment when its program is replaced. It is part of no call and does not keep the process
- * alive; it costs a look at a lock every `REOPEN_MS_MAX` when there has been no agent for long, and every `OFFLINE_LOOK_MS`
+ * alive; it checks a lock every `REOPEN_MS_MAX` when there has been no agent for long, and every `OFFLINE_POLL_MS`
  * beside one without a network.
  */
-export class StandingStream<T> {
+export class ReconnectingStream<T> {
   #items: AgentStream<T> | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #waitMs = REOPEN_FIRST_MS;
   #isClosed = false;
 
-  constructor(private readonly options: StandingStreamOptions<T>) {
+  constructor(private readonly options: ReconnectingStreamOptions<T>) {
     this.#open();
   }
 
@@ -49,7 +49,7 @@ export class StandingStream<T> {
   #open(): void {
     const state = this.options.agent.state();
     if (state === "offline") this.options.onOffline?.();
-    if (state === "offline") return this.#openLater(OFFLINE_LOOK_MS);
+    if (state === "offline") return this.#openLater(OFFLINE_POLL_MS);
     if (state !== "online") return this.#openSoon();
     outsideCalls(() => void this.#read());
   }

@@ -2,7 +2,7 @@ import { LatencyHistogram } from "../../rpc/mod.ts";
 import type { Durations } from "../../net/wire/mod.ts";
 
 /** Durations of several processes and times, added bucket by bucket. Percentiles themselves cannot be added. */
-export class DurationSum {
+export class HistogramSum {
   #histogram: LatencyHistogram | undefined;
 
   add({ upperMicros, counts }: Durations): void {

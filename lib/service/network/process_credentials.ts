@@ -2,7 +2,7 @@ import type { IssuedCredentials } from "../agent_api/mod.ts";
 import { answerWithin, CellError, type Code, SECOND } from "../../base/mod.ts";
 import type { Credentials, Trust } from "../../net/identity/mod.ts";
 import type { NodeAgent } from "./node_agent.ts";
-import { StandingStream } from "./standing_stream.ts";
+import { ReconnectingStream } from "./reconnecting_stream.ts";
 
 /** A connection to another machine waits no longer for a certificate. */
 export const CERTIFIED_MS_MAX = 5 * SECOND;
@@ -12,13 +12,13 @@ const NO_ROOTS = new Uint8Array(0);
 const WHAT = "asking the node agent for a certificate of this process";
 
 /** The name of this process in its certificate. */
-export interface Who {
+export interface CertificateSubject {
   readonly service: string;
   readonly instance: string;
 }
 
 /** A certificate of this process, and what came with it. */
-export interface Standing {
+export interface CurrentCertificate {
   readonly credentials: Credentials;
   /** Stays the same object while the authority does; follows removals and the list of roots. */
   readonly trust: Trust;
@@ -28,7 +28,7 @@ export interface Standing {
 /** Hears of what concerns connections that exist. */
 export interface CredentialsListener {
   /** There is a first or another certificate. */
-  onRenewed?(standing: Standing): void;
+  onRenewed?(certificate: CurrentCertificate): void;
   /** These nodes are no longer members. */
   onRevoked?(nodes: ReadonlySet<string>): void;
   /** The node has left its cluster, or turned its network off. */
@@ -39,21 +39,21 @@ export interface CredentialsListener {
  * The key of this process and what the node agent certifies it with, for as long as anybody holds it: connections of all
  * clients of a process and of what it serves use the same. The key is made at the first use and never leaves the memory.
  */
-export class OwnCredentials {
-  #standing: Standing | undefined;
+export class ProcessCredentials {
+  #certificate: CurrentCertificate | undefined;
   #revoked: ReadonlySet<string> = new Set();
   #first = firstOne();
   #lastError: CellError | undefined;
-  readonly #stream: StandingStream<IssuedCredentials>;
+  readonly #stream: ReconnectingStream<IssuedCredentials>;
   readonly #listeners = new Set<CredentialsListener>();
 
   private constructor(
     agent: NodeAgent,
     private readonly identity: typeof import("../../net/identity/mod.ts"),
-    who: Who,
+    who: CertificateSubject,
   ) {
     const key = identity.createInstanceKey();
-    this.#stream = new StandingStream({
+    this.#stream = new ReconnectingStream({
       agent,
       open: () => agent.credentials({ ...who, publicKey: key.publicKey }),
       onItem: (certification) => this.#take(key, certification),
@@ -62,33 +62,33 @@ export class OwnCredentials {
     });
   }
 
-  static async begin(agent: NodeAgent, who: Who): Promise<OwnCredentials> {
-    return new OwnCredentials(agent, await import("../../net/identity/mod.ts"), who);
+  static async begin(agent: NodeAgent, who: CertificateSubject): Promise<ProcessCredentials> {
+    return new ProcessCredentials(agent, await import("../../net/identity/mod.ts"), who);
   }
 
   /** The current certificate; undefined before the first one. */
-  get standing(): Standing | undefined {
-    return this.#standing;
+  get certificate(): CurrentCertificate | undefined {
+    return this.#certificate;
   }
 
   /**
    * Waits for the first certificate, and keeps the process alive meanwhile. Throws UNAVAILABLE when there is none in time,
    * and at once what the agent has against it.
    */
-  async ready(): Promise<Standing> {
-    if (this.#standing !== undefined) return this.#standing;
+  async ready(): Promise<CurrentCertificate> {
+    if (this.#certificate !== undefined) return this.#certificate;
     try {
       if (!isRefusal(this.#lastError)) await answerWithin(this.#first.promise, CERTIFIED_MS_MAX);
     } catch {
       // The error is remembered already.
     }
-    return this.#standing ?? this.#absent();
+    return this.#certificate ?? this.#absent();
   }
 
   /** Tells `listener` what there is, and everything that comes, until the function that is returned is called. */
   listen(listener: CredentialsListener): () => void {
     this.#listeners.add(listener);
-    if (this.#standing !== undefined) listener.onRenewed?.(this.#standing);
+    if (this.#certificate !== undefined) listener.onRenewed?.(this.#certificate);
     return () => void this.#listeners.delete(listener);
   }
 
@@ -108,7 +108,7 @@ export class OwnCredentials {
   /** Callers that wait hear of a refusal at once. An agent that is gone may be back in a moment, so they go on waiting. */
   #fail(error: CellError): void {
     this.#lastError = error;
-    if (!isRefusal(error) || this.#standing !== undefined) return;
+    if (!isRefusal(error) || this.#certificate !== undefined) return;
     const { reject } = this.#first;
     this.#first = firstOne();
     reject(error);
@@ -120,16 +120,16 @@ export class OwnCredentials {
     const issued = { chainPem: chain, notAfterMs: expiresAt.getTime() };
     // Throws where others would refuse it; the stream is opened again then.
     const credentials = createCredentials(key, issued, authority, Date.now());
-    const before = this.#standing;
+    const before = this.#certificate;
     const isSame = before?.certification.authority === authority;
     const trust = isSame ? before.trust : createTrust(authority, (node) => this.#revoked.has(node));
     trust.roots.replace(roots);
-    const news = [...revoked.filter((node) => !this.#revoked.has(node)), ...trust.roots.takeOusted(Date.now())];
+    const newlyRevoked = [...revoked.filter((node) => !this.#revoked.has(node)), ...trust.roots.takeOusted(Date.now())];
     this.#revoked = new Set(revoked);
-    this.#standing = { credentials, trust, certification };
+    this.#certificate = { credentials, trust, certification };
     this.#lastError = undefined;
-    if (news.length > 0) this.#tell((listener) => listener.onRevoked?.(new Set(news)));
-    this.#tell((listener) => listener.onRenewed?.(this.#standing!));
+    if (newlyRevoked.length > 0) this.#tell((listener) => listener.onRevoked?.(new Set(newlyRevoked)));
+    this.#tell((listener) => listener.onRenewed?.(this.#certificate!));
     this.#first.resolve();
   }
 

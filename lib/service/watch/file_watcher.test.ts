@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from "bun:test";
 import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { FileWatcher } from "./files.ts";
+import { FileWatcher } from "./file_watcher.ts";
 
 let folder: string;
 let watcher: FileWatcher;

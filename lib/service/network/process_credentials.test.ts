@@ -4,8 +4,8 @@ import { CellError } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { createTrust, type NodeIdentity, verifyNode } from "../../net/identity/mod.ts";
 import { admit, demote, promote } from "../../net/identity/testing/mod.ts";
-import { holdCredentials } from "./held_credentials.ts";
-import { OwnCredentials, type Standing } from "./own_credentials.ts";
+import { holdCredentials } from "./shared_credentials.ts";
+import { type CurrentCertificate, ProcessCredentials } from "./process_credentials.ts";
 import type { FakeAgent } from "./testing/fake_agent.ts";
 import { FakeCluster } from "./testing/fake_cluster.ts";
 
@@ -17,7 +17,7 @@ async function agentOfOne(): Promise<FakeAgent> {
 
 test("the process is certified as who it says it is, with a key that nobody else has", async () => {
   const agent = await agentOfOne();
-  const [one, two] = [await OwnCredentials.begin(agent, WHO), await OwnCredentials.begin(agent, WHO)];
+  const [one, two] = [await ProcessCredentials.begin(agent, WHO), await ProcessCredentials.begin(agent, WHO)];
   const [first, second] = [await one.ready(), await two.ready()];
   const { clusterId: cluster, name: nodeName } = agent.identity!;
   expect(first.credentials.identity).toEqual({ ...WHO, cluster, node: agent.node.id, nodeName });
@@ -29,25 +29,25 @@ test("the process is certified as who it says it is, with a key that nobody else
 
 test("a renewed certificate takes the place of the old one, and trust stays the same object", async () => {
   const agent = await agentOfOne();
-  const own = await OwnCredentials.begin(agent, WHO);
-  const standings: Standing[] = [];
-  const stop = own.listen({ onRenewed: (standing) => void standings.push(standing) });
+  const own = await ProcessCredentials.begin(agent, WHO);
+  const certificates: CurrentCertificate[] = [];
+  const stop = own.listen({ onRenewed: (certificate) => void certificates.push(certificate) });
   await own.ready();
   agent.renew();
-  await until(() => standings.length === 2, "the renewed certificate");
-  expect(own.standing).toBe(standings[1]!);
-  expect(standings[1]!.credentials.certificate).not.toEqual(standings[0]!.credentials.certificate);
-  expect(standings[1]!.trust).toBe(standings[0]!.trust);
+  await until(() => certificates.length === 2, "the renewed certificate");
+  expect(own.certificate).toBe(certificates[1]!);
+  expect(certificates[1]!.credentials.certificate).not.toEqual(certificates[0]!.credentials.certificate);
+  expect(certificates[1]!.trust).toBe(certificates[0]!.trust);
   stop();
   agent.renew();
-  await until(() => own.standing !== standings[1], "one more certificate");
-  expect(standings.length).toBe(2);
+  await until(() => own.certificate !== certificates[1], "one more certificate");
+  expect(certificates.length).toBe(2);
   own.close();
 });
 
 test("a node that is removed is told of once, and trusted no longer", async () => {
   const agent = await agentOfOne();
-  const own = await OwnCredentials.begin(agent, WHO);
+  const own = await ProcessCredentials.begin(agent, WHO);
   const told: string[][] = [];
   own.listen({ onRevoked: (nodes) => void told.push([...nodes]) });
   const { trust } = await own.ready();
@@ -55,9 +55,9 @@ test("a node that is removed is told of once, and trusted no longer", async () =
   expect(trust.isRevoked(node)).toBe(false);
   agent.revoked.push(node);
   for (let round = 0; round < 2; round++) {
-    const before = own.standing;
+    const before = own.certificate;
     agent.renew();
-    await until(() => own.standing !== before, "the next certificate");
+    await until(() => own.certificate !== before, "the next certificate");
   }
   expect([told, trust.isRevoked(node)]).toEqual([[[node]], true]);
   own.close();
@@ -70,7 +70,7 @@ test("a process follows the list of roots, and is told of the nodes that it had 
   const holder = await promote(roots, cluster.authority);
   const [kept, unknown] = [await admit(holder, "kept", Date.now()), await admit(holder, "unknown", Date.now())];
   agent.roots = roots.encode();
-  const own = await OwnCredentials.begin(agent, WHO);
+  const own = await ProcessCredentials.begin(agent, WHO);
   const told: string[][] = [];
   own.listen({ onRevoked: (nodes) => void told.push([...nodes]) });
   const { trust } = await own.ready();
@@ -87,27 +87,27 @@ test("a process follows the list of roots, and is told of the nodes that it had 
 
 test("another cluster's authority brings another trust", async () => {
   const [agent, other] = [await agentOfOne(), await agentOfOne()];
-  const own = await OwnCredentials.begin(agent, WHO);
+  const own = await ProcessCredentials.begin(agent, WHO);
   const before = await own.ready();
   const { credentials } = other;
   agent.credentials = (request) => credentials.call(other, request);
   for (const stream of [...agent.streams]) stream.fail();
-  await until(() => own.standing !== before, "the other cluster's certificate");
-  expect(own.standing!.trust).not.toBe(before.trust);
-  expect(own.standing!.trust.clusterId).toBe(other.identity!.clusterId);
+  await until(() => own.certificate !== before, "the other cluster's certificate");
+  expect(own.certificate!.trust).not.toBe(before.trust);
+  expect(own.certificate!.trust.clusterId).toBe(other.identity!.clusterId);
   own.close();
 });
 
 test("a certificate for another key, or of somebody else, is not taken", async () => {
   const agent = await agentOfOne();
   const genuine = agent.credentials.bind(agent);
-  const foreign = await OwnCredentials.begin(agent, WHO);
+  const foreign = await ProcessCredentials.begin(agent, WHO);
   const { credentials: { key } } = await foreign.ready();
   agent.credentials = (request) => genuine({ ...request, publicKey: key.publicKey });
-  const own = await OwnCredentials.begin(agent, WHO);
+  const own = await ProcessCredentials.begin(agent, WHO);
   const error = await rejection(own.ready());
   expect(error.message).toContain("it is not for this instance's key");
-  expect(own.standing).toBeUndefined();
+  expect(own.certificate).toBeUndefined();
   for (const credentials of [own, foreign]) credentials.close();
 });
 
@@ -117,14 +117,14 @@ test("what the agent has against the process is told at once, and taken back whe
   agent.credentials = () => {
     throw new CellError("PERMISSION_DENIED", "process 7 does not serve hello@2");
   };
-  const own = await OwnCredentials.begin(agent, WHO);
+  const own = await ProcessCredentials.begin(agent, WHO);
   expect(await rejection(own.ready())).toMatchObject({
     code: "PERMISSION_DENIED",
     message: "asking the node agent for a certificate of this process: process 7 does not serve hello@2",
     data: { started: false },
   });
   agent.credentials = genuine;
-  await until(() => own.standing, "a certificate");
+  await until(() => own.certificate, "a certificate");
   await own.ready();
   own.close();
 });

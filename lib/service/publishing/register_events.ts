@@ -3,20 +3,20 @@ import { answerWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
 import { problemLines } from "../../schema/typescript/mod.ts";
-import { ConnectedStream, localAgent, StandingStream } from "../network/mod.ts";
+import { ConnectedStream, localAgent, ReconnectingStream } from "../network/mod.ts";
 import { openService } from "../remote.ts";
-import { type DeclaredEvents, eventBreaks } from "./event_breaks.ts";
+import { type DeclaredEvents, eventIncompatibilities } from "./event_compatibility.ts";
 import { PUBLISHING } from "./event_publisher.ts";
-import { readParties } from "./known_event.ts";
+import { readParties } from "./known_event_types.ts";
 
 /** The service starts without the agent's word after this long. */
-const OFFER_MS_MAX = 5 * SECOND;
+const REGISTER_MS_MAX = 5 * SECOND;
 
 /**
  * Tells the agent, and each later one, the events of a service that has no manifest. Resolves when events published from now
- * on reach it, or at once without an agent. The offer stands until it is closed.
+ * on reach it, or at once without an agent. The registration lasts until it is closed.
  */
-export async function offerEvents(
+export async function registerEvents(
   { name, instance }: { name: string; instance: string },
   events: ServiceEvents,
   log: (line: string) => void,
@@ -24,7 +24,7 @@ export async function offerEvents(
   const agent = localAgent();
   const answered = Promise.withResolvers<void>();
   let told = "";
-  const offer = new StandingStream<boolean>({
+  const registration = new ReconnectingStream<boolean>({
     // Events need no network.
     agent: { state: () => agent.state() === "offline" ? "online" : agent.state() },
     open: () => new ConnectedStream("offerEvents", [name, instance, JSON.stringify(events)]),
@@ -34,18 +34,18 @@ export async function offerEvents(
       answered.resolve();
     },
   });
-  if (agent.state() !== "absent") await answerWithin(answered.promise, OFFER_MS_MAX, () => {});
+  if (agent.state() !== "absent") await answerWithin(answered.promise, REGISTER_MS_MAX, () => {});
   else if (Object.keys(events.handles).length > 0) {
     log(`warning: ${name} gets events once the node agent runs: cell up`);
   }
-  return offer;
+  return registration;
 }
 
 /** Warns where a file's events do not fit the cluster's. A deploy would be refused; a file that is being worked on may run. */
-export async function warnOfEventBreaks(declared: DeclaredEvents, log: (line: string) => void): Promise<void> {
+export async function warnOfIncompatibleEvents(declared: DeclaredEvents, log: (line: string) => void): Promise<void> {
   let parties: EventParty[] = [];
   if (localAgent().state() !== "absent") {
-    const agent = openService(NUCLEUS, { ...PUBLISHING, timeoutMs: OFFER_MS_MAX });
+    const agent = openService(NUCLEUS, { ...PUBLISHING, timeoutMs: REGISTER_MS_MAX });
     try {
       parties = await agent.call("eventParties", []) as EventParty[];
     } catch (error) {
@@ -53,5 +53,5 @@ export async function warnOfEventBreaks(declared: DeclaredEvents, log: (line: st
     }
     await agent.close();
   }
-  for (const line of problemLines(eventBreaks(declared, readParties(parties)))) log(`warning: ${line}`);
+  for (const line of problemLines(eventIncompatibilities(declared, readParties(parties)))) log(`warning: ${line}`);
 }

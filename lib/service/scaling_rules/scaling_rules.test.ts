@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { decodeRules, encodeRules } from "./rule_bytes.ts";
+import { decodeRules, encodeRules } from "./rule_encoding.ts";
 import { rulesAfter } from "./scaling_rules.ts";
 import { minimumAt, parseHours } from "./timetable.ts";
 

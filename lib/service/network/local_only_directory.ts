@@ -3,7 +3,7 @@ import { abbreviatedList, type Directory, type Endpoint } from "../../rpc/routin
 import type { NodeAgent } from "./node_agent.ts";
 
 /** What a directory of this machine only is made of. */
-export interface OwnMachineOptions {
+export interface LocalOnlyDirectoryOptions {
   readonly local: Directory;
   readonly agent: NodeAgent;
   readonly transport: "uds" | "shm";
@@ -13,8 +13,8 @@ export interface OwnMachineOptions {
  * This machine, for who insists on a transport that reaches no other: says so where a service runs elsewhere. The agent is
  * asked only when nothing is found here.
  */
-export class OwnMachine implements Directory {
-  constructor(private readonly options: OwnMachineOptions) {}
+export class LocalOnlyDirectory implements Directory {
+  constructor(private readonly options: LocalOnlyDirectoryOptions) {}
 
   list(service: string): Promise<readonly Endpoint[]> {
     return this.options.local.list(service);

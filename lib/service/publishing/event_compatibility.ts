@@ -1,6 +1,6 @@
 import { misfits, type ServiceEvents } from "../../schema/mod.ts";
 import type { EventPlaces, Problem } from "../../schema/typescript/mod.ts";
-import type { Party } from "./known_event.ts";
+import type { Party } from "./known_event_types.ts";
 
 /** The events of a source that is about to run. */
 export interface DeclaredEvents {
@@ -13,18 +13,21 @@ export interface DeclaredEvents {
  * Where a service's events and those of the others do not fit: its publishers against every handler, and its handlers against
  * every publisher. The releases that it replaces do not count.
  */
-export function eventBreaks({ service, events, eventPlaces }: DeclaredEvents, parties: readonly Party[]): Problem[] {
+export function eventIncompatibilities(
+  { service, events, eventPlaces }: DeclaredEvents,
+  parties: readonly Party[],
+): Problem[] {
   const own: Party = { service, ...events };
   const others = parties.filter((party) => party.service !== service);
   const asPublisher = others.flatMap((other) =>
-    breaksBetween(own, other).map(({ event, method, lines }) => ({
+    incompatibilitiesBetween(own, other).map(({ event, method, lines }) => ({
       ...eventPlaces.publishes[event]!,
       path: event,
       message: `this type breaks the handler ${other.service}.${method}: ${lines}`,
     }))
   );
   const asHandler = [own, ...others].flatMap((publisher) =>
-    breaksBetween(publisher, own).map(({ event, method, lines }) => ({
+    incompatibilitiesBetween(publisher, own).map(({ event, method, lines }) => ({
       ...eventPlaces.handles[method]!.on,
       path: method,
       message: `this handler cannot take ${event} as ${publisher.service} publishes it: ${lines}`,
@@ -37,22 +40,25 @@ export function eventBreaks({ service, events, eventPlaces }: DeclaredEvents, pa
  * The same for releases that arrive together and have no source here: one line for each handler and publisher that do not fit. The
  * releases that they replace do not count.
  */
-export function breaksOfArrivals(arrivals: readonly Party[], parties: readonly Party[]): string[] {
-  const staying = parties.filter(({ service }) => !arrivals.some((arrival) => arrival.service === service));
-  const pairs = arrivals.flatMap((arrival): [Party, Party][] => [
-    [arrival, arrival],
-    ...[...arrivals, ...staying].filter(({ service }) => service !== arrival.service)
-      .flatMap((other): [Party, Party][] => [[arrival, other], [other, arrival]]),
+export function incompatibilitiesOfReleases(incoming: readonly Party[], parties: readonly Party[]): string[] {
+  const remaining = parties.filter(({ service }) => !incoming.some((release) => release.service === service));
+  const pairs = incoming.flatMap((release): [Party, Party][] => [
+    [release, release],
+    ...[...incoming, ...remaining].filter(({ service }) => service !== release.service)
+      .flatMap((other): [Party, Party][] => [[release, other], [other, release]]),
   ]);
-  const breaks = pairs.flatMap(([publisher, handler]) =>
-    breaksBetween(publisher, handler).map(({ event, method, lines }) =>
+  const problems = pairs.flatMap(([publisher, handler]) =>
+    incompatibilitiesBetween(publisher, handler).map(({ event, method, lines }) =>
       `the handler ${handler.service}.${method} cannot take ${event} as ${publisher.service} publishes it: ${lines}`
     )
   );
-  return [...new Set(breaks)];
+  return [...new Set(problems)];
 }
 
-function breaksBetween({ publishes }: Party, { handles }: Party): { event: string; method: string; lines: string }[] {
+function incompatibilitiesBetween(
+  { publishes }: Party,
+  { handles }: Party,
+): { event: string; method: string; lines: string }[] {
   return Object.entries(handles).flatMap(([method, handler]) => {
     const lines = Object.hasOwn(publishes, handler.on) ? misfits(publishes[handler.on]!, handler) : [];
     return lines.length === 0 ? [] : [{ event: handler.on, method, lines: lines.join("; ") }];

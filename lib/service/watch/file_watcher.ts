@@ -1,15 +1,15 @@
 import { type FSWatcher, statSync, watch } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { errorCode, MS, orElse, SECOND } from "../../base/mod.ts";
-import { noWatchesLeft } from "./no_watches_left.ts";
+import { watchLimitMessage } from "./watch_limit_message.ts";
 
 /** Saving all files of an editor, or checking out a branch, is one change. */
 const SETTLE_MS = 50 * MS;
 /** Folders that tell of changes at once; files in further ones are looked at like all others. */
 const FOLDERS_MAX = 256;
 /** How often all files are looked at, unless that took more than a hundredth of the time. */
-const LOOK_MS = 1 * SECOND;
-const LOOK_SHARE_MAX = 0.01;
+const POLL_MS = 1 * SECOND;
+const POLL_SHARE_MAX = 0.01;
 
 /**
  * Tells when one of a set of files changes, appears or goes. The set may be replaced at any time.
@@ -25,14 +25,14 @@ export class FileWatcher implements Disposable {
   /** What each file was when it was last looked at. */
   #seen = new Map<string, string>();
   #settling: Timer | undefined;
-  #looking: Timer | undefined;
+  #pollTimer: Timer | undefined;
   #hasToldLimit = false;
 
   /** `log` is told when the system has no watches left. */
   constructor(onChange: () => void, log: (line: string) => void) {
     this.#onChange = onChange;
     this.#log = log;
-    this.#lookIn(LOOK_MS);
+    this.#pollIn(POLL_MS);
   }
 
   /** Watches these files from now on, and no others. */
@@ -54,7 +54,7 @@ export class FileWatcher implements Disposable {
 
   [Symbol.dispose](): void {
     clearTimeout(this.#settling);
-    clearTimeout(this.#looking);
+    clearTimeout(this.#pollTimer);
     for (const folder of [...this.#watchers.keys()]) this.#closeFolder(folder);
   }
 
@@ -80,7 +80,7 @@ export class FileWatcher implements Disposable {
       this.#watchers.set(folder, watcher);
     } catch (error) {
       // Looking at the files goes on. A folder that is not there, or not ours to read, is nothing to speak of.
-      const limit = noWatchesLeft(errorCode(error));
+      const limit = watchLimitMessage(errorCode(error));
       if (limit !== undefined && !this.#hasToldLimit) this.#log(limit);
       this.#hasToldLimit ||= limit !== undefined;
     }
@@ -91,11 +91,11 @@ export class FileWatcher implements Disposable {
     this.#watchers.delete(folder);
   }
 
-  #lookIn(delayMs: number): void {
-    this.#looking = setTimeout(() => {
+  #pollIn(delayMs: number): void {
+    this.#pollTimer = setTimeout(() => {
       const startedAt = performance.now();
       if ([...this.#seen].some(([file, state]) => stateOf(file) !== state)) this.#changed();
-      this.#lookIn(Math.max(LOOK_MS, (performance.now() - startedAt) / LOOK_SHARE_MAX));
+      this.#pollIn(Math.max(POLL_MS, (performance.now() - startedAt) / POLL_SHARE_MAX));
     }, delayMs);
   }
 

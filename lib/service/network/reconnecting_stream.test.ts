@@ -5,7 +5,7 @@ import { currentCall } from "../../rpc/mod.ts";
 import { connectService } from "../remote.ts";
 import { serveHandlers, TestHome } from "../testing/mod.ts";
 import type { AgentState } from "./node_agent.ts";
-import { OFFLINE_LOOK_MS, REOPEN_FIRST_MS, REOPEN_MS_MAX, StandingStream } from "./standing_stream.ts";
+import { OFFLINE_POLL_MS, ReconnectingStream, REOPEN_FIRST_MS, REOPEN_MS_MAX } from "./reconnecting_stream.ts";
 import { FakeStream } from "./testing/fake_agent.ts";
 
 beforeEach(() => {
@@ -25,11 +25,11 @@ class World {
   readonly items: number[] = [];
   readonly errors: string[] = [];
   offline = 0;
-  readonly stream: StandingStream<number>;
+  readonly stream: ReconnectingStream<number>;
 
   constructor(state: AgentState = "online") {
     this.state = state;
-    this.stream = new StandingStream<number>({
+    this.stream = new ReconnectingStream<number>({
       agent: { state: () => this.state },
       open: () => {
         const stream = new FakeStream<number>();
@@ -93,7 +93,7 @@ test("a stream that ends is opened again after growing waits, up to a bound, and
   world.stream.close();
 });
 
-test.each([["absent", REOPEN_MS_MAX], ["offline", OFFLINE_LOOK_MS]] as const)(
+test.each([["absent", REOPEN_MS_MAX], ["offline", OFFLINE_POLL_MS]] as const)(
   "while the agent is %s it is looked for every %d ms and nothing more",
   async (state, everyMs) => {
     const world = new World(state);
@@ -147,10 +147,10 @@ test("a stream that a call has set off does not end with the call", async () => 
   jest.useRealTimers();
   await using home = new TestHome();
   let seen: unknown = "nothing";
-  const world: { stream?: StandingStream<number> } = {};
+  const world: { stream?: ReconnectingStream<number> } = {};
   await serveHandlers(home, "demo", {
     begin: () => {
-      world.stream = new StandingStream<number>({
+      world.stream = new ReconnectingStream<number>({
         agent: { state: () => "online" },
         open: () => {
           seen = currentCall();

@@ -1,7 +1,7 @@
 import type { ProcessReading } from "../agent_api/mod.ts";
 import { SECOND } from "../../base/mod.ts";
-import { DurationSum } from "./duration_sum.ts";
-import { type Increase, Increases } from "./reading_increase.ts";
+import { HistogramSum } from "./histogram_sum.ts";
+import { type Increase, Increases } from "./counter_increase.ts";
 import type { ServiceProcess } from "./service_processes.ts";
 
 /** `cell top` and the dashboard show the figures of this time. One second would flicker at a few calls a second. */
@@ -33,7 +33,7 @@ interface Interval {
 }
 
 /** The work of one machine's processes in the last seconds, for a reader that looks again and again. */
-export class RecentWork {
+export class RecentActivity {
   readonly #increases = new Increases();
   #intervals: Interval[] = [];
   #lastMs: number | undefined;
@@ -84,7 +84,7 @@ export class RecentWork {
 
 /** Adds work up; it may be that of several machines. */
 export function figuresOf(work: readonly Work[]): Figures {
-  const durations = new DurationSum();
+  const durations = new HistogramSum();
   const rates = { callsPerSecond: 0, errorsPerSecond: 0, cpuShare: 0 };
   for (const { calls, errors, cpuMs, outcomes, perSecond } of work) {
     rates.callsPerSecond += calls * perSecond;

@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import type { AgentState } from "./node_agent.ts";
 
 /** The error for a call that needs the network on a machine that has none. */
-export function notOnline(service: string, state: Exclude<AgentState, "online">): CellError {
+export function offlineError(service: string, state: Exclude<AgentState, "online">): CellError {
   if (state === "starting") {
     return new CellError("UNAVAILABLE", `connecting to ${service} over the network: the node agent is starting`, {
       data: { started: false },

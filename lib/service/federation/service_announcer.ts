@@ -4,15 +4,15 @@ import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { DHT_SERVICE } from "./federated_directory.ts";
 
 /** How often a public instance looks for `dht` roles that do not know of it. */
-const LOOK_MS = 1 * SECOND;
+const POLL_MS = 1 * SECOND;
 /** Roles that are told. Each one is a relay for the service, and one of them writes its record. */
 const ROLES_MAX = 64;
 
 /** Tells every `dht` role of the cluster that this instance is public, for as long as it is open. */
-export class Exposure {
+export class ServiceAnnouncer {
   /** By endpoint; undefined while it is being dialled. */
   readonly #told = new Map<string, RpcClient | undefined>();
-  readonly #timer = setInterval(() => void this.#look(), LOOK_MS).unref();
+  readonly #timer = setInterval(() => void this.#poll(), POLL_MS).unref();
   #isClosed = false;
 
   /** `clusters` are the keys in the access list. It closes `roles` when it is closed. */
@@ -21,7 +21,7 @@ export class Exposure {
     private readonly service: string,
     private readonly clusters: readonly string[],
   ) {
-    void this.#look();
+    void this.#poll();
   }
 
   close(): void {
@@ -31,11 +31,11 @@ export class Exposure {
     for (const client of this.#told.values()) void client?.close();
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     for (const endpoint of await this.roles.list(DHT_SERVICE).catch(() => [])) {
       if (this.#isClosed || this.#told.has(endpoint.id) || this.#told.size === ROLES_MAX) continue;
       this.#told.set(endpoint.id, undefined);
-      // A role that has gone, or is not there yet, is tried again at the next look.
+      // A role that has gone, or is not there yet, is tried again at the next poll.
       void outsideCalls(() => this.#tell(endpoint)).catch(() => {}).finally(() => this.#told.delete(endpoint.id));
     }
   }

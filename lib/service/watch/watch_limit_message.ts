@@ -8,7 +8,7 @@ const SETTINGS: { [code: string]: string } = {
 };
 
 /** What to tell when watching a folder failed with `code` because a limit is reached; undefined for other errors. */
-export function noWatchesLeft(code: string | undefined): string | undefined {
+export function watchLimitMessage(code: string | undefined): string | undefined {
   const setting = SETTINGS[code ?? ""];
   if (setting === undefined) return undefined;
   const found = valueOf(setting);
