@@ -4,7 +4,7 @@
  */
 import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { RUNTIME_TSCONFIG } from "../lib/service/runtime_tsconfig.ts";
+import { RUNTIME_TSCONFIG } from "../lib/service/loader/runtime_tsconfig.ts";
 
 const root = join(import.meta.dir, "..");
 

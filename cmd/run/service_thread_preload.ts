@@ -2,6 +2,9 @@
 export const url = import.meta.url;
 
 if (!Bun.isMainThread) {
-  const [{ equipThread }, sdk] = await Promise.all([import("../../lib/service/mod.ts"), import("../../sdk/mod.ts")]);
-  equipThread(sdk, url);
+  const [{ initializeThread }, sdk] = await Promise.all([
+    import("../../lib/service/mod.ts"),
+    import("../../sdk/mod.ts"),
+  ]);
+  initializeThread(sdk, url);
 }

@@ -3,7 +3,7 @@ import { createClient, outsideCalls, type RpcClient } from "../rpc/mod.ts";
 import type { Message } from "../raft/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import type { Directory, Endpoint } from "../rpc/routing/mod.ts";
-import { directoryFor } from "../service/mod.ts";
+import { chooseDirectory } from "../service/mod.ts";
 import { MessageStream } from "./message_stream.ts";
 import type { Submission } from "./replica/mod.ts";
 import type * as Api from "./role_api.ts";
@@ -56,7 +56,7 @@ export class MemberLinks {
 
   constructor(private readonly options: MemberLinksOptions) {
     const { schema: { name: service }, instance } = options;
-    this.#directory = directoryFor(service, "auto", { service, instance });
+    this.#directory = chooseDirectory(service, "auto", { service, instance });
     this.#directory.onChange?.(() => void this.look());
   }
 

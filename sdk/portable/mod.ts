@@ -3,7 +3,7 @@
  * the npm package (`lib/project/workspace/embed_sdk.ts`), and `cell test` loads the same bundle.
  *
  * Calls take the product's own RPC client, balancer and retries. Only finding and dialing an instance differ, because Node
- * has neither locks nor FFI (`lib/service/portable_remote.ts`).
+ * has neither locks nor FFI (`lib/service/client/portable_client.ts`).
  * It reaches other nodes through a bridge that the agent starts (`lib/agent/bridge`).
  *
  * Turned down (decision 0047): a second, smaller client, which would differ in every promise about retries; and a child

@@ -5,7 +5,7 @@ import { storedSandboxes } from "../../host/sandbox/mod.ts";
 import { assertServiceName, parseInstanceId, runDirectory } from "../../host/home/mod.ts";
 import type { Endpoint } from "../../rpc/routing/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { directoryFor, isSandboxed, originOf } from "../../service/mod.ts";
+import { chooseDirectory, isSandboxed, originOf } from "../../service/mod.ts";
 import type { BridgeProcesses } from "./bridge_processes.ts";
 import { bestFirst } from "./best_instance.ts";
 
@@ -51,7 +51,7 @@ function hasNoNetwork(service: string): boolean {
 
 /** The agent looks as every other client does, so the same services are woken and the errors are the same. */
 async function find(service: string): Promise<Endpoint[]> {
-  const directory = directoryFor(service, "auto");
+  const directory = chooseDirectory(service, "auto");
   try {
     return await directory.find(service);
   } finally {

@@ -1,7 +1,7 @@
 import { answerWithin, CellError, COMMAND_SERVICE, MINUTE, Notifier } from "../../base/mod.ts";
 import { assertServiceName, markDescendants, serviceOfProcess } from "../../host/home/mod.ts";
 import { listenUnix } from "../../net/mod.ts";
-import { directoryFor, DRAIN_GRACE_MS, originOf } from "../../service/mod.ts";
+import { chooseDirectory, DRAIN_GRACE_MS, originOf } from "../../service/mod.ts";
 import { Bridge } from "./bridge.ts";
 import { bridgeSocket } from "./bridge_target.ts";
 
@@ -16,7 +16,7 @@ const IDLE_MS = 1 * MINUTE;
 export async function runBridge([caller = "", service = "", species]: readonly string[]): Promise<void> {
   assertServiceName(service);
   speakFor(caller);
-  const bridge = new Bridge({ caller, service, species }, directoryFor(service, "auto"));
+  const bridge = new Bridge({ caller, service, species }, chooseDirectory(service, "auto"));
   const clientLeft = new Notifier();
   const listener = await listenUnix(bridgeSocket(process.pid), {
     onLink: (link) => void bridge.serve(link, originOf(link.peer)?.service()).then(() => clientLeft.notify()),

@@ -19,7 +19,7 @@ import {
   withdrawName,
 } from "../../host/home/mod.ts";
 import { SandboxLogWatcher } from "../../host/logs/mod.ts";
-import { passLastReading } from "../../service/mod.ts";
+import { forwardFinalCounters } from "../../service/mod.ts";
 import { processEntry } from "../../host/sys/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { isRunning } from "./process_scan.ts";
@@ -170,7 +170,11 @@ export class WorkerProcesses {
     this.watchLog();
     this.#log?.close();
     if (this.isConfined) {
-      passLastReading(this.plan!.ownFolder, { service: this.id.service, instance: this.plan!.instance, pid: this.pid });
+      forwardFinalCounters(this.plan!.ownFolder, {
+        service: this.id.service,
+        instance: this.plan!.instance,
+        pid: this.pid,
+      });
     }
     if (this.plan !== undefined) removeSandbox(this.plan.ownFolder);
   }

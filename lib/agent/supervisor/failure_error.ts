@@ -1,7 +1,7 @@
 import { CellError, type Code } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceView } from "../core/mod.ts";
-import { holderOfPortIn } from "../../service/mod.ts";
+import { ownerOfPortIn } from "../../service/mod.ts";
 import {
   errorIn,
   isSpawnFailure,
@@ -51,7 +51,7 @@ function linesAbout(instance: string): string[] {
 /** Who has the port that an instance could not have, unless `lines` say it, or else how the instance before could free it. */
 function adviceFor(lines: readonly string[], error: readonly string[], hasOthers: boolean): string {
   const taken = error.filter((line) => ADDRESS_IN_USE.test(line));
-  const owner = taken.length === 0 ? undefined : holderOfPortIn(taken.join("\n"));
+  const owner = taken.length === 0 ? undefined : ownerOfPortIn(taken.join("\n"));
   if (owner !== undefined) return lines.includes(owner) ? "" : `\n${owner}`;
   return hasOthers && (taken.length > 0 || lines.some((line) => LOCKED.test(line))) ? `\n${SWAP_ADVICE}` : "";
 }

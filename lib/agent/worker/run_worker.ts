@@ -19,8 +19,8 @@ import {
   setCallerRouting,
   setOwnService,
   setRuntimeOptions,
+  SLOW_IMPORT_MS,
   watchSignalHandlers,
-  WONDER_MS,
 } from "../../service/mod.ts";
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
 import { awaitStartPermission, mayFinish } from "./agent_link.ts";
@@ -141,7 +141,11 @@ async function start(
   if (Object.keys(schema.methods).length === 0) {
     // A program may await at its top level for as long as it runs.
     const loaded = importFile(entry, { log: () => {}, name: manifest.entry });
-    await answerWithin(loaded.then((exports) => serveDefaultExport(exports, note)).catch(fail), WONDER_MS, () => {});
+    await answerWithin(
+      loaded.then((exports) => serveDefaultExport(exports, note)).catch(fail),
+      SLOW_IMPORT_MS,
+      () => {},
+    );
     return { service: await serve(schema, {}, claim, note, serving) };
   }
   const exports = await importFile(entry, { log: note, name: manifest.entry });

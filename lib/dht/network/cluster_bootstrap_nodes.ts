@@ -2,7 +2,7 @@ import { answerWithin, SECOND } from "../../base/mod.ts";
 import { parseHostPort } from "../../host/home/mod.ts";
 import type { Endpoint } from "../../rpc/routing/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
-import { directoryFor } from "../../service/mod.ts";
+import { chooseDirectory } from "../../service/mod.ts";
 import type { CertificateSubject } from "../../service/network/mod.ts";
 import type { Stats } from "../role_api.ts";
 
@@ -20,7 +20,7 @@ export interface OtherRole {
 
 /** The other instances of the role, on this machine and in its cluster, as far as they answer. */
 export async function otherRoles(who: CertificateSubject): Promise<OtherRole[]> {
-  const directory = directoryFor(who.service, "auto", who);
+  const directory = chooseDirectory(who.service, "auto", who);
   try {
     const others = (await directory.list(who.service)).filter(({ id }) => id !== who.instance);
     const asked = others.toSorted((one, other) => other.distance - one.distance).slice(0, ASKED_MAX);

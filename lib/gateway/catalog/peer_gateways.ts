@@ -3,7 +3,7 @@ import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
 import { type ListenAddress, parseHostPort } from "../../host/home/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import type { Directory } from "../../rpc/routing/mod.ts";
-import { directoryFor } from "../../service/mod.ts";
+import { chooseDirectory } from "../../service/mod.ts";
 import type { ClusterState } from "../cluster/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import type { Status } from "../role_api.ts";
@@ -78,7 +78,7 @@ export class PeerGateways {
   }
 
   async #ask({ service, nodeId, instance }: CatalogInstance): Promise<ListenAddress | undefined> {
-    this.#directory ??= directoryFor(service, "auto");
+    this.#directory ??= chooseDirectory(service, "auto");
     const endpoint = (await this.#directory.list(service)).find(({ id }) => id === `${nodeId}/${instance}`);
     if (endpoint === undefined) throw new CellError("UNAVAILABLE", `${instance} is not in the directory yet`);
     const client = createClient(await endpoint.dial("auto"), { timeoutMs: ASK_MS_MAX });

@@ -1,7 +1,7 @@
 import type { AgentMethods, InstanceStatus, ProcessReading, ServiceStatus } from "../../service/agent_api/mod.ts";
 import { toCellError } from "../../base/mod.ts";
 import { readProcesses } from "../../service/inspect/mod.ts";
-import { takeLastReadings } from "../../service/mod.ts";
+import { takeFinalCounters } from "../../service/mod.ts";
 
 /** The part of a report that a node's agent gives. */
 export interface Deployed {
@@ -32,7 +32,7 @@ export async function askDeployed(agent: AgentMethods): Promise<Deployed> {
 /** This machine's live processes, and the ones that have ended since the last poll. */
 export async function readHere(): Promise<{ live: ProcessReading[]; ended: ProcessReading[] }> {
   const live = await readProcesses();
-  const ended = takeLastReadings();
+  const ended = takeFinalCounters();
   // A role inside the agent has a successor of the same name and pid. That one waits for the next poll.
   const hasEnded = (one: ProcessReading) =>
     ended.some(({ instance, pid }) => instance === one.instance && pid === one.pid);

@@ -20,7 +20,7 @@
  * folders. A group counts as other users as soon as anybody else is in it (`user_accounts.ts`).
  *
  * **Where the rule is applied.** `lib/schema/typescript` reads only a tsconfig.json that counts, and finds no packages
- * that do not. The runtime gets its options from that file (`lib/service/runtime_tsconfig.ts`). A foreign file that
+ * that do not. The runtime gets its options from that file (`lib/service/loader/runtime_tsconfig.ts`). A foreign file that
  * only running code asks for is refused when it is loaded, in every thread of a service (`refuse_foreign_code.ts`).
  *
  * **One gap remains:** a file that another user adds to a shared folder while the service runs. The runtime sees it

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { ourImports } from "../../service/mod.ts";
+import { scanImports } from "../../service/mod.ts";
 
 /** Import types whose default export is text: the content of a file, or the path of its copy. */
 const TEXTS: ReadonlySet<string> = new Set(["text", "file"]);
@@ -9,6 +9,6 @@ const TEXTS: ReadonlySet<string> = new Set(["text", "file"]);
  * file name. A type checker knows no such file. One that is not there is left out, so that the checker reports it.
  */
 export function importedFiles(sources: readonly string[]): Map<string, "string" | "any"> {
-  const types = sources.flatMap((source) => [...ourImports(source).types]);
+  const types = sources.flatMap((source) => [...scanImports(source).types]);
   return new Map(types.map(([path, type]) => [basename(path), TEXTS.has(type) ? "string" : "any"]));
 }

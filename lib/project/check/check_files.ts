@@ -3,7 +3,7 @@ import { CellError, orElse, SECOND } from "../../base/mod.ts";
 import { cacheDirectory, serviceNameOf } from "../../host/home/mod.ts";
 import { declareModule, type Schema } from "../../schema/mod.ts";
 import { configFileOf, loadService, problemLines, SchemaErrors } from "../../schema/typescript/mod.ts";
-import { connectService, ourImports, sourceFile } from "../../service/mod.ts";
+import { connectService, resolveSourceFile, scanImports } from "../../service/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import {
   expansionDeclarations,
@@ -56,7 +56,7 @@ export async function checkFiles(
   files: readonly string[],
   { offline = false, dependenciesOf, expand }: CheckOptions = {},
 ): Promise<CheckReport> {
-  const paths = [...new Set(files.map(sourceFile))];
+  const paths = [...new Set(files.map(resolveSourceFile))];
   const report: CheckReport = { files: paths, services: [], problems: [], warnings: [] };
   for (const [project, members] of Map.groupBy(paths, projectFolder)) {
     const known = new Map<string, Schema>();
@@ -82,7 +82,7 @@ async function checkProject(
   const schemas = new Map<string, Schema>();
   const missing = new Map<string, CellError>();
   const declarations = [writeSdkDeclaration(project), writeTestDeclaration(project)];
-  for (const name of [...new Set(files.flatMap((file) => [...ourImports(file).services]))].sort()) {
+  for (const name of [...new Set(files.flatMap((file) => [...scanImports(file).services]))].sort()) {
     try {
       schemas.set(name, known.get(name) ?? (offline ? recordedSchema(project, name) : await liveSchema(name)));
     } catch (error) {
@@ -98,11 +98,11 @@ async function checkProject(
     if (!(error instanceof SchemaErrors)) throw error;
     return { services: servicesOf(schemas), problems: error.problems.map(problemOf), warnings };
   }
-  declarations.push(...expansionDeclarations(project, files.flatMap((file) => [...ourImports(file).files])));
+  declarations.push(...expansionDeclarations(project, files.flatMap((file) => [...scanImports(file).files])));
   for (const [name, type] of importedFiles(files)) declarations.push(writeFileDeclaration(project, name, type));
   const configFile = configFileOf(files[0]!);
   const config = configFile === undefined ? undefined : await readProjectConfig(configFile);
-  const user = files.find((file) => [...ourImports(file).files].some(importsCell));
+  const user = files.find((file) => [...scanImports(file).files].some(importsCell));
   const { advice } = config === undefined || user === undefined ? {} : await pointToTypes(project, config, user);
   // The child checks on another core while the reader works here.
   const typeProblems = typeCheck(project, config, files, declarations);

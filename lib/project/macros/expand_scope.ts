@@ -4,7 +4,7 @@ import type ts from "typescript";
 import { CellError } from "../../base/mod.ts";
 import { projectFolder } from "../workspace/mod.ts";
 import { type FollowedImports, followImports, loadCompiler } from "../../schema/typescript/mod.ts";
-import { sourceFile } from "../../service/mod.ts";
+import { resolveSourceFile } from "../../service/mod.ts";
 import { displayPath } from "../../host/sys/mod.ts";
 import { markedRootOf } from "../../host/file_trust/mod.ts";
 import type { ExpandOptions } from "./expand.ts";
@@ -120,7 +120,7 @@ export function readScope(
       warnings.push(`${error.message}. The tag does nothing`);
     }
   }
-  const command = ["cell expand", ...named.map((file) => displayPath(sourceFile(file)))].join(" ");
+  const command = ["cell expand", ...named.map((file) => displayPath(resolveSourceFile(file)))].join(" ");
   const order = orderTags(compiler, types, followed.imports, parse);
   return { compiler, sources, locks, followed, command, types, order, warnings };
 }

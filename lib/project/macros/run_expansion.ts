@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { projectFolder, recordServices, setUpEditorTypes } from "../workspace/mod.ts";
 import { SchemaErrors } from "../../schema/typescript/mod.ts";
-import { connectService, findPinnedSchema, sourceFile } from "../../service/mod.ts";
+import { connectService, findPinnedSchema, resolveSourceFile } from "../../service/mod.ts";
 import { displayPath } from "../../host/sys/mod.ts";
 import { realPath } from "../../host/file_trust/mod.ts";
 import { type AnswerSource, type AppliedTag, applyTags } from "./apply_tags.ts";
@@ -24,7 +24,7 @@ import { type Change, finishWriting, writeTogether } from "./journaled_write.ts"
 export async function runExpansion(named: readonly string[], options: ExpandOptions): Promise<ExpandReport> {
   const { update = false, force = false } = options;
   const here = named.length === 0 ? [projectFolder(process.cwd())].filter((path) => existsSync(path)) : [];
-  const files = [...new Set([...named.map(sourceFile).map(realPath), ...here.flatMap(taggedFilesIn)])];
+  const files = [...new Set([...named.map(resolveSourceFile).map(realPath), ...here.flatMap(taggedFilesIn)])];
   const { roots } = await fileSetOf(files, here);
   using _lock = await lockProjects(roots);
   const finished = roots.map((project) => ({ project, changes: finishWriting(project) }));
@@ -70,7 +70,7 @@ function earlyModels(applied: readonly AppliedTag[]): string[] {
 
 /** See `verifyPins`. */
 export async function runVerification(named: readonly string[]): Promise<string[]> {
-  const files = named.map(sourceFile).map(realPath);
+  const files = named.map(resolveSourceFile).map(realPath);
   const fileSet = await fileSetOf(files, []);
   const { roots } = fileSet;
   using _lock = await lockProjects(roots);

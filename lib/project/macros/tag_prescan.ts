@@ -3,7 +3,7 @@ import { isBuiltin } from "node:module";
 import { join, relative } from "node:path";
 import { editDistance } from "../../base/mod.ts";
 import { configFileOf } from "../../schema/typescript/mod.ts";
-import { ourImports } from "../../service/mod.ts";
+import { scanImports } from "../../service/mod.ts";
 import { foldersAbove, projectRootOf, realPath } from "../../host/file_trust/mod.ts";
 import { LOCK_FILE, readPlainText } from "./text_digest.ts";
 
@@ -54,7 +54,7 @@ export function mayNeedExpanding(sources: readonly string[]): boolean {
 
 /** Whether the texts alone show that a file leads to no tag. An import that only the compiler can follow leaves it open. */
 export function isPlainlyUntagged(file: string): boolean {
-  const { files, missing, names } = ourImports(realPath(file));
+  const { files, missing, names } = scanImports(realPath(file));
   return missing.size === 0 && !mayNeedExpanding([...files].map(realPath).filter(isOwnSource)) &&
     !mayNameOwnFiles(file, [...names].filter((name) => !isBuiltin(name) && !/^(?:bun|cell)(?:$|[:/])/.test(name)));
 }

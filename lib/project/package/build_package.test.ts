@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SchemaErrors } from "../../schema/typescript/mod.ts";
-import { readSource } from "../../service/mod.ts";
+import { readSourceSchema } from "../../service/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { buildPackage, openPackage } from "./mod.ts";
 import { FullDisk } from "./testing/full_disk.ts";
@@ -218,7 +218,7 @@ if (!(await Bun.file(file).text()).includes("edited")) appendFileSync(file, "exp
 test("a source that never stops changing is not built", async () => {
   await using place = new TestHome();
   const file = place.write("hello.ts", HELLO);
-  const result = await readSource(file, "hello");
+  const result = await readSourceSchema(file, "hello");
   // Another answer each time, and none of them in the cache.
   rmSync(join(place.home, "cache"), { recursive: true });
   const reader = place.write(

@@ -4,7 +4,7 @@ import { CellError } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
-import { assertRunnable, findPinnedSchema, keyWarnings, readSource } from "../../service/mod.ts";
+import { assertRunnable, findPinnedSchema, keyWarnings, readSourceSchema } from "../../service/mod.ts";
 import { PACKAGE_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
 import type { StoredPackage } from "./store/package_draft.ts";
 import { packCode } from "./pack_code.ts";
@@ -99,7 +99,7 @@ async function consistentSource(
   { file, name, config, folder }: SourceEntry,
   { schemaCommand, trialCommand, macroCommand, opened = [] }: BuildOptions,
 ) {
-  let source = await readSource(file, name, schemaCommand);
+  let source = await readSourceSchema(file, name, schemaCommand);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     assertRunnable(file, source);
     const code = await packCode({
@@ -112,7 +112,7 @@ async function consistentSource(
       opened,
     });
     // Unless something has changed this is answered from the cache.
-    const later = await readSource(file, name, schemaCommand);
+    const later = await readSourceSchema(file, name, schemaCommand);
     if (isSame(source, later)) return { source, code };
     source = later;
   }

@@ -2,7 +2,7 @@ import { lstatSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import { serviceNameOf } from "../../host/home/mod.ts";
-import { sourceFile } from "../../service/mod.ts";
+import { resolveSourceFile } from "../../service/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
 import { CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
 
@@ -29,7 +29,7 @@ const FILES_LISTED_MAX = 5;
 export function sourceEntry(fileOrFolder: string, name: string | undefined): SourceEntry {
   const path = resolve(fileOrFolder);
   if (!isFolder(path)) {
-    const file = sourceFile(fileOrFolder);
+    const file = resolveSourceFile(fileOrFolder);
     const config = configOf(file);
     return { file, name: name ?? config.name ?? serviceNameOf(file), config, folder: dirname(file) };
   }
@@ -74,7 +74,7 @@ function countedConfig(folder: string, source: string): ServiceConfig {
 }
 
 function configuredEntry(folder: string, entry: string): string {
-  const path = sourceFile(join(folder, entry));
+  const path = resolveSourceFile(join(folder, entry));
   const inside = relative(realpathSync(folder), realpathSync(path));
   if (inside.startsWith("..") || isAbsolute(inside)) {
     throw new CellError(

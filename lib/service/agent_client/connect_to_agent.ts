@@ -7,7 +7,7 @@ import {
 } from "../agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
-import { connectService } from "../mod.ts";
+import { connectService } from "../client/mod.ts";
 import { connectRemoteAgent } from "./remote_agent.ts";
 import { waitForStartingAgent } from "./wait_for_starting_agent.ts";
 

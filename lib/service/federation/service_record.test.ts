@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { isAllowed, parseAccessList } from "../access_list.ts";
+import { isAllowed, parseAccessList } from "../access/access_list.ts";
 import { parseForeignName } from "./foreign_name.ts";
 import { formatRecord, parseRecord, RECORD_INSTANCES_MAX } from "./service_record.ts";
 

@@ -1,5 +1,5 @@
 import { MS, SECOND } from "../../base/mod.ts";
-import { listInstances } from "../mod.ts";
+import { listInstances } from "../discovery/mod.ts";
 import { mergeProcesses, type ServiceProcess } from "./service_processes.ts";
 
 /** A listing waits this long. The kernel counts CPU time in steps of 10 ms, which are 2 % of it. */

@@ -1,7 +1,8 @@
 import type { ProcessReading } from "../agent_api/mod.ts";
 import { MS } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import { countersOf, listInstances } from "../mod.ts";
+import { countersOf } from "../server/mod.ts";
+import { listInstances } from "../discovery/mod.ts";
 import { usageOf } from "./service_processes.ts";
 
 /** One process that hangs must not hold up a reader that looks every second. */

@@ -1,7 +1,7 @@
 import type { InstanceStatus, NodeStatus } from "../agent_api/mod.ts";
 import { connectToAgent } from "../agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
-import { listInstances } from "../mod.ts";
+import { listInstances } from "../discovery/mod.ts";
 import type { RecentProcess } from "./recent_activity.ts";
 import { mergeProcesses } from "./service_processes.ts";
 

@@ -2,7 +2,7 @@ import { SECOND } from "../../base/mod.ts";
 import type { InstanceState, InstanceStatus } from "../agent_api/mod.ts";
 import { compareInstances } from "../../host/home/mod.ts";
 import { type MethodStats, serverLatencies, type ServerStats } from "../../rpc/mod.ts";
-import type { Instance } from "../mod.ts";
+import type { Instance } from "../discovery/mod.ts";
 import { privateMemoryBytesOf, processEntry } from "../../host/sys/mod.ts";
 import { RECENT_MS } from "./recent_activity.ts";
 

@@ -2,7 +2,7 @@ import type { CatalogInstance } from "../agent_api/mod.ts";
 import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
 import { type Link, staggeredDial, tlsFirst } from "../../net/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
-import { ownInstance, ownService } from "../identity.ts";
+import { ownInstance, ownService } from "../process/mod.ts";
 import type { TransportChoice } from "../../rpc/routing/mod.ts";
 import type { NodeAgent } from "./node_agent.ts";
 import { type CredentialsHold, holdCredentials } from "./shared_credentials.ts";

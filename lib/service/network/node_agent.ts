@@ -12,7 +12,7 @@ import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { isListening, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { dialUnix, type Link } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
-import { ownService } from "../identity.ts";
+import { ownService } from "../process/mod.ts";
 
 /** An agent that does not answer within this time is treated like one that knows nothing. */
 export const ANSWER_MS_MAX = 2 * SECOND;
@@ -176,8 +176,8 @@ function lettingGo(link: Link): Link {
 }
 
 function agentHere(): { socket: string; isOnline: boolean | undefined } | undefined {
-  const holder = ownerOf({ service: NUCLEUS, number: undefined });
-  return holder !== undefined && isListening(holder) ? holder : undefined;
+  const owner = ownerOf({ service: NUCLEUS, number: undefined });
+  return owner !== undefined && isListening(owner) ? owner : undefined;
 }
 
 function absent(message: string): CellError {

@@ -67,8 +67,8 @@ test("a process follows the list of roots, and is told of the nodes that it had 
   const cluster = await FakeCluster.create();
   const agent = await cluster.node("one");
   const { roots } = createTrust(cluster.authority.certificatePem);
-  const holder = await promote(roots, cluster.authority);
-  const [kept, unknown] = [await admit(holder, "kept", Date.now()), await admit(holder, "unknown", Date.now())];
+  const owner = await promote(roots, cluster.authority);
+  const [kept, unknown] = [await admit(owner, "kept", Date.now()), await admit(owner, "unknown", Date.now())];
   agent.roots = roots.encode();
   const own = await ProcessCredentials.begin(agent, WHO);
   const told: string[][] = [];
@@ -76,7 +76,7 @@ test("a process follows the list of roots, and is told of the nodes that it had 
   const { trust } = await own.ready();
   const verify = ({ certificate }: NodeIdentity) => verifyNode(certificate.der, trust, Date.now(), "it").name;
   expect([kept, unknown].map(verify)).toEqual(["kept", "unknown"]);
-  demote(roots, cluster.authority, holder, [kept], Date.now());
+  demote(roots, cluster.authority, owner, [kept], Date.now());
   agent.roots = roots.encode();
   agent.renew();
   await until(() => told.length > 0, "the demotion");

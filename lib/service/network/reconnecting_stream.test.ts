@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, jest, mock, spyOn, test } from "bun:test
 import { CellError } from "../../base/mod.ts";
 import { settled } from "../../base/testing/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { connectService } from "../remote.ts";
+import { connectService } from "../client/connect_service.ts";
 import { serveHandlers, TestHome } from "../testing/mod.ts";
 import type { AgentState } from "./node_agent.ts";
 import { OFFLINE_POLL_MS, ReconnectingStream, REOPEN_FIRST_MS, REOPEN_MS_MAX } from "./reconnecting_stream.ts";

@@ -1,8 +1,8 @@
 import type { Published } from "../agent_api/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import { ownService } from "../identity.ts";
-import { installedModules } from "../modules.ts";
-import { openService } from "../remote.ts";
+import { ownService } from "../process/mod.ts";
+import { installedModules } from "../loader/mod.ts";
+import { openService } from "../client/mod.ts";
 import { EventPublisher, PUBLISHING } from "./event_publisher.ts";
 
 let publisher: EventPublisher | undefined;

@@ -4,7 +4,7 @@ import { NUCLEUS } from "../../host/home/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
 import { problemLines } from "../../schema/typescript/mod.ts";
 import { ConnectedStream, localAgent, ReconnectingStream } from "../network/mod.ts";
-import { openService } from "../remote.ts";
+import { openService } from "../client/mod.ts";
 import { type DeclaredEvents, eventIncompatibilities } from "./event_compatibility.ts";
 import { PUBLISHING } from "./event_publisher.ts";
 import { readParties } from "./known_event_types.ts";

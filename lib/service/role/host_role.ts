@@ -2,7 +2,7 @@ import { assert, type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { type Claim, claimName } from "../../host/home/mod.ts";
 import type { Handler, ServerStats } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { type RunningService, serve } from "../mod.ts";
+import { type RunningService, serve } from "../server/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
 import type { Role, RoleHost } from "./role.ts";
 

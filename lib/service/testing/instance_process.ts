@@ -8,8 +8,8 @@ const program = (module: string) => JSON.stringify(join(import.meta.dir, "..", m
 /** Serves NAME@NUMBER: `twice` is idempotent and takes a moment, `once` is not, `who` tells its instance. */
 const SOURCE = `
 import { claimInstance } from ${program("../host/home/mod.ts")};
-import { serve } from ${program("serve.ts")};
-import { drainOnSignals } from ${program("signals.ts")};
+import { serve } from ${program("server/serve.ts")};
+import { drainOnSignals } from ${program("server/drain_on_signals.ts")};
 import { finishSchema } from ${program("../schema/mod.ts")};
 const [name, number, release, extra] = process.argv.slice(2);
 const anything = { kind: "unknown" };

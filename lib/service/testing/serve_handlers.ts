@@ -2,7 +2,7 @@ import type { HandlerOptions } from "../../rpc/mod.ts";
 import { finishSchema, type Method, type Schema, type Type } from "../../schema/mod.ts";
 import { claimInstance, claimName } from "../../host/home/service_names/claim_name.ts";
 import type { Claim } from "../../host/home/service_names/held_claim.ts";
-import { type RunningService, serve, type ServeOptions } from "../serve.ts";
+import { type RunningService, serve, type ServeOptions } from "../server/serve.ts";
 import type { TestHome } from "./test_home.ts";
 
 const ANYTHING: Type = { kind: "unknown" };

@@ -1,7 +1,7 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
 import { assertUserServiceName, type Claim, claimName } from "../../host/home/mod.ts";
 import { expansionFileOf, isExpansionFile } from "../../schema/typescript/mod.ts";
-import { ourImports, readSource, sourceFile } from "../mod.ts";
+import { readSourceSchema, resolveSourceFile, scanImports } from "../loader/mod.ts";
 import { FileWatcher } from "./file_watcher.ts";
 
 /** How long calls in flight hold up a restart: whoever edits does not want to wait for a stream that never ends. */
@@ -107,14 +107,14 @@ class Supervisor {
   async #tryChange(watcher: FileWatcher): Promise<boolean> {
     const { name, schemaCommand, report } = this.options;
     try {
-      const path = sourceFile(this.file);
+      const path = resolveSourceFile(this.file);
       // Until the file can be read as types, what its text refers to is watched as well: there the mistake may be, or a
       // file be missing.
-      const { files: found, missing } = ourImports(path);
+      const { files: found, missing } = scanImports(path);
       watcher.add([...found, ...missing]);
       await this.#expand(path, found, watcher);
-      const { files } = await readSource(path, name, schemaCommand);
-      watcher.watch([...ourImports(path).files, ...files]);
+      const { files } = await readSourceSchema(path, name, schemaCommand);
+      watcher.watch([...scanImports(path).files, ...files]);
       return true;
     } catch (error) {
       report(error);

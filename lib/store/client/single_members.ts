@@ -1,7 +1,7 @@
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
-import { directoryFor } from "../../service/mod.ts";
+import { chooseDirectory } from "../../service/mod.ts";
 
 /** One member may hang, and nobody knows which: of two, the other one answers. */
 const ASKED_AT_ONCE = 2;
@@ -21,7 +21,7 @@ export class SingleMembers {
   #turn = 0;
 
   constructor(private readonly schema: Schema, private readonly caller: { readonly callerService?: string }) {
-    this.#directory = directoryFor(schema.name, "auto");
+    this.#directory = chooseDirectory(schema.name, "auto");
   }
 
   /** The members that are to be asked now; others than the last time, if there are enough. */

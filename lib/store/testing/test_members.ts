@@ -4,7 +4,7 @@ import { claimInstance, dataDirectory, HERE_SUFFIX } from "../../host/home/mod.t
 import { hostRole } from "../../service/role/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { connectService, directoryFor, type RunningService } from "../../service/mod.ts";
+import { chooseDirectory, connectService, type RunningService } from "../../service/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { ConsensusRole } from "../consensus_role.ts";
@@ -62,7 +62,7 @@ export class TestMembers implements AsyncDisposable {
 
   /** A client at a shell that calls one instance, such as "consensus@2". */
   async connectTo(instance: string): Promise<RpcClient> {
-    const directory = directoryFor(SERVICE, "auto");
+    const directory = chooseDirectory(SERVICE, "auto");
     const endpoint = (await directory.list(SERVICE)).find(({ id }) => id === instance)!;
     directory.close?.();
     const schema = { ...document as unknown as Schema, name: SERVICE };

@@ -9,7 +9,7 @@ import { nameOwners } from "./name_owners.ts";
 import { cacheDirectory, home, runDirectory } from "../home_paths.ts";
 import { ClaimMonitor } from "./claim_monitor.ts";
 import { FullDisk } from "../../../project/package/testing/full_disk.ts";
-import { connectService } from "../../../service/remote.ts";
+import { connectService } from "../../../service/client/connect_service.ts";
 import { serveHandlers, TestHome } from "../../../service/testing/mod.ts";
 
 let testHome: TestHome;

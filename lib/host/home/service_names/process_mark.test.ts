@@ -6,7 +6,7 @@ import { claimInstance, claimName, inheritClaim } from "./claim_name.ts";
 import { instanceOfProcess, nameOwners } from "./name_owners.ts";
 import { runDirectory } from "../home_paths.ts";
 import { markProcess } from "./process_mark.ts";
-import { connectService } from "../../../service/remote.ts";
+import { connectService } from "../../../service/client/connect_service.ts";
 import { InstanceProcesses, serveHandlers, TestHome } from "../../../service/testing/mod.ts";
 
 const marked = (): string[] => readdirSync(runDirectory()).filter((name) => name.endsWith(".process"));

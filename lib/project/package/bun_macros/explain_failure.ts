@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, errorCode } from "../../../base/mod.ts";
 import type { RuntimeOptions } from "../../../schema/typescript/mod.ts";
-import { ourImports, readSource } from "../../../service/mod.ts";
+import { readSourceSchema, scanImports } from "../../../service/mod.ts";
 import type { BuildOptions } from "../build_package.ts";
 import { bundle } from "../bundler/bundle.ts";
 import { macroCalls } from "./find_macro_calls.ts";
@@ -21,7 +21,7 @@ export async function throwMacroFailure(
   { schemaCommand, macroCommand }: Required<Pick<BuildOptions, "schemaCommand" | "macroCommand">>,
 ): Promise<void> {
   if (!isMacroFailure(error.message)) return;
-  const { runtimeOptions = {} } = await readSource(file, "script", schemaCommand);
+  const { runtimeOptions = {} } = await readSourceSchema(file, "script", schemaCommand);
   await bundle(file, runtimeOptions, macroCommand);
 }
 
@@ -34,7 +34,7 @@ export async function macroFailuresOfTests(
   options: RuntimeOptions,
   macroCommand: readonly string[],
 ): Promise<string[]> {
-  const imports = paths.flatMap((path) => testFilesAt(resolve(path))).map(ourImports);
+  const imports = paths.flatMap((path) => testFilesAt(resolve(path))).map(scanImports);
   const files = imports.flatMap(({ files, types }) => [...types.values()].includes("macro") ? [...files] : []);
   const lines = new Set<string>();
   for (const file of new Set(files)) {

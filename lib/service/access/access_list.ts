@@ -1,0 +1,75 @@
+import { CellError, formatPublicKey, parsePublicKey } from "../../base/mod.ts";
+import { isServiceName } from "../../host/home/mod.ts";
+import { parseForeignName } from "../federation/mod.ts";
+
+/** A list names no more. */
+export const ACCESS_PATTERNS_MAX = 64;
+
+/** Which services may call another one. */
+export interface AccessList {
+  readonly names: ReadonlySet<string>;
+  /** What names may begin with: "ops-" for "ops-*". */
+  readonly prefixes: readonly string[];
+  /** Callers of other clusters: "ed25519:KEY" for all of one, "trader@ed25519:KEY" for one service. */
+  readonly foreignCallers: ReadonlySet<string>;
+  /** The keys among those. */
+  readonly clusters: ReadonlySet<string>;
+}
+
+/**
+ * Reads the names of services that are let in: "trader", "ops-*" for every name that begins with "ops-", "*" for all of the
+ * cluster, "cell" for commands at a shell, and the keys of other clusters.
+ * Throws INVALID_ARGUMENT, naming the pattern, for what is none of these.
+ */
+export function parseAccessList(patterns: readonly string[]): AccessList {
+  if (patterns.length > ACCESS_PATTERNS_MAX) {
+    throw unusable(
+      `expected at most ${ACCESS_PATTERNS_MAX} names, found ${patterns.length}. Use one with a * for many.`,
+    );
+  }
+  const names = new Set<string>();
+  const prefixes: string[] = [];
+  const foreignCallers = new Set<string>();
+  for (const pattern of patterns) {
+    const foreignCaller = foreignCallerIn(pattern);
+    if (foreignCaller !== undefined) foreignCallers.add(foreignCaller);
+    else if (isServiceName(pattern)) names.add(pattern);
+    else if (isPrefixPattern(pattern)) prefixes.push(pattern.slice(0, -1));
+    else {
+      throw unusable(
+        `expected a service's name ("trader") or the beginning of names and a * ("ops-*"), found ${
+          JSON.stringify(pattern.slice(0, 80))
+        }`,
+      );
+    }
+  }
+  return {
+    names,
+    prefixes,
+    foreignCallers,
+    clusters: new Set(foreignCallers.values().map((foreignCaller) => foreignCaller.split("@").at(-1)!)),
+  };
+}
+
+/** The usual spelling of a pattern with a key; undefined for a pattern without. Throws INVALID_ARGUMENT for a broken key. */
+function foreignCallerIn(pattern: string): string | undefined {
+  const name = parseForeignName(pattern);
+  if (name !== undefined) return `${name.service}@${name.cluster}`;
+  return /^ed25519:/i.test(pattern) ? formatPublicKey(parsePublicKey(pattern)) : undefined;
+}
+
+/** Whether `service` is let in. An empty list lets nobody in, and only its key a service of another cluster (NAME@KEY). */
+export function isAllowed({ names, prefixes, foreignCallers }: AccessList, service: string): boolean {
+  const [, clusterKey] = service.split("@");
+  if (clusterKey !== undefined) return foreignCallers.has(service) || foreignCallers.has(clusterKey);
+  return names.has(service) || prefixes.some((prefix) => service.startsWith(prefix));
+}
+
+/** A name's beginning is one when it could be a name with something behind it. */
+function isPrefixPattern(pattern: string): boolean {
+  return pattern === "*" || (pattern.endsWith("*") && isServiceName(`${pattern.slice(0, -1)}a`));
+}
+
+function unusable(why: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `reading an access list: ${why}`);
+}

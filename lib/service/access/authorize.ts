@@ -1,0 +1,80 @@
+import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import { describePeer, type Peer } from "../../net/mod.ts";
+import { isAllowed, parseAccessList } from "./access_list.ts";
+import { originOf } from "./peer_origin.ts";
+
+/** How `cell.toml` calls the list of those who may call a service. */
+export const ACCESS_KEY = "[cell.access] allow";
+
+/**
+ * Decides whom a service answers: `patterns` are what its `cell.toml` allows; without any, everybody is answered. Who a peer is
+ * says its certificate, on this machine the kernel (`originOf`). The node agent is always answered: it looks after
+ * the service. Throws INVALID_ARGUMENT for patterns that cannot be.
+ */
+export function authorizer(
+  service: string,
+  patterns: readonly string[] | undefined,
+): ((peer: Peer) => CellError | undefined) | undefined {
+  if (patterns === undefined) return undefined;
+  const list = parseAccessList(patterns);
+  return (connected) => {
+    const caller = serviceOf(service, connected);
+    const peer = connected.kind === "process" ? { ...connected, pid: originOf(connected)!.pid } : connected;
+    if (caller === NUCLEUS || (caller !== undefined && isAllowed(list, caller))) return undefined;
+    const who = caller === COMMAND_SERVICE
+      ? `commands at a shell and scripts (${COMMAND_SERVICE}), such as ${describeProcess(peer)},`
+      : `${caller ?? nameless(peer)} (${describePeer(peer)})`;
+    const remedy = `add "${
+      caller ?? COMMAND_SERVICE
+    }" to ${ACCESS_KEY} in the cell.toml of ${service}, and deploy or run it again`;
+    return new CellError(
+      "PERMISSION_DENIED",
+      `calling ${service}: ${who} may not, since its access list does not have ${
+        caller === COMMAND_SERVICE ? "them" : "it"
+      }. ` +
+        `If that is wrong, ${remedy}.`,
+      { data: { started: false } },
+    );
+  };
+}
+
+/**
+ * Throws unless the peer is this node's agent. Handlers trust `context().event.id` to tell duplicates, so no other caller
+ * may choose it. The refusal is retryable: the agent keeps an event that a sandboxed instance could not yet attribute to it.
+ */
+export function assertDeliverer(peer: Peer): void {
+  if (peer.kind === "process" && originOf(peer)?.service() === NUCLEUS) return;
+  throw new CellError(
+    "PERMISSION_DENIED",
+    `only the agent of this node delivers events, and ${
+      describePeer(peer)
+    } is not it: publish the event, or make a plain call`,
+    { retryable: true, data: { started: false } },
+  );
+}
+
+/** A command on another node is known by the number of its process. */
+function describeProcess(peer: Peer): string {
+  return peer.kind === "instance" ? `process ${describePeer(peer)}` : describePeer(peer);
+}
+
+/** A peer that is of no service. */
+function nameless({ kind }: Peer): string {
+  return kind === "process"
+    ? "a process that has ended, or whose service is forgotten"
+    : "a peer without a certificate";
+}
+
+/** Undefined of a peer that is nobody. Throws UNAVAILABLE while that cannot be told. */
+function serviceOf(called: string, peer: Peer): string | undefined {
+  if (peer.kind !== "process") return peer.kind === "instance" ? peer.service : undefined;
+  const origin = originOf(peer);
+  if (origin !== undefined) return origin.service();
+  throw new CellError(
+    "UNAVAILABLE",
+    `calling ${called}: it has an access list, and in its sandbox only the node agent can tell it who calls. ` +
+      "No agent answers: start it with cell up.",
+    { data: { started: false } },
+  );
+}

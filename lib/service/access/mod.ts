@@ -1,0 +1,15 @@
+/**
+ * Decides who may call a service. `access_list.ts` reads the list, and `peer_origin.ts` finds the service of a local
+ * caller. A sandboxed worker cannot see its callers, and asks the agent (`peer_lookup.ts`). `sandbox_gate.ts` limits what
+ * sandboxed callers may do.
+ *
+ * **Access.** `[cell.access]` in `cell.toml` says which services may call (`authorize.ts`). A caller on another node is
+ * the service in its certificate. A process of this machine is the service whose lock it holds or that has started it.
+ * Turned down: believing what a caller says of itself, and a secret for each process, because processes of one user can
+ * read each other's memory.
+ */
+export { isAllowed, parseAccessList } from "./access_list.ts";
+export { assertDeliverer, authorizer } from "./authorize.ts";
+export { PeerLookupServer } from "./peer_lookup.ts";
+export { isSandboxed, noteOrigin, originOf } from "./peer_origin.ts";
+export { assertOwnSandbox, sandboxGate } from "./sandbox_gate.ts";

@@ -1,0 +1,112 @@
+/**
+ * The agent tells a worker who has connected to it. In a pid namespace of its own, the worker cannot see other processes: the
+ * kernel gives it the pid 0 for each. So it posts the connection itself to the agent's mailbox, with a socket for the answer,
+ * and wakes the agent by connecting to its socket. The agent asks the kernel about that connection. Decision 0087 has
+ * the alternatives.
+ */
+import { closeSync, readSync } from "node:fs";
+import { join } from "node:path";
+import { MS, SECOND, toCellError } from "../../base/mod.ts";
+import { home, NUCLEUS } from "../../host/home/mod.ts";
+import { DescriptorMailbox, knockAt, type LocalPeer, postToMailbox } from "../../net/mod.ts";
+import type { ProcessOrigin } from "../../rpc/mod.ts";
+import { isReadableWithin, peerCredentials, sendNow, socketPair } from "../../host/sys/mod.ts";
+
+/** The worker does nothing else meanwhile. An agent that is well answers within a millisecond. */
+const ANSWER_MS_MAX = 3 * SECOND;
+const FULL_MAILBOX_PAUSE_MS = 1 * MS;
+const ANSWER_BYTES_MAX = 256;
+/** The version of question and answer. A worker may outlive many agents. */
+const QUESTION = Uint8Array.of(1);
+
+interface Answer {
+  readonly pid: number;
+  readonly isSandboxed: boolean;
+  readonly service: string | undefined;
+}
+
+/** The agent's side. */
+export class PeerLookupServer {
+  readonly #mailbox = new DescriptorMailbox(agentFile("mailbox"));
+
+  constructor(
+    private readonly originOf: (peer: LocalPeer) => ProcessOrigin | undefined,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  /** Answers the waiting questions. Called for each new connection to the agent. */
+  answer(): void {
+    this.#mailbox.empty(({ descriptors: [connection, reply] }) => {
+      if (connection === undefined || reply === undefined) return;
+      try {
+        const origin = this.originOf({ kind: "process", ...peerCredentials(connection), descriptor: connection });
+        if (origin === undefined) return;
+        const answer: Answer = { pid: origin.pid, isSandboxed: origin.isSandboxed, service: origin.service() };
+        sendNow(reply, Buffer.from(JSON.stringify(answer)));
+      } catch (error) {
+        this.log(`warn: telling a worker who calls it: ${toCellError(error).message}`);
+      }
+    });
+  }
+
+  close(): void {
+    this.#mailbox.close();
+  }
+}
+
+/** The reply socket of a question that the agent did not answer in time. */
+let overdue: number | undefined;
+
+/** The worker's side; blocks. Undefined when no agent answers, or the connection is closed. */
+export function askAgentAbout({ descriptor }: LocalPeer): ProcessOrigin | undefined {
+  if (descriptor === undefined || isAgentStuck()) return undefined;
+  const untilMs = performance.now() + ANSWER_MS_MAX;
+  const [ours, theirs] = socketPair();
+  const isPosted = post([descriptor, theirs], untilMs);
+  closeSync(theirs);
+  if (isPosted && !isReadableWithin(ours, untilMs - performance.now())) {
+    overdue = ours;
+    return undefined;
+  }
+  try {
+    const bytes = Buffer.alloc(ANSWER_BYTES_MAX);
+    const byteCount = isPosted ? readSync(ours, bytes) : 0;
+    if (byteCount === 0) return undefined;
+    const { pid, isSandboxed, service } = JSON.parse(bytes.toString("utf8", 0, byteCount)) as Answer;
+    return { pid, isSandboxed, service: () => service };
+  } finally {
+    closeSync(ours);
+  }
+}
+
+/** A frozen agent holds the worker up once, not at each connection. The socket turns readable when it answers or dies. */
+function isAgentStuck(): boolean {
+  if (overdue === undefined) return false;
+  wakeAgent();
+  if (!isReadableWithin(overdue, 0)) return true;
+  closeSync(overdue);
+  overdue = undefined;
+  return false;
+}
+
+/** False when no agent runs. */
+function post(descriptors: readonly number[], untilMs: number): boolean {
+  try {
+    while (!postToMailbox(agentFile("mailbox"), { bytes: QUESTION, descriptors })) {
+      if (!wakeAgent() || performance.now() >= untilMs) return false;
+      Bun.sleepSync(FULL_MAILBOX_PAUSE_MS);
+    }
+  } catch {
+    // The mailbox is missing, or was left by a dead agent. The caller tells its client so.
+    return false;
+  }
+  return wakeAgent();
+}
+
+function wakeAgent(): boolean {
+  return knockAt(agentFile("sock"));
+}
+
+function agentFile(extension: "mailbox" | "sock"): string {
+  return join(home(), "run", `${NUCLEUS}.${extension}`);
+}

@@ -1,0 +1,36 @@
+import {
+  checkedRouting,
+  chooseTransport,
+  type ConnectServiceOptions,
+  type RemoteService,
+  ServiceClient,
+} from "../../rpc/routing/mod.ts";
+import { chooseDirectory } from "../discovery/mod.ts";
+import { ownNameOf } from "../federation/mod.ts";
+import { callerRoutingOf } from "./routing_config.ts";
+
+/**
+ * A client of a service that need not be running yet: it is looked for by the first call. Throws INVALID_ARGUMENT for a name
+ * or a transport that cannot be.
+ */
+export function openService(name: string, options: ConnectServiceOptions = {}): RemoteService {
+  return clientOf(name, options);
+}
+
+/** Connects to a service. Throws NOT_FOUND, with near names, when nobody serves it. */
+export async function connectService(name: string, options: ConnectServiceOptions = {}): Promise<RemoteService> {
+  const client = clientOf(name, options);
+  try {
+    await client.connect();
+    return client;
+  } catch (error) {
+    await client.close();
+    throw error;
+  }
+}
+
+function clientOf(name: string, options: ConnectServiceOptions): ServiceClient {
+  const routing = { ...callerRoutingOf(name), ...checkedRouting(options.routing ?? {}) };
+  const directory = chooseDirectory(name, chooseTransport(options.transport));
+  return new ServiceClient(ownNameOf(name), directory, { ...options, routing });
+}

@@ -1,0 +1,67 @@
+import { resolve } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { home as ownHome, LocklessOwners } from "../../host/home/mod.ts";
+import { dialNodeSocket } from "../../net/mod.ts";
+import {
+  checkedRouting,
+  type ConnectServiceOptions,
+  type Directory,
+  parseTransport,
+  ServiceClient,
+} from "../../rpc/routing/mod.ts";
+import { activateOn, BridgedDirectory, type MachineAccess, MachineDirectory } from "../discovery/mod.ts";
+import { ownNameOf } from "../federation/mod.ts";
+
+/** This machine as Node can reach it: without locks, shared memory or anything else of libc. */
+function portableAccess(home: () => string): MachineAccess {
+  const owners = new LocklessOwners(home);
+  return {
+    home,
+    ownersOf: (service) => owners.all().filter((owner) => owner.service === service),
+    ownerOf: (id) => owners.one(id),
+    servedNames: () => [...new Set(owners.all().map(({ service }) => service))],
+    async dial(owner) {
+      try {
+        return await dialNodeSocket(owner.socket, owner.pid ?? 0);
+      } catch (error) {
+        if (error instanceof CellError && error.code === "UNAVAILABLE") owners.onRefused(owner);
+        throw error;
+      }
+    },
+  };
+}
+
+/** The instances of a service of another cluster. A test may still import it, for a mock to answer. */
+function outOfReach(name: string): Directory {
+  const message = `connecting to ${name}: only what cell runs or deploys can call another cluster. In a test, mock it.`;
+  return {
+    list: () => Promise.resolve([]),
+    find: () => Promise.reject(new CellError("FAILED_PRECONDITION", message, { data: { started: false } })),
+  };
+}
+
+/**
+ * Like `openService` for any JavaScript runtime, with the same balancing and retries: a client over Unix sockets, which
+ * reaches other nodes through a bridge (`lib/agent/bridge`) unless the transport is "uds". Throws FAILED_PRECONDITION for any other
+ * transport. `home` replaces $CELL_HOME.
+ */
+export function openPortably(name: string, options: ConnectServiceOptions = {}, home?: string): ServiceClient {
+  const transport = parseTransport(options.transport ?? "auto", "the option transport");
+  if (transport !== "auto" && transport !== "uds") {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `connecting to ${name} with the transport "${transport}": outside of cell run, calls go over Unix sockets only`,
+    );
+  }
+  const homePath = home === undefined ? undefined : resolve(home);
+  const ownName = ownNameOf(name);
+  const access = portableAccess(() => homePath ?? ownHome());
+  const directory = transport === "uds"
+    ? new MachineDirectory(access, (service) => activateOn(access, service))
+    : new BridgedDirectory(access, options.schema?.species);
+  return new ServiceClient(ownName, ownName === name ? directory : outOfReach(name), {
+    ...options,
+    transport: "uds",
+    routing: checkedRouting(options.routing ?? {}),
+  });
+}

@@ -1,0 +1,59 @@
+import { basename, join } from "node:path";
+import { type CellError, toCellError } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import { dialNodeSocket } from "../../net/mod.ts";
+import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
+import { activateOn, callAgent } from "./activate_service.ts";
+import { type MachineAccess, MachineDirectory } from "./local_directory.ts";
+
+/**
+ * The instances of one service for a runtime that has Unix sockets only: those of this machine, else one of another node
+ * behind the socket that the agent's `reach` names.
+ */
+export class BridgedDirectory implements Directory {
+  readonly #local: MachineDirectory;
+  /** Known once the service was found on another node. */
+  #elsewhere: Endpoint[] = [];
+
+  /** `species` is the one that the caller was compiled against. */
+  constructor(private readonly access: MachineAccess, private readonly species: string | undefined) {
+    this.#local = new MachineDirectory(access, (service) => activateOn(access, service));
+  }
+
+  async list(service: string): Promise<readonly Endpoint[]> {
+    const here = await this.#local.list(service);
+    return here.length > 0 ? here : this.#elsewhere;
+  }
+
+  async find(service: string): Promise<Endpoint[]> {
+    try {
+      return await this.#local.find(service);
+    } catch (notHere) {
+      if (this.access.ownerOf({ service: NUCLEUS, number: undefined })?.isOnline !== true) throw notHere;
+      await this.#reach(service, notHere);
+      const here = this.#local.ready(service);
+      return here.length > 0 ? here : this.#elsewhere = [this.#bridged(service, notHere)];
+    }
+  }
+
+  /** A path is good for one connection, so each one asks anew. */
+  #bridged(service: string, notHere: unknown): Endpoint {
+    const dial = async () => await dialNodeSocket(await this.#reach(service, notHere), 0);
+    return { id: `bridge/${service}`, species: undefined, release: undefined, distance: 1, dial };
+  }
+
+  /** Throws `notHere` where no agent can say more. */
+  async #reach(service: string, notHere: unknown): Promise<string> {
+    const path = await callAgent(this.access, "reach", service, this.species).catch((thrown: unknown) => {
+      throw lacksMethod(toCellError(thrown)) ? notHere : thrown;
+    });
+    if (path === undefined) throw notHere;
+    // In a container the home may be mounted at another path than the agent knows.
+    return join(this.access.home(), "run", basename(path));
+  }
+}
+
+/** An agent from before `reach` says so. */
+function lacksMethod({ code, message }: CellError): boolean {
+  return code === "NOT_FOUND" && message.includes(`${NUCLEUS} has no method`);
+}

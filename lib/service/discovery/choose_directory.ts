@@ -1,0 +1,35 @@
+import { NUCLEUS, ownNetwork } from "../../host/home/mod.ts";
+import { activateService } from "./activate_service.ts";
+import { BridgedDirectory } from "./bridged_directory.ts";
+import { type Directory, ServiceClient, type TransportChoice } from "../../rpc/routing/mod.ts";
+import { DHT_SERVICE, FederatedDirectory, parseForeignName } from "../federation/mod.ts";
+import { LocalDirectory, NATIVE_ACCESS } from "./local_directory.ts";
+import {
+  type CertificateSubject,
+  ClusterDirectory,
+  localAgent,
+  LocalOnlyDirectory,
+  NetworkDialer,
+} from "../network/mod.ts";
+
+/**
+ * Where a client looks for a service: on this machine, and on all others of the cluster unless its transport reaches this
+ * machine only. The node agent is that of this machine. `who` is the instance that calls, where a process has several.
+ * A name with a key, `NAME@ed25519:...`, is looked for in that cluster. A sandbox without a network calls other nodes
+ * through the bridges of its agent, or not at all.
+ */
+export function chooseDirectory(service: string, transport: TransportChoice, who?: CertificateSubject): Directory {
+  const foreign = parseForeignName(service);
+  if (foreign !== undefined) {
+    const dht = new ServiceClient(DHT_SERVICE, chooseDirectory(DHT_SERVICE, "auto", who), { transport: "auto" });
+    return new FederatedDirectory(foreign, dht, new NetworkDialer(localAgent(), who));
+  }
+  const local = new LocalDirectory(activateService);
+  if (service === NUCLEUS || ownNetwork() === "none") return local;
+  if (ownNetwork() === "cluster") return new BridgedDirectory(NATIVE_ACCESS, undefined);
+  const agent = localAgent();
+  if (transport === "uds" || transport === "shm") return new LocalOnlyDirectory({ local, agent, transport });
+  const dialer = new NetworkDialer(agent, who);
+  const isInsisting = transport === "quic" || transport === "tls";
+  return new ClusterDirectory({ local, agent, dialer, isInsisting });
+}

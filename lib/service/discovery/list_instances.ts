@@ -1,0 +1,45 @@
+import { answerWithin, SECOND } from "../../base/mod.ts";
+import { type NameOwner, nameOwners } from "../../host/home/mod.ts";
+import { dialUnix } from "../../net/mod.ts";
+import { createClient, type Hello, type ServerStats } from "../../rpc/mod.ts";
+
+/** How long an instance may take to say who it is; one that is busy for longer is listed without it. */
+const ANSWER_MS_MAX = 2 * SECOND;
+
+/** One live process that holds the name of a service, or of an instance of one, on this machine. */
+export interface Instance extends NameOwner {
+  /** What it says about itself; undefined when it does not answer: it starts, stops or blocks its event loop. */
+  readonly answer: { readonly hello: Hello; readonly stats: ServerStats } | undefined;
+}
+
+/** How instances are asked. */
+export interface ListOptions {
+  /** "totals" asks for the bucket counts, too. @default without them */
+  readonly detail?: "totals" | undefined;
+  /** @default 2_000 */
+  readonly withinMs?: number;
+}
+
+/** The live instances, sorted by service and number. What crashed processes left behind is removed on the way. */
+export function listInstances(options: ListOptions = {}): Promise<Instance[]> {
+  return Promise.all(nameOwners().map((owner) => instanceOf(owner, options)));
+}
+
+async function instanceOf(owner: NameOwner, options: ListOptions): Promise<Instance> {
+  const answer = await ask(owner.socket, options);
+  return { ...owner, pid: answer?.hello.pid ?? owner.pid, answer };
+}
+
+async function ask(socket: string, { detail, withinMs = ANSWER_MS_MAX }: ListOptions): Promise<Instance["answer"]> {
+  try {
+    const client = createClient(await dialUnix(socket));
+    try {
+      const [hello, stats] = await answerWithin(Promise.all([client.hello(), client.stats(detail)]), withinMs) ?? [];
+      return hello === undefined || stats === undefined ? undefined : { hello, stats };
+    } finally {
+      await client.close();
+    }
+  } catch {
+    return undefined;
+  }
+}

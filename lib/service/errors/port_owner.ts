@@ -1,0 +1,54 @@
+import { readFileSync, statSync } from "node:fs";
+import { CONTROLS, orElse } from "../../base/mod.ts";
+import { formatInstanceId, instanceOfProcess } from "../../host/home/mod.ts";
+import { allPids, mentionsPort, openPorts, socketsOf } from "../../host/sys/mod.ts";
+import { listenFailureOf } from "./listen_failure.ts";
+
+const UNSEEN = new RegExp(`[${CONTROLS}]`, "gu");
+
+/**
+ * A line that says which process has the port that an error is about; see `ownerOfPortIn`. Of a Unix socket it says what to
+ * do. None for other errors.
+ */
+export function portOwner(error: unknown): string[] {
+  if (!(error instanceof Error) || listenFailureOf(error) !== "EADDRINUSE") return [];
+  const file = socketFileOf(error);
+  if (file !== undefined) {
+    return [`${file} outlives the process that listened there: remove the file before you listen`];
+  }
+  const owner = ownerOfPortIn(error.message);
+  return owner === undefined ? [] : [owner];
+}
+
+/**
+ * Which process has the port that a message names: "pid 123 (nginx) has port 8080". Undefined if the kernel does not say it,
+ * as of another user's process.
+ */
+export function ownerOfPortIn(message: string): string | undefined {
+  const ports = [...openPorts()].filter(([, { port }]) => mentionsPort(message, port));
+  if (ports.length === 0) return undefined;
+  for (const pid of allPids()) {
+    const sockets = new Set(socketsOf(pid));
+    const found = ports.find(([inode]) => sockets.has(inode));
+    if (found !== undefined) return `${nameOf(pid)} has port ${found[1].port}`;
+  }
+  return undefined;
+}
+
+/** The runtime's servers give the address in either of two fields. */
+function socketFileOf({ path, address }: Error & { path?: unknown; address?: unknown }): string | undefined {
+  return [path, address].find((value) =>
+    typeof value === "string" && statSync(value, { throwIfNoEntry: false })?.isSocket()
+  ) as string | undefined;
+}
+
+function nameOf(pid: number): string {
+  if (pid === process.pid) return "this process itself";
+  const instance = instanceOfProcess(pid);
+  return `pid ${pid} (${instance === undefined ? commandOf(pid) : formatInstanceId(instance)})`;
+}
+
+/** The name that a process has given itself, which may hold anything. */
+function commandOf(pid: number): string {
+  return orElse(() => readFileSync(`/proc/${pid}/comm`, "utf8").trim().replace(UNSEEN, "?"), "which has ended");
+}

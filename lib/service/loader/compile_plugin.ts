@@ -1,0 +1,74 @@
+import { closeSync, readFileSync } from "node:fs";
+import type { BunPlugin } from "bun";
+import { anonymousFile } from "../../host/sys/mod.ts";
+import { withLooseMetadata } from "./decorator_metadata.ts";
+
+/** The user's TypeScript and JSX; installed packages are compiled already. */
+const OWN_SOURCE = /^(?!.*\/node_modules\/).*\.(?:[cm]?ts|[jt]sx)$/;
+const OWN_JSX = /^(?!.*\/node_modules\/).*\.[jt]sx$/;
+/** A class is needed for decorators and for fields. */
+const CLASS = /\bclass\b/;
+
+/**
+ * Compiles the user's modules by a tsconfig.json, as the bundler of a deploy does. Inside of an executable the runtime takes
+ * only `paths` from that file. `changesClasses` says whether the options matter to files without JSX.
+ */
+export function compilePlugin(tsconfigText: string, changesClasses: boolean): BunPlugin {
+  return {
+    name: "cell: compiler options",
+    setup(build) {
+      build.onLoad({ filter: changesClasses ? OWN_SOURCE : OWN_JSX }, ({ path }) => {
+        const contents = readFileSync(path, "utf8");
+        if (!path.endsWith("x") && !CLASS.test(contents)) return { contents, loader: "ts" };
+        return compiled(path, tsconfigText).then((contents) => ({ contents, loader: "js" }));
+      });
+    },
+  };
+}
+
+/**
+ * For the bundler: loads the modules that need `withLooseMetadata` as that makes them, and adds their paths to `rewritten`.
+ * Stacks of a bundle would have wrong lines for these.
+ */
+export function looseMetadataPlugin(tsconfigText: string, rewritten: Set<string>, refusesMacros: boolean): BunPlugin {
+  return {
+    name: "cell: decorator metadata",
+    setup(build) {
+      const transpiler = new Bun.Transpiler({
+        target: "bun",
+        tsconfig: tsconfigText,
+        trimUnusedImports: true,
+        ...(refusesMacros && { macro: false as never }),
+      });
+      build.onLoad({ filter: OWN_SOURCE }, async ({ path }) => {
+        const source = readFileSync(path, "utf8");
+        if (!CLASS.test(source)) return undefined;
+        // The bundler reports a mistake, with its place.
+        const code = await transpiler.transform(source, path.endsWith("x") ? "tsx" : "ts").catch(() => "");
+        const contents = withLooseMetadata(code);
+        if (contents === code) return undefined;
+        rewritten.add(path);
+        return { contents, loader: "js" };
+      });
+    },
+  };
+}
+
+/** One module by itself, with a source map for stacks. Throws what the bundler says of mistakes in it. */
+async function compiled(path: string, tsconfigText: string): Promise<string> {
+  const tsconfig = anonymousFile(tsconfigText);
+  try {
+    const { outputs } = await Bun.build({
+      entrypoints: [path],
+      target: "bun",
+      external: ["*"],
+      tsconfig: `/dev/fd/${tsconfig}`,
+      sourcemap: "inline",
+      env: "disable",
+      define: { "process.env.NODE_ENV": "process.env.NODE_ENV", "import.meta.main": "false" },
+    });
+    return withLooseMetadata(await outputs[0]!.text());
+  } finally {
+    closeSync(tsconfig);
+  }
+}

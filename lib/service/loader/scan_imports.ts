@@ -1,0 +1,70 @@
+import { statSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { textIfReadable } from "../../host/sys/mod.ts";
+import { isCalledName } from "../federation/mod.ts";
+
+/** A service with more files of its own than this has the rest looked at by the compiler only. */
+const FILES_MAX = 500;
+
+/** A specifier, and the type behind it: `with { type: "text" }`, also as an option of `import()`. */
+const IMPORTS =
+  /(?:\bfrom|\bimport)\s*\(?\s*["']([^"'\n]+)["'](?:\s*(?:with|,\s*\{\s*with\s*:)\s*\{\s*["']?type["']?\s*:\s*["'](\w+)["'])?/g;
+const EXTENSIONS = ["", ".ts", ".tsx", ".mts", ".js", "/index.ts"];
+
+/** What a file and the files that it imports by relative paths import from us. */
+export interface ScannedImports {
+  /** The names of all `cell:NAME`, types included. */
+  readonly services: ReadonlySet<string>;
+  /** Whether the file itself imports "cell" or "cell:NAME". */
+  readonly isDirect: boolean;
+  /** The file itself and those that were looked at. */
+  readonly files: ReadonlySet<string>;
+  /** Those that are imported with a type, such as "text". */
+  readonly types: ReadonlyMap<string, string>;
+  /** Where imported files were looked for that are not there. */
+  readonly missing: ReadonlySet<string>;
+  /** The imports that were not followed, such as those of packages. */
+  readonly names: ReadonlySet<string>;
+}
+
+/**
+ * Which services a file refers to, found by looking at the text: this is done at every start, where the compiler is not
+ * loaded. A mention in a comment is found too and does no harm.
+ */
+export function scanImports(entry: string): ScannedImports {
+  const services = new Set<string>();
+  const files = new Set([entry]);
+  const types = new Map<string, string>();
+  const missing = new Set<string>();
+  const names = new Set<string>();
+  let isDirect = false;
+  for (const file of files) {
+    for (const [, specifier = "", type] of importsOf(file)) {
+      if (specifier === "cell" || specifier.startsWith("cell:")) {
+        if (file === entry) isDirect = true;
+        const service = specifier.slice("cell:".length);
+        if (isCalledName(service)) services.add(service);
+      } else if (specifier.startsWith(".") && files.size < FILES_MAX) {
+        const paths = pathsOf(resolve(dirname(file), specifier));
+        const imported = paths.find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
+        if (imported === undefined) {
+          for (const path of paths) missing.add(path);
+          continue;
+        }
+        files.add(imported);
+        if (type !== undefined) types.set(imported, type);
+      } else names.add(specifier);
+    }
+  }
+  return { services, isDirect, files, types, missing, names };
+}
+
+/** Where a file may be that is imported by a path; "./part.js" may be part.ts. */
+function pathsOf(path: string): string[] {
+  const written = path.replace(/\.([cm]?)js$/, ".$1ts");
+  return [...EXTENSIONS.map((extension) => path + extension), ...(written === path ? [] : [written])];
+}
+
+function importsOf(file: string): Iterable<RegExpExecArray> {
+  return textIfReadable(file)?.matchAll(IMPORTS) ?? [];
+}

@@ -1,0 +1,63 @@
+import { readFileSync } from "node:fs";
+import type { RuntimeOptions } from "../../schema/typescript/mod.ts";
+import { runForksInRuntime } from "./child_process_fork.ts";
+import { ownInstance, ownService, setOwnService } from "../process/mod.ts";
+import { installedModules, installModules, type ModulesOptions } from "./virtual_modules.ts";
+import { compileByOptions, runtimeOptions } from "./runtime_tsconfig.ts";
+import { callerRouting, type ServiceRouting, setCallerRouting } from "../client/mod.ts";
+
+/** Under this name a thread finds what the thread that started it has passed on. */
+const SETTINGS_KEY = "cell: modules";
+/** A file that has none of these starts no thread of `node:worker_threads`, and gives no file to a package that does. */
+const MAY_START_THREADS = /worker_threads|\bimport\.meta\.(?!main|env)|\b__(?:dirname|filename)\b/;
+
+interface ThreadSettings {
+  readonly modules: Omit<ModulesOptions, "sdk">;
+  readonly service: string | undefined;
+  readonly instance: string | undefined;
+  readonly options: RuntimeOptions;
+  readonly routing: Pick<ServiceRouting, "of">;
+}
+
+type WorkerClass = new (url: string | URL, options?: { preload?: string | string[] }) => object;
+
+/**
+ * Gives "cell", "cell:NAME" and the compiler options to the threads that this one starts. They load the module `preload`
+ * first, which calls `initializeThread`. Loading `node:worker_threads` costs 2 MB, so it is touched only when one of the user's
+ * `files` may use it; undefined stands for any file. A forked process gets the runtime, without these modules.
+ */
+export function passModulesToThreads(preload: string, files: Iterable<string> | undefined): void {
+  runForksInRuntime();
+  const targets: unknown[] = [globalThis];
+  if (files === undefined || [...files].some((file) => MAY_START_THREADS.test(readFileSync(file, "latin1")))) {
+    // Not by an import: after one, user code would get the module as it was then.
+    targets.push(process.getBuiltinModule("node:worker_threads"));
+  }
+  for (const target of targets as { Worker: WorkerClass }[]) {
+    target.Worker = class Worker extends target.Worker {
+      constructor(url: string | URL, options: { preload?: string | string[] } = {}) {
+        const { sdk: _, ...modules } = installedModules()!;
+        const settings: ThreadSettings = {
+          modules,
+          service: ownService(),
+          instance: ownInstance(),
+          options: runtimeOptions(),
+          routing: callerRouting(),
+        };
+        process.getBuiltinModule("node:worker_threads").setEnvironmentData(SETTINGS_KEY, settings);
+        // Behind the others: the refusal of foreign code has to come first.
+        super(url, { ...options, preload: [...[options.preload ?? []].flat(), preload] });
+      }
+    };
+  }
+}
+
+/** The new thread's part of `passModulesToThreads`. */
+export function initializeThread(sdk: object, preload: string): void {
+  const settings = process.getBuiltinModule("node:worker_threads").getEnvironmentData(SETTINGS_KEY) as ThreadSettings;
+  setOwnService(settings.service, settings.instance);
+  setCallerRouting(settings.routing);
+  installModules({ ...settings.modules, sdk });
+  compileByOptions(settings.options);
+  passModulesToThreads(preload, undefined);
+}

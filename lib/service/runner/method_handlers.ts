@@ -1,0 +1,72 @@
+import { CellError } from "../../base/mod.ts";
+import type { Handler, HandlerOptions } from "../../rpc/mod.ts";
+import { eventKey, type Handling, type WrittenOptions } from "../../schema/mod.ts";
+import type { ReadResult } from "../../schema/typescript/mod.ts";
+import { thrownText } from "../errors/mod.ts";
+import type { Exports } from "../loader/mod.ts";
+import { methodOptionsOf } from "./method_options.ts";
+
+/** What of a service's types says which export, or which member of the default class, a method is. */
+export type HandlersSource = Pick<ReadResult, "schema" | "origins" | "defaultClass" | "events">;
+
+/**
+ * The function behind each method: an export of the module, or a member of the one instance of its default-exported class.
+ * What `method(...)` was told about a function is written into the schema.
+ */
+export function handlersOf(
+  path: string,
+  exports: Exports,
+  { schema, origins, defaultClass, events }: HandlersSource,
+): Record<string, Handler> {
+  const instance = defaultClass ? instantiate(path, exports["default"]) : undefined;
+  const handlers: Record<string, Handler> = {};
+  for (const [name, method] of Object.entries(schema.methods)) {
+    const origin = origins[name]!;
+    const self = origin.member === undefined ? undefined : instance;
+    const fn = origin.member === undefined ? exports[origin.export] : self?.[origin.member];
+    if (typeof fn !== "function") {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `serving ${name} of ${path}: expected a function at run time, found ${fn === null ? "null" : typeof fn}`,
+      );
+    }
+    const handling = events !== undefined && Object.hasOwn(events.handles, name) ? events.handles[name] : undefined;
+    const options = servedOptions(`${name} of ${path}`, methodOptionsOf(fn), handling);
+    if (options?.idempotent) method.idempotent = true;
+    if (options?.timeoutMs !== undefined) method.timeoutMs = options.timeoutMs;
+    handlers[name] = {
+      fn: fn as Handler["fn"],
+      ...(self === undefined ? {} : { self }),
+      ...(options === undefined ? {} : { options }),
+    };
+  }
+  return handlers;
+}
+
+/** The function's own options over those that were read from the source, which a wrapping decorator may have hidden. */
+function servedOptions(
+  what: string,
+  given: WrittenOptions | undefined,
+  handling: Handling | undefined,
+): HandlerOptions | undefined {
+  if (given?.on !== undefined && given.on !== handling?.on) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `serving ${what}: it handles ${given.on}, which the source does not show without running it. ` +
+        `Write the options where the method is declared: export const handle = method({ on: "${given.on}" }, fn)`,
+    );
+  }
+  return handling === undefined ? given : { ...handling, ...given, keyOf: (event) => eventKey(handling, event) };
+}
+
+function instantiate(path: string, exported: unknown): Exports {
+  if (typeof exported !== "function") {
+    throw new CellError("FAILED_PRECONDITION", `serving ${path}: its default export is not a class at run time`);
+  }
+  try {
+    return new (exported as new () => Exports)();
+  } catch (error) {
+    const text = `the constructor of the default export of ${path} threw ${thrownText(error)}`;
+    throw new CellError("INVALID_ARGUMENT", text, { cause: error });
+  }
+}

@@ -1,0 +1,30 @@
+import { join } from "node:path";
+import { type Claim, home, localSecret, NUCLEUS } from "../../host/home/mod.ts";
+import type { Listener } from "../../net/mod.ts";
+import type { RpcServer } from "../../rpc/mod.ts";
+import { listenLocal } from "../../shm/mod.ts";
+import { canPassDescriptors } from "../../host/sys/mod.ts";
+import { noteOrigin, originOf, PeerLookupServer } from "../access/mod.ts";
+
+/**
+ * Gives `server` the connections to the socket of a claim. The agent's socket comes with the peer lookup for sandboxed workers.
+ */
+export async function listenForCalls(claim: Claim, server: RpcServer, log: (line: string) => void): Promise<Listener> {
+  const peerLookup = claim.name === NUCLEUS && canPassDescriptors() ? new PeerLookupServer(originOf, log) : undefined;
+  try {
+    const listener = await listenLocal(claim.socket, {
+      secret: localSecret,
+      shownAt: join(home(), "run", `${claim.instance}.sock`),
+      onLink: (link) => {
+        peerLookup?.answer();
+        noteOrigin(link.peer);
+        server.accept(link);
+      },
+      onRefused: (error) => log(`warn: ${error.message}`),
+    });
+    return { path: listener.path, close: () => listener.close().finally(() => peerLookup?.close()) };
+  } catch (error) {
+    peerLookup?.close();
+    throw error;
+  }
+}

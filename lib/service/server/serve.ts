@@ -1,0 +1,251 @@
+import { type CellError, SECOND } from "../../base/mod.ts";
+import { type Claim, ClaimMonitor, markProcess, NUCLEUS } from "../../host/home/mod.ts";
+import type { Listener } from "../../net/mod.ts";
+import { createServer, type Handler, type RpcServer, type ServerStats } from "../../rpc/mod.ts";
+import type { Canary } from "../../rpc/routing/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { openTracer, type OtlpTracer } from "../../rpc/tracing/mod.ts";
+import type { CallTotals } from "../../net/wire/mod.ts";
+import { assertDeliverer, authorizer, originOf, parseAccessList, sandboxGate } from "../access/mod.ts";
+import { chooseDirectory } from "../discovery/mod.ts";
+import { DHT_SERVICE, ServiceAnnouncer } from "../federation/mod.ts";
+import { saveFinalCounters } from "./final_counters.ts";
+import { listenForCalls } from "./listen_for_calls.ts";
+import { logLine } from "./log_line.ts";
+import { localAgent, NetworkPresence, type NodeAgent } from "../network/mod.ts";
+import { adviser, type ServiceRouting } from "../client/mod.ts";
+import { logUncaughtErrors } from "../process/mod.ts";
+
+/** Container runtimes kill 10 s after they asked: a drain is over before. */
+export const DRAIN_GRACE_MS = 8 * SECOND;
+
+/** A service that this process serves. */
+export interface RunningService {
+  readonly name: string;
+  /** "hello@2" of an instance that was deployed, the service's own name otherwise. */
+  readonly instance: string;
+  readonly schema: Schema;
+  readonly socket: string;
+  /** How many calls are being answered. */
+  readonly inFlight: number;
+  /** What it has done so far. */
+  stats(): ServerStats;
+  /** The durations of the calls that have ended. */
+  totals(): CallTotals;
+  /**
+   * Gives the name up at once, so that a successor can start; refuses new calls in a way that callers make them again;
+   * lets running ones finish for at most `graceMs`, then closes. See `RpcServer.drain` for `mayGoOn`.
+   *
+   * @default graceMs 8_000
+   */
+  drain(graceMs?: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
+  /** Resolves when the service has stopped. */
+  readonly stopped: Promise<void>;
+  /** Why it stopped by itself: nobody could find it any more. */
+  readonly lost: CellError | undefined;
+}
+
+/** What few services need. */
+export interface ServeOptions {
+  /** Which services may call, as `[cell.access] allow` in `cell.toml` says it. @default all */
+  allow?: readonly string[] | undefined;
+  /** The methods that sandboxed workers of this machine may call. @default all */
+  forSandboxes?: ReadonlySet<string> | undefined;
+  /** Whether other clusters can find it. Those whose keys are in `allow` can call it. @default false */
+  isPublic?: boolean | undefined;
+  /** What its cell.toml says of routing. @default nothing */
+  routing?: ServiceRouting | undefined;
+  /** Whether it protects itself from overload, unless `routing` says no. Roles have limits of their own. @default false */
+  shedsLoad?: boolean;
+  /** Whether it sends traces where the environment names a collector. @default false */
+  isTraced?: boolean;
+  /** The share of calls that it asks for while an older release runs beside it. @default no canary */
+  canary?: Canary | undefined;
+  /** Who certifies and announces the instance to other nodes. @default the agent of this home */
+  agent?: NodeAgent;
+  /** Files without which it cannot go on. @default none */
+  needs?: readonly string[];
+  /** Hears that nobody will find the service again; the name's fate is the error's code. @default it drains */
+  onLost?: (error: CellError) => void;
+  /** Hears that callers were told to go elsewhere. Calls that came before are still answered. */
+  onDraining?: () => void;
+}
+
+/**
+ * Serves `handlers` under a claimed name until it is drained. The claim is given up with it, or when the process ends. Other
+ * nodes reach the service while there is an agent with a network. Throws INVALID_ARGUMENT for an access list that cannot be.
+ */
+export async function serve(
+  schema: Schema,
+  handlers: Record<string, Handler>,
+  claim: Claim,
+  log: (line: string) => void,
+  options: ServeOptions = {},
+): Promise<RunningService> {
+  const { allow, routing, shedsLoad = false, canary } = options;
+  const authorize = authorizer(claim.name, allow);
+  const traced = {
+    service: claim.name,
+    instance: claim.instance,
+    release: claim.origin?.release,
+    env: process.env,
+    log,
+  };
+  const tracer = options.isTraced ? await openTracer(traced) : undefined;
+  const server = createServer({
+    schema,
+    handlers,
+    ...(authorize === undefined ? {} : { authorize }),
+    restrict: options.forSandboxes && sandboxGate(claim.name, options.forSandboxes),
+    originOf,
+    assertDeliverer,
+    tracer,
+    shedsLoad: shedsLoad && routing?.shed !== false,
+    ...(claim.name !== NUCLEUS && { advice: adviser(routing, canary) }),
+    instance: claim.number === undefined ? `${claim.name}-${crypto.randomUUID().slice(0, 8)}` : claim.instance,
+    log: (entry) => {
+      const line = logLine(entry);
+      if (line !== undefined) log(line);
+    },
+  });
+  const listen = (): Promise<Listener> => listenForCalls(claim, server, log);
+  const listener = await listen();
+  const clusters = options.isPublic ? parseAccessList(allow ?? []).clusters : undefined;
+  const presence = presenceOf(schema, claim, server, log, options, clusters);
+  const who = { service: claim.name, instance: claim.instance };
+  const announcer = clusters &&
+    new ServiceAnnouncer(chooseDirectory(DHT_SERVICE, "auto", who), claim.name, [...clusters]);
+  return new Served({ schema, claim, server, listen, listener, presence, announcer, tracer, log, options });
+}
+
+/** The agent itself is known to other nodes as their equal. */
+function presenceOf(
+  { species }: Schema,
+  { name: service, instance, origin }: Claim,
+  server: RpcServer,
+  log: (line: string) => void,
+  { allow, agent = localAgent() }: ServeOptions,
+  clusters: ReadonlySet<string> | undefined,
+): NetworkPresence | undefined {
+  if (service === NUCLEUS) return undefined;
+  return new NetworkPresence({
+    agent,
+    advertisement: { service, instance, species, release: origin?.release ?? null, isRestricted: allow !== undefined },
+    admitsCluster: clusters && ((clusterKey) => clusters.has(clusterKey)),
+    onLink: (link) => server.accept(link),
+    onRefused: (error) => log(`warn: ${error.message}`),
+  });
+}
+
+/** What a service consists of. */
+interface Parts {
+  readonly schema: Schema;
+  readonly claim: Claim;
+  readonly server: RpcServer;
+  readonly listen: () => Promise<Listener>;
+  readonly listener: Listener;
+  readonly presence: NetworkPresence | undefined;
+  readonly announcer: ServiceAnnouncer | undefined;
+  readonly tracer: OtlpTracer | undefined;
+  readonly log: (line: string) => void;
+  readonly options: ServeOptions;
+}
+
+class Served implements RunningService {
+  readonly stopped: Promise<void>;
+  readonly #resolveStopped: () => void;
+  readonly #stopLoggingErrors: () => void;
+  readonly #nameWatcher: ClaimMonitor;
+  /** Another one after somebody has removed the socket. */
+  #listener: Listener | undefined;
+  #listening: Promise<void> = Promise.resolve();
+  #lost: CellError | undefined;
+  #draining: Promise<void> | undefined;
+
+  constructor(private readonly parts: Parts) {
+    const { claim, listener, log, options: { needs = [], onLost } } = parts;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.stopped = promise;
+    this.#resolveStopped = resolve;
+    this.#stopLoggingErrors = logUncaughtErrors(log);
+    this.#listener = listener;
+    this.#nameWatcher = new ClaimMonitor({
+      claim,
+      needs,
+      listen: () => this.#listenAgain(),
+      onLost: onLost ?? ((error) => this.#lose(error)),
+      log,
+    });
+  }
+
+  get schema(): Schema {
+    return this.parts.schema;
+  }
+
+  get name(): string {
+    return this.parts.claim.name;
+  }
+
+  get instance(): string {
+    return this.parts.claim.instance;
+  }
+
+  get socket(): string {
+    return this.parts.claim.socket;
+  }
+
+  get lost(): CellError | undefined {
+    return this.#lost;
+  }
+
+  get inFlight(): number {
+    return this.parts.server.stats().inFlight;
+  }
+
+  stats(): ServerStats {
+    return this.parts.server.stats();
+  }
+
+  totals(): CallTotals {
+    return this.parts.server.totals();
+  }
+
+  drain(graceMs = DRAIN_GRACE_MS, mayGoOn?: () => Promise<boolean>): Promise<void> {
+    this.#draining ??= this.#stop(graceMs, mayGoOn);
+    return this.#draining;
+  }
+
+  #listenAgain(): Promise<void> {
+    return this.#listening = (async () => {
+      // The old socket goes first: the new one's file may get its number.
+      await this.#listener?.close();
+      this.#listener = undefined;
+      this.#listener = await this.parts.listen();
+    })();
+  }
+
+  #lose(error: CellError): void {
+    this.#lost = error;
+    this.parts.log(`error: ${error.message}; it finishes its calls and ends`);
+    void this.drain();
+  }
+
+  async #stop(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void> {
+    this.#nameWatcher.close();
+    // Nobody is sent here any more, then nobody is let in.
+    this.parts.announcer?.close();
+    await this.parts.presence?.close();
+    await this.#listening.catch(() => {});
+    await this.#listener?.close();
+    const unmark = markProcess(this.parts.claim.instance);
+    this.parts.claim.release();
+    const drained = this.parts.server.drain(graceMs, mayGoOn);
+    this.parts.options.onDraining?.();
+    await drained;
+    saveFinalCounters(this.parts.claim, this.parts.server);
+    await this.parts.tracer?.close();
+    unmark();
+    this.#stopLoggingErrors();
+    this.#resolveStopped();
+  }
+}
