@@ -1,5 +1,5 @@
 /**
- * Raft: a few machines agree on one log, and go on when a minority of them fails. This room has the algorithm alone. It
+ * Raft: a few machines agree on one log, and go on when a minority of them fails. This module has the algorithm alone. It
  * does no I/O and reads no clock, so the same code runs in the store and in the simulator.
  *
  *     quorum/      what a set of voters has decided: how far the log is committed, how a vote stands
@@ -13,7 +13,7 @@
  * the entries to write, the messages to send and the entries to apply. The core holds a message back until the write that
  * it depends on is durable, so a driver cannot send it too early.
  *
- * **The store is three rooms.** This one orders commands and does not read them. `lib/store/kv` applies them to keys and
+ * **The store is three modules.** This one orders commands and does not read them. `lib/store/kv` applies them to keys and
  * values. `lib/store` drives both, with a disk and with connections between the members.
  *
  * **Only the store uses Raft**, and `exactly-one` through it. Raft stops without a majority, so two machines would stop

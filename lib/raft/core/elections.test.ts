@@ -1,14 +1,14 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
-import { LEDGER } from "./testing/ledger_machine.ts";
+import { DIGEST_MACHINE } from "./testing/digest_state_machine.ts";
 import { SimulatedGroup } from "./testing/simulated_group.ts";
-import { groupWithLeader, storedLog, write } from "./testing/setting.ts";
+import { groupWithLeader, storedLog, write } from "./testing/group_fixtures.ts";
 
 const THREE = ["a", "b", "c"];
 
 test("a member with a higher term and one with a longer log elect a leader together", () => {
   const stored = { a: storedLog(THREE, 3, [2, 3, 3]), b: storedLog(THREE, 9, [2]) };
-  const group = new SimulatedGroup(LEDGER, { seed: 1, machines: THREE, founders: 3, stored });
+  const group = new SimulatedGroup(DIGEST_MACHINE, { seed: 1, machines: THREE, founders: 3, stored });
   group.crash("c");
   group.runUntil("a leader", () => group.leader !== undefined, 5 * SECOND);
   expect(group.leader!.id).toBe("a");

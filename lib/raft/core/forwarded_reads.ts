@@ -10,7 +10,7 @@ export class ForwardedReads {
   #waiting: number[] = [];
   #asked: { readonly sequence: number; readonly ids: readonly number[]; atMs: number } | undefined;
   /**
-   * Begins anywhere: an answer that was meant for a former life of this member must not fit a question of this one,
+   * Begins anywhere: an answer that was meant for a former incarnation of this member must not fit a question of this one,
    * since its index would be too old.
    */
   #sequence: number;
@@ -43,7 +43,7 @@ export class ForwardedReads {
 
   onAnswer(sequence: number, index: number): void {
     if (this.#asked?.sequence !== sequence) return;
-    for (const id of this.#asked.ids) this.state.applying.addRead(index, id);
+    for (const id of this.#asked.ids) this.state.applyQueue.addRead(index, id);
     this.#asked = undefined;
   }
 

@@ -1,19 +1,19 @@
 import { CellError, type Code } from "../../base/mod.ts";
 import type { MemberId } from "../membership/mod.ts";
 import { quorumReached } from "../quorum/mod.ts";
-import { LeaderAuthority } from "./leader_authority.ts";
+import { LeaderQuorumCheck } from "./leader_quorum_check.ts";
 import { sizeOf } from "./log_entry.ts";
-import { Handover } from "./handover.ts";
+import { LeadershipTransfer } from "./leadership_transfer.ts";
 import { COMMAND_BYTES_MAX } from "./raft_limits.ts";
 import { MemberChanges } from "./member_changes.ts";
 import type { MemberState } from "./member_state.ts";
 import type { Message } from "./raft_message.ts";
 import { RaftPeers } from "./raft_peers.ts";
-import type { Progress } from "./progress.ts";
-import { type PendingRead, ReadRounds } from "./read_rounds.ts";
+import type { PeerProgress } from "./peer_progress.ts";
+import { type PendingRead, ReadIndexQueue } from "./read_index_queue.ts";
 import { replicate } from "./replication.ts";
-import type { SnapshotPiece, SnapshotWish } from "./snapshot.ts";
-import { Window } from "./window.ts";
+import type { SnapshotPiece, SnapshotPieceRequest } from "./snapshot.ts";
+import { InflightWindow } from "./inflight_window.ts";
 
 /**
  * The member that decides the order of entries, for one term. Inputs only note things; `flush` acts on them together.
@@ -22,22 +22,22 @@ export class Leader {
   readonly kind = "leader";
   readonly peers: RaftPeers;
   readonly changes: MemberChanges;
-  readonly handover: Handover;
-  readonly reads = new ReadRounds();
+  readonly handover: LeadershipTransfer;
+  readonly reads = new ReadIndexQueue();
   /** When `tick` is due. */
   nextAtMs: number;
-  readonly #authority: LeaderAuthority;
+  readonly #quorumCheck: LeaderQuorumCheck;
   /** Entries that were taken and are not committed, also by earlier leaders: all are held in memory until they are. */
-  readonly #uncommitted: Window;
+  readonly #uncommitted: InflightWindow;
 
   constructor(private readonly state: MemberState, nowMs: number) {
     this.nextAtMs = nowMs;
     this.peers = new RaftPeers(state);
     this.peers.follow(nowMs);
-    this.#authority = new LeaderAuthority(state, this.peers);
+    this.#quorumCheck = new LeaderQuorumCheck(state, this.peers);
     this.changes = new MemberChanges(state, this.peers);
-    this.handover = new Handover(state, this.peers);
-    this.#uncommitted = new Window(Infinity, state.options.uncommittedBytesMax);
+    this.handover = new LeadershipTransfer(state, this.peers);
+    this.#uncommitted = new InflightWindow(Infinity, state.options.uncommittedBytesMax);
     this.#uncommitted.add(state.log.lastIndex, state.log.bytesAfter(state.commitIndex));
     state.propose("noop", new Uint8Array(0));
   }
@@ -51,7 +51,7 @@ export class Leader {
    */
   tick(nowMs: number): boolean {
     if (nowMs < this.nextAtMs) return true;
-    if (this.#authority.isLost(nowMs) || this.state.isDiskStalled(nowMs)) return false;
+    if (this.#quorumCheck.isLost(nowMs) || this.state.isDiskStalled(nowMs)) return false;
     this.peers.dropRemoved(nowMs);
     this.#beginRound();
     this.nextAtMs = nowMs + this.state.options.heartbeatMs;
@@ -59,7 +59,7 @@ export class Leader {
   }
 
   /**
-   * Takes commands into the log and gives the index of the first. Throws if there is no room for more, or for one of
+   * Takes commands into the log and gives the index of the first. Throws if there is no headroom for more, or for one of
    * them.
    */
   propose(commands: readonly Uint8Array[]): number {
@@ -96,7 +96,7 @@ export class Leader {
         return progress.onRefused(message.previousIndex, message.hint, this.state.log);
       case "heartbeat_answer":
         progress.onHeartbeatAnswer(message.round, nowMs);
-        return this.#authority.confirm();
+        return this.#quorumCheck.confirm();
       case "snapshot_received":
         return progress.snapshot?.onReceived(message.id, message.offset);
       case "read_request":
@@ -112,7 +112,7 @@ export class Leader {
     this.#answerReads();
     for (const [id, progress] of this.peers.all()) {
       replicate(this.state, id, progress, nowMs);
-      if (this.#hasCommitNews(progress)) this.#authority.sendHeartbeat(id, progress);
+      if (this.#hasUnsentCommit(progress)) this.#quorumCheck.sendHeartbeat(id, progress);
     }
     this.handover.continue(nowMs);
     if (!this.handover.isRemoved) return true;
@@ -121,13 +121,13 @@ export class Leader {
   }
 
   /** The pieces of snapshots that the driver should read. */
-  takeWishes(): SnapshotWish[] {
-    const wishes: SnapshotWish[] = [];
+  takePieceRequests(): SnapshotPieceRequest[] {
+    const pieceRequests: SnapshotPieceRequest[] = [];
     for (const [id, { snapshot }] of this.peers.all()) {
-      const wish = snapshot?.wish(id, this.state.log.base.index);
-      if (wish !== undefined) wishes.push(wish);
+      const pieceRequest = snapshot?.pieceRequest(id, this.state.log.base.index);
+      if (pieceRequest !== undefined) pieceRequests.push(pieceRequest);
     }
-    return wishes;
+    return pieceRequests;
   }
 
   onSnapshotPiece(to: MemberId, piece: SnapshotPiece | undefined, nowMs: number): void {
@@ -159,26 +159,26 @@ export class Leader {
   }
 
   /** Whether a member should hear that something is committed, and no entries go to it that would say so. */
-  #hasCommitNews({ mode, matchIndex, commitIndexSent }: Progress): boolean {
+  #hasUnsentCommit({ mode, matchIndex, commitIndexSent }: PeerProgress): boolean {
     return mode === "replicate" && commitIndexSent < Math.min(matchIndex, this.state.commitIndex);
   }
 
   #beginRound(): void {
-    this.#authority.beginRound();
-    if (this.state.hasCommittedInTerm) this.reads.onRound(this.#authority.round, this.state.commitIndex);
+    this.#quorumCheck.beginRound();
+    if (this.state.hasCommittedInTerm) this.reads.onRound(this.#quorumCheck.round, this.state.commitIndex);
   }
 
   #answerReads(): void {
     if (!this.state.hasCommittedInTerm) return;
     if (this.reads.needsRound) this.#beginRound();
-    const confirmed = this.reads.takeConfirmed(this.#authority.confirmedRound);
+    const confirmed = this.reads.takeConfirmed(this.#quorumCheck.confirmedRound);
     if (confirmed !== undefined) this.#answer(confirmed.reads, confirmed.index);
   }
 
   #answer(reads: readonly PendingRead[], index: number): void {
-    const { id: selfId, term, applying, outbox } = this.state;
+    const { id: selfId, term, applyQueue, outbox } = this.state;
     for (const { from, id } of reads) {
-      if (from === undefined) applying.addRead(index, id);
+      if (from === undefined) applyQueue.addRead(index, id);
       else outbox.send({ kind: "read_answer", from: selfId, to: from, term, sequence: id, index });
     }
   }

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
 import { configurationOf } from "../membership/mod.ts";
-import { groupWithLeader, write } from "./testing/setting.ts";
+import { groupWithLeader, write } from "./testing/group_fixtures.ts";
 
 const FIVE = ["a", "b", "c", "d", "e"];
 

@@ -1,8 +1,8 @@
 import { CellError } from "../../base/mod.ts";
 import type { MemberId } from "../membership/mod.ts";
 import type { PartialSnapshot } from "./accept_snapshot.ts";
-import { Applying } from "./applying.ts";
-import { Configurations } from "./configurations.ts";
+import { ApplyQueue } from "./apply_queue.ts";
+import { ConfigurationHistory } from "./configuration_history.ts";
 import type { Entry, EntryKind } from "./log_entry.ts";
 import { Log } from "./log.ts";
 import { KEPT_FOR_SNAPSHOT_FACTOR, STALLED_DISK_ELECTIONS } from "./raft_limits.ts";
@@ -10,15 +10,15 @@ import type { RaftOptions } from "./options.ts";
 import { RaftOutbox } from "./raft_outbox.ts";
 import type { Base, Snapshot } from "./snapshot.ts";
 import type { StoredState } from "./stored_state.ts";
-import { type Ballot, Writes } from "./writes.ts";
+import { type Ballot, PendingWrites } from "./pending_writes.ts";
 
 /** The part of a member that outlives its roles. They change it by these methods only. */
 export class MemberState {
   readonly log: Log;
-  readonly configurations: Configurations;
-  readonly writes: Writes;
+  readonly configurations: ConfigurationHistory;
+  readonly writes: PendingWrites;
   readonly outbox: RaftOutbox;
-  readonly applying: Applying;
+  readonly applyQueue: ApplyQueue;
   /** Everything up to here is decided for ever. */
   commitIndex: number;
   /** When a leader was heard last; promises to it outlive the role and the term. */
@@ -35,14 +35,14 @@ export class MemberState {
     nowMs: number,
   ) {
     this.log = new Log(stored.base, stored.entries);
-    this.configurations = new Configurations(stored.base, stored.entries);
-    this.writes = new Writes(this.log.lastIndex);
+    this.configurations = new ConfigurationHistory(stored.base, stored.entries);
+    this.writes = new PendingWrites(this.log.lastIndex);
     this.outbox = new RaftOutbox(this.writes);
-    this.applying = new Applying(stored.appliedIndex);
+    this.applyQueue = new ApplyQueue(stored.appliedIndex);
     this.commitIndex = stored.appliedIndex;
     this.partialSnapshot = stored.partialSnapshot;
     this.#ballot = stored.ballot;
-    // A former life of this member may have promised a leader to wait: so it waits once more.
+    // A former incarnation of this member may have promised a leader to wait: so it waits once more.
     this.leaderHeardAtMs = nowMs;
   }
 
@@ -121,7 +121,7 @@ export class MemberState {
     this.writes.onDurable(sequence);
     this.outbox.release();
     const { index } = this.log.base;
-    if (this.writes.durableIndex >= index) this.applying.onInstalled(index);
+    if (this.writes.durableIndex >= index) this.applyQueue.onInstalled(index);
   }
 
   /** Everything up to the snapshot's position is replaced by it, and nothing of the old log stays. */
@@ -132,7 +132,7 @@ export class MemberState {
     this.log.reset({ index, term });
     this.configurations.reset(base);
     this.commitIndex = index;
-    this.applying.skipTo(index);
+    this.applyQueue.skipTo(index);
   }
 
   /**
@@ -141,7 +141,7 @@ export class MemberState {
    */
   compact(savedIndex: number, neededAfter: number): void {
     const { log, options: { logBytesKept } } = this;
-    const max = Math.min(savedIndex, this.applying.appliedIndex, this.writes.durableIndex);
+    const max = Math.min(savedIndex, this.applyQueue.appliedIndex, this.writes.durableIndex);
     const spared = log.indexToKeep(logBytesKept, Math.min(max, neededAfter));
     const index = Math.max(spared, log.indexToKeep(logBytesKept * KEPT_FOR_SNAPSHOT_FACTOR, max));
     if (index <= log.base.index) return;

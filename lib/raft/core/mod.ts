@@ -18,7 +18,7 @@
  *                     apply the committed entries;        once they are applied: raft.onApplied(index)
  *                                                         once the state machine is synced: raft.onSaved(index, now)
  *                     answer the reads, refuse the others;
- *                     read pieces of snapshots            raft.onSnapshotPiece(wish.for, piece, now)
+ *                     read pieces of snapshots            raft.onSnapshotPiece(request.for, piece, now)
  *
  * **Ordering rules.** These are the driver's:
  *   1. Writes reach the disk in the order of their sequence. After a crash, a beginning of them may be there: whole
@@ -40,13 +40,13 @@
  *      is done.
  *   8. A member applies only what is committed and on its own disk.
  *
- * **Elections** (roles.ts, candidate.ts). A member that has missed its leader asks first whether it would win
+ * **Elections** (role_transitions.ts, candidate.ts). A member that has missed its leader asks first whether it would win
  * (pre-vote, section 9.6), so one that was cut off disturbs nobody when it returns. Members that hear a leader do not
  * answer candidates (section 4.2.3), and a leader that no quorum answers resigns: clients do not wait for one that can
  * do nothing. Messages of an old term are answered with the new one; without that, a member with a higher term and a
  * group that does not need its vote would ignore each other for ever.
  *
- * **Replication** (replication.ts, progress.ts). Messages follow each other without waiting, within a window of
+ * **Replication** (replication.ts, peer_progress.ts). Messages follow each other without waiting, within a window of
  * messages and bytes. A follower whose log differs names the last position that may be the same, by term, so a conflict
  * costs one round trip for each term and not for each entry. Lost messages are noticed by heartbeats that are answered
  * while an append is not.
@@ -55,7 +55,7 @@
  * or not. Changes of more than one voter go through a joint configuration, and a leader moves on by itself when a step
  * is committed. New members learn first, and get their vote when they keep pace.
  *
- * **Reads** (read_rounds.ts, forwarded_reads.ts) see every write that was acknowledged before they began, on any
+ * **Reads** (read_index_queue.ts, forwarded_reads.ts) see every write that was acknowledged before they began, on any
  * member. The leader proves by a round of heartbeats that it still leads (section 6.4). Turned down: answering on the
  * strength of the last round, which saves a round trip and is safe only while clocks run at about the same speed.
  *
@@ -85,9 +85,9 @@ export { CHUNK_BYTES_MAX, COMMAND_BYTES_MAX, SNAPSHOT_ID_BYTES_MAX } from "./raf
 export type { Message } from "./raft_message.ts";
 export { decodeMessage, encodeMessage } from "./message_codec.ts";
 export { DEFAULTS } from "./options.ts";
-export type { Output } from "./output.ts";
+export type { Output } from "./driver_output.ts";
 export { Raft } from "./raft.ts";
-export type { Base, Snapshot, SnapshotChunk, SnapshotPiece, SnapshotWish } from "./snapshot.ts";
+export type { Base, Snapshot, SnapshotChunk, SnapshotPiece, SnapshotPieceRequest } from "./snapshot.ts";
 export type { RaftStatus } from "./status.ts";
 export { foundingState, NOTHING_STORED, type StoredState } from "./stored_state.ts";
-export type { Ballot, Write } from "./writes.ts";
+export type { Ballot, Write } from "./pending_writes.ts";

@@ -32,7 +32,7 @@ export interface RaftOptions {
    */
   readonly inflightBytesMax: number;
   /**
-   * Entries that a leader has and that are not committed, in bytes. More commands are refused until there is room. With
+   * Entries that a leader has and that are not committed, in bytes. More commands are refused until there is headroom. With
    * more than the members store within a client's time-out, every call would end too late, and its work be in vain.
    * @default 16777216
    */

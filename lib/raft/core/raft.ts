@@ -6,8 +6,8 @@ import { CHUNK_BYTES_MAX, READS_WAITING_MAX } from "./raft_limits.ts";
 import { MemberState } from "./member_state.ts";
 import type { Message } from "./raft_message.ts";
 import { DEFAULTS, type RaftOptions } from "./options.ts";
-import { hasWork, type Output } from "./output.ts";
-import { noLeader, Roles } from "./roles.ts";
+import { hasWork, type Output } from "./driver_output.ts";
+import { noLeader, RoleTransitions } from "./role_transitions.ts";
 import type { SnapshotPiece } from "./snapshot.ts";
 import { type RaftStatus, statusOf } from "./status.ts";
 import { checkStoredState, type StoredState } from "./stored_state.ts";
@@ -18,7 +18,7 @@ import { checkStoredState, type StoredState } from "./stored_state.ts";
  */
 export class Raft {
   readonly #state: MemberState;
-  readonly #roles: Roles;
+  readonly #roles: RoleTransitions;
   #hasFailed = false;
 
   /**
@@ -28,7 +28,7 @@ export class Raft {
     checkMemberId(id);
     checkStoredState(stored);
     this.#state = new MemberState(id, stored, { ...DEFAULTS, ...options }, random, nowMs);
-    this.#roles = new Roles(this.#state, nowMs);
+    this.#roles = new RoleTransitions(this.#state, nowMs);
   }
 
   /** When `tick` wants to be called. */
@@ -94,8 +94,8 @@ export class Raft {
   read(id: number): void {
     const role = this.#roles.current;
     if (role.kind === "candidate" || this.leaderId === undefined) throw noLeader("reading", undefined);
-    const hasRoom = this.#state.applying.readCount < READS_WAITING_MAX;
-    if (hasRoom && (role.kind === "leader" ? role.reads.add({ from: undefined, id }) : role.reads.add(id))) return;
+    const hasHeadroom = this.#state.applyQueue.readCount < READS_WAITING_MAX;
+    if (hasHeadroom && (role.kind === "leader" ? role.reads.add({ from: undefined, id }) : role.reads.add(id))) return;
     const found = `${READS_WAITING_MAX} reads wait, which is the most`;
     throw new CellError("RESOURCE_EXHAUSTED", `reading: ${found}; try again later`, { retryable: true });
   }
@@ -130,7 +130,7 @@ export class Raft {
 
   /** The state machine has done the entries that it was given last, up to `index`. */
   onApplied(index: number): void {
-    this.#state.applying.onApplied(index);
+    this.#state.applyQueue.onApplied(index);
   }
 
   /** The state machine has everything up to `index` on its disk: the log need not keep it. */
@@ -152,15 +152,15 @@ export class Raft {
     if (this.#hasFailed) return undefined;
     const role = this.#roles.current;
     if (role.kind !== "candidate" && !role.flush(nowMs)) this.#roles.resign(nowMs);
-    const { writes, log, outbox, applying, commitIndex } = this.#state;
+    const { writes, log, outbox, applyQueue, commitIndex } = this.#state;
     const output = {
       write: writes.take(log, nowMs),
       messages: outbox.take(),
       // After a crash, the state machine must not know entries that the log on the same disk has lost.
-      committed: applying.take(log, Math.min(commitIndex, writes.durableIndex)),
-      reads: applying.takeReads(),
+      committed: applyQueue.take(log, Math.min(commitIndex, writes.durableIndex)),
+      reads: applyQueue.takeReads(),
       refusedReads: this.#roles.takeRefusedReads(),
-      wishes: role.kind === "leader" ? role.takeWishes() : [],
+      pieceRequests: role.kind === "leader" ? role.takePieceRequests() : [],
     };
     return hasWork(output) ? output : undefined;
   }

@@ -1,19 +1,19 @@
 import { type MemberId, membersOf } from "../membership/mod.ts";
 import type { MemberState } from "./member_state.ts";
-import { Progress } from "./progress.ts";
+import { PeerProgress } from "./peer_progress.ts";
 
 /** The members that a leader sends its log to: all others, and for a moment those that it has removed. */
 export class RaftPeers {
-  readonly #known = new Map<MemberId, Progress>();
+  readonly #known = new Map<MemberId, PeerProgress>();
   #configurationIndex = -1;
 
   constructor(private readonly state: MemberState) {}
 
-  get(id: MemberId): Progress | undefined {
+  get(id: MemberId): PeerProgress | undefined {
     return this.#known.get(id);
   }
 
-  all(): IterableIterator<[MemberId, Progress]> {
+  all(): IterableIterator<[MemberId, PeerProgress]> {
     return this.#known.entries();
   }
 
@@ -24,7 +24,7 @@ export class RaftPeers {
     this.#configurationIndex = configurations.currentIndex;
     const members = membersOf(configurations.current);
     for (const id of members) {
-      if (id !== selfId && !this.#known.has(id)) this.#known.set(id, new Progress(log.lastIndex, options, nowMs));
+      if (id !== selfId && !this.#known.has(id)) this.#known.set(id, new PeerProgress(log.lastIndex, options, nowMs));
     }
     for (const [id, progress] of this.#known) {
       progress.dropAtMs = members.includes(id) ? Infinity : nowMs + 2 * options.electionTimeoutMs;

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
-import type { LedgerMachine } from "./testing/ledger_machine.ts";
-import { groupWithLeader, write } from "./testing/setting.ts";
+import type { DigestStateMachine } from "./testing/digest_state_machine.ts";
+import { groupWithLeader, write } from "./testing/group_fixtures.ts";
 import type { SimulatedMember } from "./testing/simulated_member.ts";
 
 const THREE = ["a", "b", "c"];
@@ -9,7 +9,7 @@ const THREE = ["a", "b", "c"];
 /** Reads on a member: undefined before there is an answer, "refused" if there will be none. */
 function read(member: SimulatedMember): { value?: number | undefined | "refused" } {
   const result: { value?: number | undefined | "refused" } = {};
-  member.read((machine: LedgerMachine | undefined) =>
+  member.read((machine: DigestStateMachine | undefined) =>
     result.value = machine === undefined ? "refused" : machine.values["x"]
   );
   return result;

@@ -1,15 +1,15 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
-import { Clients } from "./testing/clients.ts";
-import { LEDGER } from "./testing/ledger_machine.ts";
-import { groupWithLeader, storedLog, write } from "./testing/setting.ts";
+import { CheckingClients } from "./testing/checking_clients.ts";
+import { DIGEST_MACHINE } from "./testing/digest_state_machine.ts";
+import { groupWithLeader, storedLog, write } from "./testing/group_fixtures.ts";
 import { SimulatedGroup } from "./testing/simulated_group.ts";
 
 const THREE = ["a", "b", "c"];
 
 test("all members have what clients write", () => {
   const { group } = groupWithLeader(THREE);
-  const clients = new Clients(group, 4, 10, 500);
+  const clients = new CheckingClients(group, 4, 10, 500);
   group.run(1 * SECOND);
   clients.stop();
   group.runUntil("settled", () => group.isSettled, 1 * SECOND);
@@ -30,7 +30,7 @@ test("a log with many terms that never were committed is replaced in a few round
   // Each has 300 entries in 100 terms, none of them the other's.
   const terms = (first: number) => Array.from({ length: 300 }, (_, at) => first + 2 * Math.floor(at / 3));
   const stored = { a: storedLog(THREE, 300, [...terms(3), 300]), b: storedLog(THREE, 300, terms(2)) };
-  const group = new SimulatedGroup(LEDGER, { seed: 1, machines: THREE, founders: 3, stored });
+  const group = new SimulatedGroup(DIGEST_MACHINE, { seed: 1, machines: THREE, founders: 3, stored });
   group.crash("c");
   group.runUntil("a leader", () => group.leader !== undefined, 5 * SECOND);
   expect(group.leader!.id).toBe("a");
@@ -81,7 +81,7 @@ test("a leader holds and sends no more for a member that stands still, however m
   group.runUntil("everybody has everything", () => group.isSettled, 5 * SECOND);
 });
 
-test("more commands than may wait are refused until there is room", () => {
+test("more commands than may wait are refused until there is headroom", () => {
   const { group, leader, followers } = groupWithLeader(THREE, { raft: { uncommittedBytesMax: 1_024 } });
   for (const { id } of followers) group.crash(id);
   const writeMany = () => {

@@ -1,12 +1,12 @@
 import type { MemberId } from "../membership/mod.ts";
 import { type Entry, sizeOf } from "./log_entry.ts";
 import type { MemberState } from "./member_state.ts";
-import type { Progress } from "./progress.ts";
+import type { PeerProgress } from "./peer_progress.ts";
 
 /**
  * Sends a member the entries that it may be sent now. Decides on a snapshot if the log does not reach back far enough.
  */
-export function replicate(state: MemberState, to: MemberId, progress: Progress, nowMs: number): void {
+export function replicate(state: MemberState, to: MemberId, progress: PeerProgress, nowMs: number): void {
   const { log } = state;
   if (progress.mode !== "snapshot" && log.termAt(progress.nextIndex - 1) === undefined) progress.sendSnapshot();
   while (progress.isReady && (progress.nextIndex <= log.lastIndex || progress.mode === "probe")) {
@@ -19,7 +19,7 @@ export function replicate(state: MemberState, to: MemberId, progress: Progress, 
   }
 }
 
-function sendEntries(state: MemberState, to: MemberId, progress: Progress, nowMs: number): void {
+function sendEntries(state: MemberState, to: MemberId, progress: PeerProgress, nowMs: number): void {
   const { log, options } = state;
   const entries = log.slice(progress.nextIndex, log.lastIndex, options.appendBytesMax);
   sendAppend(state, to, progress, entries);
@@ -27,7 +27,7 @@ function sendEntries(state: MemberState, to: MemberId, progress: Progress, nowMs
   progress.onSent(progress.nextIndex - 1 + entries.length, bytes, nowMs);
 }
 
-function sendAppend(state: MemberState, to: MemberId, progress: Progress, entries: readonly Entry[]): void {
+function sendAppend(state: MemberState, to: MemberId, progress: PeerProgress, entries: readonly Entry[]): void {
   const { id: from, term, log, commitIndex, outbox } = state;
   const index = progress.nextIndex - 1;
   const previous = { index, term: log.termAt(index)! };

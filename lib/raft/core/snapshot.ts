@@ -25,7 +25,7 @@ export interface SnapshotChunk {
  * any snapshot of this member's state machine at `indexMin` or later will do, one that is there or one that is made
  * now.
  */
-export interface SnapshotWish {
+export interface SnapshotPieceRequest {
   readonly for: MemberId;
   readonly id: string | undefined;
   readonly indexMin: number;

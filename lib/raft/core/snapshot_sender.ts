@@ -1,6 +1,6 @@
 import type { MemberId } from "../membership/mod.ts";
-import type { Patience } from "./patience.ts";
-import type { Base, Snapshot, SnapshotChunk, SnapshotPiece, SnapshotWish } from "./snapshot.ts";
+import type { RetransmitTimer } from "./retransmit_timer.ts";
+import type { Base, Snapshot, SnapshotChunk, SnapshotPiece, SnapshotPieceRequest } from "./snapshot.ts";
 
 /**
  * Sends one member a snapshot, piece by piece: asks the driver for one, sends it, and goes on where the member says. So
@@ -13,8 +13,8 @@ export class SnapshotSender {
   #piece: "due" | "reading" | "sent" = "due";
   #indexMin = 0;
 
-  /** `patience` is told when an answer is due, and says when it is overdue (`repeat`). */
-  constructor(private readonly patience: Patience) {}
+  /** `retransmitTimer` is told when an answer is due, and says when it is overdue (`repeat`). */
+  constructor(private readonly retransmitTimer: RetransmitTimer) {}
 
   /** The log has to keep what comes after this index until the snapshot has arrived. */
   get index(): number {
@@ -27,7 +27,7 @@ export class SnapshotSender {
   }
 
   /** The piece that the driver should read now, if any. `baseIndex` is where the log begins. */
-  wish(member: MemberId, baseIndex: number): SnapshotWish | undefined {
+  pieceRequest(member: MemberId, baseIndex: number): SnapshotPieceRequest | undefined {
     if (this.#piece !== "due") return undefined;
     this.#piece = "reading";
     if (this.#snapshot === undefined) this.#indexMin = baseIndex;
@@ -45,11 +45,11 @@ export class SnapshotSender {
   ): SnapshotChunk | undefined {
     if (this.#piece !== "reading") return undefined;
     this.#piece = "sent";
-    this.patience.begin(nowMs);
+    this.retransmitTimer.begin(nowMs);
     const base = piece === undefined ? undefined : this.#snapshot ?? describe(piece.index);
-    const isWished = piece !== undefined && piece.offset === this.#offset &&
+    const isRequested = piece !== undefined && piece.offset === this.#offset &&
       (this.#snapshot === undefined || this.#snapshot.id === piece.id);
-    if (base === undefined || !isWished) {
+    if (base === undefined || !isRequested) {
       // It begins anew when the answer is overdue: a driver that has no snapshot now is not asked without a pause.
       this.#snapshot = undefined;
       this.#offset = 0;
@@ -64,7 +64,7 @@ export class SnapshotSender {
     if (this.#snapshot?.id !== id || this.#piece !== "sent" || offset === this.#offset) return;
     this.#offset = offset;
     this.#piece = "due";
-    this.patience.end();
+    this.retransmitTimer.end();
   }
 
   /** The piece or its answer was lost. */

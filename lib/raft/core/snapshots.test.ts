@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
 import { configurationOf } from "../membership/mod.ts";
 import { Raft } from "./raft.ts";
-import { groupWithLeader, storedLog, write } from "./testing/setting.ts";
+import { groupWithLeader, storedLog, write } from "./testing/group_fixtures.ts";
 
 const THREE = ["a", "b", "c"];
 

@@ -1,6 +1,6 @@
 import type { Configuration, MemberId } from "../membership/mod.ts";
 import type { MemberState } from "./member_state.ts";
-import type { Roles } from "./roles.ts";
+import type { RoleTransitions } from "./role_transitions.ts";
 
 /** How a leader sees another member. */
 export interface PeerStatus {
@@ -30,15 +30,15 @@ export interface RaftStatus {
 }
 
 /** The status of a member in a role. */
-export function statusOf(state: MemberState, role: Roles["current"]): RaftStatus {
-  const { term, commitIndex, applying, log, configurations } = state;
+export function statusOf(state: MemberState, role: RoleTransitions["current"]): RaftStatus {
+  const { term, commitIndex, applyQueue, log, configurations } = state;
   const peers = role.kind === "leader" ? [...role.peers.all()] : [];
   return {
     role: role.kind,
     term,
     leaderId: role.leaderId,
     commitIndex,
-    appliedIndex: applying.appliedIndex,
+    appliedIndex: applyQueue.appliedIndex,
     lastIndex: log.lastIndex,
     logBytes: log.bytes,
     configuration: configurations.current,

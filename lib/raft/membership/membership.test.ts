@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
-import { HAS_PUBLIC_CASES, type PublicCase, readPublicCases } from "../testing/public_cases.ts";
+import { HAS_PUBLIC_CASES, type PublicCase, readPublicCases } from "../testing/datadriven_test_cases.ts";
 import {
   type Change,
   changeSimply,
@@ -63,7 +63,7 @@ test("a configuration is read as it was written", () => {
   }
 });
 
-/** The refusals of the public cases, and those of this room. */
+/** The refusals of the public cases, and those of this module. */
 const REFUSALS: readonly (readonly [string, RegExp])[] = [
   ["config is already joint", /already joint/],
   ["removed all voters", /no voter would be left/],

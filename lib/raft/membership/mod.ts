@@ -14,7 +14,7 @@
  * Turned down: only ever one voter at a time, as the first version of the thesis proposed. Replacing a machine then
  * passes through a group of even size that a single failure can stop.
  */
-export { type Change, changeSimply, enterJoint, leaveJoint, planChange } from "./change.ts";
+export { type Change, changeSimply, enterJoint, leaveJoint, planChange } from "./configuration_change.ts";
 export {
   type Configuration,
   configurationOf,

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
-import { Storm } from "../../raft/core/testing/storm.ts";
+import { FaultStorm } from "../../raft/core/testing/fault_storm.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { StoreClients } from "./testing/store_clients.ts";
 import { STORE } from "./testing/store_machine.ts";
@@ -10,7 +10,7 @@ const SEEDS = soakSize(16, 1_000);
 test("in storms, locks have one holder, watches miss nothing, and requests happen once", () => {
   const report = { requests: 0, changes: 0, locks: 0 };
   forEachSeed({ file: "lib/cluster/store/kv/storm", test: "in storms", count: SEEDS }, (seed) => {
-    const storm = new Storm(seed, STORE, (group) => new StoreClients(group, report));
+    const storm = new FaultStorm(seed, STORE, (group) => new StoreClients(group, report));
     try {
       storm.run();
     } catch (error) {

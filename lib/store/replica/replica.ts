@@ -9,7 +9,7 @@ import {
   Raft,
   type RaftStatus,
   type SnapshotPiece,
-  type SnapshotWish,
+  type SnapshotPieceRequest,
   type Write,
 } from "../../raft/mod.ts";
 import { MemberStore } from "../storage/mod.ts";
@@ -211,13 +211,13 @@ export class Replica {
     });
   };
 
-  #act({ write, messages, committed, reads, refusedReads, wishes }: Output): void {
+  #act({ write, messages, committed, reads, refusedReads, pieceRequests }: Output): void {
     if (messages.length > 0) this.options.observer.send(messages);
     if (write !== undefined) this.#reported = this.#write(write, this.files.write(write), this.#reported);
     if (committed.length > 0) this.#apply(committed, 0);
     for (const id of reads) this.#reads.end(id, true);
     for (const id of refusedReads) this.#reads.end(id, false);
-    for (const wish of wishes) void this.#sendPiece(wish);
+    for (const wish of pieceRequests) void this.#sendPiece(wish);
   }
 
   async #write({ sequence, chunks }: Write, isStored: Promise<void>, before: Promise<void>): Promise<void> {
@@ -271,7 +271,7 @@ export class Replica {
   }
 
   /** A member needs a piece of a checkpoint: of the last one if that will do, else of a new one. */
-  async #sendPiece(wish: SnapshotWish): Promise<void> {
+  async #sendPiece(wish: SnapshotPieceRequest): Promise<void> {
     let piece: SnapshotPiece | undefined;
     try {
       piece = await this.files.readPiece(wish);

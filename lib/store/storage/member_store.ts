@@ -4,7 +4,7 @@ import {
   NOTHING_STORED,
   type SnapshotChunk,
   type SnapshotPiece,
-  type SnapshotWish,
+  type SnapshotPieceRequest,
   type StoredState,
   type Write,
 } from "../../raft/mod.ts";
@@ -157,7 +157,7 @@ export class MemberStore {
    * Reads a piece of a checkpoint for another member; undefined if there is none that will do. The file stays until the
    * log that follows it is gone, because then it is of no use.
    */
-  async readPiece({ for: member, id, indexMin, offset }: SnapshotWish): Promise<SnapshotPiece | undefined> {
+  async readPiece({ for: member, id, indexMin, offset }: SnapshotPieceRequest): Promise<SnapshotPiece | undefined> {
     const { base, checkpoint } = this.contents;
     const chosen = id === undefined || id === checkpoint?.id ? checkpoint : this.#sent.get(member);
     if (chosen === undefined || (id !== undefined && chosen.id !== id)) return undefined;

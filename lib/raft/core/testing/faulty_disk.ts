@@ -2,11 +2,11 @@ import type { Random } from "../../../base/sim/mod.ts";
 import type { Entry } from "../log_entry.ts";
 import type { SnapshotChunk } from "../snapshot.ts";
 import { NOTHING_STORED, type StoredState } from "../stored_state.ts";
-import type { Write } from "../writes.ts";
-import type { LedgerMachine, MachineKind, StateMachine } from "./ledger_machine.ts";
+import type { Write } from "../pending_writes.ts";
+import type { DigestStateMachine, MachineKind, StateMachine } from "./digest_state_machine.ts";
 
 /** A disk that loses what was not synced when the power fails, and tears the last of it. */
-export class FaultyDisk<Machine extends StateMachine = LedgerMachine> {
+export class FaultyDisk<Machine extends StateMachine = DigestStateMachine> {
   /** Everything down to `#saved` is surely there. */
   #ballot = NOTHING_STORED.ballot;
   #base = NOTHING_STORED.base;

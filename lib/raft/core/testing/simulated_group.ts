@@ -12,8 +12,8 @@ import type { RaftOptions } from "../options.ts";
 import { foundingState, NOTHING_STORED, type StoredState } from "../stored_state.ts";
 import { FaultyDisk } from "./faulty_disk.ts";
 import { Invariants } from "./invariants.ts";
-import type { LedgerMachine, MachineKind, StateMachine } from "./ledger_machine.ts";
-import { type Disturbances, SimulatedMember, type Surroundings } from "./simulated_member.ts";
+import type { DigestStateMachine, MachineKind, StateMachine } from "./digest_state_machine.ts";
+import { type Disturbances, type MemberDependencies, SimulatedMember } from "./simulated_member.ts";
 
 /** How a group is set up. */
 export interface GroupOptions {
@@ -34,7 +34,7 @@ const NO_DISTURBANCES: Disturbances = { crashes: 0, badSyncs: 0, syncMsMax: 2, b
 const TRACE_LINES_MAX = 60;
 
 /** A group of members in a simulated network, with disks that fail. Throws as soon as an invariant is broken. */
-export class SimulatedGroup<Machine extends StateMachine = LedgerMachine> implements Surroundings {
+export class SimulatedGroup<Machine extends StateMachine = DigestStateMachine> implements MemberDependencies {
   readonly timeline = new Timeline();
   readonly chance: Random;
   readonly network: SimulatedNetwork;

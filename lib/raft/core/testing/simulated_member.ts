@@ -3,16 +3,16 @@ import type { MemberId } from "../../membership/mod.ts";
 import { WRITES_IN_FLIGHT_MAX } from "../raft_limits.ts";
 import { decodeMessage, encodeMessage } from "../message_codec.ts";
 import type { RaftOptions } from "../options.ts";
-import type { Output } from "../output.ts";
+import type { Output } from "../driver_output.ts";
 import { Raft } from "../raft.ts";
-import type { SnapshotWish } from "../snapshot.ts";
-import type { Write } from "../writes.ts";
+import type { SnapshotPieceRequest } from "../snapshot.ts";
+import type { Write } from "../pending_writes.ts";
 import type { FaultyDisk } from "./faulty_disk.ts";
 import type { Invariants } from "./invariants.ts";
-import type { LedgerMachine, StateMachine } from "./ledger_machine.ts";
+import type { DigestStateMachine, StateMachine } from "./digest_state_machine.ts";
 
 /** The world around a member. */
-export interface Surroundings {
+export interface MemberDependencies {
   readonly timeline: Timeline;
   readonly chance: Random;
   readonly invariants: Invariants;
@@ -54,7 +54,7 @@ const ROUNDS_MAX = 100;
 type Waiting<T> = (result: T | undefined) => void;
 
 /** The driver of one member, as the real one is meant to be: it does what `take` gives and reports back. */
-export class SimulatedMember<Machine extends StateMachine = LedgerMachine> implements Program {
+export class SimulatedMember<Machine extends StateMachine = DigestStateMachine> implements Program {
   readonly raft: Raft;
   #machine: Machine;
   #syncedSequence = 0;
@@ -72,7 +72,7 @@ export class SimulatedMember<Machine extends StateMachine = LedgerMachine> imple
     readonly id: MemberId,
     private readonly host: SimulatedMachine,
     private readonly disk: FaultyDisk<Machine>,
-    private readonly world: Surroundings,
+    private readonly world: MemberDependencies,
   ) {
     const { stored, machine } = disk.load();
     this.#machine = machine;
@@ -155,7 +155,7 @@ export class SimulatedMember<Machine extends StateMachine = LedgerMachine> imple
   }
 
   /** The parts of an output in any order: they do not wait for each other. */
-  #effects({ write, messages, committed, reads, refusedReads, wishes }: Output): (() => void)[] {
+  #effects({ write, messages, committed, reads, refusedReads, pieceRequests }: Output): (() => void)[] {
     if (write !== undefined) this.world.invariants.onWrite(this.id, write);
     const parts = [
       ...(write === undefined ? [] : [() => this.#write(write)]),
@@ -163,7 +163,7 @@ export class SimulatedMember<Machine extends StateMachine = LedgerMachine> imple
       ...(committed.length === 0 ? [] : [() => this.#apply(committed)]),
       ...reads.map((id) => () => this.#answerRead(id, this.#machine)),
       ...refusedReads.map((id) => () => this.#answerRead(id, undefined)),
-      ...wishes.map((wish) => () => this.#readPiece(wish)),
+      ...pieceRequests.map((pieceRequest) => () => this.#readPiece(pieceRequest)),
     ];
     if (this.world.chance.withProbability(0.5)) parts.reverse();
     return parts;
@@ -235,7 +235,7 @@ export class SimulatedMember<Machine extends StateMachine = LedgerMachine> imple
   }
 
   /** Serves snapshots from memory: after a restart the old ones are gone. */
-  #readPiece({ for: to, id, offset }: SnapshotWish): void {
+  #readPiece({ for: to, id, offset }: SnapshotPieceRequest): void {
     this.sentOffsets.push(offset);
     const name = id ?? `${this.#machine.index}`;
     if (id === undefined) this.#snapshots.set(name, { index: this.#machine.index, bytes: this.#machine.save() });

@@ -1,5 +1,5 @@
 import { replaceMethod } from "../../../base/testing/mod.ts";
-import { Storm } from "../../../raft/core/testing/storm.ts";
+import { FaultStorm } from "../../../raft/core/testing/fault_storm.ts";
 import { History } from "../history.ts";
 import { LeaseClock } from "../lease_clock.ts";
 import { LeasedKeys } from "../leases.ts";
@@ -15,7 +15,7 @@ type Run = (seed: number) => void;
 const compare: Run = (seed) => new Comparison(seed).run();
 const storm: Run = (seed) => {
   const report = { requests: 0, changes: 0, locks: 0 };
-  new Storm(seed, STORE, (group) => new StoreClients(group, report)).run();
+  new FaultStorm(seed, STORE, (group) => new StoreClients(group, report)).run();
 };
 
 /** A mistake that others have made, and how to make it here: `inject` gives what takes it back. */

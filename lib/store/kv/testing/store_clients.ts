@@ -1,4 +1,4 @@
-import type { OtherClients } from "../../../raft/core/testing/storm.ts";
+import type { OtherClients } from "../../../raft/core/testing/fault_storm.ts";
 import { Asker, type StoreGroup } from "./asker.ts";
 import { LeaseKeepers } from "./lease_keepers.ts";
 import { LockClient, LockRecord } from "./lock_client.ts";

@@ -1,5 +1,5 @@
 import type { Entry } from "../../../raft/core/log_entry.ts";
-import type { MachineKind, StateMachine } from "../../../raft/core/testing/ledger_machine.ts";
+import type { MachineKind, StateMachine } from "../../../raft/core/testing/digest_state_machine.ts";
 import { checksumOf } from "../checkpoint_block.ts";
 import { type Answer, encodeCommand, KeyValueStore, type Operation } from "../mod.ts";
 import { checkpointBytes, loadStore } from "./checkpoints.ts";

@@ -1,7 +1,7 @@
 import type { Entry } from "./log_entry.ts";
 import type { Message } from "./raft_message.ts";
-import type { SnapshotWish } from "./snapshot.ts";
-import type { Write } from "./writes.ts";
+import type { SnapshotPieceRequest } from "./snapshot.ts";
+import type { Write } from "./pending_writes.ts";
 
 /** The driver's work. The parts do not wait for each other. */
 export interface Output {
@@ -16,11 +16,11 @@ export interface Output {
   /** These reads have to be made again: the leader that was to confirm them is gone. */
   readonly refusedReads: readonly number[];
   /** Read these pieces of snapshots, and call `onSnapshotPiece` for each. */
-  readonly wishes: readonly SnapshotWish[];
+  readonly pieceRequests: readonly SnapshotPieceRequest[];
 }
 
 /** Whether there is anything to do. */
-export function hasWork({ write, messages, committed, reads, refusedReads, wishes }: Output): boolean {
-  const count = messages.length + committed.length + reads.length + refusedReads.length + wishes.length;
+export function hasWork({ write, messages, committed, reads, refusedReads, pieceRequests }: Output): boolean {
+  const count = messages.length + committed.length + reads.length + refusedReads.length + pieceRequests.length;
   return write !== undefined || count > 0;
 }

@@ -37,7 +37,7 @@ interface InFlight {
 }
 
 /** Everything that has to reach the disk, is on its way there, or has arrived. */
-export class Writes {
+export class PendingWrites {
   /** The log up to here is on this member's disk. */
   durableIndex: number;
   #ballot: Ballot | undefined;
@@ -56,7 +56,7 @@ export class Writes {
 
   /** The write after which everything up to now is durable. */
   get latestSequence(): number {
-    return this.#hasNews ? this.#takenSequence + 1 : this.#takenSequence;
+    return this.#hasUnwritten ? this.#takenSequence + 1 : this.#takenSequence;
   }
 
   /** The write after which the term and the vote are durable. */
@@ -101,7 +101,7 @@ export class Writes {
 
   /** Everything that was added since the last time; undefined if that is nothing, or enough is on its way. */
   take(log: Log, nowMs: number): Write | undefined {
-    if (!this.#hasNews || this.#inFlight.length >= WRITES_IN_FLIGHT_MAX) return undefined;
+    if (!this.#hasUnwritten || this.#inFlight.length >= WRITES_IN_FLIGHT_MAX) return undefined;
     const { lastIndex } = log;
     const first = Math.max(this.#firstIndex, log.base.index + 1);
     const write = {
@@ -128,7 +128,7 @@ export class Writes {
     }
   }
 
-  get #hasNews(): boolean {
+  get #hasUnwritten(): boolean {
     return this.#firstIndex !== Infinity || this.#ballot !== undefined || this.#base !== undefined ||
       this.#chunks.length > 0;
   }

@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { EMPTY_CONFIGURATION } from "../membership/mod.ts";
 import { DEFAULTS } from "./options.ts";
-import { Progress } from "./progress.ts";
+import { PeerProgress } from "./peer_progress.ts";
 
 /** A member that is being sent the snapshot of entry 91. */
-function sendingSnapshot(): Progress {
-  const progress = new Progress(99, DEFAULTS, 0);
+function sendingSnapshot(): PeerProgress {
+  const progress = new PeerProgress(99, DEFAULTS, 0);
   progress.sendSnapshot();
-  progress.snapshot!.wish("a", 91);
+  progress.snapshot!.pieceRequest("a", 91);
   const piece = { id: "91", index: 91, offset: 0, data: new Uint8Array(1), isLast: true };
   progress.snapshot!.onPiece(piece, (index) => ({ index, term: 1, configuration: EMPTY_CONFIGURATION }), 0);
   return progress;
@@ -18,7 +18,7 @@ test("a member that has more than its snapshot, and less than the log, gets a ne
     const progress = sendingSnapshot();
     progress.onAppended(matchIndex, 99, 0);
     expect(progress.mode).toBe("snapshot");
-    expect(progress.snapshot!.wish("a", 99)).toEqual({ for: "a", id: undefined, indexMin: 99, offset: 0 });
+    expect(progress.snapshot!.pieceRequest("a", 99)).toEqual({ for: "a", id: undefined, indexMin: 99, offset: 0 });
   }
 });
 
@@ -32,12 +32,12 @@ test("a member whose snapshot has arrived goes on with the log", () => {
 test("an answer from before the snapshot does not stop it", () => {
   const progress = sendingSnapshot();
   progress.onAppended(40, 91, 0);
-  expect(progress.snapshot!.wish("a", 91)).toBeUndefined();
+  expect(progress.snapshot!.pieceRequest("a", 91)).toBeUndefined();
   expect(progress.mode).toBe("snapshot");
 });
 
 test("a lost message is asked for again after a while, and then less and less often", () => {
-  const progress = new Progress(0, DEFAULTS, 0);
+  const progress = new PeerProgress(0, DEFAULTS, 0);
   progress.onSent(1, 1, 0);
   const asked: number[] = [];
   for (let nowMs = 0; nowMs <= 3_000; nowMs += 100) {

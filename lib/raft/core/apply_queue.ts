@@ -3,7 +3,7 @@ import { APPLY_BYTES_MAX } from "./raft_limits.ts";
 import type { Log } from "./log.ts";
 
 /** The entries that the state machine was given and has done, and the reads that wait for it. */
-export class Applying {
+export class ApplyQueue {
   /** The state machine has done everything up to here. */
   appliedIndex: number;
   #givenIndex: number;

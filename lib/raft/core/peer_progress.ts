@@ -1,16 +1,16 @@
-import { CatchUp } from "./catch_up.ts";
+import { LearnerCatchUp } from "./learner_catch_up.ts";
 import type { Position } from "./log_entry.ts";
 import type { Log } from "./log.ts";
 import type { RaftOptions } from "./options.ts";
-import { Patience } from "./patience.ts";
+import { RetransmitTimer } from "./retransmit_timer.ts";
 import { SnapshotSender } from "./snapshot_sender.ts";
-import { Window } from "./window.ts";
+import { InflightWindow } from "./inflight_window.ts";
 
 /** An answer that a leader misses for so many heartbeats may be lost. */
-const PATIENCE_HEARTBEATS = 2;
+const RETRANSMIT_HEARTBEATS = 2;
 
 /** A leader's knowledge of another member's log, and of the entries that are on their way there. */
-export class Progress {
+export class PeerProgress {
   /** The member has the leader's log up to here, on its disk. */
   matchIndex = 0;
   /** The entry that is sent next. */
@@ -32,18 +32,18 @@ export class Progress {
   snapshot: SnapshotSender | undefined;
   /** When a member that was removed is no longer told anything; Infinity for members. */
   dropAtMs = Infinity;
-  readonly catchUp: CatchUp;
-  readonly #window: Window;
-  readonly #patience: Patience;
+  readonly catchUp: LearnerCatchUp;
+  readonly #window: InflightWindow;
+  readonly #retransmitTimer: RetransmitTimer;
   /** In mode "probe": whether an answer is due. */
   #isAwaited = false;
 
   constructor(lastIndex: number, options: RaftOptions, nowMs: number) {
     this.nextIndex = lastIndex + 1;
     this.heardAtMs = nowMs;
-    this.catchUp = new CatchUp(lastIndex, nowMs);
-    this.#window = new Window(options.inflightMessagesMax, options.inflightBytesMax);
-    this.#patience = new Patience(PATIENCE_HEARTBEATS * options.heartbeatMs);
+    this.catchUp = new LearnerCatchUp(lastIndex, nowMs);
+    this.#window = new InflightWindow(options.inflightMessagesMax, options.inflightBytesMax);
+    this.#retransmitTimer = new RetransmitTimer(RETRANSMIT_HEARTBEATS * options.heartbeatMs);
   }
 
   /** Whether something may be sent now, if there is something. */
@@ -53,7 +53,7 @@ export class Progress {
 
   /** Entries up to `lastIndex` were sent. */
   onSent(lastIndex: number, bytes: number, nowMs: number): void {
-    this.#patience.begin(nowMs);
+    this.#retransmitTimer.begin(nowMs);
     if (this.mode === "probe") {
       this.#isAwaited = true;
       return;
@@ -72,10 +72,10 @@ export class Progress {
       return;
     }
     if (this.mode !== "replicate") this.#enter("replicate");
-    this.#patience.end();
+    this.#retransmitTimer.end();
     this.#window.free(matchIndex);
     this.nextIndex = Math.max(this.nextIndex, matchIndex + 1);
-    if (matchIndex < this.nextIndex - 1) this.#patience.begin(nowMs);
+    if (matchIndex < this.nextIndex - 1) this.#retransmitTimer.begin(nowMs);
   }
 
   /** The member has something else at `previousIndex`, and perhaps the same at `hint`. */
@@ -90,7 +90,7 @@ export class Progress {
   /** The member has answered a heartbeat: what it should have answered long before is lost. */
   onHeartbeatAnswer(round: number, nowMs: number): void {
     this.confirmedRound = Math.max(this.confirmedRound, round);
-    if (!this.#patience.isOver(nowMs)) return;
+    if (!this.#retransmitTimer.isOver(nowMs)) return;
     this.isInDoubt = this.mode === "replicate";
     this.#isAwaited = false;
     this.snapshot?.repeat();
@@ -99,15 +99,15 @@ export class Progress {
   /** The member needs a snapshot. */
   sendSnapshot(): void {
     this.#enter("snapshot");
-    this.snapshot = new SnapshotSender(this.#patience);
+    this.snapshot = new SnapshotSender(this.#retransmitTimer);
   }
 
-  #enter(mode: Progress["mode"]): void {
+  #enter(mode: PeerProgress["mode"]): void {
     this.mode = mode;
     this.snapshot = undefined;
     this.isInDoubt = false;
     this.#isAwaited = false;
-    this.#patience.end();
+    this.#retransmitTimer.end();
     this.#window.clear();
     this.nextIndex = this.matchIndex + 1;
   }

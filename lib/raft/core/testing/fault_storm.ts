@@ -2,8 +2,8 @@ import { CellError, SECOND } from "../../../base/mod.ts";
 import { longTailedLatency, Random, uniformLatency } from "../../../base/sim/mod.ts";
 import type { Change, MemberId } from "../../membership/mod.ts";
 import type { RaftOptions } from "../options.ts";
-import { Clients } from "./clients.ts";
-import type { LedgerMachine, MachineKind, StateMachine } from "./ledger_machine.ts";
+import { CheckingClients } from "./checking_clients.ts";
+import type { DigestStateMachine, MachineKind, StateMachine } from "./digest_state_machine.ts";
 import { SimulatedGroup } from "./simulated_group.ts";
 import type { SimulatedMember } from "./simulated_member.ts";
 
@@ -19,11 +19,11 @@ const STORM_ELECTIONS = 30;
 /**
  * Something happens this often, on average: in some storms more often than the group can stand, in others now and then.
  */
-const BLOW_ELECTIONS = [0.2, 0.6, 2];
+const FAULT_INTERVAL_ELECTIONS = [0.2, 0.6, 2];
 /** A few messages go through before a partition is there. */
 const SOON_MS_MAX = 20;
 /** The member that was asked to take over is about to send its vote requests. */
-const BETRAYED_MS_MAX = 8;
+const DEAFEN_MS_MAX = 8;
 /**
  * From the last fault to a group in which everybody has everything: elections, catching up, and changes that are under
  * way.
@@ -53,12 +53,12 @@ const NOBODY: OtherClients = { stop: () => {}, check: () => {} };
  * forget, the network loses, delays, doubles, overtakes and parts, members come and go, and clients check every answer.
  * Then it is calm, and everybody has to catch up in time.
  */
-export class Storm<Machine extends StateMachine = LedgerMachine> {
+export class FaultStorm<Machine extends StateMachine = DigestStateMachine> {
   readonly #chance: Random;
   readonly #group: SimulatedGroup<Machine>;
   readonly #machines: readonly MemberId[];
   readonly #electionMs: number;
-  readonly #blowMs: number;
+  readonly #faultIntervalMs: number;
 
   constructor(
     seed: number,
@@ -68,7 +68,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
     this.#chance = new Random(seed ^ 0x5eed);
     this.#machines = MACHINES.slice(0, this.#chance.pick(SIZES));
     this.#electionMs = this.#chance.pick(ELECTION_MS);
-    this.#blowMs = this.#electionMs * this.#chance.pick(BLOW_ELECTIONS);
+    this.#faultIntervalMs = this.#electionMs * this.#chance.pick(FAULT_INTERVAL_ELECTIONS);
     this.#group = this.#found(seed);
   }
 
@@ -80,9 +80,9 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
   run(): StormReport {
     const group = this.#group;
     const pauseMsMax = this.#electionMs * this.#chance.pick([0.02, 0.1, 0.5]);
-    const clients = new Clients(group, 6, pauseMsMax, this.#electionMs * this.#chance.pick([0.3, 1]));
+    const clients = new CheckingClients(group, 6, pauseMsMax, this.#electionMs * this.#chance.pick([0.3, 1]));
     const others = this.startOthers(group);
-    this.#blow();
+    this.#scheduleFault();
     group.run(this.#stormMs + SOON_MS_MAX);
     group.calm();
     clients.stop();
@@ -90,7 +90,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
     group.runUntil("everybody has everything", () => group.isSettled, SETTLE_MS_MAX);
     clients.checkHistory();
     others.check();
-    const last = new Clients(group, 2, 10, 500);
+    const last = new CheckingClients(group, 2, 10, 500);
     group.runUntil("a write and a read after the storm", () => last.writes > 0 && last.reads > 0, 5 * SECOND);
     last.stop();
     group.runUntil("everybody has the last write", () => group.isSettled, 5 * SECOND);
@@ -136,16 +136,16 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
   }
 
   /** Lets something go wrong, again and again. */
-  #blow(): void {
+  #scheduleFault(): void {
     const { timeline } = this.#group;
-    timeline.after(this.#chance.next() * 2 * this.#blowMs, () => {
+    timeline.after(this.#chance.next() * 2 * this.#faultIntervalMs, () => {
       if (timeline.now >= this.#stormMs) return;
-      this.#chance.pick(this.#blows)();
-      this.#blow();
+      this.#chance.pick(this.#faults)();
+      this.#scheduleFault();
     });
   }
 
-  readonly #blows: readonly (() => void)[] = [
+  readonly #faults: readonly (() => void)[] = [
     () => this.#group.crash(this.#victim()),
     () => this.#group.crash(this.#victim()),
     () => this.#crashAll(),
@@ -159,9 +159,9 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
     () => this.#changeMembers(),
     () => this.#changeMembers(),
     () => this.#transfer(),
-    () => this.#strand(),
-    () => this.#betray(),
-    () => this.#tear(),
+    () => this.#isolateLeader(),
+    () => this.#transferAndDeafen(),
+    () => this.#removeAndPartition(),
   ];
 
   /** The leader, half of the time: there it hurts most. */
@@ -224,7 +224,7 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
   }
 
   /** A leader is cut off with much that nobody else has: later it has to give that up. */
-  #strand(): void {
+  #isolateLeader(): void {
     const { leader } = this.#group;
     if (leader === undefined) return;
     this.#partSoon([leader.id]);
@@ -235,24 +235,24 @@ export class Storm<Machine extends StateMachine = LedgerMachine> {
   }
 
   /** A leader hands over, and does not hear that it was replaced. */
-  #betray(): void {
+  #transferAndDeafen(): void {
     const { leader, timeline, network } = this.#group;
     if (leader === undefined) return;
     this.#transfer();
-    timeline.after(this.#chance.next() * BETRAYED_MS_MAX, () => {
+    timeline.after(this.#chance.next() * DEAFEN_MS_MAX, () => {
       this.#group.note(`deaf: ${leader.id}`);
       for (const from of this.#machines) network.cut(from, leader.id);
     });
   }
 
   /** Other members take over from most of the old ones, and those are cut off before they know. */
-  #tear(): void {
+  #removeAndPartition(): void {
     const { leader } = this.#group;
     if (leader === undefined) return;
-    const staying = this.#machines.filter((id) => id === leader.id || this.#chance.withProbability(0.3));
-    const changes = this.#machines.map((id): Change => ({ kind: staying.includes(id) ? "voter" : "remove", id }));
-    this.#askLeader(`only ${staying} stay`, ({ raft }) => raft.changeMembers(changes));
-    this.#partSoon(staying);
+    const remaining = this.#machines.filter((id) => id === leader.id || this.#chance.withProbability(0.3));
+    const changes = this.#machines.map((id): Change => ({ kind: remaining.includes(id) ? "voter" : "remove", id }));
+    this.#askLeader(`only ${remaining} stay`, ({ raft }) => raft.changeMembers(changes));
+    this.#partSoon(remaining);
   }
 
   #partSoon(side: readonly MemberId[]): void {

@@ -2,13 +2,13 @@ import type { MemberId } from "../membership/mod.ts";
 import { quorumReached } from "../quorum/mod.ts";
 import type { MemberState } from "./member_state.ts";
 import type { RaftPeers } from "./raft_peers.ts";
-import type { Progress } from "./progress.ts";
+import type { PeerProgress } from "./peer_progress.ts";
 
 /**
  * Whether a leader is still followed. It counts its heartbeats in rounds; a member that answers one has followed it
  * after the round began. A round that a quorum has answered proves that no other leader had been elected when it began.
  */
-export class LeaderAuthority {
+export class LeaderQuorumCheck {
   /** The last round that a quorum has answered. */
   confirmedRound = 0;
   round = 0;
@@ -19,7 +19,7 @@ export class LeaderAuthority {
   /**
    * Whether no quorum has said anything for an election time-out. Any message counts: a heartbeat waits behind the
    * entries that are on their way, and a leader that resigned over it would leave a busy group without one. Only the
-   * second look counts: after a pause of the whole process, the messages may be there and not read yet.
+   * second check counts: after a pause of the whole process, the messages may be there and not read yet.
    */
   isLost(nowMs: number): boolean {
     const wasAlone = this.#wasAlone;
@@ -36,7 +36,7 @@ export class LeaderAuthority {
     this.confirm();
   }
 
-  sendHeartbeat(to: MemberId, progress: Progress): void {
+  sendHeartbeat(to: MemberId, progress: PeerProgress): void {
     const { id: from, term, outbox } = this.state;
     // Never more than the member has: it would commit entries of its own that this leader does not know.
     const commitIndex = Math.min(progress.matchIndex, this.state.commitIndex);

@@ -2,7 +2,7 @@ import { SECOND } from "../../../base/mod.ts";
 import type { MemberId } from "../../membership/mod.ts";
 import type { Entry } from "../log_entry.ts";
 import { foundingState, type StoredState } from "../stored_state.ts";
-import { encodeAssignment, LEDGER } from "./ledger_machine.ts";
+import { DIGEST_MACHINE, encodeAssignment } from "./digest_state_machine.ts";
 import { type GroupOptions, SimulatedGroup } from "./simulated_group.ts";
 import type { SimulatedMember } from "./simulated_member.ts";
 
@@ -11,7 +11,7 @@ export function groupWithLeader(
   machines: readonly MemberId[],
   options: Partial<GroupOptions> = {},
 ): { readonly group: SimulatedGroup; readonly leader: SimulatedMember; readonly followers: SimulatedMember[] } {
-  const group = new SimulatedGroup(LEDGER, { seed: 1, machines, founders: machines.length, ...options });
+  const group = new SimulatedGroup(DIGEST_MACHINE, { seed: 1, machines, founders: machines.length, ...options });
   group.runUntil("a leader", () => group.leader !== undefined && group.isSettled, 5 * SECOND);
   const leader = group.leader!;
   return { group, leader, followers: group.up.filter(({ id }) => id !== leader.id) };

@@ -34,7 +34,7 @@ export function encodeAssignment({ key, value }: Assignment): Uint8Array {
 }
 
 /** A state machine that notices when an entry is missing, doubled or another one: each goes into its digest. */
-export class LedgerMachine implements StateMachine {
+export class DigestStateMachine implements StateMachine {
   index = 0;
   digest = 0;
   values: Record<string, number> = {};
@@ -53,16 +53,16 @@ export class LedgerMachine implements StateMachine {
     return encoder.encode(JSON.stringify([this.index, this.digest, this.values]));
   }
 
-  static load(bytes: Uint8Array): LedgerMachine {
-    const machine = new LedgerMachine();
+  static load(bytes: Uint8Array): DigestStateMachine {
+    const machine = new DigestStateMachine();
     [machine.index, machine.digest, machine.values] = JSON.parse(decoder.decode(bytes));
     return machine;
   }
 }
 
-export const LEDGER: MachineKind<LedgerMachine> = {
-  create: () => new LedgerMachine(),
-  load: LedgerMachine.load,
+export const DIGEST_MACHINE: MachineKind<DigestStateMachine> = {
+  create: () => new DigestStateMachine(),
+  load: DigestStateMachine.load,
   encode: encodeAssignment,
   valueOf: ({ values }, key) => values[key],
 };

@@ -7,7 +7,7 @@ import type { MemberState } from "./member_state.ts";
 import type { Append, Heartbeat, Message, SnapshotSent, VoteRequest } from "./raft_message.ts";
 
 /** The role that a member has, and all that changes it. */
-export class Roles {
+export class RoleTransitions {
   current: Follower | Candidate | Leader;
   #refusedReads: number[] = [];
 

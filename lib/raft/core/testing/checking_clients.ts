@@ -1,7 +1,7 @@
 import { CellError } from "../../../base/mod.ts";
 import type { MemberId } from "../../membership/mod.ts";
 import { isLinearizable, type Operation, REGISTER, type RegisterInput } from "../../testing/linearizability.ts";
-import type { StateMachine } from "./ledger_machine.ts";
+import type { StateMachine } from "./digest_state_machine.ts";
 import type { SimulatedGroup } from "./simulated_group.ts";
 import type { SimulatedMember } from "./simulated_member.ts";
 
@@ -19,7 +19,7 @@ const REFUSED_PAUSE_MS = 5;
 type Step = Operation<RegisterInput, number | "none" | "done">;
 
 /** Clients that write and clients that read, one thing after another each. They check every answer. */
-export class Clients<Machine extends StateMachine> {
+export class CheckingClients<Machine extends StateMachine> {
   /** Writes and reads that were answered. */
   writes = 0;
   reads = 0;
@@ -28,12 +28,12 @@ export class Clients<Machine extends StateMachine> {
   #isOver = false;
   #value = 0;
 
-  /** A client that has no answer after `patienceMs` goes on; what it asked for may have been done. */
+  /** A client that has no answer after `timeoutMs` goes on; what it asked for may have been done. */
   constructor(
     private readonly group: SimulatedGroup<Machine>,
     count: number,
     private readonly pauseMsMax: number,
-    private readonly patienceMs: number,
+    private readonly timeoutMs: number,
   ) {
     for (let client = 0; client < count; client++) this.#next(client % 2 === 0, group.chance.pick(group.ids));
   }
@@ -70,7 +70,7 @@ export class Clients<Machine extends StateMachine> {
     };
     timeline.after(1 + chance.next() * this.pauseMsMax, () => {
       if (this.#isOver) return;
-      timeline.after(this.patienceMs, () => goOn(chance.pick(ids)));
+      timeline.after(this.timeoutMs, () => goOn(chance.pick(ids)));
       this.#ask(isWriter, to, goOn);
     });
   }

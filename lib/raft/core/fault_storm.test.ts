@@ -1,15 +1,15 @@
 import { expect, test } from "bun:test";
 import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
-import { LEDGER } from "./testing/ledger_machine.ts";
-import { Storm } from "./testing/storm.ts";
+import { DIGEST_MACHINE } from "./testing/digest_state_machine.ts";
+import { FaultStorm } from "./testing/fault_storm.ts";
 
 const SEEDS = soakSize(60, 5_000);
 
 test("whatever fails, nothing is lost or read too old, and in the end everybody has everything", () => {
   const sum = { writes: 0, reads: 0 };
   forEachSeed({ file: "lib/raft/core/storm", test: "whatever fails", count: SEEDS }, (seed) => {
-    const storm = new Storm(seed, LEDGER);
+    const storm = new FaultStorm(seed, DIGEST_MACHINE);
     try {
       const { writes, reads } = storm.run();
       sum.writes += writes;

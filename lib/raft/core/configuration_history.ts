@@ -6,7 +6,7 @@ import type { Base } from "./snapshot.ts";
  * The members at every position of the log that is held. A member goes by the last configuration in its log, committed
  * or not (section 4.1 of the thesis); when that entry is replaced, the one before it holds again.
  */
-export class Configurations {
+export class ConfigurationHistory {
   /** In order; the first is that of the log's base. */
   #known: { readonly index: number; readonly configuration: Configuration }[];
 

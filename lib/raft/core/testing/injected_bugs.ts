@@ -1,13 +1,13 @@
 import { replaceMethod } from "../../../base/testing/mod.ts";
-import { Applying } from "../applying.ts";
-import { Configurations } from "../configurations.ts";
+import { ApplyQueue } from "../apply_queue.ts";
+import { ConfigurationHistory } from "../configuration_history.ts";
 import { Leader } from "../leader.ts";
 import { Log } from "../log.ts";
 import { MemberChanges } from "../member_changes.ts";
 import { MemberState } from "../member_state.ts";
 import { RaftOutbox } from "../raft_outbox.ts";
-import { ReadRounds } from "../read_rounds.ts";
-import { Writes } from "../writes.ts";
+import { ReadIndexQueue } from "../read_index_queue.ts";
+import { PendingWrites } from "../pending_writes.ts";
 import { FaultyDisk } from "./faulty_disk.ts";
 import { SimulatedMember } from "./simulated_member.ts";
 
@@ -66,8 +66,8 @@ export const BUGS: readonly Bug[] = [
     name: "a read is answered without asking if the leader still leads",
     seeds: 2_000,
     inject: () =>
-      replaceMethod(ReadRounds.prototype, "takeConfirmed", (original) =>
-        function (this: ReadRounds) {
+      replaceMethod(ReadIndexQueue.prototype, "takeConfirmed", (original) =>
+        function (this: ReadIndexQueue) {
           return original.call(this, Infinity);
         }),
   },
@@ -90,8 +90,8 @@ export const BUGS: readonly Bug[] = [
     name: "a leader counts itself before its disk has the entry",
     seeds: 100,
     inject: () =>
-      replaceMethod(Writes.prototype, "take", (original) =>
-        function (this: Writes, log, nowMs) {
+      replaceMethod(PendingWrites.prototype, "take", (original) =>
+        function (this: PendingWrites, log, nowMs) {
           const write = original.call(this, log, nowMs);
           this.durableIndex = log.lastIndex;
           return write;
@@ -109,14 +109,14 @@ export const BUGS: readonly Bug[] = [
   {
     name: "a write counts for entries that have replaced its own",
     seeds: 2_000,
-    inject: () => replaceMethod(Writes.prototype, "invalidateFrom", () => () => {}),
+    inject: () => replaceMethod(PendingWrites.prototype, "invalidateFrom", () => () => {}),
   },
   {
     name: "entries are applied before they are committed",
     seeds: 50,
     inject: () =>
-      replaceMethod(Applying.prototype, "take", (original) =>
-        function (this: Applying, log) {
+      replaceMethod(ApplyQueue.prototype, "take", (original) =>
+        function (this: ApplyQueue, log) {
           return original.call(this, log, log.lastIndex);
         }),
   },
@@ -124,7 +124,7 @@ export const BUGS: readonly Bug[] = [
     name: "only the new half of a joint configuration decides",
     seeds: 100,
     inject: () =>
-      replaceGetter(Configurations.prototype, "current", (original) =>
+      replaceGetter(ConfigurationHistory.prototype, "current", (original) =>
         function () {
           return { ...original.call(this), outgoing: [] };
         }),

@@ -4,7 +4,7 @@ import type { Message } from "./raft_message.ts";
 import type { RaftOptions } from "./options.ts";
 import { Raft } from "./raft.ts";
 import { NOTHING_STORED, type StoredState } from "./stored_state.ts";
-import { groupWithLeader, storedLog } from "./testing/setting.ts";
+import { groupWithLeader, storedLog } from "./testing/group_fixtures.ts";
 
 const THREE = ["a", "b", "c"];
 

@@ -4,7 +4,7 @@ interface Batch {
 }
 
 /** Entries that were handed on and not confirmed yet, in batches; full when there are too many batches or bytes. */
-export class Window {
+export class InflightWindow {
   #batches: Batch[] = [];
   #bytes = 0;
 

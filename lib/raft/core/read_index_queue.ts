@@ -14,7 +14,7 @@ export interface PendingRead {
  * the leader. One round serves all reads that wait when it begins, and the next begins when it is answered: many
  * readers cost no more messages than one.
  */
-export class ReadRounds {
+export class ReadIndexQueue {
   #waiting: PendingRead[] = [];
   #asked: { readonly round: number; readonly index: number; readonly reads: readonly PendingRead[] } | undefined;
 

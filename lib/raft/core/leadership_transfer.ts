@@ -4,7 +4,7 @@ import type { MemberState } from "./member_state.ts";
 import type { RaftPeers } from "./raft_peers.ts";
 
 /** Gives leadership to another member: one that was chosen, or any when this one is no voter any more. */
-export class Handover {
+export class LeadershipTransfer {
   #to: MemberId | undefined;
   #untilMs = Infinity;
   /** When the member is asked, again and again in case that the question is lost. */

@@ -7,7 +7,7 @@ const WAIT_MS_MAX = 30 * SECOND;
  * How long a leader waits for an answer before it takes the message for lost. It waits twice as long each
  * time it has asked again: over a slow link, large messages that are repeated early only make the link slower.
  */
-export class Patience {
+export class RetransmitTimer {
   #waitMs: number;
   #sinceMs = Infinity;
 

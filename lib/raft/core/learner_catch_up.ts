@@ -3,7 +3,7 @@
  * beginning of the round; it has caught up when a round was shorter than an election time-out. As a voter, it then
  * holds up a commit no longer than an election would.
  */
-export class CatchUp {
+export class LearnerCatchUp {
   constructor(private targetIndex: number, private sinceMs: number) {}
 
   /** Looks at the member's progress; true once a round is done that was quick enough. */
