@@ -1,12 +1,17 @@
 import { Vivaldi } from "../../lib/vivaldi/mod.ts";
-import { SerfNode } from "../../lib/vivaldi/testing/serf_node.ts";
-import { type Errors, type Picks, Swarm, type SwarmOptions } from "../../lib/vivaldi/testing/swarm.ts";
+import { SerfReferenceNode } from "../../lib/vivaldi/testing/serf_reference_node.ts";
+import {
+  type Errors,
+  type Picks,
+  SimulatedSwarm,
+  type SwarmOptions,
+} from "../../lib/vivaldi/testing/simulated_swarm.ts";
 import { median } from "../harness/statistics.ts";
 
 /** The two sides of every comparison. */
 export const PRESETS = {
   Cell: (random: () => number) => new Vivaldi(random),
-  serf: (random: () => number) => new SerfNode(random),
+  serf: (random: () => number) => new SerfReferenceNode(random),
 };
 export type Preset = keyof typeof PRESETS;
 
@@ -40,7 +45,7 @@ export function picksOf(
   scenario: Scenario,
   preset: Preset,
   samples: number,
-  ways: readonly Parameters<Swarm["picks"]>[],
+  ways: readonly Parameters<SimulatedSwarm["picks"]>[],
 ): Picks[] {
   const runs = SEEDS.map((seed) => {
     const swarm = swarmOf(scenario, preset, seed);
@@ -51,9 +56,9 @@ export function picksOf(
 }
 
 /** Serf has no near peers. */
-function swarmOf(scenario: Scenario, preset: Preset, seed: number): Swarm {
+function swarmOf(scenario: Scenario, preset: Preset, seed: number): SimulatedSwarm {
   const seeksNear = scenario.seeksNear === true && preset === "Cell";
-  return new Swarm({ ...scenario, seeksNear, makeNode: PRESETS[preset], seed });
+  return new SimulatedSwarm({ ...scenario, seeksNear, makeNode: PRESETS[preset], seed });
 }
 
 function medianOf<T extends Record<keyof T, number>>(runs: readonly T[]): T {

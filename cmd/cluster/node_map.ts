@@ -1,5 +1,5 @@
 import type { Placed } from "../../lib/cluster/vivaldi_role/mod.ts";
-import { principalPlane } from "../../lib/vivaldi/mod.ts";
+import { pcaProjection } from "../../lib/vivaldi/mod.ts";
 import { formatRtt } from "./rtt_format.ts";
 
 /** The output of `cell topology --map --json`: the nodes by the first two principal components of their coordinates. */
@@ -21,7 +21,7 @@ const SVG_LEGEND = "red: this node; ring: a node's height";
 
 /** The map of nodes. There is at least one. */
 export function nodeMapOf(placed: readonly Placed[]): NodeMap {
-  const { points, shown } = principalPlane(placed.map(({ coordinate }) => coordinate.vector));
+  const { points, shown } = pcaProjection(placed.map(({ coordinate }) => coordinate.vector));
   const nodes = placed.map(({ name, id, isSelf, coordinate: { heightMs, error } }, index) => {
     const [xMs, yMs] = points[index]!;
     return { name, id, isSelf, xMs, yMs, heightMs, error };

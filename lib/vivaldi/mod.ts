@@ -1,17 +1,17 @@
 /**
  * Network coordinates: each node has a point whose distance to another node's point predicts their round trip. A few
  * samples a node replace the measurement of every pair. No I/O, no clock, no chance of its own: `lib/cluster/coordinates`
- * drives it in the agent, `testing/swarm.ts` in a simulation.
+ * drives it in the agent, `testing/simulated_swarm.ts` in a simulation.
  *
  * **Sources.** "Dabek" is Dabek et al., "Vivaldi: a decentralized network coordinate system", SIGCOMM 2004. "Ledlie" is
  * Ledlie et al., "Network coordinates in the wild", NSDI 2007. The defences follow Seibert et al., "Newton: securing
- * virtual coordinates by enforcing physical laws", 2014. `testing/serf_node.ts` is hashicorp/serf, for comparisons.
+ * virtual coordinates by enforcing physical laws", 2014. `testing/serf_reference_node.ts` is hashicorp/serf, for comparisons.
  *
  * **A sample** (`Vivaldi.observe`):
  * 1. An invalid coordinate or round trip is counted and changes nothing.
  * 2. The lowest of the peer's last round trips removes the delay of queues (`sampled_peer.ts`).
  * 3. The node moves. In Dabek's rule only the last sample pulls, so the node never comes to rest.
- *    Here the springs to the last 32 peers pull together (`relaxation.ts`).
+ *    Here the springs to the last 32 peers pull together (`spring_relaxation.ts`).
  * 4. Gravity pulls a little toward the origin, so that the whole does not drift away.
  * 5. The published coordinate follows only if it is off by a good part of the usual error.
  *
@@ -41,7 +41,7 @@ export {
   VALID_COORDINATE,
 } from "./coordinate.ts";
 export { decodeCoordinate, encodeCoordinate } from "./coordinate_codec.ts";
-export { nearestOf } from "./nearest.ts";
-export { principalPlane } from "./principal_plane.ts";
+export { nearestOf } from "./nearest_items.ts";
+export { pcaProjection } from "./pca_projection.ts";
 export { SPRINGS_MAX } from "./springs.ts";
 export { SAMPLES_PER_NEAR, Vivaldi } from "./vivaldi.ts";

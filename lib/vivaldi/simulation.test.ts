@@ -3,17 +3,19 @@ import { seededRandom } from "../base/mod.ts";
 import { magnitudeOf } from "./coordinate.ts";
 import { distanceMs, Vivaldi } from "./mod.ts";
 import { ATTACKS } from "./testing/attacks.ts";
-import { SerfNode } from "./testing/serf_node.ts";
-import { Swarm, type SwarmOptions } from "./testing/swarm.ts";
+import { SerfReferenceNode } from "./testing/serf_reference_node.ts";
+import { SimulatedSwarm, type SwarmOptions } from "./testing/simulated_swarm.ts";
 import { circle, detours, grid, line, matrixOf, shapeless, trace, twoClusters } from "./testing/topologies.ts";
 
 const WORLD = detours(80, 1);
 const measured = trace();
 
-const serfIn = (dimensions: number) => ({ makeNode: (random: () => number) => new SerfNode(random, dimensions) });
+const serfIn = (dimensions: number) => ({
+  makeNode: (random: () => number) => new SerfReferenceNode(random, dimensions),
+});
 
-function after(rounds: number, options: Partial<SwarmOptions>): Swarm {
-  const swarm = new Swarm({ matrix: WORLD, seed: 1, neighbours: 32, ...options });
+function after(rounds: number, options: Partial<SwarmOptions>): SimulatedSwarm {
+  const swarm = new SimulatedSwarm({ matrix: WORLD, seed: 1, neighbours: 32, ...options });
   swarm.run(rounds);
   return swarm;
 }

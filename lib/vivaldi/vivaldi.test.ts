@@ -8,10 +8,10 @@ import {
   encodeCoordinate,
   flawOf,
   nearestOf,
-  principalPlane,
+  pcaProjection,
   Vivaldi,
 } from "./mod.ts";
-import { SerfNode } from "./testing/serf_node.ts";
+import { SerfReferenceNode } from "./testing/serf_reference_node.ts";
 import { NEAR_PEERS, PEERS_MAX, RTT_MS_MAX } from "./vivaldi.ts";
 
 const at = (...parts: number[]): Coordinate => ({
@@ -51,7 +51,7 @@ test.each(
   expect([vivaldi.coordinate, vivaldi.measuredMs("peer")]).toEqual([origin(), undefined]);
 });
 
-test.each([["Cell", node()], ["serf", new SerfNode(seededRandom(1))]])(
+test.each([["Cell", node()], ["serf", new SerfReferenceNode(seededRandom(1))]])(
   "the most extreme valid samples leave a coordinate of %s valid",
   (_, vivaldi) => {
     const random = seededRandom(2);
@@ -70,10 +70,10 @@ test.each([["Cell", node()], ["serf", new SerfNode(seededRandom(1))]])(
 );
 
 test("the filter hides three slow round trips in a row, and believes the fourth; serf's takes the median", () => {
-  const filtered = (vivaldi: Vivaldi | SerfNode): unknown[] =>
+  const filtered = (vivaldi: Vivaldi | SerfReferenceNode): unknown[] =>
     [10, 500, 90, 80, 70, 5].map((rttMs) => vivaldi.observe(rttMs, at(), "peer") && vivaldi.estimateMs("peer", at()));
   expect(filtered(node())).toEqual([10, 10, 10, 10, 70, 5]);
-  expect(filtered(new SerfNode(seededRandom(1)))).toEqual([10, 500, 90, 90, 80, 70]);
+  expect(filtered(new SerfReferenceNode(seededRandom(1)))).toEqual([10, 500, 90, 90, 80, 70]);
 });
 
 test("a node remembers at most PEERS_MAX peers, and keeps those that it samples again", () => {
@@ -121,8 +121,8 @@ test("the nearest few are the beginning of a stable sort", () => {
 
 test("the principal plane keeps the distances of points that lie in any plane", () => {
   const vectors = [[0, 0], [90, 0], [10, 30], [50, -20]].map(([u, v]) => [0.6 * u!, 7, v!, 0.8 * u!]);
-  const { points, shown } = principalPlane(vectors);
+  const { points, shown } = pcaProjection(vectors);
   expect(shown).toBeCloseTo(1);
   expect(Math.hypot(points[1]![0] - points[2]![0], points[1]![1] - points[2]![1])).toBeCloseTo(Math.hypot(80, 30));
-  expect(principalPlane([[1, 2], [1, 2]])).toEqual({ points: [[0, 0], [0, 0]], shown: 1 });
+  expect(pcaProjection([[1, 2], [1, 2]])).toEqual({ points: [[0, 0], [0, 0]], shown: 1 });
 });

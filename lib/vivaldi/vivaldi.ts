@@ -8,9 +8,9 @@ import {
   movementMs,
   origin,
 } from "./coordinate.ts";
-import { nearestOf } from "./nearest.ts";
+import { nearestOf } from "./nearest_items.ts";
 import { SampledPeer } from "./sampled_peer.ts";
-import { Relaxation } from "./relaxation.ts";
+import { SpringRelaxation } from "./spring_relaxation.ts";
 
 /** A longer round trip is a stalled process or a clock's jump. The value is serf's. */
 export const RTT_MS_MAX = 10 * SECOND;
@@ -53,7 +53,7 @@ export class Vivaldi {
   };
   readonly #peers = new Map<string, SampledPeer>();
   #roundTrips = 0;
-  #rule: Relaxation;
+  #rule: SpringRelaxation;
   #coordinate: Coordinate;
   #published: Coordinate;
 
@@ -62,7 +62,7 @@ export class Vivaldi {
    * ignored.
    */
   constructor(private readonly random: () => number, saved?: Coordinate) {
-    this.#rule = new Relaxation(this.random);
+    this.#rule = new SpringRelaxation(this.random);
     const isSaved = saved !== undefined && this.admits(saved);
     this.#coordinate = this.#published = isSaved ? saved : origin();
   }
@@ -165,7 +165,7 @@ export class Vivaldi {
   #reset(): void {
     this.stats.resets++;
     this.#peers.clear();
-    this.#rule = new Relaxation(this.random);
+    this.#rule = new SpringRelaxation(this.random);
     this.#coordinate = origin();
   }
 }

@@ -9,8 +9,8 @@ import {
   encodeCoordinate,
   Vivaldi,
 } from "../../../lib/vivaldi/mod.ts";
-import { SerfNode } from "../../../lib/vivaldi/testing/serf_node.ts";
-import type { SwarmNode } from "../../../lib/vivaldi/testing/swarm.ts";
+import { SerfReferenceNode } from "../../../lib/vivaldi/testing/serf_reference_node.ts";
+import type { SwarmNode } from "../../../lib/vivaldi/testing/simulated_swarm.ts";
 import { type Case, compare, interleave } from "../../harness/mod.ts";
 
 /** Short rounds: most of them run without a switch to another process. */
@@ -32,7 +32,7 @@ export const vivaldiCosts: Case = {
     const observing = await interleave(
       ROUNDS,
       observer(new Vivaldi(Math.random), places),
-      observer(new SerfNode(Math.random), places),
+      observer(new SerfReferenceNode(Math.random), places),
     );
     const vectors = places.map(({ vector }) => vector);
     const distances = await interleave(

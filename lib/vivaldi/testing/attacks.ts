@@ -1,7 +1,7 @@
 import type { Coordinate } from "../coordinate.ts";
 
 /** What a lying node knows when it answers a probe. */
-export interface Occasion {
+export interface ProbeContext {
   /** The coordinate that it would give if it were honest. */
   readonly honest: Coordinate;
   readonly rttMs: number;
@@ -11,7 +11,7 @@ export interface Occasion {
 }
 
 /** A lying node's answer. It can delay the answer, and never hasten it. */
-export type Attack = (occasion: Occasion) => { readonly coordinate: Coordinate; readonly rttMs: number };
+export type Attack = (probe: ProbeContext) => { readonly coordinate: Coordinate; readonly rttMs: number };
 
 /** The attacks of Kaafar et al. 2006 and Chan-Tin et al. 2009. The liars collude, and claim an error of 1 %. */
 export const ATTACKS = {

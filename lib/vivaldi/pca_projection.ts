@@ -13,7 +13,7 @@ export interface Plane {
 }
 
 /** Projects vectors of one dimension onto their first two principal components. */
-export function principalPlane(vectors: readonly (readonly number[])[]): Plane {
+export function pcaProjection(vectors: readonly (readonly number[])[]): Plane {
   const mean = (vectors[0] ?? []).map((_, axis) => sum(vectors.map((vector) => vector[axis]!)) / vectors.length);
   const centred = vectors.map((vector) => vector.map((part, axis) => part - mean[axis]!));
   const first = widestAxis(centred);

@@ -51,7 +51,7 @@ type Step = Coordinate & { readonly vector: number[] };
  * Moves a node toward the place where the springs to its last peers are at rest: one round of reweighted least squares a
  * sample. `mod.ts` explains the three defences.
  */
-export class Relaxation {
+export class SpringRelaxation {
   readonly #springs = new Springs();
   #steps = 0;
   #usualRttMs = 0;

@@ -46,7 +46,7 @@ export interface Picks {
 const PICKS = 4000;
 
 /** Nodes that sample each other in rounds. One seed gives all presets the same neighbours, samples and noise. */
-export class Swarm {
+export class SimulatedSwarm {
   /** May be replaced: routes change. A round trip of 0 is a pair that cannot reach each other. */
   matrix: Matrix;
   readonly nodes: SwarmNode[];

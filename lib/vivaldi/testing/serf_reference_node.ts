@@ -12,7 +12,7 @@ import {
   vectorOf,
 } from "../coordinate.ts";
 import { pullToOrigin, RTT_MS_MAX } from "../vivaldi.ts";
-import type { SwarmNode } from "./swarm.ts";
+import type { SwarmNode } from "./simulated_swarm.ts";
 
 /** c_c and c_e: the shares by which a sample moves the coordinate and the error (Dabek, sections 2.5 and 4.1). */
 const STEP_SHARE = 0.25;
@@ -26,7 +26,7 @@ const FILTER_SAMPLES = 3;
  * The reference of all comparisons: the algorithm and the values of hashicorp/serf. In Dabek's rule (figure 3) only the last
  * sample pulls. It has no defence against liars, and publishes every step.
  */
-export class SerfNode implements SwarmNode {
+export class SerfReferenceNode implements SwarmNode {
   coordinate = origin();
   readonly #peers = new Map<string, { readonly window: number[]; samples: number; rttMs: number }>();
   readonly #residualsMs = new Float64Array(ADJUSTMENT_SAMPLES);
