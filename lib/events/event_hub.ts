@@ -8,7 +8,7 @@ import { FreeRoom } from "./free_room.ts";
 import type { InstanceKeeper } from "./instance_watch.ts";
 import { LocalHandlers, type LocalParty } from "./local_handlers.ts";
 import { type EventCluster, NewsKeeper } from "./news_keeper.ts";
-import { PeerLines } from "./peer_lines.ts";
+import { PeerChannels } from "./peer_lines.ts";
 
 /** After the agent's start, processes of `cell run` have this long to offer their events again. */
 const OFFER_AGAIN_MS = 5 * SECOND;
@@ -17,7 +17,7 @@ const CLOSE_MS_MAX = 5 * SECOND;
 
 /** The agent, as events need it. */
 export interface EventHubOptions extends InstanceKeeper {
-  /** Where the events and the book of handlers are kept. It is made at the first need. */
+  /** Where the events and the handler registry are kept. It is made at the first need. */
   readonly folder: string;
   readonly cluster: EventCluster;
   /** The releases of this node that have events. */
@@ -30,7 +30,7 @@ export interface EventHubOptions extends InstanceKeeper {
 export class EventHub {
   readonly store: EventStore;
   readonly news: NewsKeeper;
-  readonly lines: PeerLines;
+  readonly channels: PeerChannels;
   #core!: EventCore;
   readonly #handlers: LocalHandlers;
   readonly #offered = new Set<LocalParty>();
@@ -46,7 +46,7 @@ export class EventHub {
     const tell = (news: (core: EventCore) => void): void => this.tell(news);
     this.store = new EventStore(join(folder, "events.db"), log, () => this.#advanceSoon());
     this.news = new NewsKeeper(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
-    this.lines = new PeerLines({ link: () => this.news.link, tell, log });
+    this.channels = new PeerChannels({ link: () => this.news.link, tell, log });
     this.#handlers = new LocalHandlers({ tell, onChange: () => this.look(), keeper: options });
   }
 
@@ -54,9 +54,9 @@ export class EventHub {
   static async open(options: EventHubOptions): Promise<EventHub> {
     const hub = new EventHub(options);
     const stored = await hub.store.load((late) => hub.tell((core) => core.restore(late)));
-    hub.#core = new EventCore(hub.#host(), hub.news.book, stored);
+    hub.#core = new EventCore(hub.#host(), hub.news.registry, stored);
     const deployed = new Set(options.deployed().map(({ party }) => party.service));
-    hub.#expected = hub.news.book.own.parties.filter(({ service }) => !deployed.has(service));
+    hub.#expected = hub.news.registry.own.parties.filter(({ service }) => !deployed.has(service));
     setTimeout(() => {
       hub.#expected = [];
       hub.look();
@@ -79,10 +79,10 @@ export class EventHub {
     const all = [...local.map(({ party }) => party), ...this.#handlers.parties, ...this.#expected];
     // The first of each counts: a connection remembers its release as it was before a promotion.
     const parties = [...Map.groupBy(all, (party) => `${party.service} ${party.sinceMs}`).values()].map(([one]) => one!);
-    const { book } = this.news;
-    const { revision } = book;
-    book.declare(this.#isLeaving ? [] : parties, Date.now());
-    if (book.revision !== revision) this.news.look();
+    const { registry } = this.news;
+    const { revision } = registry;
+    registry.declare(this.#isLeaving ? [] : parties, Date.now());
+    if (registry.revision !== revision) this.news.look();
   }
 
   /** Adds the events of a process of `cell run`, and returns the function that takes them back. Throws INVALID_ARGUMENT. */
@@ -106,7 +106,7 @@ export class EventHub {
   add(event: NewEvent): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#ending.signal.aborted) throw new CellError("UNAVAILABLE", "the nucleus is going down");
-      this.store.assertRoom();
+      this.store.assertHeadroom();
       this.tell((core) => core.publish(event, (error) => (error === undefined ? resolve() : reject(error))));
     });
   }
@@ -134,13 +134,13 @@ export class EventHub {
     this.#ending.abort();
     this.#timer.stop();
     this.news.close();
-    this.lines.close();
+    this.channels.close();
     await answerWithin(this.store.close(), CLOSE_MS_MAX);
     await this.#handlers.close();
   }
 
   #host(): EventHost {
-    const { lines, options: { wake, log } } = this;
+    const { channels, options: { wake, log } } = this;
     const machine = new FreeRoom();
     return {
       journal: this.store,
@@ -148,11 +148,11 @@ export class EventHub {
       steadyMs: () => performance.now(),
       wallMs: Date.now,
       random: Math.random,
-      room: () => machine.room,
-      dial: (node) => lines.dial(node),
-      hangUp: (node) => lines.hangUp(node),
-      request: (node, request) => lines.request(node, request),
-      reply: (node, reply) => lines.reply(node, reply),
+      resources: () => machine.resources,
+      dial: (node) => channels.dial(node),
+      hangUp: (node) => channels.hangUp(node),
+      request: (node, request) => channels.request(node, request),
+      reply: (node, reply) => channels.reply(node, reply),
       run: (delivery, then) =>
         void this.#handlers.deliver(delivery).then((outcome) => {
           if (!this.#ending.signal.aborted) this.tell(() => then(outcome));

@@ -92,9 +92,9 @@ test("publishing fails while the disk is far behind", async () => {
   // Counted as large, and small to write.
   const payload = Object.defineProperty(new Uint8Array(1), "length", { value: MIB });
   for (let sequence = 1; sequence <= UNWRITTEN_BYTES_MAX / MIB; sequence++) store.write(add(sequence, ["h"], payload));
-  expect(thrownBy(() => store.assertRoom())).toMatchObject({ code: "RESOURCE_EXHAUSTED", retryable: true });
+  expect(thrownBy(() => store.assertHeadroom())).toMatchObject({ code: "RESOURCE_EXHAUSTED", retryable: true });
   await store.flushed();
-  store.assertRoom();
+  store.assertHeadroom();
   await store.close();
 });
 
@@ -114,7 +114,7 @@ test.each([
   const before = readFileSync(path);
   const store = new EventStore(path, () => {}, () => {});
   expect(await store.load()).toEqual([]);
-  expect(thrownBy(() => store.assertRoom())).toMatchObject({ code, message: expect.stringContaining(words) });
+  expect(thrownBy(() => store.assertHeadroom())).toMatchObject({ code, message: expect.stringContaining(words) });
   await store.close();
   expect(readFileSync(path)).toEqual(before);
 });
@@ -153,6 +153,6 @@ test("a file that cannot be read at the start is read as soon as it can", async 
   expect(() => store.assertLoaded()).toThrow("its format is 3");
   database.run("PRAGMA user_version = 2");
   expect(await late.promise).toMatchObject([{ id: "id-1" }]);
-  store.assertRoom();
+  store.assertHeadroom();
   await store.close();
 });

@@ -6,7 +6,7 @@ import type { DeadRow } from "./event_tables.ts";
 import { ThreadedTables } from "./threaded_tables.ts";
 
 /** A change that nobody waits for is written after this time, unless a new event takes it along. */
-const COMPANY_MS = 2 * MS;
+const BATCH_DELAY_MS = 2 * MS;
 /** After a failed write or load, the next is tried after this time. */
 const AGAIN_MS = 1 * SECOND;
 /** One transaction has at most this many bytes of events: copying them to the thread stalls the agent. */
@@ -74,7 +74,7 @@ export class EventStore implements EventJournal {
   }
 
   /** Throws unless an event can be written now. */
-  assertRoom(): void {
+  assertHeadroom(): void {
     this.assertLoaded();
     if (this.#unwrittenBytes < UNWRITTEN_BYTES_MAX) return;
     const message = `${Math.round(this.#unwrittenBytes / MIB)} MiB of events wait for the disk of this node`;
@@ -87,15 +87,15 @@ export class EventStore implements EventJournal {
       this.#cache.set(change.event.sequence, { payload: change.payload, jobs: change.event.jobs.length });
       this.#cachedBytes += change.payload.length;
       this.#unwrittenBytes += change.payload.length;
-      return this.hurry();
+      return this.flushSoon();
     }
     const cached = this.#cache.get(change.sequence);
     if (change.kind !== "retry" && cached !== undefined && --cached.jobs === 0) this.#uncache(change.sequence);
     if (change.kind === "dead") this.#sweepDueMs = Math.min(this.#sweepDueMs, performance.now() + BUSY_SWEEP_MS);
-    this.#writeAfter(COMPANY_MS);
+    this.#writeAfter(BATCH_DELAY_MS);
   }
 
-  hurry(): void {
+  flushSoon(): void {
     if (this.#isUrgent) return;
     this.#isUrgent = true;
     // After the deliveries of this turn have left, and with all events that the turn brings.
@@ -129,7 +129,7 @@ export class EventStore implements EventJournal {
   async flushed(): Promise<void> {
     do {
       if (this.#queue.length === 0 && !this.#isWriting) return;
-      this.hurry();
+      this.flushSoon();
       await this.#written.after(this.#written.count);
     } while (this.#lastProblem === "");
   }
@@ -175,7 +175,7 @@ export class EventStore implements EventJournal {
   #writeAfter(delayMs: number): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
-      this.hurry();
+      this.flushSoon();
     }, delayMs);
   }
 
@@ -193,7 +193,7 @@ export class EventStore implements EventJournal {
     this.onWritten();
     this.#written.notify();
     if (this.#isUrgent) void this.#flush();
-    else if (this.#queue.length > 0) this.#writeAfter(error === undefined ? COMPANY_MS : AGAIN_MS);
+    else if (this.#queue.length > 0) this.#writeAfter(error === undefined ? BATCH_DELAY_MS : AGAIN_MS);
   }
 
   #takeBatch(): Write[] {

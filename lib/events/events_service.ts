@@ -48,7 +48,7 @@ export class EventsService implements EventsApi, EventListener {
       await this.#inform();
       let value: { readonly decoded: unknown } | undefined;
       const valueOf = () => (value ??= { decoded: ANY_VALUE.decode(payload, 0, payload.length) }).decoded;
-      const jobs = jobsFor(this.hub.news.book, event, valueOf);
+      const jobs = jobsFor(this.hub.news.registry, event, valueOf);
       const publisher = currentCall()?.caller.service;
       if (jobs.length > 0) {
         await this.hub.add({ id, publishedAtMs: Date.now(), payload, jobs, isRevived: false, publisher });
@@ -62,7 +62,7 @@ export class EventsService implements EventsApi, EventListener {
 
   async eventParties(event?: string): Promise<EventParty[]> {
     await this.#inform();
-    return this.hub.news.book.declarations.flatMap(({ node, parties }) =>
+    return this.hub.news.registry.declarations.flatMap(({ node, parties }) =>
       parties.filter((party) => event === undefined || isAbout(this.hub.news.eventsOf(party), event))
         .map(({ service, events }) => ({ service, node: this.#nameOf(node), events }))
     );
@@ -93,7 +93,7 @@ export class EventsService implements EventsApi, EventListener {
       if (!rows.has(id)) rows.set(id, { ...handlerParts(id), waiting: 0, running: 0, oldestMs: null, dead: 0 });
       return rows.get(id)!;
     };
-    for (const { id } of this.hub.news.book.handlers()) rowOf(id);
+    for (const { id } of this.hub.news.registry.handlers()) rowOf(id);
     for (const { handler, waiting, running, oldestMs, dead } of answers.flatMap(({ answer }) => answer)) {
       if (waiting + running + dead === 0) continue;
       const row = rowOf(handler);
@@ -118,7 +118,7 @@ export class EventsService implements EventsApi, EventListener {
   async retryEvent(id: string): Promise<string[]> {
     await this.#inform();
     const handlers = (await this.#askAll("dead", id)).answers.flatMap(({ answer }) => answer.map((one) => one.handler));
-    if (handlers.length > 0 && !handlers.some((handler) => this.hub.news.book.handler(handler))) {
+    if (handlers.length > 0 && !handlers.some((handler) => this.hub.news.registry.handler(handler))) {
       const { event, handler } = handlerParts(handlers[0]!);
       throw new CellError(
         "FAILED_PRECONDITION",
@@ -133,12 +133,12 @@ export class EventsService implements EventsApi, EventListener {
     return this.#change("drop", id);
   }
 
-  answerAgent(asker: EventAsker, question: string, bytes: Uint8Array): Promise<Uint8Array> {
-    return this.#answers.answer(asker, question, bytes);
+  answerAgent(requester: EventAsker, question: string, bytes: Uint8Array): Promise<Uint8Array> {
+    return this.#answers.answer(requester, question, bytes);
   }
 
   acceptLine(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    return this.hub.lines.accept(node, requests);
+    return this.hub.channels.accept(node, requests);
   }
 
   #inform(): Promise<void> {

@@ -1,19 +1,21 @@
 import { availableParallelism, cpus } from "node:os";
 import { SECOND } from "../base/mod.ts";
 import { machineMemory, memoryLimits, tightestMemory } from "../host/sys/mod.ts";
-import type { Room } from "./core/mod.ts";
+import type { NodeResources } from "./core/mod.ts";
 
 /** A measurement is good for this long. */
 const FRESH_MS = 2 * SECOND;
 
 /** The cores and the memory of this machine, and how much of them was free lately. */
 export class FreeRoom {
-  #last: { readonly atMs: number; readonly idle: number; readonly all: number; readonly room: Room } | undefined;
+  #last:
+    | { readonly atMs: number; readonly idle: number; readonly all: number; readonly resources: NodeResources }
+    | undefined;
 
-  get room(): Room {
+  get resources(): NodeResources {
     const last = this.#last;
     const atMs = performance.now();
-    if (last !== undefined && atMs - last.atMs < FRESH_MS) return last.room;
+    if (last !== undefined && atMs - last.atMs < FRESH_MS) return last.resources;
     let [idle, all] = [0, 0];
     for (const { times } of cpus()) {
       idle += times.idle;
@@ -21,13 +23,13 @@ export class FreeRoom {
     }
     const idleShare = last === undefined || all <= last.all ? 1 : (idle - last.idle) / (all - last.all);
     const cores = availableParallelism();
-    const room = {
+    const resources = {
       cores,
       memoryBytes: Math.min(machineMemory().bytes, ...memoryLimits().map(({ bytes }) => bytes)),
       freeCores: cores * Math.max(0, Math.min(1, idleShare)),
       freeBytes: Math.max(0, tightestMemory().availableBytes),
     };
-    this.#last = { atMs, idle, all, room };
-    return room;
+    this.#last = { atMs, idle, all, resources };
+    return resources;
   }
 }

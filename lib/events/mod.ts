@@ -9,9 +9,10 @@
  * of `cell run`. `NewsKeeper` exchanges declarations between agents and keeps them on disk (docs/decisions/0102). So a service that
  * sleeps, or whose node is down, misses nothing.
  *
- * **The way of an event.** `EventsService` makes a job for each handler. `core/` picks the instance, and sends the job over a line
- * to that instance's agent (`PeerLines`). That agent calls the method like any caller (`InstanceLine`), so deadlines, draining,
- * metrics and scaling hold for events, too. The outcome goes back the same way. A broken connection is an outcome at once.
+ * **The way of an event.** `EventsService` makes a job for each handler. `core/` picks the instance, and sends the job
+ * over a channel to that instance's agent (`PeerChannels`). That agent calls the method like any caller
+ * (`InstanceLine`), so deadlines, draining, metrics and scaling hold for events, too. The outcome goes back the same
+ * way. A broken connection is an outcome at once.
  *
  * **An event runs while it is being written.** The publisher's answer waits for the disk; the handler does not. A publisher that
  * gets an error must therefore assume, as with any call, that the event may have been handled.

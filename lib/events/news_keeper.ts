@@ -4,8 +4,8 @@ import { CellError, errorCode, Notifier, SECOND, toCellError } from "../base/mod
 import type { EventLink } from "../cluster/mod.ts";
 import { readPeerEvents, type ServiceEvents } from "../schema/mod.ts";
 import { replaceFile } from "../host/sys/mod.ts";
-import { type Declaration, HandlerBook, type HandlerNews, type Party } from "./core/mod.ts";
-import { NEWS } from "./peer_forms.ts";
+import { type Declaration, HandlerRegistry, type Party, type SyncMessage } from "./core/mod.ts";
+import { SYNC_MESSAGE } from "./peer_forms.ts";
 
 /** A deploy waits this long for the members to learn of its handlers. So does the first event, to learn of theirs. */
 const SPREAD_MS_MAX = 3 * SECOND;
@@ -18,14 +18,14 @@ export interface EventCluster {
   name(): string;
   /** "away": the node is a member, but its network is not on now. "alone": it is no member of a cluster. */
   link(): EventLink | "away" | "alone";
-  /** Rung when members or the network change. */
+  /** Notified when members or the network change. */
   readonly changed: Notifier;
 }
 
-/** Keeps the book of handlers: on the disk, for a node that starts while others are down, and in step with the other nodes. */
+/** Keeps the handler registry: on the disk, for a node that starts while others are down, and in step with the other nodes. */
 export class NewsKeeper {
-  readonly book: HandlerBook;
-  /** False until this node has a use for the book. Until then it only listens. */
+  readonly registry: HandlerRegistry;
+  /** False until this node has a use for the registry. Until then it only listens. */
   #isAsking = false;
   #isClosed = false;
   #saved: number;
@@ -39,8 +39,8 @@ export class NewsKeeper {
     private readonly onChange: () => void,
     private readonly log: (line: string) => void,
   ) {
-    this.book = new HandlerBook(this.#read(), (party) => this.eventsOf(party).handles);
-    this.#saved = this.book.revision;
+    this.registry = new HandlerRegistry(this.#read(), (party) => this.eventsOf(party).handles);
+    this.#saved = this.registry.revision;
   }
 
   get link(): EventLink | undefined {
@@ -52,40 +52,40 @@ export class NewsKeeper {
   look(): void {
     if (this.#isClosed) return;
     const link = this.cluster.link();
-    if (link !== "away") this.book.keepOnly(link === "alone" ? new Set() : link.memberIds());
+    if (link !== "away") this.registry.keepOnly(link === "alone" ? new Set() : link.memberIds());
     clearTimeout(this.#timer);
-    if (typeof link !== "string" && (this.#isAsking || this.book.own.version > 0)) {
+    if (typeof link !== "string" && (this.#isAsking || this.registry.own.version > 0)) {
       const members = link.liveMembers();
-      for (const node of this.book.beginExchanges(members, performance.now())) void this.#exchange(link, node);
-      const waitMs = this.book.nextExchangeMs(members) - performance.now();
+      for (const node of this.registry.beginExchanges(members, performance.now())) void this.#exchange(link, node);
+      const waitMs = this.registry.nextExchangeMs(members) - performance.now();
       if (waitMs < Infinity) this.#timer = setTimeout(() => this.look(), waitMs + 1).unref();
     }
-    if (this.#saved === this.book.revision) return;
-    this.#saved = this.book.revision;
+    if (this.#saved === this.registry.revision) return;
+    this.#saved = this.registry.revision;
     this.#save();
     this.onChange();
   }
 
-  /** Resolves when this node has exchanged its news with every member that answers, or after `SPREAD_MS_MAX`. */
+  /** Resolves when this node has exchanged its declarations with every member that answers, or after `SPREAD_MS_MAX`. */
   async spread(): Promise<void> {
     this.#isAsking = true;
     const endMs = performance.now() + SPREAD_MS_MAX;
     for (this.look(); !this.#isClosed && performance.now() < endMs; this.look()) {
       const link = this.cluster.link();
       const isArriving = link === "away" || (link !== "alone" && link.isArriving);
-      if (!isArriving && !this.book.isExchanging) return;
+      if (!isArriving && !this.registry.isExchanging) return;
       const notifier = isArriving ? this.cluster.changed : this.#exchanged;
       await notifier.after(notifier.count, undefined, endMs - performance.now());
     }
   }
 
   /** Answers the exchange that another node has begun. Throws UNAVAILABLE. */
-  answer(asker: string, news: HandlerNews): HandlerNews {
+  answer(requester: string, sync: SyncMessage): SyncMessage {
     const selfId = this.link?.selfId;
     if (selfId === undefined) throw new CellError("UNAVAILABLE", "the network of this node is not on yet");
-    this.book.learnOfAsker(selfId, asker, news);
+    this.registry.learnFromRequester(selfId, requester, sync);
     this.look();
-    return this.book.news(selfId, news);
+    return this.registry.syncMessage(selfId, sync);
   }
 
   /** The readable part of a party's events. The rest is logged once. */
@@ -108,22 +108,22 @@ export class NewsKeeper {
   async #exchange(link: EventLink, node: string): Promise<void> {
     let isDone = true;
     try {
-      const answer = await link.ask(node, "news", NEWS.encode(this.book.news(link.selfId)));
-      if (answer !== undefined) this.book.learn(link.selfId, node, NEWS.decode(answer));
+      const answer = await link.ask(node, "news", SYNC_MESSAGE.encode(this.registry.syncMessage(link.selfId)));
+      if (answer !== undefined) this.registry.learn(link.selfId, node, SYNC_MESSAGE.decode(answer));
     } catch (thrown) {
       isDone = false;
       // The cluster logs members that do not answer.
       const { code, message } = toCellError(thrown);
       if (code === "INVALID_ARGUMENT") this.log(`warn: exchanging handlers with ${link.nameOf(node)}: ${message}`);
     }
-    this.book.onExchanged(node, isDone, performance.now());
+    this.registry.onExchanged(node, isDone, performance.now());
     this.look();
     this.#exchanged.notify();
   }
 
   #read(): readonly Declaration[] {
     try {
-      return NEWS.decode(readFileSync(this.path)).declarations;
+      return SYNC_MESSAGE.decode(readFileSync(this.path)).declarations;
     } catch (error) {
       if (errorCode(error) !== "ENOENT") this.log(`warn: reading ${this.path}: ${toCellError(error).message}`);
       return [];
@@ -133,7 +133,7 @@ export class NewsKeeper {
   #save(): void {
     try {
       mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
-      replaceFile(this.path, NEWS.encode({ versions: [], declarations: this.book.declarations }));
+      replaceFile(this.path, SYNC_MESSAGE.encode({ versions: [], declarations: this.registry.declarations }));
     } catch (error) {
       this.log(`warn: remembering the handlers of events: ${toCellError(error).message}`);
     }

@@ -35,7 +35,7 @@ export class NodeAnswers implements Answers {
     this.#reviving.add(id);
     try {
       const letters = (await this.hub.store.dead(id)).flatMap((letter) => {
-        const handler = this.hub.news.book.handler(letter.handler);
+        const handler = this.hub.news.registry.handler(letter.handler);
         // A letter has lost its place in the order, so its old key need not hold up the others.
         return handler === undefined ? [] : [{ ...letter, keyRule: keyRuleOf(handler.options) }];
       });
@@ -61,15 +61,15 @@ export class NodeAnswers implements Answers {
   }
 
   /** Answers another agent. Dead letters hold users' data, so they are for the managers of this node. */
-  async answer(asker: EventAsker, question: string, bytes: Uint8Array): Promise<Uint8Array> {
+  async answer(requester: EventAsker, question: string, bytes: Uint8Array): Promise<Uint8Array> {
     if (!Object.hasOwn(QUESTIONS, question)) {
       throw new CellError("UNIMPLEMENTED", `asking about events: this agent has no answer to ${question}`);
     }
     if (question === "news") {
-      this.hub.tell((core) => core.onHeardOf(asker.node));
-      return QUESTIONS.news[1].encode(this.hub.news.answer(asker.node, QUESTIONS.news[0].decode(bytes)));
+      this.hub.tell((core) => core.onHeardOf(requester.node));
+      return QUESTIONS.news[1].encode(this.hub.news.answer(requester.node, QUESTIONS.news[0].decode(bytes)));
     }
-    if (question !== "counts") asker.assertManager();
+    if (question !== "counts") requester.assertManager();
     const [argument, answer] = QUESTIONS[question as StoreQuestion] as [Form<never>, Form<unknown>];
     return answer.encode(await this.ask(question as StoreQuestion, argument.decode(bytes)));
   }

@@ -3,13 +3,13 @@ import { MIB, Writer } from "../base/mod.ts";
 import { compileCodec, type Type } from "../schema/mod.ts";
 import {
   type BacklogCounts,
+  type ChannelReply,
+  type ChannelRequest,
   ERROR_LENGTH_MAX,
-  type HandlerNews,
   KEY_LENGTH_MAX,
-  type LineReply,
-  type LineRequest,
   PAYLOAD_BYTES_MAX,
   SHARDS,
+  type SyncMessage,
 } from "./core/mod.ts";
 import type { DeadRow } from "./event_tables.ts";
 
@@ -26,7 +26,7 @@ export interface NodeCounts extends BacklogCounts {
 
 /** The questions that one agent asks another, each with the type of its argument and of its answer. */
 export interface Questions {
-  news: [HandlerNews, HandlerNews];
+  news: [SyncMessage, SyncMessage];
   counts: [null, NodeCounts[]];
   dead: [id: string | null, DeadRow[]];
   retry: [id: string, handlers: string[]];
@@ -43,8 +43,8 @@ const message: Type = { kind: "string", maxLength: ERROR_LENGTH_MAX };
 const payload: Type = { kind: "bytes", maxLength: PAYLOAD_BYTES_MAX };
 const ofShard = { ticket: number, handler: name, shard };
 
-/** The requests of one turn on a line. */
-export const REQUESTS: Form<LineRequest[]> = formOf(listOf(oneOf({
+/** The requests of one turn on a channel. */
+export const REQUESTS: Form<ChannelRequest[]> = formOf(listOf(oneOf({
   deliver: {
     ...{ ticket: number, handler: name, instance: name, id: name, key, attempt: number, publishedAtMs: number },
     ...{ urgency: number, isSuspect: flag, payload },
@@ -56,8 +56,8 @@ export const REQUESTS: Form<LineRequest[]> = formOf(listOf(oneOf({
 const handlerReport = object({ handler: name, isSlow: flag, moved: listOf(object({ shard, to: name })) });
 const results = ["done", "failed", "rejected", "crashed", "returned", "refused"];
 
-/** The replies of one turn on a line. */
-export const REPLIES: Form<LineReply[]> = formOf(listOf(oneOf({
+/** The replies of one turn on a channel. */
+export const REPLIES: Form<ChannelReply[]> = formOf(listOf(oneOf({
   report: {
     room: object({ cores: number, memoryBytes: number, freeCores: number, freeBytes: number }),
     instances: listOf(
@@ -79,7 +79,7 @@ const party: Type = {
 };
 
 /** Either half of an exchange, and the content of a node's file of handlers. */
-export const NEWS: Form<HandlerNews> = formOf(object({
+export const SYNC_MESSAGE: Form<SyncMessage> = formOf(object({
   versions: listOf(object({ node: name, version: number })),
   declarations: listOf(object({ node: name, version: number, parties: listOf(party) })),
 }));
@@ -92,7 +92,7 @@ const deadRow = object({
 
 /** The forms of `Questions`. */
 export const QUESTIONS: { readonly [Name in keyof Questions]: [Form<Questions[Name][0]>, Form<Questions[Name][1]>] } = {
-  news: [NEWS, NEWS],
+  news: [SYNC_MESSAGE, SYNC_MESSAGE],
   counts: [formOf({ kind: "null" }), formOf(listOf(counts))],
   dead: [formOf(orNull(name)), formOf(listOf(deadRow))],
   retry: [formOf(name), formOf(listOf(name))],

@@ -1,17 +1,17 @@
 import { MIB, Notifier, toCellError } from "../base/mod.ts";
 import type { EventLink } from "../cluster/mod.ts";
 import { outsideCalls } from "../rpc/mod.ts";
-import type { EventCore, LineReply, LineRequest } from "./core/mod.ts";
+import type { ChannelReply, ChannelRequest, EventCore } from "./core/mod.ts";
 import { type Form, REPLIES, REQUESTS } from "./peer_forms.ts";
 
-/** One piece of a line ends after this many messages, or bytes of events. */
+/** One piece of a channel ends after this many messages, or bytes of events. */
 const PIECE_MESSAGES_MAX = 256;
 const PIECE_BYTES_MAX = 1 * MIB;
-/** A line ends when the other node leaves this many messages unread. */
+/** A channel ends when the other node leaves this many messages unread. */
 const UNREAD_MAX = 100_000;
 
-/** This node's half of a line. */
-class LineEnd<Message extends LineRequest | LineReply> {
+/** This node's half of a channel. */
+class ChannelEnd<Message extends ChannelRequest | ChannelReply> {
   readonly ending = new AbortController();
   readonly #unsent: Message[] = [];
   readonly #added = new Notifier();
@@ -38,24 +38,24 @@ class LineEnd<Message extends LineRequest | LineReply> {
   }
 }
 
-/** The surroundings of the lines. */
-export interface PeerLinesOptions {
+/** The surroundings of the channels. */
+export interface PeerChannelsOptions {
   link(): EventLink | undefined;
   /** Tells the core something, and has it act. */
   tell(news: (core: EventCore) => void): void;
   log(line: string): void;
 }
 
-/** Carries the core's lines as calls between agents, with a stream in each direction. */
-export class PeerLines {
+/** Carries the core's channels as calls between agents, with a stream in each direction. */
+export class PeerChannels {
   /** By node. */
-  readonly #dialed = new Map<string, LineEnd<LineRequest>>();
-  readonly #accepted = new Map<string, LineEnd<LineReply>>();
+  readonly #dialed = new Map<string, ChannelEnd<ChannelRequest>>();
+  readonly #accepted = new Map<string, ChannelEnd<ChannelReply>>();
 
-  constructor(private readonly options: PeerLinesOptions) {}
+  constructor(private readonly options: PeerChannelsOptions) {}
 
   dial(node: string): void {
-    const end = new LineEnd(REQUESTS);
+    const end = new ChannelEnd(REQUESTS);
     this.#dialed.set(node, end);
     void outsideCalls(() => this.#hear(node, end));
   }
@@ -65,20 +65,20 @@ export class PeerLines {
     this.#dialed.delete(node);
   }
 
-  request(node: string, request: LineRequest): void {
+  request(node: string, request: ChannelRequest): void {
     this.#dialed.get(node)?.send(request);
   }
 
-  reply(node: string, reply: LineReply): void {
+  reply(node: string, reply: ChannelReply): void {
     this.#accepted.get(node)?.send(reply);
   }
 
-  /** Answers the line that another node opens. Its earlier one ends. */
+  /** Answers the channel that another node opens. Its earlier one ends. */
   async *accept(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    const end = new LineEnd(REPLIES);
+    const end = new ChannelEnd(REPLIES);
     this.#accepted.get(node)?.ending.abort();
     this.#accepted.set(node, end);
-    this.options.tell((core) => core.onLineOpened(node));
+    this.options.tell((core) => core.onChannelOpened(node));
     void this.#read(requests, REQUESTS, end, (core, request) => core.onRequest(node, request));
     try {
       yield* end.pieces();
@@ -86,7 +86,7 @@ export class PeerLines {
       end.ending.abort();
       if (this.#accepted.get(node) === end) {
         this.#accepted.delete(node);
-        this.options.tell((core) => core.onLineClosed(node));
+        this.options.tell((core) => core.onChannelClosed(node));
       }
     }
   }
@@ -96,16 +96,16 @@ export class PeerLines {
     this.#dialed.clear();
   }
 
-  async #hear(node: string, end: LineEnd<LineRequest>): Promise<void> {
+  async #hear(node: string, end: ChannelEnd<ChannelRequest>): Promise<void> {
     const link = this.options.link();
     const replies = link?.line(node, end.pieces(), end.ending.signal) ?? [];
     await this.#read(replies, REPLIES, end, (core, reply) => core.onReply(node, reply));
     if (this.#dialed.get(node) !== end) return;
     this.#dialed.delete(node);
-    this.options.tell((core) => core.onLineLost(node));
+    this.options.tell((core) => core.onChannelLost(node));
   }
 
-  /** Gives the messages of a line to the core until the line ends. */
+  /** Gives the messages of a channel to the core until the channel ends. */
   async #read<Message>(
     pieces: AsyncIterable<Uint8Array> | Uint8Array[],
     form: Form<Message[]>,
@@ -119,7 +119,7 @@ export class PeerLines {
         this.options.tell((core) => messages.forEach((message) => hear(core, message)));
       }
     } catch (thrown) {
-      // The cluster logs lost nodes, and the core sends the line's events again.
+      // The cluster logs lost nodes, and the core sends the channel's events again.
       const { code, message } = toCellError(thrown);
       if (code !== "UNAVAILABLE" && code !== "CANCELLED") this.options.log(`warn: a line of events ended: ${message}`);
     }

@@ -48,13 +48,13 @@ export class Backlog {
   #keyRule = "";
   /** The jobs since a change of the key rule, in order. Keys of two rules cannot be compared, so these wait for all admitted ones. */
   readonly #held = new Set<Job>();
-  /** By place: the `Seat.id` of the holder for a job with a key, else the `Side`. */
+  /** By target: the `Seat.id` of the owner for a job with a key, else the `Side`. */
   #ready = new Map<string, MinHeap<Job>>();
 
   constructor(readonly handler: string) {}
 
   /** Puts a job behind the others of its key, and behind all of another key rule. */
-  line(job: Job): void {
+  enqueue(job: Job): void {
     job.state = "behind";
     if (this.#held.size === 0 && this.#fits(job)) this.#admit(job);
     else this.#held.add(job);
@@ -62,8 +62,8 @@ export class Backlog {
 
   /** Makes a job that rested, or came back, ready again. */
   resume(job: Job): void {
-    if (job.key !== null && this.#lanes.get(job.key)?.[0] !== job) this.line(job);
-    else this.#offer(job);
+    if (job.key !== null && this.#lanes.get(job.key)?.[0] !== job) this.enqueue(job);
+    else this.#makeReady(job);
   }
 
   hasFollower({ key }: Job): boolean {
@@ -82,27 +82,27 @@ export class Backlog {
     }
   }
 
-  /** Takes a new map, and sorts the ready jobs anew if holders have changed. */
+  /** Takes a new map, and sorts the ready jobs anew if owners have changed. */
   remap(map: ShardMap): void {
     const isSame = map.signature === this.map.signature;
     this.map = map;
     if (isSame) return;
     const heaps = [...this.#ready.values()];
     this.#ready = new Map();
-    for (const heap of heaps) for (const job of heap.items) if (job.state === "ready") this.#offer(job);
+    for (const heap of heaps) for (const job of heap.items) if (job.state === "ready") this.#makeReady(job);
   }
 
-  /** The oldest ready job of each place. A job leaves its place when its state changes. */
+  /** The oldest ready job of each target. A job leaves its target's heap when its state changes. */
   *firsts(): Generator<[place: string, job: Job]> {
-    for (const [place, heap] of this.#ready) {
+    for (const [target, heap] of this.#ready) {
       while (heap.first !== undefined && heap.first.state !== "ready") heap.removeFirst();
-      if (heap.first !== undefined) yield [place, heap.first];
+      if (heap.first !== undefined) yield [target, heap.first];
     }
   }
 
-  /** Takes the job that `firsts` gave for a place. */
-  take(place: string): void {
-    this.#ready.get(place)!.removeFirst();
+  /** Takes the job that `firsts` gave for a target. */
+  take(target: string): void {
+    this.#ready.get(target)!.removeFirst();
   }
 
   #fits({ keyRule }: Job): boolean {
@@ -115,7 +115,7 @@ export class Backlog {
     const lane = job.key === null ? undefined : this.#lanes.get(job.key);
     if (lane !== undefined) return void lane.push(job);
     if (job.key !== null) this.#lanes.set(job.key, [job]);
-    this.#offer(job);
+    this.#makeReady(job);
   }
 
   #leaveLane(job: Job): void {
@@ -124,16 +124,16 @@ export class Backlog {
     if (lane[0] !== job) return void lane.splice(lane.lastIndexOf(job), 1);
     lane.shift();
     if (lane.length === 0) this.#lanes.delete(job.key);
-    else if (lane[0]!.state === "behind") this.#offer(lane[0]!);
+    else if (lane[0]!.state === "behind") this.#makeReady(lane[0]!);
   }
 
-  #offer(job: Job): void {
+  #makeReady(job: Job): void {
     job.state = "ready";
-    const place = job.key === null ? this.map.sideOf(shardOf(job.event.id)) : this.map.holderOfKey(job.key)?.id ?? "";
-    let heap = this.#ready.get(place);
+    const target = job.key === null ? this.map.sideOf(shardOf(job.event.id)) : this.map.ownerOfKey(job.key)?.id ?? "";
+    let heap = this.#ready.get(target);
     if (heap === undefined) {
       this.#ready.set(
-        place,
+        target,
         heap = new MinHeap((one, other) => one.event.sequence < other.event.sequence),
       );
     }

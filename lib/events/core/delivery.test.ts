@@ -1,26 +1,26 @@
 import { expect, test } from "bun:test";
 import { MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
-import { retryDelayMs } from "./job_ledger.ts";
+import { retryDelayMs } from "./job_tracker.ts";
 import { jobsFor, KEY_LENGTH_MAX, type NewEvent, ORPHAN_MS, WAITING_EVENTS_MAX, WINDOW } from "./mod.ts";
-import { EVENT, EventWorld } from "./testing/event_world.ts";
+import { EVENT, SimulatedCluster } from "./testing/simulated_cluster.ts";
 
 /** Node "a" with one running instance of the service "s". */
-function oneNode(...handlers: Partial<Handling>[]): EventWorld {
-  const world = new EventWorld(1, ["a"]);
+function oneNode(...handlers: Partial<Handling>[]): SimulatedCluster {
+  const world = new SimulatedCluster(1, ["a"]);
   world.deploy(["a"], "s", ...handlers);
   world.start("a/s@1");
   return world;
 }
 
-function started(world: EventWorld): number[] {
+function started(world: SimulatedCluster): number[] {
   return world.attempts.map(({ id }) => world.published.get(id)!.number);
 }
 
 test("each handler gets an event once, on one of all its instances", () => {
-  const world = new EventWorld(1, ["a", "b"]);
+  const world = new SimulatedCluster(1, ["a", "b"]);
   world.deploy(["a", "b"], "s", {}, { shardBy: "key", only: ["yes"] });
-  for (const seat of ["a/s@1", "b/s@1", "b/s@2"]) world.start(seat);
+  for (const consumer of ["a/s@1", "b/s@1", "b/s@2"]) world.start(consumer);
   world.pass(SECOND);
   expect(world.publish("a", "yes").handlers).toEqual(["found s.handle", "found s.handle1"]);
   expect(world.publish("b", "no").handlers).toEqual(["found s.handle"]);
@@ -68,7 +68,7 @@ test("the event of an instance that dies goes to another one at once", () => {
   world.behave = () => ({ ms: SECOND });
   world.publish("a", "k");
   world.pass(100);
-  world.stop(world.attempts[0]!.seat, "kill");
+  world.stop(world.attempts[0]!.consumer, "kill");
   world.pass(0);
   expect(world.attempts.map(({ attempt }) => attempt)).toEqual([1, 2]);
 });
@@ -99,7 +99,7 @@ test.each([["key", [0, 2, 0, 1]], ["none", [0, 2, 1, 0]]] as const)(
 test.each([[undefined, WINDOW], [3, 3]])(
   "with maxConcurrency %p an instance has %i events of all nodes",
   (limit, most) => {
-    const world = new EventWorld(1, ["a", "b"]);
+    const world = new SimulatedCluster(1, ["a", "b"]);
     world.deploy(["a"], "s", limit === undefined ? {} : { maxConcurrency: limit });
     world.start("a/s@1");
     world.behave = () => ({ ms: MINUTE });
@@ -117,8 +117,8 @@ test.each([[undefined, WINDOW], [3, 3]])(
 
 test("urgent events go first, and waiting makes any event urgent", () => {
   const world = oneNode({ priority: "high" }, { on: "chore", priority: "low" });
-  const inKeptPlace = world.publish("a", "k", "chore");
-  world.behave = ({ id }) => ({ ms: id === inKeptPlace.id ? 2 * MINUTE : SECOND });
+  const inReservedSlot = world.publish("a", "k", "chore");
+  world.behave = ({ id }) => ({ ms: id === inReservedSlot.id ? 2 * MINUTE : SECOND });
   const flood = () => Array.from({ length: WINDOW - 1 }, () => world.publish("a", "k"));
   flood();
   const chore = world.publish("a", "k", "chore");
@@ -130,7 +130,7 @@ test("urgent events go first, and waiting makes any event urgent", () => {
 });
 
 test.each(["a", "b"])("the old backlog of a slow handler does not hold up another handler's events from %s", (node) => {
-  const world = new EventWorld(1, ["a", "b"]);
+  const world = new SimulatedCluster(1, ["a", "b"]);
   world.deploy(["a"], "s", {}, { on: "quick" });
   world.start("a/s@1");
   world.behave = ({ handler }) => ({ ms: handler.startsWith("quick") ? 1 : 10 * MINUTE });
@@ -177,7 +177,7 @@ test("a dropped event that waited for a retry frees its key", () => {
 
 test("publishing fails, retryably, while 100,000 events or 1 GiB wait", () => {
   const fill = (payload: Uint8Array): number => {
-    const { core } = new EventWorld(1, ["a"]).node("a").agent!;
+    const { core } = new SimulatedCluster(1, ["a"]).node("a").agent!;
     const jobs: NewEvent["jobs"] = [{ handler: "found s.handle", key: null, keyRule: "" }];
     let count = 0;
     const add = () => core.publish({ id: `${count}`, publishedAtMs: 0, payload, jobs, isRevived: false }, () => {});
@@ -215,7 +215,7 @@ test("a disk that stays full refuses events, and they do not run", () => {
 });
 
 test("a sleeping service is woken on one node, and events wait for a node that is down", () => {
-  const world = new EventWorld(1, ["a", "b", "c"]);
+  const world = new SimulatedCluster(1, ["a", "b", "c"]);
   world.deploy(["b", "c"], "s", {});
   world.pass(SECOND);
   world.nodes.forEach((node) => world.crashAgent(node));
@@ -251,8 +251,10 @@ test("a node without events has no timer", () => {
 });
 
 test("long keys are cut, and still differ", () => {
-  const { book } = oneNode({ shardBy: "key" }).node("a").agent!;
-  const keys = ["a", "b"].map((end) => jobsFor(book, EVENT, () => ({ key: `x${"😀".repeat(500)}${end}` }))[0]!.key!);
+  const { registry } = oneNode({ shardBy: "key" }).node("a").agent!;
+  const keys = ["a", "b"].map((end) =>
+    jobsFor(registry, EVENT, () => ({ key: `x${"😀".repeat(500)}${end}` }))[0]!.key!
+  );
   expect(keys[0]).not.toBe(keys[1]);
   for (const key of keys) expect(key.length <= KEY_LENGTH_MAX && key.isWellFormed()).toBe(true);
 });

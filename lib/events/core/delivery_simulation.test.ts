@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
 import { soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
-import { EVENT, EventWorld } from "./testing/event_world.ts";
+import { EVENT, SimulatedCluster } from "./testing/simulated_cluster.ts";
 
 const NODES = ["a", "b", "c"];
 
@@ -12,8 +12,8 @@ function eachSeed(name: string, run: (seed: number) => void): void {
 }
 
 /** Three nodes with handlers of every kind, which fail now and then. */
-function busyWorld(seed: number): EventWorld {
-  const world = new EventWorld(seed, NODES);
+function busyWorld(seed: number): SimulatedCluster {
+  const world = new SimulatedCluster(seed, NODES);
   world.deploy(NODES, "keyed", { shardBy: "key" }, { shardBy: "key", order: "none", maxConcurrency: 2, retries: 1 });
   world.deploy(["b", "c"], "plain", { maxConcurrency: 3 });
   const { chance } = world;
@@ -25,7 +25,7 @@ function busyWorld(seed: number): EventWorld {
 }
 
 /** Publishes at all nodes for 40 s, and meanwhile does some of `troubles`. */
-function storm(world: EventWorld, troubles: readonly (() => void)[]): void {
+function storm(world: SimulatedCluster, troubles: readonly (() => void)[]): void {
   const { chance } = world;
   for (let round = 0; round < 80; round++) {
     for (let count = chance.integer(0, 5); count > 0; count--) {
@@ -37,11 +37,12 @@ function storm(world: EventWorld, troubles: readonly (() => void)[]): void {
   }
 }
 
-function instanceTroubles(world: EventWorld): (() => void)[] {
+function instanceTroubles(world: SimulatedCluster): (() => void)[] {
   const { chance } = world;
-  const seat = () => `${chance.pick(["a/keyed", "b/keyed", "c/keyed", "b/plain", "c/plain"])}@${chance.integer(1, 2)}`;
-  const start = () => world.start(seat());
-  return [start, start, () => world.stop(seat(), "drain"), () => world.stop(seat(), "kill")];
+  const consumer = () =>
+    `${chance.pick(["a/keyed", "b/keyed", "c/keyed", "b/plain", "c/plain"])}@${chance.integer(1, 2)}`;
+  const start = () => world.start(consumer());
+  return [start, start, () => world.stop(consumer(), "drain"), () => world.stop(consumer(), "kill")];
 }
 
 eachSeed("while instances come, drain and die, a key runs on one instance of the cluster at a time", (seed) => {
@@ -56,33 +57,36 @@ eachSeed("while instances come, drain and die, a key runs on one instance of the
   expect(world.isCalm).toBe(true);
 });
 
-eachSeed("lost news, crashes, partitions and full disks lose no acknowledged event and keep the order", (seed) => {
-  const world = busyWorld(seed);
-  const { chance, nodes } = world;
-  world.newsLoss = 0.4;
-  world.isCalm = false;
-  const forSome = (maxMs: number, begin: () => void, end: () => void): void => {
-    begin();
-    world.timeline.after(chance.integer(1, maxMs), end);
-  };
-  storm(world, [
-    ...instanceTroubles(world),
-    (node = chance.pick(nodes)) => forSome(5 * SECOND, () => world.crashAgent(node), () => world.startAgent(node)),
-    (node = chance.pick(nodes)) => forSome(20 * SECOND, () => world.part(node, 1), () => world.part(node, 0)),
-    ({ disk } = chance.pick(nodes)) => forSome(SECOND, () => (disk.isFull = true), () => (disk.isFull = false)),
-  ]);
-  world.newsLoss = 0;
-  world.pass(35 * SECOND);
-  world.settle();
-  expect(world.done.size).toBeGreaterThan(0);
-  for (const { agent } of nodes) {
-    expect(agent!.book.handlersOf(EVENT).map((one) => one.nodes.length)).toEqual([3, 3, 2]);
-  }
-});
+eachSeed(
+  "lost sync messages, crashes, partitions and full disks lose no acknowledged event and keep the order",
+  (seed) => {
+    const world = busyWorld(seed);
+    const { chance, nodes } = world;
+    world.syncLoss = 0.4;
+    world.isCalm = false;
+    const forSome = (maxMs: number, begin: () => void, end: () => void): void => {
+      begin();
+      world.timeline.after(chance.integer(1, maxMs), end);
+    };
+    storm(world, [
+      ...instanceTroubles(world),
+      (node = chance.pick(nodes)) => forSome(5 * SECOND, () => world.crashAgent(node), () => world.startAgent(node)),
+      (node = chance.pick(nodes)) => forSome(20 * SECOND, () => world.part(node, 1), () => world.part(node, 0)),
+      ({ disk } = chance.pick(nodes)) => forSome(SECOND, () => (disk.isFull = true), () => (disk.isFull = false)),
+    ]);
+    world.syncLoss = 0;
+    world.pass(35 * SECOND);
+    world.settle();
+    expect(world.done.size).toBeGreaterThan(0);
+    for (const { agent } of nodes) {
+      expect(agent!.registry.handlersOf(EVENT).map((one) => one.nodes.length)).toEqual([3, 3, 2]);
+    }
+  },
+);
 
 test("an agent that crashes at any one step loses no acknowledged event and keeps the order", () => {
   const run = (victim: string, crashStep: number): number => {
-    const world = new EventWorld(1, ["a", "b"]);
+    const world = new SimulatedCluster(1, ["a", "b"]);
     world.deploy(["b"], "keyed", { shardBy: "key" });
     world.start("b/keyed@1");
     world.behave = ({ id, attempt }) => ({ ms: 5, result: id === "event-1" && attempt === 1 ? "failed" : "done" });

@@ -1,5 +1,5 @@
 import type { CellError } from "../../base/mod.ts";
-import type { Delivery, LineReply, LineRequest, Outcome, Room } from "./line_messages.ts";
+import type { ChannelReply, ChannelRequest, Delivery, NodeResources, Outcome } from "./channel_messages.ts";
 
 /** An event without its payload. */
 export interface StoredEvent {
@@ -58,11 +58,11 @@ export type StoreChange =
 export interface EventJournal {
   /**
    * Writes changes in their order, and calls `then` when this one is on disk. Only an "add" can fail: the others are written
-   * again until they succeed. An "add" is written at once, and the others may wait some milliseconds for company.
+   * again until they succeed. An "add" is written at once, and the others may wait some milliseconds to share a flush.
    */
   write(change: StoreChange, then?: (error?: CellError) => void): void;
   /** Ends that wait. */
-  hurry(): void;
+  flushSoon(): void;
   /** Undefined if the disk does not give it now. */
   payloadOf(sequence: number): Uint8Array | undefined;
 }
@@ -75,14 +75,14 @@ export interface EventHost {
   steadyMs(): number;
   wallMs(): number;
   random(): number;
-  room(): Room;
-  /** Opens a line. `EventCore.onReply` gets its replies, and `onLineLost` its end. */
+  resources(): NodeResources;
+  /** Opens a channel. `EventCore.onReply` gets its replies, and `onChannelLost` its end. */
   dial(node: string): void;
-  /** Ends the line to a node. The core hears no more of it. */
+  /** Ends the channel to a node. The core hears no more of it. */
   hangUp(node: string): void;
-  request(node: string, request: LineRequest): void;
-  /** On the line that `node` has opened. */
-  reply(node: string, reply: LineReply): void;
+  request(node: string, request: ChannelRequest): void;
+  /** On the channel that `node` has opened. */
+  reply(node: string, reply: ChannelReply): void;
   /** Calls the handler on an instance of this node, and `then` exactly once. */
   run(delivery: Delivery, then: (outcome: Outcome) => void): void;
   /** Starts a service of this node if it sleeps. */

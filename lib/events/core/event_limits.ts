@@ -8,7 +8,7 @@ export const WINDOW = 64;
 /** Publishing fails while this many events, or this many bytes of them, wait on the node. */
 export const WAITING_EVENTS_MAX = 100_000;
 export const WAITING_BYTES_MAX = 1024 * MIB;
-/** One service may fill this share of the room that the other publishers leave. */
+/** One service may fill this share of the capacity that the other publishers leave. */
 export const PUBLISHER_SHARE_MAX = 0.9;
 /** One event as MessagePack. */
 export const PAYLOAD_BYTES_MAX = 1 * MIB;
@@ -31,7 +31,7 @@ export const AGING_MS = 30 * SECOND;
 /** The events of a handler that no node declares become dead letters after this time. A service may be moving meanwhile. */
 export const ORPHAN_MS = 1 * MINUTE;
 
-/** A node reports its instances this often on each line. */
+/** A node reports its instances this often on each channel. */
 export const REPORT_MS = 1 * SECOND;
-/** A line without a report for this long is lost, and its events go elsewhere. */
+/** A channel without a report for this long is lost, and its events go elsewhere. */
 export const SILENCE_MS_MAX = 10 * SECOND;

@@ -2,15 +2,15 @@
  * Decides where and when each event runs. The core has no I/O, no clock and no chance of its own: `EventHost` gives them, in the
  * agent and in the simulation (`testing/`).
  *
- * **The publisher's side.** `JobLedger` makes one job of an event for each handler, and takes it through retries to done or dead.
- * A `Backlog` keeps the jobs of one key in order. `Dispatcher` sends ready jobs: with a key to the holder of its shard
- * (`ShardMap`), without one to the better of two instances (`seat_score.ts`).
+ * **The publisher's side.** `JobTracker` makes one job of an event for each handler, and takes it through retries to
+ * done or dead. A `Backlog` keeps the jobs of one key in order. `Dispatcher` sends ready jobs: with a key to the owner
+ * of its shard (`ShardMap`), without one to the better of two instances (`consumer_score.ts`).
  *
- * **The handler's side.** `Inlet` queues the events of all publishing nodes, and starts each when its instance has room and
- * `ShardLocks` has its shard. `SlowWatch` moves shards away from slow instances.
+ * **The handler's side.** `DeliveryQueue` queues the events of all publishing nodes, and starts each when its instance
+ * has headroom and `ShardLocks` has its shard. `SlowConsumerMonitor` moves shards away from slow instances.
  *
- * **Between the two** runs a line (`line_messages.ts`, `LineTable`). A node has one to itself, too, so near and far are one path.
- * `HandlerBook` says which nodes have which handlers.
+ * **Between the two** runs a channel (`channel_messages.ts`, `ChannelTable`). A node has one to itself, too, so near
+ * and far are one path. `HandlerRegistry` says which nodes have which handlers.
  *
  * **Invariants**, checked in `delivery_simulation.test.ts`:
  * - Every acknowledged event is handled or dead, for each handler that its node knew.
@@ -24,11 +24,11 @@ export type { EventHost, EventJournal, StoreChange, StoredJob, WaitingEvent } fr
 export * from "./event_limits.ts";
 export {
   type Declaration,
-  HandlerBook,
   handlerId,
-  type HandlerNews,
   handlerParts,
+  HandlerRegistry,
   type Party,
-} from "./handler_book.ts";
-export type { NewEvent } from "./job_ledger.ts";
-export * from "./line_messages.ts";
+  type SyncMessage,
+} from "./handler_registry.ts";
+export type { NewEvent } from "./job_tracker.ts";
+export * from "./channel_messages.ts";

@@ -1,5 +1,5 @@
 import type { EventHost } from "./event_host.ts";
-import type { ShardMessage } from "./line_messages.ts";
+import type { ShardMessage } from "./channel_messages.ts";
 
 /** One shard of one handler on this node. */
 export interface ShardLock {
@@ -15,15 +15,15 @@ export interface ShardLock {
   /** By node: the ticket of this node's claim, or true once that node has granted it. */
   readonly claims: Map<string, number | true>;
   /** By node: the ticket of its claim that waits here. */
-  readonly askers: Map<string, number>;
+  readonly claimants: Map<string, number>;
 }
 
 /**
- * Lets a shard run on one instance at a time, also while publishers disagree about its holder.
+ * Lets a shard run on one instance at a time, also while publishers disagree about its owner.
  *
  * A node needs a grant from every other reachable node of the handler, and keeps it until that node claims the shard (Carvalho and
  * Roucairol 1983). So a shard that stays costs no message. A node grants when its running events of the shard are done. Of two
- * nodes that both wait, the one with the smaller id goes first. A grant ends with the line that brought it.
+ * nodes that both wait, the one with the smaller id goes first. A grant ends with the channel that brought it.
  */
 export class ShardLocks {
   readonly #locks = new Map<string, Map<number, ShardLock>>();
@@ -37,23 +37,23 @@ export class ShardLocks {
     if (locks === undefined) this.#locks.set(handler, locks = new Map());
     let lock = locks.get(shard);
     if (lock === undefined) {
-      const [keys, claims, askers] = [new Set<string>(), new Map(), new Map()];
-      locks.set(shard, lock = { handler, shard, keys, instance: "", wanted: 0, hasRun: false, claims, askers });
+      const [keys, claims, claimants] = [new Set<string>(), new Map(), new Map()];
+      locks.set(shard, lock = { handler, shard, keys, instance: "", wanted: 0, hasRun: false, claims, claimants });
     }
     return lock;
   }
 
-  /** Marks a key as running if it may. Otherwise claims the shard from the `rivals` that have not been asked. */
-  enter(lock: ShardLock, key: string, instance: string, rivals: readonly string[]): boolean {
+  /** Marks a key as running if it may. Otherwise claims the shard from the `contenders` that have not been asked. */
+  enter(lock: ShardLock, key: string, instance: string, contenders: readonly string[]): boolean {
     let isGranted = true;
-    for (const node of rivals) {
+    for (const node of contenders) {
       if (lock.claims.get(node) === true) continue;
       isGranted = false;
       if (lock.claims.has(node)) continue;
       lock.claims.set(node, ++this.#ticket);
       this.host.request(node, { kind: "claim", ticket: this.#ticket, handler: lock.handler, shard: lock.shard });
     }
-    if (!isGranted || (lock.hasRun && lock.askers.size > 0)) return false;
+    if (!isGranted || (lock.hasRun && lock.claimants.size > 0)) return false;
     if (lock.keys.has(key) || (lock.keys.size > 0 && lock.instance !== instance)) return false;
     lock.keys.add(key);
     lock.instance = instance;
@@ -63,7 +63,7 @@ export class ShardLocks {
 
   onClaim(node: string, { handler, shard, ticket }: ShardMessage<"claim">): void {
     const lock = this.of(handler, shard);
-    lock.askers.set(node, ticket);
+    lock.claimants.set(node, ticket);
     this.#asked.add(lock);
   }
 
@@ -78,35 +78,35 @@ export class ShardLocks {
     for (const lock of this.#asked) {
       if (lock.keys.size > 0) continue;
       const hasPrecedence = lock.wanted > 0 && !lock.hasRun;
-      for (const [node, ticket] of lock.askers) {
+      for (const [node, ticket] of lock.claimants) {
         if (hasPrecedence && this.host.selfId() < node) continue;
-        lock.askers.delete(node);
+        lock.claimants.delete(node);
         // A grant of that node may be on its way. It is older than its claim, and must not count.
         lock.claims.delete(node);
         lock.hasRun = false;
         isWanted ||= lock.wanted > 0;
         this.host.reply(node, { kind: "grant", ticket, handler: lock.handler, shard: lock.shard });
       }
-      if (lock.askers.size === 0) this.#asked.delete(lock);
+      if (lock.claimants.size === 0) this.#asked.delete(lock);
     }
     return isWanted;
   }
 
-  /** The line to a node has ended. */
+  /** The channel to a node has ended. */
   forgetGrants(node: string): void {
     for (const locks of this.#locks.values()) for (const lock of locks.values()) lock.claims.delete(node);
   }
 
-  /** The line from a node has ended. */
-  forgetAsker(node: string): void {
-    for (const lock of this.#asked) lock.askers.delete(node);
+  /** The channel from a node has ended. */
+  forgetClaimant(node: string): void {
+    for (const lock of this.#asked) lock.claimants.delete(node);
   }
 
   /** Forgets the unused locks of handlers for which `isKept` is false. */
   prune(isKept: (handler: string) => boolean): void {
     for (const [handler, locks] of this.#locks) {
       if (isKept(handler)) continue;
-      const isUsed = locks.values().some((lock) => lock.keys.size + lock.wanted + lock.askers.size > 0);
+      const isUsed = locks.values().some((lock) => lock.keys.size + lock.wanted + lock.claimants.size > 0);
       if (!isUsed) this.#locks.delete(handler);
     }
   }

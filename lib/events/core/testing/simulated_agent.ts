@@ -1,8 +1,8 @@
 import { type CellError, SECOND } from "../../../base/mod.ts";
-import { type Declaration, EventCore, type EventHost, HandlerBook, jobsFor, type Outcome, WINDOW } from "../mod.ts";
-import type { EventWorld, SimulatedInstance, SimulatedNode } from "./event_world.ts";
+import { type Declaration, EventCore, type EventHost, HandlerRegistry, jobsFor, type Outcome, WINDOW } from "../mod.ts";
+import type { SimulatedCluster, SimulatedInstance, SimulatedNode } from "./simulated_cluster.ts";
 
-/** A line between two agents, with the time of the last message in each direction. */
+/** A channel between two agents, with the time of the last message in each direction. */
 interface Wire {
   readonly opener: SimulatedAgent;
   readonly other: SimulatedAgent | undefined;
@@ -14,19 +14,19 @@ interface Wire {
 /** One run of a node's agent: the core with a driver for the simulation. */
 export class SimulatedAgent {
   readonly core: EventCore;
-  readonly book: HandlerBook;
+  readonly registry: HandlerRegistry;
   readonly startedAtMs: number;
   isUp = true;
   readonly #dialed = new Map<string, Wire>();
   readonly #accepted = new Map<string, Wire>();
-  #alarmMs = Infinity;
+  #timerDueMs = Infinity;
 
-  constructor(private readonly world: EventWorld, readonly node: SimulatedNode, stored: readonly Declaration[]) {
+  constructor(private readonly world: SimulatedCluster, readonly node: SimulatedNode, stored: readonly Declaration[]) {
     this.startedAtMs = world.now;
-    this.book = new HandlerBook(stored, ({ events }) => JSON.parse(events));
-    this.core = new EventCore(this.#host(), this.book, node.disk.events.values());
+    this.registry = new HandlerRegistry(stored, ({ events }) => JSON.parse(events));
+    this.core = new EventCore(this.#host(), this.registry, node.disk.events.values());
     for (const instance of node.instances.values()) this.connect(instance);
-    this.after(0, () => this.#exchangeNews());
+    this.after(0, () => this.#exchangeDeclarations());
   }
 
   /** Runs an action later, unless this agent has crashed, and lets the core act. */
@@ -44,7 +44,7 @@ export class SimulatedAgent {
 
   /** Returns the event's handlers. */
   publish(event: string, id: string, value: unknown, then: (error?: CellError) => void): string[] {
-    const jobs = jobsFor(this.book, event, () => value);
+    const jobs = jobsFor(this.registry, event, () => value);
     const whenStored = (error?: CellError): void => void (this.#step() && then(error));
     const publishedAtMs = this.world.now;
     if (jobs.length > 0) {
@@ -63,11 +63,11 @@ export class SimulatedAgent {
   #advance(): void {
     this.core.advance();
     const dueMs = this.core.nextDueMs;
-    if (dueMs >= this.#alarmMs) return;
-    this.#alarmMs = dueMs;
+    if (dueMs >= this.#timerDueMs) return;
+    this.#timerDueMs = dueMs;
     this.after(
       Math.max(0, dueMs - this.world.now) + 0.001,
-      () => void (this.#alarmMs === dueMs && (this.#alarmMs = Infinity)),
+      () => void (this.#timerDueMs === dueMs && (this.#timerDueMs = Infinity)),
     );
   }
 
@@ -85,7 +85,7 @@ export class SimulatedAgent {
       steadyMs: () => world.now,
       wallMs: () => world.now,
       random: world.chance.next,
-      room: () => node.room,
+      resources: () => node.room,
       dial: (other) => this.#dial(other),
       hangUp: (other) => this.#hangUp(other),
       request: (other, request) => this.#toOther(this.#dialed.get(other), (core) => core.onRequest(node.id, request)),
@@ -108,14 +108,14 @@ export class SimulatedAgent {
       const before = other.#accepted.get(this.node.id);
       if (before !== undefined) other.#lose(before);
       other.#accepted.set(this.node.id, wire);
-      other.core.onLineOpened(this.node.id);
+      other.core.onChannelOpened(this.node.id);
     });
   }
 
   #hangUp(id: string): void {
     const wire = this.#dialed.get(id);
     this.#dialed.delete(id);
-    this.#toOther(wire, (core) => core.onLineClosed(this.node.id));
+    this.#toOther(wire, (core) => core.onChannelClosed(this.node.id));
   }
 
   #lose(wire: Wire): void {
@@ -124,7 +124,7 @@ export class SimulatedAgent {
       const [id] = [...opener.#dialed].find(([, one]) => one === wire) ?? [];
       if (id === undefined) return;
       opener.#dialed.delete(id);
-      opener.core.onLineLost(id);
+      opener.core.onChannelLost(id);
     });
   }
 
@@ -146,26 +146,26 @@ export class SimulatedAgent {
     to.after(wire.lastMs[direction] - this.world.now, arrive);
   }
 
-  #exchangeNews(): void {
-    const { world, book, node } = this;
+  #exchangeDeclarations(): void {
+    const { world, registry, node } = this;
     const live = world.nodes.flatMap(({ id, agent }) =>
       agent && id !== node.id ? [{ id, startedAtMs: agent.startedAtMs }] : []
     );
-    for (const id of book.beginExchanges(live, world.now)) {
+    for (const id of registry.beginExchanges(live, world.now)) {
       const other = world.node(id).agent!;
-      const isCarried = (): boolean => world.reaches(node, other.node) && !world.chance.withProbability(world.newsLoss);
-      const news = book.news(node.id);
-      let answer: typeof news | undefined;
+      const isCarried = (): boolean => world.reaches(node, other.node) && !world.chance.withProbability(world.syncLoss);
+      const sync = registry.syncMessage(node.id);
+      let answer: typeof sync | undefined;
       other.after(10, () => {
         if (!isCarried()) return;
-        other.book.learnOfAsker(id, node.id, news);
-        if (isCarried()) answer = other.book.news(id, news);
+        other.registry.learnFromRequester(id, node.id, sync);
+        if (isCarried()) answer = other.registry.syncMessage(id, sync);
       });
       this.after(20, () => {
-        if (answer !== undefined) book.learn(node.id, id, answer);
-        book.onExchanged(id, answer !== undefined, world.now);
+        if (answer !== undefined) registry.learn(node.id, id, answer);
+        registry.onExchanged(id, answer !== undefined, world.now);
       });
     }
-    this.after(SECOND / 2, () => this.#exchangeNews());
+    this.after(SECOND / 2, () => this.#exchangeDeclarations());
   }
 }

@@ -36,7 +36,7 @@ export class SimulatedDisk {
     };
     return {
       write: (change, then) => (queue.push({ change, then }), flush()),
-      hurry: () => {},
+      flushSoon: () => {},
       payloadOf: () => new Uint8Array(),
     };
   }

@@ -1,6 +1,6 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
-import { LOCAL } from "./line_messages.ts";
+import { LOCAL } from "./channel_messages.ts";
 
 /** The events of one release, or of one process of `cell run`. */
 export interface Party {
@@ -21,7 +21,7 @@ export interface Declaration {
 }
 
 /** Both halves of an exchange: the sender's versions of all nodes, and declarations that the receiver may lack. */
-export interface HandlerNews {
+export interface SyncMessage {
   readonly versions: readonly { readonly node: string; readonly version: number }[];
   readonly declarations: readonly Declaration[];
 }
@@ -48,8 +48,8 @@ export interface LiveMember {
 /** A failed exchange is repeated after this time, which doubles up to the second value. */
 const AGAIN_MS_FIRST = SECOND / 4;
 const AGAIN_MS_MAX = MINUTE / 6;
-/** No clock reaches this version. A node follows another's word only so far, and so can always count on. */
-const HEARSAY_VERSION_MAX = 2 ** 52;
+/** No clock reaches this version. A node accepts relayed versions only up to this one, so it can always count higher. */
+const RELAYED_VERSION_MAX = 2 ** 52;
 
 /** The name of a handler in messages and in the database. */
 export function handlerId(event: string, service: string, method: string): string {
@@ -62,8 +62,10 @@ export function handlerParts(id: string): { event: string; handler: string } {
   return { event: id.slice(0, space), handler: id.slice(space + 1) };
 }
 
-/** The handlers of the cluster. A node exchanges news with each live member after every change and every start of either. */
-export class HandlerBook {
+/**
+ * The handlers of the cluster. A node exchanges declarations with each live member after every change and every start of either.
+ */
+export class HandlerRegistry {
   /** Grows with every change of a declaration. */
   revision = 0;
   readonly #declarations = new Map<string, Declaration>();
@@ -144,7 +146,7 @@ export class HandlerBook {
   }
 
   /** The first half of an exchange or, with `asked`, the answer to it. */
-  news(selfId: string, asked?: HandlerNews): HandlerNews {
+  syncMessage(selfId: string, asked?: SyncMessage): SyncMessage {
     const all = this.declarations.map((one) => (one.node === LOCAL ? { ...one, node: selfId } : one));
     const theirs = new Map(asked?.versions.map(({ node, version }) => [node, version]));
     return {
@@ -155,30 +157,30 @@ export class HandlerBook {
     };
   }
 
-  /** Takes the first half of an exchange, in which the asker may speak only for itself. */
-  learnOfAsker(selfId: string, asker: string, { versions, declarations }: HandlerNews): void {
-    this.learn(selfId, asker, { versions, declarations: declarations.filter(({ node }) => node === asker) });
+  /** Takes the first half of an exchange, in which the requester may speak only for itself. */
+  learnFromRequester(selfId: string, requester: string, { versions, declarations }: SyncMessage): void {
+    this.learn(selfId, requester, { versions, declarations: declarations.filter(({ node }) => node === requester) });
   }
 
-  /** Takes an answer. Its word on a third node makes an exchange with that node due, which corrects a false one. */
-  learn(selfId: string, sender: string, { versions, declarations }: HandlerNews): void {
+  /** Takes an answer. A declaration in it of a third node makes an exchange with that node due, which corrects a false one. */
+  learn(selfId: string, sender: string, { versions, declarations }: SyncMessage): void {
     for (const one of declarations) {
-      if (one.node === selfId || one.node === LOCAL || !this.#isNews(one, sender)) continue;
+      if (one.node === selfId || one.node === LOCAL || !this.#isNewer(one, sender)) continue;
       this.#put(one);
       const exchange = this.#exchanges.get(one.node);
       if (one.node !== sender && exchange !== undefined) exchange.stamp = "";
     }
     // After a restore, others remember a later declaration of this node than it does.
     const remembered = versions.find(({ node }) => node === selfId)?.version ?? 0;
-    if (remembered > this.own.version && remembered <= HEARSAY_VERSION_MAX) {
+    if (remembered > this.own.version && remembered <= RELAYED_VERSION_MAX) {
       this.#put({ ...this.own, version: remembered + 1 });
     }
   }
 
-  #isNews({ node, version }: Declaration, sender: string): boolean {
+  #isNewer({ node, version }: Declaration, sender: string): boolean {
     const known = this.#declarations.get(node)?.version ?? 0;
-    if (node !== sender) return version > known && version <= HEARSAY_VERSION_MAX;
-    return version > known || (known > HEARSAY_VERSION_MAX && version !== known);
+    if (node !== sender) return version > known && version <= RELAYED_VERSION_MAX;
+    return version > known || (known > RELAYED_VERSION_MAX && version !== known);
   }
 
   #put(declaration: Declaration): void {

@@ -1,7 +1,15 @@
 import { assert, MIB, MINUTE, SECOND } from "../../../base/mod.ts";
 import type { Handling } from "../../../schema/mod.ts";
 import { Random, Timeline } from "../../../base/sim/mod.ts";
-import { type Declaration, type Delivery, handlerId, type Outcome, plainOutcome, type Room, WINDOW } from "../mod.ts";
+import {
+  type Declaration,
+  type Delivery,
+  handlerId,
+  type NodeResources,
+  type Outcome,
+  plainOutcome,
+  WINDOW,
+} from "../mod.ts";
 import { SimulatedAgent } from "./simulated_agent.ts";
 import { SimulatedDisk } from "./simulated_disk.ts";
 
@@ -17,7 +25,7 @@ export interface SimulatedNode {
   readonly services: Map<string, { [method: string]: Handling }>;
   /** Nodes reach each other if this is equal. */
   side: number;
-  room: Room;
+  room: NodeResources;
   agent: SimulatedAgent | undefined;
   declarations: readonly Declaration[];
 }
@@ -35,7 +43,7 @@ export interface SimulatedInstance {
 /** One run of a handler. */
 export interface Attempt extends Delivery {
   /** NODE/INSTANCE. */
-  readonly seat: string;
+  readonly consumer: string;
   readonly atMs: number;
   readonly agent: SimulatedAgent;
   readonly end: (outcome: Outcome) => void;
@@ -52,7 +60,7 @@ export interface Publication {
 }
 
 /** Nodes with agents and instances under a virtual clock. It throws as soon as an invariant of the core is broken. */
-export class EventWorld {
+export class SimulatedCluster {
   readonly timeline = new Timeline();
   readonly chance: Random;
   readonly nodes: SimulatedNode[];
@@ -61,9 +69,9 @@ export class EventWorld {
   readonly published = new Map<string, Publication>();
   /** As HANDLER ID. */
   readonly done = new Set<string>();
-  /** The share of messages with news that is lost. */
-  newsLoss = 0;
-  /** False once news is lost, an agent has crashed or the network has parted: a key may then run on two instances. */
+  /** The share of sync messages that is lost. */
+  syncLoss = 0;
+  /** False once a sync message is lost, an agent has crashed or the network has parted: a key may then run on two instances. */
   isCalm = true;
   /** The handlers' code. */
   behave: (attempt: Attempt) => { ms: number; result?: Outcome["result"] | "exit" } = () => ({ ms: 5 });
@@ -129,12 +137,12 @@ export class EventWorld {
       sinceMs: 0,
       events: JSON.stringify(handles),
     }));
-    agent?.book.declare(parties, this.now);
+    agent?.registry.declare(parties, this.now);
   }
 
-  /** `seat` is NODE/SERVICE@NUMBER. */
-  start(seat: string, share: number | null = null): void {
-    const [id = "", name = "", service = ""] = /^(.*)\/((.*)@.*)$/.exec(seat)!.slice(1);
+  /** `consumer` is NODE/SERVICE@NUMBER. */
+  start(consumer: string, share: number | null = null): void {
+    const [id = "", name = "", service = ""] = /^(.*)\/((.*)@.*)$/.exec(consumer)!.slice(1);
     const node = this.node(id);
     if (node.instances.has(name)) return;
     const handlers = Object.entries(node.services.get(service)!).map(([method, options]) =>
@@ -147,8 +155,8 @@ export class EventWorld {
   }
 
   /** A drained instance finishes its events; a killed one does not. */
-  stop(seat: string, how: "drain" | "kill"): void {
-    const [id = "", name = ""] = seat.split("/");
+  stop(consumer: string, how: "drain" | "kill"): void {
+    const [id = "", name = ""] = consumer.split("/");
     const { instances, agent } = this.node(id);
     const calls = [...instances.get(name)?.calls ?? []];
     instances.delete(name);
@@ -169,7 +177,7 @@ export class EventWorld {
 
   crashAgent(node: SimulatedNode): void {
     this.isCalm = false;
-    node.declarations = node.agent?.book.declarations ?? node.declarations;
+    node.declarations = node.agent?.registry.declarations ?? node.declarations;
     node.agent?.crash();
     node.agent = undefined;
   }
@@ -219,7 +227,7 @@ export class EventWorld {
       if (outcome.result === "done") this.done.add(`${delivery.handler} ${delivery.id}`);
       answer(outcome);
     };
-    const attempt: Attempt = { ...delivery, seat: `${agent.node.id}/${instance.name}`, atMs: this.now, agent, end };
+    const attempt: Attempt = { ...delivery, consumer: `${agent.node.id}/${instance.name}`, atMs: this.now, agent, end };
     instance.calls.add(attempt);
     const begin = (): void => {
       const older = [...instance.calls].slice(0, [...instance.calls].indexOf(attempt));
@@ -231,27 +239,27 @@ export class EventWorld {
       const { ms, result = "done" } = this.behave(attempt);
       this.timeline.after(ms, () => {
         if (result !== "exit") end({ ...plainOutcome(result), code: result === "done" ? "" : "UNKNOWN" });
-        else if (agent.node.instances.get(instance.name) === instance) this.stop(attempt.seat, "kill");
+        else if (agent.node.instances.get(instance.name) === instance) this.stop(attempt.consumer, "kill");
       });
     };
     begin();
   }
 
   #check(attempt: Attempt, { calls, handlers, lastNumbers }: SimulatedInstance): void {
-    const { id, handler, key, agent, seat } = attempt;
+    const { id, handler, key, agent, consumer } = attempt;
     const { maxConcurrency = WINDOW, order } = handlers.get(handler)!;
     const own = [...calls].filter((one) => one.agent === agent);
-    assert(own.length <= WINDOW, `${seat} has at most ${WINDOW} events`);
-    assert(own.filter((one) => one.handler === handler).length <= maxConcurrency, `${seat} keeps maxConcurrency`);
+    assert(own.length <= WINDOW, `${consumer} has at most ${WINDOW} events`);
+    assert(own.filter((one) => one.handler === handler).length <= maxConcurrency, `${consumer} keeps maxConcurrency`);
     if (key === null) return;
     for (const other of this.#running) {
       const isForbidden = isSameKey(other, attempt) && (this.isCalm || calls.has(other));
-      if (isForbidden) assert(false, `${id} at ${seat} runs alone, not beside ${other.id} at ${other.seat}`);
+      if (isForbidden) assert(false, `${id} at ${consumer} runs alone, not beside ${other.id} at ${other.consumer}`);
     }
     const one = this.published.get(id)!;
     if (order === "none" || one.state === "refused") return;
     const name = `${handler} ${key} ${one.node.id}`;
-    assert(one.number >= (lastNumbers.get(name) ?? 0), `${id} does not come after a later event at ${seat}`);
+    assert(one.number >= (lastNumbers.get(name) ?? 0), `${id} does not come after a later event at ${consumer}`);
     lastNumbers.set(name, one.number);
     const lane = this.#lanes.get(name) ?? [];
     while (lane[0] !== undefined && lane[0].number < one.number) {

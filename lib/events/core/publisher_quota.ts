@@ -10,13 +10,13 @@ interface Amount {
 
 const NOTHING: Amount = { events: 0, bytes: 0 };
 
-/** The waiting events of each publishing service, since the agent's start. One service must not take the room of all. */
-export class PublisherShares {
+/** The waiting events of each publishing service, since the agent's start. One service must not take the capacity of all. */
+export class PublisherQuota {
   readonly #amounts = new Map<string, Amount>();
   readonly #publishers = new WeakMap<StoredEvent, string>();
 
   /** Throws RESOURCE_EXHAUSTED unless the service may add an event of `bytes`. `all` waits on the node now. */
-  assertRoom(service: string, bytes: number, all: Amount): void {
+  assertHeadroom(service: string, bytes: number, all: Amount): void {
     const own = this.#amounts.get(service) ?? NOTHING;
     const eventsMax = PUBLISHER_SHARE_MAX * (WAITING_EVENTS_MAX - all.events + own.events);
     const bytesMax = PUBLISHER_SHARE_MAX * (WAITING_BYTES_MAX - all.bytes + own.bytes);

@@ -10,15 +10,15 @@ import {
   WAITING_BYTES_MAX,
   WAITING_EVENTS_MAX,
 } from "./event_limits.ts";
-import type { Outcome } from "./line_messages.ts";
-import { PublisherShares } from "./publisher_shares.ts";
+import type { Outcome } from "./channel_messages.ts";
+import { PublisherQuota } from "./publisher_quota.ts";
 
-/** An instance without room is left alone for this long. */
+/** An instance without headroom is left alone for this long. */
 const REFUSED_MS = 200;
 /** A wait before a retry is longer or shorter by up to this share. */
 const JITTER = 0.2;
 
-/** An event on its way into the ledger. */
+/** An event on its way into the tracker. */
 export interface NewEvent {
   readonly id: string;
   readonly publishedAtMs: number;
@@ -39,13 +39,13 @@ export function retryDelayMs(failures: number, chance: number): number {
 }
 
 /** The events that this node stores: their way from the publisher to the disk, through retries, to done or dead. */
-export class JobLedger {
+export class JobTracker {
   /** By handler; only handlers with jobs. */
   readonly backlogs = new Map<string, Backlog>();
   readonly #resting = new MinHeap<Job>((one, other) => one.dueMs < other.dueMs);
   /** By id: the callers that wait for the disk, or null once the event is on it. */
   readonly #published = new Map<string, { event: OpenEvent; waiting: Then[] | null }>();
-  readonly #shares = new PublisherShares();
+  readonly #shares = new PublisherQuota();
   #sequence = 0;
   #events = 0;
   #bytes = 0;
@@ -63,7 +63,7 @@ export class JobLedger {
       const event = this.#open(one);
       this.#published.set(one.id, { event, waiting: null });
       for (const [index, job] of event.jobs.entries()) {
-        job.backlog.line(job);
+        job.backlog.enqueue(job);
         const restMs = Math.min(RETRY_MS_MAX, one.jobs[index]!.dueAtMs - this.host.wallMs());
         if (restMs > 0 && job.state === "ready") this.#rest(job, restMs);
       }
@@ -78,8 +78,8 @@ export class JobLedger {
   add({ id, publishedAtMs, payload, jobs, isRevived, publisher }: NewEvent, then: Then): void {
     const known = isRevived ? undefined : this.#published.get(id);
     if (known !== undefined) return known.waiting === null ? then() : void known.waiting.push(then);
-    this.#assertRoom(payload.length);
-    if (publisher) this.#shares.assertRoom(publisher, payload.length, { events: this.#events, bytes: this.#bytes });
+    this.#assertHeadroom(payload.length);
+    if (publisher) this.#shares.assertHeadroom(publisher, payload.length, { events: this.#events, bytes: this.#bytes });
     const stored: WaitingEvent = {
       sequence: this.#sequence + 1,
       id,
@@ -93,12 +93,12 @@ export class JobLedger {
     if (!isRevived) this.#published.set(id, entry);
     const isHeld = !this.#isDiskSound || this.#heldEvents > 0;
     if (isHeld) this.#heldEvents++;
-    else for (const job of event.jobs) job.backlog.line(job);
+    else for (const job of event.jobs) job.backlog.enqueue(job);
     this.host.journal.write({ kind: "add", event: stored, payload, isRevived }, (error) => {
       this.#isDiskSound = error === undefined;
       if (isHeld) this.#heldEvents--;
       if (error !== undefined) this.#withdraw(event);
-      else if (isHeld) event.jobs.filter(({ state }) => state === "new").forEach((job) => job.backlog.line(job));
+      else if (isHeld) event.jobs.filter(({ state }) => state === "new").forEach((job) => job.backlog.enqueue(job));
       const { waiting } = entry;
       entry.waiting = null;
       for (const tell of waiting!) tell(error);
@@ -114,7 +114,7 @@ export class JobLedger {
     }
   }
 
-  /** The line of a sent job has ended. It may have run, but it is not at fault. */
+  /** The channel of a sent job has ended. It may have run, but it is not at fault. */
   onLost(job: Job): void {
     if (job.state !== "sent") return;
     job.attempts++;
@@ -163,7 +163,7 @@ export class JobLedger {
   #end(job: Job, change: StoreChange): void {
     job.state = "over";
     this.host.journal.write(change, () => this.#close(job));
-    if (job.backlog.hasFollower(job)) this.host.journal.hurry();
+    if (job.backlog.hasFollower(job)) this.host.journal.flushSoon();
   }
 
   #rest(job: Job, restMs: number): void {
@@ -208,7 +208,7 @@ export class JobLedger {
     if (this.#published.get(event.id)?.event === event) this.#published.delete(event.id);
   }
 
-  #assertRoom(bytes: number): void {
+  #assertHeadroom(bytes: number): void {
     if (this.#events < WAITING_EVENTS_MAX && this.#bytes + bytes <= WAITING_BYTES_MAX) return;
     const [longest] = [...this.backlogs.values()].sort((a, b) => b.jobs.size - a.jobs.size);
     throw new CellError(

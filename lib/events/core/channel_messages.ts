@@ -1,6 +1,6 @@
 /**
- * The messages on a line. The node that opens a line sends requests; the other node sends replies, and a report first. A line
- * delivers in order or ends. Handlers are named by `handlerId`.
+ * The messages on a channel. The node that opens a channel sends requests; the other node sends replies, and a report
+ * first. A channel delivers in order or ends. Handlers are named by `handlerId`.
  */
 
 /** One attempt of one event at one instance. */
@@ -28,7 +28,7 @@ export interface Outcome {
   /**
    * - "failed": the handler threw an error that is retryable; "rejected": one that is not.
    * - "crashed": the instance died with the event.
-   * - "returned": the instance is gone; "refused": it has no room now. The handler has not started.
+   * - "returned": the instance is gone; "refused": it has no headroom now. The handler has not started.
    */
   readonly result: "done" | "failed" | "rejected" | "crashed" | "returned" | "refused";
   /** Of the error; both are empty without one. */
@@ -42,7 +42,7 @@ export function plainOutcome(result: Outcome["result"]): Outcome {
 }
 
 /** The cores and the memory of a node. */
-export interface Room {
+export interface NodeResources {
   readonly cores: number;
   readonly memoryBytes: number;
   readonly freeCores: number;
@@ -72,7 +72,7 @@ export interface InstanceReport {
 /** A node's instances. */
 export interface NodeReport {
   readonly kind: "report";
-  readonly room: Room;
+  readonly room: NodeResources;
   readonly instances: readonly InstanceReport[];
 }
 
@@ -84,11 +84,11 @@ export interface ShardMessage<Kind> {
   readonly shard: number;
 }
 
-/** From the node that opened the line. */
-export type LineRequest = Delivery | ShardMessage<"claim"> | { readonly kind: "wake"; readonly handler: string };
+/** From the node that opened the channel. */
+export type ChannelRequest = Delivery | ShardMessage<"claim"> | { readonly kind: "wake"; readonly handler: string };
 
-/** To the node that opened the line. */
-export type LineReply =
+/** To the node that opened the channel. */
+export type ChannelReply =
   | NodeReport
   | ShardMessage<"grant">
   | ({ readonly kind: "outcome"; readonly ticket: number } & Outcome);

@@ -3,7 +3,7 @@ const STEP = Math.log(1.02);
 const DURATION_MS_MIN = 0.001;
 
 /** The durations of a recent span, kept as one histogram for each slice of it. */
-export class DurationWindow {
+export class SlidingHistogram {
   #slices: { readonly index: number; readonly counts: Map<number, number> }[] = [];
 
   constructor(private readonly sliceMs: number, private readonly slices: number) {}

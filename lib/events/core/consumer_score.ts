@@ -1,0 +1,82 @@
+import { sum } from "../../base/mod.ts";
+import { type Handling, LEVELS } from "../../schema/mod.ts";
+import { AGING_MS } from "./event_limits.ts";
+import type { NodeResources } from "./channel_messages.ts";
+import type { Consumer } from "./channel_table.ts";
+
+/** The four parts of a score, each from 0 to 1. Greater is better. */
+export interface ScoreParts {
+  readonly load: number;
+  readonly resources: number;
+  readonly priority: number;
+  readonly affinity: number;
+}
+
+/** The event or shard that looks for an instance. */
+export interface PlacementRequest {
+  readonly needs: Handling["needs"];
+  readonly level: number;
+  /** The node of the shard's owner, or the publisher's node. */
+  readonly node: string;
+  /** The `Consumer.id` of the shard's owner. */
+  readonly owner?: string;
+  /** The busy share of a consumer, where the request knows more than the consumer's last report. */
+  busyOf?(consumer: Consumer): number;
+}
+
+/** The index of a priority in `LEVELS`, plus one for each `AGING_MS` of waiting. Not rounded. */
+export function urgencyOf(priority: Handling["priority"], waitedMs: number): number {
+  return LEVELS.indexOf(priority) + Math.max(0, waitedMs) / AGING_MS;
+}
+
+/** The index in `LEVELS` that an urgency has reached. */
+export function levelOf(urgency: number): number {
+  return Math.min(LEVELS.length - 1, Math.floor(urgency));
+}
+
+/** Whether a node could meet `needs` if nothing else ran on it. */
+export function isLargeEnough(resources: NodeResources, needs: Handling["needs"]): boolean {
+  return (needs?.cpu ?? 0) <= resources.cores && (needs?.memoryBytes ?? 0) <= resources.memoryBytes;
+}
+
+/** The weighted sum. */
+export function totalScore({ load, resources, priority, affinity }: ScoreParts): number {
+  return 0.3 * load + 0.25 * resources + 0.25 * priority + 0.2 * affinity;
+}
+
+/** How well a consumer suits a request. */
+export function scoreParts(consumer: Consumer, request: PlacementRequest): ScoreParts {
+  const { busy, waiting } = consumer.instance;
+  const all = sum(waiting);
+  return {
+    load: 1 - Math.min(1, Math.max(busy, request.busyOf?.(consumer) ?? 0)),
+    resources: fitOf(consumer.resources, request.needs),
+    priority: all === 0 ? 1 : sum(waiting.slice(0, request.level)) / all,
+    affinity: consumer.id === request.owner ? 1 : consumer.node === request.node ? 0.5 : 0,
+  };
+}
+
+/** The consumers that resources of 0 do not exclude. If that is none, all of them: a full cluster is slow, not stopped. */
+export function fittingConsumers(consumers: readonly Consumer[], needs: Handling["needs"]): readonly Consumer[] {
+  const fitting = consumers.filter(({ resources }) => fitOf(resources, needs) > 0);
+  return fitting.length > 0 ? fitting : consumers;
+}
+
+/** The better of two random consumers (Mitzenmacher 1996). Reports are seconds old, so all nodes would pick the same best one. */
+export function betterOfTwo(
+  consumers: readonly Consumer[],
+  request: PlacementRequest,
+  random: () => number,
+): Consumer | undefined {
+  if (consumers.length < 2) return consumers[0];
+  const first = Math.floor(random() * consumers.length);
+  const one = consumers[first]!;
+  const other = consumers[(first + 1 + Math.floor(random() * (consumers.length - 1))) % consumers.length]!;
+  return totalScore(scoreParts(other, request)) > totalScore(scoreParts(one, request)) ? other : one;
+}
+
+/** The share of the needed cores that is free. Memory cannot be had in part, so too little of it gives 0. */
+function fitOf(resources: NodeResources, needs: Handling["needs"]): number {
+  if (!isLargeEnough(resources, needs) || (needs?.memoryBytes ?? 0) > resources.freeBytes) return 0;
+  return needs?.cpu ? Math.min(1, resources.freeCores / needs.cpu) : 1;
+}

@@ -1,0 +1,219 @@
+import { LEVELS } from "../../schema/mod.ts";
+import type { EventHost } from "./event_host.ts";
+import { AGING_MS, WINDOW } from "./event_limits.ts";
+import type { HandlerRegistry } from "./handler_registry.ts";
+import { hasFreeSlot } from "./reserved_slots.ts";
+import { type Delivery, type InstanceReport, LOCAL, type Outcome, plainOutcome } from "./channel_messages.ts";
+import type { ChannelTable } from "./channel_table.ts";
+import { levelOf } from "./consumer_score.ts";
+import type { ShardLock, ShardLocks } from "./shard_locks.ts";
+import { shardOf } from "./shard_map.ts";
+import type { SlowConsumerMonitor } from "./slow_consumer_monitor.ts";
+
+/** An instance of this node that takes events now. */
+export interface LocalInstance {
+  readonly name: string;
+  /** By `handlerId`: the calls of it that may run at once. */
+  readonly handlers: ReadonlyMap<string, number>;
+  /** See `InstanceReport.share`. */
+  readonly share: number | null;
+  /** Its use of one core, from 0 to 1. */
+  readonly cpuShare: number;
+}
+
+/** The channel on which a node sends its events. */
+interface Source {
+  readonly node: string;
+}
+
+interface QueuedDelivery {
+  readonly delivery: Delivery;
+  readonly source: Source;
+  readonly arrivedMs: number;
+  readonly lock: ShardLock | undefined;
+}
+
+interface InstanceQueue {
+  instance: LocalInstance;
+  /** In the order of arrival. */
+  waiting: QueuedDelivery[];
+  running: number;
+  readonly runningByHandler: Map<string, number>;
+  hasSuspect: boolean;
+}
+
+/** Takes the events of all publishing nodes for this node's instances, and starts each when its instance and its key are free. */
+export class DeliveryQueue {
+  /** The next report differs in more than load. */
+  isReportStale = false;
+  readonly #sources = new Map<string, Source>();
+  readonly #queues = new Map<string, InstanceQueue>();
+
+  constructor(
+    private readonly host: EventHost,
+    private readonly registry: HandlerRegistry,
+    private readonly channels: ChannelTable,
+    private readonly locks: ShardLocks,
+    private readonly slow: SlowConsumerMonitor,
+  ) {}
+
+  /** The nodes that have a channel to this one. */
+  get sources(): string[] {
+    return [...this.#sources.keys()];
+  }
+
+  /** Adds an instance, or takes its new share and load. */
+  put(instance: LocalInstance): void {
+    const queue = this.#queues.get(instance.name);
+    this.isReportStale ||= queue?.instance.share !== instance.share;
+    if (queue !== undefined) queue.instance = instance;
+    else {
+      this.#queues.set(instance.name, {
+        instance,
+        waiting: [],
+        running: 0,
+        runningByHandler: new Map(),
+        hasSuspect: false,
+      });
+    }
+  }
+
+  /** An instance drains or has died. Its running events still get their outcomes. */
+  remove(name: string): void {
+    const queue = this.#queues.get(name);
+    if (queue === undefined) return;
+    this.#queues.delete(name);
+    this.slow.forget(name);
+    // The report goes first, or the publishers would send the returned events here again.
+    this.report();
+    for (const queued of this.#takeWaiting(queue, () => true)) this.#answer(queued, plainOutcome("returned"));
+  }
+
+  /** A node has opened a channel, in the place of any earlier one. */
+  onOpened(node: string): void {
+    this.onClosed(node);
+    this.#sources.set(node, { node });
+    this.report([node]);
+  }
+
+  /** The node sends its unanswered events again, so the waiting ones must not run late. */
+  onClosed(node: string): void {
+    const source = this.#sources.get(node);
+    this.#sources.delete(node);
+    this.locks.forgetClaimant(node);
+    for (const queue of this.#queues.values()) this.#takeWaiting(queue, (queued) => queued.source === source);
+  }
+
+  onDelivery(node: string, delivery: Delivery): void {
+    const source = this.#sources.get(node);
+    if (source === undefined) return;
+    const { handler, instance, key } = delivery;
+    const queue = this.#queues.get(instance);
+    if (!queue?.instance.handlers.has(handler)) return this.#answer({ delivery, source }, plainOutcome("returned"));
+    if (queue.waiting.length >= WINDOW * this.#sources.size) {
+      return this.#answer({ delivery, source }, plainOutcome("refused"));
+    }
+    const lock = key === null ? undefined : this.locks.of(handler, shardOf(key));
+    if (lock !== undefined) lock.wanted++;
+    queue.waiting.push({ delivery, source, arrivedMs: this.host.steadyMs(), lock });
+  }
+
+  /** Starts every waiting event that may run, the most urgent first. */
+  start(): void {
+    const nowMs = this.host.steadyMs();
+    const contenders = new Map<string, readonly string[] | undefined>();
+    for (const queue of this.#queues.values()) {
+      if (queue.waiting.length === 0 || queue.running >= WINDOW) continue;
+      const started = new Set<QueuedDelivery>();
+      for (const queued of queue.waiting.toSorted((a, b) => levelAt(b, nowMs) - levelAt(a, nowMs))) {
+        if (!this.#admit(queue, queued, contenders)) continue;
+        started.add(queued);
+        this.#run(queue, queued, nowMs);
+      }
+      if (started.size > 0) this.#takeWaiting(queue, (queued) => started.has(queued));
+    }
+  }
+
+  /** Tells these nodes, or all that have a channel, the instances of this one. */
+  report(nodes?: readonly string[]): void {
+    if (nodes === undefined) this.isReportStale = false;
+    if (this.#sources.size === 0) return;
+    const instances = [...this.#queues.values()].map((queue) => this.#reportOf(queue));
+    const resources = this.host.resources();
+    for (const node of nodes ?? this.#sources.keys()) {
+      this.host.reply(node, { kind: "report", room: resources, instances });
+    }
+  }
+
+  #reportOf(
+    { instance: { name, share, handlers, cpuShare }, waiting, running, runningByHandler }: InstanceQueue,
+  ): InstanceReport {
+    const nowMs = this.host.steadyMs();
+    const shares = [...runningByHandler].map(([handler, count]) => count / handlers.get(handler)!);
+    return {
+      name,
+      share,
+      busy: Math.min(1, Math.max(cpuShare, running / WINDOW, ...shares)),
+      waiting: LEVELS.map((_, level) => waiting.filter((queued) => levelAt(queued, nowMs) === level).length),
+      handlers: [...handlers.keys()].map((handler) => this.slow.reportOf(name, handler)),
+    };
+  }
+
+  /** Takes the key of an event that may start now. `contenders` keeps `#contendersOf` for one round. */
+  #admit(
+    queue: InstanceQueue,
+    { delivery, lock }: QueuedDelivery,
+    contenders: Map<string, readonly string[] | undefined>,
+  ): boolean {
+    const { handler, instance, key, isSuspect } = delivery;
+    const { instance: { handlers }, running, runningByHandler } = queue;
+    const own = runningByHandler.get(handler) ?? 0;
+    if (own >= handlers.get(handler)! || (isSuspect && queue.hasSuspect)) return false;
+    const countIdle = (): number => [...handlers.keys()].filter((id) => !runningByHandler.get(id)).length;
+    if (!hasFreeSlot(running, own, countIdle)) return false;
+    if (lock === undefined) return true;
+    if (!contenders.has(handler)) contenders.set(handler, this.#contendersOf(handler));
+    const nodes = contenders.get(handler);
+    return nodes !== undefined && this.locks.enter(lock, key!, instance, nodes);
+  }
+
+  /** The other reachable nodes of a handler; undefined until that is known. */
+  #contendersOf(handler: string): readonly string[] | undefined {
+    const others = this.registry.handler(handler)?.nodes.filter((node) => node !== LOCAL) ?? [];
+    return this.channels.need(others) ? others.filter((node) => this.channels.isOpen(node)) : undefined;
+  }
+
+  #run(queue: InstanceQueue, queued: QueuedDelivery, startedMs: number): void {
+    const { delivery, lock } = queued;
+    const { handler, instance, key, isSuspect } = delivery;
+    const count = (change: number): void => {
+      queue.running += change;
+      queue.runningByHandler.set(handler, (queue.runningByHandler.get(handler) ?? 0) + change);
+      if (isSuspect) queue.hasSuspect = change > 0;
+    };
+    count(1);
+    this.host.run(delivery, (outcome) => {
+      count(-1);
+      lock?.keys.delete(key!);
+      const hasRun = outcome.result !== "refused" && this.#queues.get(instance) === queue;
+      if (hasRun) this.slow.onCall(instance, handler, this.host.steadyMs() - startedMs);
+      this.#answer(queued, outcome);
+    });
+  }
+
+  #takeWaiting(queue: InstanceQueue, isTaken: (queued: QueuedDelivery) => boolean): QueuedDelivery[] {
+    const taken = queue.waiting.filter(isTaken);
+    queue.waiting = queue.waiting.filter((queued) => !isTaken(queued));
+    for (const { lock } of taken) if (lock !== undefined) lock.wanted--;
+    return taken;
+  }
+
+  #answer({ delivery, source }: Pick<QueuedDelivery, "delivery" | "source">, outcome: Outcome): void {
+    if (this.#sources.get(source.node) !== source) return;
+    this.host.reply(source.node, { kind: "outcome", ticket: delivery.ticket, ...outcome });
+  }
+}
+
+function levelAt({ delivery, arrivedMs }: QueuedDelivery, nowMs: number): number {
+  return levelOf(delivery.urgency + (nowMs - arrivedMs) / AGING_MS);
+}

@@ -1,0 +1,144 @@
+import { MINUTE, SECOND } from "../../base/mod.ts";
+import { SlidingHistogram } from "./sliding_histogram.ts";
+import type { EventHost } from "./event_host.ts";
+import { SHARDS } from "./event_limits.ts";
+import type { HandlerRegistry, KnownHandler } from "./handler_registry.ts";
+import { type HandlerReport, LOCAL } from "./channel_messages.ts";
+import type { ChannelTable } from "./channel_table.ts";
+import { betterOfTwo, fittingConsumers, urgencyOf } from "./consumer_score.ts";
+import { ShardMap } from "./shard_map.ts";
+
+/** Instances are judged this often, by the calls of the last minute. */
+export const REVIEW_MS = 10 * SECOND;
+/** Fewer calls in a minute allow no verdict. */
+const CALLS_MIN = 20;
+/** An instance becomes slow above this multiple of the expected time, and stays so until it is below the second. */
+const SLOW_FROM = 1.5;
+const SLOW_UNTIL = 1.2;
+/** The share of an instance's shards that moves at one review. */
+const MOVED_SHARE = 0.1;
+/** Shards begin to return to an instance that has not been slow for this long. Without calls it could never prove itself. */
+export const RETURN_MS = 5 * MINUTE;
+/** A day's median below this counts as this: such short calls vary by half with the machine's load. */
+const USUAL_MS_MIN = 10;
+
+/** One handler of one instance of this node. */
+interface HandlerLatency {
+  readonly minute: SlidingHistogram;
+  isSlow: boolean;
+  slowAtMs: number;
+  /** By shard: the `Seat.id` of its new owner. */
+  readonly moved: Map<number, string>;
+}
+
+/** Moves shards away from slow instances of this node. This node alone picks their new owners, so all publishers agree. */
+export class SlowConsumerMonitor {
+  /** By instance, then by handler. */
+  readonly #latencies = new Map<string, Map<string, HandlerLatency>>();
+  /** By handler, over this node's instances. */
+  readonly #days = new Map<string, SlidingHistogram>();
+  /** Handlers of which the log says that all instances are slow. */
+  readonly #allSlowHandlers = new Set<string>();
+
+  constructor(
+    private readonly host: EventHost,
+    private readonly registry: HandlerRegistry,
+    private readonly channels: ChannelTable,
+  ) {}
+
+  /** Whether a review may change something although no event runs. */
+  get isWatching(): boolean {
+    return this.#latencies.values().some((latencies) =>
+      latencies.values().some(({ isSlow, moved }) => isSlow || moved.size > 0)
+    );
+  }
+
+  onCall(instance: string, handler: string, tookMs: number): void {
+    const nowMs = this.host.steadyMs();
+    if (!this.#latencies.has(instance)) this.#latencies.set(instance, new Map());
+    const latencies = this.#latencies.get(instance)!;
+    if (!latencies.has(handler)) {
+      latencies.set(handler, {
+        minute: new SlidingHistogram(SECOND, 60),
+        isSlow: false,
+        slowAtMs: 0,
+        moved: new Map(),
+      });
+    }
+    latencies.get(handler)!.minute.add(tookMs, nowMs);
+    if (!this.#days.has(handler)) this.#days.set(handler, new SlidingHistogram(60 * MINUTE, 24));
+    this.#days.get(handler)!.add(tookMs, nowMs);
+  }
+
+  /** An instance has ended. Its successor starts with all its shards. */
+  forget(instance: string): void {
+    this.#latencies.delete(instance);
+  }
+
+  reportOf(instance: string, handler: string): HandlerReport {
+    const latency = this.#latencies.get(instance)?.get(handler);
+    const moved = [...latency?.moved ?? []].map(([shard, to]) => ({ shard, to }));
+    return { handler, isSlow: latency?.isSlow ?? false, moved };
+  }
+
+  /** Judges every instance. To be called every `REVIEW_MS`. */
+  judge(): void {
+    for (const id of this.#days.keys()) if (this.registry.handler(id) === undefined) this.#days.delete(id);
+    const nowMs = this.host.steadyMs();
+    const slow = new Set<string>();
+    for (const [, handler, latency] of this.#all()) {
+      const { count, medianMs } = latency.minute.summary(nowMs);
+      const usualMs = () => Math.max(USUAL_MS_MIN, this.#days.get(handler.id)?.summary(nowMs).medianMs ?? Infinity);
+      const ratio = count < CALLS_MIN ? 0 : medianMs / (handler.options.expectedMs ?? usualMs());
+      latency.isSlow = latency.isSlow ? ratio >= SLOW_UNTIL : ratio > SLOW_FROM;
+      if (latency.isSlow) {
+        latency.slowAtMs = nowMs;
+        slow.add(handler.id);
+        this.channels.need([LOCAL, ...handler.nodes]);
+      } else if (nowMs - latency.slowAtMs >= RETURN_MS) {
+        const back = Math.ceil(SHARDS * MOVED_SHARE / Math.max(2, this.channels.consumersOf(handler).length));
+        for (const shard of [...latency.moved.keys()].slice(-back)) latency.moved.delete(shard);
+      }
+    }
+    for (const id of this.#allSlowHandlers) if (!slow.has(id)) this.#allSlowHandlers.delete(id);
+  }
+
+  /** Moves shards of the slow instances. To be called between two `judge`, when the other nodes' verdicts have arrived. */
+  moveShards(): void {
+    for (const [instance, handler, latency] of this.#all()) {
+      if (latency.isSlow) this.#moveShards(instance, handler, latency);
+    }
+  }
+
+  #moveShards(instance: string, handler: KnownHandler, { moved }: HandlerLatency): void {
+    const { needs, priority, shardBy } = handler.options;
+    const map = new ShardMap(this.channels.consumersOf(handler), needs);
+    const own = map.consumer(`${this.host.selfId()}/${instance}`);
+    if (own === undefined) return;
+    const fast = map.consumersOn(own.instance.share === null ? "usual" : "trial").filter(({ isSlow }) => !isSlow);
+    if (fast.length === 0) {
+      const line = `warn: all instances of ${handler.id} are slow, so no shard moves: scale it, or raise expectedMs`;
+      if (!this.#allSlowHandlers.has(handler.id)) this.host.log(line);
+      this.#allSlowHandlers.add(handler.id);
+      return;
+    }
+    if (shardBy === undefined) return;
+    const held = Array.from({ length: SHARDS }, (_, shard) => shard).filter((shard) => map.ownerOf(shard) === own);
+    const leaving = held.slice(0, Math.ceil((held.length + moved.size) * MOVED_SHARE));
+    const request = { needs, level: urgencyOf(priority, 0), node: LOCAL, holder: own.id };
+    for (const shard of leaving) {
+      moved.set(shard, betterOfTwo(fittingConsumers(fast, needs), request, this.host.random)!.id);
+    }
+    if (leaving.length > 0) this.host.log(`${instance} is slow at ${handler.id}: ${leaving.length} shards move away`);
+  }
+
+  *#all(): Generator<[instance: string, handler: KnownHandler, pace: HandlerLatency]> {
+    for (const [instance, latencies] of this.#latencies) {
+      for (const [id, latency] of latencies) {
+        const handler = this.registry.handler(id);
+        if (handler === undefined) latencies.delete(id);
+        else yield [instance, handler, latency];
+      }
+    }
+  }
+}
