@@ -56,7 +56,7 @@ export class EventHubAdapter implements EventsApi, EventListener {
     this.#isRefreshing = true;
     void this.#open().then(({ hub }) => {
       this.#isRefreshing = false;
-      hub.look();
+      hub.refresh();
     });
   }
 
@@ -64,8 +64,8 @@ export class EventHubAdapter implements EventsApi, EventListener {
   async announce(): Promise<void> {
     if (this.#eventReleases().length === 0) return;
     const { hub } = await this.#open();
-    hub.look();
-    await hub.news.spread();
+    hub.refresh();
+    await hub.syncer.spread();
   }
 
   /** Resolves when the outcomes so far are on disk, so that the next program does not deliver them again. */
@@ -129,7 +129,7 @@ export class EventHubAdapter implements EventsApi, EventListener {
         cluster,
         deployed: () => this.#parties(),
         wake: (service) => queueMicrotask(() => this.#wake(service)),
-        pardon: (instance) => this.#supervise(instance, (core, id, now) => core.resetFailures(id, now)),
+        excuseCrashes: (instance) => this.#supervise(instance, (core, id, now) => core.resetFailures(id, now)),
         renew: (instance, pid) => this.#supervise(instance, (core, id, now) => core.renew(id, pid, now)),
         log: this.log,
       });

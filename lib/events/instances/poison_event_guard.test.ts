@@ -1,25 +1,28 @@
 import { expect, test } from "bun:test";
-import { plainOutcome } from "./core/mod.ts";
-import { InstanceWatch, PARDONS_MAX, STUCK_MS_MAX } from "./instance_watch.ts";
+import { plainOutcome } from "../core/mod.ts";
+import { EXCUSED_CRASHES_MAX, PoisonEventGuard, STUCK_MS_MAX } from "./poison_event_guard.ts";
 
 const INSTANCE = { name: "s@1", pid: 7, party: { service: "s" } };
 
-function watched(): { watch: InstanceWatch; acts: string[] } {
+function watched(): { watch: PoisonEventGuard; acts: string[] } {
   const acts: string[] = [];
   const note = (act: string) => () => void acts.push(act);
-  return { watch: new InstanceWatch({ pardon: note("pardon"), renew: note("renew"), log: note("log") }), acts };
+  return {
+    watch: new PoisonEventGuard({ excuseCrashes: note("pardon"), renew: note("renew"), log: note("log") }),
+    acts,
+  };
 }
 
-test("deaths with a suspect are pardoned while the service also handles events", () => {
+test("deaths with a suspect are excused while the service also handles events", () => {
   const { watch, acts } = watched();
   const crash = (isSuspect: boolean) => watch.onOutcome(INSTANCE, { isSuspect }, plainOutcome("crashed"));
   crash(false);
   expect(acts).toEqual([]);
-  for (let count = 0; count < 2 * PARDONS_MAX; count++) crash(true);
-  expect(acts).toHaveLength(PARDONS_MAX);
+  for (let count = 0; count < 2 * EXCUSED_CRASHES_MAX; count++) crash(true);
+  expect(acts).toHaveLength(EXCUSED_CRASHES_MAX);
   watch.onOutcome(INSTANCE, { isSuspect: false }, plainOutcome("done"));
   crash(true);
-  expect(acts).toHaveLength(PARDONS_MAX + 1);
+  expect(acts).toHaveLength(EXCUSED_CRASHES_MAX + 1);
 });
 
 test("an instance is replaced once a handler has held up events for long", () => {

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { type CellError, toCellError } from "../base/mod.ts";
-import { NUCLEUS, runDirectory } from "../host/home/mod.ts";
-import { dialUnix } from "../net/mod.ts";
-import { createClient, type RpcClient } from "../rpc/mod.ts";
-import { type Codec, compileCodec, type EventHandler, type ServiceEvents } from "../schema/mod.ts";
-import { type Delivery, ERROR_LENGTH_MAX, handlerId, type Outcome, plainOutcome, WINDOW } from "./core/mod.ts";
+import { type CellError, toCellError } from "../../base/mod.ts";
+import { NUCLEUS, runDirectory } from "../../host/home/mod.ts";
+import { dialUnix } from "../../net/mod.ts";
+import { createClient, type RpcClient } from "../../rpc/mod.ts";
+import { type Codec, compileCodec, type EventHandler, type ServiceEvents } from "../../schema/mod.ts";
+import { type Delivery, ERROR_LENGTH_MAX, handlerId, type Outcome, plainOutcome, WINDOW } from "../core/mod.ts";
 
 interface Route {
   readonly method: string;
@@ -14,7 +14,7 @@ interface Route {
 }
 
 /** The agent's connection to one instance of its node. A delivery is an ordinary call on it. */
-export class InstanceLine {
+export class InstanceConnection {
   /** See `LocalInstance.handlers`. */
   readonly limits = new Map<string, number>();
   readonly #routes = new Map<string, Route>();
@@ -34,7 +34,7 @@ export class InstanceLine {
     service: string,
     events: ServiceEvents,
     onDraining: () => void,
-  ): Promise<InstanceLine> {
+  ): Promise<InstanceConnection> {
     const link = await dialUnix(join(runDirectory(), `${name}.sock`));
     const client = createClient(link, { service, callerService: NUCLEUS, onDraining });
     try {
@@ -43,7 +43,7 @@ export class InstanceLine {
       await client.close();
       throw error;
     }
-    return new InstanceLine(client, service, events);
+    return new InstanceConnection(client, service, events);
   }
 
   get isDraining(): boolean {

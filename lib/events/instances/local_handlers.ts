@@ -1,9 +1,9 @@
-import { SECOND, toCellError } from "../base/mod.ts";
-import { outsideCalls } from "../rpc/mod.ts";
-import type { ServiceEvents } from "../schema/mod.ts";
-import { type Delivery, type EventCore, type Outcome, type Party, plainOutcome } from "./core/mod.ts";
-import { InstanceLine } from "./instance_line.ts";
-import { type InstanceKeeper, InstanceWatch } from "./instance_watch.ts";
+import { SECOND, toCellError } from "../../base/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { ServiceEvents } from "../../schema/mod.ts";
+import { type Delivery, type EventCore, type Outcome, type Party, plainOutcome } from "../core/mod.ts";
+import { InstanceConnection } from "./instance_connection.ts";
+import { type InstanceSupervisor, PoisonEventGuard } from "./poison_event_guard.ts";
 
 /** An instance that could not be reached is tried again after this time. */
 const REDIAL_MS = SECOND / 2;
@@ -18,54 +18,54 @@ export interface LocalParty {
   readonly instances: readonly { readonly name: string; readonly pid: number; readonly cpuShare: number }[];
 }
 
-interface Connection {
+interface TrackedInstance {
   readonly name: string;
   readonly pid: number;
   readonly party: Party;
   /** Undefined while it is being opened. */
-  line: InstanceLine | undefined;
+  client: InstanceConnection | undefined;
 }
 
-/** The surroundings of the connections. */
+/** The dependencies of the connections. */
 export interface LocalHandlersOptions {
   /** Tells the core something, and has it act. */
-  tell(news: (core: EventCore) => void): void;
+  tell(action: (core: EventCore) => void): void;
   /** A connection has opened or ended: `follow` is to be called again. */
   onChange(): void;
-  readonly keeper: InstanceKeeper;
+  readonly supervisor: InstanceSupervisor;
 }
 
 /** Keeps a connection to each instance of this node that has handlers. An instance takes events exactly while it is connected. */
 export class LocalHandlers {
   /** By name and pid. */
-  readonly #connections = new Map<string, Connection>();
+  readonly #connections = new Map<string, TrackedInstance>();
   /** By name: the connections that the core knows. */
-  readonly #taking = new Map<string, Connection>();
-  readonly #watch: InstanceWatch;
+  readonly #taking = new Map<string, TrackedInstance>();
+  readonly #guard: PoisonEventGuard;
   #isClosed = false;
 
   constructor(private readonly options: LocalHandlersOptions) {
-    this.#watch = new InstanceWatch(options.keeper);
+    this.#guard = new PoisonEventGuard(options.supervisor);
   }
 
   /** The parties of the connected instances. Other nodes must know of an instance until its last event is done. */
   get parties(): Party[] {
-    return [...this.#connections.values()].flatMap(({ party, line }) => (line === undefined ? [] : [party]));
+    return [...this.#connections.values()].flatMap(({ party, client }) => (client === undefined ? [] : [party]));
   }
 
   follow(parties: readonly LocalParty[]): void {
-    const wanted = new Set<Connection>();
+    const wanted = new Set<TrackedInstance>();
     for (const { party, events, share, instances } of parties) {
       if (Object.keys(events.handles).length === 0) continue;
       for (const { name, pid, cpuShare } of instances) {
         const connection = this.#connections.get(`${name} ${pid}`) ?? this.#connect(name, pid, party, events);
-        const { line } = connection;
-        if (line === undefined || line.isDraining) continue;
+        const { client } = connection;
+        if (client === undefined || client.isDraining) continue;
         const before = this.#taking.get(name);
         if (before !== undefined && before !== connection) this.#retire(before);
         wanted.add(connection);
         this.#taking.set(name, connection);
-        this.options.tell((core) => core.putInstance({ name, handlers: line.limits, share, cpuShare }));
+        this.options.tell((core) => core.putInstance({ name, handlers: client.limits, share, cpuShare }));
       }
     }
     for (const connection of this.#taking.values()) if (!wanted.has(connection)) this.#retire(connection);
@@ -73,21 +73,21 @@ export class LocalHandlers {
 
   async deliver(delivery: Delivery): Promise<Outcome> {
     const connection = this.#taking.get(delivery.instance);
-    if (connection?.line === undefined) return plainOutcome("returned");
-    const { outcome, stuckMs } = await connection.line.deliver(delivery);
+    if (connection?.client === undefined) return plainOutcome("returned");
+    const { outcome, stuckMs } = await connection.client.deliver(delivery);
     if (this.#isClosed) return outcome;
-    if (stuckMs !== undefined) this.#watch.onStuck(connection, delivery, stuckMs);
-    this.#watch.onOutcome(connection, delivery, outcome);
+    if (stuckMs !== undefined) this.#guard.onStuck(connection, delivery, stuckMs);
+    this.#guard.onOutcome(connection, delivery, outcome);
     return outcome;
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#connections.values()].map(({ line }) => line?.close()));
+    await Promise.all([...this.#connections.values()].map(({ client }) => client?.close()));
   }
 
-  #connect(name: string, pid: number, party: Party, events: ServiceEvents): Connection {
-    const connection: Connection = { name, pid, party, line: undefined };
+  #connect(name: string, pid: number, party: Party, events: ServiceEvents): TrackedInstance {
+    const connection: TrackedInstance = { name, pid, party, client: undefined };
     this.#connections.set(`${name} ${pid}`, connection);
     void outsideCalls(() => this.#hold(connection, events)).then(() => {
       this.#connections.delete(`${name} ${pid}`);
@@ -97,28 +97,28 @@ export class LocalHandlers {
   }
 
   /** Resolves when a new connection may be made. */
-  async #hold(connection: Connection, events: ServiceEvents): Promise<void> {
+  async #hold(connection: TrackedInstance, events: ServiceEvents): Promise<void> {
     const { name, party } = connection;
     try {
-      const line = connection.line = await InstanceLine.open(
+      const client = connection.client = await InstanceConnection.open(
         name,
         party.service,
         events,
         () => this.#retire(connection),
       );
-      if (this.#isClosed) return await line.close();
+      if (this.#isClosed) return await client.close();
       this.options.onChange();
-      await line.closed;
+      await client.closed;
       this.#retire(connection);
     } catch (thrown) {
       // The supervisor logs an instance that has ended.
       const { code, message } = toCellError(thrown);
-      if (code !== "UNAVAILABLE") this.options.keeper.log(`warn: connecting to ${name} for its events: ${message}`);
+      if (code !== "UNAVAILABLE") this.options.supervisor.log(`warn: connecting to ${name} for its events: ${message}`);
       await Bun.sleep(REDIAL_MS);
     }
   }
 
-  #retire(connection: Connection): void {
+  #retire(connection: TrackedInstance): void {
     if (this.#taking.get(connection.name) !== connection) return;
     this.#taking.delete(connection.name);
     this.options.tell((core) => core.removeInstance(connection.name));

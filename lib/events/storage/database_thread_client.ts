@@ -1,15 +1,15 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError } from "../base/mod.ts";
-import { syncPath } from "../host/sys/mod.ts";
-import type { EventTables } from "./event_tables.ts";
-import type { TablesAnswer, TablesRequest } from "./tables_thread.ts";
+import { CellError } from "../../base/mod.ts";
+import { syncPath } from "../../host/sys/mod.ts";
+import type { EventDatabase } from "./event_database.ts";
+import type { DatabaseAnswer, DatabaseRequest } from "./database_thread.ts";
 
 const FULL_DISK = /SQLITE_FULL|SQLITE_IOERR_SHMSIZE|ENOSPC|EDQUOT/;
 const DAMAGED = /SQLITE_CORRUPT|SQLITE_NOTADB/;
 
-/** `EventTables` in a thread of their own, which starts at the first request. */
-export class ThreadedTables {
+/** `EventDatabase` in a thread of their own, which starts at the first request. */
+export class DatabaseThreadClient {
   #opening: Promise<void> | undefined;
   #thread: Worker | undefined;
   readonly #asked: PromiseWithResolvers<unknown>[] = [];
@@ -17,12 +17,12 @@ export class ThreadedTables {
   constructor(readonly path: string) {}
 
   /** Throws RESOURCE_EXHAUSTED for a full disk, DATA_LOSS for a damaged file, else UNAVAILABLE. */
-  async ask<Method extends keyof EventTables>(
+  async ask<Method extends keyof EventDatabase>(
     method: Method,
-    ...args: Parameters<EventTables[Method]>
-  ): Promise<ReturnType<EventTables[Method]>> {
+    ...args: Parameters<EventDatabase[Method]>
+  ): Promise<ReturnType<EventDatabase[Method]>> {
     await (this.#opening ??= this.#open());
-    return await this.#send([method, ...args]) as ReturnType<EventTables[Method]>;
+    return await this.#send([method, ...args]) as ReturnType<EventDatabase[Method]>;
   }
 
   /** Ends the thread after the requests that it has. */
@@ -34,7 +34,7 @@ export class ThreadedTables {
 
   async #open(): Promise<void> {
     try {
-      const { url } = await import("./tables_thread.ts");
+      const { url } = await import("./database_thread.ts");
       if (mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 })) syncPath(dirname(dirname(this.path)));
       this.#thread ??= this.#start(url);
       await this.#send(["open", this.path]);
@@ -46,7 +46,7 @@ export class ThreadedTables {
 
   #start(url: string): Worker {
     const thread = new Worker(url);
-    thread.onmessage = ({ data }: { data: TablesAnswer }) => {
+    thread.onmessage = ({ data }: { data: DatabaseAnswer }) => {
       const asked = this.#asked.shift();
       if ("value" in data) asked?.resolve(data.value);
       else asked?.reject(this.#failure(data));
@@ -59,7 +59,7 @@ export class ThreadedTables {
     return thread;
   }
 
-  #send(request: TablesRequest): Promise<unknown> {
+  #send(request: DatabaseRequest): Promise<unknown> {
     if (this.#thread === undefined) return Promise.reject(this.#failure({ message: "its thread has ended" }));
     const asked = Promise.withResolvers<unknown>();
     this.#asked.push(asked);

@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError, errorCode, Notifier, SECOND, toCellError } from "../base/mod.ts";
-import type { EventLink } from "../cluster/mod.ts";
-import { readPeerEvents, type ServiceEvents } from "../schema/mod.ts";
-import { replaceFile } from "../host/sys/mod.ts";
-import { type Declaration, HandlerRegistry, type Party, type SyncMessage } from "./core/mod.ts";
-import { SYNC_MESSAGE } from "./peer_forms.ts";
+import { CellError, errorCode, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import type { EventLink } from "../../cluster/mod.ts";
+import { readPeerEvents, type ServiceEvents } from "../../schema/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { type Declaration, HandlerRegistry, type Party, type SyncMessage } from "../core/mod.ts";
+import { SYNC_MESSAGE } from "./message_codecs.ts";
 
 /** A deploy waits this long for the members to learn of its handlers. So does the first event, to learn of theirs. */
 const SPREAD_MS_MAX = 3 * SECOND;
@@ -23,7 +23,7 @@ export interface EventCluster {
 }
 
 /** Keeps the handler registry: on the disk, for a node that starts while others are down, and in step with the other nodes. */
-export class NewsKeeper {
+export class HandlerSyncer {
   readonly registry: HandlerRegistry;
   /** False until this node has a use for the registry. Until then it only listens. */
   #isAsking = false;
@@ -49,7 +49,7 @@ export class NewsKeeper {
   }
 
   /** Begins the exchanges that are due, and saves what has changed. */
-  look(): void {
+  refresh(): void {
     if (this.#isClosed) return;
     const link = this.cluster.link();
     if (link !== "away") this.registry.keepOnly(link === "alone" ? new Set() : link.memberIds());
@@ -58,7 +58,7 @@ export class NewsKeeper {
       const members = link.liveMembers();
       for (const node of this.registry.beginExchanges(members, performance.now())) void this.#exchange(link, node);
       const waitMs = this.registry.nextExchangeMs(members) - performance.now();
-      if (waitMs < Infinity) this.#timer = setTimeout(() => this.look(), waitMs + 1).unref();
+      if (waitMs < Infinity) this.#timer = setTimeout(() => this.refresh(), waitMs + 1).unref();
     }
     if (this.#saved === this.registry.revision) return;
     this.#saved = this.registry.revision;
@@ -70,7 +70,7 @@ export class NewsKeeper {
   async spread(): Promise<void> {
     this.#isAsking = true;
     const endMs = performance.now() + SPREAD_MS_MAX;
-    for (this.look(); !this.#isClosed && performance.now() < endMs; this.look()) {
+    for (this.refresh(); !this.#isClosed && performance.now() < endMs; this.refresh()) {
       const link = this.cluster.link();
       const isArriving = link === "away" || (link !== "alone" && link.isArriving);
       if (!isArriving && !this.registry.isExchanging) return;
@@ -84,7 +84,7 @@ export class NewsKeeper {
     const selfId = this.link?.selfId;
     if (selfId === undefined) throw new CellError("UNAVAILABLE", "the network of this node is not on yet");
     this.registry.learnFromRequester(selfId, requester, sync);
-    this.look();
+    this.refresh();
     return this.registry.syncMessage(selfId, sync);
   }
 
@@ -117,7 +117,7 @@ export class NewsKeeper {
       if (code === "INVALID_ARGUMENT") this.log(`warn: exchanging handlers with ${link.nameOf(node)}: ${message}`);
     }
     this.registry.onExchanged(node, isDone, performance.now());
-    this.look();
+    this.refresh();
     this.#exchanged.notify();
   }
 

@@ -7,29 +7,28 @@ import type {
   OutgoingEvent,
   Published,
   PublishOutcome,
-} from "../service/agent_api/mod.ts";
-import { CellError, Notifier, toCellError } from "../base/mod.ts";
-import type { EventAsker, EventListener } from "../cluster/mod.ts";
-import { parseInstanceId } from "../host/home/mod.ts";
-import { currentCall } from "../rpc/mod.ts";
-import { type ServiceEvents, unknownCodec } from "../schema/mod.ts";
-import { handlerParts, jobsFor, LOCAL, PAYLOAD_BYTES_MAX } from "./core/mod.ts";
+} from "../../service/agent_api/mod.ts";
+import { CellError, Notifier, toCellError } from "../../base/mod.ts";
+import type { EventAsker, EventListener } from "../../cluster/mod.ts";
+import { parseInstanceId } from "../../host/home/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import { type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
+import { handlerParts, jobsFor, LOCAL, PAYLOAD_BYTES_MAX } from "../core/mod.ts";
 import type { EventHub } from "./event_hub.ts";
-import type { EventCluster } from "./news_keeper.ts";
-import { NodeAnswers, type StoreQuestion } from "./node_answers.ts";
-import { QUESTIONS, type Questions } from "./peer_forms.ts";
+import { type EventCluster, QUESTIONS, type Questions } from "../peers/mod.ts";
+import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.ts";
 
 const ID_PATTERN = /^[\w-]{8,64}$/;
 const ANY_VALUE = unknownCodec("event");
 
 /** Answers the agent's methods for events, and other agents. */
 export class EventsService implements EventsApi, EventListener {
-  readonly #answers: NodeAnswers;
+  readonly #answers: StoredEventQueries;
   /** The first exchange with the members of the present network. All early events wait for it, so they keep their order. */
   #informed: { readonly link: unknown; readonly done: Promise<void> } | undefined;
 
   constructor(private readonly hub: EventHub, private readonly cluster: EventCluster) {
-    this.#answers = new NodeAnswers(hub);
+    this.#answers = new StoredEventQueries(hub);
   }
 
   publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
@@ -48,7 +47,7 @@ export class EventsService implements EventsApi, EventListener {
       await this.#inform();
       let value: { readonly decoded: unknown } | undefined;
       const valueOf = () => (value ??= { decoded: ANY_VALUE.decode(payload, 0, payload.length) }).decoded;
-      const jobs = jobsFor(this.hub.news.registry, event, valueOf);
+      const jobs = jobsFor(this.hub.syncer.registry, event, valueOf);
       const publisher = currentCall()?.caller.service;
       if (jobs.length > 0) {
         await this.hub.add({ id, publishedAtMs: Date.now(), payload, jobs, isRevived: false, publisher });
@@ -62,8 +61,8 @@ export class EventsService implements EventsApi, EventListener {
 
   async eventParties(event?: string): Promise<EventParty[]> {
     await this.#inform();
-    return this.hub.news.registry.declarations.flatMap(({ node, parties }) =>
-      parties.filter((party) => event === undefined || isAbout(this.hub.news.eventsOf(party), event))
+    return this.hub.syncer.registry.declarations.flatMap(({ node, parties }) =>
+      parties.filter((party) => event === undefined || isAbout(this.hub.syncer.eventsOf(party), event))
         .map(({ service, events }) => ({ service, node: this.#nameOf(node), events }))
     );
   }
@@ -77,7 +76,7 @@ export class EventsService implements EventsApi, EventListener {
     }
     const takeBack = this.hub.offer(service, { name: instance, pid }, events);
     try {
-      await this.hub.news.spread();
+      await this.hub.syncer.spread();
       yield true;
       await new Notifier().after(0, signal);
     } finally {
@@ -93,7 +92,7 @@ export class EventsService implements EventsApi, EventListener {
       if (!rows.has(id)) rows.set(id, { ...handlerParts(id), waiting: 0, running: 0, oldestMs: null, dead: 0 });
       return rows.get(id)!;
     };
-    for (const { id } of this.hub.news.registry.handlers()) rowOf(id);
+    for (const { id } of this.hub.syncer.registry.handlers()) rowOf(id);
     for (const { handler, waiting, running, oldestMs, dead } of answers.flatMap(({ answer }) => answer)) {
       if (waiting + running + dead === 0) continue;
       const row = rowOf(handler);
@@ -118,7 +117,7 @@ export class EventsService implements EventsApi, EventListener {
   async retryEvent(id: string): Promise<string[]> {
     await this.#inform();
     const handlers = (await this.#askAll("dead", id)).answers.flatMap(({ answer }) => answer.map((one) => one.handler));
-    if (handlers.length > 0 && !handlers.some((handler) => this.hub.news.registry.handler(handler))) {
+    if (handlers.length > 0 && !handlers.some((handler) => this.hub.syncer.registry.handler(handler))) {
       const { event, handler } = handlerParts(handlers[0]!);
       throw new CellError(
         "FAILED_PRECONDITION",
@@ -142,10 +141,10 @@ export class EventsService implements EventsApi, EventListener {
   }
 
   #inform(): Promise<void> {
-    const { link } = this.hub.news;
+    const { link } = this.hub.syncer;
     if (this.#informed === undefined || (link !== undefined && this.#informed.link !== link)) {
       const before = this.#informed?.done ?? Promise.resolve();
-      this.#informed = { link, done: before.then(() => this.hub.news.spread()) };
+      this.#informed = { link, done: before.then(() => this.hub.syncer.spread()) };
     }
     return this.#informed.done;
   }
@@ -168,16 +167,16 @@ export class EventsService implements EventsApi, EventListener {
     question: Name,
     argument: Questions[Name][0],
   ): Promise<{ answers: { node: string; answer: Questions[Name][1] }[]; silent: string[] }> {
-    const { link } = this.hub.news;
-    const [argumentForm, answerForm] = QUESTIONS[question];
+    const { link } = this.hub.syncer;
+    const [argumentCodec, answerCodec] = QUESTIONS[question];
     const answers = [{ node: this.cluster.name(), answer: await this.#answers.ask(question, argument) }];
     if (link === undefined) return { answers, silent: [] };
     const silent = link.failedNames();
     await Promise.all(
       link.liveMembers().map(async ({ id }) => {
         try {
-          const bytes = await link.ask(id, question, argumentForm.encode(argument));
-          if (bytes !== undefined) answers.push({ node: link.nameOf(id), answer: answerForm.decode(bytes) });
+          const bytes = await link.ask(id, question, argumentCodec.encode(argument));
+          if (bytes !== undefined) answers.push({ node: link.nameOf(id), answer: answerCodec.decode(bytes) });
         } catch {
           silent.push(link.nameOf(id));
         }
@@ -187,7 +186,7 @@ export class EventsService implements EventsApi, EventListener {
   }
 
   #nameOf(node: string): string {
-    return node === LOCAL ? this.cluster.name() : this.hub.news.link?.nameOf(node) ?? node;
+    return node === LOCAL ? this.cluster.name() : this.hub.syncer.link?.nameOf(node) ?? node;
   }
 }
 

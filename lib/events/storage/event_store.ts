@@ -1,9 +1,9 @@
 import { Database } from "bun:sqlite";
 import { existsSync, statSync } from "node:fs";
-import { CellError, MIB, MINUTE, MS, Notifier, SECOND, toCellError } from "../base/mod.ts";
-import type { EventJournal, StoreChange, WaitingEvent } from "./core/mod.ts";
-import type { DeadRow } from "./event_tables.ts";
-import { ThreadedTables } from "./threaded_tables.ts";
+import { CellError, MIB, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import type { EventJournal, StoreChange, WaitingEvent } from "../core/mod.ts";
+import type { DeadRow } from "./event_database.ts";
+import { DatabaseThreadClient } from "./database_thread_client.ts";
 
 /** A change that nobody waits for is written after this time, unless a new event takes it along. */
 const BATCH_DELAY_MS = 2 * MS;
@@ -26,7 +26,7 @@ interface Write {
 
 /** The events of this node on its disk. All changes that come during one flush share the next. The file is made by the first event. */
 export class EventStore implements EventJournal {
-  readonly #tables: ThreadedTables;
+  readonly #database: DatabaseThreadClient;
   #reader: Database | undefined;
   #queue: Write[] = [];
   #isUrgent = false;
@@ -47,7 +47,7 @@ export class EventStore implements EventJournal {
 
   /** `onWritten` hears of each transaction, after the `then` of its changes. */
   constructor(path: string, private readonly log: (line: string) => void, private readonly onWritten: () => void) {
-    this.#tables = new ThreadedTables(path);
+    this.#database = new DatabaseThreadClient(path);
   }
 
   /**
@@ -57,9 +57,9 @@ export class EventStore implements EventJournal {
   async load(onLate: (events: WaitingEvent[]) => void = () => {}): Promise<WaitingEvent[]> {
     if (!this.#exists) return [];
     try {
-      const { path } = this.#tables;
+      const { path } = this.#database;
       if (statSync(path).size === 0) this.log(`warn: ${path} is empty: any events and dead letters in it are lost`);
-      const events = await this.#tables.ask("waiting");
+      const events = await this.#database.ask("waiting");
       await this.#sweep();
       return events;
     } catch (error) {
@@ -106,23 +106,23 @@ export class EventStore implements EventJournal {
     try {
       return this.#cache.get(sequence)?.payload ?? this.#read(sequence);
     } catch (error) {
-      this.#complain(error);
+      this.#logOnce(error);
       return undefined;
     }
   }
 
   async deadCounts(): Promise<{ handler: string; dead: number }[]> {
-    return this.#exists ? await this.#tables.ask("deadCounts") : [];
+    return this.#exists ? await this.#database.ask("deadCounts") : [];
   }
 
-  /** See `EventTables.dead`. */
+  /** See `EventDatabase.dead`. */
   async dead(id: string | null): Promise<DeadRow[]> {
-    return this.#exists ? await this.#tables.ask("dead", id) : [];
+    return this.#exists ? await this.#database.ask("dead", id) : [];
   }
 
-  /** See `EventTables.drop`. */
+  /** See `EventDatabase.drop`. */
   async drop(id: string): Promise<string[]> {
-    return this.#exists ? await this.#tables.ask("drop", id) : [];
+    return this.#exists ? await this.#database.ask("drop", id) : [];
   }
 
   /** Resolves when the changes so far are written, or a write has failed. */
@@ -141,33 +141,33 @@ export class EventStore implements EventJournal {
     clearTimeout(this.#timer);
     clearInterval(this.#sweeper);
     this.#reader?.close();
-    await this.#tables.close();
+    await this.#database.close();
   }
 
   get #exists(): boolean {
-    return existsSync(this.#tables.path);
+    return existsSync(this.#database.path);
   }
 
   #onLoadFailed(error: unknown, onLate: (events: WaitingEvent[]) => void): void {
     this.#unusable = toCellError(error);
-    this.#complain(error);
+    this.#logOnce(error);
     if (this.#unusable.code !== "DATA_LOSS") setTimeout(() => void this.#loadAgain(onLate), AGAIN_MS).unref();
   }
 
   async #loadAgain(onLate: (events: WaitingEvent[]) => void): Promise<void> {
     if (this.#isClosed) return;
-    const events = await this.#tables.ask("waiting").catch((error) => this.#onLoadFailed(error, onLate));
+    const events = await this.#database.ask("waiting").catch((error) => this.#onLoadFailed(error, onLate));
     if (events === undefined || this.#isClosed) return;
     this.#unusable = undefined;
     this.#lastProblem = "";
-    this.log(`events: ${this.#tables.path} can be read again, and ${events.length} wait in it`);
+    this.log(`events: ${this.#database.path} can be read again, and ${events.length} wait in it`);
     onLate(events);
     await this.#sweep();
   }
 
   /** A reader of a write-ahead log does not wait for its writer. */
   #read(sequence: number): Uint8Array | undefined {
-    this.#reader ??= new Database(this.#tables.path, { readonly: true });
+    this.#reader ??= new Database(this.#database.path, { readonly: true });
     const row = this.#reader.query("SELECT payload FROM events WHERE sequence = ?").get(sequence);
     return (row as { payload: Uint8Array } | null)?.payload;
   }
@@ -187,7 +187,7 @@ export class EventStore implements EventJournal {
     this.#timer = undefined;
     this.#isWriting = true;
     const batch = this.#takeBatch();
-    const error = await this.#tables.ask("commit", batch.map(({ change }) => change)).catch(toCellError) ?? undefined;
+    const error = await this.#database.ask("commit", batch.map(({ change }) => change)).catch(toCellError) ?? undefined;
     this.#isWriting = false;
     this.#settle(batch, error);
     this.onWritten();
@@ -209,7 +209,7 @@ export class EventStore implements EventJournal {
   #settle(batch: readonly Write[], error: CellError | undefined): void {
     if (error === undefined) this.#lastProblem = "";
     else {
-      this.#complain(error);
+      this.#logOnce(error);
       this.#queue = [...batch.filter(({ change }) => change.kind !== "add"), ...this.#queue];
     }
     for (const { change, then } of batch) {
@@ -237,14 +237,14 @@ export class EventStore implements EventJournal {
     if (performance.now() < this.#sweepDueMs) return;
     this.#sweepDueMs = performance.now() + SWEEP_MS;
     try {
-      const early = await this.#tables.ask("sweep", Date.now());
+      const early = await this.#database.ask("sweep", Date.now());
       if (early > 0) this.log(`warn: deleted the ${early} oldest dead letters: a node keeps a million, or 1 GiB`);
     } catch (error) {
-      this.#complain(error);
+      this.#logOnce(error);
     }
   }
 
-  #complain(error: unknown): void {
+  #logOnce(error: unknown): void {
     const { message } = toCellError(error);
     if (message !== this.#lastProblem) this.log(`error: events: ${message}`);
     this.#lastProblem = message;

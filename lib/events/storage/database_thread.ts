@@ -1,20 +1,20 @@
 /** The thread that owns the database of events: a flush of a busy disk takes 100 ms and more, which the agent must not wait for. */
-import { EventTables } from "./event_tables.ts";
+import { EventDatabase } from "./event_database.ts";
 
 /** This module, for `new Worker`. In the compiled binary a second entry point would run as the main program. */
 export const url = import.meta.url;
 
-/** A method of `EventTables` with its arguments, or "open" with the path. */
-export type TablesRequest = readonly [method: keyof EventTables | "open", ...args: unknown[]];
+/** A method of `EventDatabase` with its arguments, or "open" with the path. */
+export type DatabaseRequest = readonly [method: keyof EventDatabase | "open", ...args: unknown[]];
 /** Answers come in the order of the requests. */
-export type TablesAnswer = { readonly value: unknown } | { readonly code: string; readonly message: string };
+export type DatabaseAnswer = { readonly value: unknown } | { readonly code: string; readonly message: string };
 
-let tables: EventTables | undefined;
+let database: EventDatabase | undefined;
 
-function answer([method, ...args]: TablesRequest): TablesAnswer {
+function answer([method, ...args]: DatabaseRequest): DatabaseAnswer {
   try {
-    if (method !== "open") return { value: (tables![method] as (...args: unknown[]) => unknown)(...args) };
-    tables ??= new EventTables(args[0] as string);
+    if (method !== "open") return { value: (database![method] as (...args: unknown[]) => unknown)(...args) };
+    database ??= new EventDatabase(args[0] as string);
     return { value: undefined };
   } catch (error) {
     const { code, message } = error as { code?: unknown; message: string };

@@ -1,8 +1,8 @@
-import { CellError } from "../base/mod.ts";
-import type { EventAsker } from "../cluster/mod.ts";
-import { keyRuleOf } from "../schema/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import type { EventAsker } from "../../cluster/mod.ts";
+import { keyRuleOf } from "../../schema/mod.ts";
 import type { EventHub } from "./event_hub.ts";
-import { type Form, type NodeCounts, QUESTIONS, type Questions } from "./peer_forms.ts";
+import { type MessageCodec, type NodeCounts, QUESTIONS, type Questions } from "../peers/mod.ts";
 
 /** The questions about this node's stored events. */
 export type StoreQuestion = Exclude<keyof Questions, "news">;
@@ -10,7 +10,7 @@ export type StoreQuestion = Exclude<keyof Questions, "news">;
 type Answers = { [Name in StoreQuestion]: (argument: Questions[Name][0]) => Promise<Questions[Name][1]> };
 
 /** Answers for the events that this node stores: to its own commands, and to other agents. */
-export class NodeAnswers implements Answers {
+export class StoredEventQueries implements Answers {
   /** The ids that are being retried now. A second retry must not add them twice. */
   readonly #reviving = new Set<string>();
 
@@ -35,7 +35,7 @@ export class NodeAnswers implements Answers {
     this.#reviving.add(id);
     try {
       const letters = (await this.hub.store.dead(id)).flatMap((letter) => {
-        const handler = this.hub.news.registry.handler(letter.handler);
+        const handler = this.hub.syncer.registry.handler(letter.handler);
         // A letter has lost its place in the order, so its old key need not hold up the others.
         return handler === undefined ? [] : [{ ...letter, keyRule: keyRuleOf(handler.options) }];
       });
@@ -67,10 +67,10 @@ export class NodeAnswers implements Answers {
     }
     if (question === "news") {
       this.hub.tell((core) => core.onHeardOf(requester.node));
-      return QUESTIONS.news[1].encode(this.hub.news.answer(requester.node, QUESTIONS.news[0].decode(bytes)));
+      return QUESTIONS.news[1].encode(this.hub.syncer.answer(requester.node, QUESTIONS.news[0].decode(bytes)));
     }
     if (question !== "counts") requester.assertManager();
-    const [argument, answer] = QUESTIONS[question as StoreQuestion] as [Form<never>, Form<unknown>];
+    const [argument, answer] = QUESTIONS[question as StoreQuestion] as [MessageCodec<never>, MessageCodec<unknown>];
     return answer.encode(await this.ask(question as StoreQuestion, argument.decode(bytes)));
   }
 }

@@ -2,11 +2,11 @@ import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type CellError, MIB } from "../base/mod.ts";
-import { eachInFolder, thrownBy } from "../base/testing/mod.ts";
-import type { StoreChange } from "./core/mod.ts";
+import { type CellError, MIB } from "../../base/mod.ts";
+import { eachInFolder, thrownBy } from "../../base/testing/mod.ts";
+import type { StoreChange } from "../core/mod.ts";
 import { EventStore, UNWRITTEN_BYTES_MAX } from "./event_store.ts";
-import { DEAD_MS_MAX, EventTables } from "./event_tables.ts";
+import { DEAD_MS_MAX, EventDatabase } from "./event_database.ts";
 
 let path: string;
 eachInFolder((folder) => void (path = join(folder, "events.db")));
@@ -26,9 +26,9 @@ function written(store: EventStore, change: StoreChange): Promise<CellError | un
 }
 
 test("an event stays until its last handler is done, and a dead letter until it is revived or dropped", () => {
-  const tables = new EventTables(path);
+  const database = new EventDatabase(path);
   const retry = { kind: "retry", sequence: 1, handler: "h", attempts: 2, failures: 1, dueAtMs: 9 } as const;
-  tables.commit([
+  database.commit([
     add(1, ["g", "h"]),
     add(2),
     add(3),
@@ -37,24 +37,28 @@ test("an event stays until its last handler is done, and a dead letter until it 
     dead(2),
     dead(3),
   ]);
-  expect(tables.waiting()).toMatchObject([{ id: "id-1", bytes: 1, jobs: [{ handler: "h", attempts: 2, dueAtMs: 9 }] }]);
-  expect(tables.deadCounts()).toEqual([{ handler: "h", dead: 2 }]);
-  expect(tables.dead(null)).toMatchObject([{ id: "id-3", payload: null }, { id: "id-2" }]);
-  expect(tables.dead("id-2")).toMatchObject([{ key: "k", attempts: 6, message: "no", payload: Uint8Array.of(2) }]);
-  tables.commit([{ ...add(2), isRevived: true }, { kind: "done", sequence: 1, handler: "h" }]);
-  expect([tables.drop("id-3"), tables.drop("id-3"), tables.dead(null)]).toEqual([["h"], [], []]);
-  expect(tables.waiting().map(({ id }) => id)).toEqual(["id-2"]);
-  tables.close();
+  expect(database.waiting()).toMatchObject([{
+    id: "id-1",
+    bytes: 1,
+    jobs: [{ handler: "h", attempts: 2, dueAtMs: 9 }],
+  }]);
+  expect(database.deadCounts()).toEqual([{ handler: "h", dead: 2 }]);
+  expect(database.dead(null)).toMatchObject([{ id: "id-3", payload: null }, { id: "id-2" }]);
+  expect(database.dead("id-2")).toMatchObject([{ key: "k", attempts: 6, message: "no", payload: Uint8Array.of(2) }]);
+  database.commit([{ ...add(2), isRevived: true }, { kind: "done", sequence: 1, handler: "h" }]);
+  expect([database.drop("id-3"), database.drop("id-3"), database.dead(null)]).toEqual([["h"], [], []]);
+  expect(database.waiting().map(({ id }) => id)).toEqual(["id-2"]);
+  database.close();
 });
 
 test("dead letters go after 7 days, and the oldest go sooner beyond their bounds", () => {
-  const tables = new EventTables(path);
-  tables.commit([1, 2, 3, 4, 5].flatMap((sequence) => [add(sequence), dead(sequence, sequence)]));
-  const left = () => tables.dead(null).map(({ diedAtMs }) => diedAtMs);
-  expect([tables.sweep(DEAD_MS_MAX + 2), left()]).toEqual([0, [5, 4, 3, 2]]);
-  expect([tables.sweep(0, 3), left()]).toEqual([1, [5, 4, 3]]);
-  expect([tables.sweep(0, 3, 1), left()]).toEqual([2, [5]]);
-  tables.close();
+  const database = new EventDatabase(path);
+  database.commit([1, 2, 3, 4, 5].flatMap((sequence) => [add(sequence), dead(sequence, sequence)]));
+  const left = () => database.dead(null).map(({ diedAtMs }) => diedAtMs);
+  expect([database.sweep(DEAD_MS_MAX + 2), left()]).toEqual([0, [5, 4, 3, 2]]);
+  expect([database.sweep(0, 3), left()]).toEqual([1, [5, 4, 3]]);
+  expect([database.sweep(0, 3, 1), left()]).toEqual([2, [5]]);
+  database.close();
 });
 
 test("the first event makes the file, changes of one turn share a flush, and the next store finds them", async () => {
@@ -120,13 +124,13 @@ test.each([
 });
 
 test("a file of format 1 keeps its events, and stores the key rule of new ones", () => {
-  const before = new EventTables(path);
+  const before = new EventDatabase(path);
   before.commit([add(1)]);
   before.close();
   const database = new Database(path);
   database.run("ALTER TABLE jobs DROP COLUMN keyRule; PRAGMA user_version = 1");
   database.close();
-  const tables = new EventTables(path);
+  const tables = new EventDatabase(path);
   tables.commit([add(2)]);
   expect(tables.waiting()).toMatchObject([{ jobs: [{ key: "k", keyRule: "" }] }, { jobs: [{ keyRule: "id " }] }]);
   tables.close();
@@ -142,7 +146,7 @@ test("a file that was cut to nothing is used anew, with a warning", async () => 
 });
 
 test("a file that cannot be read at the start is read as soon as it can", async () => {
-  const tables = new EventTables(path);
+  const tables = new EventDatabase(path);
   tables.commit([add(1)]);
   tables.close();
   using database = new Database(path);

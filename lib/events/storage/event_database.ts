@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { closeSync, openSync } from "node:fs";
-import { MIB, MINUTE } from "../base/mod.ts";
-import type { StoreChange, StoredJob, WaitingEvent } from "./core/mod.ts";
+import { MIB, MINUTE } from "../../base/mod.ts";
+import type { StoreChange, StoredJob, WaitingEvent } from "../core/mod.ts";
 
 /** A dead letter is kept this long. */
 export const DEAD_MS_MAX = 7 * 24 * 60 * MINUTE;
@@ -45,7 +45,7 @@ export interface DeadRow {
 const DEAD_COLUMNS = "id, handler, key, publishedAtMs, diedAtMs, attempts, code, message";
 
 /** The database of a node's events. Every method blocks, and throws what SQLite throws. */
-export class EventTables {
+export class EventDatabase {
   readonly #database: Database;
 
   /** Makes the file if there is none. */

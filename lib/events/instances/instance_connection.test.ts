@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { CellError } from "../base/mod.ts";
-import { resultOf } from "./instance_line.ts";
+import { CellError } from "../../base/mod.ts";
+import { resultOf } from "./instance_connection.ts";
 
 const unstarted = { data: { started: false } };
 

@@ -1,14 +1,12 @@
 import { join } from "node:path";
-import { answerWithin, CellError, DeadlineTimer, SECOND, toCellError } from "../base/mod.ts";
-import { outsideCalls } from "../rpc/mod.ts";
-import { parseServiceEvents } from "../schema/mod.ts";
-import { EventCore, type EventHost, type NewEvent, type Party } from "./core/mod.ts";
-import { EventStore } from "./event_store.ts";
-import { FreeRoom } from "./free_room.ts";
-import type { InstanceKeeper } from "./instance_watch.ts";
-import { LocalHandlers, type LocalParty } from "./local_handlers.ts";
-import { type EventCluster, NewsKeeper } from "./news_keeper.ts";
-import { PeerChannels } from "./peer_lines.ts";
+import { answerWithin, CellError, DeadlineTimer, SECOND, toCellError } from "../../base/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import { parseServiceEvents } from "../../schema/mod.ts";
+import { EventCore, type EventHost, type NewEvent, type Party } from "../core/mod.ts";
+import { EventStore } from "../storage/mod.ts";
+import { ResourceMeter } from "./resource_meter.ts";
+import { type InstanceSupervisor, LocalHandlers, type LocalParty } from "../instances/mod.ts";
+import { type EventCluster, HandlerSyncer, PeerChannels } from "../peers/mod.ts";
 
 /** After the agent's start, processes of `cell run` have this long to offer their events again. */
 const OFFER_AGAIN_MS = 5 * SECOND;
@@ -16,7 +14,7 @@ const OFFER_AGAIN_MS = 5 * SECOND;
 const CLOSE_MS_MAX = 5 * SECOND;
 
 /** The agent, as events need it. */
-export interface EventHubOptions extends InstanceKeeper {
+export interface EventHubOptions extends InstanceSupervisor {
   /** Where the events and the handler registry are kept. It is made at the first need. */
   readonly folder: string;
   readonly cluster: EventCluster;
@@ -29,7 +27,7 @@ export interface EventHubOptions extends InstanceKeeper {
 /** Connects the core to the clock, the disk, the instances of this node and the other nodes. */
 export class EventHub {
   readonly store: EventStore;
-  readonly news: NewsKeeper;
+  readonly syncer: HandlerSyncer;
   readonly channels: PeerChannels;
   #core!: EventCore;
   readonly #handlers: LocalHandlers;
@@ -43,25 +41,25 @@ export class EventHub {
 
   private constructor(private readonly options: EventHubOptions) {
     const { folder, cluster, log } = options;
-    const tell = (news: (core: EventCore) => void): void => this.tell(news);
+    const tell = (action: (core: EventCore) => void): void => this.tell(action);
     this.store = new EventStore(join(folder, "events.db"), log, () => this.#advanceSoon());
-    this.news = new NewsKeeper(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
-    this.channels = new PeerChannels({ link: () => this.news.link, tell, log });
-    this.#handlers = new LocalHandlers({ tell, onChange: () => this.look(), keeper: options });
+    this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
+    this.channels = new PeerChannels({ link: () => this.syncer.link, tell, log });
+    this.#handlers = new LocalHandlers({ tell, onChange: () => this.refresh(), supervisor: options });
   }
 
   /** Reads what waits, and begins to deliver it. */
   static async open(options: EventHubOptions): Promise<EventHub> {
     const hub = new EventHub(options);
     const stored = await hub.store.load((late) => hub.tell((core) => core.restore(late)));
-    hub.#core = new EventCore(hub.#host(), hub.news.registry, stored);
+    hub.#core = new EventCore(hub.#host(), hub.syncer.registry, stored);
     const deployed = new Set(options.deployed().map(({ party }) => party.service));
-    hub.#expected = hub.news.registry.own.parties.filter(({ service }) => !deployed.has(service));
+    hub.#expected = hub.syncer.registry.own.parties.filter(({ service }) => !deployed.has(service));
     setTimeout(() => {
       hub.#expected = [];
-      hub.look();
+      hub.refresh();
     }, OFFER_AGAIN_MS).unref();
-    hub.look();
+    hub.refresh();
     hub.#advanceSoon();
     void hub.#followCluster();
     return hub;
@@ -72,17 +70,17 @@ export class EventHub {
   }
 
   /** The releases or the instances of this node may have changed. */
-  look(): void {
+  refresh(): void {
     if (this.#ending.signal.aborted) return;
     const local = [...this.options.deployed(), ...this.#offered];
     this.#handlers.follow(local);
     const all = [...local.map(({ party }) => party), ...this.#handlers.parties, ...this.#expected];
     // The first of each counts: a connection remembers its release as it was before a promotion.
     const parties = [...Map.groupBy(all, (party) => `${party.service} ${party.sinceMs}`).values()].map(([one]) => one!);
-    const { registry } = this.news;
+    const { registry } = this.syncer;
     const { revision } = registry;
     registry.declare(this.#isLeaving ? [] : parties, Date.now());
-    if (registry.revision !== revision) this.news.look();
+    if (registry.revision !== revision) this.syncer.refresh();
   }
 
   /** Adds the events of a process of `cell run`, and returns the function that takes them back. Throws INVALID_ARGUMENT. */
@@ -95,10 +93,10 @@ export class EventHub {
     };
     this.#offered.add(local);
     this.#expected = this.#expected.filter((party) => party.service !== service);
-    this.look();
+    this.refresh();
     return () => {
       this.#offered.delete(local);
-      this.look();
+      this.refresh();
     };
   }
 
@@ -112,8 +110,8 @@ export class EventHub {
   }
 
   /** Tells the core something. It acts once for all that it is told in one turn. */
-  tell(news: (core: EventCore) => void): void {
-    outsideCalls(() => news(this.#core));
+  tell(action: (core: EventCore) => void): void {
+    outsideCalls(() => action(this.#core));
     this.#advanceSoon();
   }
 
@@ -121,19 +119,19 @@ export class EventHub {
   async leaving(leave: () => Promise<void>): Promise<void> {
     this.#isLeaving = true;
     try {
-      this.look();
-      await this.news.spread();
+      this.refresh();
+      await this.syncer.spread();
       await leave();
     } finally {
       this.#isLeaving = false;
-      this.look();
+      this.refresh();
     }
   }
 
   async close(): Promise<void> {
     this.#ending.abort();
     this.#timer.stop();
-    this.news.close();
+    this.syncer.close();
     this.channels.close();
     await answerWithin(this.store.close(), CLOSE_MS_MAX);
     await this.#handlers.close();
@@ -141,10 +139,10 @@ export class EventHub {
 
   #host(): EventHost {
     const { channels, options: { wake, log } } = this;
-    const machine = new FreeRoom();
+    const machine = new ResourceMeter();
     return {
       journal: this.store,
-      selfId: () => this.news.link?.selfId ?? "",
+      selfId: () => this.syncer.link?.selfId ?? "",
       steadyMs: () => performance.now(),
       wallMs: Date.now,
       random: Math.random,
@@ -183,7 +181,7 @@ export class EventHub {
     const { changed } = this.options.cluster;
     for (const { signal } = this.#ending; !signal.aborted;) {
       const seen = changed.count;
-      this.news.look();
+      this.syncer.refresh();
       await changed.after(seen, signal);
     }
   }

@@ -1,8 +1,8 @@
-import { MIB, Notifier, toCellError } from "../base/mod.ts";
-import type { EventLink } from "../cluster/mod.ts";
-import { outsideCalls } from "../rpc/mod.ts";
-import type { ChannelReply, ChannelRequest, EventCore } from "./core/mod.ts";
-import { type Form, REPLIES, REQUESTS } from "./peer_forms.ts";
+import { MIB, Notifier, toCellError } from "../../base/mod.ts";
+import type { EventLink } from "../../cluster/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { ChannelReply, ChannelRequest, EventCore } from "../core/mod.ts";
+import { type MessageCodec, REPLIES, REQUESTS } from "./message_codecs.ts";
 
 /** One piece of a channel ends after this many messages, or bytes of events. */
 const PIECE_MESSAGES_MAX = 256;
@@ -16,7 +16,7 @@ class ChannelEnd<Message extends ChannelRequest | ChannelReply> {
   readonly #unsent: Message[] = [];
   readonly #added = new Notifier();
 
-  constructor(private readonly form: Form<Message[]>) {}
+  constructor(private readonly codec: MessageCodec<Message[]>) {}
 
   send(message: Message): void {
     if (this.#unsent.push(message) > UNREAD_MAX) this.ending.abort();
@@ -32,17 +32,17 @@ class ChannelEnd<Message extends ChannelRequest | ChannelReply> {
         index + 1 === PIECE_MESSAGES_MAX
       );
       const messages = this.#unsent.splice(0, last === -1 ? Infinity : last + 1);
-      if (messages.length > 0) yield this.form.encode(messages);
+      if (messages.length > 0) yield this.codec.encode(messages);
       else await this.#added.after(this.#added.count, signal);
     }
   }
 }
 
-/** The surroundings of the channels. */
+/** The dependencies of the channels. */
 export interface PeerChannelsOptions {
   link(): EventLink | undefined;
   /** Tells the core something, and has it act. */
-  tell(news: (core: EventCore) => void): void;
+  tell(action: (core: EventCore) => void): void;
   log(line: string): void;
 }
 
@@ -108,14 +108,14 @@ export class PeerChannels {
   /** Gives the messages of a channel to the core until the channel ends. */
   async #read<Message>(
     pieces: AsyncIterable<Uint8Array> | Uint8Array[],
-    form: Form<Message[]>,
+    codec: MessageCodec<Message[]>,
     { ending }: { readonly ending: AbortController },
     hear: (core: EventCore, message: Message) => void,
   ): Promise<void> {
     try {
       for await (const piece of pieces) {
         if (ending.signal.aborted) break;
-        const messages = form.decode(piece);
+        const messages = codec.decode(piece);
         this.options.tell((core) => messages.forEach((message) => hear(core, message)));
       }
     } catch (thrown) {

@@ -1,13 +1,13 @@
 import { availableParallelism, cpus } from "node:os";
-import { SECOND } from "../base/mod.ts";
-import { machineMemory, memoryLimits, tightestMemory } from "../host/sys/mod.ts";
-import type { NodeResources } from "./core/mod.ts";
+import { SECOND } from "../../base/mod.ts";
+import { machineMemory, memoryLimits, tightestMemory } from "../../host/sys/mod.ts";
+import type { NodeResources } from "../core/mod.ts";
 
 /** A measurement is good for this long. */
 const FRESH_MS = 2 * SECOND;
 
 /** The cores and the memory of this machine, and how much of them was free lately. */
-export class FreeRoom {
+export class ResourceMeter {
   #last:
     | { readonly atMs: number; readonly idle: number; readonly all: number; readonly resources: NodeResources }
     | undefined;

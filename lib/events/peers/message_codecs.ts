@@ -1,6 +1,6 @@
 /** The messages between two agents about events, as MessagePack. A receiver checks them against these types. */
-import { MIB, Writer } from "../base/mod.ts";
-import { compileCodec, type Type } from "../schema/mod.ts";
+import { MIB, Writer } from "../../base/mod.ts";
+import { compileCodec, type Type } from "../../schema/mod.ts";
 import {
   type BacklogCounts,
   type ChannelReply,
@@ -10,11 +10,11 @@ import {
   PAYLOAD_BYTES_MAX,
   SHARDS,
   type SyncMessage,
-} from "./core/mod.ts";
-import type { DeadRow } from "./event_tables.ts";
+} from "../core/mod.ts";
+import type { DeadRow } from "../storage/mod.ts";
 
 /** Values of one type to bytes and back. Both directions throw INVALID_ARGUMENT. */
-export interface Form<T> {
+export interface MessageCodec<T> {
   encode(value: T): Uint8Array;
   decode(bytes: Uint8Array): T;
 }
@@ -44,7 +44,7 @@ const payload: Type = { kind: "bytes", maxLength: PAYLOAD_BYTES_MAX };
 const ofShard = { ticket: number, handler: name, shard };
 
 /** The requests of one turn on a channel. */
-export const REQUESTS: Form<ChannelRequest[]> = formOf(listOf(oneOf({
+export const REQUESTS: MessageCodec<ChannelRequest[]> = codecOf(listOf(oneOf({
   deliver: {
     ...{ ticket: number, handler: name, instance: name, id: name, key, attempt: number, publishedAtMs: number },
     ...{ urgency: number, isSuspect: flag, payload },
@@ -57,7 +57,7 @@ const handlerReport = object({ handler: name, isSlow: flag, moved: listOf(object
 const results = ["done", "failed", "rejected", "crashed", "returned", "refused"];
 
 /** The replies of one turn on a channel. */
-export const REPLIES: Form<ChannelReply[]> = formOf(listOf(oneOf({
+export const REPLIES: MessageCodec<ChannelReply[]> = codecOf(listOf(oneOf({
   report: {
     room: object({ cores: number, memoryBytes: number, freeCores: number, freeBytes: number }),
     instances: listOf(
@@ -79,7 +79,7 @@ const party: Type = {
 };
 
 /** Either half of an exchange, and the content of a node's file of handlers. */
-export const SYNC_MESSAGE: Form<SyncMessage> = formOf(object({
+export const SYNC_MESSAGE: MessageCodec<SyncMessage> = codecOf(object({
   versions: listOf(object({ node: name, version: number })),
   declarations: listOf(object({ node: name, version: number, parties: listOf(party) })),
 }));
@@ -90,16 +90,18 @@ const deadRow = object({
   ...{ code: name, message, payload: orNull(payload) },
 });
 
-/** The forms of `Questions`. */
-export const QUESTIONS: { readonly [Name in keyof Questions]: [Form<Questions[Name][0]>, Form<Questions[Name][1]>] } = {
+/** The codecs of `Questions`. */
+export const QUESTIONS: {
+  readonly [Name in keyof Questions]: [MessageCodec<Questions[Name][0]>, MessageCodec<Questions[Name][1]>];
+} = {
   news: [SYNC_MESSAGE, SYNC_MESSAGE],
-  counts: [formOf({ kind: "null" }), formOf(listOf(counts))],
-  dead: [formOf(orNull(name)), formOf(listOf(deadRow))],
-  retry: [formOf(name), formOf(listOf(name))],
-  drop: [formOf(name), formOf(listOf(name))],
+  counts: [codecOf({ kind: "null" }), codecOf(listOf(counts))],
+  dead: [codecOf(orNull(name)), codecOf(listOf(deadRow))],
+  retry: [codecOf(name), codecOf(listOf(name))],
+  drop: [codecOf(name), codecOf(listOf(name))],
 };
 
-function formOf<T>(type: Type): Form<T> {
+function codecOf<T>(type: Type): MessageCodec<T> {
   const codec = compileCodec(type, {}, "message");
   return {
     encode(value) {
