@@ -87,23 +87,23 @@ export async function searchServices(
   untrustedAuthors: readonly PublicKey[],
 ): Promise<SearchResult> {
   const words = queryWords(query);
-  const surveys = await fetchAuthorFiles(sourcesOf, untrustedAuthors);
-  const isThorough = surveys.reduce((sum, { name, newBytes }) => sum + (name ? newBytes : 0), 0) <= THOROUGH_BYTES_MAX;
+  const fetched = await fetchAuthorFiles(sourcesOf, untrustedAuthors);
+  const isThorough = fetched.reduce((sum, { name, newBytes }) => sum + (name ? newBytes : 0), 0) <= THOROUGH_BYTES_MAX;
   const terms = { ...registrySettings(), nowMs: Date.now() };
   const own = ownAuthor()?.authority;
   let hits: SearchHit[] = [];
   const warnings = new Set<string>();
   const failures: CellError[] = [];
-  const queue = surveys.map((survey) => ({ survey, hope: bestClaimedHit(survey, words) }))
-    .sort((a, b) => a.hope && b.hope ? byRank(a.hope, b.hope) : Number(!a.hope) - Number(!b.hope));
-  for (const { survey, hope } of queue) {
-    const { authority, name: author, responses } = survey;
+  const queue = fetched.map((authorFiles) => ({ authorFiles, claimed: bestClaimedHit(authorFiles, words) }))
+    .sort((a, b) => a.claimed && b.claimed ? byRank(a.claimed, b.claimed) : Number(!a.claimed) - Number(!b.claimed));
+  for (const { authorFiles, claimed } of queue) {
+    const { authority, name: author, responses } = authorFiles;
     const isStored = isThorough && author !== undefined;
-    const mayBeListed = hope !== undefined && (hits.length <= limit || byRank(hope, hits[limit - 1]!) < 0);
+    const mayBeListed = claimed !== undefined && (hits.length <= limit || byRank(claimed, hits[limit - 1]!) < 0);
     const isSilent = author !== undefined && responses.every(({ answer }) => !(answer instanceof Uint8Array));
     if (!isStored && !mayBeListed && !isSilent) continue;
     try {
-      const choice = isStored ? await storeBestHistory(authority, responses) : skim(survey);
+      const choice = isStored ? await storeBestHistory(authority, responses) : skim(authorFiles);
       const history = assertCurrent(authority, choice, { ...terms, author, isOwn: authority === own });
       for (const warning of warningsOf(choice)) warnings.add(`${author ?? shortKey(authority)}: ${warning}`);
       hits = hits.concat(hitsIn(history, author, words)).sort(byRank).slice(0, limit + 1);

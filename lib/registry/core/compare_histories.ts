@@ -8,7 +8,7 @@ import { type History, sharedLines } from "./author_history.ts";
  */
 export type Relation = "same" | "ahead" | "behind" | "overrules" | "overruled" | "forked";
 
-/** How `offered` stands to `keys`. Only "ahead" and "overrules" let it take the place of `keys`. */
+/** How `offered` stands to `stored`. Only "ahead" and "overrules" let it take the place of `stored`. */
 export function compareHistories(offered: History, stored: History): Relation {
   const shared = sharedLines(offered, stored);
   if (shared === stored.lines.length) return shared === offered.lines.length ? "same" : "ahead";

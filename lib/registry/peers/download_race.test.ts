@@ -74,7 +74,7 @@ async function race(sizeBytes: number, peers: Record<string, Behavior>, mirrors:
   const { winner, failures } = await running;
   const sources = Object.fromEntries([...peerSources, ...mirrorSources].map((source) => [source.name, source]));
   const failed = failures.map(({ source }) => source);
-  return { winner: winner?.name, failed, holders: sources, startMs, tookMs: performance.now() - startMs };
+  return { winner: winner?.name, failed, sources, startMs, tookMs: performance.now() - startMs };
 }
 
 const FAST = { bytesPerSecond: 10 * MIB };
@@ -88,18 +88,18 @@ test.each([200 * KIB, 20 * MIB])("a slow peer that answers first does not hold u
 });
 
 test("ten fast peers send little more than one copy together", async () => {
-  const { holders } = await race(20 * MIB, Object.fromEntries(Array.from({ length: 10 }, (_, at) => [at, FAST])));
-  const sentBytes = Object.values(holders).reduce((sum, { sentBytes }) => sum + sentBytes, 0);
+  const { sources } = await race(20 * MIB, Object.fromEntries(Array.from({ length: 10 }, (_, at) => [at, FAST])));
+  const sentBytes = Object.values(sources).reduce((sum, { sentBytes }) => sum + sentBytes, 0);
   expect(sentBytes).toBeLessThan(20 * MIB + PROBE_SLOTS * PROBE_BYTES);
 });
 
 test("the next peer joins two seconds after the first has fallen silent", async () => {
-  const { winner, holders, startMs } = await race(5 * MIB, {
+  const { winner, sources, startMs } = await race(5 * MIB, {
     first: { ...FAST, silentAt: 2 * MIB },
     next: { ...FAST, answerMs: 500 },
   });
   expect(winner).toBe("next");
-  expect(holders["next"]!.startsAtMs[0]! - startMs).toBeWithin(SILENCE_MS + 200, SILENCE_MS + 300);
+  expect(sources["next"]!.startsAtMs[0]! - startMs).toBeWithin(SILENCE_MS + 200, SILENCE_MS + 300);
 });
 
 test("peers that send a byte now and then count as silent", async () => {
@@ -127,17 +127,17 @@ test("a peer that wins the probe phase and then crawls holds up a mirror or anot
 
 test("a peer on trial that is no faster than the leader stops after its turn", async () => {
   const steady = { bytesPerSecond: MIB };
-  const { winner, holders } = await race(35 * MIB, { first: steady, second: { ...steady, answerMs: 2000 } });
+  const { winner, sources } = await race(35 * MIB, { first: steady, second: { ...steady, answerMs: 2000 } });
   expect(winner).toBe("first");
-  expect(holders["second"]!.sentBytes).toBeWithin(9 * MIB, 11 * MIB);
+  expect(sources["second"]!.sentBytes).toBeWithin(9 * MIB, 11 * MIB);
 });
 
 test("a quick peer spares the mirrors, and a slow one does not keep them waiting", async () => {
   const mirrors = { one: FAST, two: FAST };
-  expect((await race(200 * KIB, { peer: FAST }, mirrors)).holders["one"]!.startsAtMs).toEqual([]);
-  const { winner, holders } = await race(200 * KIB, { peer: SLOW }, mirrors);
+  expect((await race(200 * KIB, { peer: FAST }, mirrors)).sources["one"]!.startsAtMs).toEqual([]);
+  const { winner, sources } = await race(200 * KIB, { peer: SLOW }, mirrors);
   expect(winner).toBe("one");
-  expect(holders["two"]!.startsAtMs).toEqual([]);
+  expect(sources["two"]!.startsAtMs).toEqual([]);
 });
 
 test("mirrors are asked at once when no peer has the package, each after the one before has failed", async () => {

@@ -58,7 +58,7 @@ export function isInstalled(file: string): boolean {
 export async function importGraph(request: GraphRequest): Promise<ImportGraph> {
   const unreadable = new Map<string, string>();
   const absent = new Map<string, string>();
-  const { source, options, config, macroCommand, mayBeUnreadable: isForgiven } = request;
+  const { source, options, config, macroCommand, mayBeUnreadable } = request;
   for (let round = 1;; round++) {
     const run = { source, options, config, external: [...absent.keys()], emptied: [...unreadable.keys()] };
     const { result, macros } = await runAnywhere(run, macroCommand);
@@ -74,7 +74,7 @@ export async function importGraph(request: GraphRequest): Promise<ImportGraph> {
       const file = position?.file ?? "";
       // An `import()` fails when it is reached and not before, so the code may never notice or may handle it.
       if (lazyImport !== undefined && !/^[./]/.test(lazyImport)) absent.set(lazyImport, file);
-      else if (file !== "" && isForgiven(file)) unreadable.set(file, message);
+      else if (file !== "" && mayBeUnreadable(file)) unreadable.set(file, message);
       else return true;
       return false;
     });
