@@ -33,7 +33,7 @@ export class ClusterScope implements Scope {
   }
 
   settingsOf(service: string): ScalingSettings | undefined {
-    const size = this.fleet.wishes(service)?.size;
+    const size = this.fleet.desiredState(service)?.size;
     if (size === undefined) return undefined;
     const { keep, isFixed, minReplicas, maxReplicas } = size;
     const { rules } = decodeRules(size.policy);
@@ -44,14 +44,14 @@ export class ClusterScope implements Scope {
   }
 
   isMeasured(service: string): boolean {
-    const size = this.fleet.wishes(service)?.size;
+    const size = this.fleet.desiredState(service)?.size;
     if (size === undefined || size.policy.length === 0 || size.isStopped) return false;
     // A starting node does not know the placement yet.
     return this.fleet.session?.core.spreader.isListening === false && this.settingsOf(service)!.mode !== "manual";
   }
 
   isOnTrial(service: string): boolean {
-    return this.fleet.wishes(service)?.code.phase === "rolling";
+    return this.fleet.desiredState(service)?.code.phase === "rolling";
   }
 
   /** After a restart, and after `--auto`, the instances that run here beyond the placement are this node's extras. */
@@ -70,20 +70,20 @@ export class ClusterScope implements Scope {
     const plan = this.fleet.plan(service);
     const own = this.#own.get(service);
     if (plan === undefined) return { members: [], extra: 0, isBlocked: true };
-    if (own !== undefined && plan.reports.get(this.self())?.holding.attempt?.state === "skipped") {
+    if (own !== undefined && plan.reports.get(this.self())?.status.attempt?.state === "skipped") {
       own.extra = Math.min(own.extra, this.#beyondBase(plan, this.deployed.get(service)?.replicas ?? 0));
       own.blockedUntil = performance.now() + BLOCKED_MS;
     }
     return {
       members: this.#membersOf(plan),
       extra: own?.extra ?? 0,
-      isLive: (node) => this.fleet.session?.core.roster.get(node)?.isLive === true,
+      isLive: (node) => this.fleet.session?.core.membership.get(node)?.isLive === true,
       isBlocked: performance.now() < (own?.blockedUntil ?? 0),
     };
   }
 
   nameOf(node: string): string {
-    return this.fleet.session?.core.roster.get(node)?.name ?? node;
+    return this.fleet.session?.core.membership.get(node)?.name ?? node;
   }
 
   publish(service: string, { record, extra }: Outcome): void {

@@ -92,7 +92,7 @@ export class Agent implements Role {
       inProcessRoles: roles.inProcess,
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
       environmentOf: (service, stored) => this.#kept!.environmentOf(service, stored),
-      onEvent: (service) => this.#kept?.fleet.look(service),
+      onEvent: (service) => this.#kept?.fleet.requestReconcile(service),
       onApplied: () => this.#events?.scheduleRefresh(),
       workerCommand,
       sandboxes: confineCommand && new Sandboxes(confineCommand, log),

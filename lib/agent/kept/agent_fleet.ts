@@ -57,7 +57,7 @@ export class AgentFleet {
     };
     const leases = this.leases = new Tenures({
       node: () => cluster.name,
-      onChange: (name) => this.fleet.look(name),
+      onChange: (name) => this.fleet.requestReconcile(name),
       log,
     });
     const flush = async () => await this.fleet.session?.file.flush();
@@ -74,7 +74,7 @@ export class AgentFleet {
       cargo: artifacts,
       leases,
       sealKey,
-      onWishes,
+      onDesiredState: onWishes,
       log,
     });
     scaled.join(new ClusterScope(fleet, deployed));
@@ -108,9 +108,7 @@ export class AgentFleet {
     return this.#artifacts ??= new FleetArtifacts({
       self: () => this.fleet.session?.core.self ?? { id: "", name: cluster.name },
       nodes: () =>
-        this.fleet.nodes().flatMap((node) =>
-          node.offer === undefined ? [] : [{ ...node, sealKey: node.offer.sealKey }]
-        ),
+        this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
       current: (service) => this.fleet.current(service),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
       keeps: (sha256) => this.fleet.shipments()?.some((shipment) => shipment.package === sha256) === true,

@@ -5,10 +5,10 @@ import { MINUTE, toCellError } from "../../base/mod.ts";
 import {
   type CargoSeam,
   type Ending,
-  type FleetHost,
   type LocalState,
   NO_VERSION,
   type Order,
+  type SupervisorPort,
 } from "../../cluster/fleet/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import type { StoredService, StoredSettings } from "../state/mod.ts";
@@ -36,7 +36,7 @@ export interface OrderExecutorOptions {
 }
 
 /** Carries the fleet's orders out with this node's store and supervisor. A kept service is a deployed one with a mark. */
-export class OrderExecutor implements FleetHost {
+export class OrderExecutor implements SupervisorPort {
   readonly failures = new RecentFailures();
   /** Each change waits for the disk, so many of them take turns with the agent's other work. */
   #queue: Promise<unknown> = Promise.resolve();

@@ -102,7 +102,7 @@ export class RequestRouter implements Routed, Pick<AgentApi, "deployScaled"> {
     await this.options.failover.untilRunning(service);
     return await this.options.others.lookup(service).catch((error: unknown) => {
       // The error of the lookup advises --on, which a kept name refuses.
-      throw this.options.fleet.wishes(service)?.size.isStopped ? stoppedError(service) : error;
+      throw this.options.fleet.desiredState(service)?.size.isStopped ? stoppedError(service) : error;
     });
   }
 

@@ -34,7 +34,7 @@ export class SecretsService implements SecretsApi {
     // A machine keeps its key when it founds a cluster, and gets another id.
     const memberOf = ({ id, sealKey }: Reader) =>
       nodes.find((node) =>
-        node.id === id || (node.offer !== undefined && Buffer.compare(node.offer.sealKey, sealKey) === 0)
+        node.id === id || (node.spec !== undefined && Buffer.compare(node.spec.sealKey, sealKey) === 0)
       );
     return secrets.map(({ name, setAtMs, setBy, readers }) => ({
       name,

@@ -4,35 +4,35 @@ import type { Cluster } from "../lifecycle/mod.ts";
 import type { FleetListener } from "../peer_api/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
-  type FleetHost,
+  type DesiredState,
+  desiredStateOf,
   LISTEN_MS_MAX,
+  type MemberNode,
   NOTE_BYTES_MAX,
   obeys,
   type Plan,
-  type RosterNode,
-  type Wishes,
-  wishesOf,
+  type SupervisorPort,
 } from "./core/mod.ts";
 import { FleetSession, type SessionOptions } from "./fleet_session.ts";
-import { offerOf } from "./own_offer.ts";
+import { localNodeSpec } from "./local_node_spec.ts";
 import type { CargoSeam, LeaseSeam, Shipment } from "./seams.ts";
 
 /** Members and instances change in bursts, and are looked at once for each. */
 const BURST_MS = 20 * MS;
 
-/** The surroundings of a `Fleet`. */
+/** The dependencies of a `Fleet`. */
 export interface FleetOptions {
   /** Where the records are kept. */
   readonly path: string;
   readonly cluster: Cluster;
   readonly settings: NodeSettings;
-  readonly host: FleetHost & { heldBack(): string[]; disown(): void };
+  readonly host: SupervisorPort & { heldBack(): string[]; disown(): void };
   readonly cargo: CargoSeam;
   readonly leases: LeaseSeam;
   /** This node's X25519 public key. */
   sealKey(): Uint8Array;
   /** The code or size of a service has changed; without a name, that of any service may have. */
-  onWishes(service?: string): void;
+  onDesiredState(service?: string): void;
   log(line: string): void;
 }
 
@@ -47,20 +47,20 @@ export interface HeardNote {
  * node that has left its cluster keeps nothing: its services go on as if they were deployed by hand.
  */
 export class Fleet implements FleetListener {
-  /** Rung after each step of the core. */
+  /** Notified after each step of the core. */
   readonly stepped = new Notifier();
   readonly #ended = new AbortController();
   readonly #begun = Promise.withResolvers<void>();
   #session: FleetSession | undefined;
-  #turn: Promise<void> = Promise.resolve();
+  #queue: Promise<void> = Promise.resolve();
   /** Whether a single machine has records, or is about to. */
   #isUsed: boolean;
   #failure: CellError | undefined;
   #revoked = 0;
   #isRetained = false;
-  /** The roster that `cargo` has heard of. */
-  #roster: unknown;
-  /** The services that `onWishes` has yet to hear of; undefined for all. */
+  /** The membership that `cargo` has heard of. */
+  #membership: unknown;
+  /** The services that `onDesiredState` has yet to hear of; undefined for all. */
   #changed: Set<string> | undefined;
 
   constructor(private readonly options: FleetOptions) {
@@ -104,7 +104,7 @@ export class Fleet implements FleetListener {
   async isKept(service: string): Promise<boolean> {
     if (!this.#isUsed) return false;
     await this.#begun.promise;
-    await this.#turn;
+    await this.#queue;
     if (!this.#session?.core.records.table.subjects.has(service)) return false;
     await this.informed();
     return this.plan(service) !== undefined;
@@ -137,14 +137,14 @@ export class Fleet implements FleetListener {
     throw new CellError("UNAVAILABLE", "comparing records: this node is not ready", { retryable: true });
   }
 
-  /** Has a service looked at soon: something has changed of it on this node. */
-  look(service: string): void {
-    if (this.#session?.core.records.table.subjects.has(service)) this.#session.core.look(service);
+  /** Has a service reconciled soon: something has changed of it on this node. */
+  requestReconcile(service: string): void {
+    if (this.#session?.core.records.table.subjects.has(service)) this.#session.core.requestReconcile(service);
   }
 
   /** All members, this node too. */
-  nodes(): RosterNode[] {
-    return [...this.#session?.core.roster.values() ?? []];
+  nodes(): MemberNode[] {
+    return [...this.#session?.core.membership.values() ?? []];
   }
 
   /** The plan of a kept service; undefined for any other name. A name whose first release was undone is not kept. */
@@ -154,28 +154,28 @@ export class Fleet implements FleetListener {
   }
 
   /** The records of a kept service, without the cost of placing it; undefined for any other name. */
-  wishes(service: string): Wishes | undefined {
+  desiredState(service: string): DesiredState | undefined {
     const core = this.#session?.core;
-    const wishes = core && wishesOf(service, core.records);
-    const isObeyed = wishes?.authors.every((author) => obeys(core!.self, author));
-    return isObeyed && wishes!.code.releases.length > 0 ? wishes : undefined;
+    const desiredState = core && desiredStateOf(service, core.records);
+    const isObeyed = desiredState?.authors.every((author) => obeys(core!.self, author));
+    return isObeyed && desiredState!.code.releases.length > 0 ? desiredState : undefined;
   }
 
   /** Whether a node obeys the records of a kept service. */
   isObeyedBy(service: string, id: string): boolean {
-    const node = this.#session?.core.roster.get(id);
-    return node !== undefined && this.wishes(service)?.authors.every((author) => obeys(node, author)) === true;
+    const node = this.#session?.core.membership.get(id);
+    return node !== undefined && this.desiredState(service)?.authors.every((author) => obeys(node, author)) === true;
   }
 
   /** The newest release of a service whose records this node obeys. */
   current(service: string): Shipment | undefined {
-    return shipmentsOf(this.wishes(service))[0];
+    return shipmentsOf(this.desiredState(service))[0];
   }
 
   /** All remembered releases whose records this node obeys; undefined until the records are read. */
   shipments(): Shipment[] | undefined {
     if (this.#session === undefined) return existsSync(this.options.path) ? undefined : [];
-    return this.#session.core.names().flatMap((service) => shipmentsOf(this.wishes(service)));
+    return this.#session.core.names().flatMap((service) => shipmentsOf(this.desiredState(service)));
   }
 
   /** Tells all nodes something about a service on this one, unreliably. Empty bytes take it back. */
@@ -188,7 +188,7 @@ export class Fleet implements FleetListener {
   notes(service: string): HeardNote[] {
     const core = this.#session?.core;
     return (core?.records.table.group("note", service) ?? [])
-      .filter(({ writer, body }) => body.bytes.length > 0 && core!.roster.get(writer)?.isLive)
+      .filter(({ writer, body }) => body.bytes.length > 0 && core!.membership.get(writer)?.isLive)
       .map(({ writer, body }) => ({ node: writer, bytes: body.bytes }));
   }
 
@@ -204,7 +204,7 @@ export class Fleet implements FleetListener {
 
   /** Makes the session fit the network as it is now. */
   #follow(): Promise<void> {
-    return this.#turn = this.#turn.then(() => this.#refit()).catch((error: unknown) => {
+    return this.#queue = this.#queue.then(() => this.#refit()).catch((error: unknown) => {
       const failure = toCellError(error);
       if (failure.message !== this.#failure?.message) this.options.log(`error: kept services: ${failure.message}`);
       this.#failure = failure;
@@ -219,7 +219,7 @@ export class Fleet implements FleetListener {
       (state !== "off" || this.#isUsed);
     if (isWanted && this.#session !== undefined && this.#session.link === network?.fleet) {
       const revoked = network?.revoked() ?? [];
-      this.#session.lookAround();
+      this.#session.refreshMembers();
       if (revoked.length !== this.#revoked) this.#session.core.distrust(revoked);
       this.#revoked = revoked.length;
       return;
@@ -227,11 +227,11 @@ export class Fleet implements FleetListener {
     const before = this.#session;
     this.#session = undefined;
     this.#changed = undefined;
-    this.options.onWishes();
+    this.options.onDesiredState();
     await before?.stop();
     if (isWanted) {
       const identity = await cluster.identity();
-      // The network may have changed meanwhile, and has rung for that.
+      // The network may have changed meanwhile, and has sent a notification for that.
       const link = cluster.network?.fleet;
       this.#session = new FleetSession({ ...this.#sessionOptions(), identity, link });
       [this.#isUsed, this.#isRetained, this.#failure] = [true, false, undefined];
@@ -249,7 +249,7 @@ export class Fleet implements FleetListener {
     return {
       path,
       name: cluster.name,
-      offer: offerOf(settings, this.options.sealKey(), log),
+      spec: localNodeSpec(settings, this.options.sealKey(), log),
       host,
       leases,
       heldBack: host.heldBack(),
@@ -267,22 +267,24 @@ export class Fleet implements FleetListener {
 
   #onTick(): void {
     const core = this.#session?.core;
-    if (core !== undefined && !core.spreader.isListening && (!this.#isRetained || this.#roster !== core.roster)) {
-      [this.#isRetained, this.#roster] = [true, core.roster];
+    if (
+      core !== undefined && !core.spreader.isListening && (!this.#isRetained || this.#membership !== core.membership)
+    ) {
+      [this.#isRetained, this.#membership] = [true, core.membership];
       this.options.cargo.retain(this.shipments()!);
     }
     if (core?.spreader.isListening === false) {
       const changed = this.#changed ?? [undefined];
       this.#changed = new Set();
-      for (const service of changed) this.options.onWishes(service);
+      for (const service of changed) this.options.onDesiredState(service);
     }
     this.stepped.notify();
   }
 }
 
-function shipmentsOf(wishes: Wishes | undefined): Shipment[] {
-  if (wishes === undefined) return [];
-  const { service, code: { releases, phase }, size: { where } } = wishes;
+function shipmentsOf(desiredState: DesiredState | undefined): Shipment[] {
+  if (desiredState === undefined) return [];
+  const { service, code: { releases, phase }, size: { where } } = desiredState;
   return releases.map(({ package: sha256, settings }, index) => (
     { service, package: sha256, settings, where, isFallback: index === 1 && phase === "rolling" }
   ));

@@ -3,16 +3,16 @@ import { CellError, SECOND } from "../../base/mod.ts";
 import type { Change, CodeRecord, Release, Sizing } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./fleet_session.ts";
-import { assertReplicas, sizingOf, withinBounds } from "./keep_request.ts";
-import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./kept_scaling.ts";
+import { assertReplicas, sizingOf, withinBounds } from "./keep_request_validation.ts";
+import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./scaling_policy.ts";
 import { readRepair } from "./read_repair.ts";
 import type { CargoSeam, DeploySeam, LeaseSeam, Prepared, Shipment } from "./seams.ts";
-import { inheritedSettings, TRIAL_WAIT_MS_MAX, untilSecretsStand } from "./settings_at_stake.ts";
+import { inheritedSettings, TRIAL_WAIT_MS_MAX, waitForSecretsRollout } from "./secret_safety_checks.ts";
 
 /** How long old and new run side by side on each node where nobody says. */
 const OBSERVE_MS_DEFAULT = 2 * SECOND;
 
-/** The surroundings of a `FleetEditor`. */
+/** The dependencies of a `FleetEditor`. */
 export interface EditorOptions {
   readonly fleet: Fleet;
   readonly deploys: DeploySeam;
@@ -25,7 +25,7 @@ export interface EditorOptions {
  * brought to other nodes, and its records are on the disk before the caller or any node hears of it.
  */
 export class FleetEditor {
-  readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #queues = new Map<string, Promise<unknown>>();
 
   constructor(private readonly options: EditorOptions) {}
 
@@ -36,15 +36,15 @@ export class FleetEditor {
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     const species = await deploys.inspect(request);
     const check = await deploys.ruleCheck(service, sha256);
-    return await this.#inTurn(service, async (session) => {
+    return await this.#serialized(service, async (session) => {
       const { changes, core } = session;
-      const warnings = await untilSecretsStand(fleet, cargo, service, untilMs);
+      const warnings = await waitForSecretsRollout(fleet, cargo, service, untilMs);
       const before = changes.current(service);
       const asked = sizingOf(request, before?.size.keep);
       const sizingNow = () =>
         withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
       const sizing = sizingNow();
-      changes.assertRoom(service, sizing);
+      changes.assertPlaceable(service, sizing);
       if (!request.leaveData) {
         changes.assertDataStays(service, sizing, deploys.hasData(service) && deploys.names().includes(service));
       }
@@ -79,7 +79,7 @@ export class FleetEditor {
 
   /** See `FleetApi.rollback`. */
   rollback(service: string, to: number | undefined): Promise<KeepAnswer> {
-    return this.#inTurn(service, async (session) => {
+    return this.#serialized(service, async (session) => {
       const { changes } = session;
       const { releases: [current], size: { where }, trial } = changes.require(service);
       const earlier = changes.earlier(service, to);
@@ -101,13 +101,13 @@ export class FleetEditor {
     setAside: () => Promise<void>,
   ): Promise<KeepAnswer | null> {
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
-    return this.#inTurn(service, async (session) => {
+    return this.#serialized(service, async (session) => {
       const { changes, core } = session;
-      const warnings = await untilSecretsStand(this.options.fleet, this.options.cargo, service, untilMs);
+      const warnings = await waitForSecretsRollout(this.options.fleet, this.options.cargo, service, untilMs);
       if (core.plan(service)?.releases[0] === undefined) return await setAside().then(() => null);
       const { releases, size } = changes.require(service);
       const current = releases[0]!;
-      changes.assertRoom(service, size);
+      changes.assertPlaceable(service, size);
       const { settings, warnings: ofCargo } = await seal({ ...current, service, where: size.where });
       warnings.push(...ofCargo);
       this.#assertStill(session, service, current);
@@ -147,7 +147,7 @@ export class FleetEditor {
   }
 
   remove(service: string): Promise<void> {
-    return this.#inTurn(service, async (session) => {
+    return this.#serialized(service, async (session) => {
       await session.commit(service, session.changes.remove(service));
       this.options.cargo.endWaiting(service);
     });
@@ -157,25 +157,25 @@ export class FleetEditor {
   move(service: string, from: string, to: string, leavesData: boolean): Promise<void> {
     const move = (session: FleetSession) =>
       session.commit(service, session.changes.move(service, from, to, leavesData));
-    return this.#inTurn(service, move, from);
+    return this.#serialized(service, move, from);
   }
 
   #edit(service: string, change: (session: FleetSession) => Change): Promise<void> {
-    return this.#inTurn(service, (session) => session.commit(service, change(session)));
+    return this.#serialized(service, (session) => session.commit(service, change(session)));
   }
 
-  #inTurn<T>(service: string, work: (session: FleetSession) => Promise<T>, source?: string): Promise<T> {
+  #serialized<T>(service: string, work: (session: FleetSession) => Promise<T>, source?: string): Promise<T> {
     const open = () => this.options.fleet.opened(`changing ${service}`);
     const begin = async () => {
       await readRepair((await open()).core, service, source);
       return await work(await open());
     };
-    const turn = (this.#turns.get(service) ?? Promise.resolve()).then(begin);
-    const done: Promise<unknown> = turn.catch(() => {}).then(() =>
-      this.#turns.get(service) === done && this.#turns.delete(service)
+    const queued = (this.#queues.get(service) ?? Promise.resolve()).then(begin);
+    const done: Promise<unknown> = queued.catch(() => {}).then(() =>
+      this.#queues.get(service) === done && this.#queues.delete(service)
     );
-    this.#turns.set(service, done);
-    return turn;
+    this.#queues.set(service, done);
+    return queued;
   }
 
   /** The settings were sealed on top of `current`. A release that has come since may have a secret that they lack. */

@@ -12,17 +12,17 @@ import {
 } from "../../service/agent_api/mod.ts";
 import { CellError, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import type { FleetCore, RosterNode } from "./core/mod.ts";
+import type { FleetCore, MemberNode } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetEditor } from "./fleet_editor.ts";
 import type { DeploySeam } from "./seams.ts";
 
-/** A stream looks again after this time at the latest: silence and lost nodes are a matter of time. */
-const LOOK_MS_MAX = 500 * MS;
+/** A stream polls again after this time at the latest: silence and lost nodes are a matter of time. */
+const POLL_MS_MAX = 500 * MS;
 /** Services that `fleet` describes before it lets the agent do something else. */
 const SERVICES_PER_SLICE = 20;
 
-/** The surroundings of a `FleetService`. */
+/** The dependencies of a `FleetService`. */
 export interface FleetServiceOptions {
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
@@ -44,7 +44,7 @@ export class FleetService implements FleetApi {
       const { service } = progressOf(core, name);
       if (service !== null) services.push(service);
     }
-    const nodes = [...core?.roster.values() ?? []].map(fleetNodeOf).sort((
+    const nodes = [...core?.membership.values() ?? []].map(fleetNodeOf).sort((
       one,
       other,
     ) => (one.name < other.name ? -1 : 1));
@@ -98,7 +98,7 @@ export class FleetService implements FleetApi {
     const session = await fleet.opened("draining this node");
     await session.commit("", [session.changes.drain((service) => deploys.hasData(service), leaveData)]);
     yield* this.#steps("draining this node", signal, ({ core, changes }) => {
-      if (!core.self.offer!.isDrained) throw new CellError("ABORTED", `draining ${core.self.name}: it was undone`);
+      if (!core.self.spec!.isDrained) throw new CellError("ABORTED", `draining ${core.self.name}: it was undone`);
       const remaining = changes.held();
       changes.assertMoving(remaining);
       const byHand = deploys.names().filter((name) => fleet.plan(name) === undefined);
@@ -108,25 +108,25 @@ export class FleetService implements FleetApi {
 
   async undrain(): Promise<void> {
     const session = await this.options.fleet.opened("ending the drain of this node");
-    await session.commit("", [{ ...session.core.self.offer!, isDrained: false }]);
+    await session.commit("", [{ ...session.core.self.spec!, isDrained: false }]);
   }
 
-  /** The results of `look` whenever they change, up to the last one. */
+  /** The results of `requestReconcile` whenever they change, up to the last one. */
   async *#steps<Step>(
     what: string,
     signal: AbortSignal | undefined,
-    look: (session: NonNullable<Fleet["session"]>) => { step: Step; isLast: boolean },
+    poll: (session: NonNullable<Fleet["session"]>) => { step: Step; isLast: boolean },
   ): AsyncGenerator<Step, void, void> {
     const { fleet } = this.options;
     for (let told = ""; !signal?.aborted;) {
       const session = await fleet.opened(what);
       const seen = fleet.stepped.count;
-      const { step, isLast } = look(session);
+      const { step, isLast } = poll(session);
       const text = JSON.stringify(step, (key, value) => (key === "replacedInMs" ? undefined : value));
       if (text !== told) yield step;
       if (isLast) return;
       told = text;
-      await fleet.stepped.after(seen, signal, LOOK_MS_MAX);
+      await fleet.stepped.after(seen, signal, POLL_MS_MAX);
     }
   }
 }
@@ -138,13 +138,13 @@ function progressOf(core: FleetCore | undefined, service: string): KeptProgress 
   return plan.code.phase === "removed" ? { ...report, service: null } : report;
 }
 
-function fleetNodeOf({ name, id, isLive, offer }: RosterNode): FleetNode {
-  const { labels = {}, capacity = 0, managers = [], preset = "", isDrained = false } = offer ?? {};
+function fleetNodeOf({ name, id, isLive, spec }: MemberNode): FleetNode {
+  const { labels = {}, capacity = 0, managers = [], preset = "", isDrained = false } = spec ?? {};
   return {
     name,
     id,
     isLive,
-    canKeep: offer !== undefined,
+    canKeep: spec !== undefined,
     labels,
     capacity,
     managers: [...managers],

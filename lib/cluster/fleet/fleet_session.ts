@@ -6,13 +6,13 @@ import {
   type FleetCoreOptions,
   type FleetMember,
   isPersonal,
-  type NodeOffer,
+  type NodeSpec,
   readRecord,
   type RecordBody,
   ServiceChanges,
   type StoredEntry,
 } from "./core/mod.ts";
-import { ownFleetKeys } from "./own_fleet_keys.ts";
+import { signingKeysOf } from "./signing_keys.ts";
 import { readRecordFile, RecordFile } from "./record_file.ts";
 import { sha256OfText } from "./sha256_of_text.ts";
 
@@ -24,7 +24,7 @@ export interface SessionOptions extends Pick<FleetCoreOptions, "host" | "leases"
   readonly name: string;
   /** Undefined while the network is off. */
   readonly link: FleetLink | undefined;
-  readonly offer: Omit<NodeOffer, "kind" | "isDrained">;
+  readonly spec: Omit<NodeSpec, "kind" | "isDrained">;
   /** The records of another cluster are about to be dropped. */
   onDropped(): void;
   /** The core has made a step. */
@@ -48,7 +48,7 @@ export class FleetSession {
     this.file = new RecordFile(path, node.clusterId, () => this.core.records.entries(), log);
     this.core = new FleetCore({
       ...options,
-      keys: ownFleetKeys(node, link),
+      keys: signingKeysOf(node, link),
       wire: {
         broadcast: (key, record) => link?.broadcast(key, record),
         exchange: (peer, request, done) => void this.#exchange(peer, request, done),
@@ -71,7 +71,7 @@ export class FleetSession {
   }
 
   /** Members may have changed. */
-  lookAround(): void {
+  refreshMembers(): void {
     this.core.setMembers(this.#members());
   }
 

@@ -5,17 +5,17 @@
  * from them, and then does its own part only. Turned down: a scheduler led by Raft, which stops two boards exactly when one
  * dies (docs/decisions/0062).
  *
- * **Records** (`core/fleet_records.ts`). A service has a *code* and a *size* record, so that a deploy and a scale on two sides
- * of a partition both survive. Any node may write them; the later one wins. Each node also has its own records: an *offer*
- * with labels, capacity and managers, and a *holding* for each service that it has. A record goes out as a gossip broadcast,
- * and exchanges between two agents repair what that misses. Its writer's certificate travels with it.
+ * **Records** (`core/record_types.ts`). A service has a *code* and a *size* record, so that a deploy and a scale on two sides
+ * of a partition both survive. Any node may write them; the later one wins. Each node also has its own records: a *node
+ * spec* with labels, capacity and managers, and a *node status* for each service that it has. A record goes out as a
+ * gossip broadcast, and exchanges between two agents repair what that misses. Its writer's certificate travels with it.
  *
  * **Placement** (`core/placement.ts`) is weighted rendezvous hashing, with regions and zones before it. A missing node keeps
  * its replicas for `replace_after`. Nodes with data are chosen first.
  *
- * **A roll-out** (`core/waves.ts`) goes through the chosen nodes in waves of 1, 2, 4. Each node reads the holdings of the nodes
- * before it. One holding that says "failed" takes every node back to the release before. The writer or its deputy then signs the
- * outcome into the code record (`core/authorship.ts`), and later failures undo nothing.
+ * **A roll-out** (`core/rollout_waves.ts`) goes through the chosen nodes in waves of 1, 2, 4. Each node reads the
+ * statuses of the nodes before it. One status that says "failed" takes every node back to the release before. The
+ * writer or its deputy then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.
  *
  * **Invariants**, checked in the simulation:
  * - A node carries out a record only if its author and its signer are among its managers. Otherwise it leaves the service as it is.
@@ -30,7 +30,6 @@
 export {
   type Candidate,
   type Ending,
-  type FleetHost,
   type LocalState,
   NO_VERSION,
   type Order,
@@ -38,10 +37,11 @@ export {
   type Plan,
   type Release,
   scoreOf,
+  type SupervisorPort,
 } from "./core/mod.ts";
 export { Fleet } from "./fleet.ts";
 export { FleetEditor } from "./fleet_editor.ts";
 export { FleetService } from "./fleet_service.ts";
-export type { RuleCheck } from "./kept_scaling.ts";
+export type { RuleCheck } from "./scaling_policy.ts";
 export type { CargoSeam, DeploySeam, Prepared, Shipment } from "./seams.ts";
 export { sha256OfText } from "./sha256_of_text.ts";

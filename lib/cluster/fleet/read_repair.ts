@@ -15,18 +15,18 @@ const SOURCE_MS_MAX = 10 * REPAIR_MS_MAX;
  */
 export async function readRepair(core: FleetCore, service: string, source?: string): Promise<void> {
   const isPeer = (id: string): boolean => {
-    const node = core.roster.get(id);
-    return id !== core.self.id && node?.isLive === true && node.offer !== undefined;
+    const node = core.membership.get(id);
+    return id !== core.self.id && node?.isLive === true && node.spec !== undefined;
   };
   const ask = (nodes: readonly string[], withinMs: number) => {
     const exchanges = nodes.map((node) => new Promise<void>((done) => core.spreader.exchangeWith(node, service, done)));
     return answerWithin(Promise.all(exchanges), withinMs);
   };
   const authors = core.plan(service)?.authors.map(({ id }) => id) ?? [];
-  const peers = [...new Set([...authors, ...core.roster.keys()])].filter((id) => id !== source && isPeer(id));
+  const peers = [...new Set([...authors, ...core.membership.keys()])].filter((id) => id !== source && isPeer(id));
   await Promise.all([
     ask(peers.slice(0, ASKED_MAX), REPAIR_MS_MAX),
     ask(source !== undefined && isPeer(source) ? [source] : [], SOURCE_MS_MAX),
   ]);
-  core.lookNow(service);
+  core.reconcileNow(service);
 }

@@ -58,9 +58,9 @@ export function readRecordFile(path: string): StoredRecords | undefined {
 export class RecordFile {
   #pending: StoredEntry[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #turn: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
   /** Bytes that may be appended before the file is written anew. The first write, and the one after a failure, are whole. */
-  #roomBytes = 0;
+  #headroomBytes = 0;
   #hasFailed = false;
 
   /** `all` gives every entry that counts now. */
@@ -92,9 +92,9 @@ export class RecordFile {
    * full, else FAILED_PRECONDITION.
    */
   commit(entries: readonly StoredEntry[], publish: () => void): Promise<void> {
-    const turn = this.#turn.then(() => this.#write(entries)).then(publish);
-    this.#turn = turn.catch(() => {});
-    return turn;
+    const queue = this.#queue.then(() => this.#write(entries)).then(publish);
+    this.#queue = queue.catch(() => {});
+    return queue;
   }
 
   async #write(entries: readonly StoredEntry[]): Promise<void> {
@@ -103,11 +103,11 @@ export class RecordFile {
     const added = encode([...this.#pending.splice(0), ...entries], new ByteWriter(KIB));
     if (added.length === 0) return;
     try {
-      if (added.length <= this.#roomBytes) await this.#append(added);
+      if (added.length <= this.#headroomBytes) await this.#append(added);
       else await this.#replace(entries);
       this.#hasFailed = false;
     } catch (error) {
-      this.#roomBytes = 0;
+      this.#headroomBytes = 0;
       const isFull = isDiskFull(error);
       const why = isFull ? "the disk is full. Make room and try again" : (error as Error).message;
       throw new CellError(isFull ? "RESOURCE_EXHAUSTED" : "FAILED_PRECONDITION", `writing ${this.path}: ${why}`, {
@@ -128,7 +128,7 @@ export class RecordFile {
       await file.truncate(size);
       throw error;
     }
-    this.#roomBytes -= bytes.length;
+    this.#headroomBytes -= bytes.length;
   }
 
   async #replace(entries: readonly StoredEntry[]): Promise<void> {
@@ -144,7 +144,7 @@ export class RecordFile {
       await rm(temporary, { force: true });
     }
     syncPath(dirname(this.path));
-    this.#roomBytes = Math.max(bytes.length, GROWTH_BYTES_MIN);
+    this.#headroomBytes = Math.max(bytes.length, GROWTH_BYTES_MIN);
   }
 }
 

@@ -1,7 +1,7 @@
 /** The parts of the agent that the fleet uses and does not contain. */
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import type { FleetLeases, Release } from "./core/mod.ts";
-import type { RuleCheck } from "./kept_scaling.ts";
+import type { RuleCheck } from "./scaling_policy.ts";
 
 /** A release, as far as its package and settings go. */
 export interface Shipment extends Pick<Release, "package" | "settings"> {
@@ -36,7 +36,7 @@ export interface CargoSeam {
   /** Ends the wait of the secrets for a new service: its first release has this id, or without one the service was removed. */
   endWaiting(service: string, release?: string): void;
   /**
-   * Runs on a holder before it starts a release: fetches the package and the settings. Returns the variables to store with
+   * Runs on a replica node before it starts a release: fetches the package and the settings. Returns the variables to store with
    * the local release. An error skips the node, which tries again later.
    */
   obtain(shipment: Shipment): Promise<Readonly<Record<string, string>>>;

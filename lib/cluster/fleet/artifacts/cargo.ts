@@ -16,7 +16,7 @@ const SHARE_PAUSES_MS = [100 * MS, 400 * MS, 1 * SECOND];
 /** A package arrives before its record, and is lent for this long without one. */
 const AWAITS_RECORD_MS_MAX = 60 * MINUTE;
 
-/** The surroundings of `Cargo`. */
+/** The dependencies of `Cargo`. */
 export interface CargoOptions {
   readonly around: CargoCluster;
   readonly packages: PackageStore;

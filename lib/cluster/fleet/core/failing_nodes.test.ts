@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { withHello } from "./testing/kept_hello_world.ts";
+import { withHello } from "./testing/hello_service_fixture.ts";
 
 /** Placement prefers them in this order. */
 const RANKED = [1e6, 1e3, 1, 0.001].map((capacity) => ({ capacity }));

@@ -1,29 +1,29 @@
 import { MINUTE } from "../../../base/mod.ts";
-import { Authorship } from "./authorship.ts";
-import { Downgrades } from "./downgrades.ts";
-import type { NodeOffer, RecordBody, Signed } from "./fleet_records.ts";
-import { type KeptReport, reportOf } from "./kept_report.ts";
-import { RecordKeeper, REFRESH_MS, type StoredEntry } from "./record_keeper.ts";
+import { RecordEndorser } from "./record_endorser.ts";
+import { DowngradeDetector } from "./downgrade_detector.ts";
+import type { NodeSpec, RecordBody, Signed } from "./record_types.ts";
+import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
+import { RecordStore, REFRESH_MS, type StoredEntry } from "./record_store.ts";
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
-import { type FleetMember, type RosterNode, rosterOf } from "./fleet_roster.ts";
-import { type Plan, type PlanContext, planOf, wishesOf } from "./service_plan.ts";
+import { type FleetMember, type MemberNode, membershipOf } from "./fleet_membership.ts";
+import { desiredStateOf, type Plan, type PlanContext, planOf } from "./service_plan.ts";
 import { isSameBody } from "./signed_record.ts";
-import { Steward, type StewardOptions } from "./steward.ts";
-import type { FleetKeys } from "./writer_book.ts";
+import { type ReconcilerOptions, ServiceReconciler } from "./service_reconciler.ts";
+import type { FleetKeys } from "./writer_certificates.ts";
 
 /** One `tick` places services until it has scored this many nodes, which takes 1 to 2 ms. Each service counts as a few more. */
 export const SCORES_PER_TICK = 1500;
 const SCORES_PER_SERVICE = 50;
 const SWEEP_MS = 10 * MINUTE;
 
-/** The surroundings of a `FleetCore`. It does no I/O but through them. */
-export interface FleetCoreOptions extends Omit<StewardOptions, "look"> {
+/** The dependencies of a `FleetCore`. It does no I/O except through them. */
+export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconcile"> {
   readonly keys: FleetKeys;
   readonly wire: FleetWire;
-  /** The entries that `store` was given in earlier lives. */
+  /** The entries that `store` was given in earlier runs. */
   readonly stored: readonly StoredEntry[];
-  /** This node's offer. Whether it is drained stays as it was. */
-  readonly offer: Omit<NodeOffer, "kind" | "isDrained">;
+  /** This node's spec. Whether it is drained stays as it was. */
+  readonly spec: Omit<NodeSpec, "kind" | "isDrained">;
   readonly members: readonly FleetMember[];
   /** Whether this node has joined a cluster. It listens before it acts then, as does a founder that knows of other nodes. */
   readonly hasJoined: boolean;
@@ -39,19 +39,19 @@ export interface FleetCoreOptions extends Omit<StewardOptions, "look"> {
 
 /** One node's part of the fleet: it keeps the records, spreads them, and makes this node what they say. */
 export class FleetCore {
-  readonly records: RecordKeeper;
+  readonly records: RecordStore;
   readonly spreader: RecordSpreader;
-  readonly #stewards = new Map<string, Steward>();
-  readonly #authorship: Authorship;
-  readonly #downgrades = new Downgrades();
+  readonly #reconcilers = new Map<string, ServiceReconciler>();
+  readonly #endorser: RecordEndorser;
+  readonly #downgrades = new DowngradeDetector();
   readonly #extras = new Map<string, ReadonlyMap<string, number>>();
-  /** Services to look at, the longest waiting first. */
+  /** Services to reconcile, the longest waiting first. */
   readonly #due = new Set<string>();
   readonly #startedAtMs: number;
   #members: readonly FleetMember[] = [];
-  #roster: ReadonlyMap<string, RosterNode> | undefined;
+  #membership: ReadonlyMap<string, MemberNode> | undefined;
   #isAllDue = true;
-  #stewardsAtMs = Infinity;
+  #reconcilersAtMs = Infinity;
   #sweepAtMs: number;
 
   constructor(private readonly options: FleetCoreOptions) {
@@ -59,41 +59,46 @@ export class FleetCore {
     this.#sweepAtMs = this.#startedAtMs = options.steadyMs();
     const onChange = (record: Signed, replaced?: Signed) => this.#onChange(record, replaced);
     const onWritten = (record: Signed) => this.spreader.tell(record);
-    this.#authorship = new Authorship(keys.self);
-    this.records = new RecordKeeper({ keys, wallMs, store, onChange, onWritten }, options.stored);
+    this.#endorser = new RecordEndorser(keys.self);
+    this.records = new RecordStore({ keys, wallMs, store, onChange, onWritten }, options.stored);
     const hasOthers = options.hasJoined ||
       this.records.table.group("node", "").some(({ writer }) => writer !== keys.self);
     this.spreader = new RecordSpreader({
       ...options,
       records: this.records,
       hasOthers,
-      lookAt: (name) => this.lookNow(name),
+      refreshStatus: (name) => this.reconcileNow(name),
     });
     for (const service of options.heldBack) this.#due.add(service);
     this.#members = options.members.filter(({ id }) => id === keys.self);
-    this.#offer();
+    this.#publishSpec();
     this.setMembers(options.members);
   }
 
   /** When `tick` wants to be called, by the steady clock. */
   get nextAtMs(): number {
     const isDue = this.#isAllDue || this.#due.size > 0;
-    const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#stewardsAtMs;
+    const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#reconcilersAtMs;
     return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#downgrades.nextAtMs, plansAtMs);
   }
 
   /** All nodes, with this one. */
-  get roster(): ReadonlyMap<string, RosterNode> {
-    return this.#roster ??= rosterOf(this.#members, this.records, this.#startedAtMs, this.#downgrades.nodes);
+  get membership(): ReadonlyMap<string, MemberNode> {
+    return this.#membership ??= membershipOf(this.#members, this.records, this.#startedAtMs, this.#downgrades.nodes);
   }
 
-  get self(): RosterNode {
-    return this.roster.get(this.options.keys.self)!;
+  get self(): MemberNode {
+    return this.membership.get(this.options.keys.self)!;
   }
 
   /** The inputs of plans, as they are now. */
   get context(): PlanContext {
-    return { records: this.records, roster: this.roster, sha256: this.options.sha256, nowMs: this.options.steadyMs() };
+    return {
+      records: this.records,
+      membership: this.membership,
+      sha256: this.options.sha256,
+      nowMs: this.options.steadyMs(),
+    };
   }
 
   /** The names that have a code record, removed ones too. */
@@ -103,34 +108,34 @@ export class FleetCore {
 
   /** Undefined for a name without records. */
   plan(service: string): Plan | undefined {
-    const wishes = wishesOf(service, this.records);
+    const desired = desiredStateOf(service, this.records);
     const { context } = this;
-    const silent = this.#stewards.get(service)?.watch.silentAt(context.nowMs);
-    return wishes && planOf({ ...wishes, extras: this.#extras.get(service), silent }, context);
+    const silent = this.#reconcilers.get(service)?.tracker.silentAt(context.nowMs);
+    return desired && planOf({ ...desired, extras: this.#extras.get(service), silent }, context);
   }
 
   /** A plan in words. */
-  report(plan: Plan): KeptReport {
-    const { watch } = this.#stewardOf(plan.service);
+  report(plan: Plan): ServiceStatusReport {
+    const { tracker } = this.#reconcilerOf(plan.service);
     const { context } = this;
-    watch.follow(plan, context.nowMs);
-    return reportOf(plan, watch, context);
+    tracker.follow(plan, context.nowMs);
+    return reportOf(plan, tracker, context);
   }
 
   /** Tells all members, this node too, whenever one has changed. */
   setMembers(members: readonly FleetMember[]): void {
     const before = new Map(this.#members.map((member) => [member.id, member]));
-    const isNews = ({ id, name, isLive, startedAtMs }: FleetMember): boolean => {
+    const isChanged = ({ id, name, isLive, startedAtMs }: FleetMember): boolean => {
       const known = before.get(id);
       return known?.isLive !== isLive || known.name !== name || known.startedAtMs !== startedAtMs;
     };
-    const news = members.filter(isNews);
-    if (news.length === 0 && members.length === before.size) return;
+    const changed = members.filter(isChanged);
+    if (changed.length === 0 && members.length === before.size) return;
     this.#members = members;
-    this.#roster = undefined;
+    this.#membership = undefined;
     this.#isAllDue = true;
     const isPeer = ({ id, isLive }: FleetMember): boolean => isLive && id !== this.options.keys.self;
-    this.spreader.setPeers(members.filter(isPeer).map(({ id }) => id), news.filter(isPeer).map(({ id }) => id));
+    this.spreader.setPeers(members.filter(isPeer).map(({ id }) => id), changed.filter(isPeer).map(({ id }) => id));
     this.options.wake();
   }
 
@@ -142,14 +147,14 @@ export class FleetCore {
     this.options.wake();
   }
 
-  /** Has a service looked at soon: something has changed of it on this node. */
-  look(service: string): void {
+  /** Has a service reconciled soon: something has changed of it on this node. */
+  requestReconcile(service: string): void {
     this.#due.add(service);
     this.options.wake();
   }
 
-  /** Brings this node's holding of a service up to date at once: new files in `data/` announce nothing. */
-  lookNow(service: string): void {
+  /** Brings this node's status of a service up to date at once: new files in `data/` announce nothing. */
+  reconcileNow(service: string): void {
     if (!this.spreader.isListening && this.records.table.subjects.has(service)) this.#step(service);
     this.options.wake();
   }
@@ -158,7 +163,7 @@ export class FleetCore {
   setExtras(service: string, extras: ReadonlyMap<string, number>): void {
     if (extras.size === 0) this.#extras.delete(service);
     else this.#extras.set(service, extras);
-    this.look(service);
+    this.requestReconcile(service);
   }
 
   /** Does what is due, or a slice of it. */
@@ -166,12 +171,12 @@ export class FleetCore {
     const nowMs = this.options.steadyMs();
     this.spreader.tick();
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
-    if (this.#isAllDue || nowMs >= this.#downgrades.nextAtMs) this.#checkOffers(nowMs);
+    if (this.#isAllDue || nowMs >= this.#downgrades.nextAtMs) this.#checkSpecs(nowMs);
     if (this.spreader.isListening) return;
     if (this.#isAllDue) { for (const service of this.records.table.subjects) this.#due.add(service); }
     this.#isAllDue = false;
-    if (nowMs >= this.#stewardsAtMs) this.#wakeStewards(nowMs);
-    const count = Math.ceil(SCORES_PER_TICK / (this.roster.size + SCORES_PER_SERVICE));
+    if (nowMs >= this.#reconcilersAtMs) this.#wakeReconcilers(nowMs);
+    const count = Math.ceil(SCORES_PER_TICK / (this.membership.size + SCORES_PER_SERVICE));
     for (const service of this.#due.values().take(count).toArray()) {
       this.#due.delete(service);
       this.#step(service);
@@ -180,66 +185,66 @@ export class FleetCore {
 
   #step(service: string): void {
     const { host } = this.options;
-    this.#authorship.reclaim(service, this.context);
+    this.#endorser.reclaim(service, this.context);
     const plan = this.plan(service);
     const local = host.view(service);
     if (plan === undefined) {
-      this.#stewards.delete(service);
+      this.#reconcilers.delete(service);
       if (local?.isHeldBack) host.resume(service);
       return;
     }
-    const steward = this.#stewardOf(service);
-    const holding = steward.step(plan, this.self, local);
-    this.#stewardsAtMs = Math.min(this.#stewardsAtMs, steward.nextAtMs);
-    if (holding !== undefined) this.#say(service, holding, holding.isHeld);
-    this.#authorship.endorse(plan, steward.watch.verdict(plan), this.context);
+    const reconciler = this.#reconcilerOf(service);
+    const status = reconciler.step(plan, this.self, local);
+    this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, reconciler.nextAtMs);
+    if (status !== undefined) this.#writeOwnRecord(service, status, status.isHeld);
+    this.#endorser.endorse(plan, reconciler.tracker.rolloutResult(plan), this.context);
   }
 
-  /** Other nodes may have brought back an old offer of this node, and may have stopped renewing their own. */
-  #checkOffers(nowMs: number): void {
-    this.#offer();
+  /** Other nodes may have brought back an old spec of this node, and may have stopped renewing their own. */
+  #checkSpecs(nowMs: number): void {
+    this.#publishSpec();
     const hasChanged = this.#downgrades.follow(this.#members, this.records.table, nowMs);
-    if (hasChanged) [this.#roster, this.#isAllDue] = [undefined, true];
+    if (hasChanged) [this.#membership, this.#isAllDue] = [undefined, true];
   }
 
   /** Writes one of this node's own records, unless the others have it as it is. */
-  #say(subject: string, body: RecordBody, mustBeFresh: boolean): void {
+  #writeOwnRecord(subject: string, body: RecordBody, mustBeFresh: boolean): void {
     const { keys, wallMs } = this.options;
     const { startedAtMs } = this.#members.find(({ id }) => id === keys.self)!;
     const said = this.records.table.get(body.kind, subject, keys.self);
     const isStale = said === undefined || (mustBeFresh && said.clock < Math.max(startedAtMs, wallMs() - REFRESH_MS));
-    // Holdings from before the agent's start count for nothing, so a clock that was set back since then needs a restart.
+    // Node statuses from before the agent's start count for nothing, so a clock that was set back since then needs a restart.
     const isMisdated = !isStale && startedAtMs <= wallMs() && this.records.isMisdated(said);
     if (isStale || isMisdated || !isSameBody(said.body, body)) this.records.write(subject, body, startedAtMs);
   }
 
-  #offer(): void {
-    const { keys, offer } = this.options;
+  #publishSpec(): void {
+    const { keys, spec } = this.options;
     const isDrained = this.records.table.get("node", "", keys.self)?.body.isDrained ?? false;
-    this.#say("", { ...offer, kind: "node", isDrained }, true);
+    this.#writeOwnRecord("", { ...spec, kind: "node", isDrained }, true);
   }
 
   #onChange(record: Signed, replaced: Signed | undefined): void {
     const { body: { kind }, subject } = record;
-    if (replaced !== undefined) this.#authorship.onReplaced(replaced, record);
-    if (kind === "node") [this.#roster, this.#isAllDue] = [undefined, true];
+    if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
+    if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
     else if (kind !== "note") this.#due.add(subject);
     this.options.onRecord(record);
     this.options.wake();
   }
 
-  #stewardOf(service: string): Steward {
-    const steward = this.#stewards.get(service) ??
-      new Steward(service, { ...this.options, look: (name) => this.look(name) });
-    this.#stewards.set(service, steward);
-    return steward;
+  #reconcilerOf(service: string): ServiceReconciler {
+    const reconciler = this.#reconcilers.get(service) ??
+      new ServiceReconciler(service, { ...this.options, requestReconcile: (name) => this.requestReconcile(name) });
+    this.#reconcilers.set(service, reconciler);
+    return reconciler;
   }
 
-  #wakeStewards(nowMs: number): void {
-    this.#stewardsAtMs = Infinity;
-    for (const [service, { nextAtMs }] of this.#stewards) {
+  #wakeReconcilers(nowMs: number): void {
+    this.#reconcilersAtMs = Infinity;
+    for (const [service, { nextAtMs }] of this.#reconcilers) {
       if (nextAtMs <= nowMs) this.#due.add(service);
-      else this.#stewardsAtMs = Math.min(this.#stewardsAtMs, nextAtMs);
+      else this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, nextAtMs);
     }
   }
 
@@ -247,6 +252,6 @@ export class FleetCore {
   #sweep(nowMs: number): void {
     this.#sweepAtMs = nowMs + SWEEP_MS;
     this.distrust(new Set(this.names().flatMap((name) => this.records.table.get("code", name)?.writer ?? [])));
-    this.#offer();
+    this.#publishSpec();
   }
 }

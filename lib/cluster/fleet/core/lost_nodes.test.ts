@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { FleetWorld } from "./testing/fleet_world.ts";
-import { neverBelow, withHello } from "./testing/kept_hello_world.ts";
+import { SimulatedFleet } from "./testing/simulated_fleet.ts";
+import { neverBelow, withHello } from "./testing/hello_service_fixture.ts";
 import type { SimulatedAgent } from "./testing/simulated_agent.ts";
 
 test("a lost replica is replaced after replace_after, within 50 s, and nothing else starts", () => {
@@ -41,7 +41,7 @@ test("a node that is back within replace_after causes no start elsewhere", () =>
 
 test("another node stands in for one that cannot start, until that one can", () => {
   for (const keep of [1, "exactly-one"] as const) {
-    const world = new FleetWorld({ nodes: [{}, { capacity: 1000 }] });
+    const world = new SimulatedFleet({ nodes: [{}, { capacity: 1000 }] });
     const [ann, bob] = world.nodes as [SimulatedAgent, SimulatedAgent];
     bob.host.isDiskFull = true;
     ann.keep("hello", "v1", { keep });
@@ -120,8 +120,8 @@ test("every-node reaches a node that joins later, but no old or unfit one", () =
   );
 });
 
-test("a join moves services without a gap, but none with data", () => {
-  const world = new FleetWorld({ nodes: [{}, { capacity: 1000 }], later: 1 });
+test("a join moves services without downtime, but none with data", () => {
+  const world = new SimulatedFleet({ nodes: [{}, { capacity: 1000 }], later: 1 });
   const [ann, bob] = world.nodes as [SimulatedAgent, SimulatedAgent];
   for (const service of ["plain", "stores"]) ann.keep(service, "v1");
   world.settle();
@@ -202,11 +202,11 @@ test("a node whose clock was hours ahead is heard again once the clock is right,
   const { world, holders: [ann, bob] } = withHello({ nodes: 2 }, { keep: "every-node" });
   const { core: { records, self }, gossip, id } = bob!;
   const aheadMs = gossip.machine.clock.nowMs + 120 * MINUTE;
-  records.write("", { ...self.offer!, isDrained: true }, aheadMs);
+  records.write("", { ...self.spec!, isDrained: true }, aheadMs);
   records.write("hello", records.table.get("holding", "hello", id)!.body, aheadMs);
   world.run(1 * SECOND);
   bob!.crash();
   bob!.start();
   world.settle();
-  expect([ann!.core.roster.get(id)!.offer!.isDrained, world.running("hello")]).toEqual([true, ["ann v1"]]);
+  expect([ann!.core.membership.get(id)!.spec!.isDrained, world.running("hello")]).toEqual([true, ["ann v1"]]);
 });

@@ -1,24 +1,24 @@
 /**
  * The fleet without I/O: records, their spreading, placement, and this node's part of each plan. Clocks, keys, the network and
- * the supervisor come in as `FleetCoreOptions`, so the simulator runs the same code as the agent (testing/fleet_world.ts).
+ * the supervisor come in as `FleetCoreOptions`, so the simulator runs the same code as the agent (testing/simulated_fleet.ts).
  *
- *     records ──▶ plan ──▶ steward ──order──▶ supervisor
+ *     records ──▶ plan ──▶ reconciler ──order──▶ supervisor
  *        ▲   (placement)      │
- *        └─────holding────────┘
+ *        └────node status─────┘
  *
- * A plan is a pure function of the records and the members (service_plan.ts). A steward remembers timers only, so a node that
+ * A plan is a pure function of the records and the members (service_plan.ts). A reconciler remembers timers only, so a node that
  * crashes at any step goes on from its records and from what runs.
  */
 export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
-export type { Ending, FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
-export * from "./fleet_records.ts";
+export type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_port.ts";
+export * from "./record_types.ts";
 export { type Candidate, place, scoreOf } from "./placement.ts";
-export { MANAGERS_BYTES_MAX, NOTE_BYTES_MAX, REPLICAS_MAX } from "./record_bodies.ts";
-export type { StoredEntry } from "./record_keeper.ts";
+export { MANAGERS_BYTES_MAX, NOTE_BYTES_MAX, REPLICAS_MAX } from "./record_body_codec.ts";
+export type { StoredEntry } from "./record_store.ts";
 export { LISTEN_MS_MAX } from "./record_spreader.ts";
-export { type FleetMember, obeys, type RosterNode } from "./fleet_roster.ts";
+export { type FleetMember, type MemberNode, obeys } from "./fleet_membership.ts";
 export { type Change, ServiceChanges } from "./service_changes.ts";
-export type { Sizing } from "./service_edits.ts";
-export { type Plan, type Wishes, wishesOf } from "./service_plan.ts";
+export type { Sizing } from "./next_record_versions.ts";
+export { type DesiredState, desiredStateOf, type Plan } from "./service_plan.ts";
 export { isPersonal, readRecord } from "./signed_record.ts";
-export type { FleetKeys, RecordWriter } from "./writer_book.ts";
+export type { FleetKeys, RecordWriter } from "./writer_certificates.ts";

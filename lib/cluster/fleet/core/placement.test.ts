@@ -3,7 +3,7 @@ import type { Spread } from "../../../service/agent_api/mod.ts";
 import { IS_SOAK } from "../../../base/testing/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
 import { sha256OfText } from "../sha256_of_text.ts";
-import type { Move } from "./fleet_records.ts";
+import type { Move } from "./record_types.ts";
 import { type Candidate, naturalLog, place } from "./placement.ts";
 import { unevenNodes } from "./testing/placement_cases.ts";
 

@@ -1,5 +1,5 @@
 import type { Spread } from "../../../service/agent_api/mod.ts";
-import type { Move } from "./fleet_records.ts";
+import type { Move } from "./record_types.ts";
 
 /** A node that may get replicas. */
 export interface Candidate {
@@ -21,15 +21,15 @@ export interface PlacementRules {
   readonly pins: readonly Move[];
 }
 
-interface Tally {
+interface Counter {
   count: number;
 }
 
-interface Seat extends Tally {
+interface ScoredNode extends Counter {
   readonly node: Candidate;
   readonly score: number;
-  readonly region: Tally;
-  readonly zone: Tally;
+  readonly region: Counter;
+  readonly zone: Counter;
 }
 
 /**
@@ -41,20 +41,20 @@ interface Seat extends Tally {
  */
 export function place(rules: PlacementRules, nodes: readonly Candidate[], count: number, sha256: Sha256): string[] {
   const avoided = new Set(rules.pins.filter(({ replicas }) => replicas === 0).map(({ node }) => node));
-  const seats = seatsOf(nodes, (node) => (avoided.has(node.id) ? 0 : scoreOf(rules.service, node, sha256)));
+  const scoredNodes = scoreNodes(nodes, (node) => (avoided.has(node.id) ? 0 : scoreOf(rules.service, node, sha256)));
   const chosen: string[] = [];
-  const give = (seat: Seat): void => {
-    chosen.push(seat.node.id);
-    seat.count++;
-    if (rules.spread === "region") seat.region.count++;
-    if (rules.spread !== "node") seat.zone.count++;
+  const give = (scored: ScoredNode): void => {
+    chosen.push(scored.node.id);
+    scored.count++;
+    if (rules.spread === "region") scored.region.count++;
+    if (rules.spread !== "node") scored.zone.count++;
   };
   for (const { node, replicas } of rules.pins) {
-    const seat = seats.find((one) => one.node.id === node);
-    while (seat !== undefined && seat.count < replicas && chosen.length < count) give(seat);
+    const scored = scoredNodes.find((one) => one.node.id === node);
+    while (scored !== undefined && scored.count < replicas && chosen.length < count) give(scored);
   }
-  while (chosen.length < count && seats.length > 0) {
-    give(seats.reduce((best, seat) => (compareSeats(seat, best) < 0 ? seat : best)));
+  while (chosen.length < count && scoredNodes.length > 0) {
+    give(scoredNodes.reduce((best, scored) => (compareScoredNodes(scored, best) < 0 ? scored : best)));
   }
   return chosen;
 }
@@ -73,7 +73,7 @@ export function scoreOf(service: string, { id, capacity }: Candidate, sha256: Sh
 
 /**
  * ln(x) for 0 < x < 1 from additions, multiplications and divisions, which IEEE 754 defines to the last bit. `Math.log` differs
- * between C libraries, and two nodes that round differently could choose different holders.
+ * between C libraries, and two nodes that round differently could choose different nodes.
  */
 export function naturalLog(x: number): number {
   let [mantissa, halvings] = [x, 0];
@@ -85,9 +85,9 @@ export function naturalLog(x: number): number {
   return 2 * z * sum - halvings * Math.LN2;
 }
 
-function seatsOf(nodes: readonly Candidate[], score: (node: Candidate) => number): Seat[] {
+function scoreNodes(nodes: readonly Candidate[], score: (node: Candidate) => number): ScoredNode[] {
   // Zones of one name in two regions are two zones.
-  const regions = new Map<string, Tally & { readonly zones: Map<string, Tally> }>();
+  const regions = new Map<string, Counter & { readonly zones: Map<string, Counter> }>();
   return nodes.map((node) => {
     let region = regions.get(node.region);
     if (region === undefined) regions.set(node.region, region = { count: 0, zones: new Map() });
@@ -98,12 +98,12 @@ function seatsOf(nodes: readonly Candidate[], score: (node: Candidate) => number
 }
 
 /** Below 0 if `one` gets the next replica before `other`. */
-function compareSeats(one: Seat, other: Seat): number {
+function compareScoredNodes(one: ScoredNode, other: ScoredNode): number {
   return one.region.count - other.region.count || one.zone.count - other.zone.count || loadOf(one) - loadOf(other) ||
     other.score - one.score || (one.node.id < other.node.id ? -1 : 1);
 }
 
 /** Nodes without a replica are all alike here. Else the largest node would get the first replica of every service. */
-function loadOf({ count, node }: Seat): number {
+function loadOf({ count, node }: ScoredNode): number {
   return count === 0 ? 0 : (count + 1) / node.capacity;
 }

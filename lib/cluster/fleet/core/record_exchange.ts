@@ -3,8 +3,8 @@
  * differ. Then it trades in batches: it sends records that the other node lacks, and names those that it lacks itself.
  */
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../../base/mod.ts";
-import type { Signed } from "./fleet_records.ts";
-import type { RecordKeeper } from "./record_keeper.ts";
+import type { Signed } from "./record_types.ts";
+import type { RecordStore } from "./record_store.ts";
 import { BUCKETS } from "./record_table.ts";
 import { SUBJECT_BYTES_MAX } from "./signed_record.ts";
 
@@ -22,12 +22,12 @@ export type TakeRecords = (records: readonly Uint8Array[]) => void;
 
 /** The node that answers. */
 export interface Answerer {
-  readonly records: RecordKeeper;
+  readonly records: RecordStore;
   readonly take: TakeRecords;
   /** Whether it has just started, and may know old records only. */
   readonly isListening: boolean;
-  /** Brings its holding of a service up to date. */
-  lookAt(service: string): void;
+  /** Brings its status of a service up to date. */
+  refreshStatus(service: string): void;
 }
 
 /** Answers one request. Throws `MalformedError`. */
@@ -50,9 +50,9 @@ export class RecordExchange {
   #wanted: number[] | undefined;
   #offered: Signed[] = [];
 
-  constructor(private readonly records: RecordKeeper, private readonly take: TakeRecords) {}
+  constructor(private readonly records: RecordStore, private readonly take: TakeRecords) {}
 
-  /** The first request. The other node looks at `service` before it compares. */
+  /** The first request. The other node refreshes its status of `service` before it compares. */
   begin(service = ""): Uint8Array {
     const writer = new ByteWriter(KIB).uint8(Ask.COMPARE);
     for (const sum of this.records.table.sums) writer.uint48(sum);
@@ -86,8 +86,11 @@ export class RecordExchange {
   }
 }
 
-/** Holdings come last: a starting node with little time needs the releases most. */
-function differences(reader: ByteReader, { records: { table }, isListening, lookAt }: Answerer): Uint8Array {
+/** Node statuses come last: a starting node with little time needs the releases most. */
+function differences(
+  reader: ByteReader,
+  { records: { table }, isListening, refreshStatus: lookAt }: Answerer,
+): Uint8Array {
   const sums = Array.from({ length: BUCKETS }, () => reader.uint48("a sum"));
   lookAt(reader.ascii(SUBJECT_BYTES_MAX, "a service"));
   const buckets: number[] = [];
@@ -106,7 +109,7 @@ function differences(reader: ByteReader, { records: { table }, isListening, look
 }
 
 /** The certificates of the writers, then the records. The other node would refuse the rest in every exchange anew. */
-function writeBatch(writer: ByteWriter, asked: readonly Signed[], records: RecordKeeper): ByteWriter {
+function writeBatch(writer: ByteWriter, asked: readonly Signed[], records: RecordStore): ByteWriter {
   const batch = asked.filter((record) => records.canTravel(record));
   const certificates = [...new Set(batch.map((record) => record.writer))]
     .flatMap((node) => records.writers.get(node) ?? []);
@@ -117,12 +120,12 @@ function writeBatch(writer: ByteWriter, asked: readonly Signed[], records: Recor
   return writer;
 }
 
-function readBatch(reader: ByteReader, { writers }: RecordKeeper, take: TakeRecords): void {
+function readBatch(reader: ByteReader, { writers }: RecordStore, take: TakeRecords): void {
   readList(reader, BATCH_RECORDS_MAX, () => {
     const [node, certificate] = [reader.hex(16, "a writer"), reader.block(ITEM_BYTES_MAX, "a certificate")];
     const known = writers.get(node)?.certificate;
     const isKnown = known?.length === certificate.length && known.every((byte, index) => byte === certificate[index]);
-    if (!isKnown) writers.offer(Uint8Array.from(certificate));
+    if (!isKnown) writers.accept(Uint8Array.from(certificate));
   });
   take(readList(reader, BATCH_RECORDS_MAX, () => reader.block(ITEM_BYTES_MAX, "a record")));
 }

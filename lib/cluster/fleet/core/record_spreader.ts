@@ -1,7 +1,7 @@
 import { ifWellFormed, SECOND } from "../../../base/mod.ts";
-import type { Signed } from "./fleet_records.ts";
+import type { Signed } from "./record_types.ts";
 import { answerExchange, RecordExchange } from "./record_exchange.ts";
-import type { RecordKeeper } from "./record_keeper.ts";
+import type { RecordStore } from "./record_store.ts";
 import { keyOf } from "./signed_record.ts";
 
 /** A starting node waits this long for the records of a node that was there before it. */
@@ -11,9 +11,9 @@ const PAUSE_MS_MIN = 1 * SECOND;
 const PAUSE_MS_MAX = 30 * SECOND;
 /** A node that does not answer holds up no more than one of these. */
 const EXCHANGES_MAX = 3;
-/** News from an exchange is broadcast as well, unless it is the bulk that a returning node catches up on. */
+/** New records from an exchange are broadcast as well, unless they are the bulk that a returning node catches up on. */
 const PASSED_ON_MAX = 16;
-/** A new member's records may overtake the news that it is one. So many wait for it, for so long. */
+/** A new member's records may overtake the gossip that it has joined. So many wait for it, for so long. */
 const EARLY_RECORDS_MAX = 64;
 const EARLY_MS = 2 * SECOND;
 
@@ -25,16 +25,16 @@ export interface FleetWire {
   exchange(node: string, request: Uint8Array, done: (answer: Uint8Array | undefined) => void): void;
 }
 
-/** The surroundings of a `RecordSpreader`. */
+/** The dependencies of a `RecordSpreader`. */
 export interface SpreaderOptions {
-  readonly records: RecordKeeper;
+  readonly records: RecordStore;
   readonly wire: FleetWire;
   steadyMs(): number;
   random(): number;
   /** Whether this node belongs to a cluster, and so has to listen first. */
   readonly hasOthers: boolean;
-  /** Brings this node's holding of a service up to date, for a node that is about to change the service. */
-  lookAt(service: string): void;
+  /** Brings this node's status of a service up to date, for a node that is about to change the service. */
+  refreshStatus(service: string): void;
 }
 
 /** Brings records to all nodes: at once by broadcast, and for certain by exchanges with one member after the other. */
@@ -42,7 +42,7 @@ export class RecordSpreader {
   #listensUntilMs: number;
   #peers: readonly string[] = [];
   /** Members that have just come: each may know what this node does not. */
-  #arrivals: string[] = [];
+  #newPeers: string[] = [];
   readonly #exchanging = new Set<string>();
   #changedAtMs: number;
   #exchangeAtMs = Infinity;
@@ -64,13 +64,13 @@ export class RecordSpreader {
   }
 
   /** Tells the other live members. Exchanges go to the members of `peers`. */
-  setPeers(peers: readonly string[], arrivals: readonly string[]): void {
+  setPeers(peers: readonly string[], newPeers: readonly string[]): void {
     const isFirst = this.#peers.length === 0;
     this.#peers = peers;
-    this.#arrivals = [...new Set([...this.#arrivals, ...arrivals])];
+    this.#newPeers = [...new Set([...this.#newPeers, ...newPeers])];
     if (isFirst && peers.length > 0) this.#exchangeAtMs = this.options.steadyMs() + PAUSE_MS_MIN;
     this.#retryEarly();
-    this.#meetArrivals();
+    this.#exchangeWithNewPeers();
   }
 
   /** Broadcasts a record. */
@@ -81,12 +81,12 @@ export class RecordSpreader {
 
   onBroadcast(bytes: Uint8Array, untilMs = this.options.steadyMs() + EARLY_MS): void {
     const { records, steadyMs } = this.options;
-    const intake = records.take(bytes);
-    if (typeof intake === "object") return this.tell(intake);
-    if (intake === "known") return;
-    const mayWait = intake === "stranger" && steadyMs() < untilMs && this.#early.length < EARLY_RECORDS_MAX;
+    const result = records.take(bytes);
+    if (typeof result === "object") return this.tell(result);
+    if (result === "known") return;
+    const mayWait = result === "stranger" && steadyMs() < untilMs && this.#early.length < EARLY_RECORDS_MAX;
     if (mayWait) this.#early.push({ bytes, untilMs });
-    else records.refused[intake]++;
+    else records.refused[result]++;
   }
 
   /** Answers a request of another node. Throws `MalformedError`. */
@@ -105,14 +105,14 @@ export class RecordSpreader {
     if (nowMs < this.#exchangeAtMs) return;
     const pauseMs = Math.min(Math.max((nowMs - this.#changedAtMs) / 2, PAUSE_MS_MIN), PAUSE_MS_MAX);
     this.#exchangeAtMs = this.#peers.length === 0 ? Infinity : nowMs + pauseMs;
-    // A member without an offer is too old to answer, or so new that it asks by itself.
+    // A member without a spec is too old to answer, or so new that it asks by itself.
     const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
     const peers = known.length > 0 ? known : this.#peers;
     const peer = peers[Math.floor(this.options.random() * peers.length)];
     if (peer !== undefined) this.#meet(peer);
   }
 
-  /** Compares all records with a member, which looks at `service` first. `done` is called also when that fails. */
+  /** Compares all records with a member, which refreshes its status of `service` first. `done` is called also when that fails. */
   exchangeWith(node: string, service: string, done: () => void): void {
     const exchange = new RecordExchange(this.options.records, (batch) => this.#take(batch));
     const onAnswer = (answer: Uint8Array | undefined): void => {
@@ -121,7 +121,7 @@ export class RecordSpreader {
       if (step !== undefined && !exchange.isPeerListening) {
         this.#listensUntilMs = -Infinity;
         // One informed node has told what the others would.
-        this.#arrivals = [];
+        this.#newPeers = [];
       }
       done();
     };
@@ -134,27 +134,27 @@ export class RecordSpreader {
     this.#exchanging.add(node);
     this.exchangeWith(node, "", () => {
       this.#exchanging.delete(node);
-      this.#meetArrivals();
+      this.#exchangeWithNewPeers();
     });
   }
 
-  #meetArrivals(): void {
-    while (this.#arrivals.length > 0 && this.#exchanging.size < EXCHANGES_MAX) {
-      const [node] = this.#arrivals.splice(Math.floor(this.options.random() * this.#arrivals.length), 1);
+  #exchangeWithNewPeers(): void {
+    while (this.#newPeers.length > 0 && this.#exchanging.size < EXCHANGES_MAX) {
+      const [node] = this.#newPeers.splice(Math.floor(this.options.random() * this.#newPeers.length), 1);
       this.#meet(node!);
     }
   }
 
   #take(batch: readonly Uint8Array[]): void {
     const { records } = this.options;
-    const news: Signed[] = [];
+    const accepted: Signed[] = [];
     for (const bytes of batch) {
-      const intake = records.take(bytes);
-      if (typeof intake === "object") news.push(intake);
-      else if (intake !== "known") records.refused[intake]++;
+      const result = records.take(bytes);
+      if (typeof result === "object") accepted.push(result);
+      else if (result !== "known") records.refused[result]++;
     }
-    if (news.length > PASSED_ON_MAX) this.#hurry();
-    else for (const record of news) this.tell(record);
+    if (accepted.length > PASSED_ON_MAX) this.#hurry();
+    else for (const record of accepted) this.tell(record);
   }
 
   #retryEarly(): void {

@@ -1,4 +1,4 @@
-import type { RecordBody, Signed } from "./fleet_records.ts";
+import type { RecordBody, Signed } from "./record_types.ts";
 import { fingerprintOf, keyOf } from "./signed_record.ts";
 
 /** Records are compared in this many groups. */

@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../../base/mod.ts";
 import { inSoak } from "../../../base/testing/mod.ts";
-import { FleetWorld, type WorldOptions } from "./testing/fleet_world.ts";
+import { SimulatedFleet, type WorldOptions } from "./testing/simulated_fleet.ts";
 import { type SimulatedAgent, wordOf } from "./testing/simulated_agent.ts";
-import { SILENCE_MS_MAX } from "./waves.ts";
+import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
 /** A world in which v1 of hello runs on every node; `order` has the nodes in the order of a roll-out. */
-function withHello(options: WorldOptions): { world: FleetWorld; ann: SimulatedAgent; order: SimulatedAgent[] } {
-  const world = new FleetWorld(options);
+function withHello(options: WorldOptions): { world: SimulatedFleet; ann: SimulatedAgent; order: SimulatedAgent[] } {
+  const world = new SimulatedFleet(options);
   const ann = world.nodes[0]!;
   ann.keep("hello", "v1", { keep: "every-node" });
   world.settle();
@@ -15,7 +15,7 @@ function withHello(options: WorldOptions): { world: FleetWorld; ann: SimulatedAg
   return { world, ann, order: ann.core.plan("hello")!.live.map((id) => world.byId(id)) };
 }
 
-function words(world: FleetWorld): string[] {
+function words(world: SimulatedFleet): string[] {
   return world.running("hello").map((one) => one.split(" ")[1]!);
 }
 
@@ -82,7 +82,7 @@ test("a release fails and is undone although the size has changed during its tri
 });
 
 test("a first release that fails leaves nothing running, and the next one is number 2", () => {
-  const world = new FleetWorld({ nodes: 3 });
+  const world = new SimulatedFleet({ nodes: 3 });
   const ann = world.nodes[0]!;
   ann.keep("hello", "bad", { keep: 3 });
   world.follow(ann, "hello");

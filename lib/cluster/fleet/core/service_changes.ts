@@ -1,11 +1,11 @@
 import type { UnfitNode } from "../../../service/agent_api/mod.ts";
 import { CellError, didYouMean, unmetCondition } from "../../../base/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
-import type { CodeRecord, NodeOffer, Release, SizeRecord, VersionId } from "./fleet_records.ts";
-import { holdersOf } from "./authorship.ts";
-import { unfitOf } from "./kept_report.ts";
-import { MOVES_MAX } from "./record_bodies.ts";
-import { obeys, obeysAll, unfitness } from "./fleet_roster.ts";
+import type { CodeRecord, NodeSpec, Release, SizeRecord, VersionId } from "./record_types.ts";
+import { replicaNodesOf } from "./record_endorser.ts";
+import { unfitOf } from "./service_status_report.ts";
+import { MOVES_MAX } from "./record_body_codec.ts";
+import { obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import {
   DEFAULT_SIZING,
   movesAfter,
@@ -14,10 +14,10 @@ import {
   removedCode,
   type Sizing,
   withoutRepeats,
-} from "./service_edits.ts";
-import { nodesWithData, type Plan, planOf, type Report, wishesOf } from "./service_plan.ts";
+} from "./next_record_versions.ts";
+import { desiredStateOf, nodesWithData, type Plan, planOf, type Report } from "./service_plan.ts";
 import { isSameBody } from "./signed_record.ts";
-import { SILENCE_MS_MAX } from "./waves.ts";
+import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
 /** Services that one cluster keeps. */
 export const KEPT_SERVICES_MAX = 1000;
@@ -26,7 +26,7 @@ export const KEPT_SERVICES_MAX = 1000;
 export type Change = readonly (SizeRecord | CodeRecord)[];
 
 /** The code of a new release. */
-export type Wish = Pick<Release, "package" | "species" | "settings">;
+export type ReleaseSpec = Pick<Release, "package" | "species" | "settings">;
 
 /** Turns commands into records, or refuses them with the reason of each node. It changes nothing itself. */
 export class ServiceChanges {
@@ -69,17 +69,17 @@ export class ServiceChanges {
    * Throws FAILED_PRECONDITION unless a live node fits, and RESOURCE_EXHAUSTED for one service too many. A service that
    * stays where it is may be changed while its nodes are off: they must not come back with a leaked secret.
    */
-  assertRoom(service: string, sizing: Sizing): void {
+  assertPlaceable(service: string, sizing: Sizing): void {
     const { context, self } = this.core;
     if (this.current(service) === undefined && this.#keptNames().length >= KEPT_SERVICES_MAX) {
       throw new CellError("RESOURCE_EXHAUSTED", `keeping ${service}: the cluster keeps ${KEPT_SERVICES_MAX} already`);
     }
     this.#assertObeyed(service);
-    const isAwaited = ({ node, holding }: Report): boolean =>
-      holding.isHeld && unfitness(node, sizing.where, [self]) === undefined;
+    const isAwaited = ({ node, status }: Report): boolean =>
+      status.isHeld && unfitness(node, sizing.where, [self]) === undefined;
     if (this.current(service)?.reports.values().some(isAwaited)) return;
     const unfit = unfitOf({ size: nextSize(undefined, sizing, this.newId()), authors: [self] }, context);
-    if (unfit.length === context.roster.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
+    if (unfit.length === context.membership.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
   }
 
   /** Throws FAILED_PRECONDITION if new conditions take a service off a node with its data. `hasDataHere` counts for this node. */
@@ -107,8 +107,8 @@ export class ServiceChanges {
    * A release that rolls out in waves. It takes the place of one that is still on trial. `again` is the number of a release
    * from which it differs in secrets only.
    */
-  release(service: string, wish: Wish, observeMs: number, again = 0): CodeRecord {
-    return this.#code(service, wish, again, observeMs);
+  release(service: string, releaseSpec: ReleaseSpec, observeMs: number, again = 0): CodeRecord {
+    return this.#code(service, releaseSpec, again, observeMs);
   }
 
   /** The records of a new release with these settings. A stopped service stays stopped if the release fails. */
@@ -159,19 +159,19 @@ export class ServiceChanges {
   move(service: string, from: string, to: string, leavesData: boolean): Change {
     const plan = this.require(service);
     const { context, self } = this.core;
-    const [source, target] = [context.roster.get(from), context.roster.get(to)];
+    const [source, target] = [context.membership.get(from), context.membership.get(to)];
     const refuse = (why: string): never => {
       throw refusal(`moving ${service} from ${source?.name ?? from} to ${target?.name ?? to}: ${why}`);
     };
     if (plan.size.keep === "every-node") refuse("it runs on every node. cell drain takes it off one");
     if (from === to) refuse("these are the same node");
     if (!plan.ownShares.has(from)) {
-      const names = [...plan.ownShares.keys()].map((id) => context.roster.get(id)!.name).sort();
+      const names = [...plan.ownShares.keys()].map((id) => context.membership.get(id)!.name).sort();
       refuse(`it has no replica there. ${names.length === 0 ? "It runs nowhere" : `It runs on ${names.join(", ")}`}`);
     }
     const reason = target?.isLive ? unfitness(target, plan.size.where, [...plan.authors, self]) : "is off";
     if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
-    if (!leavesData && plan.reports.get(from)?.holding.hasData) refuse(DATA_STAYS);
+    if (!leavesData && plan.reports.get(from)?.status.hasData) refuse(DATA_STAYS);
     const sharesWith = (moves: SizeRecord["moves"]) =>
       planOf({ ...plan, size: { ...plan.size, moves } }, context).ownShares;
     const moves = movesAfter(plan, from, to, sharesWith) ??
@@ -180,16 +180,16 @@ export class ServiceChanges {
   }
 
   /**
-   * This node's offer once it is drained. Throws FAILED_PRECONDITION if a service that it holds has nowhere else to go, or
+   * This node's spec once it is drained. Throws FAILED_PRECONDITION if a service that it holds has nowhere else to go, or
    * would leave its data.
    */
-  drain(hasData: (service: string) => boolean, leavesData: boolean): NodeOffer {
+  drain(hasData: (service: string) => boolean, leavesData: boolean): NodeSpec {
     const { self } = this.core;
     const held = this.held();
     this.#assertDrainable(held);
     const withData = leavesData ? [] : held.filter(hasData);
     if (withData.length > 0) throw refusal(`draining ${self.name}: ${withData.join(", ")}: ${DATA_STAYS}`);
-    return { ...self.offer!, isDrained: true };
+    return { ...self.spec!, isDrained: true };
   }
 
   /** The kept services that this node has, sorted. */
@@ -216,36 +216,36 @@ export class ServiceChanges {
   #assertDrainable(services: readonly string[]): void {
     const { context, self, records } = this.core;
     for (const service of services) {
-      const wishes = wishesOf(service, records);
-      if (wishes === undefined || wishes.code.releases.length === 0) continue;
-      const stranger = wishes.authors.find((author) => !obeys(self, author));
-      if (stranger !== undefined) {
+      const desired = desiredStateOf(service, records);
+      if (desired === undefined || desired.code.releases.length === 0) continue;
+      const nonManager = desired.authors.find((author) => !obeys(self, author));
+      if (nonManager !== undefined) {
         throw refusal(
-          `draining ${self.name}: ${service} was last changed on ${stranger.name}, which is no manager of it`,
+          `draining ${self.name}: ${service} was last changed on ${nonManager.name}, which is no manager of it`,
         );
       }
-      const others = new Map([...context.roster].filter(([id]) => id !== self.id));
-      const unfit = unfitOf(wishes, { ...context, roster: others });
+      const others = new Map([...context.membership].filter(([id]) => id !== self.id));
+      const unfit = unfitOf(desired, { ...context, membership: others });
       if (unfit.length === others.size) {
         throw unfitError(`draining ${self.name}: no other node has room for ${service}`, unfit);
       }
     }
   }
 
-  #code(service: string, wish: Wish, again: number, observeMs: number | undefined): CodeRecord {
+  #code(service: string, releaseSpec: ReleaseSpec, again: number, observeMs: number | undefined): CodeRecord {
     this.#assertObeyed(service);
     const plan = this.current(service);
     const isOnTrial = plan !== undefined && this.core.report(plan).service.isRollingOut;
     const history = withoutRepeats(plan?.releases.slice(Number(isOnTrial)) ?? []);
-    const release = { ...wish, id: this.newId(), again, createdAtMs: Math.floor(this.wallMs()) };
+    const release = { ...releaseSpec, id: this.newId(), again, createdAtMs: Math.floor(this.wallMs()) };
     return nextCode(this.core.records.table.get("code", service)?.body, { ...release, observeMs, history });
   }
 
-  /** A record of this node would make the holders that do not obey it stand still, also those that are cut off now. */
+  /** A record of this node would make the replica nodes that do not obey it stand still, also those that are cut off now. */
   #assertObeyed(service: string): void {
     const { context, records, self } = this.core;
-    const authors = wishesOf(service, records)?.authors ?? [];
-    const names = holdersOf(service, context).map(({ node }) => node)
+    const authors = desiredStateOf(service, records)?.authors ?? [];
+    const names = replicaNodesOf(service, context).map(({ node }) => node)
       .filter((node) => !obeys(node, self) && obeysAll(node, authors)).map(({ name }) => name);
     if (names.length === 0) return;
     throw new CellError(

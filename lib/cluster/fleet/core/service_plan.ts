@@ -1,28 +1,28 @@
-import type { Author, CodeRecord, Holding, Move, Release, Signed, SizeRecord } from "./fleet_records.ts";
+import type { Author, CodeRecord, Move, NodeStatus, Release, Signed, SizeRecord } from "./record_types.ts";
 import { place, type Sha256 } from "./placement.ts";
-import { formerHolderOf, isStranded, standInsOf } from "./stand_ins.ts";
-import type { RecordKeeper } from "./record_keeper.ts";
-import { type RosterNode, unfitness } from "./fleet_roster.ts";
+import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
+import type { RecordStore } from "./record_store.ts";
+import { type MemberNode, unfitness } from "./fleet_membership.ts";
 
 /** Everything that plans are made from. */
 export interface PlanContext {
-  readonly records: RecordKeeper;
-  readonly roster: ReadonlyMap<string, RosterNode>;
+  readonly records: RecordStore;
+  readonly membership: ReadonlyMap<string, MemberNode>;
   readonly sha256: Sha256;
   /** By the steady clock. */
   readonly nowMs: number;
 }
 
-/** A node's word on a service. */
+/** A node's status of a service. */
 export interface Report {
-  readonly node: RosterNode;
-  readonly holding: Holding;
+  readonly node: MemberNode;
+  readonly status: NodeStatus;
   /** Whether the node lives, and has said this since its agent began. */
   readonly isFresh: boolean;
 }
 
-/** The wishes for a service. */
-export interface Wishes {
+/** The desired state of a service. */
+export interface DesiredState {
   readonly service: string;
   readonly code: CodeRecord;
   readonly size: SizeRecord;
@@ -35,7 +35,7 @@ export interface Wishes {
 }
 
 /** Where a service shall run, and which release. Nodes with the same records and members make the same plan. */
-export interface Plan extends Wishes {
+export interface Plan extends DesiredState {
   /** By node, of those that have the service or had it. */
   readonly reports: ReadonlyMap<string, Report>;
   /** The replicas of each chosen node, in the order of placement. One node has 0 when the service is scaled to 0. */
@@ -49,7 +49,7 @@ export interface Plan extends Wishes {
   /** The chosen nodes that live, in the order of placement. */
   readonly live: readonly string[];
   /** The nodes that were chosen from. */
-  readonly candidates: readonly RosterNode[];
+  readonly candidates: readonly MemberNode[];
   readonly pins: readonly Move[];
   /** The release on trial, unless it has failed. */
   readonly trial: Release | undefined;
@@ -62,7 +62,7 @@ export interface Plan extends Wishes {
 }
 
 /** The records of a service; undefined until both have come. */
-export function wishesOf(service: string, records: RecordKeeper): Wishes | undefined {
+export function desiredStateOf(service: string, records: RecordStore): DesiredState | undefined {
   const [code, size] = [records.table.get("code", service), records.table.get("size", service)];
   if (code === undefined || size === undefined) return undefined;
   const authors = [code, size].flatMap((one) => authorsOf(one, records));
@@ -70,48 +70,48 @@ export function wishesOf(service: string, records: RecordKeeper): Wishes | undef
 }
 
 /** The signer of a record, then its author if that is another node. Only the signer vouches for the author's name. */
-export function authorsOf({ writer, author }: Signed, records: RecordKeeper): Author[] {
+export function authorsOf({ writer, author }: Signed, records: RecordStore): Author[] {
   const signer = { id: writer, name: records.nameOf(writer) };
   return author === undefined || author.id === writer ? [signer] : [signer, author];
 }
 
 /** Places a service. */
-export function planOf(wishes: Wishes, context: PlanContext): Plan {
-  const { service, code } = wishes;
+export function planOf(desired: DesiredState, context: PlanContext): Plan {
+  const { service, code } = desired;
   const reports = reportsOf(service, context);
   const newest = code.phase === "rolling" ? code.releases[0] : undefined;
-  const failure = [...reports.values()].find(({ holding: { attempt } }) =>
+  const failure = [...reports.values()].find(({ status: { attempt } }) =>
     attempt?.state === "failed" && attempt.release === newest?.id
   );
   const trial = failure === undefined ? newest : undefined;
   const releases = failure === undefined ? code.releases : code.releases.slice(1);
-  const isStoppedAgain = failure !== undefined && wishes.size.id === newest?.id;
-  const size = isStoppedAgain ? { ...wishes.size, isStopped: true } : wishes.size;
+  const isStoppedAgain = failure !== undefined && desired.size.id === newest?.id;
+  const size = isStoppedAgain ? { ...desired.size, isStopped: true } : desired.size;
   const pins = pinsOf(size, reports);
-  const among = (nodes: readonly RosterNode[]) => sharesOf(wishes, pins, nodes, context.sha256);
-  const isLive = (id: string): boolean => context.roster.get(id)!.isLive;
+  const among = (nodes: readonly MemberNode[]) => sharesOf(desired, pins, nodes, context.sha256);
+  const isLive = (id: string): boolean => context.membership.get(id)!.isLive;
   // Where no instance would be left, waiting for a missing node would be an outage.
-  const usable = (nodes: readonly RosterNode[]): [readonly RosterNode[], Map<string, number>] => {
+  const usable = (nodes: readonly MemberNode[]): [readonly MemberNode[], Map<string, number>] => {
     const shares = among(nodes);
     if (size.replaceAfterMs === Infinity || shares.keys().some(isLive)) return [nodes, shares];
     const live = nodes.filter((node) => node.isLive);
     return [live, among(live)];
   };
 
-  const [candidates, ownShares] = usable(releases.length === 0 ? [] : candidatesOf(wishes, reports, context));
+  const [candidates, ownShares] = usable(releases.length === 0 ? [] : candidatesOf(desired, reports, context));
   const shares = new Map(ownShares);
-  const unable = [...reports.values()].filter((report) => isStranded(report.holding, attemptOf(report, releases[0])))
+  const unable = [...reports.values()].filter((report) => isStranded(report.status, attemptOf(report, releases[0])))
     .map(({ node }) => node.id);
-  for (const id of wishes.silent ?? []) {
+  for (const id of desired.silent ?? []) {
     const report = reports.get(id);
-    if (!isHeard(report) && !(report?.holding.isHeld && report.holding.hasData)) unable.push(id);
+    if (!isHeard(report) && !(report?.status.isHeld && report.status.hasData)) unable.push(id);
   }
-  const standIns = standInsOf(ownShares, unable, candidates, (nodes) => usable(nodes)[1]) ??
-    (size.keep === "exactly-one" ? formerHolderOf(reports.values(), unable, wishes.authors) : undefined);
-  for (const [node, count] of standIns ?? []) shares.set(node, Math.max(shares.get(node) ?? 0, count));
-  const stranded = standIns === undefined ? [] : unable.filter((id) => shares.has(id));
+  const substitutes = substitutesOf(ownShares, unable, candidates, (nodes) => usable(nodes)[1]) ??
+    (size.keep === "exactly-one" ? formerLeaseOwnerOf(reports.values(), unable, desired.authors) : undefined);
+  for (const [node, count] of substitutes ?? []) shares.set(node, Math.max(shares.get(node) ?? 0, count));
+  const stranded = substitutes === undefined ? [] : unable.filter((id) => shares.has(id));
   let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
-  for (const [node, count] of typeof size.keep === "number" && !size.isFixed ? wishes.extras ?? [] : []) {
+  for (const [node, count] of typeof size.keep === "number" && !size.isFixed ? desired.extras ?? [] : []) {
     if (count === 0 || !candidates.some(({ id }) => id === node)) continue;
     shares.set(node, (shares.get(node) ?? 0) + count);
     wanted += count;
@@ -119,7 +119,7 @@ export function planOf(wishes: Wishes, context: PlanContext): Plan {
   const missing = candidates.filter((node) => !node.isLive);
   const nextAtMs = Math.min(...missing.map(({ goneSinceMs }) => goneSinceMs + size.replaceAfterMs));
   const placed = { shares, ownShares, wanted, stranded, live: [...shares.keys()].filter(isLive), candidates, pins };
-  return { ...wishes, ...placed, size, reports, trial, failure, releases, nextAtMs };
+  return { ...desired, ...placed, size, reports, trial, failure, releases, nextAtMs };
 }
 
 /** A node's part of a cluster-wide bound, such as `--min`. It is shared out like the replicas. */
@@ -127,20 +127,20 @@ export function partOf({ service, size, pins, candidates }: Plan, count: number,
   return place({ service, spread: size.spread, pins }, candidates, count, sha256).filter((id) => id === node).length;
 }
 
-/** Whether a node has taken the service up in its present life. */
+/** Whether a node has taken the service up since its agent started. */
 export function isHeard(report: Report | undefined): boolean {
-  return report?.isFresh === true && report.holding.isHeld;
+  return report?.isFresh === true && report.status.isHeld;
 }
 
 /** Whether a node runs a release, and it has proved itself there. */
 export function hasPassed(report: Report | undefined, release: Release | undefined): boolean {
-  return report?.isFresh === true && report.holding.isHeld && report.holding.release === release?.id &&
-    report.holding.attempt?.release !== release.id;
+  return report?.isFresh === true && report.status.isHeld && report.status.release === release?.id &&
+    report.status.attempt?.release !== release.id;
 }
 
 /** The state of a node's try of a release; undefined if it has not begun, or has passed. */
-export function attemptOf(report: Report | undefined, release: Release | undefined): Holding["attempt"] {
-  const attempt = report?.isFresh ? report.holding.attempt : undefined;
+export function attemptOf(report: Report | undefined, release: Release | undefined): NodeStatus["attempt"] {
+  const attempt = report?.isFresh ? report.status.attempt : undefined;
   return attempt?.release === release?.id ? attempt : undefined;
 }
 
@@ -155,9 +155,9 @@ export function areChosenReady({ shares, reports, releases: [release], size, str
   return shares.size > 0 && [...shares].every(([node, share]) => {
     if (stranded.includes(node)) return true;
     const report = reports.get(node);
-    if (report === undefined || report.holding.isLeaving || report.holding.size !== size.id) return false;
+    if (report === undefined || report.status.isLeaving || report.status.size !== size.id) return false;
     if (attemptOf(report, release)?.state === "standby") return true;
-    return hasPassed(report, release) && report.holding.isSettled && report.holding.replicas >= share;
+    return hasPassed(report, release) && report.status.isSettled && report.status.replicas >= share;
   });
 }
 
@@ -167,8 +167,8 @@ function sizeWith(size: SizeRecord, releases: readonly Release[]): SizeRecord {
 }
 
 /** The nodes that have a service, and files of it. */
-export function nodesWithData({ reports }: Plan): RosterNode[] {
-  return [...reports.values()].filter(({ holding }) => holding.isHeld && holding.hasData).map(({ node }) => node);
+export function nodesWithData({ reports }: Plan): MemberNode[] {
+  return [...reports.values()].filter(({ status }) => status.isHeld && status.hasData).map(({ node }) => node);
 }
 
 /** Whether a release is on trial that has no kept one to fall back on. */
@@ -176,25 +176,25 @@ export function isFirstTrial({ trial, releases }: Plan): boolean {
   return trial !== undefined && releases.length === 1;
 }
 
-function reportsOf(service: string, { records, roster }: PlanContext): Map<string, Report> {
+function reportsOf(service: string, { records, membership }: PlanContext): Map<string, Report> {
   const reports = new Map<string, Report>();
   for (const { writer, clock, body } of records.table.group("holding", service)) {
-    const node = roster.get(writer);
+    const node = membership.get(writer);
     if (node === undefined) continue;
-    reports.set(writer, { node, holding: body, isFresh: node.isLive && clock >= node.startedAtMs });
+    reports.set(writer, { node, status: body, isFresh: node.isLive && clock >= node.startedAtMs });
   }
   return reports;
 }
 
 /** The nodes that fit and live, and the missing ones that have the service and are still waited for. */
 function candidatesOf(
-  { size, authors }: Wishes,
+  { size, authors }: DesiredState,
   reports: Plan["reports"],
-  { roster, nowMs }: PlanContext,
-): RosterNode[] {
-  const isAwaited = ({ id, goneSinceMs }: RosterNode): boolean =>
-    reports.get(id)?.holding.isHeld === true && nowMs < goneSinceMs + size.replaceAfterMs;
-  return [...roster.values()].filter((node) =>
+  { membership, nowMs }: PlanContext,
+): MemberNode[] {
+  const isAwaited = ({ id, goneSinceMs }: MemberNode): boolean =>
+    reports.get(id)?.status.isHeld === true && nowMs < goneSinceMs + size.replaceAfterMs;
+  return [...membership.values()].filter((node) =>
     (node.isLive || isAwaited(node)) && unfitness(node, size.where, authors) === undefined
   );
 }
@@ -206,24 +206,24 @@ function candidatesOf(
 function pinsOf({ moves }: SizeRecord, reports: ReadonlyMap<string, Report>): Move[] {
   const isSource = (id: string): boolean => moves.some(({ node, replicas }) => node === id && replicas === 0);
   const settled = [...reports.values()]
-    .filter(({ node, holding }) => holding.isBack || !isSource(node.id))
-    .filter(({ holding, isFresh }) => holding.isHeld && (holding.hasData || (holding.hasLease && isFresh)))
-    .sort(({ holding: one, node: first }, { holding: other, node: second }) =>
+    .filter(({ node, status }) => status.isBack || !isSource(node.id))
+    .filter(({ status, isFresh }) => status.isHeld && (status.hasData || (status.hasLease && isFresh)))
+    .sort(({ status: one, node: first }, { status: other, node: second }) =>
       Number(one.isBack) - Number(other.isBack) || Number(other.hasData) - Number(one.hasData) ||
       one.sinceMs - other.sinceMs || (first.id < second.id ? -1 : 1)
     );
-  const withMore = settled.filter(({ holding }) => holding.hasData && holding.share > 1);
+  const withMore = settled.filter(({ status }) => status.hasData && status.share > 1);
   return [
     ...moves,
     ...settled.map(({ node }) => ({ node: node.id, replicas: 1 })),
-    ...withMore.map(({ node, holding }) => ({ node: node.id, replicas: holding.share })),
+    ...withMore.map(({ node, status }) => ({ node: node.id, replicas: status.share })),
   ];
 }
 
 function sharesOf(
-  { service, size: { keep, spread } }: Wishes,
+  { service, size: { keep, spread } }: DesiredState,
   pins: readonly Move[],
-  nodes: readonly RosterNode[],
+  nodes: readonly MemberNode[],
   sha256: Sha256,
 ): Map<string, number> {
   if (keep === "every-node") {

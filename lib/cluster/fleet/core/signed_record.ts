@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, compareBytes, MalformedError } from "../../../base/mod.ts";
-import type { RecordBody, Signed } from "./fleet_records.ts";
-import { readBody, writeBody } from "./record_bodies.ts";
+import type { RecordBody, Signed } from "./record_types.ts";
+import { readBody, writeBody } from "./record_body_codec.ts";
 
 /** With the byte that names its kind, a record is a broadcast of 900 bytes at most. */
 export const RECORD_BYTES_MAX = 899;

@@ -11,7 +11,7 @@ import { type StoreReply, type StoreRequest, Tenure } from "./tenure.ts";
 const RELEASE_MS_MAX = 2 * SECOND;
 const NO_STORE = "the cluster has no Raft store that runs. `cell deploy consensus --instances 3` makes one";
 
-/** The surroundings of `Tenures`. */
+/** The dependencies of `Tenures`. */
 export interface TenuresOptions {
   /** This node's name. */
   node(): string;

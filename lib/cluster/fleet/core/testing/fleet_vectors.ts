@@ -6,8 +6,8 @@ import { placementVectors, scoresDigest } from "./placement_cases.ts";
 import {
   SAMPLE_CODE,
   SAMPLE_CONFLICT,
-  SAMPLE_HOLDING,
-  SAMPLE_OFFER,
+  SAMPLE_NODE_SPEC,
+  SAMPLE_NODE_STATUS,
   SAMPLE_SIZE,
   SAMPLE_TIME_MS,
 } from "./sample_records.ts";
@@ -22,8 +22,8 @@ export const VECTOR_BODIES: readonly RecordBody[] = [
   SAMPLE_CODE,
   { ...SAMPLE_CODE, ...UNDONE },
   SAMPLE_SIZE,
-  SAMPLE_OFFER,
-  SAMPLE_HOLDING,
+  SAMPLE_NODE_SPEC,
+  SAMPLE_NODE_STATUS,
   SAMPLE_CONFLICT,
   { kind: "note", bytes: Uint8Array.of(1, 2, 3) },
 ];

@@ -1,13 +1,13 @@
 import {
   type CodeRecord,
   type Conflict,
-  type Holding,
   NO_VERSION,
-  type NodeOffer,
+  type NodeSpec,
+  type NodeStatus,
   type Release,
   type SizeRecord,
 } from "../mod.ts";
-import { DEFAULT_SIZING } from "../service_edits.ts";
+import { DEFAULT_SIZING } from "../next_record_versions.ts";
 
 export const SAMPLE_TIME_MS = 1_800_000_000_000;
 
@@ -49,7 +49,7 @@ export const SAMPLE_SIZE: SizeRecord = {
   maxReplicas: 5,
 };
 
-export const SAMPLE_OFFER: NodeOffer = {
+export const SAMPLE_NODE_SPEC: NodeSpec = {
   kind: "node",
   region: "eu",
   zone: "a",
@@ -61,7 +61,7 @@ export const SAMPLE_OFFER: NodeOffer = {
   sealKey: new Uint8Array(32).fill(0xee),
 };
 
-export const SAMPLE_HOLDING: Holding = {
+export const SAMPLE_NODE_STATUS: NodeStatus = {
   kind: "holding",
   isHeld: true,
   isSettled: true,

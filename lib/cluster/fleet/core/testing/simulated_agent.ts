@@ -7,54 +7,54 @@ import {
   type Change,
   FleetCore,
   type FleetMember,
-  type NodeOffer,
+  type NodeSpec,
   ServiceChanges,
   type Sizing,
   type StoredEntry,
 } from "../mod.ts";
-import { FakeHost } from "./fake_host.ts";
-import type { FleetWorld } from "./fleet_world.ts";
+import { FakeSupervisor } from "./fake_supervisor.ts";
+import type { SimulatedFleet } from "./simulated_fleet.ts";
 
 /** As the agent's file: records from others are durable after this time. */
 const WRITE_AFTER_MS = 200 * MS;
 const OBSERVE_MS = 2 * SECOND;
 
 /** How a simulated node differs from the usual one. */
-export type NodeTraits = Partial<Pick<NodeOffer, "region" | "zone" | "labels" | "capacity" | "managers">> & {
+export type NodeTraits = Partial<Pick<NodeSpec, "region" | "zone" | "labels" | "capacity" | "managers">> & {
   /** It gossips and knows no kept services. */
   readonly isOld?: boolean;
 };
 
 /** One simulated agent: real membership, a real fleet core, a fake supervisor and a disk that loses what is not flushed. */
 export class SimulatedAgent {
-  readonly host: FakeHost;
+  readonly host: FakeSupervisor;
   core!: FleetCore;
   changes!: ServiceChanges;
   /** The node crashes after so many more steps that reach its disk or the network. */
   stepsUntilCrash = Infinity;
   /** It gossips, and its fleet neither hears nor says anything. */
   isMute = false;
-  /** When each life began, by the first incarnation of that life. */
-  readonly #lives: { readonly incarnation: number; readonly startedAtMs: number }[] = [];
+  /** When each run began, by the first incarnation of that run. */
+  readonly #runs: { readonly incarnation: number; readonly startedAtMs: number }[] = [];
   readonly #disk: StoredEntry[] = [];
   #unflushed: StoredEntry[] = [];
-  #alarmAtMs = Infinity;
+  #timerAtMs = Infinity;
   #areMembersNew = false;
 
   constructor(
-    readonly world: FleetWorld,
+    readonly world: SimulatedFleet,
     readonly gossip: SimulatedNode,
     readonly name: string,
     public traits: NodeTraits,
   ) {
-    this.host = new FakeHost({
+    this.host = new FakeSupervisor({
       after: (delayMs, act) => this.#after(delayMs, act),
       wallMs: () => this.#nowMs,
       isBroken: (sha256) => world.isBroken(sha256, this),
       beforeChange: () => (this.#flush(), this.#step()),
       onStart: (instance) => world.starts.push({ node: name, ...instance, atMs: world.nowMs }),
       onEnd: (instance) => world.onEnd(this, instance),
-      look: (service) => this.core?.look(service),
+      requestReconcile: (service) => this.core?.requestReconcile(service),
     });
   }
 
@@ -84,11 +84,11 @@ export class SimulatedAgent {
   /** Starts the fleet on a machine whose gossip runs. */
   board(incarnation: number): void {
     const { world, gossip, traits } = this;
-    this.#lives.push({ incarnation, startedAtMs: Math.floor(this.#nowMs) });
+    this.#runs.push({ incarnation, startedAtMs: Math.floor(this.#nowMs) });
     if (traits.isOld) return;
-    [this.#unflushed, this.#alarmAtMs, this.#areMembersNew] = [[], Infinity, false];
+    [this.#unflushed, this.#timerAtMs, this.#areMembersNew] = [[], Infinity, false];
     this.host.boot();
-    const offer = { region: "eu", zone: "a", labels: {}, capacity: 1, managers: ["*"], preset: "lan", ...traits };
+    const spec = { region: "eu", zone: "a", labels: {}, capacity: 1, managers: ["*"], preset: "lan", ...traits };
     this.core = new FleetCore({
       keys: world.authority.keysOf(this.id, this.name, (node) => gossip.core.member(node) !== undefined),
       wire: {
@@ -106,7 +106,7 @@ export class SimulatedAgent {
       leases: world.leasesOf(this),
       sha256: sha256OfText,
       stored: this.#disk,
-      offer: { ...offer, sealKey: new Uint8Array() },
+      spec: { ...spec, sealKey: new Uint8Array() },
       members: this.#members(),
       hasJoined: true,
       heldBack: [...this.host.heldBack],
@@ -135,9 +135,9 @@ export class SimulatedAgent {
   keep(service: string, word: string, sizing: Partial<Sizing> = {}, observeMs = OBSERVE_MS): void {
     const { changes } = this;
     const after = changes.sizing(service, { isStopped: false, ...sizing });
-    changes.assertRoom(service, after);
-    const wish = { package: packageOf(word), species: "0".repeat(16), settings: undefined };
-    this.commit(service, changes.publish(service, after, changes.release(service, wish, observeMs)));
+    changes.assertPlaceable(service, after);
+    const releaseSpec = { package: packageOf(word), species: "0".repeat(16), settings: undefined };
+    this.commit(service, changes.publish(service, after, changes.release(service, releaseSpec, observeMs)));
   }
 
   resize(service: string, sizing: Partial<Sizing>): void {
@@ -163,10 +163,10 @@ export class SimulatedAgent {
   }
 
   undrain(): void {
-    this.commit("", [{ ...this.core.self.offer!, isDrained: false }]);
+    this.commit("", [{ ...this.core.self.spec!, isDrained: false }]);
   }
 
-  commit(subject: string, bodies: Change | readonly NodeOffer[]): void {
+  commit(subject: string, bodies: Change | readonly NodeSpec[]): void {
     for (const body of bodies) this.core.records.write(subject, body);
     this.#flush();
   }
@@ -180,7 +180,7 @@ export class SimulatedAgent {
   #members(): FleetMember[] {
     return this.gossip.core.members().map((view) => {
       const node = this.world.byId(view.id);
-      const { startedAtMs } = node.#lives.findLast(({ incarnation }) => incarnation <= view.incarnation) ??
+      const { startedAtMs } = node.#runs.findLast(({ incarnation }) => incarnation <= view.incarnation) ??
         { startedAtMs: 0 };
       return { id: view.id, name: node.name, isLive: isLive(view), goneSinceMs: view.sinceMs, startedAtMs };
     });
@@ -197,12 +197,12 @@ export class SimulatedAgent {
   }
 
   #wake(atMs = this.#nowMs): void {
-    if (atMs >= this.#alarmAtMs) return;
-    this.#alarmAtMs = atMs;
+    if (atMs >= this.#timerAtMs) return;
+    this.#timerAtMs = atMs;
     // No tick is free, so a core that asks for ticks without end shows as a slow one and not as a frozen timeline.
     this.#after(Math.max(this.gossip.machine.clock.untilMs(atMs), 1 * MS), () => {
-      if (this.#alarmAtMs !== atMs) return;
-      this.#alarmAtMs = Infinity;
+      if (this.#timerAtMs !== atMs) return;
+      this.#timerAtMs = Infinity;
       this.world.ticks++;
       this.core.tick();
       assert(!Number.isNaN(this.core.nextAtMs), "the next tick has a time");

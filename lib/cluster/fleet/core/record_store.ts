@@ -1,7 +1,7 @@
 import type { RecordRefusals } from "../../../service/agent_api/mod.ts";
 import { assert, DAY, ifWellFormed, MINUTE } from "../../../base/mod.ts";
-import { conflictOf } from "./conflicts.ts";
-import type { RecordBody, Signed } from "./fleet_records.ts";
+import { conflictOf } from "./write_conflicts.ts";
+import type { RecordBody, Signed } from "./record_types.ts";
 import { RecordTable } from "./record_table.ts";
 import {
   compareRecords,
@@ -13,13 +13,13 @@ import {
   RECORD_BYTES_MAX,
   signRecord,
 } from "./signed_record.ts";
-import { type FleetKeys, WriterBook } from "./writer_book.ts";
+import { type FleetKeys, WriterCertificates } from "./writer_certificates.ts";
 
 /** Longer than a certificate lives: a node that has missed a deletion cannot come back after it is forgotten. */
 export const DELETION_KEPT_MS = 91 * DAY;
 /** A node writes its own records again after this time, so that only those of nodes that are gone expire. */
 export const REFRESH_MS = 30 * DAY;
-/** A node corrects an old holding of its own whenever that comes back, so its end need not be remembered for long. */
+/** A node corrects an old status of its own whenever that comes back, so its end need not be remembered for long. */
 const GIVEN_UP_KEPT_MS = 1 * DAY;
 /** As much as the clocks of two members may differ. A record from further ahead would win against every honest change. */
 export const FUTURE_MS_MAX = 10 * MINUTE;
@@ -34,8 +34,8 @@ export interface StoredEntry {
   readonly bytes: Uint8Array;
 }
 
-/** The surroundings of a `RecordKeeper`. */
-export interface RecordKeeperOptions {
+/** The dependencies of a `RecordStore`. */
+export interface RecordStoreOptions {
   readonly keys: FleetKeys;
   wallMs(): number;
   store(entry: StoredEntry): void;
@@ -45,25 +45,25 @@ export interface RecordKeeperOptions {
   onWritten(record: Signed): void;
 }
 
-/** The result of `take`: the record if it is news, "known" if it is not, else why it is refused. */
-export type Intake = Signed | "known" | keyof RecordRefusals;
+/** The result of `take`: the record if it is new, "known" if it is not, else why it is refused. */
+export type TakeResult = Signed | "known" | keyof RecordRefusals;
 
 /** This node's copy of the cluster's records: checks those that come, signs its own, and forgets those that have expired. */
-export class RecordKeeper {
+export class RecordStore {
   readonly table = new RecordTable();
-  readonly writers: WriterBook;
+  readonly writers: WriterCertificates;
   readonly refused: RecordRefusals = { malformed: 0, oversized: 0, forged: 0, future: 0, stranger: 0, surplus: 0 };
 
   /** The signatures of `stored` were checked when they came. */
-  constructor(private readonly options: RecordKeeperOptions, stored: readonly StoredEntry[]) {
-    this.writers = new WriterBook(options.keys, (bytes) => options.store({ kind: "certificate", bytes }));
+  constructor(private readonly options: RecordStoreOptions, stored: readonly StoredEntry[]) {
+    this.writers = new WriterCertificates(options.keys, (bytes) => options.store({ kind: "certificate", bytes }));
     for (const { kind, bytes } of stored) {
       if (kind === "certificate") this.writers.restore(bytes);
       const record = kind === "record" ? ifWellFormed(() => readRecord(bytes)) : undefined;
       if (record === undefined) continue;
       // The clock steps back this far only where a record has replaced a misdated one.
       const isRedated = (this.#held(record)?.clock ?? 0) - record.clock > MISDATED_MS - FUTURE_MS_MAX;
-      if (isRedated || this.#isNews(record)) this.table.put(record);
+      if (isRedated || this.#isNewer(record)) this.table.put(record);
     }
   }
 
@@ -87,12 +87,12 @@ export class RecordKeeper {
     return this.writers.get(record.writer)?.isVouched === true && !this.isMisdated(record);
   }
 
-  /** Checks a record from another node, and keeps it if it is news. The caller counts a refusal. */
-  take(bytes: Uint8Array): Intake {
+  /** Checks a record from another node, and keeps it if it is new. The caller counts a refusal. */
+  take(bytes: Uint8Array): TakeResult {
     if (bytes.length > RECORD_BYTES_MAX) return "oversized";
     const record = ifWellFormed(() => readRecord(Uint8Array.from(bytes)));
     if (record === undefined) return "malformed";
-    if (!this.#isNews(record) || this.#hasExpired(record)) return "known";
+    if (!this.#isNewer(record) || this.#hasExpired(record)) return "known";
     if (record.clock > this.options.wallMs() + FUTURE_MS_MAX) return "future";
     const writer = this.writers.get(record.writer);
     if (writer?.isVouched !== true || record.clock > writer.notAfterMs + FUTURE_MS_MAX) return "stranger";
@@ -119,7 +119,7 @@ export class RecordKeeper {
 
   /** Makes a record of this node count, unless a later one has come since it was drafted. */
   publish(record: Signed): void {
-    if (!this.#isNews(record)) return;
+    if (!this.#isNewer(record)) return;
     // The own certificate is stored with the first own record.
     this.writers.get(record.writer);
     this.#put(record);
@@ -168,7 +168,7 @@ export class RecordKeeper {
     return this.table.get(body.kind, subject, writer);
   }
 
-  #isNews(record: Signed): boolean {
+  #isNewer(record: Signed): boolean {
     const held = this.#held(record);
     if (held === undefined || compareRecords(record, held) > 0) return true;
     return this.isMisdated(held) && record.clock <= this.options.wallMs() + FUTURE_MS_MAX;

@@ -1,4 +1,4 @@
-import type { Release, VersionId } from "./fleet_records.ts";
+import type { Release, VersionId } from "./record_types.ts";
 
 /** A service as this node has it. */
 export interface LocalState {
@@ -54,7 +54,7 @@ export interface Order {
 export type Ending = "moved" | "undone" | "removed";
 
 /** This node's supervisor. `done` is called later, with the reason if the node could not do it. */
-export interface FleetHost {
+export interface SupervisorPort {
   /** Undefined for a name that is not deployed here. */
   view(service: string): LocalState | undefined;
   /** Whether a service has files in `data/`, deployed or not. */
@@ -71,7 +71,7 @@ export interface FleetHost {
 
 /** The leases of `exactly-one` services. */
 export interface FleetLeases {
-  /** Tells whether this node is the chosen holder. */
+  /** Tells whether this node is chosen to own the lease. */
   want(service: string, isWanted: boolean): void;
   /** `Fleet.look` is to be called when this changes. */
   holds(service: string): boolean;

@@ -6,7 +6,7 @@ import type { FleetKeys, RecordWriter } from "./core/mod.ts";
  * This node's key and its trust in other writers. Without a `link` the node cannot ask the cluster's trust. It hears no
  * records then, and goes on trusting the writers in its own file.
  */
-export function ownFleetKeys(identity: NodeIdentity, link: FleetLink | undefined): FleetKeys {
+export function signingKeysOf(identity: NodeIdentity, link: FleetLink | undefined): FleetKeys {
   const identify = (certificate: Uint8Array): RecordWriter | undefined => {
     try {
       const { name, publicKey, notAfterMs } = readCertificate(certificate);

@@ -1,12 +1,12 @@
-import type { CodeRecord, SizeRecord } from "./fleet_records.ts";
-import { RELEASES_KEPT } from "./record_bodies.ts";
+import type { CodeRecord, SizeRecord } from "./record_types.ts";
+import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { attemptOf, hasPassed, isHeard, type Plan, type Report } from "./service_plan.ts";
-import { type Headway, SILENCE_MS_MAX, Waves } from "./waves.ts";
+import { RolloutWaves, SILENCE_MS_MAX, type WaveProgress } from "./rollout_waves.ts";
 
 /** Follows how far the changes of one service have come on the chosen nodes: a release on trial, a restart, any other. */
-export class RolloutWatch {
-  readonly release = new Waves();
-  readonly restart = new Waves();
+export class RolloutTracker {
+  readonly release = new RolloutWaves();
+  readonly restart = new RolloutWaves();
   /** Since when each live node that was chosen has not taken the service up. */
   readonly #unheard = new Map<string, number>();
   #unheardAtMs = Infinity;
@@ -25,13 +25,13 @@ export class RolloutWatch {
     const change = [plan.releases[0]?.id, size.id, ...live].join();
     if (change !== this.#change) [this.#change, this.#changedAtMs] = [change, nowMs];
     if (trial !== undefined) this.#triedAtMs = nowMs;
-    const ofRelease = (node: string): Headway => {
+    const ofRelease = (node: string): WaveProgress => {
       const state = attemptOf(reports.get(node), trial)?.state;
       if (state === "skipped" || hasPassed(reports.get(node), trial)) return "over";
       return state === undefined ? "unheard" : "busy";
     };
     this.release.follow(trial?.id ?? "", trial === undefined ? [] : live, ofRelease, nowMs);
-    const ofRestart = (node: string): Headway => restartHeadway(reports.get(node), size);
+    const ofRestart = (node: string): WaveProgress => restartProgress(reports.get(node), size);
     this.restart.follow(String(size.restarts), size.restarts === 0 ? [] : live, ofRestart, nowMs);
     this.#followUnheard(plan, nowMs);
   }
@@ -52,9 +52,9 @@ export class RolloutWatch {
   }
 
   /** The code record with the end of its roll-out, once the reports show one. */
-  verdict({ code, trial, failure, reports, shares }: Plan): CodeRecord | undefined {
+  rolloutResult({ code, trial, failure, reports, shares }: Plan): CodeRecord | undefined {
     if (failure !== undefined) {
-      const why = { node: failure.node.name, reason: failure.holding.attempt!.reason };
+      const why = { node: failure.node.name, reason: failure.status.attempt!.reason };
       return { ...code, phase: "undone", releases: code.releases.slice(1), failure: why };
     }
     // A release that every node has skipped has proved nothing.
@@ -62,7 +62,7 @@ export class RolloutWatch {
     return isProved ? { ...code, phase: "done", releases: code.releases.slice(0, RELEASES_KEPT) } : undefined;
   }
 
-  /** A silent node stays so when it is chosen no longer. Else a silent stand-in would be chosen again and again. */
+  /** A silent node stays so when it is chosen no longer. Else a silent substitute would be chosen again and again. */
   #followUnheard({ live, candidates, reports, silent }: Plan, nowMs: number): void {
     for (const node of live) if (!this.#unheard.has(node)) this.#unheard.set(node, nowMs);
     this.#unheardAtMs = Infinity;
@@ -77,16 +77,16 @@ export class RolloutWatch {
 }
 
 /** Whether a node's restart has failed. The nodes of later waves keep their instances until it has worked. */
-export function failsToRestart({ holding }: Report, size: SizeRecord): boolean {
-  return holding.attempt?.state === "failed" && holding.size === size.id && holding.restarts !== size.restarts;
+export function failsToRestart({ status }: Report, size: SizeRecord): boolean {
+  return status.attempt?.state === "failed" && status.size === size.id && status.restarts !== size.restarts;
 }
 
-function restartHeadway(report: Report | undefined, size: SizeRecord): Headway {
+function restartProgress(report: Report | undefined, size: SizeRecord): WaveProgress {
   // A node that gets the service now starts fresh instances anyway.
-  if (report?.holding.isHeld !== true) return "over";
-  const { holding } = report;
+  if (report?.status.isHeld !== true) return "over";
+  const { status } = report;
   if (failsToRestart(report, size)) return "busy";
-  if (holding.attempt !== undefined) return "over";
-  if (holding.size === size.id && !holding.isSettled) return "busy";
-  return holding.restarts === size.restarts ? "over" : "unheard";
+  if (status.attempt !== undefined) return "over";
+  if (status.size === size.id && !status.isSettled) return "busy";
+  return status.restarts === size.restarts ? "over" : "unheard";
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { FleetWorld } from "./testing/fleet_world.ts";
-import { neverBelow, withHello } from "./testing/kept_hello_world.ts";
+import { SimulatedFleet } from "./testing/simulated_fleet.ts";
+import { neverBelow, withHello } from "./testing/hello_service_fixture.ts";
 import { packageOf, type SimulatedAgent } from "./testing/simulated_agent.ts";
 
 test("a move changes two nodes only, refuses to leave data unasked, and can be taken back", () => {
@@ -24,7 +24,7 @@ test("a move changes two nodes only, refuses to leave data unasked, and can be t
   expect(world.running("hello")).toEqual([`${staying!.name} v1`, `${staying!.name} v1`]);
 });
 
-test("a drain empties a node without a gap, and lasts through a reboot", () => {
+test("a drain empties a node without downtime, and lasts through a reboot", () => {
   const { world, holders: [drained] } = withHello({ nodes: 3 }, { keep: 3 });
   neverBelow(world, 3);
   drained!.host.data.add("hello");
@@ -61,7 +61,7 @@ test("two drains at once move both replicas to the nodes that are left", () => {
 });
 
 test("keeping a name takes over deployments by hand, also on a node that returns later", () => {
-  const world = new FleetWorld({ nodes: [{ capacity: 0 }, {}, { capacity: 0 }] });
+  const world = new SimulatedFleet({ nodes: [{ capacity: 0 }, {}, { capacity: 0 }] });
   const [ann, bob, cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];
   for (const { host } of world.nodes) host.deployByHand("hello", packageOf("by-hand"));
   cid.crash();
@@ -79,7 +79,7 @@ test("keeping a name takes over deployments by hand, also on a node that returns
 });
 
 test("a take-over that fails on the last node leaves every deployment by hand running", () => {
-  const world = new FleetWorld({ nodes: 3 });
+  const world = new SimulatedFleet({ nodes: 3 });
   const ann = world.nodes[0]!;
   for (const { host } of world.nodes) host.deployByHand("hello", packageOf("by-hand"));
   ann.keep("hello", "v1", { keep: "every-node" });
@@ -176,7 +176,7 @@ test("exactly-one passes the lease on for a move, stays where it is for a join, 
   const { world, holders: [first], others: [second] } = withHello({ nodes: [{}, {}, { capacity: 1000 }], later: 1 }, {
     keep: "exactly-one",
   });
-  const watch = (durationMs: number): number => {
+  const tracker = (durationMs: number): number => {
     let gapMs = 0;
     for (const untilMs = world.nowMs + durationMs; world.nowMs < untilMs; world.run(50)) {
       expect(world.running("hello").length).toBeLessThan(2);
@@ -185,12 +185,12 @@ test("exactly-one passes the lease on for a move, stays where it is for a join, 
     return gapMs;
   };
   world.nodes[2]!.start();
-  expect(watch(10 * SECOND)).toBe(0);
+  expect(tracker(10 * SECOND)).toBe(0);
   first!.move("hello", first!, second!);
-  expect(watch(10 * SECOND)).toBeLessThan(2 * SECOND);
+  expect(tracker(10 * SECOND)).toBeLessThan(2 * SECOND);
   expect(world.holders("hello")).toEqual([second!]);
   second!.crash();
-  expect(watch(20 * SECOND)).toBeLessThan(17 * SECOND);
+  expect(tracker(20 * SECOND)).toBeLessThan(17 * SECOND);
   expect(world.holders("hello")).toEqual([world.nodes[2]!]);
 });
 

@@ -2,14 +2,14 @@ import { MINUTE, MS, SECOND } from "../../../../base/mod.ts";
 import { SimulatedCluster } from "../../../gossip/membership/testing/simulated_cluster.ts";
 import type { LinkOptions, Skew } from "../../../../base/sim/mod.ts";
 import type { FleetLeases } from "../mod.ts";
-import type { FakeInstance } from "./fake_host.ts";
+import type { FakeInstance } from "./fake_supervisor.ts";
 import { FakeAuthority } from "./fake_keys.ts";
 import { type NodeTraits, SimulatedAgent, wordOf } from "./simulated_agent.ts";
 
 const NAMES = ["ann", "bob", "cid", "dan", "eve", "fay", "gus", "hal"];
 /** The clocks show a day in 2027. */
 const EPOCH_MS = 1_800_000_000_000;
-const LOOK_MS = 100 * MS;
+const POLL_MS = 100 * MS;
 /** The lease of a node that has crashed ends after this time. */
 const LEASE_MS = 15 * SECOND;
 
@@ -25,7 +25,7 @@ export interface WorldOptions {
 }
 
 /** A cluster of simulated agents with the LAN preset of gossip. */
-export class FleetWorld {
+export class SimulatedFleet {
   readonly gossip: SimulatedCluster;
   readonly authority = new FakeAuthority();
   readonly nodes: SimulatedAgent[];
@@ -53,7 +53,10 @@ export class FleetWorld {
     const off = this.gossip.nodes.splice(traits.length - later);
     this.gossip.startTogether().nodes.push(...off);
     for (const node of this.up) node.board(0);
-    this.until(() => this.agrees() && this.keepers.every(({ core }) => !core.spreader.isListening), "the beginning");
+    this.until(
+      () => this.agrees() && this.fleetAgents.every(({ core }) => !core.spreader.isListening),
+      "the beginning",
+    );
   }
 
   get nowMs(): number {
@@ -65,7 +68,7 @@ export class FleetWorld {
   }
 
   /** The nodes that are up and know kept services. */
-  get keepers(): SimulatedAgent[] {
+  get fleetAgents(): SimulatedAgent[] {
     return this.up.filter(({ traits, isMute }) => !traits.isOld && !isMute);
   }
 
@@ -85,7 +88,7 @@ export class FleetWorld {
   /** Runs until something holds, and gives how long that took. Throws with a picture of the world when it does not. */
   until(holds: () => boolean, what: string, withinMs = 5 * MINUTE): number {
     const sinceMs = this.nowMs;
-    for (; !holds(); this.run(LOOK_MS)) {
+    for (; !holds(); this.run(POLL_MS)) {
       if (this.nowMs - sinceMs >= withinMs) throw new Error(`after ${withinMs} ms not: ${what}\n${this.#picture()}`);
     }
     return this.nowMs - sinceMs;
@@ -106,16 +109,17 @@ export class FleetWorld {
       return isSettled && !isRollingOut && holders.every(({ state }) => state === "up" || state === "stopped");
     };
     const isCalm = (): boolean => {
-      const [first] = this.keepers;
-      return this.agrees() && this.gossip.agrees() && this.keepers.every(({ core }) => !core.spreader.isListening) &&
-        first!.core.names().every((service) => this.keepers.every((node) => isDone(node, service)));
+      const [first] = this.fleetAgents;
+      return this.agrees() && this.gossip.agrees() &&
+        this.fleetAgents.every(({ core }) => !core.spreader.isListening) &&
+        first!.core.names().every((service) => this.fleetAgents.every((node) => isDone(node, service)));
     };
     return this.until(isCalm, "all is as planned", withinMs);
   }
 
   /** Whether all nodes that are up have the same records. */
   agrees(): boolean {
-    const [first, ...others] = this.keepers.map(({ core }) => core.records.table.sums);
+    const [first, ...others] = this.fleetAgents.map(({ core }) => core.records.table.sums);
     return others.every((sums) => sums.every((sum, index) => sum === first![index]));
   }
 
@@ -137,7 +141,7 @@ export class FleetWorld {
   expel(gone: SimulatedAgent): void {
     gone.crash();
     this.authority.removed.add(gone.id);
-    for (const node of this.keepers) {
+    for (const node of this.fleetAgents) {
       node.gossip.do((core, nowMs) => core.remove(gone.id, nowMs));
       node.core.distrust([gone.id]);
     }
@@ -158,7 +162,7 @@ export class FleetWorld {
         this.#leases.set(service, { node, run, untilMs: this.nowMs + LEASE_MS });
       }
       if (!isNeeded && isOwn(service)) this.#leases.delete(service);
-      node.core.look(service);
+      node.core.requestReconcile(service);
       if (isNeeded) this.gossip.timeline.after(500 * MS, () => renew(service));
     };
     return {
@@ -173,7 +177,7 @@ export class FleetWorld {
   }
 
   #picture(): string {
-    return this.keepers.slice(0, 8).flatMap((node) =>
+    return this.fleetAgents.slice(0, 8).flatMap((node) =>
       node.core.names().filter((service) => node.core.plan(service) !== undefined).map((service) => {
         const { release, holders, problems } = node.status(service);
         const states = holders.slice(0, 8).map((one) =>

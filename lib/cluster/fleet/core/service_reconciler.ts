@@ -1,12 +1,12 @@
 import { MS, SECOND } from "../../../base/mod.ts";
-import { Errand } from "./errand.ts";
-import { LeasedFailure } from "./leased_failure.ts";
-import type { Ending, FleetHost, FleetLeases, LocalState, Order } from "./fleet_host.ts";
-import { type Attempt, type Holding, NO_VERSION, NOTHING, type Release } from "./fleet_records.ts";
+import { PendingAction } from "./pending_action.ts";
+import { LeaseFailureBackoff } from "./lease_failure_backoff.ts";
+import type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_port.ts";
+import { type Attempt, EMPTY_STATUS, NO_VERSION, type NodeStatus, type Release } from "./record_types.ts";
 import type { Sha256 } from "./placement.ts";
-import { RestartCount } from "./restart_count.ts";
-import { RolloutWatch } from "./rollout_watch.ts";
-import { obeys, type RosterNode } from "./fleet_roster.ts";
+import { RestartTracker } from "./restart_tracker.ts";
+import { RolloutTracker } from "./rollout_tracker.ts";
+import { type MemberNode, obeys } from "./fleet_membership.ts";
 import { areChosenReady, areChosenUp, isFirstTrial, nodesWithData, partOf, type Plan } from "./service_plan.ts";
 
 /**
@@ -16,101 +16,101 @@ import { areChosenReady, areChosenUp, isFirstTrial, nodesWithData, partOf, type 
 export const SURPLUS_MS = 2 * SECOND;
 /** A node that runs nothing waits this long for its wave. Then it starts the release before, to be of use meanwhile. */
 export const EMPTY_WAIT_MS = 10 * SECOND;
-/** How often a node looks at a service that is changing, and at one that is not: new files in `data/` announce nothing. */
-const BUSY_LOOK_MS = 100 * MS;
-const CALM_LOOK_MS = 10 * SECOND;
+/** How often a node polls a service that is changing, and one that is not: new files in `data/` announce nothing. */
+const BUSY_POLL_MS = 100 * MS;
+const IDLE_POLL_MS = 10 * SECOND;
 
-/** The surroundings of a `Steward`. */
-export interface StewardOptions {
-  readonly host: FleetHost;
+/** The dependencies of a `ServiceReconciler`. */
+export interface ReconcilerOptions {
+  readonly host: SupervisorPort;
   readonly leases: FleetLeases;
   readonly sha256: Sha256;
   steadyMs(): number;
   wallMs(): number;
   /** Asks for another `step` of a service. */
-  look(service: string): void;
+  requestReconcile(service: string): void;
 }
 
 /** The facts of one step. */
-interface Scene {
+interface StepInput {
   readonly plan: Plan;
-  readonly self: RosterNode;
+  readonly self: MemberNode;
   readonly local: LocalState | undefined;
-  /** This node's last word. */
-  readonly before: Holding;
+  /** The status that this node published last. */
+  readonly before: NodeStatus;
 }
 
 /** Makes this node's part of one service what the plan says, and tells how far it is. */
-export class Steward {
-  readonly watch = new RolloutWatch();
+export class ServiceReconciler {
+  readonly tracker = new RolloutTracker();
   /** When time alone asks for the next `step`. */
   nextAtMs = Infinity;
-  readonly #errand: Errand;
+  readonly #action: PendingAction;
   /** Since when all chosen nodes are up, and since when this node waits for its wave. */
   #upSinceMs = Infinity;
   #waitsSinceMs = Infinity;
-  readonly #restarts = new RestartCount();
-  readonly #leasedFailure = new LeasedFailure();
+  readonly #restarts = new RestartTracker();
+  readonly #leaseBackoff = new LeaseFailureBackoff();
   #wantsLease: boolean | undefined;
   /** Whether the service has left its logs here without being removed. */
   #hasLeftLogs = false;
   /** Nodes that had data at the last step: a removed node's reports are gone when its replacement starts. */
-  #withData: readonly RosterNode[] = [];
+  #withData: readonly MemberNode[] = [];
 
-  constructor(private readonly service: string, private readonly options: StewardOptions) {
-    this.#errand = new Errand(options.steadyMs, () => options.look(service));
+  constructor(private readonly service: string, private readonly options: ReconcilerOptions) {
+    this.#action = new PendingAction(options.steadyMs, () => options.requestReconcile(service));
   }
 
-  /** Does what the plan asks of this node. Returns its holding; undefined for a node that never had the service. */
-  step(plan: Plan, self: RosterNode, local: LocalState | undefined): Holding | undefined {
+  /** Does what the plan asks of this node. Returns its status; undefined for a node that never had the service. */
+  step(plan: Plan, self: MemberNode, local: LocalState | undefined): NodeStatus | undefined {
     const nowMs = this.options.steadyMs();
-    const own = plan.reports.get(self.id)?.holding;
-    const scene = { plan, self, local, before: own ?? NOTHING };
-    this.watch.follow(plan, nowMs);
-    this.nextAtMs = Math.min(plan.nextAtMs, this.watch.nextAtMs);
-    const holding = this.#act(scene, nowMs);
+    const own = plan.reports.get(self.id)?.status;
+    const input = { plan, self, local, before: own ?? EMPTY_STATUS };
+    this.tracker.follow(plan, nowMs);
+    this.nextAtMs = Math.min(plan.nextAtMs, this.tracker.nextAtMs);
+    const status = this.#act(input, nowMs);
     // The failure of an undone release is still told while the release before it comes back.
-    const attempt = holding.attempt?.release === plan.releases[0]?.id ? holding.attempt : undefined;
+    const attempt = status.attempt?.release === plan.releases[0]?.id ? status.attempt : undefined;
     const isBusy = attempt === undefined ? local?.isSettled === false : attempt.state === "starting";
-    if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? BUSY_LOOK_MS : CALM_LOOK_MS));
-    else if (holding.hasData) this.#wakeAt(nowMs + CALM_LOOK_MS);
-    if (!this.#errand.isRunning) this.#wakeAt(this.#errand.retryAtMs);
+    if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? BUSY_POLL_MS : IDLE_POLL_MS));
+    else if (status.hasData) this.#wakeAt(nowMs + IDLE_POLL_MS);
+    if (!this.#action.isRunning) this.#wakeAt(this.#action.retryAtMs);
     this.#withData = nodesWithData(plan);
-    return own === undefined && !holding.isHeld && !holding.isTakenOver ? undefined : holding;
+    return own === undefined && !status.isHeld && !status.isTakenOver ? undefined : status;
   }
 
-  #act(scene: Scene, nowMs: number): Holding {
-    const { plan, self, local, before } = scene;
+  #act(input: StepInput, nowMs: number): NodeStatus {
+    const { plan, self, local, before } = input;
     const isChosen = plan.shares.has(self.id);
     const isObeyed = plan.authors.every((author) => obeys(self, author));
     const isByHand = local?.active === NO_VERSION && local.candidate === undefined;
     // A node that does not obey the new records keeps the lease of the instance that it has.
-    if (isObeyed) this.#wantLease(scene);
-    if (isObeyed) this.#tidy(scene);
+    if (isObeyed) this.#wantLease(input);
+    if (isObeyed) this.#tidy(input);
     const isSpared = plan.releases.length === 0 && isByHand && !local.canGoBack;
     if (!isObeyed || (!isChosen && local === undefined) || isSpared) {
-      this.#errand.rest();
+      this.#action.reset();
       if (local?.isHeldBack) this.options.host.resume(this.service);
       // A service that was removed counts until its last process has ended.
-      const isGone = (local === undefined && !this.#errand.isRunning) || isByHand;
-      return isGone ? this.#givenUp(scene) : this.#holding(scene, before);
+      const isGone = (local === undefined && !this.#action.isRunning) || isByHand;
+      return isGone ? this.#givenUp(input) : this.#status(input, before);
     }
-    if (plan.releases.length === 0) return this.#remove(scene, plan.code.phase === "removed" ? "removed" : "undone");
+    if (plan.releases.length === 0) return this.#remove(input, plan.code.phase === "removed" ? "removed" : "undone");
 
     const hasSurplus = local !== undefined && local.replicas > (plan.shares.get(self.id) ?? -1);
     this.#upSinceMs = hasSurplus && areChosenUp(plan) ? Math.min(this.#upSinceMs, nowMs) : Infinity;
     const mayEnd = this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
-    if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(scene, "moved");
+    if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(input, "moved");
     const release = !isChosen && (isByHand || this.#upSinceMs !== Infinity)
       ? undefined
-      : this.#releaseFor(scene, nowMs);
-    if (release !== undefined) return this.#run(scene, this.#orderOf(scene, release, mayEnd));
-    this.#errand.rest();
-    return this.#holding(scene, { ...before, attempt: undefined });
+      : this.#releaseFor(input, nowMs);
+    if (release !== undefined) return this.#run(input, this.#orderOf(input, release, mayEnd));
+    this.#action.reset();
+    return this.#status(input, { ...before, attempt: undefined });
   }
 
   /** Drops what was kept just in case: the deployment by hand after its take-over, and old logs after `cell rm`. */
-  #tidy({ plan, self, local }: Scene): void {
+  #tidy({ plan, self, local }: StepInput): void {
     const { host } = this.options;
     if (local?.canGoBack && plan.releases.length > 0 && !isFirstTrial(plan)) host.endTakeover(this.service);
     const isRemoved = plan.code.phase === "removed";
@@ -119,10 +119,10 @@ export class Steward {
   }
 
   /** The release to run now; undefined while the node waits for its wave, and leaves all as it is. */
-  #releaseFor({ plan, self, local, before }: Scene, nowMs: number): Release | undefined {
+  #releaseFor({ plan, self, local, before }: StepInput, nowMs: number): Release | undefined {
     const { trial, releases: [newest, fallback] } = plan;
     const hasBegun = [local?.active, local?.candidate, before.attempt?.release].includes(trial?.id);
-    if (trial === undefined || hasBegun || plan.size.isStopped || this.watch.release.hasBegun(self.id)) {
+    if (trial === undefined || hasBegun || plan.size.isStopped || this.tracker.release.hasBegun(self.id)) {
       this.#waitsSinceMs = Infinity;
       return newest;
     }
@@ -133,7 +133,7 @@ export class Steward {
     return this.#hasCome(this.#waitsSinceMs + EMPTY_WAIT_MS, nowMs) ? fallback : undefined;
   }
 
-  #orderOf({ plan, self, local, before }: Scene, release: Release, mayShrink: boolean): Order {
+  #orderOf({ plan, self, local, before }: StepInput, release: Release, mayShrink: boolean): Order {
     const { size } = plan;
     const share = plan.shares.get(self.id) ?? 0;
     const isLeased = size.keep === "exactly-one";
@@ -152,25 +152,25 @@ export class Steward {
       idleMs: size.idleMs,
       isStopped,
       isLeased,
-      isRestart: owesRestart && !isStopped && this.watch.restart.hasBegun(self.id),
+      isRestart: owesRestart && !isStopped && this.tracker.restart.hasBegun(self.id),
     };
   }
 
-  #run(scene: Scene, order: Order): Holding {
-    const { plan, local, before } = scene;
+  #run(input: StepInput, order: Order): NodeStatus {
+    const { plan, local, before } = input;
     const [{ size }, { release }] = [plan, order];
     const key = JSON.stringify([{ ...order, observeMs: 0 }, local?.active, order.isRestart && size.restarts]);
-    const errand = this.#errand;
+    const action = this.#action;
     // Another size is not held up by the wait for a retry, and neither is the stop after a lost lease.
-    errand.aimAt(`${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`);
-    if (errand.isDone(key)) this.#judge(order, scene);
-    errand.pursue(key, (done) => {
+    action.setGoal(`${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`);
+    if (action.isDone(key)) this.#judge(order, input);
+    action.run(key, (done) => {
       this.options.host.carryOut(this.service, order, (trouble) => {
         if (trouble === undefined && order.isRestart) this.#restarts.begin(size.restarts, local?.up === 0);
         done(trouble);
       });
     });
-    const isDone = errand.isDone(key);
+    const isDone = action.isDone(key);
     const hadPassed = before.isHeld && before.release === release.id && before.attempt?.release !== release.id;
     const isRunning = local?.active === release.id && !local.isHeldBack && (hadPassed || (isDone && local.isUp));
     const isStandby = order.isStopped && !size.isStopped && isDone;
@@ -180,36 +180,36 @@ export class Steward {
       ? undefined
       : { state: "starting", reason: "" };
     const nowMs = this.options.steadyMs();
-    if (!order.isStopped) this.#leasedFailure.note(plan, errand.setback, nowMs);
-    const state = errand.setback ?? this.#leasedFailure.recall(plan, nowMs) ?? progress;
+    if (!order.isStopped) this.#leaseBackoff.note(plan, action.failure, nowMs);
+    const state = action.failure ?? this.#leaseBackoff.recall(plan, nowMs) ?? progress;
     const isHeard = isDone || state !== undefined;
     const told = { attempt: state && { ...state, release: release.id }, restarts: this.#restarts.done };
-    return this.#holding(scene, { ...before, ...told, size: isHeard ? size.id : before.size });
+    return this.#status(input, { ...before, ...told, size: isHeard ? size.id : before.size });
   }
 
   /** Looks what has become of an order that the host has begun. */
-  #judge({ release, replicas, isRestart }: Order, { plan, local }: Scene): void {
+  #judge({ release, replicas, isRestart }: Order, { plan, local }: StepInput): void {
     if (local?.candidate === release.id) return;
     const isActive = local?.active === release.id;
     const { reason = "it was given up", isOfNode = true } = local?.failure ?? {};
-    if (isActive && local.replicas < replicas) this.#errand.fail({ state: "skipped", reason });
+    if (isActive && local.replicas < replicas) this.#action.fail({ state: "skipped", reason });
     else if (!isActive || local.failure !== undefined) {
-      this.#errand.fail({ state: isOfNode ? "skipped" : "failed", reason });
+      this.#action.fail({ state: isOfNode ? "skipped" : "failed", reason });
     } else if (local.isUp && local.isSettled) {
       if (isRestart) this.#restarts.finish(plan.size.restarts);
-      this.#errand.succeed();
+      this.#action.succeed();
     }
   }
 
-  #remove(scene: Scene, ending: Ending): Holding {
-    const key = `remove ${scene.local?.active} ${scene.local?.candidate}`;
-    this.#errand.aimAt("remove");
-    this.#errand.pursue(key, (done) => this.options.host.remove(this.service, ending, done));
-    return this.#holding(scene, { ...scene.before, attempt: undefined });
+  #remove(input: StepInput, ending: Ending): NodeStatus {
+    const key = `remove ${input.local?.active} ${input.local?.candidate}`;
+    this.#action.setGoal("remove");
+    this.#action.run(key, (done) => this.options.host.remove(this.service, ending, done));
+    return this.#status(input, { ...input.before, attempt: undefined });
   }
 
-  /** The lease passes on when the chosen node is ready for it, not before: the gap is one start. */
-  #wantLease({ plan, self }: Scene): void {
+  /** The lease passes on when the chosen node is ready for it, not before: the downtime is one start. */
+  #wantLease({ plan, self }: StepInput): void {
     const { leases } = this.options;
     const isNeeded = plan.size.keep === "exactly-one" && !plan.size.isStopped && plan.releases.length > 0;
     const isChosen = plan.shares.has(self.id) && !plan.stranded.includes(self.id);
@@ -217,9 +217,9 @@ export class Steward {
     if (isWanted !== this.#wantsLease) leases.want(this.service, this.#wantsLease = isWanted);
   }
 
-  #holding(scene: Scene, told: Holding): Holding {
-    const { plan, self, local, before } = scene;
-    const failure = this.#lastingFailure(scene);
+  #status(input: StepInput, told: NodeStatus): NodeStatus {
+    const { plan, self, local, before } = input;
+    const failure = this.#lastingFailure(input);
     const isNew = !before.isHeld;
     const isByHand = local?.active === NO_VERSION;
     const release = local?.active ?? NO_VERSION;
@@ -243,19 +243,19 @@ export class Steward {
       hasLease: this.#wantsLease === true && this.options.leases.holds(this.service),
       hasData: local?.hasData ?? false,
       isTakenOver: isNew ? isByHand : before.isTakenOver && !isReplaced,
-      emptyAfter: isNew ? this.#dataLeftOn(scene) : isReplaced && !isUndone ? "" : before.emptyAfter,
+      emptyAfter: isNew ? this.#dataLeftOn(input) : isReplaced && !isUndone ? "" : before.emptyAfter,
       sinceMs: !isNew ? before.sinceMs : Math.floor(isOld ? local.createdAtMs : this.options.wallMs()),
     };
   }
 
-  #givenUp(scene: Scene): Holding {
-    const { plan, local, before } = scene;
+  #givenUp(input: StepInput): NodeStatus {
+    const { plan, local, before } = input;
     const isTakenOver = plan.releases.length === 0
       ? local !== undefined && plan.code.phase !== "removed"
       : before.isTakenOver && (before.isHeld || before.size === plan.size.id);
     return {
-      ...NOTHING,
-      attempt: this.#lastingFailure(scene),
+      ...EMPTY_STATUS,
+      attempt: this.#lastingFailure(input),
       hasData: (before.isHeld || before.hasData) && plan.releases.length > 0 && this.options.host.hasData(this.service),
       isTakenOver,
       size: isTakenOver ? plan.size.id : NO_VERSION,
@@ -263,18 +263,18 @@ export class Steward {
   }
 
   /** A node goes on telling that the newest release failed there: the other nodes undo it for that, and show the reason. */
-  #lastingFailure({ plan: { code }, before: { attempt } }: Scene): Attempt | undefined {
+  #lastingFailure({ plan: { code }, before: { attempt } }: StepInput): Attempt | undefined {
     return attempt?.state === "failed" && attempt.release === code.id && code.phase !== "done" ? attempt : undefined;
   }
 
-  /** The node whose data a new holder starts without. */
-  #dataLeftOn({ plan, self, local }: Scene): string {
+  /** The node whose data a new replica node starts without. */
+  #dataLeftOn({ plan, self, local }: StepInput): string {
     if (local !== undefined) return "";
     return [...nodesWithData(plan), ...this.#withData].find(({ id }) => id !== self.id && !plan.shares.has(id))?.name ??
       "";
   }
 
-  /** Whether a time has come. If not, the steward is woken at it. */
+  /** Whether a time has come. If not, the reconciler is woken at it. */
   #hasCome(atMs: number, nowMs: number): boolean {
     if (nowMs < atMs) this.#wakeAt(atMs);
     return nowMs >= atMs;

@@ -2,11 +2,11 @@ import type { NodeSettings } from "../../host/home/mod.ts";
 import { type FleetCoreOptions, MANAGERS_BYTES_MAX } from "./core/mod.ts";
 
 /** The facts that this node publishes of itself. */
-export function offerOf(
+export function localNodeSpec(
   settings: NodeSettings,
   sealKey: Uint8Array,
   log: (line: string) => void,
-): FleetCoreOptions["offer"] {
+): FleetCoreOptions["spec"] {
   const { region, zone, labels, capacity, network: { preset, managers } } = settings;
   return { region, zone, labels, capacity, preset, managers: fittingManagers(managers, log), sealKey };
 }

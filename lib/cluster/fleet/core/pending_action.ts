@@ -4,17 +4,17 @@ import { MINUTE, SECOND } from "../../../base/mod.ts";
 const RETRY_MS_MIN = 5 * SECOND;
 const RETRY_MS_MAX = 5 * MINUTE;
 
-/** Why an errand has not worked. */
-export interface Setback {
+/** Why an action has not worked. */
+export interface ActionFailure {
   readonly state: "skipped" | "failed";
   readonly reason: string;
 }
 
-/** The one thing that a node is doing about a service: begun once, and tried again after a setback. */
-export class Errand {
+/** The one action that a node is taking on a service: begun once, and tried again after a failure. */
+export class PendingAction {
   isRunning = false;
-  /** Stays while the errand is tried again, so that others do not wait for it a second time. */
-  setback: Setback | undefined;
+  /** Stays while the action is tried again, so that others do not wait for it a second time. */
+  failure: ActionFailure | undefined;
   /** When to try again. */
   retryAtMs = Infinity;
   #goal = "";
@@ -24,22 +24,22 @@ export class Errand {
 
   constructor(private readonly steadyMs: () => number, private readonly onDone: () => void) {}
 
-  /** Whether the host has carried out the errand with this key. */
+  /** Whether the host has carried out the action with this key. */
   isDone(key: string): boolean {
     return this.#isDone && key === this.#key;
   }
 
-  /** Names what errands are for from now on. A setback on the way to another goal counts no more, and holds nothing up. */
-  aimAt(goal: string): void {
-    if (goal !== this.#goal && this.setback !== undefined) this.rest();
+  /** Names what actions are for from now on. A failure on the way to another goal counts no more, and holds nothing up. */
+  setGoal(goal: string): void {
+    if (goal !== this.#goal && this.failure !== undefined) this.reset();
     this.#goal = goal;
   }
 
   /**
-   * Begins `work` unless it has been done, or another errand runs. The `key` names all its details. After a setback it waits
+   * Begins `work` unless it has been done, or another action runs. The `key` names all its details. After a failure it waits
    * for its retry, whatever the details.
    */
-  pursue(key: string, work: (done: (trouble: string | undefined) => void) => void): void {
+  run(key: string, work: (done: (trouble: string | undefined) => void) => void): void {
     if (this.isRunning || (this.retryAtMs === Infinity ? this.isDone(key) : this.steadyMs() < this.retryAtMs)) return;
     const goal = this.#goal;
     [this.#key, this.#isDone, this.isRunning, this.retryAtMs] = [key, false, true, Infinity];
@@ -51,20 +51,20 @@ export class Errand {
     });
   }
 
-  /** Notes a setback, once for each try. */
-  fail(setback: Setback): void {
+  /** Notes a failure, once for each try. */
+  fail(failure: ActionFailure): void {
     if (this.retryAtMs !== Infinity) return;
-    this.setback = setback;
+    this.failure = failure;
     this.retryAtMs = this.steadyMs() + Math.min(RETRY_MS_MIN * 2 ** this.#failures++, RETRY_MS_MAX);
   }
 
   /** The goal is reached, or is one no more. */
   succeed(): void {
-    [this.setback, this.retryAtMs, this.#failures] = [undefined, Infinity, 0];
+    [this.failure, this.retryAtMs, this.#failures] = [undefined, Infinity, 0];
   }
 
-  /** Nothing is to be done now. The next errand is begun even if it is like the last one. */
-  rest(): void {
+  /** Nothing is to be done now. The next action is begun even if it is like the last one. */
+  reset(): void {
     this.succeed();
     this.#key = "";
   }

@@ -4,13 +4,13 @@ import { SECOND } from "../../../base/mod.ts";
 export const SILENCE_MS_MAX = 60 * SECOND;
 
 /** How far a node is with a change: it has said nothing of it, is at work, or needs no more waiting for. */
-export type Headway = "unheard" | "busy" | "over";
+export type WaveProgress = "unheard" | "busy" | "over";
 
 /**
  * Takes a change through the nodes in waves of 1, 2, 4, and so on. Each node follows the reports by itself, and begins when
  * all waves before its own are over.
  */
-export class Waves {
+export class RolloutWaves {
   /** Nodes that were skipped for their silence. */
   readonly silent = new Set<string>();
   /** When a node's silence has lasted too long. */
@@ -32,7 +32,7 @@ export class Waves {
   }
 
   /** Looks how far the change with this name has come among `nodes`, which are in the order of placement. */
-  follow(change: string, nodes: readonly string[], headwayOf: (node: string) => Headway, nowMs: number): void {
+  follow(change: string, nodes: readonly string[], progressOf: (node: string) => WaveProgress, nowMs: number): void {
     if (change !== this.#change) {
       this.#change = change;
       this.silent.clear();
@@ -44,16 +44,16 @@ export class Waves {
     while (this.#isOver && end < nodes.length) {
       const wave = nodes.slice(end, 2 * end + 1);
       end += wave.length;
-      for (const node of wave) if (!this.#isPast(node, headwayOf(node), nowMs)) this.#isOver = false;
+      for (const node of wave) if (!this.#isPast(node, progressOf(node), nowMs)) this.#isOver = false;
     }
     this.#begun = new Set(nodes.slice(0, end));
   }
 
-  #isPast(node: string, headway: Headway, nowMs: number): boolean {
-    if (headway !== "unheard") {
+  #isPast(node: string, progress: WaveProgress, nowMs: number): boolean {
+    if (progress !== "unheard") {
       this.#awaited.delete(node);
       this.silent.delete(node);
-      return headway === "over";
+      return progress === "over";
     }
     const sinceMs = this.#awaited.get(node) ?? nowMs;
     this.#awaited.set(node, sinceMs);

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { CellError, MINUTE, SECOND } from "../../../base/mod.ts";
 import { IS_SOAK } from "../../../base/testing/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
-import { FleetWorld } from "./testing/fleet_world.ts";
+import { SimulatedFleet } from "./testing/simulated_fleet.ts";
 import { type SimulatedAgent, wordOf } from "./testing/simulated_agent.ts";
 
 const SERVICES = ["alpha", "beta"];
@@ -10,19 +10,19 @@ const SERVICES = ["alpha", "beta"];
 const UNNOTICED_MS = 30 * SECOND;
 
 /** Each live node runs exactly its share of the release that the records name, and all nodes have the same plan. */
-function expectAsPlanned(world: FleetWorld): void {
-  const [first] = world.keepers;
+function expectAsPlanned(world: SimulatedFleet): void {
+  const [first] = world.fleetAgents;
   // A status shows the end of a roll-out a moment before the record has it.
   const isConcluded = ({ core }: SimulatedAgent) =>
     core.names().every((name) => core.plan(name)!.code.phase !== "rolling");
-  world.until(() => world.keepers.every(isConcluded), "the records conclude each roll-out", 10 * SECOND);
+  world.until(() => world.fleetAgents.every(isConcluded), "the records conclude each roll-out", 10 * SECOND);
   for (const service of first!.core.names()) {
     const { shares, releases: [release], size } = first!.core.plan(service)!;
     const planned = [...size.isStopped ? [] : shares].flatMap(([id, count]) =>
       Array(count).fill(`${world.byId(id).name} ${wordOf(release!.package)}`)
     );
     expect(world.running(service)).toEqual(planned.sort());
-    for (const { core, host, id } of world.keepers) {
+    for (const { core, host, id } of world.fleetAgents) {
       expect([...core.plan(service)!.shares]).toEqual([...shares]);
       expect(host.deployed.has(service)).toBe(shares.has(id));
     }
@@ -30,7 +30,7 @@ function expectAsPlanned(world: FleetWorld): void {
 }
 
 /** No order ends the last instance of a service that is to run, unless a crash has taken others that were counted on. */
-function keepOneUp(world: FleetWorld): void {
+function keepOneUp(world: SimulatedFleet): void {
   world.onEnd = (node, { service, isUp }) => {
     const { releases, size } = node.core.plan(service)!;
     if (!isUp || releases.length === 0 || size.isStopped || world.nowMs - world.crashedAtMs < UNNOTICED_MS) return;
@@ -38,7 +38,7 @@ function keepOneUp(world: FleetWorld): void {
   };
 }
 
-function disturb(world: FleetWorld, chance: Random, mayCrash: boolean): void {
+function disturb(world: SimulatedFleet, chance: Random, mayCrash: boolean): void {
   const { network } = world.gossip;
   const [node, other] = [chance.pick(world.nodes), chance.pick(world.nodes)];
   const half = world.nodes.filter(() => chance.withProbability(0.5)).map(({ gossip }) => gossip.address);
@@ -56,8 +56,8 @@ function disturb(world: FleetWorld, chance: Random, mayCrash: boolean): void {
   ])();
 }
 
-function command(world: FleetWorld, chance: Random, word: string): void {
-  const ready = world.keepers.filter(({ core, gossip }) => !core.spreader.isListening && !gossip.machine.isStalled);
+function command(world: SimulatedFleet, chance: Random, word: string): void {
+  const ready = world.fleetAgents.filter(({ core, gossip }) => !core.spreader.isListening && !gossip.machine.isStalled);
   if (ready.length === 0) return;
   const [node, service] = [chance.pick(ready), chance.pick(SERVICES)];
   const keep = chance.pick([1, 1, 2, 3, 6, "every-node"] as const);
@@ -87,7 +87,7 @@ function storm(seed: number): void {
   }));
   const skews = nodes.map(() => ({ offsetMs: chance.integer(-4, 4) * MINUTE, drift: chance.integer(-100, 100) / 1e6 }));
   const link = { loss: chance.pick([0, 0.05, 0.2]), duplication: 0.02, reordering: 0.1 };
-  const world = new FleetWorld({ seed, nodes, link, skew: (node) => skews[node]! });
+  const world = new SimulatedFleet({ seed, nodes, link, skew: (node) => skews[node]! });
   const mayCrash = chance.withProbability(0.7);
   keepOneUp(world);
   for (let step = 0; step < 30; step++) {
@@ -132,7 +132,7 @@ for (const [name, { change, word }] of Object.entries(CHANGES)) {
     let crashes = 0;
     for (let victim = 0; victim < 3; victim++) {
       for (let step = 1 + (IS_SOAK ? 0 : victim), hasCrashed = true; hasCrashed; step += IS_SOAK ? 1 : 4) {
-        const world = new FleetWorld({ nodes: 3 });
+        const world = new SimulatedFleet({ nodes: 3 });
         world.nodes[0]!.keep("alpha", "v1", { keep: 2 });
         world.settle();
         const nodes = [...new Set([...world.holders("alpha"), ...world.nodes])];

@@ -66,7 +66,7 @@ export interface SizeRecord extends Lineage {
   readonly idleMs: number | undefined;
   /** A record with the id of a release is stopped only without that release: a deploy ends a stop unless it is undone. */
   readonly isStopped: boolean;
-  /** Counts `cell restart`: a holder replaces its instances when it changes. */
+  /** Counts `cell restart`: a replica node replaces its instances when it changes. */
   readonly restarts: number;
   /** Whether `cell scale` has fixed the number against the autoscaler. */
   readonly isFixed: boolean;
@@ -74,8 +74,8 @@ export interface SizeRecord extends Lineage {
   readonly policy: Uint8Array;
 }
 
-/** A node's own word on which services it takes. The subject is empty. */
-export interface NodeOffer {
+/** A node's signed statement of which services it takes. The subject is empty. */
+export interface NodeSpec {
   readonly kind: "node";
   readonly region: string;
   readonly zone: string;
@@ -97,8 +97,8 @@ export interface Attempt {
   readonly reason: string;
 }
 
-/** A node's own word on what it has of a service. The subject is the service. */
-export interface Holding {
+/** A node's signed report of what it has of a service. The subject is the service; the record's kind is named `holding`. */
+export interface NodeStatus {
   readonly kind: "holding";
   /** False once the node has given the service up. */
   readonly isHeld: boolean;
@@ -111,7 +111,7 @@ export interface Holding {
   readonly size: VersionId;
   /** `restarts` of that record. */
   readonly restarts: number;
-  /** The replicas that placement gives the node, without the autoscaler's and without stand-ins. */
+  /** The replicas that placement gives the node, without the autoscaler's and without substitutes. */
   readonly share: number;
   readonly replicas: number;
   readonly up: number;
@@ -131,8 +131,8 @@ export interface Holding {
   readonly sinceMs: number;
 }
 
-/** The holding of a node that has nothing. */
-export const NOTHING: Holding = {
+/** The status of a node that has nothing. */
+export const EMPTY_STATUS: NodeStatus = {
   kind: "holding",
   isHeld: false,
   release: NO_VERSION,
@@ -164,7 +164,7 @@ export interface Conflict {
   readonly atMs: number;
 }
 
-/** A node's own word on a service for another part of the agent, such as its demand. It is never stored on a disk. */
+/** A node's signed note on a service for another part of the agent, such as its demand. It is never stored on a disk. */
 export interface Note {
   readonly kind: "note";
   /** Empty takes the note back. */
@@ -172,7 +172,7 @@ export interface Note {
 }
 
 /** The content of a record. */
-export type RecordBody = CodeRecord | SizeRecord | NodeOffer | Holding | Conflict | Note;
+export type RecordBody = CodeRecord | SizeRecord | NodeSpec | NodeStatus | Conflict | Note;
 
 /** A node that has written or signed a record. */
 export interface Author {

@@ -1,5 +1,5 @@
 import { SECOND } from "../../../base/mod.ts";
-import type { Setback } from "./errand.ts";
+import type { ActionFailure } from "./pending_action.ts";
 import type { Plan } from "./service_plan.ts";
 
 /** While no node runs the service, a node that has failed leaves the lease to the others for this long. */
@@ -9,25 +9,23 @@ const PAUSE_MS = 30 * SECOND;
  * Remembers that an `exactly-one` service has failed on this node after the node has given the lease up. Another try would
  * interrupt the instance on another node, so it waits for a new release, a new size, or the end of that instance.
  */
-export class LeasedFailure {
-  #setback: Setback | undefined;
+export class LeaseFailureBackoff {
+  #failure: ActionFailure | undefined;
   #goal = "";
   #untilMs = 0;
 
   /** Notes how the service fares while this node may run it. */
-  note(plan: Plan, setback: Setback | undefined, nowMs: number): void {
-    this.#setback = setback?.state === "failed" ? setback : undefined;
+  note(plan: Plan, failure: ActionFailure | undefined, nowMs: number): void {
+    this.#failure = failure?.state === "failed" ? failure : undefined;
     [this.#goal, this.#untilMs] = [goalOf(plan), nowMs + PAUSE_MS];
   }
 
   /** The failure that a node without the lease still reports. */
-  recall(plan: Plan, nowMs: number): Setback | undefined {
-    const isServed = plan.reports.values().some(({ isFresh, holding }) =>
-      isFresh && holding.hasLease && holding.up > 0
-    );
+  recall(plan: Plan, nowMs: number): ActionFailure | undefined {
+    const isServed = plan.reports.values().some(({ isFresh, status }) => isFresh && status.hasLease && status.up > 0);
     if (isServed) this.#untilMs = nowMs + PAUSE_MS;
-    if (goalOf(plan) !== this.#goal || nowMs >= this.#untilMs) this.#setback = undefined;
-    return this.#setback;
+    if (goalOf(plan) !== this.#goal || nowMs >= this.#untilMs) this.#failure = undefined;
+    return this.#failure;
   }
 }
 

@@ -8,8 +8,8 @@ import {
   type Release,
   type SizeRecord,
   type VersionId,
-} from "./fleet_records.ts";
-import { MOVES_MAX, RELEASES_KEPT } from "./record_bodies.ts";
+} from "./record_types.ts";
+import { MOVES_MAX, RELEASES_KEPT } from "./record_body_codec.ts";
 import type { Plan } from "./service_plan.ts";
 
 /** The settings in a size record. */

@@ -7,30 +7,30 @@ import type {
   UnfitNode,
 } from "../../../service/agent_api/mod.ts";
 import { SECOND, sum } from "../../../base/mod.ts";
-import { failsToRestart, type RolloutWatch } from "./rollout_watch.ts";
-import { obeys, type RosterNode, unfitness } from "./fleet_roster.ts";
+import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
+import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 import { areChosenUp, attemptOf, hasPassed, type Plan, type PlanContext } from "./service_plan.ts";
-import { SILENCE_MS_MAX } from "./waves.ts";
+import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
 const SILENT = `it has said nothing for ${SILENCE_MS_MAX / SECOND} s`;
 
 /** A service as commands see it. */
-export interface KeptReport {
+export interface ServiceStatusReport {
   readonly service: KeptService;
   /** Whether nothing more happens by itself soon. */
   readonly isSettled: boolean;
 }
 
-type Standing = readonly [state: HolderState, reason?: string];
+type StateAndReason = readonly [state: HolderState, reason?: string];
 
 /** Puts a plan and the nodes' reports into words. */
-export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext): KeptReport {
+export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanContext): ServiceStatusReport {
   const { service: name, size, shares, reports, releases } = plan;
-  const involved = [...context.roster.values()].filter(({ id, isLive, offer }) =>
-    shares.has(id) || (isLive && offer !== undefined && reports.get(id)?.holding.isHeld)
+  const involved = [...context.membership.values()].filter(({ id, isLive, spec }) =>
+    shares.has(id) || (isLive && spec !== undefined && reports.get(id)?.status.isHeld)
   );
-  const holders = involved.map((node) => holderOf(node, plan, watch, context.nowMs)).sort(byNode);
-  const isRollingOut = plan.trial !== undefined && watch.verdict(plan) === undefined;
+  const holders = involved.map((node) => holderOf(node, plan, tracker, context.nowMs)).sort(byNode);
+  const isRollingOut = plan.trial !== undefined && tracker.rolloutResult(plan) === undefined;
   const facts = {
     name,
     keep: size.keep,
@@ -54,9 +54,9 @@ export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext):
     conflicts: conflictsOf(plan, context),
   };
   const isComing = holders.some(({ state }) => state === "waiting" || state === "starting");
-  const isGoing = (areChosenUp(plan) || releases.length === 0) && context.nowMs < watch.surplusEndsAtMs &&
+  const isGoing = (areChosenUp(plan) || releases.length === 0) && context.nowMs < tracker.surplusEndsAtMs &&
     holders.some(({ nodeId, state, wanted }) =>
-      state === "leaving" || (state === "up" && reports.get(nodeId)!.holding.replicas > wanted)
+      state === "leaving" || (state === "up" && reports.get(nodeId)!.status.replicas > wanted)
     );
   const service = {
     ...facts,
@@ -67,16 +67,16 @@ export function reportOf(plan: Plan, watch: RolloutWatch, context: PlanContext):
 }
 
 /** The nodes that get no replica of a service, and why. */
-export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, { roster }: PlanContext): UnfitNode[] {
-  return [...roster.values()].flatMap((node) => {
+export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, { membership }: PlanContext): UnfitNode[] {
+  return [...membership.values()].flatMap((node) => {
     const reason = node.isLive ? unfitness(node, size.where, authors) : "is off";
     return reason === undefined ? [] : [{ node: node.name, reason }];
   }).sort(byNode);
 }
 
-function holderOf(node: RosterNode, plan: Plan, watch: RolloutWatch, nowMs: number): KeptHolder {
-  const { holding, isFresh = false } = plan.reports.get(node.id) ?? {};
-  const [state, reason] = standingOf(node, plan, watch, nowMs);
+function holderOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: number): KeptHolder {
+  const { status, isFresh = false } = plan.reports.get(node.id) ?? {};
+  const [state, reason] = stateOf(node, plan, tracker, nowMs);
   const replacedInMs = node.goneSinceMs + plan.size.replaceAfterMs - nowMs;
   return {
     node: node.name,
@@ -84,38 +84,38 @@ function holderOf(node: RosterNode, plan: Plan, watch: RolloutWatch, nowMs: numb
     state,
     reason: reason || null,
     wanted: plan.shares.get(node.id) ?? 0,
-    up: isFresh ? holding!.up : 0,
-    release: holding?.number || null,
-    hasData: holding?.hasData ?? false,
-    isTakenOver: holding?.isTakenOver ?? false,
+    up: isFresh ? status!.up : 0,
+    release: status?.number || null,
+    hasData: status?.hasData ?? false,
+    isTakenOver: status?.isTakenOver ?? false,
     replacedInMs: state === "missing" && replacedInMs !== Infinity ? Math.max(replacedInMs, 0) : null,
   };
 }
 
-function standingOf(node: RosterNode, plan: Plan, watch: RolloutWatch, nowMs: number): Standing {
+function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: number): StateAndReason {
   const { size, releases: [release], authors } = plan;
   if (!node.isLive) return ["missing"];
-  const stranger = authors.find((author) => !obeys(node, author));
-  if (stranger !== undefined) return ["skipped", `it does not have ${stranger.name} among its managers`];
+  const nonManager = authors.find((author) => !obeys(node, author));
+  if (nonManager !== undefined) return ["skipped", `it does not have ${nonManager.name} among its managers`];
   const share = plan.shares.get(node.id);
   if (share === undefined) return ["leaving"];
   const report = plan.reports.get(node.id);
-  const isLate = nowMs >= watch.silenceEndsAtMs;
+  const isLate = nowMs >= tracker.silenceEndsAtMs;
   const attempt = attemptOf(report, release);
-  // A setback under an earlier size is being tried again.
-  if (attempt !== undefined && report!.holding.size === size.id) {
+  // A failure under an earlier size is being tried again.
+  if (attempt !== undefined && report!.status.size === size.id) {
     return attempt.state === "standby"
       ? [isLate ? "skipped" : "waiting", attempt.reason]
       : [attempt.state, attempt.reason];
   }
-  if (!hasPassed(report, release) || report!.holding.size !== size.id) {
+  if (!hasPassed(report, release) || report!.status.size !== size.id) {
     const isSilent = plan.silent?.has(node.id) ||
-      (plan.trial === undefined ? isLate : watch.release.silent.has(node.id));
+      (plan.trial === undefined ? isLate : tracker.release.silent.has(node.id));
     return isSilent ? ["skipped", SILENT] : ["waiting"];
   }
-  const { restarts, isSettled, replicas } = report!.holding;
-  if (restarts !== size.restarts && watch.restart.silent.has(node.id)) return ["skipped", SILENT];
-  if (restarts !== size.restarts && (isSettled || !watch.restart.hasBegun(node.id))) {
+  const { restarts, isSettled, replicas } = report!.status;
+  if (restarts !== size.restarts && tracker.restart.silent.has(node.id)) return ["skipped", SILENT];
+  if (restarts !== size.restarts && (isSettled || !tracker.restart.hasBegun(node.id))) {
     const failing = plan.live.flatMap((id) => plan.reports.get(id) ?? []).find((one) => failsToRestart(one, size));
     return failing === undefined ? ["waiting"] : ["skipped", `its restart waits for that of ${failing.node.name}`];
   }
@@ -126,7 +126,7 @@ function standingOf(node: RosterNode, plan: Plan, watch: RolloutWatch, nowMs: nu
 function undoneOf({ code, failure, reports }: Plan): UndoneRelease | null {
   const node = failure?.node.name ?? code.failure?.node;
   if (node === undefined) return null;
-  const told = [...reports.values()].find((report) => report.node.name === node)?.holding.attempt;
+  const told = [...reports.values()].find((report) => report.node.name === node)?.status.attempt;
   return { release: code.lastNumber, node, reason: told?.release === code.id ? told.reason : code.failure!.reason };
 }
 
@@ -167,15 +167,15 @@ function problemsOf(
 
 function notesOf({ undone, release, conflicts, holders, byHand }: Facts, plan: Plan): string[] {
   const all = [...plan.reports.values()].sort((one, other) => (one.node.name < other.node.name ? -1 : 1));
-  const unused = all.filter(({ holding }) => !holding.isHeld && holding.hasData).map(({ node }) => node.name);
+  const unused = all.filter(({ status }) => !status.isHeld && status.hasData).map(({ node }) => node.name);
   const byHandText = release === null ? "not kept, but still deployed by hand" : "taken over from a deployment by hand";
-  const empty = all.filter(({ node, holding }) => node.isLive && holding.emptyAfter !== "");
+  const empty = all.filter(({ node, status }) => node.isLive && status.emptyAfter !== "");
   return [
     ...(undone === null || (release === null && byHand.length === 0)
       ? []
       : [`release ${undone.release} was undone: it failed on ${undone.node}`]),
     ...conflicts.map(({ node, change }) => `${change} of ${node} lost against a change made at the same time`),
-    ...empty.map(({ node, holding }) => `${node.name} started without the data on ${holding.emptyAfter}`),
+    ...empty.map(({ node, status }) => `${node.name} started without the data on ${status.emptyAfter}`),
     ...holders.filter(({ state }) => state === "leaving").map(({ node }) => `${node} ends when the others are up`),
     ...(unused.length === 0 ? [] : [`files in data/ on ${unused.join(", ")} are not in use`]),
     ...(byHand.length === 0 ? [] : [`${byHandText} on ${byHand.join(", ")}`]),
@@ -194,7 +194,7 @@ function orphanNotesOf({ service, code }: Plan, { records }: PlanContext): strin
 
 /** The names of the nodes on which the service was deployed by hand. */
 function takenOverOn({ reports }: Plan): string[] {
-  return [...reports.values()].filter(({ holding }) => holding.isTakenOver).map(({ node }) => node.name).sort();
+  return [...reports.values()].filter(({ status }) => status.isTakenOver).map(({ node }) => node.name).sort();
 }
 
 function byNode(one: { node: string }, other: { node: string }): number {

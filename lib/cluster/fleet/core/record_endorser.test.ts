@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { FleetWorld } from "./testing/fleet_world.ts";
-import { withHello } from "./testing/kept_hello_world.ts";
+import { SimulatedFleet } from "./testing/simulated_fleet.ts";
+import { withHello } from "./testing/hello_service_fixture.ts";
 import { packageOf, type SimulatedAgent } from "./testing/simulated_agent.ts";
 
 type Four = [SimulatedAgent, SimulatedAgent, SimulatedAgent, SimulatedAgent];
@@ -26,7 +26,7 @@ test("a node that fails on a finished release while it is cut off undoes it nowh
 });
 
 test("a deputy's signature starts no code on a node that refuses the author, also on one that joins later", () => {
-  const world = new FleetWorld({ nodes: [{}, ANN_ONLY, {}, ANN_ONLY], later: 1 });
+  const world = new SimulatedFleet({ nodes: [{}, ANN_ONLY, {}, ANN_ONLY], later: 1 });
   const [ann, , cid, dan] = world.nodes as Four;
   cid.keep("hello", "guest", { keep: "every-node" });
   world.settle();
@@ -64,8 +64,8 @@ test.each([["v2", [2, 1]], ["bad", [1]]])(
   },
 );
 
-test("a node that is cut off from the holders cannot change a service against their managers", () => {
-  const world = new FleetWorld({ nodes: [ANN_ONLY, ANN_ONLY, ANN_ONLY, {}] });
+test("a node that is cut off from the replica nodes cannot change a service against their managers", () => {
+  const world = new SimulatedFleet({ nodes: [ANN_ONLY, ANN_ONLY, ANN_ONLY, {}] });
   const [ann, , , dan] = world.nodes as Four;
   ann.keep("known", "v1", { keep: "every-node" });
   world.settle();
@@ -81,8 +81,8 @@ test("a node that is cut off from the holders cannot change a service against th
   expect(ann.status("hello").conflicts.map(({ node }) => node)).toContain("dan");
 });
 
-test("two authors whose holders refuse each other do not take turns", () => {
-  const world = new FleetWorld({ nodes: [ANN_ONLY, { managers: ["bob"] }] });
+test("two authors whose replica nodes refuse each other do not take turns", () => {
+  const world = new SimulatedFleet({ nodes: [ANN_ONLY, { managers: ["bob"] }] });
   world.gossip.network.partition([[world.nodes[0]!.gossip.address]]);
   world.run(30 * SECOND);
   for (const node of world.nodes) node.keep("hello", node.name);

@@ -9,14 +9,14 @@ import type { CargoSeam, DeploySeam } from "./seams.ts";
 /** A new release waits this long for changes of secrets, counted from its call, which has 30 s. */
 export const TRIAL_WAIT_MS_MAX = 20 * SECOND;
 /** A trial also ends by time alone. */
-const LOOK_MS_MAX = 500 * MS;
+const POLL_MS_MAX = 500 * MS;
 
 /**
  * Waits while a change of secrets is on trial. A new release would take its place, and its failure would bring the old secrets
  * back. A trial that every node has skipped is not waited for: the new release may be the cure. Returns warnings. Throws ABORTED
  * at `untilMs` of the steady clock.
  */
-export async function untilSecretsStand(
+export async function waitForSecretsRollout(
   fleet: Fleet,
   cargo: CargoSeam,
   service: string,
@@ -32,7 +32,7 @@ export async function untilSecretsStand(
     if (undone?.release === trial.number) return [`${service}: ${change} has failed on ${undone.node} and was undone`];
     if (!isRollingOut || isSettled) return [];
     if (performance.now() >= untilMs || fleet.ended.aborted) break;
-    await fleet.stepped.after(fleet.stepped.count, fleet.ended, LOOK_MS_MAX);
+    await fleet.stepped.after(fleet.stepped.count, fleet.ended, POLL_MS_MAX);
   }
   const advice = "Nothing was done; try again when cell status --all shows its end";
   throw new CellError("ABORTED", `changing ${service}: ${change} still rolls out. ${advice}`, { retryable: true });

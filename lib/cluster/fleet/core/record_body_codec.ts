@@ -4,13 +4,13 @@ import type {
   Attempt,
   CodeRecord,
   Conflict,
-  Holding,
   Lineage,
-  NodeOffer,
+  NodeSpec,
+  NodeStatus,
   RecordBody,
   Release,
   SizeRecord,
-} from "./fleet_records.ts";
+} from "./record_types.ts";
 
 /** Releases that a service remembers, beside one that is on trial. */
 export const RELEASES_KEPT = 5;
@@ -50,9 +50,9 @@ export function writeBody(writer: ByteWriter, body: RecordBody): void {
     case "size":
       return writeSize(writer, body);
     case "node":
-      return writeOffer(writer, body);
+      return writeNodeSpec(writer, body);
     case "holding":
-      return writeHolding(writer, body);
+      return writeNodeStatus(writer, body);
     case "note":
       return writeBytes(writer, body.bytes);
     case "code-conflict":
@@ -69,9 +69,9 @@ export function readBody(reader: ByteReader, kind: RecordBody["kind"]): RecordBo
     case "size":
       return readSize(reader);
     case "node":
-      return readOffer(reader);
+      return readNodeSpec(reader);
     case "holding":
-      return readHolding(reader);
+      return readNodeStatus(reader);
     case "note":
       return { kind, bytes: readBytes(reader, NOTE_BYTES_MAX) };
     case "code-conflict":
@@ -138,15 +138,15 @@ function readSize(reader: ByteReader): SizeRecord {
 }
 
 /** The capacity travels in thousandths, so that every node computes with the same number. */
-function writeOffer(writer: ByteWriter, offer: NodeOffer): void {
-  const thousandths = Math.min(Math.max(Math.round(offer.capacity * 1000), Math.sign(offer.capacity)), NONE_32);
-  writer.ascii(offer.region).ascii(offer.zone).ascii(offer.preset).uint32(thousandths).uint8(bitsOf([offer.isDrained]));
-  writeWords(writer, Object.entries(offer.labels).map(([key, value]) => `${key}=${value}`).sort());
-  writeWords(writer, offer.managers);
-  writeBytes(writer, offer.sealKey);
+function writeNodeSpec(writer: ByteWriter, spec: NodeSpec): void {
+  const thousandths = Math.min(Math.max(Math.round(spec.capacity * 1000), Math.sign(spec.capacity)), NONE_32);
+  writer.ascii(spec.region).ascii(spec.zone).ascii(spec.preset).uint32(thousandths).uint8(bitsOf([spec.isDrained]));
+  writeWords(writer, Object.entries(spec.labels).map(([key, value]) => `${key}=${value}`).sort());
+  writeWords(writer, spec.managers);
+  writeBytes(writer, spec.sealKey);
 }
 
-function readOffer(reader: ByteReader): NodeOffer {
+function readNodeSpec(reader: ByteReader): NodeSpec {
   const place = { region: readWord(reader), zone: readWord(reader), preset: readWord(reader) };
   const capacity = reader.uint32("the capacity") / 1000;
   const flags = readFlags(reader, ["isDrained"]);
@@ -156,20 +156,20 @@ function readOffer(reader: ByteReader): NodeOffer {
   return { kind: "node", ...place, capacity, ...flags, labels, managers, sealKey: readBytes(reader, 32) };
 }
 
-const HOLDING_FLAGS = ["isHeld", "isSettled", "isLeaving", "hasLease", "hasData", "isTakenOver", "isBack"] as const;
+const STATUS_FLAGS = ["isHeld", "isSettled", "isLeaving", "hasLease", "hasData", "isTakenOver", "isBack"] as const;
 
-function writeHolding(writer: ByteWriter, holding: Holding): void {
-  const { attempt } = holding;
-  writer.uint8(bitsOf(HOLDING_FLAGS.map((flag) => holding[flag]))).hex(holding.release).uint32(holding.number);
-  writer.hex(holding.size).uint32(holding.restarts).uint16(holding.share).uint16(holding.replicas).uint16(holding.up);
-  writer.uint48(holding.sinceMs).ascii(holding.emptyAfter).uint8(ATTEMPTS.indexOf(attempt?.state ?? "none"));
+function writeNodeStatus(writer: ByteWriter, status: NodeStatus): void {
+  const { attempt } = status;
+  writer.uint8(bitsOf(STATUS_FLAGS.map((flag) => status[flag]))).hex(status.release).uint32(status.number);
+  writer.hex(status.size).uint32(status.restarts).uint16(status.share).uint16(status.replicas).uint16(status.up);
+  writer.uint48(status.sinceMs).ascii(status.emptyAfter).uint8(ATTEMPTS.indexOf(attempt?.state ?? "none"));
   if (attempt !== undefined) writeText(writer.hex(attempt.release), attempt.reason, REASON_BYTES_MAX);
 }
 
-function readHolding(reader: ByteReader): Holding {
+function readNodeStatus(reader: ByteReader): NodeStatus {
   return {
     kind: "holding",
-    ...readFlags(reader, HOLDING_FLAGS),
+    ...readFlags(reader, STATUS_FLAGS),
     release: reader.hex(8, "the release"),
     number: reader.uint32("its number"),
     size: reader.hex(8, "the size"),

@@ -3,22 +3,22 @@
  * signature never makes a node run more than the author's would. A deputy signs where the author cannot, and the author takes
  * its record back when it returns.
  */
-import type { Author, CodeRecord, Holding, RecordBody, Signed } from "./fleet_records.ts";
-import { obeys, obeysAll, type RosterNode } from "./fleet_roster.ts";
-import { RELEASES_KEPT } from "./record_bodies.ts";
+import type { Author, CodeRecord, NodeStatus, RecordBody, Signed } from "./record_types.ts";
+import { type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
+import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
 import { hasAuthor, isSameBody, keyOf } from "./signed_record.ts";
 
 const KINDS = ["size", "code"] as const;
 
-/** A node that has a service, by its last word. It may be off or cut off. */
-export interface Holder {
-  readonly node: RosterNode;
-  readonly holding: Holding;
+/** A node that has a service, by its last status. It may be off or cut off. */
+export interface ReplicaNode {
+  readonly node: MemberNode;
+  readonly status: NodeStatus;
 }
 
 /** This node's part as author and as deputy. */
-export class Authorship {
+export class RecordEndorser {
   /** Records that this node has signed and another node has replaced, by key, until `reclaim` has looked at them. */
   readonly #displaced = new Map<string, Signed>();
 
@@ -33,7 +33,7 @@ export class Authorship {
 
   /**
    * Signs a deputy's outcome of this node's release, for the nodes that obey the author only. Writes a record again if a node
-   * has replaced it that its holders do not obey: that node may have been cut off, and have known no holder.
+   * has replaced it that its replica nodes do not obey: that node may have been cut off, and have known no replica node.
    */
   reclaim(service: string, context: PlanContext): void {
     const { records } = context;
@@ -51,32 +51,37 @@ export class Authorship {
   }
 
   /** Signs the end of a roll-out, and the records of a removed signer, if that falls to this node. */
-  endorse(plan: Plan, verdict: CodeRecord | undefined, { records, roster }: PlanContext): void {
+  endorse(plan: Plan, rolloutResult: CodeRecord | undefined, { records, membership }: PlanContext): void {
     for (const kind of KINDS) {
-      const [record, body] = [records.table.get(kind, plan.service)!, kind === "code" ? verdict : undefined];
+      const [record, body] = [records.table.get(kind, plan.service)!, kind === "code" ? rolloutResult : undefined];
       if (body === undefined && records.writers.get(record.writer)?.isVouched) continue;
-      if (deputyOf(authorsOf(record, records), plan, roster) === this.self) records.endorse(record, body);
+      if (deputyOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, body);
     }
   }
 }
 
 /** The nodes that have a service and take part in the fleet. */
-export function holdersOf(service: string, { records, roster }: PlanContext): Holder[] {
-  return records.table.group("holding", service).flatMap(({ writer, body: holding }) => {
-    const node = roster.get(writer);
-    return holding.isHeld && node?.offer !== undefined ? [{ node, holding }] : [];
+export function replicaNodesOf(service: string, { records, membership }: PlanContext): ReplicaNode[] {
+  return records.table.group("holding", service).flatMap(({ writer, body: status }) => {
+    const node = membership.get(writer);
+    return status.isHeld && node?.spec !== undefined ? [{ node, status }] : [];
   });
 }
 
 /**
  * The node that signs a record anew: its signer while that lives. Else it is a live node that obeys the record and is obeyed by
- * all other nodes that do. Holders come first, since a node that is new may lack the record. Undefined where there is none.
+ * all other nodes that do. Nodes that have the service come first, since a node that is new may lack the record.
+ * Undefined where there is none.
  */
-function deputyOf(authors: readonly Author[], { reports }: Plan, roster: PlanContext["roster"]): string | undefined {
+function deputyOf(
+  authors: readonly Author[],
+  { reports }: Plan,
+  membership: PlanContext["membership"],
+): string | undefined {
   const signer = authors[0]!.id;
-  if (roster.get(signer)?.isLive) return signer;
-  const followers = [...roster.values()].filter((node) => node.id !== signer && obeysAll(node, authors));
-  const rankOf = ({ id }: RosterNode): number => Number(reports.get(id)?.holding.isHeld !== true);
+  if (membership.get(signer)?.isLive) return signer;
+  const followers = [...membership.values()].filter((node) => node.id !== signer && obeysAll(node, authors));
+  const rankOf = ({ id }: MemberNode): number => Number(reports.get(id)?.status.isHeld !== true);
   const live = followers.filter(({ isLive }) => isLive)
     .sort((one, other) => rankOf(one) - rankOf(other) || (one.id < other.id ? -1 : 1));
   return live.find((deputy) => followers.every((node) => obeys(node, deputy)))?.id;
@@ -91,15 +96,15 @@ function isOutcomeOf(own: RecordBody, other: RecordBody): boolean {
 }
 
 /**
- * Whether a holder stands still at `own` because it does not obey `other`. The later record stays if each of the two has
- * holders that refuse the other one: else their authors would take turns without end.
+ * Whether a replica node stands still at `own` because it does not obey `other`. The later record stays if each of the two has
+ * replica nodes that refuse the other one: else their authors would take turns without end.
  */
 function isUsurped(own: Signed, other: Signed, context: PlanContext): boolean {
   const [ours, theirs] = [authorsOf(own, context.records), authorsOf(other, context.records)];
   const { body } = own;
-  const isAtOwn = ({ release, size }: Holding): boolean =>
+  const isAtOwn = ({ release, size }: NodeStatus): boolean =>
     body.kind === "code" ? body.releases.some(({ id }) => id === release) : body.kind === "size" && body.id === size;
-  const holders = holdersOf(own.subject, context);
-  return holders.some(({ node, holding }) => isAtOwn(holding) && obeysAll(node, ours) && !obeysAll(node, theirs)) &&
-    !holders.some(({ node }) => obeysAll(node, theirs) && !obeysAll(node, ours));
+  const replicaNodes = replicaNodesOf(own.subject, context);
+  return replicaNodes.some(({ node, status }) => isAtOwn(status) && obeysAll(node, ours) && !obeysAll(node, theirs)) &&
+    !replicaNodes.some(({ node }) => obeysAll(node, theirs) && !obeysAll(node, ours));
 }

@@ -1,5 +1,5 @@
 import { MS, SECOND } from "../../../../base/mod.ts";
-import { type Ending, type FleetHost, type LocalState, NO_VERSION, type Order, type Release } from "../mod.ts";
+import { type Ending, type LocalState, NO_VERSION, type Order, type Release, type SupervisorPort } from "../mod.ts";
 
 /** From an order to its package on the disk, from there to an instance that answers, and to one that is given up. */
 const FETCH_MS = 50 * MS;
@@ -25,7 +25,7 @@ export interface FakeInstance {
   isStale: boolean;
 }
 
-/** The machine that a `FakeHost` runs on. */
+/** The machine that a `FakeSupervisor` runs on. */
 export interface FakeMachine {
   /** Runs `act` later, unless the machine crashes before. */
   after(delayMs: number, act: () => void): void;
@@ -37,11 +37,11 @@ export interface FakeMachine {
   onStart(instance: FakeInstance): void;
   /** An instance is about to end by an order. */
   onEnd(instance: FakeInstance): void;
-  look(service: string): void;
+  requestReconcile(service: string): void;
 }
 
 /** A supervisor in a few lines: new instances come up before old ones go, and a candidate is observed. */
-export class FakeHost implements FleetHost {
+export class FakeSupervisor implements SupervisorPort {
   readonly deployed = new Map<string, Deployed>();
   /** Services with files in `data/`. */
   readonly data = new Set<string>();
@@ -160,7 +160,7 @@ export class FakeHost implements FleetHost {
     for (const instance of own()) if (!staying.has(instance) && (areUp || !instance.isUp)) this.#end(instance);
     const isTried = [...staying].every(({ code, isUp }) => isUp || code.id !== candidate?.id);
     if (isTried && candidate !== undefined) this.#observe(service, candidate);
-    this.machine.look(service);
+    this.machine.requestReconcile(service);
   }
 
   #start(service: string, code: Code): FakeInstance {

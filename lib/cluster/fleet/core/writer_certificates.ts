@@ -25,7 +25,7 @@ export interface FleetKeys {
  * The certificates of the nodes that have signed records. They are kept and passed on with the records, because a record
  * outlives its writer's membership: the laptop that deployed a service is off when a new node has to check that.
  */
-export class WriterBook {
+export class WriterCertificates {
   readonly #writers = new Map<string, RecordWriter>();
   /** The certificate of each member that was looked at last. */
   readonly #seen = new Map<string, Uint8Array>();
@@ -38,7 +38,7 @@ export class WriterBook {
     const certificate = this.keys.certificateOf(node);
     if (certificate !== undefined && certificate !== this.#seen.get(node)) {
       this.#seen.set(node, certificate);
-      this.offer(certificate);
+      this.accept(certificate);
     }
     return this.#writers.get(node);
   }
@@ -48,7 +48,7 @@ export class WriterBook {
   }
 
   /** Takes a certificate that another node has sent, if it is vouched for and better than the known one. */
-  offer(certificate: Uint8Array): void {
+  accept(certificate: Uint8Array): void {
     const writer = this.keys.identify(certificate);
     if (writer?.isVouched !== true) return;
     const known = this.#writers.get(writer.id);

@@ -1,4 +1,4 @@
-import type { CodeRecord, Conflict, Signed, SizeRecord } from "./fleet_records.ts";
+import type { CodeRecord, Conflict, Signed, SizeRecord } from "./record_types.ts";
 
 /**
  * The conflict of a record with the one that replaces it; undefined if the winner may descend from it. Two versions with one
