@@ -111,7 +111,7 @@ export class AgentFleet {
         this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
       current: (service) => this.fleet.current(service),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
-      keeps: (sha256) => this.fleet.shipments()?.some((shipment) => shipment.package === sha256) === true,
+      keeps: (sha256) => this.fleet.shipments()?.some((release) => release.package === sha256) === true,
       failedFirstOf: (service) => {
         const plan = this.fleet.session?.changes.current(service);
         return plan?.releases.length === 0 ? plan.code.id : undefined;

@@ -44,24 +44,24 @@ export class FleetArtifacts implements CargoSeam {
       self: () => ({ ...self(), sealKey: this.key.publicKey }),
       others: () => nodes().filter(({ id, isLive }) => isLive && id !== self().id),
       readersOf: (service: string) => {
-        const shipment = current(service);
-        return shipment === undefined ? [] : this.#readersOf(shipment);
+        const release = current(service);
+        return release === undefined ? [] : this.#readersOf(release);
       },
     };
     this.manager = new Cargo({ around: dependencies, packages: HOME_PACKAGES, folder: sealedFolder(), key: this.key });
   }
 
-  prepare(shipment: Shipment, { env, current }: Parameters<CargoSeam["prepare"]>[1]): Promise<Prepared> {
-    if (current === undefined) return this.change(shipment, { env, before: undefined, heirOf: shipment });
-    const envOf = shipment.settings === current.settings ? undefined : shipment;
-    return this.change(shipment, { env, envOf, before: { ...shipment, settings: current.settings } });
+  prepare(release: Shipment, { env, current }: Parameters<CargoSeam["prepare"]>[1]): Promise<Prepared> {
+    if (current === undefined) return this.change(release, { env, before: undefined, heirOf: release });
+    const envOf = release.settings === current.settings ? undefined : release;
+    return this.change(release, { env, envOf, before: { ...release, settings: current.settings } });
   }
 
   /** Seals a change of a release's settings, and has three nodes hold the result. */
-  async change(shipment: Shipment, change: Omit<SettingsChange, "service" | "readers">): Promise<Prepared> {
-    const { service } = shipment;
-    const settings = await this.manager.settings.seal({ ...change, service, readers: this.#readersOf(shipment) });
-    const spread = await this.manager.spread({ ...shipment, settings });
+  async change(release: Shipment, change: Omit<SettingsChange, "service" | "readers">): Promise<Prepared> {
+    const { service } = release;
+    const settings = await this.manager.settings.seal({ ...change, service, readers: this.#readersOf(release) });
+    const spread = await this.manager.spread({ ...release, settings });
     for (const { node, reason } of spread.refusals) {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
     }
@@ -84,17 +84,17 @@ export class FleetArtifacts implements CargoSeam {
     }
   }
 
-  async obtain(shipment: Shipment): Promise<Readonly<Record<string, string>>> {
-    await this.manager.obtain(shipment);
-    return shipment.settings === undefined ? {} : { [SEALED_VARIABLE]: shipment.settings };
+  async obtain(release: Shipment): Promise<Readonly<Record<string, string>>> {
+    await this.manager.obtain(release);
+    return release.settings === undefined ? {} : { [SEALED_VARIABLE]: release.settings };
   }
 
-  retain(shipments: readonly Shipment[]): void {
-    this.manager.retain(shipments.map((shipment) => {
-      const current = this.options.current(shipment.service);
+  retain(releases: readonly Shipment[]): void {
+    this.manager.retain(releases.map((release) => {
+      const current = this.options.current(release.service);
       return {
-        ...shipment,
-        isCurrent: current?.package === shipment.package && current.settings === shipment.settings,
+        ...release,
+        isCurrent: current?.package === release.package && current.settings === release.settings,
       };
     }));
   }
