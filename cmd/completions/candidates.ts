@@ -210,8 +210,8 @@ async function discoveredCandidates(): Promise<Candidate[]> {
 async function memberCompletion(action: string | undefined): Promise<{ candidates: Candidate[]; files: boolean }> {
   if (action === "recovery" || action === "holders") return { candidates: [], files: action === "recovery" };
   if (action !== "demote") return { candidates: await nodeCandidates(), files: false };
-  const holders = await ask((agent) => agent.holders()) ?? [];
-  return { candidates: holders.map(({ name }) => ({ value: name })), files: false };
+  const authorities = await ask((agent) => agent.holders()) ?? [];
+  return { candidates: authorities.map(({ name }) => ({ value: name })), files: false };
 }
 
 async function eventCandidates(): Promise<Candidate[]> {

@@ -5,7 +5,7 @@ import { onNode, onOption } from "../options/on_node_option.ts";
 
 /**
  * Sees to it that a role can do without the instances of a node that are about to be removed, all but `remaining`. Throws why
- * they have to stay: nothing has ended then. `agent` is the node's agent, `on` what the user calls the node.
+ * they have to stay: nothing has ended then. `agent` runs on that node, and `on` is what the user calls the node.
  */
 export async function decommissionRole(
   { roles }: Pick<Program, "roles">,

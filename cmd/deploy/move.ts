@@ -34,10 +34,10 @@ export function command(): AnyCommand {
       }
       await agent.move(service, from.id, to.id, leaveData === true);
       // The move has asked the source, so its word on data is fresh now.
-      const holders = (await agent.kept(service))?.holders ?? [];
+      const nodeStatuses = (await agent.kept(service))?.holders ?? [];
       if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);
       say(`${service} has moved from ${from.name} to ${to.name}: ${upText(await settleKept(agent, service))}`);
-      if (holders.some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
+      if (nodeStatuses.some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
         say(`its files stay on ${from.name}, in data/${service}`);
       }
     });

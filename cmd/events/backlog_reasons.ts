@@ -17,20 +17,20 @@ export type ServicesByNode = ReadonlyMap<string, readonly Pick<ServiceStatus, "n
 
 /** Adds the reasons. Only the nodes of handlers that stand still are asked. */
 export async function withReasons(
-  nucleus: AgentClient,
+  agent: AgentClient,
   handlers: readonly HandlerStatus[],
   parties: readonly EventParty[],
 ): Promise<ExplainedStatus[]> {
   const names = new Set(handlers.filter(standsStill).flatMap((row) => partiesOf(row, parties)).map(({ node }) => node));
-  const members = names.size === 0 ? [] : (await nucleus.members()).filter(({ name }) => names.has(name));
+  const members = names.size === 0 ? [] : (await agent.members()).filter(({ name }) => names.has(name));
   const services = new Map<string, ServiceStatus[] | "away">([...names].map((name) => [name, "away"]));
   const others = answeringMembers(members.filter(({ isSelf }) => !isSelf));
-  for (const { member, value } of await askNodes(others, (agent) => agent.status())) {
+  for (const { member, value } of await askNodes(others, (remote) => remote.status())) {
     if (value === undefined) services.delete(member.name);
     else services.set(member.name, value.services);
   }
   const self = members.find(({ isSelf }) => isSelf);
-  if (self !== undefined) services.set(self.name, (await nucleus.status()).services);
+  if (self !== undefined) services.set(self.name, (await agent.status()).services);
   return handlers.map((row) => ({ ...row, reason: waitReason(row, parties, services) }));
 }
 

@@ -32,9 +32,9 @@ export function command(): AnyCommand {
       if (isStdin && words.length > 1) {
         throw new UsageError('"-" takes the events from stdin: give no fields beside it');
       }
-      await using nucleus = await connectToAgent();
-      const agent = openService(NUCLEUS, PUBLISHING);
-      const publisher = new EventPublisher(agent);
+      await using agent = await connectToAgent();
+      const publishingService = openService(NUCLEUS, PUBLISHING);
+      const publisher = new EventPublisher(publishingService);
       let handlersMax: number | undefined;
       const show = ({ id, handlers }: Published): Promise<void> => {
         handlersMax = Math.max(handlersMax ?? 0, handlers.length);
@@ -47,10 +47,10 @@ export function command(): AnyCommand {
             await publisher.publish(name, eventOfArguments(name, words, await publisher.known(name), warnOnce)),
           );}
       } finally {
-        await agent.close();
+        await publishingService.close();
       }
       if (handlersMax !== 0 || json) return;
-      const handled = readParties(await nucleus.eventParties()).flatMap(({ handles }) => Object.values(handles));
+      const handled = readParties(await agent.eventParties()).flatMap(({ handles }) => Object.values(handles));
       const names = [...new Set(handled.map(({ on }) => on))];
       say(
         names.includes(name)

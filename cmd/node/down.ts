@@ -77,7 +77,7 @@ function signalEnd(pid: number): void {
 
 /** A process that is to end, and a name that it has. */
 interface Ending {
-  readonly holder: NameOwner;
+  readonly owner: NameOwner;
   readonly pid: number;
   readonly startTicks: number | undefined;
 }
@@ -85,7 +85,7 @@ interface Ending {
 function processesOf(named: readonly NameOwner[]): Ending[] {
   return named.flatMap((owner) => {
     const { pid } = owner;
-    return pid === undefined ? [] : [{ holder: owner, pid, startTicks: processEntry(pid)?.startTicks }];
+    return pid === undefined ? [] : [{ owner, pid, startTicks: processEntry(pid)?.startTicks }];
   });
 }
 
@@ -98,7 +98,7 @@ async function untilGone(ending: readonly Ending[], hold: () => NameOwner[]): Pr
   const startedAt = performance.now();
   const left = (): NameOwner[] => {
     const held = hold();
-    const nameless = ending.filter(({ pid, startTicks }) => isRunning(pid, startTicks)).map(({ holder }) => holder)
+    const nameless = ending.filter(({ pid, startTicks }) => isRunning(pid, startTicks)).map(({ owner }) => owner)
       .filter(({ instance }) => held.every((other) => other.instance !== instance));
     return [...held, ...nameless];
   };

@@ -11,12 +11,12 @@ import { MIXED_ADVICE, mixedReleases, mixedText } from "./mixed_releases.ts";
 import { askFleet } from "../deploy/kept/fleet_queries.ts";
 import { refusedText, tooOldText } from "./fleet_status_lines.ts";
 
-/** The verdict of `cell health --all`. Warnings do not make a cluster unhealthy. */
+/** The result of `cell health --all`. Warnings do not make a cluster unhealthy. */
 export interface ClusterHealth extends Health {
   warnings: string[];
 }
 
-/** A node's own verdict, and what is deployed on it. */
+/** A node's own health, and what is deployed on it. */
 type NodeReport = NodeStatus & { readonly health: Health };
 
 /** Asks every node, and adds what only the cluster knows. `roles` differ between versions, and are not compared. */

@@ -41,7 +41,7 @@ export function command({ roles }: Program): AnyCommand {
     });
 }
 
-/** The cluster cannot be judged without the agent of this node: its silence is the verdict then. */
+/** The cluster cannot be judged without the agent of this node: its silence is the result then. */
 async function askCluster(roles: readonly string[]): Promise<Health & { warnings: string[] }> {
   const { clusterHealth } = await import("./cluster_health.ts");
   try {
@@ -76,7 +76,7 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
   }
 }
 
-/** The verdict on an agent that is absent or hangs. Any other error is thrown again. */
+/** The health of an agent that is absent or hangs. Any other error is thrown again. */
 function unanswered(error: unknown): Health & { warnings: string[] } {
   if (!(error instanceof CellError) || !UNANSWERED.has(error.code)) throw error;
   return {

@@ -65,7 +65,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** Ends a runner that hangs in a macro, and throws `error`. A runner that has ended by itself keeps its verdict. */
+/** Ends a runner that hangs in a macro, and throws `error`. A runner that has ended by itself keeps its result. */
 async function giveUp(runner: Bun.Subprocess, error: unknown): Promise<string[]> {
   if (runner.exitCode !== null || runner.signalCode !== null) return [];
   new ProcessTree(runner).signal("SIGKILL");

@@ -13,7 +13,7 @@ export class ProgressLine {
   readonly #said = new Set<string>();
   #shown = "";
 
-  /** Shows what is going on now, in the place of what was shown before. A log gets one line for the same `warning`. */
+  /** Shows what is going on now, in the place of what was shown before. A log gets one line for the same `key`. */
   update(text: string, key = text): void {
     if (text === this.#shown) return;
     this.#shown = text;

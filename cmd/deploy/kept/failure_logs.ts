@@ -13,7 +13,7 @@ const ANSWER_MS_MAX = 10 * SECOND;
 export async function withFailureLogs(kept: KeptService, release?: number): Promise<KeptService> {
   const { name, undone } = kept;
   const asked = kept.holders.filter(({ state, reason }) => state === "failed" && reason !== null).slice(0, ASKED_MAX);
-  const holders = Promise.all(
+  const nodeStatuses = Promise.all(
     kept.holders.map(async (nodeStatus) =>
       asked.includes(nodeStatus)
         ? { ...nodeStatus, reason: await wholeReason(name, nodeStatus.node, nodeStatus.reason!) }
@@ -24,7 +24,7 @@ export async function withFailureLogs(kept: KeptService, release?: number): Prom
   return {
     ...kept,
     undone: isOwn ? { ...undone, reason: await wholeReason(name, undone.node, undone.reason) } : undone,
-    holders: await holders,
+    holders: await nodeStatuses,
   };
 }
 

@@ -17,7 +17,7 @@ export async function findKept(agent: AgentClient, service: string): Promise<Kep
 }
 
 /**
- * Whether a command about `service` means the cluster. `agent` is the agent that it goes to. Throws UsageError for a kept
+ * Whether a command about `service` means the cluster. The command goes to `agent`. Throws UsageError for a kept
  * service with `--on`: the command would act on all nodes, and the user has named one.
  */
 export async function meansCluster(agent: AgentClient, service: string, on: string | undefined): Promise<boolean> {

@@ -35,7 +35,7 @@ export interface Gateway {
 
 /** The result of starting a part. */
 export interface StartedPart {
-  /** Answers the part's methods in `../role_api.ts`. */
+  /** Answers the part's methods in `role_api.ts`. */
   readonly methods?: object;
   /** Called after the listeners have closed. Ends within a bound of its own. */
   stop?(): Promise<void> | void;

@@ -109,10 +109,10 @@ function serviceRow(name: string, { rows, places: reported, work, kept, troubles
 
 /** The nodes that should run a kept service and have nothing of it. */
 function emptyPlaces(kept: KeptService | undefined, reported: readonly Place[]): Place[] {
-  const holders = kept?.holders.filter(({ node, wanted }) =>
+  const nodeStatuses = kept?.holders.filter(({ node, wanted }) =>
     wanted > 0 && reported.every((place) => place.node !== node)
   );
-  return (holders ?? []).map(({ node, state, wanted }) => (
+  return (nodeStatuses ?? []).map(({ node, state, wanted }) => (
     { service: kept!.name, node, state, level: "off", up: 0, wanted, releases: [], reason: null }
   ));
 }

@@ -27,7 +27,7 @@ export interface LogFilter {
   maySee(service: string): boolean;
 }
 
-/** The part of the survey that a feed needs. */
+/** The part of the poller that a feed needs. */
 export interface LogSource {
   nodes(): readonly Pick<NodeFacts, "member" | "report">[];
   logs(member: Member, query: LogQuery, signal: AbortSignal): AsyncIterable<RemoteLogLine>;

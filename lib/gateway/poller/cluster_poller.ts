@@ -14,7 +14,7 @@ const HERE_MS = 5 * SECOND;
 /** Between two polls of another node otherwise: one point of the graphs. */
 const THERE_MS = 10 * SECOND;
 /** Each costs a connection. Further nodes are shown as gossip knows them, without figures. */
-const SURVEYED_NODES_MAX = 64;
+const POLLED_NODES_MAX = 64;
 /** The counters of this node's processes do not wait longer for an agent that hangs. */
 const AGENT_MS_MAX = 1 * SECOND;
 const AGENT_SILENT = "Its agent does not answer: cell logs nucleus";
@@ -25,7 +25,7 @@ export type ReportListener = (report: NodeReport, ended: readonly ProcessReading
 
 interface Other {
   readonly remote: RemoteNode;
-  readonly survey: NodeReportTracker;
+  readonly tracker: NodeReportTracker;
   askedAtMs: number;
   isAsked: boolean;
 }
@@ -70,8 +70,8 @@ export class ClusterPoller {
     // The view keeps the age that a member's state had when it changed.
     const fresh = new Map(this.#members.map((member) => [`${member.id} ${member.state}`, member]));
     return this.view.state.members.map((member) => {
-      const poller = member.isSelf ? this.#here : this.#others.get(member.id)?.survey ?? new NodeReportTracker();
-      return poller.facts(fresh.get(`${member.id} ${member.state}`) ?? member, nowMs);
+      const tracker = member.isSelf ? this.#here : this.#others.get(member.id)?.tracker ?? new NodeReportTracker();
+      return tracker.facts(fresh.get(`${member.id} ${member.state}`) ?? member, nowMs);
     });
   }
 
@@ -124,9 +124,9 @@ export class ClusterPoller {
       if (member === undefined) this.#others.delete(id);
     }
     return members.filter(({ state }) => state !== "failed").flatMap(({ id }) => {
-      if (!this.#others.has(id) && this.#others.size < SURVEYED_NODES_MAX) {
-        const poller = new NodeReportTracker();
-        this.#others.set(id, { remote: new RemoteNode(id), survey: poller, askedAtMs: -Infinity, isAsked: false });
+      if (!this.#others.has(id) && this.#others.size < POLLED_NODES_MAX) {
+        const tracker = new NodeReportTracker();
+        this.#others.set(id, { remote: new RemoteNode(id), tracker, askedAtMs: -Infinity, isAsked: false });
       }
       return this.#others.get(id) ?? [];
     });
@@ -135,11 +135,11 @@ export class ClusterPoller {
   async #pollThere(other: Other, nowMs: number): Promise<void> {
     other.isAsked = true;
     other.askedAtMs = nowMs;
-    other.survey.onAsked(nowMs);
+    other.tracker.onAsked(nowMs);
     try {
-      other.survey.onReport(await other.remote.report(), [], performance.now());
+      other.tracker.onReport(await other.remote.report(), [], performance.now());
     } catch (error) {
-      other.survey.onError(toCellError(error));
+      other.tracker.onError(toCellError(error));
     } finally {
       other.isAsked = false;
     }

@@ -23,7 +23,7 @@ export interface Objection {
 }
 
 /** A file or folder that is there. */
-export interface Found {
+export interface InspectedPath {
   /** Undefined if it counts. */
   readonly objection: Objection | undefined;
   /** Whether it belongs to one of the users that count. */
@@ -42,7 +42,7 @@ export function usersThatCount(source: string): ReadonlySet<number> {
 }
 
 /** Looks at a path; undefined if nothing is there that this user can reach. */
-export function inspectPath(path: string, users: ReadonlySet<number>): Found | undefined {
+export function inspectPath(path: string, users: ReadonlySet<number>): InspectedPath | undefined {
   try {
     const stats = statSync(path, { throwIfNoEntry: false });
     return stats && { objection: objectionTo(path, stats, users), isOwn: users.has(stats.uid) };

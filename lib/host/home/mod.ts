@@ -1,8 +1,8 @@
 /**
  * `$CELL_HOME`, the folder that all of one user's Cell processes on a machine share, and what its files mean.
  *
- *     node.toml     who this node is: id, name, place, network settings      node_file.ts
- *     run/          a lock and a socket for each name that is served         service_names/name_lock.ts, service_names/claim_name.ts, holders.ts
+ *     node.toml     who this node is: id, name, location, network settings   node_config/
+ *     run/          a lock and a socket for each name that is served         service_names/
  *     keys/         the user's secret and the node's identity                local_secret.ts
  *     packages/ logs/ data/ cache/ state.db swaps.json scaling.json          home_paths.ts has the paths
  *

@@ -51,11 +51,11 @@ export function examineLimits(facts: LimitFacts): Finding {
 }
 
 function causeOf(
-  { delegation: { obstacle }, hasAgent }: LimitFacts,
+  { delegation: { problem }, hasAgent }: LimitFacts,
   missing: readonly string[],
 ): readonly [string, string] {
-  if (!hasAgent && obstacle !== "absent") return ["an agent started from here gets no full control group", UNIT];
-  if (obstacle !== undefined) return OBSTACLES[obstacle];
+  if (!hasAgent && problem !== "absent") return ["an agent started from here gets no full control group", UNIT];
+  if (problem !== undefined) return OBSTACLES[problem];
   const cure = "a user's unit gets a controller only if `user@.service` has `Delegate=memory cpu pids`";
   return [`the agent's control group lacks ${missing.join(" and ")}`, cure];
 }

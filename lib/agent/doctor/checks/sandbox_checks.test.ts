@@ -63,7 +63,7 @@ test("Raspberry Pi OS is told to switch the memory controller on", () => {
 });
 
 test("a missing delegation is a warning once a service has limits", () => {
-  const facts: LimitFacts = { ...UNIT, delegation: { controllers: [], obstacle: "not delegated" } };
+  const facts: LimitFacts = { ...UNIT, delegation: { controllers: [], problem: "not delegated" } };
   const told = {
     found: expect.stringContaining("CPU is not limited"),
     advice: expect.stringContaining("Delegate=yes"),

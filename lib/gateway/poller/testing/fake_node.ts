@@ -38,8 +38,8 @@ export function fakeReport(readings: readonly ProcessReading[], changes: Partial
 }
 
 /** The service hello, kept twice. `holders` gives the state on each node. */
-export function fakeKept(holders: { [node: string]: KeptHolder["state"] } = {}, problems: string[] = []): KeptService {
-  const parts = Object.entries(holders).map(([node, state]): KeptHolder => {
+export function fakeKept(states: { [node: string]: KeptHolder["state"] } = {}, problems: string[] = []): KeptService {
+  const parts = Object.entries(states).map(([node, state]): KeptHolder => {
     const facts = { reason: null, release: 1, hasData: false, isTakenOver: false, replacedInMs: null };
     return { node, nodeId: node, state, wanted: 1, up: state === "up" ? 1 : 0, ...facts };
   });

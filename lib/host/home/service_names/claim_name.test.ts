@@ -38,9 +38,9 @@ for await (const line of console) {
 
 /** A process that looks who holds names, without a pause. */
 const LOOKER = `
-import { holders } from ${JSON.stringify(join(import.meta.dir, "name_owners.ts"))};
+import { nameOwners } from ${JSON.stringify(join(import.meta.dir, "name_owners.ts"))};
 for (let round = 0; round < 1e6; round++) {
-  holders();
+  nameOwners();
   if (round === 10) console.log("looking");
 }
 `;

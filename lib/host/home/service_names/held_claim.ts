@@ -81,7 +81,7 @@ export class HeldClaim implements Claim {
     id: InstanceId,
     private readonly paths: NamePaths,
     lockFd: number,
-    private holding: "owned" | "inherited",
+    private ownership: "owned" | "inherited",
     readonly origin: InstanceOrigin | undefined,
   ) {
     this.name = id.service;
@@ -89,7 +89,7 @@ export class HeldClaim implements Claim {
     this.number = id.number;
     this.socket = paths.socket;
     this.#lockFd = lockFd;
-    this.#unmark = holding === "inherited" ? markProcess(this.instance) : () => {};
+    this.#unmark = ownership === "inherited" ? markProcess(this.instance) : () => {};
   }
 
   get lockFd(): number {
@@ -131,7 +131,7 @@ export class HeldClaim implements Claim {
     }
     closeSync(this.#lockFd);
     this.#lockFd = lockFd;
-    this.holding = "owned";
+    this.ownership = "owned";
     return true;
   }
 
@@ -140,7 +140,7 @@ export class HeldClaim implements Claim {
     this.#isHeld = false;
     // Somebody may have emptied the directory, and a successor may have taken the name: then it is not ours to remove.
     if (isStillThere(this.#lockFd, this.paths.lock)) {
-      if (this.holding === "owned") removeStaleFiles(this.paths);
+      if (this.ownership === "owned") removeStaleFiles(this.paths);
       else unlessReadOnly(() => removeSocket(this.paths.socket));
     }
     closeSync(this.#lockFd);

@@ -15,8 +15,8 @@ export type Controller = typeof CONTROLLERS[number];
 
 /** The control group that an agent may divide, or why there is none. */
 export type Delegation =
-  | { readonly folder: string; readonly controllers: readonly Controller[]; readonly obstacle?: undefined }
-  | { readonly folder?: undefined; readonly controllers: readonly Controller[]; readonly obstacle: DelegationProblem };
+  | { readonly folder: string; readonly controllers: readonly Controller[]; readonly problem?: undefined }
+  | { readonly folder?: undefined; readonly controllers: readonly Controller[]; readonly problem: DelegationProblem };
 
 /** "absent": the machine does not use cgroup v2. "shared": other programs run in the group. */
 export type DelegationProblem = "absent" | "read-only" | "shared" | "not delegated";
@@ -26,7 +26,7 @@ export type DelegationProblem = "absent" | "read-only" | "shared" | "not delegat
  * a user can write that of their terminal. `root` is the folder in which /proc, /sys and /run lie.
  */
 export function delegationOf(pid: number, home: string, root = "/"): Delegation {
-  const none = (problem: DelegationProblem): Delegation => ({ controllers: [], obstacle: problem });
+  const none = (problem: DelegationProblem): Delegation => ({ controllers: [], problem });
   const own = groupOf(pid, root);
   if (own === undefined) return none("absent");
   const folder = basename(own) === AGENT_GROUP ? dirname(own) : own;

@@ -100,7 +100,7 @@ export class Limiter {
       }
     } catch (error) {
       this.options.log(`warn: dividing ${folder}: ${toCellError(error).message}; the agent keeps limits itself`);
-      this.#delegation = { controllers: [], obstacle: "read-only" };
+      this.#delegation = { controllers: [], problem: "read-only" };
       return undefined;
     }
     this.#isDivided = true;

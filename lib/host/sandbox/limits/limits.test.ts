@@ -68,14 +68,14 @@ test.each(["/cell", "/cell/agent"])("an agent alone in %s may divide /cell", (pa
 });
 
 test("a group with another program, one that systemd manages, and version 1 are left alone", async () => {
-  const problemOn = (root: string) => delegationOf(process.pid, scratch, root).obstacle;
+  const problemOn = (root: string) => delegationOf(process.pid, scratch, root).problem;
   expect(problemOn(folderWith({ [`proc/${process.pid}/cgroup`]: "4:memory:/cell\n0::/\n" }))).toBe("absent");
   const terminal = "/user@1000.service/no-unit";
   expect(problemOn(machineWith(terminal, [process.pid], { "run/systemd/system/x": "" }))).toBe("not delegated");
   await using agent = Bun.spawn(["cat"], { stdin: "pipe", detached: true });
   await using other = Bun.spawn(["cat"], { stdin: "pipe", detached: true });
   const root = machineWith("/cell", [agent.pid, other.pid], { [`proc/${agent.pid}/cgroup`]: "0::/cell\n" });
-  expect(delegationOf(agent.pid, scratch, root).obstacle).toBe("shared");
+  expect(delegationOf(agent.pid, scratch, root).problem).toBe("shared");
 });
 
 test("the agent leaves its group before it hands controllers on, and only for a worker with limits", () => {
