@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { SECOND } from "../../lib/base/mod.ts";
-import { KeptLease, type StoreClient, takeLock } from "../../lib/store/client/mod.ts";
+import { RenewingLease, type StoreClient, takeLock } from "../../lib/store/client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { formatDuration, parseDuration } from "../options/duration.ts";
 import { EXIT } from "../cli/exit_code.ts";
@@ -38,7 +38,7 @@ export function command(program: Program): AnyCommand {
     .action(async (name, words, { ttl = TTL_MS, wait }) => {
       const signals = new SignalRelay();
       await withStore(program, async (store) => {
-        const lease = await KeptLease.get(store, ttl);
+        const lease = await RenewingLease.get(store, ttl);
         try {
           const fence = await waitForLock(store, name, lease, wait === false ? 0 : wait, signals);
           process.exitCode = await runLocked(words, fence, lease, signals);
@@ -53,7 +53,7 @@ export function command(program: Program): AnyCommand {
 async function waitForLock(
   store: StoreClient,
   name: string,
-  lease: KeptLease,
+  lease: RenewingLease,
   waitMs: number | undefined,
   signals: SignalRelay,
 ): Promise<number> {

@@ -96,7 +96,7 @@ export class Roster {
   /** If this member leads and its disk is nearly full, hands leadership to a voter that has room, if there is one. */
   async handOverWithoutRoom(): Promise<void> {
     const { member } = this;
-    if (!member.hasReplica || !member.replica.isLeader || member.replica.hasRoom) return;
+    if (!member.hasReplica || !member.replica.isLeader || member.replica.hasHeadroom) return;
     await this.handOver((id) => member.links.of(id)?.introduction.is_full !== true);
   }
 

@@ -5,14 +5,14 @@ import { answerByMs } from "./callers.ts";
 import { type Departure, MemberLife, type MemberOptions } from "./member_life.ts";
 import { type Introduction, MemberLinks } from "./member_links.ts";
 import { obstacleOf } from "./obstacle.ts";
-import { Commands, type Replica } from "./replica/mod.ts";
+import { CommandSubmitter, type Replica } from "./replica/mod.ts";
 import type * as Api from "./role_api.ts";
 import { Rivals } from "./rivals.ts";
 
 /** A member of the cluster's store, as the services of the role see it. */
 export class StoreMember {
   readonly links: MemberLinks;
-  readonly commands: Commands;
+  readonly commands: CommandSubmitter;
   readonly rivals: Rivals;
   /** Rung when the store has changed. */
   readonly changes = new Notifier();
@@ -26,10 +26,10 @@ export class StoreMember {
     const { schema, instance, folder } = options;
     this.links = new MemberLinks({ schema, instance, onLink: () => this.#life.notify() });
     this.rivals = new Rivals(folder, this.links);
-    this.commands = new Commands(() => this.replica, {
+    this.commands = new CommandSubmitter(() => this.replica, {
       submit: (leader, submission) => this.links.submit(leader, submission),
       keepAlive: (leader, leases) => this.links.call(leader, "keep_leases", leases) as Promise<number[]>,
-      obstacle: () => this.obstacle(),
+      diagnosis: () => this.obstacle(),
     });
     const { commands, links, rivals } = this;
     this.#life = new MemberLife(options, {
@@ -72,7 +72,7 @@ export class StoreMember {
       ...(member === undefined ? {} : { member }),
       ...(group === undefined ? {} : { group }),
       ...(leader === undefined ? {} : { leader }),
-      ...(replica.hasRoom ? {} : { is_full: true }),
+      ...(replica.hasHeadroom ? {} : { is_full: true }),
     };
   }
 

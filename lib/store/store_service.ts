@@ -6,7 +6,7 @@ import {
   enterQueue,
   lockKey,
   noLease,
-  placeInQueue,
+  positionInQueue,
   type Transaction,
 } from "./kv/mod.ts";
 import { answerByMs, callerName } from "./callers.ts";
@@ -123,9 +123,9 @@ export class StoreService {
     >;
     const waiting = results.at(-1);
     const key = lockKey(prefix, lease);
-    const place = waiting?.kind === "range" ? placeInQueue(waiting, key) : undefined;
-    if (place === undefined) throw noLease(lease);
-    return { key, fence: place.fence, ...(place.waitsFor === undefined ? {} : { waits_for: place.waitsFor }) };
+    const position = waiting?.kind === "range" ? positionInQueue(waiting, key) : undefined;
+    if (position === undefined) throw noLease(lease);
+    return { key, fence: position.fence, ...(position.waitsFor === undefined ? {} : { waits_for: position.waitsFor }) };
   }
 
   async session({ lease = 0 }: Parameters<typeof Api.session>[0]): ReturnType<typeof Api.session> {

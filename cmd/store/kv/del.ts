@@ -1,5 +1,5 @@
 import { counted } from "../../../lib/base/mod.ts";
-import { deleteAll } from "../../../lib/store/client/mod.ts";
+import { deletePrefix } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
@@ -29,7 +29,7 @@ export function delCommand(program: Program): AnyCommand {
       }
       const keys = all ? { prefix: "" } : selectedKeys(key, prefix);
       await withStore(program, async (store) => {
-        const deleted = await ("prefix" in keys ? deleteAll(store, keys.prefix) : store.delete(keys));
+        const deleted = await ("prefix" in keys ? deletePrefix(store, keys.prefix) : store.delete(keys));
         if (json) await printJson(deleted);
         if (key !== undefined && deleted.count === 0) throw noKey(key);
         if (key === undefined) say(`${counted(deleted.count, "key")} deleted`);

@@ -3,8 +3,8 @@ import { fromJson, parseJson } from "../../../lib/schema/json/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import {
   type CountingOperation,
-  countInTxn,
   type OperationResult,
+  runCounterTransaction,
   type StoreClient,
   type txn as txnMethod,
 } from "../../../lib/store/client/mod.ts";
@@ -77,7 +77,11 @@ async function transact(
   { if: conditions = [], then = [], else: otherwise = [] }: Omit<Txn, "then"> & { then?: CountingOperation[] },
 ): Promise<Outcome> {
   if (then.length + otherwise.length === 0) throw new UsageError("the transaction has no operation, such as get KEY");
-  const { succeeded, revision, results, sums } = await countInTxn(store, { if: conditions, then, else: otherwise });
+  const { succeeded, revision, results, sums } = await runCounterTransaction(store, {
+    if: conditions,
+    then,
+    else: otherwise,
+  });
   const operations = succeeded ? then : otherwise;
   return {
     succeeded,

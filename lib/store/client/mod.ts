@@ -1,6 +1,6 @@
 /**
  * The client of the replicated store (`lib/store`), for the commands `cell kv`, `cell lock` and `cell consensus`.
- * The store answers calls like any service. This room hides the failure of a member, because a shell sees only one exit
+ * The store answers calls like any service. This module hides the failure of a member, because a shell sees only one exit
  * code.
  *
  * **A write happens once** (`StoreClient`). When the member that was called dies, nobody knows whether it has passed
@@ -12,22 +12,22 @@
  * round trip. The store ends the oldest session when there are too many. A write that is repeated after that must be
  * refused, but it would look like the first one of a new session, and be done twice.
  *
- * **A member that hangs is left alone** (`SingleMembers`). A service's client gives its calls to the nearest instance, and a
+ * **A member that hangs is left alone** (`FallbackMembers`). A service's client gives its calls to the nearest instance, and a
  * frozen process looks like a slow one. So after half a second of silence the store's client asks two other members, and
  * stays with the one that answers.
  *
  * **A watch has no gaps** (store_watch.ts). It knows the revision that it has come to, and goes on from there on another
  * member. One revision may have several changes, so it also counts those that it has given of the last one.
  *
- * **Counters** (count_in_txn.ts). The store knows no arithmetic. A client reads the number, and writes the sum if nobody has
- * changed the key meanwhile, else it begins anew.
+ * **Counters** (counter_transaction.ts). The store knows no arithmetic. A client reads the number, and writes the sum
+ * if nobody has changed the key meanwhile, else it begins anew.
  *
- * **A lease is given up early** (`KeptLease`). Its holder may rely on four fifths of the time since it last asked. After
+ * **A lease is given up early** (`RenewingLease`). Its holder may rely on four fifths of the time since it last asked. After
  * three fifths without an answer it is told to stop, so that it has the rest to do so.
  */
-export { type CountingOperation, countInTxn } from "./count_in_txn.ts";
-export { deleteAll } from "./delete_all.ts";
-export { KeptLease } from "./kept_lease.ts";
+export { type CountingOperation, runCounterTransaction } from "./counter_transaction.ts";
+export { deletePrefix } from "./delete_prefix.ts";
+export { RenewingLease } from "./renewing_lease.ts";
 export { restoreSnapshot, saveSnapshot } from "./snapshot_file.ts";
 export { isSilence, STORE_TIMEOUT_MS, StoreClient } from "./store_client.ts";
 export { takeLock } from "./store_lock.ts";

@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import type { Change } from "../role_api.ts";
-import { countInTxn } from "./count_in_txn.ts";
-import type { MemberCalls } from "./single_members.ts";
+import { runCounterTransaction } from "./counter_transaction.ts";
+import type { MemberCalls } from "./fallback_members.ts";
 import { type StoreCalls, StoreClient } from "./store_client.ts";
 import { watchKeys } from "./store_watch.ts";
 
@@ -62,7 +62,7 @@ test("when the nearest member hangs another one is asked, and is the first one f
   expect(asked).toEqual([{ method: "read", request: { key: "a" } }]);
 });
 
-test("a member that has no room for a write is passed over, unless all of them say so", async () => {
+test("a member that has no headroom for a write is passed over, unless all of them say so", async () => {
   const full = () => {
     throw new CellError("RESOURCE_EXHAUSTED", "0 MiB are free", { retryable: true });
   };
@@ -118,8 +118,8 @@ test("an addition begins anew when somebody else was faster, and ends when a con
     return { succeeded: true, revision: 11, results: [{ op: "write" }] };
   });
   const txn = { if: [], then: [{ op: "add", key: "n", by: 1n }], else: [] } as const;
-  expect((await countInTxn(client, txn)).sums.get("n")).toBe(42n);
+  expect((await runCounterTransaction(client, txn)).sums.get("n")).toBe(42n);
   expect(current.value).toBe("42");
-  const refused = await countInTxn(client, { ...txn, if: [{ key: "door", exists: true }] });
+  const refused = await runCounterTransaction(client, { ...txn, if: [{ key: "door", exists: true }] });
   expect(refused).toMatchObject({ succeeded: false, results: [] });
 });

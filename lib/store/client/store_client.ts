@@ -3,13 +3,13 @@ import type * as Api from "../role_api.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { connectService } from "../../service/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
-import { type MemberCalls, SingleMembers } from "./single_members.ts";
+import { FallbackMembers, type MemberCalls } from "./fallback_members.ts";
 
 /** A group that has lost its leader has the next one sooner, and a member says within 5 s that there is none. */
 export const STORE_TIMEOUT_MS = 10 * SECOND;
 /** A member that has not answered after so long may hang: the call is made again, and later after twice as long. */
-const PATIENCE_MS = 500 * MS;
-/** After so many members that had no room, for a write or for one more call, their refusal is the answer. */
+const HEDGE_AFTER_MS = 500 * MS;
+/** After so many members that had no headroom, for a write or for one more call, their refusal is the answer. */
 const REFUSALS_MAX = 4;
 /** Between a call that failed and the next one. */
 const PAUSE_MS = 50 * MS;
@@ -28,7 +28,7 @@ export interface StoreClientOptions {
 export type StoreCalls = Pick<RemoteService, "call" | "stream" | "close">;
 
 /** What a client asks when the member that the service's client has chosen is silent. */
-export type OtherMembers = Pick<SingleMembers, "next" | "close">;
+export type OtherMembers = Pick<FallbackMembers, "next" | "close">;
 
 type Methods = typeof Api;
 type Request<Method extends keyof Methods> = Parameters<Methods[Method]>[0];
@@ -58,7 +58,7 @@ export class StoreClient implements AsyncDisposable {
   static async connect({ schema, timeoutMs, ...caller }: StoreClientOptions): Promise<StoreClient> {
     // `ask` calls other members beside a silent one itself.
     const service = await connectService(schema.name, { schema, ...caller, routing: { hedge: false } });
-    return new StoreClient(service, new SingleMembers(schema, caller), { timeoutMs });
+    return new StoreClient(service, new FallbackMembers(schema, caller), { timeoutMs });
   }
 
   read(request: Request<"read">): Promise<Answer<"read">> {
@@ -129,16 +129,16 @@ export class StoreClient implements AsyncDisposable {
       }
     };
     let members: readonly MemberCalls[] = [this.#first];
-    for (let patienceMs = PATIENCE_MS;;) {
+    for (let hedgeAfterMs = HEDGE_AFTER_MS;;) {
       const leftMs = untilMs - performance.now();
       if (leftMs <= 0) throw silence;
       const attempts = Promise.all(members.map((member) => attempt(member, leftMs)));
       const isHanging = await Promise.race([
         Promise.race([attempts, answer.promise]).then(() => false),
-        Bun.sleep(Math.min(patienceMs, leftMs)).then(() => true),
+        Bun.sleep(Math.min(hedgeAfterMs, leftMs)).then(() => true),
       ]);
       if (isAnswered) return await answer.promise as Answer<Method>;
-      if (isHanging) patienceMs *= 2;
+      if (isHanging) hedgeAfterMs *= 2;
       members = await this.#others();
     }
   }
@@ -185,7 +185,7 @@ export function isSilence(error: unknown): boolean {
   return code === "NOT_FOUND" && (data as { started?: boolean } | undefined)?.started === false;
 }
 
-/** Whether a member has no room on its disk, or for one more call: others may have some. */
+/** Whether a member has no headroom on its disk, or for one more call: others may have some. */
 function isFull(error: unknown): boolean {
   const { code, retryable } = toCellError(error);
   return code === "RESOURCE_EXHAUSTED" && retryable;

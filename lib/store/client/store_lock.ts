@@ -1,11 +1,11 @@
-import type { KeptLease } from "./kept_lease.ts";
+import type { RenewingLease } from "./renewing_lease.ts";
 import type { StoreClient } from "./store_client.ts";
 import { watchKeys } from "./store_watch.ts";
 
 /** Who wants a lock, and for how long. */
 export interface LockOptions {
   /** The lock goes with it. */
-  lease: KeptLease;
+  lease: RenewingLease;
   /** What others are told who holds the lock. */
   holder: string;
   /** Ends the waiting: `takeLock` throws its reason. */

@@ -1,4 +1,4 @@
-import type { Selection } from "./selection.ts";
+import type { Selection } from "./key_selection.ts";
 import type { Rule } from "./permissions.ts";
 import type { Settings } from "./store_settings.ts";
 

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { forEachSeed, Random } from "../../base/sim/mod.ts";
 import { decodeAnswer, encodeAnswer, encodeCommand, KeyValueStore } from "./mod.ts";
-import { checkpointBytes } from "./testing/checkpoints.ts";
+import { checkpointBytes } from "./testing/checkpoint_bytes.ts";
 import { RandomCommands } from "./testing/random_commands.ts";
 
 const SEEDS = soakSize(20, 2_000);

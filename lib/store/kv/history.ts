@@ -2,8 +2,8 @@ import { CellError } from "../../base/mod.ts";
 import { type Entry, sizeOf } from "./key_entry.ts";
 import type { StoredKey } from "./key.ts";
 import { BATCH_BYTES_MAX, ENTRY_OVERHEAD_BYTES } from "./store_limits.ts";
-import { Queue } from "./queue.ts";
-import { type Bounds, isWithin } from "./selection.ts";
+import { FifoQueue } from "./fifo_queue.ts";
+import { type Bounds, isWithin } from "./key_selection.ts";
 import type { Settings } from "./store_settings.ts";
 
 /** What one revision did to one key. */
@@ -28,7 +28,7 @@ export interface ChangeBatch {
  * depends on the commands alone.
  */
 export class History {
-  #changes = new Queue<Change>();
+  #changes = new FifoQueue<Change>();
   #bytes = 0;
 
   /** Every change from `#firstRevision` on is here. */
@@ -41,7 +41,7 @@ export class History {
 
   /** Forgets everything up to a revision, which has no change after it yet. */
   beginAfter(revision: number): void {
-    this.#changes = new Queue();
+    this.#changes = new FifoQueue();
     this.#bytes = 0;
     this.oldestRevision = revision + 1;
   }

@@ -2,12 +2,12 @@ import { expect, test } from "bun:test";
 import { thrownBy } from "../../base/testing/mod.ts";
 import { CHANGES_MAX } from "./store_limits.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "./mod.ts";
-import { put, User } from "./testing/user.ts";
+import { DirectClient, put } from "./testing/direct_client.ts";
 
 // Many of these have hurt users of other stores.
 
 test("a watch sees the deletion that follows the last change that is gone", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.send({ kind: "configure", settings: { historyChangesMax: 2 } });
   user.put("a");
   user.put("b");
@@ -22,7 +22,7 @@ test("a watch sees the deletion that follows the last change that is gone", () =
 });
 
 test("a watch from before the history is told from where on to begin again", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.send({ kind: "configure", settings: { historyChangesMax: 1 } });
   for (const key of ["a", "b", "c"]) user.put(key);
   const error = thrownBy(() => user.store.changes("user", { prefix: "" }, 2));
@@ -31,7 +31,7 @@ test("a watch from before the history is told from where on to begin again", () 
 });
 
 test("a watch that is ahead of the store, which was restored from an older copy, does not wait for ever", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.put("a");
   expect(user.store.changes("user", { prefix: "" }, 2)).toEqual({ changes: [], next: 2 });
   expect(thrownBy(() => user.store.changes("user", { prefix: "" }, 3)).message).toContain(
@@ -40,7 +40,7 @@ test("a watch that is ahead of the store, which was restored from an older copy,
 });
 
 test("the value before a change is known, also when its own change is no longer kept", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.send({ kind: "configure", settings: { historyChangesMax: 1 } });
   user.put("a", "old");
   user.delete("a");
@@ -49,7 +49,7 @@ test("the value before a change is known, also when its own change is no longer 
 });
 
 test("a key that is deleted and put in one transaction is created anew, in one change", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.put("a", "1");
   user.put("a", "2");
   user.transact({ kind: "delete", selection: { from: "a" } }, put("a", "3"));
@@ -59,21 +59,21 @@ test("a key that is deleted and put in one transaction is created anew, in one c
 });
 
 test("a key that is put and deleted in one transaction leaves no revision behind", () => {
-  const user = new User();
+  const user = new DirectClient();
   const answer = user.transact(put("a"), { kind: "delete", selection: { key: "a" } });
   expect(answer).toMatchObject({ revision: 0, results: [{ kind: "put" }, { kind: "delete", count: 1 }] });
   expect(user.store.revision).toBe(0);
 });
 
 test("a second deletion in one transaction counts what is still there", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.put("a");
   const deletion = { kind: "delete", selection: { key: "a" } } as const;
   expect(user.transact(deletion, deletion)).toMatchObject({ results: [{ count: 1 }, { count: 0 }] });
 });
 
 test("a lease that ends leaves keys alone that were overwritten without it, or with another one", () => {
-  const user = new User();
+  const user = new DirectClient();
   const [first, second] = [user.grant(), user.grant()];
   for (const key of ["goes", "free", "moved"]) user.put(key, "", first);
   user.put("free");
@@ -87,7 +87,7 @@ test("a lease that ends leaves keys alone that were overwritten without it, or w
 });
 
 test("the pages of a range are of one revision, whatever is written meanwhile", () => {
-  const user = new User();
+  const user = new DirectClient();
   for (const key of ["a", "b", "c", "d"]) user.put(key, "1");
   const first = user.store.range("user", { prefix: "" }, { limit: 2 });
   expect(first).toMatchObject({ count: 4, hasMore: true, revision: 4 });
@@ -101,7 +101,7 @@ test("the pages of a range are of one revision, whatever is written meanwhile", 
 });
 
 test("a revision that cannot be read is named as it was asked for", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.send({ kind: "configure", settings: { historyChangesMax: 2 } });
   for (const value of ["1", "2", "3", "4"]) user.put("a", value);
   const readAt = (revision: number) => () => user.store.range("user", { key: "a" }, { revision });
@@ -111,14 +111,14 @@ test("a revision that cannot be read is named as it was asked for", () => {
 });
 
 test("the count of a range does not stop at its limit", () => {
-  const user = new User();
+  const user = new DirectClient();
   for (const key of ["a", "b", "c"]) user.put(key);
   expect(user.store.range("user", { prefix: "" }, { limit: 1 })).toMatchObject({ count: 3, hasMore: true });
   expect(user.store.range("user", { prefix: "" }, { limit: 0 })).toMatchObject({ items: [], count: 3 });
 });
 
 test("large values come in pages and batches, and nothing is missing or comes twice", () => {
-  const user = new User();
+  const user = new DirectClient();
   const keys = Array.from({ length: 12 }, (_, index) => `key ${10 + index}`);
   for (const key of keys) user.put(key, "x".repeat(VALUE_BYTES_MAX));
   const pages: string[][] = [];
@@ -140,14 +140,14 @@ test("large values come in pages and batches, and nothing is missing or comes tw
 });
 
 test("a prefix may end with the last character that there is", () => {
-  const user = new User();
+  const user = new DirectClient();
   for (const key of ["a\u{10ffff}", "a\u{10ffff}b", "b"]) user.put(key);
   expect(user.store.range("user", { prefix: "a\u{10ffff}" }).count).toBe(2);
   expect(user.store.range("user", { prefix: "" }).count).toBe(3);
 });
 
 test("a full store refuses what would add to it; deletions make room, and nobody has to reset an alarm", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.put("a", "x".repeat(1_000));
   user.send({ kind: "configure", settings: { bytesMax: user.store.bytes } });
   const refused = user.transact({ kind: "delete", selection: { key: "none" } }, put("b"), put("c"));
@@ -159,7 +159,7 @@ test("a full store refuses what would add to it; deletions make room, and nobody
 });
 
 test("keys and values that are too large are refused before they reach the log", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.put("é".repeat(KEY_BYTES_MAX / 2), "x".repeat(VALUE_BYTES_MAX));
   expect(user.store.range("user", { prefix: "é" }).count).toBe(1);
   for (
@@ -174,7 +174,7 @@ test("keys and values that are too large are refused before they reach the log",
 });
 
 test("a lease has no more keys than one command deletes, and they can still be changed", () => {
-  const user = new User();
+  const user = new DirectClient();
   const lease = user.grant();
   user.fill("full/", CHANGES_MAX, lease);
   expect(user.put("one more", "", lease)).toMatchObject({ kind: "refused", code: "RESOURCE_EXHAUSTED" });
@@ -183,7 +183,7 @@ test("a lease has no more keys than one command deletes, and they can still be c
 });
 
 test("a transaction changes no more keys than the log has time for, in whichever operations", () => {
-  const user = new User();
+  const user = new DirectClient();
   user.fill("a/", CHANGES_MAX / 2);
   user.fill("b/", CHANGES_MAX / 2);
   const halves = ["a/", "b/"].map((prefix) => ({ kind: "delete", selection: { prefix } }) as const);
@@ -193,7 +193,7 @@ test("a transaction changes no more keys than the log has time for, in whichever
 });
 
 test("of leases that have too many keys for one command, the first ones end", () => {
-  const user = new User();
+  const user = new DirectClient();
   const leases = [user.grant(), user.grant(), user.grant()];
   for (const lease of leases) user.fill(`${lease}/`, CHANGES_MAX / 2 - 1, lease);
   expect(user.send({ kind: "end_leases", leases })).toMatchObject({
@@ -204,7 +204,7 @@ test("of leases that have too many keys for one command, the first ones end", ()
 });
 
 test("a command of a newer version stops the member: it must not go on without it", () => {
-  const { store } = new User();
+  const { store } = new DirectClient();
   expect(store.apply(1, Uint8Array.of(2, 1, 2, 3))).toEqual({ kind: "too_new", version: 2 });
   expect(store.index).toBe(0);
 });

@@ -1,8 +1,8 @@
 import { CellError } from "../../base/mod.ts";
 import type { Answer, Page } from "./answer.ts";
-import { checkpointOf } from "./checkpoint_writer.ts";
+import { checkpointOf } from "./checkpoint/checkpoint_writer.ts";
 import type { RangeOptions } from "./command.ts";
-import { COMMAND_VERSION, commandVersionOf, decodeCommand } from "./command_codec.ts";
+import { COMMAND_VERSION, commandVersionOf, decodeCommand } from "./codec/command_codec.ts";
 import { keyValueOf } from "./key_entry.ts";
 import { execute, refusing } from "./execute_command.ts";
 import type { Change, ChangeBatch } from "./history.ts";
@@ -11,8 +11,8 @@ import { LeaseAccess } from "./lease_access.ts";
 import { type Lease, type LeasesNow, orderedName } from "./leases.ts";
 import { PastRevisions } from "./past_revisions.ts";
 import type { Rule } from "./permissions.ts";
-import { readPage } from "./read_page.ts";
-import { ALL_KEYS, boundsOf, type Selection } from "./selection.ts";
+import { readRangePage } from "./read_range_page.ts";
+import { ALL_KEYS, boundsOf, type Selection } from "./key_selection.ts";
 import type { Settings } from "./store_settings.ts";
 import { State } from "./state.ts";
 
@@ -115,7 +115,7 @@ export class KeyValueStore {
   range(caller: string, selection: Selection, options: RangeOptions & { readonly revision?: number } = {}): RangePage {
     this.state.permissions.check(caller, boundsOf(selection), "read");
     const { revision = this.revision } = options;
-    const page = readPage(this.#past.at(revision, this.revision), selection, options);
+    const page = readRangePage(this.#past.at(revision, this.revision), selection, options);
     if (page.hasMore && page.items.length > 0 && revision === this.revision) this.#past.keep(revision);
     return { ...page, revision };
   }

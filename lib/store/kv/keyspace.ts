@@ -1,7 +1,7 @@
 import { type Entry, sizeOf } from "./key_entry.ts";
 import type { StoredKey } from "./key.ts";
 import type { LeasedKeys } from "./leases.ts";
-import { type OrderedItems, OrderedMap } from "./ordered_map.ts";
+import { type OrderedItems, OrderedMap } from "./btree/ordered_map.ts";
 
 /** The keys as they are now, with what follows from them: their size, and which go with which lease. */
 export class Keyspace {

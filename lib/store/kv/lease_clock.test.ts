@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { CHANGES_MAX } from "./store_limits.ts";
 import { LeaseClock } from "./mod.ts";
-import { User } from "./testing/user.ts";
+import { DirectClient } from "./testing/direct_client.ts";
 
 test("a new leader gives every lease its full time", () => {
-  const user = new User();
+  const user = new DirectClient();
   const lease = user.grant(10_000);
   const old = new LeaseClock(user.store.leases, 0);
   expect(old.keepAlive(lease, 9_000)).toBe(10_000);
@@ -16,7 +16,7 @@ test("a new leader gives every lease its full time", () => {
 });
 
 test("a lease whose end is under way is not kept alive, and its end is asked for again if it gets lost", () => {
-  const user = new User();
+  const user = new DirectClient();
   const lease = user.grant(1_000);
   const clock = new LeaseClock(user.store.leases, 0);
   expect(clock.takeExpired(1_000)).toEqual([lease]);
@@ -30,7 +30,7 @@ test("a lease whose end is under way is not kept alive, and its end is asked for
 });
 
 test("the time of a lease that is granted later counts from when the leader has noticed it", () => {
-  const user = new User();
+  const user = new DirectClient();
   const clock = new LeaseClock(user.store.leases, 0);
   expect(clock.nextAtMs).toBe(Infinity);
   const [first, second] = [user.grant(5_000), user.grant(1_000)];
@@ -41,7 +41,7 @@ test("the time of a lease that is granted later counts from when the leader has 
 });
 
 test("a lease that was ended by its owner is neither kept alive nor ended again", () => {
-  const user = new User();
+  const user = new DirectClient();
   const lease = user.grant(1_000);
   const clock = new LeaseClock(user.store.leases, 0);
   user.send({ kind: "end_leases", leases: [lease] });
@@ -51,7 +51,7 @@ test("a lease that was ended by its owner is neither kept alive nor ended again"
 });
 
 test("leases that their owners ended are forgotten long before their time", () => {
-  const user = new User();
+  const user = new DirectClient();
   const clock = new LeaseClock(user.store.leases, 0);
   const leases = Array.from({ length: CHANGES_MAX + 1 }, () => user.grant(1_000_000_000));
   clock.notice(0);
@@ -62,7 +62,7 @@ test("leases that their owners ended are forgotten long before their time", () =
 });
 
 test("leases that expire together end in several commands if they have many keys, one right after the other", () => {
-  const user = new User();
+  const user = new DirectClient();
   const leases = [user.grant(1_000), user.grant(1_000), user.grant(1_000)];
   for (const lease of leases) user.fill(`${lease}/`, CHANGES_MAX / 2 - 1, lease);
   const clock = new LeaseClock(user.store.leases, 0);

@@ -1,8 +1,8 @@
 import { SECOND } from "../../base/mod.ts";
 import { changesToEnd, type Lease, type LeasesNow, orderedName } from "./leases.ts";
 import { CHANGES_MAX } from "./store_limits.ts";
-import { OrderedMap } from "./ordered_map.ts";
-import type { Keyed } from "./tree_node.ts";
+import { OrderedMap } from "./btree/ordered_map.ts";
+import type { Keyed } from "./btree/tree_node.ts";
 
 /** The command that ends a lease may get lost: then it is due again. */
 const RETRY_MS = 1 * SECOND;
@@ -13,7 +13,7 @@ const ENDED_MAX = 1_000;
  * The share of its time for which the holder of a lease may rely on it, counted from when it sent the request that was
  * answered. The leader waits for the whole time, by its own clock: the two may differ in speed by a quarter.
  */
-export const HOLDER_SHARE = 0.8;
+export const OWNER_SHARE = 0.8;
 
 interface Deadline extends Keyed {
   readonly lease: Lease;

@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { LEASE_TTL_MS_MAX, LEASE_TTL_MS_MIN, LEASES_MAX } from "./store_limits.ts";
-import { type OrderedItems, OrderedMap } from "./ordered_map.ts";
-import type { Keyed } from "./tree_node.ts";
+import { type OrderedItems, OrderedMap } from "./btree/ordered_map.ts";
+import type { Keyed } from "./btree/tree_node.ts";
 
 /** A promise to keep some keys as long as their owner is heard. When it ends is not decided here: see `LeaseClock`. */
 export interface Lease extends Keyed {

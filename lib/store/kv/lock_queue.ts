@@ -5,7 +5,7 @@ import type { KeyValue } from "./key_entry.ts";
 import { orderedName } from "./leases.ts";
 
 /** The place of one that wants a lock, among all that do. */
-export interface LockPlace {
+export interface LockPosition {
   /**
    * Grows with each holder. The holder gives it to whatever it changes, which refuses a smaller one than it has seen: a
    * holder that has lost its lease and does not know it yet does no harm.
@@ -26,7 +26,7 @@ export function lockKey(prefix: string, lease: number): string {
 
 /**
  * Puts a lease into the queue of a lock, if it is not there: it may be sent again. Its last result is the queue, for
- * `placeInQueue`.
+ * `positionInQueue`.
  */
 export function enterQueue(prefix: string, lease: number, value: Uint8Array): Transaction {
   const key = lockKey(prefix, lease);
@@ -43,10 +43,10 @@ export function enterQueue(prefix: string, lease: number, value: Uint8Array): Tr
  * Where a key is in a queue of all keys of its prefix; undefined if it is not there: then its lease has ended. Throws
  * RESOURCE_EXHAUSTED at a part of a queue: the holder may be in the rest.
  */
-export function placeInQueue(
+export function positionInQueue(
   { items: queue, count, hasMore }: Pick<Page, "items" | "count" | "hasMore">,
   key: string,
-): LockPlace | undefined {
+): LockPosition | undefined {
   if (hasMore) {
     throw new CellError("RESOURCE_EXHAUSTED", `${count} want this lock, too many to tell who has it: end some leases`);
   }

@@ -18,7 +18,7 @@
  * changes a bounded number of keys, whatever its operations are, and leases that have more end in several.
  *
  * **Revisions.** The store's revision grows by one with each command that changes keys. Keys are in a B+ tree whose nodes
- * are shared by all states that have them (ordered_map.ts), so holding a state costs nothing, and a write copies what it
+ * are shared by all states that have them (btree/ordered_map.ts), so holding a state costs nothing, and a write copies what it
  * changes, once after each hold.
  *
  * **History.** The last changes are kept with the values before them, in bounds of number and size. A watch reads them
@@ -47,17 +47,17 @@
  * day. Leases that end by the clocks of all members: these differ.
  */
 export type { Answer, Page, Result } from "./answer.ts";
-export { decodeAnswer, encodeAnswer } from "./answer_codec.ts";
-export { CheckpointLoader } from "./checkpoint_loader.ts";
+export { decodeAnswer, encodeAnswer } from "./codec/answer_codec.ts";
+export { CheckpointLoader } from "./checkpoint/checkpoint_loader.ts";
 export type { Action, Command, Condition, NumberedRequest, Operation, RangeOptions, Transaction } from "./command.ts";
-export { decodeCommand, encodeCommand } from "./command_codec.ts";
+export { decodeCommand, encodeCommand } from "./codec/command_codec.ts";
 export type { KeyValue } from "./key_entry.ts";
 export type { Change } from "./history.ts";
-export { HOLDER_SHARE, LeaseClock } from "./lease_clock.ts";
+export { LeaseClock, OWNER_SHARE } from "./lease_clock.ts";
 export { noLease } from "./leases.ts";
 export { KEY_BYTES_MAX, OPERATIONS_MAX, PIECE_BYTES_MAX, VALUE_BYTES_MAX } from "./store_limits.ts";
-export { enterQueue, lockKey, type LockPlace, placeInQueue } from "./lock_queue.ts";
+export { enterQueue, lockKey, type LockPosition, positionInQueue } from "./lock_queue.ts";
 export { type Access, EVERYBODY } from "./permissions.ts";
-export type { Selection } from "./selection.ts";
+export type { Selection } from "./key_selection.ts";
 export { DEFAULT_SETTINGS, type Settings } from "./store_settings.ts";
 export { KeyValueStore } from "./key_value_store.ts";

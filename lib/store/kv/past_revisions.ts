@@ -3,7 +3,7 @@ import type { Entry } from "./key_entry.ts";
 import type { History } from "./history.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { HELD_REVISIONS_MAX } from "./store_limits.ts";
-import { type OrderedItems, OrderedMap } from "./ordered_map.ts";
+import { type OrderedItems, OrderedMap } from "./btree/ordered_map.ts";
 
 interface Held {
   readonly revision: number;

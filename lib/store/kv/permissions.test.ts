@@ -1,19 +1,19 @@
 import { expect, test } from "bun:test";
 import { thrownBy } from "../../base/testing/mod.ts";
 import { type Access, EVERYBODY } from "./mod.ts";
-import { checkpointBytes, loadStore } from "./testing/checkpoints.ts";
-import { put, User } from "./testing/user.ts";
+import { checkpointBytes, loadStore } from "./testing/checkpoint_bytes.ts";
+import { DirectClient, put } from "./testing/direct_client.ts";
 
-function allow(user: User, prefix: string, caller: string, access: Access, by = "root"): string {
+function allow(user: DirectClient, prefix: string, caller: string, access: Access, by = "root"): string {
   return user.send({ kind: "set_rule", rule: { prefix, caller, access } }, by).kind;
 }
 
-function mayWrite(user: User, caller: string, key: string): boolean {
+function mayWrite(user: DirectClient, caller: string, key: string): boolean {
   const answer = user.send({ kind: "transaction", conditions: [], success: [put(key)], failure: [] }, caller);
   return answer.kind === "transaction";
 }
 
-function mayRead(user: User, caller: string, prefix: string): boolean {
+function mayRead(user: DirectClient, caller: string, prefix: string): boolean {
   try {
     user.store.range(caller, { prefix });
     return true;
@@ -23,7 +23,7 @@ function mayRead(user: User, caller: string, prefix: string): boolean {
 }
 
 test("everybody may do everything until the first rule, which has to make its author admin", () => {
-  const user = new User();
+  const user = new DirectClient();
   expect(mayWrite(user, "web", "a")).toBe(true);
   expect(allow(user, "a", "web", "read")).toBe("refused");
   expect(allow(user, "", "root", "admin")).toBe("done");
@@ -33,7 +33,7 @@ test("everybody may do everything until the first rule, which has to make its au
 });
 
 test("the longest prefix decides, and the name of a caller before everybody", () => {
-  const user = new User();
+  const user = new DirectClient();
   allow(user, "", "root", "admin");
   allow(user, "", EVERYBODY, "read");
   allow(user, "web/", "web", "write");
@@ -48,7 +48,7 @@ test("the longest prefix decides, and the name of a caller before everybody", ()
 });
 
 test("an admin of a prefix changes the rules below it, and no others", () => {
-  const user = new User();
+  const user = new DirectClient();
   allow(user, "", "root", "admin");
   allow(user, "web/", "web", "admin");
   expect(allow(user, "web/a", "api", "write", "web")).toBe("done");
@@ -57,7 +57,7 @@ test("an admin of a prefix changes the rules below it, and no others", () => {
 });
 
 test("whoever changes the rules stays admin of all keys, and reads what to write first", () => {
-  const user = new User();
+  const user = new DirectClient();
   const set = (prefix: string, caller: string, access: Access) => {
     return user.send({ kind: "set_rule", rule: { prefix, caller, access } }, "cell");
   };
@@ -79,7 +79,7 @@ test("whoever changes the rules stays admin of all keys, and reads what to write
 });
 
 test("an admin of some keys locks out no admin of all keys", () => {
-  const user = new User();
+  const user = new DirectClient();
   allow(user, "", "root", "admin");
   allow(user, "web/", "web", "admin");
   for (const caller of ["root", EVERYBODY]) expect(allow(user, "web/", caller, "none", "web")).toBe("refused");
@@ -87,7 +87,7 @@ test("an admin of some keys locks out no admin of all keys", () => {
 });
 
 test("a lease is used, listed and ended by its owner and by admins of all keys only", () => {
-  const user = new User();
+  const user = new DirectClient();
   const granted = user.send({ kind: "grant_lease", ttlMs: 5_000 }, "a");
   if (granted.kind !== "lease") throw new Error(JSON.stringify(granted));
   const { lease } = granted;
@@ -111,7 +111,7 @@ test("a lease is used, listed and ended by its owner and by admins of all keys o
 });
 
 test("a transaction needs all rights that it might use, and a lease ends only by who may use it", () => {
-  const user = new User();
+  const user = new DirectClient();
   const lease = user.grant();
   user.put("secret", "x", lease);
   allow(user, "", "root", "admin");

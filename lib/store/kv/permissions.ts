@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { endOfPrefix, type StoredKey, storedKey, textOf } from "./key.ts";
 import { RULES_MAX } from "./store_limits.ts";
-import { ALL_KEYS, type Bounds } from "./selection.ts";
+import { ALL_KEYS, type Bounds } from "./key_selection.ts";
 
 /** Each may do what those before it may. An admin changes the rules of a prefix and of all prefixes below it. */
 export const ACCESSES = ["none", "read", "write", "admin"] as const;

@@ -1,22 +1,22 @@
 import { expect, test } from "bun:test";
 import type { Answer } from "./mod.ts";
 import { SESSION_BYTES_MAX, SESSION_REQUESTS_MAX, SESSIONS_MAX, VALUE_BYTES_MAX } from "./store_limits.ts";
-import { put, User } from "./testing/user.ts";
+import { DirectClient, put } from "./testing/direct_client.ts";
 
-function open(user: User, lease = 0): number {
+function open(user: DirectClient, lease = 0): number {
   const answer = user.send({ kind: "open_session", lease });
   if (answer.kind !== "session") throw new Error(JSON.stringify(answer));
   return answer.session;
 }
 
 /** Puts a key in a numbered request. */
-function write(user: User, session: number, number: number, key: string, firstOpen = 1): Answer {
+function write(user: DirectClient, session: number, number: number, key: string, firstOpen = 1): Answer {
   const action = { kind: "transaction", conditions: [], success: [put(key)], failure: [] } as const;
   return user.send(action, user.name, { session, number, firstOpen });
 }
 
 test("a request that comes again gets its old answer and changes nothing", () => {
-  const user = new User();
+  const user = new DirectClient();
   const session = open(user);
   const answer = write(user, session, 1, "a");
   user.put("b");
@@ -25,7 +25,7 @@ test("a request that comes again gets its old answer and changes nothing", () =>
 });
 
 test("a refusal is remembered too: a copy of the request that comes later does not succeed", () => {
-  const user = new User();
+  const user = new DirectClient();
   const session = open(user);
   user.send({ kind: "configure", settings: { bytesMax: 0 } });
   expect(write(user, session, 1, "a")).toMatchObject({ kind: "refused", code: "RESOURCE_EXHAUSTED" });
@@ -35,7 +35,7 @@ test("a refusal is remembered too: a copy of the request that comes later does n
 });
 
 test("a request whose answer was acknowledged is refused, and not done again", () => {
-  const user = new User();
+  const user = new DirectClient();
   const session = open(user);
   write(user, session, 1, "a");
   write(user, session, 2, "b", 2);
@@ -43,7 +43,7 @@ test("a request whose answer was acknowledged is refused, and not done again", (
 });
 
 test("a session ends with its lease, and says what to do", () => {
-  const user = new User();
+  const user = new DirectClient();
   const lease = user.grant();
   const session = open(user, lease);
   write(user, session, 1, "a");
@@ -54,7 +54,7 @@ test("a session ends with its lease, and says what to do", () => {
 });
 
 test("of too many sessions the longest unused one ends", () => {
-  const user = new User();
+  const user = new DirectClient();
   const [first, second] = [open(user), open(user)];
   write(user, first, 1, "a");
   for (let count = 2; count <= SESSIONS_MAX; count++) open(user);
@@ -63,7 +63,7 @@ test("of too many sessions the longest unused one ends", () => {
 });
 
 test("a client that acknowledges nothing loses its session", () => {
-  const user = new User();
+  const user = new DirectClient();
   const session = open(user);
   for (let number = 1; number <= SESSION_REQUESTS_MAX; number++) write(user, session, number, "a");
   expect(write(user, session, SESSION_REQUESTS_MAX + 1, "a").kind).toBe("refused");
@@ -71,7 +71,7 @@ test("a client that acknowledges nothing loses its session", () => {
 });
 
 test("a client that reads much loses its own session, and no other", () => {
-  const user = new User();
+  const user = new DirectClient();
   const [other, reader] = [open(user), open(user)];
   write(user, other, 1, "a");
   const valueBytes = VALUE_BYTES_MAX - 1_000;
@@ -86,7 +86,7 @@ test("a client that reads much loses its own session, and no other", () => {
 });
 
 test("nobody can use the session of another caller", () => {
-  const user = new User();
+  const user = new DirectClient();
   const session = open(user);
   const request = { session, number: 1, firstOpen: 1 };
   expect(user.send({ kind: "grant_lease", ttlMs: 5_000 }, "other", request)).toMatchObject({

@@ -1,14 +1,14 @@
 import { CellError, compareBytes } from "../../base/mod.ts";
 import { type Answer, type Result, resultBytes } from "./answer.ts";
-import type { KeyChanges } from "./key_changes.ts";
+import type { RevisionChanges } from "./revision_changes.ts";
 import type { Comparison, Condition, Operation, Transaction } from "./command.ts";
 import type { Entry } from "./key_entry.ts";
 import { storedKey, validKey } from "./key.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { ANSWER_BYTES_MAX, CHANGES_MAX } from "./store_limits.ts";
 import type { Permissions } from "./permissions.ts";
-import { readPage } from "./read_page.ts";
-import { boundsOf } from "./selection.ts";
+import { readRangePage } from "./read_range_page.ts";
+import { boundsOf } from "./key_selection.ts";
 
 /**
  * Throws PERMISSION_DENIED unless the caller may do all that a transaction might: whichever branch is taken would tell
@@ -29,7 +29,7 @@ export function checkPermissions(permissions: Permissions, caller: string, trans
  */
 export function runTransaction(
   keyspace: Keyspace,
-  changes: KeyChanges,
+  changes: RevisionChanges,
   assertLease: (lease: number) => void,
   { conditions, success, failure }: Transaction,
 ): Omit<Extract<Answer, { kind: "transaction" }>, "revision"> {
@@ -52,7 +52,7 @@ export function runTransaction(
 
 function run(
   keyspace: Keyspace,
-  changes: KeyChanges,
+  changes: RevisionChanges,
   assertLease: (lease: number) => void,
   operation: Operation,
 ): Result {
@@ -64,21 +64,25 @@ function run(
       if (isAdded && keyspace.countOf(lease) >= CHANGES_MAX) {
         throw new CellError("RESOURCE_EXHAUSTED", `lease ${lease} has ${CHANGES_MAX} keys already: use a second one`);
       }
-      changes.assertRoom(1);
+      changes.assertHeadroom(1);
       changes.put(validKey(key), value, isText, lease);
       return { kind: "put" };
     }
     case "delete":
       return { kind: "delete", count: deleteAll(keyspace, changes, operation) };
     case "range":
-      return { kind: "range", ...readPage(keyspace.entries, operation.selection, operation.options) };
+      return { kind: "range", ...readRangePage(keyspace.entries, operation.selection, operation.options) };
   }
 }
 
-function deleteAll(keyspace: Keyspace, changes: KeyChanges, operation: Extract<Operation, { kind: "delete" }>): number {
+function deleteAll(
+  keyspace: Keyspace,
+  changes: RevisionChanges,
+  operation: Extract<Operation, { kind: "delete" }>,
+): number {
   const { from, end } = boundsOf(operation.selection);
   const count = keyspace.entries.count(from, end);
-  changes.assertRoom(count);
+  changes.assertHeadroom(count);
   const keys = [...keyspace.entries.items(from, end)].map(({ key }) => key);
   for (const key of keys) changes.delete(key);
   return count;

@@ -1,5 +1,5 @@
 import { setBounded } from "../../base/mod.ts";
-import { type Outcome, Proposals } from "./proposals.ts";
+import { type Outcome, PendingProposals } from "./pending_proposals.ts";
 import { tagOf } from "./tagged_command.ts";
 
 /** Members whose commands are remembered; one that starts anew is another. */
@@ -15,7 +15,7 @@ export interface Submission {
 }
 
 interface Origin {
-  readonly proposals: Proposals;
+  readonly proposals: PendingProposals;
   firstOpen: number;
 }
 
@@ -50,7 +50,7 @@ export class ForwardedCommands {
     });
   }
 
-  /** See `Proposals.outcomes`. */
+  /** See `PendingProposals.outcomes`. */
   outcomes(): Promise<Outcome>[] {
     return [...this.#origins.values()].flatMap(({ proposals }) => proposals.outcomes());
   }
@@ -63,7 +63,7 @@ export class ForwardedCommands {
     for (const { proposals } of this.#origins.values()) proposals.onTerm(term);
   }
 
-  /** See `Proposals.onSnapshot`: the log of the sender tells it what this member cannot. */
+  /** See `PendingProposals.onSnapshot`: the log of the sender tells it what this member cannot. */
   onSnapshot(term: number): void {
     for (const { proposals } of this.#origins.values()) proposals.onSnapshot(term);
   }
@@ -71,7 +71,7 @@ export class ForwardedCommands {
   #of(id: number): Origin {
     const known = this.#origins.get(id);
     if (known !== undefined) return known;
-    const origin = { proposals: new Proposals(), firstOpen: 0 };
+    const origin = { proposals: new PendingProposals(), firstOpen: 0 };
     setBounded(this.#origins, id, origin, ORIGINS_MAX);
     return origin;
   }

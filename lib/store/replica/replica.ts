@@ -15,10 +15,10 @@ import {
 import { MemberStore } from "../storage/mod.ts";
 import { AppliedStore } from "./applied_store.ts";
 import { CheckpointSaver } from "./checkpoint_saver.ts";
-import { LeaseKeeper } from "./lease_keeper.ts";
+import { LeaseExpirer } from "./lease_expirer.ts";
 import type { ReplicaOptions } from "./replica_options.ts";
-import { copyStore, loadStore, restoreStore } from "./saved_store.ts";
-import { SharedReads } from "./shared_reads.ts";
+import { copyStore, loadStore, restoreStore } from "./store_loader.ts";
+import { ReadBatcher } from "./read_batcher.ts";
 import { STORE_TAG, tagCommand } from "./tagged_command.ts";
 
 /** The event loop has a turn after so long, however many entries are to be applied. */
@@ -29,8 +29,8 @@ const TURN_MS_MAX = 5 * MS;
  */
 export class Replica {
   readonly #saver: CheckpointSaver;
-  readonly #leases = new LeaseKeeper();
-  readonly #reads: SharedReads;
+  readonly #leases = new LeaseExpirer();
+  readonly #reads: ReadBatcher;
   readonly #applied: AppliedStore;
   /** The end of the log at the start: clients wait until it is applied again. */
   readonly #firstSaveIndex: number;
@@ -48,7 +48,7 @@ export class Replica {
     private readonly raft: Raft,
     store: KeyValueStore,
   ) {
-    this.#reads = new SharedReads((id) => raft.read(id));
+    this.#reads = new ReadBatcher((id) => raft.read(id));
     this.#saver = new CheckpointSaver(files, performance.now(), options.log);
     this.#applied = new AppliedStore(store, this.#saver, options.observer);
     this.#firstSaveIndex = raft.status().lastIndex;
@@ -105,13 +105,13 @@ export class Replica {
   }
 
   /** False while the disk is nearly full. */
-  get hasRoom(): boolean {
-    return this.files.hasRoom;
+  get hasHeadroom(): boolean {
+    return this.files.hasHeadroom;
   }
 
   /** Throws RESOURCE_EXHAUSTED while the disk is nearly full: a leader refuses clients' writes then. */
-  assertRoom(): void {
-    this.files.assertRoom();
+  assertHeadroom(): void {
+    this.files.assertHeadroom();
   }
 
   receive(messages: readonly Message[]): void {
@@ -122,7 +122,7 @@ export class Replica {
     this.wake();
   }
 
-  /** Takes a tagged command into the log, if this member leads and has room for it. Tells whether it was taken. */
+  /** Takes a tagged command into the log, if this member leads and has headroom for it. Tells whether it was taken. */
   propose(data: Uint8Array): boolean {
     if (!this.isLeader) return false;
     try {
@@ -217,7 +217,7 @@ export class Replica {
     if (committed.length > 0) this.#apply(committed, 0);
     for (const id of reads) this.#reads.end(id, true);
     for (const id of refusedReads) this.#reads.end(id, false);
-    for (const wish of pieceRequests) void this.#sendPiece(wish);
+    for (const pieceRequest of pieceRequests) void this.#sendPiece(pieceRequest);
   }
 
   async #write({ sequence, chunks }: Write, isStored: Promise<void>, before: Promise<void>): Promise<void> {
@@ -271,19 +271,19 @@ export class Replica {
   }
 
   /** A member needs a piece of a checkpoint: of the last one if that will do, else of a new one. */
-  async #sendPiece(wish: SnapshotPieceRequest): Promise<void> {
+  async #sendPiece(pieceRequest: SnapshotPieceRequest): Promise<void> {
     let piece: SnapshotPiece | undefined;
     try {
-      piece = await this.files.readPiece(wish);
-      if (piece === undefined && wish.id === undefined) {
+      piece = await this.files.readPiece(pieceRequest);
+      if (piece === undefined && pieceRequest.id === undefined) {
         await this.#save();
-        piece = await this.files.readPiece(wish);
+        piece = await this.files.readPiece(pieceRequest);
       }
     } catch (error) {
-      this.options.log(`warn: sending the store to ${wish.for}: ${toCellError(error).message}`);
+      this.options.log(`warn: sending the store to ${pieceRequest.for}: ${toCellError(error).message}`);
     }
     if (this.#hasEnded) return;
-    this.raft.onSnapshotPiece(wish.for, piece, performance.now());
+    this.raft.onSnapshotPiece(pieceRequest.for, piece, performance.now());
     this.wake();
   }
 

@@ -2,9 +2,9 @@ import { ByteReader, ByteWriter } from "../../base/mod.ts";
 
 /** Tells commands apart that are the same, in the log and on the way to it. */
 export interface Tag {
-  /** A life of the member that took the command from its client. */
+  /** An incarnation of the member that took the command from its client. */
   readonly origin: number;
-  /** Counts the commands of that life. */
+  /** Counts the commands of that incarnation. */
   readonly number: number;
 }
 

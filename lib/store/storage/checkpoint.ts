@@ -2,7 +2,7 @@ import { KIB } from "../../base/mod.ts";
 import { CHUNK_BYTES_MAX, type SnapshotChunk, type SnapshotPiece } from "../../raft/mod.ts";
 import type { Disk } from "./disk.ts";
 import { damaged } from "./disk_errors.ts";
-import { beginFrame, CheckedFrameReader, finishFrame, FRAME_HEADER_BYTES } from "./checked_frame.ts";
+import { beginFrame, ChecksummedFrameReader, finishFrame, FRAME_HEADER_BYTES } from "./checksummed_frame.ts";
 
 /** A state machine in a file. */
 export interface Checkpoint {
@@ -50,7 +50,7 @@ export async function readPiece(disk: Disk, checkpoint: Checkpoint, offset: numb
   const { id, index } = checkpoint;
   const name = checkpointFile(id);
   const bytes = await disk.read(name, offset, Math.min(CHUNK_BYTES_MAX, checkpoint.bytes - offset));
-  const payload = new CheckedFrameReader(bytes, offset).payloadAt(0);
+  const payload = new ChecksummedFrameReader(bytes, offset).payloadAt(0);
   if (payload === undefined) {
     throw damaged(`${disk.path}/${name}`, `the state machine as of entry ${index} is damaged at byte ${offset}`);
   }

@@ -1,40 +1,40 @@
 import { CellError, errorCode, MIB } from "../../base/mod.ts";
 import type { Disk } from "./disk.ts";
 
-/** Clients' writes end while there is still so much room beside the next checkpoint, for what is on its way. */
+/** Clients' writes end while there is still so much free space beside the next checkpoint, for what is on its way. */
 const RESERVE_BYTES = 64 * MIB;
 
-/** Knows whether there is room for more, without asking the disk each time. */
+/** Knows whether there is space for more, without asking the disk each time. */
 export class FreeSpace {
   #bytes = Infinity;
-  #isLooking = false;
+  #isRefreshing = false;
 
   constructor(private readonly disk: Disk) {}
 
   /** Asks the disk. */
-  async look(): Promise<void> {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+  async refresh(): Promise<void> {
+    if (this.#isRefreshing) return;
+    this.#isRefreshing = true;
     try {
       this.#bytes = await this.disk.freeBytes();
     } finally {
-      this.#isLooking = false;
+      this.#isRefreshing = false;
     }
   }
 
   /** Whether the reserve and a checkpoint of this size fit. */
-  hasRoom(checkpointBytes: number): boolean {
+  hasHeadroom(checkpointBytes: number): boolean {
     if (this.#bytes >= RESERVE_BYTES + checkpointBytes) return true;
-    // Somebody may have made room since. If the disk does not say, what it said before still holds.
-    this.look().catch((error) => {
+    // Somebody may have freed space since. If the disk does not say, what it said before still holds.
+    this.refresh().catch((error) => {
       if (errorCode(error) === undefined) throw error;
     });
     return false;
   }
 
   /** Throws RESOURCE_EXHAUSTED unless the reserve and a checkpoint of this size fit. */
-  assertRoom(checkpointBytes: number): void {
-    if (this.hasRoom(checkpointBytes)) return;
+  assertHeadroom(checkpointBytes: number): void {
+    if (this.hasHeadroom(checkpointBytes)) return;
     const needed = RESERVE_BYTES + checkpointBytes;
     const found = `${Math.floor(this.#bytes / MIB)} MiB are free, and ${Math.ceil(needed / MIB)} MiB are kept free`;
     throw new CellError(

@@ -1,6 +1,6 @@
-import type { Contents } from "./contents.ts";
+import type { LogMetadata } from "./log_metadata.ts";
 import type { Disk, DiskFile } from "./disk.ts";
-import { beginFrame, finishFrame } from "./checked_frame.ts";
+import { beginFrame, finishFrame } from "./checksummed_frame.ts";
 import { type LogRecord, sizeOfRecord, writeRecord } from "./log_record.ts";
 
 /** A file of the log, as far as it was written. */
@@ -65,13 +65,13 @@ export class LogFiles {
     await this.mark();
   }
 
-  /** Writes records as one group, and syncs. `contents` are from before them. True if the log takes more space now. */
-  async append(records: readonly LogRecord[], contents: Contents): Promise<boolean> {
+  /** Writes records as one group, and syncs. `metadata` are from before them. True if the log takes more space now. */
+  async append(records: readonly LogRecord[], metadata: LogMetadata): Promise<boolean> {
     const previous = this.files.at(-1);
     const isNew = previous === undefined || previous.bytes >= this.fileBytes;
     const file = isNew ? await this.#begin(previous) : previous;
     const synced = { kind: "synced", file: file.number - 1, bytes: previous?.bytes ?? 0 } as const;
-    const group = encodeGroup(isNew ? [synced, ...contents.repeated(), ...records] : records, file.bytes);
+    const group = encodeGroup(isNew ? [synced, ...metadata.repeated(), ...records] : records, file.bytes);
     const hasGrown = await this.#fill(file.bytes + group.length);
     if (hasGrown) {
       // The zeros have to be on the disk, too: only then the length stays.

@@ -1,16 +1,16 @@
 import { CellError } from "../../base/mod.ts";
 import type { Base, Entry } from "../../raft/mod.ts";
 import { checkpointFile, isCheckpointFile } from "./checkpoint.ts";
-import { Contents } from "./contents.ts";
+import { LogMetadata } from "./log_metadata.ts";
 import type { Disk } from "./disk.ts";
 import { damaged } from "./disk_errors.ts";
-import { CheckedFrameReader, FRAME_HEADER_BYTES } from "./checked_frame.ts";
+import { ChecksummedFrameReader, FRAME_HEADER_BYTES } from "./checksummed_frame.ts";
 import { isMark, type LogFile, logFileName, logFileNumber, pageEnd } from "./log_files.ts";
 import { type LogRecord, readRecords } from "./log_record.ts";
 
 /** Reads the log files of a folder, the oldest first, and puts together what they say. */
 export class LogReader {
-  readonly contents = new Contents();
+  readonly metadata = new LogMetadata();
   /** Everything after the base. */
   readonly entries: Entry[] = [];
   readonly files: LogFile[] = [];
@@ -32,7 +32,7 @@ export class LogReader {
     if (reader.files.length === 0 && names.some(isCheckpointFile)) {
       throw damaged(disk.path, "there is a state machine, and the log that belongs to it is missing");
     }
-    const { checkpoint, partialSnapshot } = reader.contents;
+    const { checkpoint, partialSnapshot } = reader.metadata;
     for (const id of [checkpoint?.id, partialSnapshot?.id]) {
       if (id !== undefined && !names.includes(checkpointFile(id))) {
         throw damaged(`${disk.path}/${checkpointFile(id)}`, "the file is missing");
@@ -42,7 +42,7 @@ export class LogReader {
   }
 
   #addFile(number: number, bytes: Uint8Array, isLast: boolean): void {
-    const frames = new CheckedFrameReader(bytes);
+    const frames = new ChecksummedFrameReader(bytes);
     if (frames.foreignVersion !== undefined) throw this.#foreign(number, frames.foreignVersion);
     const file = { number, bytes: 0, lastIndex: 0 };
     for (let payload; (payload = frames.payloadAt(file.bytes)) !== undefined;) {
@@ -67,7 +67,7 @@ export class LogReader {
   }
 
   #add(record: LogRecord, file: LogFile): void {
-    this.contents.add(record);
+    this.metadata.add(record);
     if (record.kind === "entry") {
       file.lastIndex = Math.max(file.lastIndex, record.entry.index);
       this.#put(record.entry);
@@ -98,7 +98,7 @@ export class LogReader {
    * Only the last group can be cut short by a crash: each was synced before the next was written. So anything whole
    * behind the end proves that the disk has lost what was there.
    */
-  #checkRest(frames: CheckedFrameReader, file: LogFile): void {
+  #checkRest(frames: ChecksummedFrameReader, file: LogFile): void {
     for (const payload of frames.payloadsFrom(file.bytes)) {
       const [first] = readRecords(payload);
       if (!isMark(first, file.number) || first.bytes > file.bytes) throw this.#damagedAt(file);
@@ -106,7 +106,7 @@ export class LogReader {
   }
 
   #damagedAt({ number, bytes }: LogFile): CellError {
-    const last = this.entries.at(-1)?.index ?? this.contents.base.index;
+    const last = this.entries.at(-1)?.index ?? this.metadata.base.index;
     return damaged(this.#pathOf(number), `the log is damaged at byte ${bytes}, after entry ${last}`);
   }
 

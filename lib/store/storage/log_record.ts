@@ -12,7 +12,7 @@ import {
 import type { Checkpoint } from "./checkpoint.ts";
 
 /**
- * One thing that the log says. The last word counts.
+ * One thing that the log says. The last record of a kind counts.
  *
  *     synced       1  number of a log file u64, bytes u64: so much of it is surely on the disk
  *     ballot       2  term u64, vote behind its length (u8), empty for none

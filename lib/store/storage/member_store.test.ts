@@ -8,7 +8,7 @@ import { Random } from "../../base/sim/mod.ts";
 import { FolderDisk } from "./folder_disk.ts";
 import { MemberStore, type OpenedStore, type StoreOptions } from "./member_store.ts";
 import { SimulatedDisk } from "./testing/simulated_disk.ts";
-import { commands, NOTHING } from "./testing/writes.ts";
+import { commands, NOTHING } from "./testing/sample_writes.ts";
 
 let folder: string;
 eachInFolder((path) => folder = join(path, "member"));
@@ -164,17 +164,17 @@ test("clients' writes end before the disk is full", async () => {
   disk.runByItself();
   disk.capacityBytes = 66 * MIB;
   const { store } = await MemberStore.open(disk, {});
-  store.assertRoom();
+  store.assertHeadroom();
   await store.write(commands(1, 20, 200_000));
-  const error = thrownBy(() => store.assertRoom());
+  const error = thrownBy(() => store.assertHeadroom());
   expect(error).toMatchObject({ code: "RESOURCE_EXHAUSTED", retryable: true });
   expect(error.message).toMatch(/\d+ MiB are free, and 64 MiB are kept free/);
   await store.write(NOTHING);
   disk.capacityBytes = 100 * MIB;
-  // This one makes the store look again.
-  thrownBy(() => store.assertRoom());
+  // This one makes the store check its free space again.
+  thrownBy(() => store.assertHeadroom());
   await store.write(NOTHING);
-  store.assertRoom();
+  store.assertHeadroom();
   await store.close();
 });
 
@@ -206,7 +206,7 @@ test("a sync that fails ends the store: nothing is tried again", async () => {
 
 test("a killed process leaves everything that it has reported", async () => {
   for (let round = 0; round < 3; round++) {
-    const child = Bun.spawn([process.execPath, join(import.meta.dir, "testing", "writing_process.ts"), folder], {
+    const child = Bun.spawn([process.execPath, join(import.meta.dir, "testing/log_writer_process.ts"), folder], {
       stdout: "pipe",
     });
     let text = "";

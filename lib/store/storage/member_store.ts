@@ -17,7 +17,7 @@ import {
   readPiece,
   writePiece,
 } from "./checkpoint.ts";
-import type { Contents } from "./contents.ts";
+import type { LogMetadata } from "./log_metadata.ts";
 import type { Disk, DiskFile } from "./disk.ts";
 import { refusedByDisk } from "./disk_errors.ts";
 import { FreeSpace } from "./free_space.ts";
@@ -75,7 +75,7 @@ export class MemberStore {
   private constructor(
     private readonly disk: Disk,
     private readonly log: LogFiles,
-    private readonly contents: Contents,
+    private readonly metadata: LogMetadata,
   ) {
     this.#space = new FreeSpace(disk);
   }
@@ -87,14 +87,14 @@ export class MemberStore {
   ): Promise<OpenedStore> {
     let store: MemberStore | undefined;
     try {
-      const { contents, files, entries, lastGroup, notice } = await LogReader.read(disk);
+      const { metadata, files, entries, lastGroup, notice } = await LogReader.read(disk);
       const isNew = files.length === 0;
-      store = new MemberStore(disk, new LogFiles(disk, files, fileBytes), contents);
+      store = new MemberStore(disk, new LogFiles(disk, files, fileBytes), metadata);
       await store.log.resume(lastGroup);
       if (isNew) await store.write({ ...founding, sequence: 0, chunks: [] });
       await store.#removeUnneeded();
-      await store.#space.look();
-      const { ballot, base, partialSnapshot } = contents;
+      await store.#space.refresh();
+      const { ballot, base, partialSnapshot } = metadata;
       const stored = { ballot, base, entries, appliedIndex: store.checkpointIndex, partialSnapshot };
       return { store, stored: isNew ? founding : stored, notice };
     } catch (error) {
@@ -105,7 +105,7 @@ export class MemberStore {
 
   /** The last entry that the newest checkpoint has applied; 0 if there is none. */
   get checkpointIndex(): number {
-    return this.contents.checkpoint?.index ?? 0;
+    return this.metadata.checkpoint?.index ?? 0;
   }
 
   /**
@@ -113,7 +113,7 @@ export class MemberStore {
    * is damaged.
    */
   async *readCheckpoint(): AsyncGenerator<Uint8Array> {
-    const { checkpoint } = this.contents;
+    const { checkpoint } = this.metadata;
     if (checkpoint === undefined) return;
     const name = checkpointFile(checkpoint.id);
     this.#busyFiles.add(name);
@@ -158,7 +158,7 @@ export class MemberStore {
    * log that follows it is gone, because then it is of no use.
    */
   async readPiece({ for: member, id, indexMin, offset }: SnapshotPieceRequest): Promise<SnapshotPiece | undefined> {
-    const { base, checkpoint } = this.contents;
+    const { base, checkpoint } = this.metadata;
     const chosen = id === undefined || id === checkpoint?.id ? checkpoint : this.#sent.get(member);
     if (chosen === undefined || (id !== undefined && chosen.id !== id)) return undefined;
     if (chosen.index < Math.max(indexMin, base.index)) return undefined;
@@ -173,13 +173,13 @@ export class MemberStore {
   }
 
   /** False while the disk is nearly full. */
-  get hasRoom(): boolean {
-    return this.#space.hasRoom(this.contents.checkpoint?.bytes ?? 0);
+  get hasHeadroom(): boolean {
+    return this.#space.hasHeadroom(this.metadata.checkpoint?.bytes ?? 0);
   }
 
   /** Throws RESOURCE_EXHAUSTED while the disk is nearly full. To be asked before a client's write is taken. */
-  assertRoom(): void {
-    this.#space.assertRoom(this.contents.checkpoint?.bytes ?? 0);
+  assertHeadroom(): void {
+    this.#space.assertHeadroom(this.metadata.checkpoint?.bytes ?? 0);
   }
 
   /** Finishes what was begun, and lets another process have the folder. Also due after a failure. */
@@ -224,9 +224,9 @@ export class MemberStore {
   async #storeGroup(items: readonly Item[]): Promise<void> {
     for (const { chunk } of items) if (chunk !== undefined) await writePiece(this.disk, chunk);
     const records = items.flatMap(({ record }) => record ?? []);
-    const hasGrown = records.length > 0 && await this.log.append(records, this.contents);
-    if (hasGrown) await this.#space.look();
-    for (const record of records) this.contents.add(record);
+    const hasGrown = records.length > 0 && await this.log.append(records, this.metadata);
+    if (hasGrown) await this.#space.refresh();
+    for (const record of records) this.metadata.add(record);
     for (const { done } of this.#queue.splice(0, items.length)) done?.resolve();
     if (records.some(({ kind }) => FREEING.has(kind))) await this.#removeUnneeded();
   }
@@ -262,7 +262,7 @@ export class MemberStore {
 
   /** Removes old log files, and checkpoints that nobody wants any more; also those that a crash has left. */
   async #removeUnneeded(): Promise<void> {
-    const { base, checkpoint, partialSnapshot } = this.contents;
+    const { base, checkpoint, partialSnapshot } = this.metadata;
     await this.log.forgetUpTo(base.index);
     for (const [member, { index }] of this.#sent) if (index < base.index) this.#sent.delete(member);
     const ids = [checkpoint?.id, partialSnapshot?.id, ...[...this.#sent.values()].map(({ id }) => id)];

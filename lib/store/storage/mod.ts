@@ -24,7 +24,7 @@
  * other things with files should be started with UV_THREADPOOL_SIZE=8.
  *
  * **Tested** by storms on a simulated disk (testing/), which does operations in any order and loses, tears and damages
- * what it may. `bugs.test.ts` shows that they find mistakes.
+ * what it may. `injected_bugs.test.ts` shows that they find mistakes.
  *
  * **Turned down**: SQLite, see `docs/decisions/0032-the-log-is-our-own.md`. Entries that are read back from the disk: the
  * core holds in memory what it may need.

@@ -1,11 +1,11 @@
 import { MS, SECOND, toCellError } from "../../../base/mod.ts";
 import type { Permit } from "../../../host/home/mod.ts";
-import { HOLDER_SHARE } from "../../../store/kv/mod.ts";
+import { OWNER_SHARE } from "../../../store/kv/mod.ts";
 
 /** The store ends a lease so long after its last renewal. */
 export const LEASE_MS = 15 * SECOND;
 /** A permit lasts so long from the moment at which the renewal was asked for. */
-export const PERMIT_MS = HOLDER_SHARE * LEASE_MS;
+export const PERMIT_MS = OWNER_SHARE * LEASE_MS;
 /** A driver gives up a request after this time. */
 export const REQUEST_MS_MAX = 2 * SECOND;
 /** So long before its permit ends the worker is drained, and none is started. */

@@ -1,6 +1,6 @@
-import { enterQueue, type KeyValueStore, lockKey, placeInQueue } from "../mod.ts";
-import type { Asker } from "./asker.ts";
-import type { LeaseKeepers } from "./lease_keepers.ts";
+import { enterQueue, type KeyValueStore, lockKey, positionInQueue } from "../mod.ts";
+import type { RetryingClient } from "./retrying_client.ts";
+import type { SimulatedLeaseExpirers } from "./simulated_lease_expirers.ts";
 
 const PREFIX = "lock/";
 const TTL_MS = 1_000;
@@ -13,40 +13,40 @@ export class LockRecord {
   /** How often somebody was let in. */
   entered = 0;
   #fence = 0;
-  #holder: LockClient | undefined;
+  #owner: LockClient | undefined;
   #untilMs = -Infinity;
 
   /** A client is sure that it has the lock until then. */
   hold(client: LockClient, fence: number, nowMs: number, untilMs: number): void {
-    if (this.#holder !== client) {
+    if (this.#owner !== client) {
       if (this.#untilMs > nowMs) throw new Error(`lease exclusivity: two clients have the lock, with fence ${fence}`);
       if (fence <= this.#fence) throw new Error(`lease exclusivity: fence ${fence} comes after ${this.#fence}`);
       this.entered++;
     }
-    [this.#holder, this.#fence, this.#untilMs] = [client, fence, untilMs];
+    [this.#owner, this.#fence, this.#untilMs] = [client, fence, untilMs];
   }
 
   release(client: LockClient): void {
-    if (this.#holder === client) this.#untilMs = -Infinity;
+    if (this.#owner === client) this.#untilMs = -Infinity;
   }
 }
 
 /** Wants a lock again and again; sometimes it leaves without a word, and its lease has to end by itself. */
 export class LockClient {
   constructor(
-    private readonly asker: Asker,
-    private readonly keepers: LeaseKeepers,
+    private readonly client: RetryingClient,
+    private readonly expirers: SimulatedLeaseExpirers,
     private readonly record: LockRecord,
   ) {
     this.#begin();
   }
 
   #begin(): void {
-    this.asker.command({ caller: "client", action: { kind: "grant_lease", ttlMs: TTL_MS } }, (answer) => {
+    this.client.command({ caller: "client", action: { kind: "grant_lease", ttlMs: TTL_MS } }, (answer) => {
       if (answer.kind !== "lease") throw new Error(`no lease: ${JSON.stringify(answer)}`);
       const { lease } = answer;
       const action = enterQueue(PREFIX, lease, new Uint8Array(0));
-      this.asker.command({ caller: "client", action }, (answer) => {
+      this.client.command({ caller: "client", action }, (answer) => {
         if (answer.kind === "transaction") this.#wait(lease);
         else this.#begin();
       });
@@ -55,37 +55,37 @@ export class LockClient {
 
   /** Keeps the lease alive and looks at the queue, until it was let in and has had enough, or is no longer there. */
   #wait(lease: number): void {
-    const { timeline, chance, leader, ids } = this.asker.group;
+    const { timeline, chance, leader, ids } = this.client.group;
     const sentAtMs = timeline.now;
     let isAnswered = false;
-    this.keepers.keepAlive(leader?.id ?? chance.pick(ids), lease, (store) => {
+    this.expirers.keepAlive(leader?.id ?? chance.pick(ids), lease, (store) => {
       if (isAnswered) return;
       isAnswered = true;
-      this.#look(store, lease, sentAtMs + RELIANCE * TTL_MS);
+      this.#checkQueue(store, lease, sentAtMs + RELIANCE * TTL_MS);
     });
     timeline.after(PAUSE_MS_MAX * (1 + chance.next()), () => {
       if (isAnswered) return;
       isAnswered = true;
-      this.asker.read((store) => this.#isThere(store, lease) ? this.#wait(lease) : this.#begin());
+      this.client.read((store) => this.#isThere(store, lease) ? this.#wait(lease) : this.#begin());
     });
   }
 
   #isThere(store: KeyValueStore, lease: number): boolean {
-    return placeInQueue(store.range("client", { prefix: PREFIX }), lockKey(PREFIX, lease)) !== undefined;
+    return positionInQueue(store.range("client", { prefix: PREFIX }), lockKey(PREFIX, lease)) !== undefined;
   }
 
-  #look(store: KeyValueStore, lease: number, untilMs: number): void {
-    const { timeline, chance } = this.asker.group;
-    const place = placeInQueue(store.range("client", { prefix: PREFIX }), lockKey(PREFIX, lease));
-    if (place === undefined) return this.#begin();
-    const isHolder = place.waitsFor === undefined && timeline.now < untilMs;
-    if (isHolder) this.record.hold(this, place.fence, timeline.now, untilMs);
+  #checkQueue(store: KeyValueStore, lease: number, untilMs: number): void {
+    const { timeline, chance } = this.client.group;
+    const position = positionInQueue(store.range("client", { prefix: PREFIX }), lockKey(PREFIX, lease));
+    if (position === undefined) return this.#begin();
+    const isOwner = position.waitsFor === undefined && timeline.now < untilMs;
+    if (isOwner) this.record.hold(this, position.fence, timeline.now, untilMs);
     timeline.after(chance.next() * PAUSE_MS_MAX, () => {
-      if (!isHolder || chance.withProbability(0.5)) return this.#wait(lease);
+      if (!isOwner || chance.withProbability(0.5)) return this.#wait(lease);
       // It may also forget that it has the lock, and believe until the end of its time that it does.
       if (chance.withProbability(0.2)) return this.#begin();
       this.record.release(this);
-      this.asker.command({ caller: "client", action: { kind: "end_leases", leases: [lease] } }, () => this.#begin());
+      this.client.command({ caller: "client", action: { kind: "end_leases", leases: [lease] } }, () => this.#begin());
     });
   }
 }

@@ -1,13 +1,13 @@
 import type { KeyValueStore } from "../mod.ts";
-import type { Asker } from "./asker.ts";
+import type { RetryingClient } from "./retrying_client.ts";
 
 /** Writes one key after the other, each in a numbered request that is sent again and again: each has to happen once. */
 export class SessionClient {
   /** Requests that were answered. */
   done = 0;
 
-  constructor(private readonly asker: Asker, private readonly name: string) {
-    asker.command({ caller: name, action: { kind: "open_session", lease: 0 } }, (answer) => {
+  constructor(private readonly client: RetryingClient, private readonly name: string) {
+    client.command({ caller: name, action: { kind: "open_session", lease: 0 } }, (answer) => {
       if (answer.kind !== "session") throw new Error(`${name} gets no session: ${JSON.stringify(answer)}`);
       this.#write(answer.session, 1);
     });
@@ -28,7 +28,7 @@ export class SessionClient {
     const put = { kind: "put", key, value: new Uint8Array(1), isText: false, lease: 0 } as const;
     const action = { kind: "transaction", conditions: [], success: [put], failure: [] } as const;
     const request = { session, number, firstOpen: number };
-    this.asker.command({ caller: this.name, request, action }, (answer) => {
+    this.client.command({ caller: this.name, request, action }, (answer) => {
       if (answer.kind !== "transaction") throw new Error(`${key} was refused: ${JSON.stringify(answer)}`);
       this.done++;
       this.#write(session, number + 1);

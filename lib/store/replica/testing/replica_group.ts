@@ -3,12 +3,12 @@ import { CellError, toCellError } from "../../../base/mod.ts";
 import { encodeCommand } from "../../kv/mod.ts";
 import { decodeMessage, encodeMessage, type Message } from "../../../raft/mod.ts";
 import { FolderDisk } from "../../storage/mod.ts";
-import { Commands, Replica, type Submission } from "../mod.ts";
+import { CommandSubmitter, Replica, type Submission } from "../mod.ts";
 
 interface Member {
   readonly id: string;
   readonly replica: Replica;
-  readonly commands: Commands;
+  readonly commands: CommandSubmitter;
 }
 
 const encoder = new TextEncoder();
@@ -48,11 +48,11 @@ export class ReplicaGroup implements AsyncDisposable {
 
   async start(id: string, isFounder = false): Promise<Member> {
     // The replica may call before `open` has returned.
-    const parts: { commands?: Commands; replica?: Replica } = {};
-    const commands = parts.commands = new Commands(() => parts.replica!, {
+    const parts: { commands?: CommandSubmitter; replica?: Replica } = {};
+    const commands = parts.commands = new CommandSubmitter(() => parts.replica!, {
       submit: (leader, submission) => this.#submit(leader, submission),
       keepAlive: async (leader, leases) => await this.members.get(leader)!.replica.keepAlive(leases) ?? [],
-      obstacle: () => "no answer",
+      diagnosis: () => "no answer",
     });
     const replica = parts.replica = await Replica.open({
       member: id,

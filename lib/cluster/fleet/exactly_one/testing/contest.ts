@@ -1,6 +1,6 @@
 import { SECOND } from "../../../../base/mod.ts";
-import type { StoreGroup } from "../../../../store/kv/testing/asker.ts";
-import { STORE } from "../../../../store/kv/testing/store_machine.ts";
+import type { StoreGroup } from "../../../../store/kv/testing/retrying_client.ts";
+import { STORE } from "../../../../store/kv/testing/store_state_machine.ts";
 import { SimulatedGroup } from "../../../../raft/core/testing/simulated_group.ts";
 import { Random, type Timeline } from "../../../../base/sim/mod.ts";
 import { LEASE_MS, type StoreReply, type StoreRequest } from "../tenure.ts";

@@ -1,7 +1,7 @@
 import { MS } from "../../../../base/mod.ts";
 import { type Action, type Answer, encodeCommand, type KeyValueStore } from "../../../../store/kv/mod.ts";
-import { Asker, type StoreGroup } from "../../../../store/kv/testing/asker.ts";
-import { LeaseKeepers } from "../../../../store/kv/testing/lease_keepers.ts";
+import { RetryingClient, type StoreGroup } from "../../../../store/kv/testing/retrying_client.ts";
+import { SimulatedLeaseExpirers } from "../../../../store/kv/testing/simulated_lease_expirers.ts";
 import { type HolderKey, LEASE_MS, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "../tenure.ts";
 
 const KEY = "holder";
@@ -10,13 +10,13 @@ const WAY_MS = 3 * MS;
 
 /** Carries the requests of agents to the real Raft and key-value store in the simulator, step by step as `askStore` does. */
 export class SimulatedStore {
-  readonly #asker: Asker;
-  readonly #keepers: LeaseKeepers;
+  readonly #asker: RetryingClient;
+  readonly #keepers: SimulatedLeaseExpirers;
 
   /** `passes` says whether a message gets from one machine to another now. */
   constructor(private readonly group: StoreGroup, private readonly passes: (from: string, to: string) => boolean) {
-    this.#asker = new Asker(group);
-    this.#keepers = new LeaseKeepers(this.#asker, EXPIRY_TICK_MS);
+    this.#asker = new RetryingClient(group);
+    this.#keepers = new SimulatedLeaseExpirers(this.#asker, EXPIRY_TICK_MS);
   }
 
   /** Asks a member that takes itself for the leader, also a deposed one. `done` is called once. */

@@ -1,0 +1,79 @@
+import { CellError, MS } from "../../base/mod.ts";
+import type { Condition, Item, Operation, OperationResult } from "../role_api.ts";
+import type { StoreClient } from "./store_client.ts";
+
+/** Clients that were in each other's way try again after a random part of this, which grows with each time. */
+const PAUSE_MS = 5 * MS;
+const PAUSE_MS_MAX = 200 * MS;
+
+/** Adds to the whole number that a key has as text; one that does not exist counts as 0. */
+export interface Addition {
+  op: "add";
+  key: string;
+  by: bigint;
+}
+
+export type CountingOperation = Operation | Addition;
+
+/** What became of a transaction. `sums` has the new number of each key that was added to. */
+export interface Counted {
+  succeeded: boolean;
+  revision: number;
+  results: OperationResult[];
+  sums: ReadonlyMap<string, bigint>;
+}
+
+/** A transaction that may add to numbers; then it has no `else`. */
+export interface CountingTxn {
+  if: readonly Condition[];
+  then: readonly CountingOperation[];
+  else: readonly Operation[];
+}
+
+/**
+ * Does a transaction, of which some operations may add to numbers, in one revision. Throws FAILED_PRECONDITION if the value
+ * of a key that is added to is no whole number.
+ */
+export async function runCounterTransaction(client: StoreClient, txn: CountingTxn): Promise<Counted> {
+  const { if: conditions, then: operations } = txn;
+  const keys = operations.flatMap((operation) => operation.op === "add" ? [operation.key] : []);
+  let [items] = await Promise.all([
+    Promise.all(keys.map((key) => client.read({ key }))),
+    client.openSession(),
+  ]);
+  for (let pauseMs = PAUSE_MS;; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+    const known = new Map(keys.map((key, index) => [key, items[index] ?? null]));
+    const sums = new Map<string, bigint>();
+    const { succeeded, revision, results } = await client.txn({
+      if: [...conditions, ...keys.map((key) => ({ key, mod_revision: revisionOf(known.get(key)) }))],
+      then: operations.map((operation) => {
+        if (operation.op !== "add") return operation;
+        const { key, by } = operation;
+        const item = known.get(key) ?? null;
+        const sum = numberOf(key, item) + by;
+        sums.set(key, sum);
+        return { op: "write", key, value: String(sum), ...(item?.lease === undefined ? {} : { lease: item.lease }) };
+      }),
+      else: keys.length === 0 ? [...txn.else] : keys.map((key) => ({ op: "range", key })),
+    });
+    if (succeeded || keys.length === 0) return { succeeded, revision, results, sums };
+    const now = results.map(({ items: [item] = [] }) => item ?? null);
+    const isUnchanged = now.every((item, index) => revisionOf(item) === revisionOf(items[index]));
+    // Then it was one of the caller's conditions.
+    if (isUnchanged) return { succeeded, revision, results: [], sums: new Map() };
+    items = now;
+    await Bun.sleep(Math.random() * pauseMs);
+  }
+}
+
+function revisionOf(item: Item | null | undefined): number {
+  return item?.mod_revision ?? 0;
+}
+
+function numberOf(key: string, item: Item | null): bigint {
+  if (item === null) return 0n;
+  const { value } = item;
+  if (typeof value === "string" && /^\s*-?\d+\s*$/.test(value)) return BigInt(value);
+  const found = typeof value === "string" ? `"${value.slice(0, 40)}"` : "bytes";
+  throw new CellError("FAILED_PRECONDITION", `adding to "${key}": expected a whole number there, found ${found}`);
+}

@@ -1,0 +1,66 @@
+import { createClient, type RpcClient } from "../../rpc/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
+import { chooseDirectory } from "../../service/mod.ts";
+
+/** One member may hang, and nobody knows which: of two, the other one answers. */
+const ASKED_AT_ONCE = 2;
+
+/** Makes calls: a single member, or the client of a service, which chooses one. */
+export interface MemberCalls {
+  call(method: string, args: readonly unknown[], options?: { timeoutMs?: number }): Promise<unknown>;
+}
+
+/**
+ * Connections to members that are chosen here. The client of a service gives all calls to the nearest instance, also while
+ * that hangs.
+ */
+export class FallbackMembers {
+  readonly #directory: Directory;
+  readonly #clients = new Map<string, Promise<RpcClient>>();
+  #nextIndex = 0;
+
+  constructor(private readonly schema: Schema, private readonly caller: { readonly callerService?: string }) {
+    this.#directory = chooseDirectory(schema.name, "auto");
+  }
+
+  /** The members that are to be asked now; others than the last time, if there are enough. */
+  async next(): Promise<readonly MemberCalls[]> {
+    // The nearest one was asked first, and comes last.
+    const endpoints = (await this.#directory.list(this.schema.name)).toSorted((a, b) => b.distance - a.distance);
+    const count = Math.min(ASKED_AT_ONCE, endpoints.length);
+    return Array.from({ length: count }, () => this.#callsOf(endpoints[this.#nextIndex++ % endpoints.length]!));
+  }
+
+  /** Nobody waits for those that are still being connected to: they may hang. */
+  close(): void {
+    this.#directory.close?.();
+    for (const client of this.#clients.values()) void client.then((connected) => connected.close(), () => {});
+  }
+
+  #callsOf(endpoint: Endpoint): MemberCalls {
+    return { call: async (...args) => await (await this.#clientOf(endpoint)).call(...args) };
+  }
+
+  #clientOf(endpoint: Endpoint): Promise<RpcClient> {
+    const key = `${endpoint.id} ${endpoint.place}`;
+    let client = this.#clients.get(key);
+    if (client === undefined) {
+      client = this.#connect(endpoint, () => this.#clients.delete(key));
+      this.#clients.set(key, client);
+    }
+    return client;
+  }
+
+  async #connect(endpoint: Endpoint, onEnd: () => void): Promise<RpcClient> {
+    try {
+      const options = { ...this.caller, schema: this.schema, service: this.schema.name, onDraining: onEnd };
+      const client = createClient(await endpoint.dial("auto"), options);
+      void client.closed.then(onEnd);
+      return client;
+    } catch (error) {
+      onEnd();
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { isSilence, type StoreClient } from "./store_client.ts";
+
+/** Of the time of a lease: when it is asked for anew, and when its holder is told to stop if nobody has answered. */
+const RENEWAL_SHARE = 0.2;
+const LOSS_SHARE = 0.6;
+/** What its holder has from then on to stop: four fifths are certain, counted from when it has asked. */
+const GRACE_SHARE = 0.2;
+
+/** A lease that is kept alive until it is released or lost. */
+export class RenewingLease {
+  readonly #loss = new AbortController();
+  #renewal: Timer | undefined;
+  #end: Timer | undefined;
+  #isReleased = false;
+
+  private constructor(
+    private readonly client: StoreClient,
+    readonly lease: number,
+    private readonly ttlMs: number,
+    renewedAtMs: number,
+  ) {
+    this.#renewed(renewedAtMs);
+  }
+
+  static async get(client: StoreClient, ttlMs: number): Promise<RenewingLease> {
+    const askedAtMs = performance.now();
+    const { lease, ttl_secs } = await client.ask("lease", { ttl_secs: ttlMs / SECOND });
+    return new RenewingLease(client, lease, ttl_secs * SECOND, askedAtMs);
+  }
+
+  /** Aborted when the lease is lost or soon may be; the reason is an error that says why. */
+  get lost(): AbortSignal {
+    return this.#loss.signal;
+  }
+
+  /** From the loss on its holder has so long to stop. */
+  get graceMs(): number {
+    return this.ttlMs * GRACE_SHARE;
+  }
+
+  /** Ends the lease, and its keys go. Where the store does not answer they go by themselves, later. */
+  async release(): Promise<void> {
+    this.#isReleased = true;
+    this.#stop();
+    if (this.#loss.signal.aborted) return;
+    await this.client.ask("revoke", { lease: this.lease }, this.graceMs).catch((error) => {
+      if (!isSilence(error) && toCellError(error).code !== "NOT_FOUND") throw error;
+    });
+  }
+
+  #renewed(askedAtMs: number): void {
+    this.#stop();
+    const leftMs = askedAtMs + this.ttlMs * LOSS_SHARE - performance.now();
+    this.#end = setTimeout(() => this.#lose(`the store has not answered for ${this.#seconds(LOSS_SHARE)} s`), leftMs);
+    this.#renewal = setTimeout(() => void this.#renew(), this.ttlMs * RENEWAL_SHARE);
+  }
+
+  async #renew(): Promise<void> {
+    const askedAtMs = performance.now();
+    try {
+      await this.client.ask("keep_alive", { lease: this.lease }, this.ttlMs);
+      if (!this.#isReleased && !this.lost.aborted) this.#renewed(askedAtMs);
+    } catch (error) {
+      // `#end` knows what silence means.
+      if (!this.#isReleased && !isSilence(error)) this.#lose(toCellError(error).message);
+    }
+  }
+
+  #lose(why: string): void {
+    this.#stop();
+    this.#loss.abort(new CellError("ABORTED", why));
+  }
+
+  #stop(): void {
+    clearTimeout(this.#end);
+    clearTimeout(this.#renewal);
+  }
+
+  #seconds(share: number): string {
+    return (this.ttlMs * share / SECOND).toFixed(1);
+  }
+}

@@ -1,0 +1,128 @@
+import { type ByteReader, type ByteWriter, CellError, MalformedError } from "../../../base/mod.ts";
+import { type StoredKey, storedKey } from "../key.ts";
+import { CALLER_BYTES_MAX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../store_limits.ts";
+
+// The kinds of fields that commands, answers and checkpoints are made of, beside those that every codec has. Reading
+// throws `MalformedError`. Writing throws INVALID_ARGUMENT at what could not be read again: a user has given it.
+
+const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+/** Keys up to 63 bytes are decoded from here, by their length: a start reads millions, and views of them would be garbage. */
+const SHORT_KEYS = Array.from({ length: 64 }, (_, length) => new Uint8Array(length));
+
+/** A text in UTF-8 behind its length (u16), at most KEY_BYTES_MAX bytes. */
+export function readKey(reader: ByteReader, what: string): string {
+  const length = reader.uint16(what);
+  if (length > KEY_BYTES_MAX) {
+    throw new MalformedError(`${what} has ${length} bytes, expected at most ${KEY_BYTES_MAX}`);
+  }
+  const short = SHORT_KEYS[length];
+  return decoded(short === undefined ? reader.view(length, what) : reader.fill(short, what), what);
+}
+
+/** Writes what `readKey` reads. */
+export function writeKey(writer: ByteWriter, text: string): void {
+  if (!text.isWellFormed()) throw unwritable("a key", "well-formed text", "half of a surrogate pair");
+  const key = storedKey(text);
+  if (key.length > KEY_BYTES_MAX) throw unwritable("a key", `at most ${KEY_BYTES_MAX} bytes`, `${key.length}`);
+  writeStoredKey(writer, key);
+}
+
+/** The same from the stored form. */
+export function writeStoredKey(writer: ByteWriter, key: StoredKey): void {
+  writer.uint16(key.length).reserve(key.length);
+  const { bytes, length } = writer;
+  for (let index = 0; index < key.length; index++) bytes[length + index] = key.charCodeAt(index);
+  writer.length = length + key.length;
+}
+
+/** Writes a value behind its length (u32). */
+export function writeValue(writer: ByteWriter, value: Uint8Array): void {
+  if (value.length > VALUE_BYTES_MAX) {
+    throw unwritable("a value", `at most ${VALUE_BYTES_MAX} bytes`, `${value.length}: store it in parts, or elsewhere`);
+  }
+  writer.block(value);
+}
+
+/** Writes the name of a caller: printable ASCII behind its length (u8). */
+export function writeCaller(writer: ByteWriter, name: string): void {
+  if (name.length > CALLER_BYTES_MAX || !/^[ -~]*$/.test(name)) {
+    throw unwritable("a caller", `at most ${CALLER_BYTES_MAX} characters of printable ASCII`, JSON.stringify(name));
+  }
+  writer.ascii(name);
+}
+
+/** Writes a whole number (u64, below 2^53). */
+export function writeWhole(writer: ByteWriter, value: number, what: string): void {
+  if (!Number.isSafeInteger(value) || value < 0) throw unwritable(what, "a whole number from 0 on", `${value}`);
+  writer.uint53(value);
+}
+
+function unwritable(what: string, expected: string, found: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `${what}: expected ${expected}, found ${found}`);
+}
+
+/** A longer text in UTF-8 behind its length (u32). */
+export function readText(reader: ByteReader, bytesMax: number, what: string): string {
+  return decoded(reader.block(bytesMax, what), what);
+}
+
+function decoded(bytes: Uint8Array, what: string): string {
+  try {
+    return decoder.decode(bytes);
+  } catch {
+    throw new MalformedError(`${what} is not UTF-8`);
+  }
+}
+
+export function readFlag(reader: ByteReader, what: string): boolean {
+  return readOneOf(reader, [false, true], what);
+}
+
+export function writeFlag(writer: ByteWriter, flag: boolean): void {
+  writer.uint8(flag ? 1 : 0);
+}
+
+/** One of a few values, by its place in a list (u8). The places never change. */
+export function readOneOf<T>(reader: ByteReader, values: readonly T[], what: string): T {
+  const place = reader.uint8(what);
+  if (place >= values.length) throw new MalformedError(`${what} is ${place}, expected 0 to ${values.length - 1}`);
+  return values[place]!;
+}
+
+/** Writes what `readOneOf` reads. */
+export function writeOneOf<T>(writer: ByteWriter, values: readonly T[], value: T): void {
+  writer.uint8(values.indexOf(value));
+}
+
+/** Several of a kind behind their number (u32). */
+export function readList<T>(reader: ByteReader, countMax: number, what: string, read: () => T): T[] {
+  const count = reader.uint32(`the number of ${what}`);
+  if (count > countMax) throw new MalformedError(`there are ${count} ${what}, expected at most ${countMax}`);
+  const list: T[] = [];
+  for (let index = 0; index < count; index++) list.push(read());
+  return list;
+}
+
+/** Writes what `readList` reads. */
+export function writeList<T>(
+  writer: ByteWriter,
+  list: readonly T[],
+  countMax: number,
+  what: string,
+  write: (value: T) => void,
+): void {
+  if (list.length > countMax) throw unwritable(what, `at most ${countMax}`, `${list.length}`);
+  writer.uint32(list.length);
+  for (const value of list) write(value);
+}
+
+/** A whole number, or none: 2^53 - 1 stands for that. */
+export function readOptional(reader: ByteReader, what: string): number | undefined {
+  const value = reader.uint53(what);
+  return value === Number.MAX_SAFE_INTEGER ? undefined : value;
+}
+
+/** Writes what `readOptional` reads. */
+export function writeOptional(writer: ByteWriter, value: number | undefined): void {
+  writeWhole(writer, value ?? Number.MAX_SAFE_INTEGER, "a limit");
+}

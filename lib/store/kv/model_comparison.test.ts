@@ -1,0 +1,13 @@
+import { test } from "bun:test";
+import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
+import { forEachSeed } from "../../base/sim/mod.ts";
+import { ModelComparison } from "./testing/model_comparison.ts";
+
+const SEEDS = soakSize(24, 1_000);
+
+test("whatever is asked, two stores and the model answer the same, also after a checkpoint", () => {
+  forEachSeed(
+    { file: "lib/cluster/store/kv/model", test: "whatever is asked", count: SEEDS },
+    (seed) => new ModelComparison(seed).run(),
+  );
+}, SOAK_LIMIT_MS);

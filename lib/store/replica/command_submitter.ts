@@ -1,0 +1,263 @@
+import { CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { type Answer, decodeAnswer, encodeAnswer } from "../kv/mod.ts";
+import { CommandLimiter } from "./command_limiter.ts";
+import { ForwardedCommands, type Submission } from "./forwarded_commands.ts";
+import { type Outcome, PendingProposals } from "./pending_proposals.ts";
+import type { Replica } from "./replica.ts";
+import { type Tag, tagCommand, tagOf } from "./tagged_command.ts";
+
+/** What cannot be done now, as while there is no leader, is tried again after so long. */
+const RETRY_MS = 20 * MS;
+/** A leader that refuses a command again and again is asked twice as late each time, up to this. */
+const REFUSED_MS_MAX = 320 * MS;
+/** How often the submitter checks for commands that have waited too long. */
+const DEADLINE_CHECK_MS = 100 * MS;
+/** A group finds another leader sooner, unless too many members are gone. */
+const LEADERLESS_MS_MAX = 5 * SECOND;
+
+/** What commands need of the member's replica. */
+export type SubmitterReplica = Pick<
+  Replica,
+  "assertHeadroom" | "isLeader" | "keepAlive" | "leaderId" | "propose" | "read" | "term" | "wake"
+>;
+
+/** What commands need of the world. */
+export interface CommandSubmitterOptions {
+  /** Gives the answer to each command; null for one that was not taken. Throws if that is not known. */
+  submit(leader: string, submission: Submission): Promise<(Uint8Array | null)[]>;
+  /** Gives leases their full time again: see `Replica.keepAlive`. */
+  keepAlive(leader: string, leases: readonly number[]): Promise<readonly number[]>;
+  /** Why there is no answer, and what to do. */
+  diagnosis(): string;
+}
+
+/**
+ * Has the group do what clients ask, each thing once, whoever leads. A command that is certainly lost is proposed again.
+ * One that may be on its way is waited for: the log tells what has become of it.
+ */
+export class CommandSubmitter {
+  readonly #own = new PendingProposals();
+  readonly #forwarded = new ForwardedCommands();
+  readonly #limiter = new CommandLimiter();
+  /** Tells this incarnation of the member from all others. */
+  readonly #origin = 1 + Math.floor(Math.random() * (Number.MAX_SAFE_INTEGER - 1));
+  #lastNumber = 0;
+  #unsent: Unsent | undefined;
+  #leaderSeenAtMs = performance.now();
+  #deadlineCheckAtMs = 0;
+  #isClosing = false;
+  #end: CellError | undefined;
+
+  constructor(private readonly replica: () => SubmitterReplica, private readonly options: CommandSubmitterOptions) {}
+
+  /**
+   * Does a command, and gives its answer. Throws UNAVAILABLE if there is none at `untilMs` of `performance.now`, or no
+   * leader for some seconds, and RESOURCE_EXHAUSTED if this member leads and its disk is nearly full.
+   */
+  async execute(command: Uint8Array, untilMs: number): Promise<Answer> {
+    this.#assertOpen();
+    await this.#limiter.enter(command.length, untilMs);
+    try {
+      for (let refusedMs = RETRY_MS;; refusedMs = Math.min(REFUSED_MS_MAX, 2 * refusedMs)) {
+        const answer = await this.#attempt(command, untilMs);
+        if (answer !== undefined) return answer;
+        if (this.replica().leaderId === undefined) refusedMs = RETRY_MS;
+        await this.#waitToRetry(untilMs, refusedMs);
+      }
+    } finally {
+      this.#limiter.leave(command.length);
+    }
+  }
+
+  /** Resolves when the replica's store has every write that was acknowledged anywhere before now. Throws like `execute`. */
+  async catchUp(untilMs: number): Promise<void> {
+    this.#assertOpen();
+    while (!await this.replica().read()) await this.#waitToRetry(untilMs);
+  }
+
+  /** Gives a lease its full time again: tells how much in milliseconds, 0 if it has ended. Throws like `execute`. */
+  async keepAlive(lease: number, untilMs: number): Promise<number> {
+    this.#assertOpen();
+    for (;;) {
+      const { isLeader, leaderId } = this.replica();
+      const asked = isLeader || leaderId === undefined
+        ? this.replica().keepAlive([lease])
+        : this.options.keepAlive(leaderId, [lease]);
+      const [timeMs] = await asked.catch(ignoreOutage) ?? [];
+      if (timeMs !== undefined) return timeMs;
+      await this.#waitToRetry(untilMs);
+    }
+  }
+
+  /** Commands of another member's clients, if this one leads in their term. Gives null for what was not taken. */
+  async submit(submission: Submission): Promise<(Uint8Array | null)[]> {
+    const replica = this.replica();
+    if (!replica.isLeader || replica.term !== submission.term) return submission.commands.map(() => null);
+    const refusal = refusalOf(() => replica.assertHeadroom());
+    const propose = (data: Uint8Array) => refusal ?? (replica.propose(data) ? "taken" : undefined);
+    const outcomes = await Promise.all(this.#forwarded.take(submission, propose));
+    return outcomes.map((answer) => answer === undefined ? null : encodeAnswer(answer));
+  }
+
+  /** See `ReplicaObserver`, also for `onTerm`, `onSnapshot` and `onTurn`. */
+  onCommand({ origin, number }: Tag, answer: Answer): void {
+    if (origin === this.#origin) this.#own.settle(number, answer);
+    else this.#forwarded.settle(origin, number, answer);
+  }
+
+  onTerm(term: number): void {
+    this.#own.onTerm(term);
+    this.#forwarded.onTerm(term);
+  }
+
+  onSnapshot(term: number): void {
+    this.#own.onSnapshot(term);
+    this.#forwarded.onSnapshot(term);
+  }
+
+  /** Whether there has been no leader for some seconds. */
+  isLeaderless(nowMs: number): boolean {
+    if (this.replica().leaderId !== undefined) this.#leaderSeenAtMs = nowMs;
+    return nowMs - this.#leaderSeenAtMs > LEADERLESS_MS_MAX;
+  }
+
+  onTurn(nowMs: number): void {
+    const { leaderId } = this.replica();
+    if (leaderId !== undefined) this.#leaderSeenAtMs = nowMs;
+    const unsent = this.#unsent;
+    this.#unsent = undefined;
+    if (unsent !== undefined && leaderId === undefined) this.#settleUntaken(unsent);
+    else if (unsent !== undefined) void this.#send(leaderId!, unsent, true);
+    if (nowMs < this.#deadlineCheckAtMs) return;
+    this.#deadlineCheckAtMs = nowMs + DEADLINE_CHECK_MS;
+    this.#own.endLate(nowMs, () => this.#late("it may still be done"));
+    this.#limiter.endLate(this.isLeaderless(nowMs) ? Infinity : nowMs, () => this.#late("nothing was done"));
+  }
+
+  /** Resolves when it is known what has become of all commands that are under way. */
+  async settled(): Promise<void> {
+    await Promise.allSettled([...this.#own.outcomes(), ...this.#forwarded.outcomes()]);
+  }
+
+  /** Begins nothing more: nobody tells this member any more what is decided, and clients ask another one. */
+  close(): void {
+    this.#isClosing = true;
+  }
+
+  /** The replica is gone: nobody knows what has become of the commands that are under way. */
+  interrupt(error: CellError): void {
+    this.#own.endAll(error);
+  }
+
+  /** Nothing is answered any more. */
+  end(error: CellError): void {
+    this.#end = error;
+    this.interrupt(error);
+    this.#limiter.endLate(Infinity, () => error);
+  }
+
+  #assertOpen(): void {
+    if (this.#end !== undefined) throw this.#end;
+    if (!this.#isClosing) return;
+    throw new CellError("UNAVAILABLE", "this member is being stopped", { retryable: true, data: { started: false } });
+  }
+
+  async #attempt(command: Uint8Array, untilMs: number): Promise<Outcome> {
+    if (this.#end !== undefined) throw this.#end;
+    const replica = this.replica();
+    const { isLeader, leaderId, term } = replica;
+    if (isLeader) replica.assertHeadroom();
+    const number = ++this.#lastNumber;
+    const data = tagCommand({ origin: this.#origin, number }, command);
+    if (leaderId === undefined || (isLeader && !replica.propose(data))) return undefined;
+    if (!isLeader) this.#forward(term, data);
+    try {
+      return await this.#own.add(number, term, untilMs);
+    } finally {
+      this.#own.forget(number);
+    }
+  }
+
+  /** What goes to the leader in one turn goes together. */
+  #forward(term: number, data: Uint8Array): void {
+    if (this.#unsent !== undefined && this.#unsent.term !== term) {
+      this.#settleUntaken(this.#unsent);
+      this.#unsent = undefined;
+    }
+    this.#unsent ??= { term, commands: [] };
+    this.#unsent.commands.push(data);
+    this.replica().wake();
+  }
+
+  async #send(leader: string, { term, commands }: Unsent, isFirst: boolean): Promise<void> {
+    try {
+      const answers = await this.options.submit(leader, { term, first_open: this.#own.first, commands });
+      for (const [index, answer] of answers.entries()) {
+        const { number } = tagOf(commands[index]!);
+        if (answer !== null) this.#own.settle(number, decodeAnswer(answer));
+        // Of a command that was sent before, the leader may have forgotten that it took it.
+        else if (isFirst) this.#own.settle(number, undefined);
+      }
+    } catch (error) {
+      if (isFirst && wasNotSent(error)) this.#settleUntaken({ term, commands });
+      else await this.#sendAgain({ term, commands });
+    }
+  }
+
+  /** Asks the leader of the term what became of commands that it may have. Of an earlier term, the log tells it. */
+  async #sendAgain({ term, commands }: Unsent): Promise<void> {
+    for (;;) {
+      await Bun.sleep(RETRY_MS);
+      const open = commands.filter((data) => this.#own.get(tagOf(data).number) !== undefined);
+      if (open.length === 0 || this.#end !== undefined) return;
+      const { leaderId, term: termNow } = this.replica();
+      if (termNow !== term) return;
+      if (leaderId !== undefined) return await this.#send(leaderId, { term, commands: open }, false);
+    }
+  }
+
+  /** Nobody has these commands: `execute` tries them again, under new numbers. */
+  #settleUntaken({ commands }: Unsent): void {
+    for (const data of commands) this.#own.settle(tagOf(data).number, undefined);
+  }
+
+  async #waitToRetry(untilMs: number, waitMs = RETRY_MS): Promise<void> {
+    this.#assertOpen();
+    const now = performance.now();
+    if (this.isLeaderless(now) || now + waitMs >= untilMs) throw this.#late("nothing was done");
+    await Bun.sleep(waitMs);
+  }
+
+  #late(outcome: string): CellError {
+    return new CellError("UNAVAILABLE", `${this.options.diagnosis()}; ${outcome}`);
+  }
+}
+
+interface Unsent {
+  readonly term: number;
+  readonly commands: Uint8Array[];
+}
+
+/** The leader is gone or busy, which may pass: anything else is not to be tried again. */
+const OUTAGES: ReadonlySet<string> = new Set(
+  ["UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED"] satisfies Code[],
+);
+
+/** What `check` throws, as the answer to a command that was not done; undefined if it throws nothing. */
+function refusalOf(check: () => void): Answer | undefined {
+  try {
+    check();
+    return undefined;
+  } catch (error) {
+    const { code, message } = toCellError(error);
+    return { kind: "refused", code, message };
+  }
+}
+
+function ignoreOutage(error: unknown): undefined {
+  if (!OUTAGES.has(toCellError(error).code)) throw error;
+}
+
+function wasNotSent(error: unknown): boolean {
+  return (toCellError(error).data as { started?: boolean } | undefined)?.started === false;
+}

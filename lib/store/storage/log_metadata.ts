@@ -1,0 +1,45 @@
+import { NOTHING_STORED, type StoredState } from "../../raft/mod.ts";
+import type { Checkpoint } from "./checkpoint.ts";
+import type { LogRecord } from "./log_record.ts";
+
+/** What the records of a log say together, without its entries. */
+export class LogMetadata {
+  ballot = NOTHING_STORED.ballot;
+  base = NOTHING_STORED.base;
+  /** The newest state machine that is whole. */
+  checkpoint: Checkpoint | undefined;
+  partialSnapshot: StoredState["partialSnapshot"];
+
+  add(record: LogRecord): void {
+    switch (record.kind) {
+      case "ballot":
+        this.ballot = record.ballot;
+        return;
+      case "base":
+        this.base = record.base;
+        return;
+      case "checkpoint":
+        // While the state machine was saved, a snapshot may have replaced it by a newer one.
+        if (record.checkpoint.index > (this.checkpoint?.index ?? 0)) this.checkpoint = record.checkpoint;
+        return;
+      case "piece":
+        this.partialSnapshot = { id: record.id, offset: record.bytes };
+        return;
+      case "installed":
+        this.checkpoint = record.checkpoint;
+        this.base = record.base;
+        this.partialSnapshot = undefined;
+    }
+  }
+
+  /** Says it all once more: a log file that begins with this needs none before it, but for their entries. */
+  repeated(): LogRecord[] {
+    const { ballot, base, checkpoint, partialSnapshot: partial } = this;
+    return [
+      { kind: "ballot", ballot },
+      { kind: "base", base },
+      ...(checkpoint === undefined ? [] : [{ kind: "checkpoint", checkpoint } as const]),
+      ...(partial === undefined ? [] : [{ kind: "piece", id: partial.id, bytes: partial.offset } as const]),
+    ];
+  }
+}
