@@ -2,58 +2,56 @@ import { answerWithin, SECOND, toCellError } from "../base/mod.ts";
 import { dataDirectory } from "../host/home/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import { GroupService } from "./group_service.ts";
+import { GroupService, StoreService } from "./service/mod.ts";
 import document from "./role_schema.json" with { type: "json" };
-import type { Departure } from "./member_life.ts";
-import { Roster } from "./roster.ts";
-import { StoreMember } from "./store_member.ts";
-import { StoreService } from "./store_service.ts";
-import { wantedInstances } from "./surroundings.ts";
+import { type ExitKind, StoreMember } from "./member/mod.ts";
+import { GroupMembership } from "./membership/mod.ts";
+import { wantedInstances } from "./identity/mod.ts";
 
 /** A member that cannot leave in this time ends without: its process would be killed. */
 const LEAVE_MS_MAX = 4 * SECOND;
-/** How often a leader looks whether another member has to lead: its node has left the cluster, or its disk is nearly full. */
-const LEADER_LOOK_MS = 5 * SECOND;
+/** How often a leader checks whether another member has to lead: its node has left the cluster, or its disk is nearly full. */
+const LEADER_CHECK_MS = 5 * SECOND;
 /** So long a leader that ends waits for another one. */
 const HAND_OVER_MS_MAX = 3 * SECOND;
 
 interface Begun {
   readonly host: RoleHost;
   readonly member: StoreMember;
-  readonly roster: Roster;
+  readonly membership: GroupMembership;
 }
 
 /** The role `consensus`: one member of the cluster's store. */
 export class ConsensusRole implements Role {
   #begun: Begun | undefined;
-  #departure: Departure = "stays";
+  #exitKind: ExitKind = "stays";
   #timer: ReturnType<typeof setInterval> | undefined;
-  #complaint = "";
+  #lastWarning = "";
 
   async start(host: RoleHost): Promise<readonly object[]> {
     const { claim: { name, instance }, log } = host;
     const schema = { ...document as unknown as Schema, name };
     const member = new StoreMember({ schema, instance, folder: dataDirectory(name), log, end: () => host.end() });
-    const roster = new Roster(member);
-    this.#begun = { host, member, roster };
+    const membership = new GroupMembership(member);
+    this.#begun = { host, member, membership };
     await member.start();
     this.#timer = setInterval(() => {
-      roster.leaveWithNode().catch((error) => this.#complain("leaving the store with this node", error));
-      roster.handOverWithoutRoom().catch((error) => this.#complain("handing over leadership", error));
-    }, LEADER_LOOK_MS);
-    return [new StoreService(member), new GroupService(name, member, roster)];
+      membership.leaveWithNode().catch((error) => this.#warnOnce("leaving the store with this node", error));
+      membership.handOverIfDiskFull().catch((error) => this.#warnOnce("handing over leadership", error));
+    }, LEADER_CHECK_MS);
+    return [new StoreService(member), new GroupService(name, member, membership)];
   }
 
   /** A member that is stopped stays one. One that its node shall not have any more leaves the group first. */
   async stop(): Promise<void> {
-    const { host: { claim }, member, roster } = this.#begun!;
+    const { host: { claim }, member, membership } = this.#begun!;
     clearInterval(this.#timer);
     member.endStreams();
     const wanted = claim.number === undefined ? undefined : await wantedInstances(claim.name);
-    if (wanted !== undefined && wanted < member.countHere()) this.#departure = await this.#leave();
+    if (wanted !== undefined && wanted < member.countHere()) this.#exitKind = await this.#leave();
     // Else the others would have to miss their leader first.
-    if (this.#departure === "stays") {
-      const handingOver = roster.handOver().catch((error) => this.#complain("handing over leadership", error));
+    if (this.#exitKind === "stays") {
+      const handingOver = membership.handOver().catch((error) => this.#warnOnce("handing over leadership", error));
       await answerWithin(handingOver, HAND_OVER_MS_MAX);
     }
     // When the service drains, nobody tells this member any more what is decided.
@@ -65,24 +63,24 @@ export class ConsensusRole implements Role {
   }
 
   async drained(): Promise<void> {
-    await this.#begun!.member.close(this.#departure);
+    await this.#begun!.member.close(this.#exitKind);
   }
 
   /** Logs what has failed, once for as long as the reason stays the same. */
-  #complain(attempt: string, error: unknown): void {
+  #warnOnce(attempt: string, error: unknown): void {
     const line = `warn: ${attempt}: ${toCellError(error).message}`;
-    if (line !== this.#complaint) this.#begun!.host.log(line);
-    this.#complaint = line;
+    if (line !== this.#lastWarning) this.#begun!.host.log(line);
+    this.#lastWarning = line;
   }
 
-  async #leave(): Promise<Departure> {
-    const { host: { log }, member, roster } = this.#begun!;
+  async #leave(): Promise<ExitKind> {
+    const { host: { log }, member, membership } = this.#begun!;
     if (member.id === undefined || !member.hasReplica) return "stays";
     const { voters } = member.replica.status().configuration;
-    if (member.rivals.isReplaced && voters.join() === member.id) return "ended";
+    if (member.conflicts.isReplaced && voters.join() === member.id) return "ended";
     try {
-      const leaving = roster.leave(member.id).then(() => true);
-      if (await answerWithin(leaving, LEAVE_MS_MAX) === undefined) throw new Error(member.obstacle());
+      const leaving = membership.leave(member.id).then(() => true);
+      if (await answerWithin(leaving, LEAVE_MS_MAX) === undefined) throw new Error(member.diagnosis());
       log("this member has left the store");
       return "left";
     } catch (error) {

@@ -3,7 +3,7 @@ import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { ROLES } from "../../cmd/roles.ts";
-import { WATCHES_MAX } from "../../lib/store/watches.ts";
+import { WATCHES_MAX } from "../../lib/store/service/watch_stream.ts";
 import {
   CHANGES_MAX,
   KEY_BYTES_MAX,

@@ -42,8 +42,8 @@ async function restore(program: Program, file: string): Promise<void> {
     });
   } catch (error) {
     if (toCellError(error).code !== "NOT_FOUND") throw error;
-    const { foundFromSnapshot } = await import("../../../lib/store/mod.ts");
-    tell(await restoreSnapshot(file, (snapshot) => foundFromSnapshot(STORE, snapshot)));
+    const { bootstrapFromSnapshot } = await import("../../../lib/store/mod.ts");
+    tell(await restoreSnapshot(file, (snapshot) => bootstrapFromSnapshot(STORE, snapshot)));
     say("start it with: cell deploy consensus");
   }
 }

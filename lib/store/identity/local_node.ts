@@ -1,0 +1,95 @@
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { hostname } from "node:os";
+import { join } from "node:path";
+import type { Member as Node, NetworkState } from "../../service/agent_api/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
+import { SECOND } from "../../base/mod.ts";
+import { home, keysDirectory } from "../../host/home/mod.ts";
+import { localAgent } from "../../service/network/mod.ts";
+
+/** The node agent remembers its cluster in this file. */
+const CLUSTER_FILE = "cluster.json";
+
+/** What the agent says of a membership that has ended. */
+const ENDED: ReadonlySet<NetworkState> = new Set(["left", "removed"]);
+/** An instance that ends does not wait longer for its agent. */
+const ASK_MS_MAX = 1 * SECOND;
+
+/** The id of this machine's node; undefined without an agent. */
+export async function nodeId(): Promise<string | undefined> {
+  return localAgent().state() === "absent"
+    ? undefined
+    : await localAgent().self().then(({ id }) => id, () => undefined);
+}
+
+/** Stands for the node where no agent runs: the same for all processes of this home. */
+export function machineName(): string {
+  return createHash("sha256").update(`${hostname()} ${home()}`).digest("hex");
+}
+
+/**
+ * The nodes of the cluster, this one and those that have left included; only this one, or none without an agent, where there is no cluster. Undefined
+ * if nobody can tell now.
+ */
+export async function nodes(): Promise<Node[] | undefined> {
+  if (localAgent().state() === "absent") return existsSync(join(keysDirectory(), CLUSTER_FILE)) ? undefined : [];
+  try {
+    await using agent = await connectToAgent();
+    const { state } = await agent.cluster();
+    if (state === "starting" || state === "failed") return undefined;
+    return await agent.members();
+  } catch {
+    return undefined;
+  }
+}
+
+/** The cluster of this machine, or the one that it would make if it were asked to. Undefined if nobody can tell now. */
+export async function clusterId(): Promise<string | undefined> {
+  try {
+    await using agent = await connectToAgent();
+    return (await agent.cluster()).cluster;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Whether this machine belongs to no cluster. False if nobody can tell now. Which nodes are known does not matter: after a start it
+ * takes a while until the others are heard of.
+ */
+export async function isAlone(): Promise<boolean> {
+  if (localAgent().state() === "absent") return !existsSync(join(keysDirectory(), CLUSTER_FILE));
+  try {
+    await using agent = await connectToAgent();
+    const { state } = await agent.cluster();
+    return state === "off" || ENDED.has(state);
+  } catch {
+    return false;
+  }
+}
+
+/** Whether this node was one of a cluster, and is none any more. */
+export async function hasLeftCluster(): Promise<boolean> {
+  try {
+    await using agent = await connectToAgent();
+    return ENDED.has((await agent.cluster()).state);
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * How many instances of a deployed service this node shall have: 0 if it was removed. Undefined if it was only stopped, or if
+ * nobody can tell.
+ */
+export async function wantedInstances(service: string): Promise<number | undefined> {
+  try {
+    await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
+    const found = (await agent.status()).services.find(({ name }) => name === service);
+    if (found === undefined) return 0;
+    return found.replicas === 0 ? undefined : found.replicas;
+  } catch {
+    return undefined;
+  }
+}

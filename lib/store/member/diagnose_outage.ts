@@ -1,0 +1,22 @@
+import { NO_MAJORITY } from "../../service/agent_api/mod.ts";
+import { isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
+
+/** Why a member does not answer, and what to do. `isReached` tells whether another member answers it. */
+export function diagnoseOutage(
+  id: string,
+  { configuration, leaderId }: Pick<RaftStatus, "configuration" | "leaderId">,
+  isReached: (member: string) => boolean,
+): string {
+  const { voters } = configuration;
+  if (voters.length === 0) return "this member waits to be let into the store";
+  if (!membersOf(configuration).includes(id)) {
+    return "this member was removed from the store, and joins it again when it reaches the others";
+  }
+  const reached = voters.filter((voter) => voter === id || isReached(voter));
+  const found = `${reached.length} of ${voters.length} members ${reached.length === 1 ? "answers" : "answer"}`;
+  if (reached.length * 2 <= voters.length) {
+    return `${NO_MAJORITY}: ${found}. Start the others. If they run, cell members shows which nodes this one hears, and at which addresses`;
+  }
+  if (leaderId === undefined) return `the members have no leader at the moment (${found})`;
+  return isVoter(configuration, id) ? "the store did not answer in time" : "this member is still learning the store";
+}

@@ -1,0 +1,88 @@
+import { MIB } from "../../base/mod.ts";
+import { outsideCalls, type RpcClient } from "../../rpc/mod.ts";
+import { encodeMessage, type Message } from "../../raft/mod.ts";
+
+/** So many messages and bytes wait for a member that does not take them; further messages are lost. */
+const WAITING_MAX = 1_024;
+const WAITING_BYTES_MAX = 16 * MIB;
+/** The messages that go together: a frame may have 16 MiB. */
+const BATCH_BYTES_MAX = 8 * MIB;
+
+type Batch = IteratorResult<Uint8Array[], undefined>;
+
+const END: Batch = { done: true, value: undefined };
+
+/**
+ * Messages to one member. They go as a stream, in a call that lasts as long as the connection: an answer to each would wake
+ * the sender as often as what it waits for. What is sent while the link is busy goes together.
+ */
+export class RaftMessageStream implements AsyncIterator<Uint8Array[], undefined> {
+  #waiting: Uint8Array[] = [];
+  #waitingBytes = 0;
+  #asked: ((batch: Batch) => void) | undefined;
+  #isOpen = false;
+  #hasEnded = false;
+
+  constructor(private readonly client: RpcClient) {}
+
+  send(messages: readonly Message[]): void {
+    if (this.#hasEnded) return;
+    for (const message of messages) this.#add(message);
+    if (!this.#isOpen) void this.#open();
+    this.#answer(this.#asked);
+  }
+
+  /** Ends the call in order. */
+  end(): void {
+    this.#hasEnded = true;
+    void this.return();
+  }
+
+  next(): Promise<Batch> {
+    return new Promise((resolve) => this.#answer(resolve));
+  }
+
+  return(): Promise<Batch> {
+    this.#asked?.(END);
+    this.#asked = undefined;
+    return Promise.resolve(END);
+  }
+
+  /** The other side may refuse it, as while it starts: the next message tries again. */
+  async #open(): Promise<void> {
+    this.#isOpen = true;
+    try {
+      await outsideCalls(() => this.client.call("deliver", [{ [Symbol.asyncIterator]: () => this }]));
+    } catch {
+      // The messages are lost, as on any network.
+    }
+    this.#isOpen = false;
+  }
+
+  /** Without encoding what is lost anyway. */
+  #add(message: Message): void {
+    if (this.#waiting.length >= WAITING_MAX || this.#waitingBytes >= WAITING_BYTES_MAX) return;
+    const encoded = encodeMessage(message);
+    this.#waiting.push(encoded);
+    this.#waitingBytes += encoded.length;
+  }
+
+  #answer(asked: ((batch: Batch) => void) | undefined): void {
+    this.#asked = undefined;
+    if (this.#hasEnded) asked?.(END);
+    else if (this.#waiting.length === 0) this.#asked = asked;
+    else asked?.({ done: false, value: this.#takeBatch() });
+  }
+
+  #takeBatch(): Uint8Array[] {
+    let count = 0;
+    let bytes = 0;
+    for (; count < this.#waiting.length; count++) {
+      const { length } = this.#waiting[count]!;
+      if (count > 0 && bytes + length > BATCH_BYTES_MAX) break;
+      bytes += length;
+    }
+    this.#waitingBytes -= bytes;
+    return this.#waiting.splice(0, count);
+  }
+}

@@ -1,0 +1,279 @@
+import { CellError, MS, toCellError } from "../../base/mod.ts";
+import { type Change, type Configuration, DEFAULTS, isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
+import { answerByMs, callerName, type StoreMember } from "../member/mod.ts";
+import { assertAbleToLead, assertMajorityWithout } from "./change_preconditions.ts";
+import { hasLeftCluster, locationOfMember, nodeOfMember, nodes } from "../identity/mod.ts";
+import type { Replica } from "../replica/mod.ts";
+import type * as Api from "../role_api.ts";
+
+/** The words by which a warning tells of members that do not answer. */
+export const UNREACHED = "cannot be reached";
+
+/** How often to check whether a change is done. */
+const POLL_MS = 20 * MS;
+/** After so long, a member that has not taken over is asked again. */
+const TRANSFER_MS = DEFAULTS.electionTimeoutMs * 1.2;
+/** After so long, a change is tried again that had no leader. */
+const RETRY_MS = 200 * MS;
+
+/** Who the members are, and how that changes. The leader decides: other members ask it. */
+export class GroupMembership {
+  constructor(private readonly member: StoreMember) {}
+
+  status(): Api.StoreStatus {
+    const { member } = this;
+    if (!member.hasReplica) {
+      const none = { term: 0, revision: 0, bytes: 0, bytes_max: 0, leases: 0, commit_index: 0, applied_index: 0 };
+      return { state: "waiting", ...none, warnings: [member.diagnosis()] };
+    }
+    const { store } = member.replica;
+    const status = member.replica.status();
+    const { term, leaderId, commitIndex, appliedIndex, configuration } = status;
+    return {
+      member: member.id!,
+      state: stateOf(status, member.id!),
+      ...(leaderId === undefined ? {} : { leader: leaderId }),
+      term,
+      revision: store.revision,
+      bytes: store.bytes,
+      bytes_max: store.settings.bytesMax,
+      leases: store.leases.size,
+      commit_index: commitIndex,
+      applied_index: appliedIndex,
+      warnings: leaderId === undefined ? [member.diagnosis()] : this.#warningsOf(configuration),
+    };
+  }
+
+  async members(): Promise<Api.MemberStatus[]> {
+    const { member } = this;
+    const { leaderId } = member.replica;
+    // Without a leader, everybody tells what it knows itself.
+    if (leaderId !== undefined && leaderId !== member.id) {
+      return await member.links.call(leaderId, "members") as Api.MemberStatus[];
+    }
+    const { configuration, peers, lastIndex } = member.replica.status();
+    const other = membersOf(configuration).includes(member.id!) ? undefined : this.#whoKnowsLeader();
+    if (other !== undefined) return await member.links.call(other, "members") as Api.MemberStatus[];
+    const names = new Map((await nodes() ?? []).map(({ id, name, isSelf }) => [isSelf ? "" : id, name]));
+    return membersOf(configuration).map((id) => {
+      const logIndex = id === member.id ? lastIndex : peers.find((peer) => peer.id === id)?.matchIndex;
+      return {
+        member: id,
+        role: id === leaderId ? "leader" : isVoter(configuration, id) ? "voter" : "learner",
+        ...placeOf(id === member.id ? member.instance : member.links.of(id)?.endpoint, names),
+        is_reachable: id === member.id || member.links.isAnswering(id),
+        ...(logIndex === undefined ? {} : { log_index: logIndex }),
+      };
+    });
+  }
+
+  /** For a member that was removed, or not yet let in: it hears nothing of the leader. Other members that ask find one themselves. */
+  #whoKnowsLeader(): string | undefined {
+    const { links, introduction: { group }, service } = this.member;
+    if (group === undefined || callerName() === service) return undefined;
+    return links.led(group)[0]?.introduction.member;
+  }
+
+  /** Hands leadership to a voter; resolves when it leads. Throws FAILED_PRECONDITION if it is not able to take over. */
+  async transfer(to: string): Promise<void> {
+    await this.#atLeader("transfer", { to }, async (replica) => {
+      // The core gives up after an election time-out: on a busy machine that may be too soon.
+      let untilMs = 0;
+      await this.#until(async () => {
+        if (replica.leaderId !== to && replica.isLeader && performance.now() > untilMs) {
+          // Nothing is written until it has taken over, or the core has given up.
+          await assertAbleToLead(this.member, to);
+          replica.transferLeadership(to);
+          untilMs = performance.now() + TRANSFER_MS;
+        }
+        return replica.leaderId === to;
+      }, `handing over leadership to ${to}`);
+    });
+  }
+
+  /** If this member leads and its disk is nearly full, hands leadership to a voter that has free space, if there is one. */
+  async handOverIfDiskFull(): Promise<void> {
+    const { member } = this;
+    if (!member.hasReplica || !member.replica.isLeader || member.replica.hasHeadroom) return;
+    await this.handOver((id) => member.links.of(id)?.introduction.is_full !== true);
+  }
+
+  /** If this member leads, hands leadership to the voter that has most of the log, if there is another one that will do. */
+  async handOver(willDo: (id: string) => boolean = () => true): Promise<void> {
+    const { member } = this;
+    if (!member.hasReplica || !member.replica.isLeader) return;
+    const { replica, links } = member;
+    const { configuration, peers } = replica.status();
+    const able = peers.filter(({ id }) => isVoter(configuration, id) && links.isAnswering(id) && willDo(id));
+    const [best] = able.sort((a, b) => b.matchIndex - a.matchIndex);
+    if (best !== undefined) await this.transfer(best.id);
+  }
+
+  /** Removes a member; resolves when it is none any more. Throws FAILED_PRECONDITION if the rest could decide nothing. */
+  async remove(id: string): Promise<void> {
+    await this.#remove(id, ({ voters }) => assertMajorityWithout(this.member, voters, [id]));
+  }
+
+  /** Throws FAILED_PRECONDITION if the rest could decide nothing without these members. Changes nothing. */
+  async testRemoval(members: readonly string[]): Promise<void> {
+    await this.#atLeader("test_removal", { members }, async (replica) => {
+      await assertMajorityWithout(this.member, replica.status().configuration.voters, members);
+    });
+  }
+
+  /** `check` is asked just before the change, and throws if that must not be. */
+  async #remove(id: string, check?: (configuration: Configuration) => Promise<void>): Promise<void> {
+    await this.#atLeader("remove_member", { member: id }, async (replica, isAgain) => {
+      const known = membersOf(replica.status().configuration);
+      if (!known.includes(id)) {
+        if (isAgain) return;
+        throw new CellError("NOT_FOUND", `removing member ${id}: there are ${known.join(", ")}`);
+      }
+      await this.#change([{ kind: "remove", id }], (configuration) => !membersOf(configuration).includes(id), check);
+    });
+  }
+
+  /**
+   * Removes this member, unless that is done. If it is the only voter, it waits until another one has its vote, if there is
+   * anybody else.
+   */
+  async leave(id: string): Promise<void> {
+    const { replica, links } = this.member;
+    const isLast = () => replica.status().configuration.voters.join() === id;
+    const { group } = this.member.introduction;
+    const hasOthers = () => links.all().some(({ introduction }) => [undefined, group].includes(introduction.group));
+    await this.#until(() => !isLast() || !hasOthers(), "leaving the store");
+    const isMember = () => membersOf(replica.status().configuration).includes(id);
+    try {
+      if (isMember()) await this.remove(id);
+    } catch (error) {
+      // An operator has removed it, and it has not heard of that.
+      if (toCellError(error).code !== "NOT_FOUND") throw error;
+    }
+  }
+
+  /**
+   * Removes this member if it leads and its node has left the cluster: it would go on by connections from before, when no
+   * client can find it any more. Members of other nodes are removed by operators only, since a machine that is switched off
+   * says goodbye to the cluster as well, and comes back.
+   */
+  async leaveWithNode(): Promise<void> {
+    const { member } = this;
+    if (!member.hasReplica || !member.replica.isLeader) return;
+    const { replica, links, id: own } = member;
+    const others = membersOf(replica.status().configuration).filter((id) => id !== own);
+    const isElsewhere = others.length > 0 && others.every((id) => nodeOfMember(id) !== nodeOfMember(own!));
+    const isCutOff = isElsewhere && !others.some((id) => links.isAnswering(id));
+    if (isCutOff && await hasLeftCluster()) await this.#remove(own!);
+  }
+
+  /** Lets a new member in: it learns first, and gets its vote when it keeps pace. */
+  async join(id: string): Promise<void> {
+    await this.#atLeader("join", { member: id }, async (replica) => {
+      const { links } = this.member;
+      await links.refresh();
+      const known = membersOf(replica.status().configuration);
+      if (known.includes(id)) return;
+      // It has the folder of one that has lost what it had.
+      const replaced = known.filter((old) =>
+        locationOfMember(old) === locationOfMember(id) && links.of(old) === undefined && old !== this.member.id
+      );
+      const removals = replaced.map((old) => ({ kind: "remove", id: old }) as const);
+      await this.#change([{ kind: "join", id }, ...removals], (configuration) => membersOf(configuration).includes(id));
+    });
+  }
+
+  /** Makes a change when the one before it is over, and waits until it is committed. */
+  async #change(
+    changes: readonly Change[],
+    isDone: (configuration: Configuration) => boolean,
+    check?: (configuration: Configuration) => Promise<void>,
+  ): Promise<void> {
+    const { replica } = this.member;
+    await this.#until(async () => {
+      const { configuration } = replica.status();
+      await check?.(configuration);
+      // Another change was faster.
+      if (replica.status().configuration !== configuration) return false;
+      try {
+        replica.changeMembers(changes);
+        return true;
+      } catch (error) {
+        if (toCellError(error).code === "UNAVAILABLE" && replica.isLeader) return false;
+        throw error;
+      }
+    }, "changing the members");
+    await this.#until(() => {
+      const { configuration, configurationIndex, commitIndex } = replica.status();
+      if (isDone(configuration) && configurationIndex <= commitIndex) return true;
+      if (replica.isLeader) return false;
+      throw new CellError("UNAVAILABLE", "changing the members: the leader has changed meanwhile");
+    }, "changing the members");
+  }
+
+  async #until(isDone: () => boolean | Promise<boolean>, attempt: string): Promise<void> {
+    const untilMs = answerByMs();
+    while (!await isDone()) {
+      if (performance.now() > untilMs) throw new CellError("UNAVAILABLE", `${attempt}: ${this.member.diagnosis()}`);
+      await Bun.sleep(POLL_MS);
+    }
+  }
+
+  /**
+   * Does something on the leader, and again while there is none, unless another member asks: that one tries again. `act` is
+   * told whether it may have been done before.
+   */
+  async #atLeader(
+    method: keyof typeof Api,
+    argument: unknown,
+    act: (replica: Replica, isAgain: boolean) => Promise<void>,
+  ): Promise<void> {
+    const untilMs = callerName() === this.member.service ? 0 : answerByMs();
+    for (let isAgain = false;; isAgain = true) {
+      const { replica, links } = this.member;
+      try {
+        if (replica.isLeader) return await act(replica, isAgain);
+        if (replica.leaderId === undefined) throw new CellError("UNAVAILABLE", this.member.diagnosis());
+        return void await links.call(replica.leaderId, method, argument);
+      } catch (error) {
+        if (toCellError(error).code !== "UNAVAILABLE" || performance.now() + RETRY_MS > untilMs) throw error;
+        await Bun.sleep(RETRY_MS);
+      }
+    }
+  }
+
+  #warningsOf({ voters }: Configuration): string[] {
+    const conflict = this.member.conflicts.warning;
+    const warnings = conflict === undefined ? [] : [conflict];
+    const away = voters.filter((id) => id !== this.member.id && !this.member.links.isAnswering(id));
+    if (away.length > 0) {
+      const advice = `For a machine that is gone for good: cell consensus remove ${away[0]}`;
+      warnings.push(`${away.join(", ")} ${UNREACHED}. ${advice}`);
+    }
+    if (voters.length === 2) {
+      warnings.push(
+        "there are two members: when one is lost, the store stands still. Add a third: cell deploy consensus -i 3",
+      );
+    }
+    const nodes = new Set(voters.map(nodeOfMember));
+    if (voters.length > 2 && nodes.size === 1) {
+      warnings.push("all members are on one machine: the store is lost with its disk");
+    }
+    return warnings;
+  }
+}
+
+function stateOf({ role, configuration }: RaftStatus, id: string): Api.StoreStatus["state"] {
+  return role === "leader" || isVoter(configuration, id) ? role : "learner";
+}
+
+/** The node and the instance of "NODE/consensus@2", or of "consensus@2" on this machine. */
+function placeOf(
+  endpoint: string | undefined,
+  names: ReadonlyMap<string, string>,
+): { node?: string; instance?: string } {
+  if (endpoint === undefined) return {};
+  const at = endpoint.indexOf("/");
+  const node = names.get(endpoint.slice(0, Math.max(0, at)));
+  return { ...(node === undefined ? {} : { node }), instance: endpoint.slice(at + 1) };
+}

@@ -1,0 +1,18 @@
+/**
+ * How a store gets its first member (the bootstrap, or founding), and how its members change. `GroupMembership` lets members join
+ * and leave and transfers leadership, after the checks of `change_preconditions.ts`.
+ *
+ * **Founding happens once.** A store begins with one member, always, and all others join it: so two halves of a founding cannot
+ * miss each other. On a machine that belongs to no cluster, the first process founds, and a file decides which that is
+ * (`../identity/store_record.ts`). A node of a cluster never founds by itself, since the others may only be out of reach or not
+ * known yet: an operator does, on a node that holds the authority's key (`../member/store_discovery.ts`), and among several such
+ * nodes always on the same one (`bootstrap_node.ts`). A snapshot becomes a store before any member runs
+ * (`bootstrap_from_snapshot.ts`), since agents write to an empty one at once.
+ *
+ * **A member goes only when the others can do without it.** `cell rm` and `cell leave` have it removed from the store first, and end
+ * nothing if that is refused. Turned down: removing the members of nodes that have said goodbye to the cluster. A machine that is
+ * switched off does that, too, and its disk still counts.
+ */
+export { bootstrapFromSnapshot, loadSnapshot } from "./bootstrap_from_snapshot.ts";
+export { admitStore, bootstrapStore, settleStore } from "./bootstrap_store.ts";
+export { GroupMembership } from "./group_membership.ts";

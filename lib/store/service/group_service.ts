@@ -1,0 +1,86 @@
+import { decodeMessage } from "../../raft/mod.ts";
+import { assertAdmin, assertMemberCalls, type StoreMember } from "../member/mod.ts";
+import { bootstrapStore, type GroupMembership, loadSnapshot } from "../membership/mod.ts";
+import type { Submission } from "../replica/mod.ts";
+import type * as Api from "../role_api.ts";
+
+/** The methods for the group as a whole: what operators ask, and what members say to each other. */
+export class GroupService {
+  constructor(
+    private readonly service: string,
+    private readonly member: StoreMember,
+    private readonly membership: GroupMembership,
+  ) {}
+
+  status(): ReturnType<typeof Api.status> {
+    return Promise.resolve(this.membership.status());
+  }
+
+  members(): ReturnType<typeof Api.members> {
+    return this.membership.members();
+  }
+
+  async transfer({ to }: Parameters<typeof Api.transfer>[0]): Promise<void> {
+    await this.#assertAdmin();
+    await this.membership.transfer(to);
+  }
+
+  async remove_member({ member }: Parameters<typeof Api.remove_member>[0]): Promise<void> {
+    await this.#assertAdmin();
+    await this.membership.remove(member);
+  }
+
+  async test_removal({ members }: Parameters<typeof Api.test_removal>[0]): Promise<void> {
+    await this.#assertAdmin();
+    await this.membership.testRemoval(members);
+  }
+
+  async *snapshot({ consistency }: Parameters<typeof Api.snapshot>[0]): ReturnType<typeof Api.snapshot> {
+    const store = await this.member.storeToSave(consistency);
+    assertAdmin(this.service, store);
+    yield* store.checkpoint();
+  }
+
+  async restore(snapshot: AsyncIterable<Uint8Array>): ReturnType<typeof Api.restore> {
+    await this.#assertAdmin();
+    const store = await loadSnapshot(snapshot);
+    await this.member.restore(store);
+    return { revision: store.revision };
+  }
+
+  async found(): Promise<void> {
+    if (!this.member.hasReplica) await bootstrapStore(this.member);
+  }
+
+  identify(): ReturnType<typeof Api.identify> {
+    assertMemberCalls(this.service);
+    return Promise.resolve(this.member.introduction);
+  }
+
+  async deliver(batches: AsyncIterable<Uint8Array[]>): Promise<void> {
+    assertMemberCalls(this.service);
+    for await (const messages of batches) {
+      if (this.member.hasReplica) this.member.replica.receive(messages.map(decodeMessage));
+    }
+  }
+
+  submit(submission: Submission): ReturnType<typeof Api.submit> {
+    assertMemberCalls(this.service);
+    return this.member.commands.submit(submission);
+  }
+
+  async keep_leases(leases: number[]): Promise<number[]> {
+    assertMemberCalls(this.service);
+    return await this.member.replica.keepAlive(leases) ?? [];
+  }
+
+  async join({ member }: Parameters<typeof Api.join>[0]): Promise<void> {
+    assertMemberCalls(this.service);
+    await this.membership.join(member);
+  }
+
+  /** A member that has just started does not know the rules yet. */
+  async #assertAdmin(): Promise<void> {
+    assertAdmin(this.service, await this.member.storeFor("stale"));
+  }
+}

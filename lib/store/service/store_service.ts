@@ -1,0 +1,176 @@
+import { CellError, SECOND } from "../../base/mod.ts";
+import {
+  type Action,
+  type Answer,
+  encodeCommand,
+  enterQueue,
+  lockKey,
+  noLease,
+  positionInQueue,
+  type Transaction,
+} from "../kv/mod.ts";
+import { answerByMs, callerName, type StoreMember } from "../member/mod.ts";
+import type * as Api from "../role_api.ts";
+import {
+  conditionsOf,
+  itemOf,
+  numberedRequest,
+  operationOf,
+  putOf,
+  rangeOf,
+  rangeOptionsOf,
+  resultOf,
+  selectionOf,
+  settingsOf,
+} from "./api_conversions.ts";
+import { changesOf, WatchCount } from "./watch_stream.ts";
+
+type AnswerOf<Kind extends Answer["kind"]> = Extract<Answer, { kind: Kind }>;
+
+const encoder = new TextEncoder();
+
+/** The methods for keys, leases and access. They throw UNAVAILABLE while the store does not answer. */
+export class StoreService {
+  readonly #watches = new WatchCount();
+
+  constructor(private readonly anyMember: StoreMember) {}
+
+  /** Throws if clients are to use another store. */
+  private get member(): StoreMember {
+    this.anyMember.conflicts.assertChosen();
+    return this.anyMember;
+  }
+
+  async write({ request, ...put }: Parameters<typeof Api.write>[0]): ReturnType<typeof Api.write> {
+    const { revision } = await this.#transact({ success: [putOf(put)] }, request);
+    return { revision };
+  }
+
+  async read({ key, revision, consistency }: Parameters<typeof Api.read>[0]): ReturnType<typeof Api.read> {
+    const store = await this.member.storeFor(consistency);
+    const [item] = store.range(callerName(), { key }, revision === undefined ? {} : { revision }).items;
+    return item === undefined ? null : itemOf(item);
+  }
+
+  async delete({ request, ...keys }: Parameters<typeof Api.delete>[0]): ReturnType<typeof Api.delete> {
+    const operation = { kind: "delete", selection: selectionOf(keys) } as const;
+    const { results: [result], revision } = await this.#transact({ success: [operation] }, request);
+    return { count: result?.kind === "delete" ? result.count : 0, revision };
+  }
+
+  async range(request: Parameters<typeof Api.range>[0]): ReturnType<typeof Api.range> {
+    const selection = selectionOf(request);
+    const { revision, consistency } = request;
+    const store = await this.member.storeFor(consistency);
+    const options = { ...rangeOptionsOf(request), ...(revision === undefined ? {} : { revision }) };
+    const page = store.range(callerName(), selection, options);
+    return { ...rangeOf(page), revision: page.revision };
+  }
+
+  async txn({ request, ...txn }: Parameters<typeof Api.txn>[0]): ReturnType<typeof Api.txn> {
+    const { succeeded, revision, results } = await this.#transact({
+      conditions: (txn.if ?? []).flatMap(conditionsOf),
+      success: (txn.then ?? []).map(operationOf),
+      failure: (txn.else ?? []).map(operationOf),
+    }, request);
+    return { succeeded, revision, results: results.map(resultOf) };
+  }
+
+  async *watch(request: Parameters<typeof Api.watch>[0]): ReturnType<typeof Api.watch> {
+    const { member } = this;
+    const caller = callerName();
+    this.#watches.begin(caller);
+    try {
+      yield* changesOf(member, caller, request);
+    } finally {
+      this.#watches.end(caller);
+    }
+  }
+
+  async lease({ ttl_secs, request }: Parameters<typeof Api.lease>[0]): ReturnType<typeof Api.lease> {
+    const action = { kind: "grant_lease", ttlMs: Math.round(ttl_secs * SECOND) } as const;
+    const { lease, ttlMs } = await this.#execute(action, request) as AnswerOf<"lease">;
+    return { lease, ttl_secs: ttlMs / SECOND };
+  }
+
+  async keep_alive({ lease }: Parameters<typeof Api.keep_alive>[0]): ReturnType<typeof Api.keep_alive> {
+    await this.#assertLease(lease);
+    const ttlMs = await this.member.commands.keepAlive(lease, answerByMs());
+    if (ttlMs === 0) throw noLease(lease);
+    return { lease, ttl_secs: ttlMs / SECOND };
+  }
+
+  async revoke({ lease, request }: Parameters<typeof Api.revoke>[0]): ReturnType<typeof Api.revoke> {
+    const answer = await this.#execute({ kind: "end_leases", leases: [lease] }, request) as AnswerOf<"leases_ended">;
+    if (answer.leases.length === 0) throw noLease(lease);
+    return { keys: answer.keys, revision: answer.revision };
+  }
+
+  async leases(): ReturnType<typeof Api.leases> {
+    const store = await this.member.storeFor("linearizable");
+    const { replica } = this.member;
+    return store.leasesFor(callerName()).map(({ id, ttlMs }) => {
+      const remainingMs = replica.remainingMs(id);
+      const remaining = remainingMs === undefined ? {} : { remaining_secs: remainingMs / SECOND };
+      return { lease: id, ttl_secs: ttlMs / SECOND, ...remaining, keys: store.keysOf(id) };
+    });
+  }
+
+  async queue({ prefix, lease, value = "" }: Parameters<typeof Api.queue>[0]): ReturnType<typeof Api.queue> {
+    const { results } = await this.#execute(enterQueue(prefix, lease, encoder.encode(value))) as AnswerOf<
+      "transaction"
+    >;
+    const waiting = results.at(-1);
+    const key = lockKey(prefix, lease);
+    const position = waiting?.kind === "range" ? positionInQueue(waiting, key) : undefined;
+    if (position === undefined) throw noLease(lease);
+    return { key, fence: position.fence, ...(position.waitsFor === undefined ? {} : { waits_for: position.waitsFor }) };
+  }
+
+  async session({ lease = 0 }: Parameters<typeof Api.session>[0]): ReturnType<typeof Api.session> {
+    const { session } = await this.#execute({ kind: "open_session", lease }) as AnswerOf<"session">;
+    return { session };
+  }
+
+  async rules(): ReturnType<typeof Api.rules> {
+    return [...(await this.member.storeFor("linearizable")).rules];
+  }
+
+  async set_rule(rule: Api.Rule): Promise<void> {
+    await this.#execute({ kind: "set_rule", rule });
+  }
+
+  async remove_rule({ prefix, caller }: Parameters<typeof Api.remove_rule>[0]): Promise<void> {
+    await this.#execute({ kind: "remove_rule", prefix, caller });
+  }
+
+  async configure(limits: Api.Limits): ReturnType<typeof Api.configure> {
+    if (Object.keys(limits).length > 0) await this.#execute({ kind: "configure", settings: settingsOf(limits) });
+    const { settings } = await this.member.storeFor("linearizable");
+    const { bytesMax, historyChangesMax, historyBytesMax } = settings;
+    return { bytes_max: bytesMax, history_changes_max: historyChangesMax, history_bytes_max: historyBytesMax };
+  }
+
+  /** Throws unless the caller may use a lease. This member may not have heard of a new one yet. */
+  async #assertLease(lease: number): Promise<void> {
+    const store = await this.member.storeFor("stale");
+    const isKnown = store.lease(lease) !== undefined;
+    (isKnown ? store : await this.member.storeFor("linearizable")).assertLease(callerName(), lease);
+  }
+
+  async #transact(
+    { conditions = [], success, failure = [] }: Partial<Transaction>,
+    request: Api.RequestNumber | undefined,
+  ): Promise<AnswerOf<"transaction">> {
+    const action = { kind: "transaction", conditions, success: success ?? [], failure } as const;
+    return await this.#execute(action, request) as AnswerOf<"transaction">;
+  }
+
+  /** Has the group do something. Throws what the store refuses. */
+  async #execute(action: Action, request?: Api.RequestNumber): Promise<Answer> {
+    const command = encodeCommand({ caller: callerName(), request: numberedRequest(request), action });
+    const answer = await this.member.commands.execute(command, answerByMs());
+    if (answer.kind === "refused") throw new CellError(answer.code, answer.message);
+    return answer;
+  }
+}

@@ -1,0 +1,57 @@
+import { CellError } from "../../base/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import type * as Api from "../role_api.ts";
+import type { StoreMember } from "../member/mod.ts";
+import { changeOf, selectionOf } from "./api_conversions.ts";
+
+/** Watches of one caller on one member. A quarter of the calls that a server has at once: others have headroom beside them. */
+export const WATCHES_MAX = 4_096;
+
+/** The changes of some keys, each once. Throws UNAVAILABLE when the client has to go on with another member. */
+export async function* changesOf(
+  member: StoreMember,
+  caller: string,
+  { from_revision, previous = false, ...keys }: Parameters<typeof Api.watch>[0],
+): ReturnType<typeof Api.watch> {
+  const selection = selectionOf(keys);
+  const signal = currentCall()?.signal;
+  const { changes, replica } = member;
+  // A member that is behind would take a revision that it has yet to see for one that never was.
+  const { revision } = await member.storeFor("linearizable");
+  for (let next = from_revision ?? revision + 1; signal?.aborted !== true;) {
+    const seen = changes.count;
+    member.conflicts.assertChosen();
+    // Another replica of this process begins empty.
+    member.assertStreaming(replica);
+    const { store } = replica;
+    const batch = store.changes(caller, selection, next);
+    next = batch.next;
+    for (const change of batch.changes) yield changeOf(change, previous);
+    if (next > store.revision) await changes.after(seen, signal);
+  }
+}
+
+/** How many watches each caller has. */
+export class WatchCount {
+  readonly #counts = new Map<string, number>();
+
+  /** Throws RESOURCE_EXHAUSTED if the caller has as many as it may. */
+  begin(caller: string): void {
+    const count = this.#counts.get(caller) ?? 0;
+    if (count >= WATCHES_MAX) {
+      throw new CellError(
+        "RESOURCE_EXHAUSTED",
+        `${caller} has ${WATCHES_MAX} watches on this member, the most that one caller may have: ` +
+          "watch a prefix instead of many keys",
+        { retryable: true },
+      );
+    }
+    this.#counts.set(caller, count + 1);
+  }
+
+  end(caller: string): void {
+    const count = this.#counts.get(caller)! - 1;
+    if (count === 0) this.#counts.delete(caller);
+    else this.#counts.set(caller, count);
+  }
+}
