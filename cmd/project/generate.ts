@@ -61,7 +61,7 @@ export function command(): AnyCommand {
       warn([...warnings, ...client.warnings, ...misnamed(client, language, output)]);
 
       if (file === undefined) return await printData(new TextEncoder().encode(client.text));
-      if (check) file.assertHolds(client.text);
+      if (check) file.assertHolds(client.text, language);
       else file.write(client.text);
       if (!check) say(`${output}: ${counted(Object.keys(schema.methods).length, "method")}, species ${schema.species}`);
     });

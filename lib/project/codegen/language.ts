@@ -16,6 +16,8 @@ export interface Language {
   requiredFileName?(model: Model): string;
   /** Why a client could not be used under a file's name; undefined if it can. */
   fileNameProblem?(fileName: string): string | undefined;
+  /** Whether `existing`, which an earlier release has generated, is as good as `current` although its text differs. */
+  isEquivalent?(existing: string, current: string): boolean;
   /**
    * The client's whole file but for the header, with a line end at the end. Equal arguments give equal text. Throws
    * INVALID_ARGUMENT for a package name that the language does not allow.

@@ -12,6 +12,7 @@ import { jsonText } from "../../../base/mod.ts";
 import { numberFormats, type Schema, TypePrinter } from "../../../schema/mod.ts";
 import type { Language } from "../language.ts";
 import { lines } from "../source_lines.ts";
+import { hasEarlierRuntime } from "./earlier_runtimes.ts";
 import { runtimeText } from "./embed_runtime.ts" with { type: "macro" };
 import { clientClass } from "./typescript_class.ts";
 import { typeNames } from "./typescript_names.ts";
@@ -25,6 +26,7 @@ export const typescript: Language = {
   aliases: ["ts"],
   extension: ".ts",
   lineComment: "//",
+  isEquivalent: hasEarlierRuntime,
   generate({ schema }, { warn }) {
     const printer = new TypePrinter(schema.types, "types", typeNames(schema, warn));
     return lines(
