@@ -129,6 +129,16 @@ test("--version is the version of package.json", async () => {
   expect((await machine.cell(["--version"])).stdout).toBe(`cell ${version}\n`);
 });
 
+test("--version --json names the version and the commit", async () => {
+  await using machine = new CommandMachine();
+  const { version, commit } = JSON.parse((await machine.cell(["--version", "--json"])).stdout);
+  expect((await machine.cell(["--version"])).stdout).toBe(`cell ${version}\n`);
+  if (!existsSync(join(import.meta.dir, "../../.git"))) return expect(commit).toBeNull();
+  expect(commit).toMatch(/^[0-9a-f]{40}(-dirty)?$/);
+  const found = Bun.spawnSync(["git", "cat-file", "-t", commit.slice(0, 40)], { cwd: import.meta.dir });
+  expect(found.stdout.toString()).toBe("commit\n");
+});
+
 test("ps, describe, diff and bench show a service that runs", async () => {
   await using machine = new CommandMachine();
   expect(await machine.cell(["ps"])).toMatchObject({ exit: 0, stdout: "" });

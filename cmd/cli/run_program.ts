@@ -8,6 +8,7 @@ export async function runProgram(program: Program): Promise<void> {
   const [first, ...rest] = process.argv.slice(2);
   try {
     if (first === "--version" || first === "-V" || first === "-v") {
+      if (rest.includes("--json")) return await (await import("./version_json.ts")).printVersionJson(program.version);
       const line = `cell ${program.version}\n`;
       // Only after a failure is the writer loaded that tells a full disk from a reader that has gone.
       await Bun.write(Bun.stdout, line).catch(async () => (await import("../terminal/stdout.ts")).print(line));

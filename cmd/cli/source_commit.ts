@@ -1,0 +1,21 @@
+/** Runs while Cell is built, never in a built Cell: it is imported `with { type: "macro" }`. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+
+const ROOT = join(import.meta.dir, "../..");
+/** The sources of the binary. A change anywhere else does not make a build differ from its commit. */
+const SOURCES = ["main.ts", "cmd", "lib", "sdk", "package.json"];
+
+/** The commit of the sources, with "-dirty" appended if they have changes that are not committed. Null outside of a git clone. */
+export function sourceCommit(): string | null {
+  // Without this check, sources that were unpacked inside another repository would get the commit of that one.
+  if (!existsSync(join(ROOT, ".git")) || Bun.which("git") === null) return null;
+  const commit = git("rev-parse", "--verify", "HEAD");
+  if (commit === undefined) return null;
+  return git("status", "--porcelain", "--", ...SOURCES) === "" ? commit : `${commit}-dirty`;
+}
+
+function git(...args: string[]): string | undefined {
+  const { success, stdout } = Bun.spawnSync(["git", "--no-optional-locks", ...args], { cwd: ROOT, stderr: "ignore" });
+  return success ? stdout.toString().trim() : undefined;
+}
