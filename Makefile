@@ -2,10 +2,9 @@
 #   make demo    build the binary, run a service, call it
 #   make test    every check, and every test but the long ones; the last line is "N passed, N failed"
 #
-# While you work on a part: make test TESTS="lib/host/home test/service/names.test.ts" runs only the tests of these folders and files.
+# While you work on a part: make test TESTS="lib/host/home test/service" runs only the tests of these folders and files.
 
 BUN  := node_modules/.bin/bun
-DENO := node_modules/.bin/deno
 OUT  ?= dist/cell
 PREFIX ?= /usr/local
 DEPTH ?= 1
@@ -14,91 +13,36 @@ SOURCES := main.ts $(shell find cmd sdk lib \( -name '*.ts' -o -name '*schema.js
 # The runtimes of generated clients are embedded as text.
 SOURCES += $(shell find lib/project/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
+# The binary names its commit, and git appends to this log whenever HEAD moves.
+SOURCES += $(wildcard $(shell git rev-parse --git-path logs/HEAD 2>/dev/null))
 
-ARM64_TESTS := ./test/release/arm64/emulated_binary.ts ./test/release/arm64/emulated_rings.ts ./test/release/arm64/emulated_placement.ts
-SOAK_TESTS = $(shell grep -rlE 'IS_SOAK|inSoak|soakSize|propertySeeds' ./lib ./test --exclude-dir=testing --exclude-dir=harness)
+SOAK_TESTS = $(shell grep -rlE 'IS_SOAK|inSoak|soakSize|propertySeeds|seedCount' lib test --include='*.test.ts' --include='*.story.ts')
 
-.PHONY: demo test test-projects test-arm64 test-fleet test-agent test-store test-crowds test-gateway test-sandbox test-registry test-events test-macros clients build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture bytecode-order
+.PHONY: demo test test-long test-all build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture bytecode-order
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
 
+# The checks and every *.test.ts.
 test: build
-	@scripts/debian-packages.sh
-	@# systemd checks the units of the guide. A developer's machine does not get an init system unasked.
-	@[ "$$CI" != true ] || scripts/debian-packages.sh systemd
-	@$(BUN) scripts/test.ts $(TESTS)
+	@$(BUN) scripts/test.ts short $(TESTS)
 
-# Packing, services on real packages from npm, and the npm package of Cell. Takes minutes; `.ci/run` runs it before `make test`.
-test-projects: build
-	@$(BUN) scripts/test.ts ./test/project/real_packages.ts ./test/project/installed_from_npm.ts ./test/project/packing.story.ts
+# Every *.story.ts, and the further seeds of the simulations.
+test-long: build
+	@$(BUN) scripts/test.ts long $(TESTS)
 
-# The arm64 binary under emulation; `.ci/run` runs it, too.
-test-arm64: build
-	@scripts/debian-packages.sh
-	@$(BUN) scripts/test.ts $(ARM64_TESTS)
-
-# Clusters of real agents: joining, calls, kept and scaled services; `.ci/run` runs it, too. TESTS names some files.
-test-fleet: build
-	@scripts/debian-packages.sh
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/service/*.story.ts ./test/cluster/*.story.ts ./test/cluster/fleet/*.story.ts))
-
-# One agent's deploys, crashes and adoptions, and the released binary beside this one; `.ci/run` runs it, too.
-test-agent: build
-	@scripts/debian-packages.sh
-	@$(BUN) scripts/test.ts $(wildcard ./test/agent/*.story.ts ./test/release/previous/*.story.ts)
-
-# The store with real members, some of them killed or frozen; `.ci/run` runs it, too.
-test-store: build
-	@$(BUN) scripts/test.ts $(wildcard ./test/store/*.story.ts)
-
-# Dozens of processes, hundreds of clients, and shared memory under strain; `.ci/run` runs it, too.
-test-crowds: build
-	@$(BUN) scripts/test.ts $(wildcard ./test/dht/*.story.ts ./test/shm/*.story.ts)
-
-# The gateway with real clients: Prometheus, HAProxy, nginx, dig and others. `.ci/run` runs it. TESTS names some files.
-test-gateway: build
-	@scripts/debian-packages.sh chromium
-	@$(BUN) test/gateway/clients/install.ts
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(addprefix ./,$(wildcard test/gateway/*.story.ts)))
-
-# The registry with git, OpenSSH and several nodes; `.ci/run` runs it. TESTS names some files.
-test-registry: build
-	@scripts/debian-packages.sh
-	@# Debian starts the server that it installs, so a developer's machine does not get it unasked.
-	@[ "$$CI" != true ] || scripts/debian-packages.sh openssh-client openssh-server
-	@$(BUN) test/registry/verifier/install.ts
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/registry/*.story.ts))
-
-# Services in their sandboxes, under bubblewrap and Landlock. `.ci/run` runs it. TESTS names some files.
-test-sandbox: build
-	@scripts/debian-packages.sh
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(addprefix ./,$(wildcard test/agent/sandbox/*.story.ts)))
-
-# Events with real agents, some of them killed; `.ci/run` runs it. TESTS names some files.
-test-events: build
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/events/*.story.ts))
-
-# Macros with real services, type checkers and Python; `.ci/run` runs it. TESTS names some files.
-test-macros: build
-	@$(BUN) test/project/macros/models/install.ts
-	@$(BUN) scripts/test.ts $(or $(TESTS),$(wildcard ./test/project/macros/*.story.ts))
-
-# The generated clients of all languages, or of LANGUAGES="go c", against one suite. Takes minutes; `.ci/run` runs it.
-clients: build
-	@$(BUN) test/project/clients/suite/run_suite.ts $(LANGUAGES)
+# Both, after installing the Debian packages that some tests need.
+test-all: build
+	@$(BUN) scripts/test.ts all $(TESTS)
 
 build: $(OUT)
 
 $(OUT): node_modules/.installed $(SOURCES) package.json scripts/build.ts scripts/bytecode.order
 	@$(BUN) scripts/build.ts $(OUT)
 
-# Type check (tsconfig.json), and of the cores by Deno.
+# The checks of `make test` alone: types, format and lint.
 check: node_modules/.installed
-	@$(BUN) check
-	@$(BUN) check -p examples
-	@$(BUN) check -p lib/gateway/dashboard/page
-	@scripts/check-cores.sh
+	@$(BUN) scripts/test_runner/checks.ts
 
 fmt: node_modules/.installed
 	@scripts/deno.sh fmt
@@ -112,8 +56,7 @@ bench: build
 
 # The long forms of all tests that have one. DEPTH=10 runs ten times their seeds and rounds; TESTS names some files.
 soak: build
-	@scripts/debian-packages.sh
-	@CELL_SOAK=$(DEPTH) $(BUN) scripts/test.ts $(or $(TESTS),$(SOAK_TESTS))
+	@CELL_SOAK=$(DEPTH) $(BUN) scripts/test.ts short $(or $(TESTS),$(SOAK_TESTS))
 
 # Rewrites the golden vectors in docs/vectors from the code. A test fails when they differ from it.
 vectors: node_modules/.installed

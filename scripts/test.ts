@@ -1,87 +1,65 @@
 /**
- * Runs every check and every test, and ends with one line that counts them: `N passed, N failed`. A skipped test says
- * why where it is skipped, and is counted on the line before. The exit code agrees with the last line. With arguments, only
- * the tests in these files and folders run, and no other check.
+ * Runs tests, and ends with one line that counts them: `N passed, N failed`. The exit code agrees with that line.
+ *
+ *     bun scripts/test.ts short [PATH...]    every `*.test.ts`; without a path, the checks of types, format and lint as well
+ *     bun scripts/test.ts long [PATH...]     every `*.story.ts`, and the further seeds of the simulations
+ *     bun scripts/test.ts all [PATH...]      both
+ *
+ * A path is a folder or a file. ONLY=word runs only the tests with that word in their title. Only `all` and CI=true install
+ * system packages; otherwise a test that lacks one is skipped, and the last lines say how to get it.
  */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { availableParallelism, tmpdir } from "node:os";
-import { join } from "node:path";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { MISSING_FILE_VARIABLE } from "../lib/base/testing/missing_tools.ts";
+import { runTests } from "./test_runner/bun_test.ts";
+import { CHECKS, runCheck } from "./test_runner/checks.ts";
+import { installersOf, selectTests } from "./test_runner/find_tests.ts";
+import { type Outcome, total } from "./test_runner/outcome.ts";
+import { adviceOnMissing, installSystemPackages } from "./test_runner/system_packages.ts";
 
-const root = join(import.meta.dir, "..");
+const [length, ...paths] = process.argv.slice(2);
+if (length !== "short" && length !== "long" && length !== "all") fail("usage: test.ts short|long|all [PATH...]");
+process.chdir(join(import.meta.dir, ".."));
 
-interface Outcome {
-  passed: number;
-  failed: number;
-  skipped: number;
+const startedAtMs = performance.now();
+const { tests, stories, simulations } = selectTests(length, paths);
+if (tests.length + stories.length + simulations.length === 0) {
+  const other = length === "long" ? "make test runs the *.test.ts" : "make test-long runs the *.story.ts";
+  fail(`no ${length === "long" ? "long " : ""}tests in ${paths.join(", ")}; ${other}`);
 }
 
-/** One command that counts as one test. */
-function check(title: string, command: string[]): Outcome {
-  const run = Bun.spawnSync(command, { cwd: root, stdout: "pipe", stderr: "pipe", stdin: "ignore" });
-  console.log(`${run.success ? "ok  " : "FAIL"} ${title}`);
-  if (!run.success) console.log(`${run.stdout}${run.stderr}`);
-  return { passed: run.success ? 1 : 0, failed: run.success ? 0 : 1, skipped: 0 };
-}
-
-/** Files of tests that run at a time: two for each core, since many of them wait for processes of their own. */
-const AT_ONCE = Math.min(4, 2 * availableParallelism());
-
-/** A test has two minutes, on a machine that may be busy. In a soak it has an hour for each unit of depth. */
-const LIMIT_MS = 3_600_000 * Number(process.env["CELL_SOAK"] ?? 0) || 120_000;
-
-/** Files share their process, because the runtime has its QUIC only once. */
-const TEST_COMMAND = [process.execPath, "test", `--timeout=${LIMIT_MS}`, `--parallel=${AT_ONCE}`, "--no-isolate"];
-
-/** The runtime keeps what it made of a source, and may have kept one whose macro it did not run. */
-const TEST_ENVIRONMENT = { ...process.env, BUN_RUNTIME_TRANSPILER_CACHE_PATH: "0" };
-
-/** Bun's test runner over these paths, or the whole project without any, counted from its JUnit report. */
-function unitAndProcessTests(paths: readonly string[]): Outcome {
-  const folder = mkdtempSync(join(tmpdir(), "cell-report-"));
-  const report = join(folder, "junit.xml");
-  try {
-    const run = Bun.spawnSync([...TEST_COMMAND, "--reporter=junit", `--reporter-outfile=${report}`, ...paths], {
-      cwd: root,
-      env: TEST_ENVIRONMENT,
-      stdout: "inherit",
-      stderr: "inherit",
-      stdin: "ignore",
+const reports = mkdtempSync(join(tmpdir(), "cell-report-"));
+const missingFile = join(reports, "missing");
+const environment = { [MISSING_FILE_VARIABLE]: missingFile };
+const outcomes: Outcome[] = [];
+try {
+  if (length === "all" || process.env["CI"] === "true") installSystemPackages();
+  for (const installer of installersOf(stories)) {
+    // A failure is printed here, and the stories that lack the tool then skip or fail.
+    Bun.spawnSync([process.execPath, installer], {
+      env: { ...process.env, ...environment },
+      stdio: ["ignore", "inherit", "inherit"],
     });
-    const outcome = readReport(report);
-    // A runner that died or failed outside of any test must not look like a pass.
-    if (!run.success && outcome.failed === 0) outcome.failed = 1;
-    return outcome;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
   }
+  if (length !== "long" && paths.length === 0) outcomes.push(...CHECKS.map(runCheck));
+  if (tests.length > 0) outcomes.push(runTests(tests, reports, environment));
+  if (simulations.length > 0) outcomes.push(runTests(simulations, reports, { ...environment, CELL_LONG: "1" }));
+  // One folder at a time, so that compilers and emulators do not starve the stories that depend on timing.
+  for (const files of Map.groupBy(stories, (story) => dirname(story)).values()) {
+    outcomes.push(runTests(files, reports, environment));
+  }
+  for (const line of adviceOnMissing(missingFile)) console.log(line);
+} finally {
+  rmSync(reports, { recursive: true, force: true });
 }
 
-function readReport(path: string): Outcome {
-  let text: string;
-  try {
-    text = readFileSync(path, "utf8");
-  } catch {
-    return { passed: 0, failed: 1, skipped: 0 };
-  }
-  const total = text.match(/<testsuites\b[^>]*>/)?.[0] ?? "";
-  const count = (name: string): number => Number(total.match(new RegExp(`\\b${name}="(\\d+)"`))?.[1] ?? 0);
-  const failed = count("failures") + count("errors");
-  const skipped = count("skipped");
-  return { passed: count("tests") - failed - skipped, failed, skipped };
-}
-
-const started = performance.now();
-const paths = process.argv.slice(2);
-const outcomes = paths.length > 0 ? [] : [
-  check("type check", [process.execPath, "check"]),
-  check("type check of the examples", [process.execPath, "check", "-p", "examples"]),
-  check("cores pass deno check", ["scripts/check-cores.sh"]),
-  check("formatting", ["scripts/deno.sh", "fmt", "--check"]),
-  check("lint", ["scripts/deno.sh", "lint"]),
-];
-outcomes.push(unitAndProcessTests(paths));
-const sum = (name: keyof Outcome): number => outcomes.reduce((total, outcome) => total + outcome[name], 0);
-const [passed, failed, skipped] = [sum("passed"), sum("failed"), sum("skipped")];
-console.log(`${skipped} skipped, ${((performance.now() - started) / 1000).toFixed(0)} s`);
+const { passed, failed, skipped } = total(outcomes);
+console.log(`${skipped} skipped, ${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`);
 console.log(`${passed} passed, ${failed} failed`);
-process.exit(failed === 0 && passed > 0 ? 0 : 1);
+process.exit(failed === 0 && passed + skipped > 0 ? 0 : 1);
+
+function fail(message: string): never {
+  console.error(message);
+  process.exit(2);
+}

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { skipsWithout } from "../../lib/base/testing/mod.ts";
 import { LANGUAGES } from "../../lib/project/codegen/mod.ts";
 import * as t from "../../lib/schema/testing/type_builders.ts";
 import { Machine } from "../../test/harness/mod.ts";
@@ -21,7 +22,7 @@ function writeSchema(machine: Machine, ...methods: string[]): void {
 
 const read = (machine: Machine, file: string): string => readFileSync(join(machine.folder, file), "utf8");
 
-test.concurrent.skipIf(!hasPython && process.env["CI"] !== "true")(
+test.concurrent.skipIf(!hasPython && skipsWithout("python3"))(
   "a Python 3.11 program calls a service; the service, its file and its schema give the same bytes",
   async () => {
     await using machine = new Machine();

@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { skipsWithout } from "../../lib/base/testing/mod.ts";
 import { BINARY } from "./machine.ts";
 
 /** Network namespaces of the tests have names that nobody else's have. */
@@ -7,23 +8,27 @@ const PREFIX = "celltest";
 /** Why this process cannot make networks of its own; undefined when it can. For root with CI=true it throws instead. */
 export function whyNoLan(): string | undefined {
   if (process.geteuid?.() !== 0) return "network namespaces need root";
+  if (Bun.which("ip") === null) return excuse("ip", "ip is not installed");
   const probe = `${PREFIX}-${process.pid}-probe`;
   try {
     ip("netns", "add", probe);
     ip("netns", "del", probe);
     return undefined;
   } catch (error) {
-    return excuse(`network namespaces cannot be made here: ${(error as Error).message.split("\n")[0]}`);
+    return excuse(
+      "network namespaces",
+      `network namespaces cannot be made here: ${(error as Error).message.split("\n")[0]}`,
+    );
   }
 }
 
 /** Why this process cannot make a router; undefined when it can. For root with CI=true it throws instead. */
 export function whyNoRouter(): string | undefined {
-  return whyNoLan() ?? (Bun.which("nft") === null ? excuse("nft is not installed") : undefined);
+  return whyNoLan() ?? (Bun.which("nft") === null ? excuse("nft", "nft is not installed") : undefined);
 }
 
-function excuse(why: string): string {
-  if (process.env["CI"] === "true") throw new Error(`tests with networks of their own have to run: ${why}`);
+function excuse(need: string, why: string): string {
+  if (!skipsWithout(need)) throw new Error(`tests with networks of their own have to run: ${why}`);
   return why;
 }
 

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { lacks } from "../../lib/base/testing/mod.ts";
 
 /** Runs a program to its end, and throws with its output when it fails. */
 export async function run(command: string[], cwd: string): Promise<string> {
@@ -16,7 +17,7 @@ export async function provide(
   inputs: string[],
   make: (folder: string) => Promise<void>,
 ) {
-  if (Bun.which(program) === null) return console.error(`${program} is absent: tests that need it will be skipped`);
+  if (lacks(program)) return;
   mkdirSync(dirname(path), { recursive: true });
   // Python's environment has its own path in its scripts.
   const folder = join(realpathSync(dirname(path)), basename(path));

@@ -1,12 +1,10 @@
 import { expect, test } from "bun:test";
+import { lacks } from "../../lib/base/testing/mod.ts";
 import { bundledForNode } from "../../lib/project/codegen/node_bundle/mod.ts";
 import { Machine } from "../harness/mod.ts";
 
 const node = Bun.which("node");
-if (node === null && process.env["CI"] !== "true") {
-  console.warn("the tests of the client for Node are skipped: no node");
-}
-const withNode = test.concurrent.skipIf(node === null && process.env["CI"] !== "true");
+const withNode = test.concurrent.skipIf(lacks("node"));
 
 const SERVICE = `import { CellError, context } from "cell";
   let cancelled = 0;

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { lacks } from "../../lib/base/testing/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { type Listener, listenUnix } from "../../lib/net/mod.ts";
 import { createServer, type RpcServer } from "../../lib/rpc/mod.ts";
@@ -12,7 +13,7 @@ import { finishSchema, type Type } from "../../lib/schema/mod.ts";
  * server: what it cannot do, the document does not say.
  */
 const python = Bun.which("python3");
-const mustRun = process.env["CI"] === "true";
+const withPython = test.skipIf(lacks("python3"));
 
 const NUMBER: Type = { kind: "number" };
 const STRING: Type = { kind: "string" };
@@ -119,10 +120,7 @@ const handlers: { [name: string]: (...args: never[]) => unknown } = {
 };
 
 beforeAll(async () => {
-  if (python === null) {
-    if (mustRun) throw new Error("python3 is needed where CI=true: this test may not be skipped there");
-    return;
-  }
+  if (python === null) return;
   folder = mkdtempSync(join(tmpdir(), "cell-python-"));
   server = createServer({
     schema,
@@ -140,7 +138,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test.skipIf(python === null)("a client written from the document says hello and reads the schema", async () => {
+withPython("a client written from the document says hello and reads the schema", async () => {
   expect((await client.ask({ do: "hello" })).ok).toMatchObject({
     service: "demo",
     species: schema.species,
@@ -149,7 +147,7 @@ test.skipIf(python === null)("a client written from the document says hello and 
   expect((await client.ask({ do: "methods" })).ok).toEqual(Object.keys(handlers).sort());
 });
 
-test.skipIf(python === null)("it calls, and reads results and errors", async () => {
+withPython("it calls, and reads results and errors", async () => {
   const call = (method: string, ...args: unknown[]) => client.ask({ do: "call", method, args });
   expect(await call("greet", { name: "Wörld" })).toEqual({ ok: { greeting: "Hello, Wörld!" } });
   expect(await call("at")).toEqual({ ok: 1_700_000_000.5 });
@@ -168,7 +166,7 @@ test.skipIf(python === null)("it calls, and reads results and errors", async () 
   });
 });
 
-test.skipIf(python === null)("it reads streams, gives credit, and leaves early", async () => {
+withPython("it reads streams, gives credit, and leaves early", async () => {
   expect(await client.ask({ do: "stream", method: "count", args: [5] })).toEqual({ ok: [0, 1, 2, 3, 4] });
   // Far more than the window: without credit the server would stop.
   expect(await client.ask({ do: "stream", method: "count", args: [50_000], count: true })).toEqual({ ok: 50_000 });
@@ -181,7 +179,7 @@ test.skipIf(python === null)("it reads streams, gives credit, and leaves early",
   while (returned === before) await new Promise((resolve) => setTimeout(resolve, 1));
 });
 
-test.skipIf(python === null)("it sends streams within its credit, and stops when it is told", async () => {
+withPython("it sends streams within its credit, and stops when it is told", async () => {
   expect(await client.ask({ do: "call", method: "total", args: [null], items: 30_000 })).toEqual({ ok: 449_985_000 });
   expect(await client.ask({ do: "call", method: "first", args: [null], items: 1_000_000 })).toEqual({ ok: 0 });
   expect(await client.ask({ do: "stream", method: "double", args: [null], items: [1, 2, 3] })).toEqual({
@@ -189,12 +187,12 @@ test.skipIf(python === null)("it sends streams within its credit, and stops when
   });
 });
 
-test.skipIf(python === null)("it reads what the server counts", async () => {
+withPython("it reads what the server counts", async () => {
   const { ok } = await client.ask({ do: "stats" });
   expect(ok).toMatchObject({ service: "demo", inFlight: 0, methods: { greet: { errors: 0 } } });
 });
 
-test.skipIf(python === null)(
+withPython(
   "it finds in every golden frame what is said to be there",
   async () => {
     const file = join(import.meta.dir, "../../docs/vectors/frames.json");

@@ -1,19 +1,18 @@
 import { expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { skipsWithout } from "../../lib/base/testing/mod.ts";
 import vectors from "../../docs/vectors/registry.json" with { type: "json" };
 import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
 import { GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { authorPath } from "../../lib/registry/mod.ts";
 import { AuthorMachine } from "./author_machine.ts";
-import { PYTHON } from "./verifier/install.ts";
+import { PYTHON } from "./install_tools.ts";
 
-const hasPython = existsSync(PYTHON);
-if (!hasPython && process.env["CI"] === "true") throw new Error("the verifier in Python has to run");
-if (!hasPython) console.error("the verifier in Python is skipped: make test-registry installs it where python3 is");
+const withVerifier = test.skipIf(!existsSync(PYTHON) && skipsWithout("the Python packages of the verifier"));
 const command = [PYTHON, "-B", join(import.meta.dir, "verifier/verify_mirror.py")];
 
-test.skipIf(!hasPython)("the verifier in Python judges every vector as cell does", async () => {
+withVerifier("the verifier in Python judges every vector as cell does", async () => {
   await using machine = new AuthorMachine();
   const file = join(import.meta.dir, "../../docs/vectors/registry.json");
   const { stdout, stderr } = await machine.cell(["--vectors", file], { command });
@@ -24,7 +23,7 @@ test.skipIf(!hasPython)("the verifier in Python judges every vector as cell does
   });
 });
 
-test.skipIf(!hasPython)("the verifier in Python accepts what was published, and notices changes", async () => {
+withVerifier("the verifier in Python accepts what was published, and notices changes", async () => {
   await using server = new GitServer();
   await using alice = new AuthorMachine();
   const { path, url } = server.create("mirror.git");

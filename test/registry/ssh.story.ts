@@ -2,14 +2,12 @@ import { afterAll, expect, test } from "bun:test";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
+import { lacks } from "../../lib/base/testing/mod.ts";
 import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
 import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { AuthorMachine, releasesIn } from "./author_machine.ts";
 
 const SSHD = "/usr/sbin/sshd";
-const hasOpenSsh = existsSync(SSHD) && Bun.which("ssh") !== null;
-if (!hasOpenSsh && process.env["CI"] === "true") throw new Error("the tests with OpenSSH have to run");
-if (!hasOpenSsh) console.error("the tests with OpenSSH are skipped: install openssh-client and openssh-server");
 
 const server = new GitServer();
 afterAll(() => server[Symbol.asyncDispose]());
@@ -36,29 +34,35 @@ async function openSsh(key: "user" | "stranger"): Promise<Record<string, string>
   return { GIT_SSH_COMMAND: `ssh -F ${at("ssh_config")}` };
 }
 
-test.skipIf(!hasOpenSsh)("a release is pushed and fetched through OpenSSH, whatever its path holds", async () => {
-  await using alice = new AuthorMachine();
-  await using bob = new AuthorMachine();
-  const env = await openSsh("user");
-  const { path } = server.create("it's $(here)!.git");
-  const { authority, package: sha256 } = await alice.publish(alice.service("exchange", 42), [`localhost:${path}`], {
-    env,
-  });
-  expect(releasesIn(path, authority)).toEqual(["exchange 1"]);
-  git(path, "fsck", "--strict");
+test.skipIf(lacks(SSHD, "ssh"))(
+  "a release is pushed and fetched through OpenSSH, whatever its path holds",
+  async () => {
+    await using alice = new AuthorMachine();
+    await using bob = new AuthorMachine();
+    const env = await openSsh("user");
+    const { path } = server.create("it's $(here)!.git");
+    const { authority, package: sha256 } = await alice.publish(alice.service("exchange", 42), [`localhost:${path}`], {
+      env,
+    });
+    expect(releasesIn(path, authority)).toEqual(["exchange 1"]);
+    git(path, "fsck", "--strict");
 
-  await bob.cell(["registry", "trust", "alice", authority, "--mirror", `ssh://localhost:2222${encodeURI(path)}`]);
-  const verified = await bob.cell(["registry", "verify", "exchange"], { env });
-  expect(verified).toEqual({ exit: 0, stdout: `exchange 1: same bytes, ${sha256.slice(0, 8)}\n`, stderr: "" });
-  expect(readFileSync(join(server.folder, "port"), "utf8")).toBe("2222\n");
+    await bob.cell(["registry", "trust", "alice", authority, "--mirror", `ssh://localhost:2222${encodeURI(path)}`]);
+    const verified = await bob.cell(["registry", "verify", "exchange"], { env });
+    expect(verified).toEqual({ exit: 0, stdout: `exchange 1: same bytes, ${sha256.slice(0, 8)}\n`, stderr: "" });
+    expect(readFileSync(join(server.folder, "port"), "utf8")).toBe("2222\n");
 
-  const missing = await alice.cell(AuthorMachine.words("exchange", ["localhost:/none.git"]), { env });
-  expect(missing).toMatchObject({ exit: 3, stderr: expect.stringContaining("does not appear to be a git repository") });
-  const refused = await alice.cell(AuthorMachine.words("exchange", [`localhost:${path}`]), {
-    env: await openSsh("stranger"),
-  });
-  expect(refused).toMatchObject({ exit: 5, stderr: expect.stringContaining("Permission denied (publickey)") });
-});
+    const missing = await alice.cell(AuthorMachine.words("exchange", ["localhost:/none.git"]), { env });
+    expect(missing).toMatchObject({
+      exit: 3,
+      stderr: expect.stringContaining("does not appear to be a git repository"),
+    });
+    const refused = await alice.cell(AuthorMachine.words("exchange", [`localhost:${path}`]), {
+      env: await openSsh("stranger"),
+    });
+    expect(refused).toMatchObject({ exit: 5, stderr: expect.stringContaining("Permission denied (publickey)") });
+  },
+);
 
 test("an address that a stranger has named is not reached over ssh", async () => {
   const repository = new GitRepository(parseGitAddress("ssh://127.0.0.1:1/a.git"), { isAnonymous: true });

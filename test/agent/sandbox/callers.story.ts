@@ -3,7 +3,7 @@ import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { isAlive } from "../harness/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import { deployProbe } from "./probe_node.ts";
-import { lacks } from "./tenant.ts";
+import { lacksLevel } from "./levels.ts";
 
 // The released binary may have to be built first.
 setDefaultTimeout(600_000);
@@ -14,7 +14,7 @@ import { context } from "cell";
 export const caller = (): string => context().caller.service ?? "a command";
 `;
 
-describe.skipIf(lacks("bubblewrap"))("services in pid namespaces of their own", () => {
+describe.skipIf(lacksLevel("bubblewrap"))("services in pid namespaces of their own", () => {
   let cluster: TestCluster;
   let node: ClusterNode;
   let other: ClusterNode;

@@ -1,6 +1,4 @@
 import { dirname } from "node:path";
-import { landlockAbi } from "../../../lib/host/sys/mod.ts";
-import { tryBubblewrap } from "../../../lib/host/sandbox/mod.ts";
 import type { Finished, Machine } from "../../harness/mod.ts";
 
 /** Its greed has a ceiling, so that a limit which fails cannot hurt the machine of the test. */
@@ -39,16 +37,6 @@ export function spin(cpuMs: number): void {
   }
 }
 `;
-
-/** The levels of the sandbox, each with the reason to skip it here. Under CI=true none is skipped. */
-export const LEVELS = ([
-  ["bubblewrap", tryBubblewrap("own")],
-  ["landlock", landlockAbi() > 0 ? undefined : "this kernel has no Landlock"],
-] as const).map(([level, problem]) => {
-  const isSkipped = problem !== undefined && process.env["CI"] !== "true";
-  if (isSkipped) console.warn(`skipped under ${level}: ${problem}`);
-  return { level, isSkipped };
-});
 
 /** Deploys a service with these lines in its `[cell.capsid]`. */
 export function deployWith(machine: Machine, name: string, capsid: string, source = GREEDY): Promise<Finished> {

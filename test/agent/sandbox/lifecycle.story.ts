@@ -9,7 +9,8 @@ import { LOG_BYTES_MAX } from "../../../lib/host/logs/mod.ts";
 import { allPids } from "../../../lib/host/sys/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../harness/mod.ts";
-import { lacks, tenant } from "./tenant.ts";
+import { lacksLevel } from "./levels.ts";
+import { tenant } from "./tenant.ts";
 
 /** Undefined for a process that has ended. */
 function commandOf(pid: number): string | undefined {
@@ -21,7 +22,7 @@ function commandOf(pid: number): string | undefined {
 }
 
 for (const level of ["bubblewrap", "landlock"] as const) {
-  describe.skipIf(lacks(level))(level, () => {
+  describe.skipIf(lacksLevel(level))(level, () => {
     let machine: NodeMachine;
     const inHome = (path: string): string => join(machine.home, path);
     const workerPid = async (): Promise<number> => (await machine.untilUp("own", 1))[0]!.pid!;

@@ -6,7 +6,8 @@ import { MIB } from "../../../lib/base/mod.ts";
 import { allPids } from "../../../lib/host/sys/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { isAlive, NodeMachine } from "../harness/mod.ts";
-import { deployWith, LEVELS } from "./greedy_service.ts";
+import { deployWith } from "./greedy_service.ts";
+import { lacksLevel, LEVELS } from "./levels.ts";
 
 // The agent of `cell up` shares the control group of this test, so it keeps the limits itself on every machine.
 const LIMITS = 'memory = "128MB"\ncpu = "50%"\nprocesses = 64';
@@ -42,8 +43,8 @@ async function exceed(service: string, call: string[], reason: RegExp): Promise<
   await until(() => !sleepersOf(service).some(isAlive), "its children to end");
 }
 
-for (const { level, isSkipped } of LEVELS) {
-  const story = test.concurrent.skipIf(isSkipped);
+for (const level of LEVELS) {
+  const story = test.concurrent.skipIf(lacksLevel(level));
 
   story(`under ${level} a service over its memory is restarted with that reason`, async () => {
     const name = `memory-${level}`;

@@ -1,8 +1,9 @@
 import { expect, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { lacks, tenant } from "./tenant.ts";
+import { lacksLevel } from "./levels.ts";
+import { tenant } from "./tenant.ts";
 
-test.skipIf(lacks("bubblewrap"))(
+test.skipIf(lacksLevel("bubblewrap"))(
   "a service without a network is called from other nodes, and calls only as far as it may",
   async () => {
     await using cluster = await TestCluster.start(2);

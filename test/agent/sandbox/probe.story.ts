@@ -8,7 +8,7 @@ import { landlockAbi } from "../../../lib/host/sys/mod.ts";
 import { Machine, processesOf, until } from "../../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../harness/mod.ts";
 import { deployProbe, outcome } from "./probe_node.ts";
-import { lacks } from "./tenant.ts";
+import { lacksLevel } from "./levels.ts";
 
 setDefaultTimeout(180_000);
 
@@ -43,7 +43,7 @@ function pathWithoutBubblewrap(machine: Machine): string {
 }
 
 for (const level of ["bubblewrap", "landlock"] as const) {
-  describe.skipIf(lacks(level))(`under ${level}`, () => {
+  describe.skipIf(lacksLevel(level))(`under ${level}`, () => {
     const { hidden, readOnly } = ERRORS[level];
     const probes = new Map<string, RemoteService>();
     let machine: NodeMachine;
@@ -203,18 +203,21 @@ test("the manual names exactly the methods that are open to sandboxes", () => {
   expect(named.sort()).toEqual([...SANDBOX_METHODS].sort());
 });
 
-test.skipIf(lacks("bubblewrap"))("a user deploys the probe, sees it fail, measures it, and ends it all", async () => {
-  await using machine = new Machine();
-  await layOut(machine);
-  await machine.cell(["up"]);
-  await deployProbe(machine, "probe", "");
-  expect((await machine.cell(["ps", "--wide"])).stdout).toMatch(/probe@1 .*bubblewrap/);
-  const key = join(machine.home, "keys/identity.pem");
-  expect((await machine.cell(["call", "probe", "read", key])).stderr).toMatch(/^error: .*ENOENT/);
-  expect((await machine.cell(["call", "probe", "deploy"])).stderr).toStartWith("error: PERMISSION_DENIED");
-  const measured = await machine.cell(["bench", "probe", "ping", "--transport", "shm", "-c", "1", "-d", "0.2s"]);
-  expect(measured.stdout + measured.stderr).toContain("over shared memory");
-  expect(measured.stdout).toMatch(/^ +1 +[\d,]+ +[\d.]+ [num]s .* 0$/m);
-  expect((await machine.cell(["down"])).exit).toBe(0);
-  expect(processesOf(machine.home)).toEqual([]);
-});
+test.skipIf(lacksLevel("bubblewrap"))(
+  "a user deploys the probe, sees it fail, measures it, and ends it all",
+  async () => {
+    await using machine = new Machine();
+    await layOut(machine);
+    await machine.cell(["up"]);
+    await deployProbe(machine, "probe", "");
+    expect((await machine.cell(["ps", "--wide"])).stdout).toMatch(/probe@1 .*bubblewrap/);
+    const key = join(machine.home, "keys/identity.pem");
+    expect((await machine.cell(["call", "probe", "read", key])).stderr).toMatch(/^error: .*ENOENT/);
+    expect((await machine.cell(["call", "probe", "deploy"])).stderr).toStartWith("error: PERMISSION_DENIED");
+    const measured = await machine.cell(["bench", "probe", "ping", "--transport", "shm", "-c", "1", "-d", "0.2s"]);
+    expect(measured.stdout + measured.stderr).toContain("over shared memory");
+    expect(measured.stdout).toMatch(/^ +1 +[\d,]+ +[\d.]+ [num]s .* 0$/m);
+    expect((await machine.cell(["down"])).exit).toBe(0);
+    expect(processesOf(machine.home)).toEqual([]);
+  },
+);

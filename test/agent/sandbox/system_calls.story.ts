@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { NodeMachine } from "../harness/mod.ts";
-import { deployWith, LEVELS } from "./greedy_service.ts";
+import { deployWith } from "./greedy_service.ts";
+import { lacksLevel, LEVELS } from "./levels.ts";
 
 /** Numbers on x64 and arm64. Without a filter their invalid arguments give EINVAL, EFAULT, ESRCH or EOPNOTSUPP. */
 const REFUSED = {
@@ -42,8 +43,8 @@ let machine: NodeMachine;
 beforeAll(async () => void (machine = await NodeMachine.up()));
 afterAll(() => machine[Symbol.asyncDispose]());
 
-for (const { level, isSkipped } of LEVELS) {
-  test.concurrent.skipIf(isSkipped)(
+for (const level of LEVELS) {
+  test.concurrent.skipIf(lacksLevel(level))(
     `under ${level} the kernel refuses the listed calls, and passes the others`,
     async () => {
       expect(await deployWith(machine, level, `sandbox = "${level}"`, CALLER)).toMatchObject({ exit: 0 });

@@ -1,5 +1,3 @@
-import { tryBubblewrap } from "../../../lib/host/sandbox/mod.ts";
-import { landlockAbi } from "../../../lib/host/sys/mod.ts";
 import type { Machine } from "../../harness/mod.ts";
 
 /** A service that does what it is told. */
@@ -29,18 +27,6 @@ export async function pidOf(service: string): Promise<number> {
   return await (await connect(service)).call("pid", []) as number;
 }
 `;
-
-/** Whether the tests of a level are skipped: the machine lacks it, and this is not CI. Says why. */
-export function lacks(level: "bubblewrap" | "landlock"): boolean {
-  const problem = level === "bubblewrap"
-    ? tryBubblewrap("own")
-    : landlockAbi() > 0
-    ? undefined
-    : "there is no Landlock";
-  if (problem === undefined || process.env["CI"] === "true") return false;
-  console.log(`skipped: ${problem}`);
-  return true;
-}
 
 /** Writes a tenant with these lines below `[cell.capsid]`, or without the table. Returns the arguments that deploy it. */
 export function tenant(machine: Machine, name: string, capsid?: readonly string[]): string[] {

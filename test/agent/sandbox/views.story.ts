@@ -17,7 +17,8 @@ import { dirname, join } from "node:path";
 import { storedSandboxes } from "../../../lib/host/sandbox/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { Load, NodeMachine } from "../harness/mod.ts";
-import { lacks, tenant } from "./tenant.ts";
+import { lacksLevel } from "./levels.ts";
+import { tenant } from "./tenant.ts";
 
 /** The file that /etc/localtime links to directly; empty if it is no such link. */
 function resolvedZone(): string {
@@ -25,7 +26,7 @@ function resolvedZone(): string {
   return isLink && readlinkSync("/etc/localtime").includes("usr/") ? realpathSync("/etc/localtime") : "";
 }
 
-describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
+describe.skipIf(lacksLevel("bubblewrap"))("with bubblewrap", () => {
   let machine: NodeMachine;
   const sh = (service: string, lines: string) => machine.call<string>(service, "sh", lines);
   const at = (path: string): string => join(machine.folder, path);
@@ -135,7 +136,7 @@ describe.skipIf(lacks("bubblewrap"))("with bubblewrap", () => {
   });
 });
 
-test.skipIf(lacks("landlock"))(
+test.skipIf(lacksLevel("landlock"))(
   "a bubblewrap that is installed and fails is passed over, unless it is required",
   async () => {
     await using machine = new NodeMachine();

@@ -1,5 +1,6 @@
 /** Debian's Chromium, driven through the runtime's WebView. */
 import { test } from "bun:test";
+import { skipsWithout } from "../../../lib/base/testing/mod.ts";
 import { until } from "../../harness/mod.ts";
 
 const CHROMIUM = Bun.which("chromium") ?? Bun.which("chromium-browser") ?? undefined;
@@ -19,8 +20,7 @@ const FLAGS = [
 
 /** A test that needs the browser. Without one it is skipped and says so; with CI=true it fails. */
 export function testInBrowser(title: string, run: () => Promise<void>): void {
-  if (CHROMIUM !== undefined || process.env["CI"] === "true") test(title, run);
-  else test.skip(`${title} (needs chromium)`, run);
+  test.skipIf(CHROMIUM === undefined && skipsWithout("chromium"))(title, run);
 }
 
 /** The screen that a page is shown on. */
@@ -42,7 +42,7 @@ export class Tab implements Disposable {
   readonly view: Bun.WebView;
 
   private constructor() {
-    if (CHROMIUM === undefined) throw new Error("chromium is not installed; make test-gateway installs it");
+    if (CHROMIUM === undefined) throw new Error("chromium is not installed");
     this.view = new Bun.WebView({ backend: { type: "chrome", url: false, path: CHROMIUM, argv: FLAGS } });
   }
 

@@ -1,7 +1,8 @@
-/** The programs of others that the gateway is tested with. `install.ts` puts them into one folder. */
+/** The programs of others that the gateway is tested with. `../install_tools.ts` puts them into one folder. */
 import { test } from "bun:test";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { skipsWithout } from "../../../lib/base/testing/mod.ts";
 import { Running } from "../../harness/mod.ts";
 import { type Finished, runToEnd } from "../../harness/run_to_end.ts";
 import { LIBRARY_FOLDERS, type Tool, TOOLS, TOOLS_FOLDER } from "./tools_folder.ts";
@@ -15,8 +16,7 @@ export function toolPath(tool: Tool): string | undefined {
 /** A test that needs tools. Without one of them it is skipped and says so; with CI=true it fails. */
 export function testWith(tools: readonly Tool[], title: string, run: () => Promise<void>, timeoutMs?: number): void {
   const missing = tools.filter((tool) => toolPath(tool) === undefined);
-  if (missing.length === 0 || process.env["CI"] === "true") test(title, run, timeoutMs);
-  else test.skip(`${title} (needs ${missing.join(", ")})`, run);
+  test.skipIf(missing.length > 0 && skipsWithout(missing.join(", ")))(title, run, timeoutMs);
 }
 
 /** Runs a tool to its end. */
@@ -45,7 +45,7 @@ interface ToolOptions {
 
 function commandOf(tool: Tool, args: readonly string[], { within = [] }: ToolOptions): string[] {
   const path = toolPath(tool);
-  if (path === undefined) throw new Error(`${tool} is not installed; make test-gateway installs it or says why not`);
+  if (path === undefined) throw new Error(`${tool} is not installed; make test-long installs it or says why not`);
   return [...within, path, ...args];
 }
 

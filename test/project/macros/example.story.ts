@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { Machine } from "../../harness/mod.ts";
 import { run } from "../../harness/provide_tool.ts";
-import { PYTHON } from "./models/install.ts";
+import { PYTHON } from "./install_tools.ts";
 
 const EXAMPLE = join(import.meta.dir, "../../../examples/macros");
 const MAKE_ORDER = "from order import Order; order = Order(item='tea', changedAt=0, changedBy='ada')";

@@ -6,7 +6,7 @@ import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { fromJson, parseJson, toJson } from "../../../lib/schema/json/mod.ts";
 import { type MacroInput, randomValue } from "../../../lib/schema/mod.ts";
 import { run } from "../../harness/provide_tool.ts";
-import { MYPY_CACHE, PYTHON } from "./models/install.ts";
+import { MYPY_CACHE, PYTHON } from "./install_tools.ts";
 import { PATTERNS, samplesFor } from "./models/samples.ts";
 import { sampleFolder } from "./models/workbench.ts";
 

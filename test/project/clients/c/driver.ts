@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { lacks } from "../../../../lib/base/testing/mod.ts";
 import { cClient, type CTypes, isUnit, passingOf, streamNames } from "../../../../lib/project/codegen/c/mod.ts";
 import type { Model, Operation } from "../../../../lib/project/codegen/mod.ts";
 import { CLIENTS, type Driver, type Workshop } from "../suite/driver.ts";
@@ -44,10 +45,6 @@ function sourcesIn(folder: string): string[] {
 }
 
 async function checkFormat({ root, run }: Workshop): Promise<void> {
-  await run([join(root, "scripts/debian-packages.sh"), FORMATTER]);
-  if (Bun.which(FORMATTER) === null && process.env["CI"] !== "true") {
-    return console.log(`skipped ${FORMATTER}: not found`);
-  }
   const own = join(root, "lib/project/codegen/c");
   const files = [...sourcesIn(join(own, "runtime")), ...sourcesIn(import.meta.dir)];
   await run([FORMATTER, "--dry-run", "--Werror", `--style=file:${join(own, ".clang-format")}`, ...files]);
@@ -80,7 +77,7 @@ export const driver: Driver = {
     return {
       programs: [{ command: [join(folder, "program")] }],
       checks: {
-        "clang-format": () => checkFormat(workshop),
+        ...lacks(FORMATTER) ? {} : { "clang-format": () => checkFormat(workshop) },
         "clients in files of their own, called from C++": () => checkSeparateFiles(workshop),
       },
     };

@@ -15,7 +15,15 @@ const FILES = { types: join(ROOT, "examples/types.ts"), suite: join(ROOT, "test/
 /** Longer than the address of a socket can be. */
 const LONG_HOME_LENGTH = 150;
 
-/** The real services that all languages call, and the schemas of all clients. */
+/** The schema of examples/types.ts, whose methods are cases. */
+export async function readTypesSchema(): Promise<Schema> {
+  await using machine = new Machine();
+  const { exit, stdout, stderr } = await machine.cell(["describe", FILES.types, "--json"]);
+  if (exit !== 0) throw new Error(`cell describe ${FILES.types} exited with ${exit}\n${stderr}`);
+  return parseSchema(JSON.parse(stdout));
+}
+
+/** The real services that a language calls, and the schemas of all clients. */
 export class Services implements AsyncDisposable {
   readonly machine = new Machine();
   /** A home with a node agent. */

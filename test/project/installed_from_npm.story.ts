@@ -1,4 +1,4 @@
-/** The npm package, installed from a tarball. `make test-projects` runs this file; its name keeps it out of `make test`. */
+/** The npm package, installed from a tarball. */
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { version } from "../../package.json" with { type: "json" };

@@ -1,15 +1,15 @@
 /**
- * Installs the real clients of `make test-gateway` into one folder, as any user. Debian's packages are unpacked, not
+ * Installs the real clients of the gateway's stories into one folder, as any user. Debian's packages are unpacked, not
  * installed, so no daemon starts. A part whose toolchain is absent is left out, and its tests are skipped.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { provide, providePython, run } from "../../harness/provide_tool.ts";
-import { TOOLS_FOLDER } from "./tools_folder.ts";
+import { provide, providePython, run } from "../harness/provide_tool.ts";
+import { TOOLS_FOLDER } from "./clients/tools_folder.ts";
 
 const DEBIAN_PACKAGES = ["prometheus", "haproxy", "nginx", "bind9-dnsutils"];
-const REQUIREMENTS = join(import.meta.dir, "requirements.txt");
-const GO_MODULE = join(import.meta.dir, "go");
+const REQUIREMENTS = join(import.meta.dir, "clients/requirements.txt");
+const GO_MODULE = join(import.meta.dir, "clients/go");
 
 async function unpackDebian(folder: string): Promise<void> {
   const [lists, cache] = [join(folder, "apt/lists"), join(folder, "apt/cache")];

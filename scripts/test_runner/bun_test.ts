@@ -1,0 +1,40 @@
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { HOUR, MINUTE } from "../../lib/base/mod.ts";
+import type { Outcome } from "./outcome.ts";
+
+/** The number of files that run at a time: two for each core, since many tests wait for processes of their own. */
+const FILES_AT_ONCE = Math.min(4, 2 * availableParallelism());
+
+/** A test has two minutes, on a machine that may be busy. In a soak it has an hour for each unit of depth. */
+const LIMIT_MS = HOUR * Number(process.env["CELL_SOAK"] ?? 0) || 2 * MINUTE;
+
+/** Files share their process, because the runtime has its QUIC only once. */
+const COMMAND = [process.execPath, "test", `--timeout=${LIMIT_MS}`, `--parallel=${FILES_AT_ONCE}`, "--no-isolate"];
+
+/** Runs Bun's test runner over these files, and counts the tests in its JUnit report, which it writes into `folder`. */
+export function runTests(files: readonly string[], folder: string, environment: Record<string, string>): Outcome {
+  const report = join(folder, "junit.xml");
+  rmSync(report, { force: true });
+  const { ONLY } = process.env;
+  const filter = ONLY ? [`--test-name-pattern=${RegExp.escape(ONLY)}`, "--pass-with-no-tests"] : [];
+  const paths = files.map((file) => `./${file}`);
+  const run = Bun.spawnSync([...COMMAND, ...filter, "--reporter=junit", `--reporter-outfile=${report}`, ...paths], {
+    // The runtime's cache may hold a source whose macro it did not run.
+    env: { ...process.env, ...environment, BUN_RUNTIME_TRANSPILER_CACHE_PATH: "0" },
+    stdio: ["ignore", "inherit", "inherit"],
+  });
+  if (!existsSync(report)) return { passed: 0, failed: 1, skipped: 0 };
+  const outcome = outcomeOf(readFileSync(report, "utf8"));
+  // A runner that died, or failed outside of any test, must not look like a pass.
+  return run.success ? outcome : { ...outcome, failed: Math.max(1, outcome.failed) };
+}
+
+function outcomeOf(junit: string): Outcome {
+  const totals = junit.match(/<testsuites\b[^>]*>/)?.[0] ?? "";
+  const count = (name: string): number => Number(totals.match(new RegExp(`\\b${name}="(\\d+)"`))?.[1] ?? 0);
+  const failed = count("failures") + count("errors");
+  const skipped = count("skipped");
+  return { passed: count("tests") - failed - skipped, failed, skipped };
+}

@@ -1,0 +1,30 @@
+/** The checks of types, format and lint. `bun scripts/test_runner/checks.ts` runs them alone. */
+import type { Outcome } from "./outcome.ts";
+
+/** A command that counts as one test. It runs in the root of the project. */
+export interface Check {
+  readonly title: string;
+  readonly command: readonly string[];
+}
+
+const typeCheck = (project: string): string[] => [process.execPath, "check", "-p", project];
+
+/** All checks. */
+export const CHECKS: readonly Check[] = [
+  { title: "type check", command: typeCheck(".") },
+  { title: "type check of the examples", command: typeCheck("examples") },
+  { title: "type check of the dashboard's page", command: typeCheck("lib/gateway/dashboard/page") },
+  { title: "cores pass deno check", command: ["scripts/check-cores.sh"] },
+  { title: "formatting", command: ["scripts/deno.sh", "fmt", "--check"] },
+  { title: "lint", command: ["scripts/deno.sh", "lint"] },
+];
+
+/** Runs a check and prints its result, with the command's output if it failed. */
+export function runCheck({ title, command }: Check): Outcome {
+  const { success, stdout, stderr } = Bun.spawnSync([...command], { stdio: ["ignore", "pipe", "pipe"] });
+  console.log(`${success ? "ok  " : "FAIL"} ${title}`);
+  if (!success) console.log(`${stdout}${stderr}`);
+  return { passed: success ? 1 : 0, failed: success ? 0 : 1, skipped: 0 };
+}
+
+if (import.meta.main) process.exit(CHECKS.map(runCheck).some(({ failed }) => failed > 0) ? 1 : 0);

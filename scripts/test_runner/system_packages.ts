@@ -1,0 +1,69 @@
+/** The programs and files that tests need beyond npm, and the Debian packages that have them. */
+import { existsSync, readFileSync } from "node:fs";
+import { isPresent } from "../../lib/base/testing/missing_tools.ts";
+
+/** Each package, with the names by which tests ask for it (`lacks`). */
+const PACKAGES: Readonly<Record<string, readonly string[]>> = {
+  "bubblewrap": ["bwrap"],
+  "chromium": ["chromium"],
+  "clang-format-14": ["clang-format-14"],
+  "default-jdk-headless": ["java", "javac"],
+  "e2fsprogs": ["mkfs.ext4"],
+  "fish": ["fish"],
+  "g++": ["cc", "gcc", "g++"],
+  "git": ["git"],
+  "golang-go": ["go", "gofmt"],
+  "iproute2": ["ip"],
+  "libc6-arm64-cross": ["/usr/aarch64-linux-gnu"],
+  "linux-libc-dev": ["/usr/include/asm-generic/unistd.h"],
+  "maven": ["mvn"],
+  "nftables": ["nft"],
+  "openssh-client": ["ssh"],
+  "openssh-server": ["/usr/sbin/sshd"],
+  "python3-venv": ["python3"],
+  "qemu-user-static": ["/usr/bin/qemu-aarch64-static"],
+  "rust-clippy": ["clippy-driver"],
+  "rustc": ["rustc"],
+  "rustfmt": ["rustfmt"],
+  "systemd": ["systemd-analyze"],
+  "util-linux": ["prlimit", "setpriv", "setsid", "taskset"],
+  "zsh": ["zsh"],
+};
+
+/** An init system, and a server that Debian starts at once. Only CI installs these; a developer has to ask for them. */
+const ONLY_IN_CI = ["systemd", "openssh-server"];
+
+/** Installs the absent packages, on Debian and its relatives, if this user may. Otherwise their tests skip or fail. */
+export function installSystemPackages(): void {
+  const wanted = Object.keys(PACKAGES).filter((name) =>
+    !PACKAGES[name]!.every(isPresent) && (process.env["CI"] === "true" || !ONLY_IN_CI.includes(name))
+  );
+  if (wanted.length === 0 || !isPresent("apt-get")) return;
+  const isRoot = process.geteuid?.() === 0;
+  const apt = [...isRoot ? [] : ["sudo", "-n"], "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq"];
+  if (!isRoot && !(isPresent("sudo") && succeeds(["sudo", "-n", "true"]))) {
+    return console.error(`this user may not install ${wanted.join(", ")}`);
+  }
+  console.error(`installing for the tests: ${wanted.join(" ")}`);
+  const install = (names: string[]): boolean =>
+    succeeds([...apt, "install", "--yes", "--no-install-recommends", ...names]);
+  if (succeeds([...apt, "update"]) && install(wanted)) return;
+  // One package that this distribution lacks must not keep the others out.
+  const failed = wanted.filter((name) => !install([name]));
+  if (failed.length > 0) console.error(`could not install ${failed.join(", ")}`);
+}
+
+/** The last lines of a run: what its skipped tests have noted in `missingFile`, and the command that installs it. */
+export function adviceOnMissing(missingFile: string): string[] {
+  if (!existsSync(missingFile)) return [];
+  const missing = [...new Set(readFileSync(missingFile, "utf8").trimEnd().split("\n"))].sort();
+  const packages = Object.keys(PACKAGES).filter((name) => PACKAGES[name]!.some((tool) => missing.includes(tool)));
+  return [
+    `Some tests were skipped for want of: ${missing.join(", ")}`,
+    ...packages.length > 0 ? [`On Debian and Ubuntu, to run them: sudo apt-get install ${packages.join(" ")}`] : [],
+  ];
+}
+
+function succeeds(command: string[]): boolean {
+  return Bun.spawnSync(command, { stdio: ["ignore", "ignore", "ignore"] }).success;
+}

@@ -1,0 +1,4 @@
+import { driver } from "./go/driver.ts";
+import { testClient } from "./suite/client_suite.ts";
+
+testClient(driver);
