@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { isPresent } from "../../lib/base/testing/missing_tools.ts";
 
-/** Each package, with the names by which tests ask for it (`lacks`). */
+/** Each package, with the names by which tests ask for it (`lacksTools`). */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "bubblewrap": ["bwrap"],
   "chromium": ["chromium"],

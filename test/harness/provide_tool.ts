@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { lacks } from "../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 
 /** Runs a program to its end, and throws with its output when it fails. */
 export async function run(command: string[], cwd: string): Promise<string> {
@@ -17,7 +17,7 @@ export async function provide(
   inputs: string[],
   make: (folder: string) => Promise<void>,
 ) {
-  if (lacks(program)) return;
+  if (lacksTools(program)) return;
   mkdirSync(dirname(path), { recursive: true });
   // Python's environment has its own path in its scripts.
   const folder = join(realpathSync(dirname(path)), basename(path));

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
-import { lacks } from "../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { bundledForNode } from "../../lib/project/codegen/node_bundle/mod.ts";
 import { Machine } from "../harness/mod.ts";
 
 const node = Bun.which("node");
-const withNode = test.concurrent.skipIf(lacks("node"));
+const withNode = test.concurrent.skipIf(lacksTools("node"));
 
 const SERVICE = `import { CellError, context } from "cell";
   let cancelled = 0;

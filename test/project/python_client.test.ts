@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { lacks } from "../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { type Listener, listenUnix } from "../../lib/net/mod.ts";
 import { createServer, type RpcServer } from "../../lib/rpc/mod.ts";
@@ -13,7 +13,7 @@ import { finishSchema, type Type } from "../../lib/schema/mod.ts";
  * server: what it cannot do, the document does not say.
  */
 const python = Bun.which("python3");
-const withPython = test.skipIf(lacks("python3"));
+const withPython = test.skipIf(lacksTools("python3"));
 
 const NUMBER: Type = { kind: "number" };
 const STRING: Type = { kind: "string" };

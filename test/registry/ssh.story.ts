@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { lacks } from "../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
 import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { AuthorMachine, releasesIn } from "./author_machine.ts";
@@ -34,7 +34,7 @@ async function openSsh(key: "user" | "stranger"): Promise<Record<string, string>
   return { GIT_SSH_COMMAND: `ssh -F ${at("ssh_config")}` };
 }
 
-test.skipIf(lacks(SSHD, "ssh"))(
+test.skipIf(lacksTools(SSHD, "ssh"))(
   "a release is pushed and fetched through OpenSSH, whatever its path holds",
   async () => {
     await using alice = new AuthorMachine();

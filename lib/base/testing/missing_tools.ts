@@ -10,7 +10,7 @@ export function isPresent(tool: string): boolean {
 }
 
 /** Whether tests are skipped because one of `tools` is absent. With CI=true they run all the same, and fail. */
-export function lacks(...tools: string[]): boolean {
+export function lacksTools(...tools: string[]): boolean {
   return tools.filter((tool) => !isPresent(tool) && skipsWithout(tool)).length > 0;
 }
 

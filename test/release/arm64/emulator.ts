@@ -1,5 +1,5 @@
 import { test } from "bun:test";
-import { lacks } from "../../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../../lib/base/testing/mod.ts";
 
 const PROGRAM = "/usr/bin/qemu-aarch64-static";
 const LIBRARIES = "/usr/aarch64-linux-gnu";
@@ -9,5 +9,5 @@ export const EMULATOR: readonly string[] = [PROGRAM, "-L", LIBRARIES];
 
 /** A test that needs the emulator. Under CI=true it has to be there; elsewhere its absence is a skip. */
 export const testEmulated = test.skipIf(
-  lacks(PROGRAM, LIBRARIES),
+  lacksTools(PROGRAM, LIBRARIES),
 );

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { lacks } from "../../../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../../../lib/base/testing/mod.ts";
 import { cClient, type CTypes, isUnit, passingOf, streamNames } from "../../../../lib/project/codegen/c/mod.ts";
 import type { Model, Operation } from "../../../../lib/project/codegen/mod.ts";
 import { CLIENTS, type Driver, type Workshop } from "../suite/driver.ts";
@@ -77,7 +77,7 @@ export const driver: Driver = {
     return {
       programs: [{ command: [join(folder, "program")] }],
       checks: {
-        ...lacks(FORMATTER) ? {} : { "clang-format": () => checkFormat(workshop) },
+        ...lacksTools(FORMATTER) ? {} : { "clang-format": () => checkFormat(workshop) },
         "clients in files of their own, called from C++": () => checkSeparateFiles(workshop),
       },
     };

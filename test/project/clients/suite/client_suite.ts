@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, test } from "bun:test";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../../../lib/base/mod.ts";
-import { lacks } from "../../../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../../../lib/base/testing/mod.ts";
 import { CONNECTION_CASES } from "./connection_cases.ts";
 import type { Build, Driver } from "./driver.ts";
 import { FRAME_CASES } from "./frame_cases.ts";
@@ -33,7 +33,7 @@ const COMMON_CASES: readonly Case[] = [
 /** Declares the tests of one language. */
 export function testClient(driver: Driver): void {
   const { language, tools, ownCases } = driver;
-  describe.skipIf(lacks(...tools))(language, () => {
+  describe.skipIf(lacksTools(...tools))(language, () => {
     let services: Services;
     let build: Build;
     let programs: ProgramUnderTest[] = [];

@@ -1,0 +1,22 @@
+/** The shortest story of the registry with the binary. The `*.story.ts` beside it have peers, ssh and hostile mirrors. */
+import { expect, test } from "bun:test";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { GitServer } from "../../lib/registry/git/testing/mod.ts";
+import { ClusterNode } from "../harness/mod.ts";
+import { publish } from "./publishing_node.ts";
+
+test.skipIf(lacksTools("git"))("a node installs a published service once it trusts the author", async () => {
+  await using server = new GitServer();
+  await using author = new ClusterNode("author");
+  await using reader = new ClusterNode("reader");
+  const mirror = server.create("mirror.git").url;
+  const source = "export const balance = (): number => 40;";
+  const [published] = await Promise.all([publish(author, { name: "ledger", source }, mirror), reader.up()]);
+
+  expect((await reader.cell(["registry", "install", "ledger"])).exit).not.toBe(0);
+  await reader.ok(["registry", "trust", "alice", published.authority, "--mirror", mirror]);
+  await reader.ok(["registry", "install", "ledger"]);
+  expect(await reader.call<number>("ledger", "balance")).toBe(40);
+  const { services } = await reader.status();
+  expect(services.flatMap(({ releases }) => releases.map((release) => release.package))).toEqual([published.package]);
+});
