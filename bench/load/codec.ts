@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { join } from "node:path";
-import { assert, Writer } from "../../lib/base/mod.ts";
+import { assert, GrowableBuffer } from "../../lib/base/mod.ts";
 import { compileMethod } from "../../lib/schema/mod.ts";
 import { readService } from "../../lib/schema/typescript/mod.ts";
 import { PEERS_DIRECTORY } from "../harness/mod.ts";
@@ -43,7 +43,7 @@ const { schema } = await readService(join(import.meta.dir, "..", "services", "pa
 const msgpack: MsgpackModule = await import(join(PEERS_DIRECTORY, "node_modules", "@msgpack", "msgpack"));
 const encoder = new msgpack.Encoder();
 const decoder = new msgpack.Decoder();
-const writer = new Writer();
+const writer = new GrowableBuffer();
 
 const sides = new Map<PayloadName, Record<CodecRequest["side"], RoundTrip>>();
 const sizes = new Map<PayloadName, number>();
@@ -59,7 +59,7 @@ for (const name of Object.keys(PAYLOADS) as PayloadName[]) {
   for (const roundTrip of [ours, reference]) {
     assert(isDeepStrictEqual(roundTrip(), args), `${name} comes back as it went`);
   }
-  assert(throws(() => codec.encode([{}], new Writer())), `${name} is validated when it is encoded`);
+  assert(throws(() => codec.encode([{}], new GrowableBuffer())), `${name} is validated when it is encoded`);
   const wrong = encoder.encodeSharedRef([{}]);
   assert(throws(() => codec.decode(wrong, 0, wrong.length)), `${name} is validated when it is decoded`);
   writer.reset();

@@ -1,4 +1,4 @@
-import { CellError, Writer } from "../../lib/base/mod.ts";
+import { CellError, GrowableBuffer } from "../../lib/base/mod.ts";
 import { argumentsFromJson, FROM_PROGRAM, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
 import { compileCodec, type Method, type Schema } from "../../lib/schema/mod.ts";
 import type { RemoteCallOptions, RemoteService } from "../../lib/rpc/routing/mod.ts";
@@ -79,7 +79,7 @@ export class Invocation {
   async *#itemsFromStdin(at: number): AsyncGenerator<unknown, void, void> {
     const { type } = this.method.params[at]!;
     const codec = compileCodec(type, this.schema.types, "item");
-    const scratch = new Writer();
+    const scratch = new GrowableBuffer();
     const read = (value: unknown, place: string): unknown => {
       const item = fromJson(value, type, this.schema.types, place, FROM_PROGRAM);
       // The client encodes it as well, but does not know the place to blame.

@@ -1,4 +1,4 @@
-import { CellError, Writer } from "../../lib/base/mod.ts";
+import { CellError, GrowableBuffer } from "../../lib/base/mod.ts";
 import { FROM_PROGRAM, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
 import { type EventType, resolve, unknownCodec } from "../../lib/schema/mod.ts";
 import type { KnownEvent } from "../../lib/service/mod.ts";
@@ -65,7 +65,7 @@ function firstFitting(
   for (const candidate of candidates) {
     try {
       const value = read(candidate);
-      const writer = new Writer();
+      const writer = new GrowableBuffer();
       unknownCodec("args[0]").encode(value, writer);
       check(writer.written());
       return value;

@@ -1,11 +1,11 @@
-import { Writer } from "./growable_buffer.ts";
+import { GrowableBuffer } from "./growable_buffer.ts";
 
 const UINT32_SCALE = 2 ** 32;
 
 /**
  * Writes what `ByteReader` reads: a `GrowableBuffer` that knows the kinds of fields. Whoever writes has checked that values fit.
  */
-export class ByteWriter extends Writer {
+export class ByteWriter extends GrowableBuffer {
   uint8(value: number): this {
     const at = this.#grow(1);
     this.bytes[at] = value;

@@ -7,7 +7,7 @@ const KEEP_BYTES_MAX = 1 * MIB;
  * A growing byte buffer. Encoders write at `length` straight into `bytes` after `reserve` made room, so a frame's
  * header and payload are laid down once and never copied.
  */
-export class Writer {
+export class GrowableBuffer {
   bytes: Uint8Array<ArrayBuffer>;
   view: DataView;
   /** How many bytes are written; the next byte goes to this offset. */

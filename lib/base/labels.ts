@@ -41,8 +41,8 @@ export function parseConditions(texts: readonly string[]): string[] {
   }
   for (const condition of conditions) {
     const { key, value, isEqual } = partsOf(condition);
-    const rivals = conditions.filter((other) => partsOf(other).key === key);
-    const unmet = isEqual ? unmetCondition(rivals, { [key]: value }) : undefined;
+    const sameKey = conditions.filter((other) => partsOf(other).key === key);
+    const unmet = isEqual ? unmetCondition(sameKey, { [key]: value }) : undefined;
     if (unmet !== undefined) throw new CellError("INVALID_ARGUMENT", `no node can meet both ${condition} and ${unmet}`);
   }
   return conditions;

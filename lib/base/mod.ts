@@ -60,5 +60,5 @@ export { TokenBucket } from "./token_bucket.ts";
 export { orElse, succeeds, tolerating } from "./expected_errors.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./units.ts";
 export { counted, shortened } from "./wording.ts";
-export { Writer } from "./growable_buffer.ts";
+export { GrowableBuffer } from "./growable_buffer.ts";
 export { ConnectionQuota } from "./connection_quota.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { Writer } from "../base/mod.ts";
+import { GrowableBuffer } from "../base/mod.ts";
 import { compileCodec, compileMethod } from "./codec/mod.ts";
 import { canonicalMethod } from "./document/fingerprint.ts";
 import { goldenVectors } from "./testing/golden_vectors.ts";
@@ -37,7 +37,7 @@ describe("the golden vectors", () => {
     expect(values.length).toBeGreaterThan(70);
     for (const { name, type, types = {}, value, bytes, alsoReads = [] } of values) {
       const codec = compileCodec(type, types, "value");
-      const writer = new Writer();
+      const writer = new GrowableBuffer();
       codec.encode(fromTaggedJson(value), writer);
       expect([name, writer.written().toHex()]).toEqual([name, bytes]);
       for (const form of [bytes, ...alsoReads]) {
@@ -58,7 +58,7 @@ describe("the golden vectors", () => {
     }
     for (const { name, params, args, bytes, alsoReads = [] } of read<{ arguments: Case[] }>("values.json").arguments) {
       const codec = compileMethod(schema({ f: { params, result: undefinedType } }), "f").args;
-      const writer = new Writer();
+      const writer = new GrowableBuffer();
       codec.encode(fromTaggedJson(args) as unknown[], writer);
       expect([name, writer.written().toHex()]).toEqual([name, bytes]);
       for (const form of [bytes, ...alsoReads]) {

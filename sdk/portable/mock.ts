@@ -1,5 +1,5 @@
 import type { Mock } from "cell/test";
-import { CellError, didYouMean, toCellError, Writer } from "../../lib/base/mod.ts";
+import { CellError, didYouMean, GrowableBuffer, toCellError } from "../../lib/base/mod.ts";
 import type { RemoteCallOptions } from "../../lib/rpc/routing/mod.ts";
 import { type Codec, compileMethod, type MethodCodec, type Schema } from "../../lib/schema/mod.ts";
 import { assertCalledName, findPinnedSchema } from "../../lib/service/mod.ts";
@@ -128,7 +128,7 @@ export class MockedService {
 /** A value as the other side of a call gets it. */
 function copied<T>(value: T, codec: Codec<T> | undefined): T {
   if (codec === undefined) return structuredClone(value);
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   codec.encode(value, writer);
   return codec.decode(writer.bytes, 0, writer.length);
 }

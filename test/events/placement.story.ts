@@ -8,7 +8,7 @@ import {
   type Published,
   type PublishOutcome,
 } from "../../lib/service/agent_api/mod.ts";
-import { Writer } from "../../lib/base/mod.ts";
+import { GrowableBuffer } from "../../lib/base/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { unknownCodec } from "../../lib/schema/mod.ts";
@@ -48,7 +48,7 @@ async function publishBytes(node: ClusterNode, payloads: readonly Uint8Array[], 
 
 function publish(node: ClusterNode, ...values: unknown[]): Promise<Published[]> {
   const payloads = values.map((value) => {
-    const writer = new Writer();
+    const writer = new GrowableBuffer();
     unknownCodec("event").encode(value, writer);
     return writer.written();
   });

@@ -1,5 +1,5 @@
 import { PROCESS_SCHEMA } from "../../service/agent_api/mod.ts";
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import { createNodeRequest, formatPem } from "../../net/identity/mod.ts";
 import { keyOf, type VectorWorld, vectorWorld } from "../../net/identity/testing/mod.ts";
 import { compileMethod } from "../../schema/mod.ts";
@@ -31,7 +31,7 @@ function joining({ authority, bob }: VectorWorld) {
     contacts: ["192.0.2.7:9044/9043"],
   };
   const { args, result } = compileMethod(JOIN_SCHEMA, "join");
-  const writers = [new Writer(), new Writer()] as const;
+  const writers = [new GrowableBuffer(), new GrowableBuffer()] as const;
   args.encode([request], writers[0]);
   result.encode(answer, writers[1]);
   const [arguments_, answered] = writers.map((writer) => Buffer.from(writer.written()).toString("hex"));

@@ -1,5 +1,5 @@
 /** The messages between two agents about events, as MessagePack. A receiver checks them against these types. */
-import { MIB, Writer } from "../../base/mod.ts";
+import { GrowableBuffer, MIB } from "../../base/mod.ts";
 import { compileCodec, type Type } from "../../schema/mod.ts";
 import {
   type BacklogCounts,
@@ -105,7 +105,7 @@ function codecOf<T>(type: Type): MessageCodec<T> {
   const codec = compileCodec(type, {}, "message");
   return {
     encode(value) {
-      const writer = new Writer();
+      const writer = new GrowableBuffer();
       codec.encode(value, writer);
       return writer.written();
     },

@@ -1,4 +1,4 @@
-import { CellError, type Code, jsonText, toCellError, Writer } from "../../base/mod.ts";
+import { CellError, type Code, GrowableBuffer, jsonText, toCellError } from "../../base/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
 import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
 import { exampleBody, HttpError } from "../http_mapping/mod.ts";
@@ -34,7 +34,7 @@ export function resultText(value: unknown, { method, schema }: Target): string {
 /** Throws INVALID_ARGUMENT unless the arguments fit. A stream's status is sent before its call could say so. */
 export function assertArguments(args: readonly unknown[], { name, method, schema }: Target): void {
   const codec = codecs.get(method) ?? codecs.set(method, compileMethod(schema, name)).get(method)!;
-  codec.args.encode(args as unknown[], new Writer());
+  codec.args.encode(args as unknown[], new GrowableBuffer());
 }
 
 /** Begins a call with streams. It is cancelled when its client leaves, its token is revoked, or the gateway stops. */

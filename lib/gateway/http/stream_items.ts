@@ -1,4 +1,4 @@
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import { FROM_PROGRAM, fromJson, isList } from "../../schema/json/mod.ts";
 import { type Codec, compileCodec, type Definitions, type Param, resolve } from "../../schema/mod.ts";
 import { parseBody } from "./parse_body.ts";
@@ -17,7 +17,7 @@ export async function* itemsOf(
 ): AsyncGenerator<unknown, void, void> {
   const codec = codecs.get(param) ?? codecs.set(param, compileCodec(param.type, types, "item")).get(param)!;
   const mayBeList = isList(param.type, types) || resolve(param.type, types).kind === "unknown";
-  const scratch = new Writer();
+  const scratch = new GrowableBuffer();
   // The client encodes the item as well, but does not know the place to blame.
   const read = (json: unknown, place: string): unknown => {
     try {

@@ -1,4 +1,4 @@
-import type { CellError, Writer } from "../../base/mod.ts";
+import type { CellError, GrowableBuffer } from "../../base/mod.ts";
 import type { FrameSink } from "../wire/mod.ts";
 
 /** A process of this machine, as the kernel vouches for it. */
@@ -88,7 +88,7 @@ export interface Link {
   /** Starts delivery. Called exactly once; nothing is read from the peer before. */
   start(receiver: LinkReceiver, payloadBytesMax: number): void;
   /** Where frames are encoded in place: `beginFrame`, payload, `endFrame`, then `commit`. */
-  readonly writer: Writer;
+  readonly writer: GrowableBuffer;
   /** Says that `writer` ends with a whole frame. All frames of one turn of the event loop leave in one write. */
   commit(): void;
   /** Sends what is committed now instead of at the end of the turn. */

@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { memoryLinks } from "../testing/memory_links.ts";
-import { type CellError, KIB, MIB, Writer } from "../../base/mod.ts";
+import { type CellError, GrowableBuffer, KIB, MIB } from "../../base/mod.ts";
 import { beginFrame, endFrame, type Frame, HEADER_BYTES, Kind } from "../wire/mod.ts";
 import { CLOSE_LINGER_MS, type Link, STALL_MS, StreamLink, type StreamLinkOptions } from "../mod.ts";
 import type { ByteStream } from "./stream_link.ts";
@@ -167,7 +167,7 @@ test("the answers to a chunk are one write when it has been read", () => {
   const { stream, writes } = recordingStream();
   const link = new StreamLink(stream, { kind: "process", uid: 0, pid: 1 }, "uds");
   link.start(receiver(() => send(link, 80), () => {}), 1024);
-  const asked = new Writer();
+  const asked = new GrowableBuffer();
   for (const id of [1, 2, 3]) endFrame(asked, beginFrame(asked, Kind.ping, 0, 0, id, 0, 0));
   link.onData(asked.written());
   expect(writes).toEqual([300]);

@@ -1,4 +1,4 @@
-import { assert, CellError, KIB, MIB, SECOND, Writer } from "../../base/mod.ts";
+import { assert, CellError, GrowableBuffer, KIB, MIB, SECOND } from "../../base/mod.ts";
 import { isHungUp } from "../../host/sys/mod.ts";
 import { type Frame, FrameReader, type FrameSink } from "../wire/mod.ts";
 import type { Link, LinkReceiver, LinkTransport, Peer, TcpState } from "./link.ts";
@@ -66,7 +66,7 @@ export interface StreamLinkOptions {
  * next frame is being encoded.
  */
 export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
-  readonly writer = new Writer(WRITER_BYTES);
+  readonly writer = new GrowableBuffer(WRITER_BYTES);
   committedBytes = 0;
   writable = true;
   readonly readTcpState: Link["readTcpState"];

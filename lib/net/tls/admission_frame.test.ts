@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import { beginFrame, endFrame, GOAWAY_BYTES_MAX, Kind } from "../wire/mod.ts";
 import { AdmissionReader, ADMITTED, refusalFrame } from "./admission_frame.ts";
 
@@ -42,7 +42,7 @@ test("an answer that is not complete is waited for", () => {
 
 test("what is no answer is refused, and what announces too much is not waited for", () => {
   const frame = (kind: number, payloadBytes: number) => {
-    const writer = new Writer();
+    const writer = new GrowableBuffer();
     const start = beginFrame(writer, kind, 0, 0, 0, 0, 0);
     endFrame(writer, start);
     writer.view.setUint32(start, payloadBytes, true);

@@ -1,4 +1,4 @@
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import { beginFrame, endFrame, GOAWAY_BYTES_MAX, HEADER_BYTES, Kind, readGoaway, writeGoaway } from "../wire/mod.ts";
 
 /**
@@ -6,14 +6,14 @@ import { beginFrame, endFrame, GOAWAY_BYTES_MAX, HEADER_BYTES, Kind, readGoaway,
  * has seen its certificate, so without an answer it would not know.
  */
 export const ADMITTED: Uint8Array<ArrayBuffer> = (() => {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   endFrame(writer, beginFrame(writer, Kind.pong, 0, 0, 0, 0, 0));
   return writer.written().slice();
 })();
 
 /** What a server sends first to whom it does not let in: a goaway that says why, which no alert of TLS could. */
 export function refusalFrame(message: string): Uint8Array<ArrayBuffer> {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   writeGoaway(writer, 0, "permission", message);
   return writer.written().slice();
 }

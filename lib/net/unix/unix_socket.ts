@@ -1,6 +1,6 @@
 import { chmodSync, lstatSync, renameSync, rmSync, unlinkSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type CellError, Writer } from "../../base/mod.ts";
+import { type CellError, GrowableBuffer } from "../../base/mod.ts";
 import { effectiveUserId, peerCredentials, unlessReadOnly } from "../../host/sys/mod.ts";
 import { writeGoaway } from "../wire/mod.ts";
 import { type LocalPeer, StreamLink } from "../link/mod.ts";
@@ -122,7 +122,7 @@ function accept(socket: LinkSocket, path: string, { onLink, onRefused }: ListenU
   } catch (thrown) {
     error = refused(`accepting a connection at ${path}`, (thrown as Error).message);
   }
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   writeGoaway(writer, 0, "permission", error.message);
   socket.end(writer.written());
   onRefused?.(error);

@@ -1,4 +1,4 @@
-import { CellError, KIB, type Writer } from "../../base/mod.ts";
+import { CellError, type GrowableBuffer, KIB } from "../../base/mod.ts";
 import { Flag, type Frame, HEADER_BYTES, Kind } from "./frame.ts";
 
 /** Longest payload of a goaway frame. */
@@ -40,7 +40,7 @@ const FLAGS_ALLOWED: readonly number[] = (() => {
  * is then encoded behind it, in place.
  */
 export function beginFrame(
-  writer: Writer,
+  writer: GrowableBuffer,
   kind: number,
   flags: number,
   method: number,
@@ -62,7 +62,7 @@ export function beginFrame(
 }
 
 /** Puts the payload's length into the header at `start`: the frame is everything from there to the writer's end. */
-export function endFrame(writer: Writer, start: number): void {
+export function endFrame(writer: GrowableBuffer, start: number): void {
   writer.view.setUint32(start, writer.length - start - HEADER_BYTES, true);
 }
 

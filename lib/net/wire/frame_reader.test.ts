@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { type CellError, Writer } from "../../base/mod.ts";
+import { type CellError, GrowableBuffer } from "../../base/mod.ts";
 import { beginFrame, endFrame, Flag, type Frame, FrameReader, HEADER_BYTES, Kind } from "./mod.ts";
 
 interface Seen {
@@ -37,7 +37,7 @@ function seen({ kind, flags, method, callId, low, high, bytes, start, end }: Fra
   return { kind, flags, method, callId, low, high, payload: Buffer.from(bytes.subarray(start, end)).toString("hex") };
 }
 
-function write(writer: Writer, kind: number, callId: number, payload: Uint8Array, flags = 0): void {
+function write(writer: GrowableBuffer, kind: number, callId: number, payload: Uint8Array, flags = 0): void {
   const start = beginFrame(writer, kind, flags, callId % 65536, callId, 0xfedcba98, 0x01234567);
   writer.append(payload);
   endFrame(writer, start);
@@ -58,7 +58,7 @@ function expected(kind: number, callId: number, payload: Uint8Array, flags = 0):
 const LIMIT = 64;
 
 test("the header is laid out as the protocol says, little-endian", () => {
-  const writer = new Writer(8);
+  const writer = new GrowableBuffer(8);
   const start = beginFrame(writer, Kind.request, Flag.metadata, 0x1234, 0xa1b2c3d4, 0x04030201, 0x08070605);
   writer.append(Uint8Array.of(0x90));
   endFrame(writer, start);
@@ -68,7 +68,7 @@ test("the header is laid out as the protocol says, little-endian", () => {
 });
 
 test("a frame whole in one chunk is delivered where it lies", () => {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   write(writer, Kind.item, 7, Uint8Array.of(1, 2, 3));
   write(writer, Kind.item, 8, Uint8Array.of(4));
   const chunk = writer.written().slice();
@@ -83,7 +83,7 @@ test("a frame whole in one chunk is delivered where it lies", () => {
 
 test("every way to cut three frames in three gives the same frames", () => {
   const payloads = [Uint8Array.of(1, 2, 3, 4, 5), new Uint8Array(0), new Uint8Array(LIMIT).fill(9)];
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   payloads.forEach((payload, index) => write(writer, Kind.item, index + 1, payload));
   const bytes = writer.written().slice();
   const wanted = payloads.map((payload, index) => expected(Kind.item, index + 1, payload));
@@ -101,7 +101,7 @@ test("every way to cut three frames in three gives the same frames", () => {
 });
 
 test("one byte at a time works as well", () => {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   for (let callId = 1; callId <= 5; callId++) write(writer, Kind.request, callId, new Uint8Array(callId).fill(callId));
   const recorder = new Recorder();
   const reader = new FrameReader(recorder, LIMIT);
@@ -111,7 +111,7 @@ test("one byte at a time works as well", () => {
 
 test("a payload over the limit is reported once, dropped, and what follows is read", () => {
   for (const chunkBytes of [1, 3, 19, 20, 21, 1000]) {
-    const writer = new Writer();
+    const writer = new GrowableBuffer();
     write(writer, Kind.request, 1, new Uint8Array(LIMIT + 1));
     write(writer, Kind.request, 2, Uint8Array.of(0x90));
     const recorder = new Recorder();
@@ -126,7 +126,7 @@ test("a payload over the limit is reported once, dropped, and what follows is re
 test("a claim of many bytes takes no memory until the bytes are there", () => {
   const recorder = new Recorder();
   const reader = new FrameReader(recorder, 0xffffffff);
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   const start = beginFrame(writer, Kind.request, 0, 0, 1, 0, 0);
   writer.view.setUint32(start, 0xfffffff0, true);
   reader.push(writer.written().slice());
@@ -153,7 +153,7 @@ test("headers that no correct peer sends stop the reader for good", () => {
   ];
   for (const [kind, flags, payloadBytes, message] of cases) {
     for (const chunkBytes of [1, 10_000]) {
-      const writer = new Writer();
+      const writer = new GrowableBuffer();
       write(writer, kind, 1, new Uint8Array(payloadBytes), flags);
       write(writer, Kind.request, 2, Uint8Array.of(0x90));
       const recorder = new Recorder();
@@ -179,7 +179,7 @@ class SharedChunk extends Uint8Array<ArrayBuffer> {
 
 test("a frame that has begun keeps the length that it began with, whatever becomes of its header", () => {
   const payload = Uint8Array.from({ length: LIMIT }, (_, index) => index);
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   write(writer, Kind.item, 1, payload);
   write(writer, Kind.item, 2, payload);
   for (const length of [0, 10, LIMIT + 1, 0xffffffff]) {
@@ -199,7 +199,7 @@ test("a frame that has begun keeps the length that it began with, whatever becom
 });
 
 test("of a lent chunk nothing is kept but copies", () => {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   for (let callId = 1; callId <= 3; callId++) write(writer, Kind.item, callId, Uint8Array.of(callId));
   const recorder = new Recorder();
   const reader = new FrameReader(recorder, LIMIT, "lent");
@@ -214,7 +214,7 @@ test("of a lent chunk nothing is kept but copies", () => {
 });
 
 test("a pause takes effect between two frames of one chunk, and nothing is lost", () => {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   for (let callId = 1; callId <= 4; callId++) write(writer, Kind.request, callId, Uint8Array.of(callId));
   const bytes = writer.written().slice();
   const recorder = new Recorder();
@@ -230,7 +230,7 @@ test("a pause takes effect between two frames of one chunk, and nothing is lost"
 });
 
 test("a reader that is stopped by its sink delivers nothing more of the chunk", () => {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   for (let callId = 1; callId <= 3; callId++) write(writer, Kind.request, callId, Uint8Array.of(callId));
   const recorder = new Recorder();
   const reader = new FrameReader(recorder, LIMIT);
@@ -245,7 +245,7 @@ test("an error that the sink throws is a violation, not an exception in the even
   recorder.during = () => {
     throw new Error("bug");
   };
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   write(writer, Kind.request, 1, Uint8Array.of(1));
   new FrameReader(recorder, LIMIT).push(writer.written().slice());
   expect(recorder.violation?.code).toBe("INTERNAL");
@@ -262,7 +262,7 @@ test("frames survive any chunking, any pausing and any size", () => {
       fc.array(frame, { maxLength: 12 }),
       fc.array(fc.tuple(fc.integer({ min: 1, max: 120 }), fc.boolean()), { minLength: 1, maxLength: 20 }),
       (frames, cuts) => {
-        const writer = new Writer(16);
+        const writer = new GrowableBuffer(16);
         for (const { kind, callId, payload } of frames) write(writer, kind, callId, payload);
         const bytes = writer.written();
         const recorder = new Recorder();
@@ -300,7 +300,7 @@ test("random bytes end in frames or a violation, never in an exception", () => {
 test("large frames that arrive in pieces at several readers in turn do not mix, nor do ones that follow each other", () => {
   const sides = Array.from({ length: 3 }, (_, side) => {
     const recorder = new Recorder();
-    const writer = new Writer();
+    const writer = new GrowableBuffer();
     const sent: Seen[] = [];
     for (let callId = 0; callId < 4; callId++) {
       const payload = new Uint8Array(100_000 + 50_000 * callId).fill(16 * side + callId);

@@ -1,6 +1,6 @@
 import { decode, encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import { type Frame, GOAWAY_BYTES_MAX, HEADER_BYTES, readGoaway, writeGoaway } from "./mod.ts";
 
 function frameWith(payload: Uint8Array): Frame {
@@ -8,7 +8,7 @@ function frameWith(payload: Uint8Array): Frame {
 }
 
 test("a goaway carries its reason, its message and the newest accepted call", () => {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   writeGoaway(writer, 77, "draining", "the service stops");
   expect(decode(writer.written().subarray(HEADER_BYTES))).toEqual({ reason: "draining", message: "the service stops" });
   expect(writer.view.getUint32(8, true)).toBe(77);
@@ -16,7 +16,7 @@ test("a goaway carries its reason, its message and the newest accepted call", ()
 
 test("a message of any length and any text stays within the limit of a goaway", () => {
   for (const message of ["é".repeat(10_000), "€".repeat(10_000), "😀".repeat(10_000), "\ud800", ""]) {
-    const writer = new Writer();
+    const writer = new GrowableBuffer();
     writeGoaway(writer, 1, "protocol", message);
     expect(writer.length - HEADER_BYTES).toBeLessThanOrEqual(GOAWAY_BYTES_MAX);
     expect(() => decode(writer.written().subarray(HEADER_BYTES))).not.toThrow();

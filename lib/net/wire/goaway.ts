@@ -1,4 +1,4 @@
-import { CellError, type Writer } from "../../base/mod.ts";
+import { CellError, type GrowableBuffer } from "../../base/mod.ts";
 import { type Frame, Kind } from "./frame.ts";
 import { beginFrame, endFrame, GOAWAY_BYTES_MAX } from "./frame_header.ts";
 import { Cursor, readMapHead, readStringHead, skipValue } from "./message_pack.ts";
@@ -18,7 +18,7 @@ export interface Goaway {
 const MESSAGE_LENGTH_MAX = (GOAWAY_BYTES_MAX - 64) / 3;
 
 /** Appends a whole goaway frame. `lastCallId` is the newest request that was accepted, 0 for none. */
-export function writeGoaway(writer: Writer, lastCallId: number, reason: GoawayReason, message: string): void {
+export function writeGoaway(writer: GrowableBuffer, lastCallId: number, reason: GoawayReason, message: string): void {
   const start = beginFrame(writer, Kind.goaway, 0, 0, lastCallId, 0, 0);
   writer.append(Uint8Array.of(0x82));
   writeText(writer, "reason");
@@ -44,7 +44,7 @@ export function readGoaway({ bytes, start, end }: Frame): Goaway {
   return goaway;
 }
 
-function writeText(writer: Writer, text: string): void {
+function writeText(writer: GrowableBuffer, text: string): void {
   const bytes = new TextEncoder().encode(text);
   const { length } = bytes;
   writer.append(length < 32 ? Uint8Array.of(0xa0 | length) : Uint8Array.of(0xda, length >> 8, length & 0xff));

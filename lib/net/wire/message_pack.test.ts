@@ -1,13 +1,13 @@
 import { decode, encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import { Cursor, readUint, skipValue, writeUint } from "./message_pack.ts";
 import { geneOf } from "./mod.ts";
 
 test("unsigned integers are written as any library writes them, and read back", () => {
   for (const value of [0, 1, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, 2 ** 40 + 3, 2 ** 53 - 1]) {
-    const writer = new Writer(1);
+    const writer = new GrowableBuffer(1);
     writeUint(writer, value);
     expect(Array.from(writer.written())).toEqual(Array.from(encode(value)));
     expect(readUint(new Cursor(writer.written(), 0, writer.length))).toBe(value);
@@ -125,7 +125,7 @@ test("nesting a million deep costs no stack", () => {
 });
 
 test("a gene's bytes stand in the header in the order of its hex digits", () => {
-  const writer = new Writer(8);
+  const writer = new GrowableBuffer(8);
   writer.reserve(8);
   const { low, high } = geneOf("0123456789abcdef");
   writer.view.setUint32(0, low, true);

@@ -1,4 +1,4 @@
-import { CellError, type Writer } from "../../base/mod.ts";
+import { CellError, type GrowableBuffer } from "../../base/mod.ts";
 
 /**
  * The little MessagePack that the protocol itself speaks: unsigned integers and skipping what is not understood. Values of
@@ -9,7 +9,7 @@ import { CellError, type Writer } from "../../base/mod.ts";
 export const UINT_BYTES_MAX = 9;
 
 /** Appends an unsigned integer below 2^53 in its shortest form. */
-export function writeUint(writer: Writer, value: number): void {
+export function writeUint(writer: GrowableBuffer, value: number): void {
   writer.reserve(UINT_BYTES_MAX);
   const { view } = writer;
   const at = writer.length;

@@ -1,7 +1,7 @@
 import { encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import { type Metadata, METADATA_BYTES_MAX, MetadataWriter, readMetadata } from "./mod.ts";
 
 const TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -16,7 +16,7 @@ test("what is written is read back", () => {
   for (const service of [undefined, "shop", "a".repeat(63)]) {
     for (const deadlineMs of [undefined, 0, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1]) {
       for (const trace of [undefined, TRACE]) {
-        const writer = new Writer(1);
+        const writer = new GrowableBuffer(1);
         new MetadataWriter(service).write(writer, deadlineMs, trace);
         const { length } = writer;
         expect(read(writer.written())).toEqual({ service, deadlineMs, trace, endsAt: length });

@@ -1,4 +1,4 @@
-import { assert, CellError, KIB, Writer } from "../../base/mod.ts";
+import { assert, CellError, GrowableBuffer, KIB } from "../../base/mod.ts";
 import {
   ASCII_LENGTH_MAX,
   Cursor,
@@ -47,7 +47,7 @@ export class MetadataWriter {
   private readonly serviceEntry: Uint8Array;
 
   constructor(service: string | undefined) {
-    const writer = new Writer(64);
+    const writer = new GrowableBuffer(64);
     if (service !== undefined) {
       const isText = service.length <= METADATA_TEXT_MAX && /^[\x20-\x7e]*$/.test(service);
       assert(isText, `a service's name in metadata is at most ${METADATA_TEXT_MAX} ASCII characters`);
@@ -64,7 +64,7 @@ export class MetadataWriter {
 
   /** Appends the metadata map of one call. */
   write(
-    writer: Writer,
+    writer: GrowableBuffer,
     deadlineMs: number | undefined,
     trace: string | undefined,
     priority?: Priority,
@@ -92,7 +92,7 @@ export class MetadataWriter {
   }
 }
 
-function writeEvent(writer: Writer, { id, attempt, publishedAt }: EventStamp): void {
+function writeEvent(writer: GrowableBuffer, { id, attempt, publishedAt }: EventStamp): void {
   assert(id.length <= METADATA_TEXT_MAX, `an event's id has at most ${METADATA_TEXT_MAX} characters`);
   writeAscii(writer, "event");
   writer.reserve(1);
@@ -118,14 +118,14 @@ function readEvent(cursor: Cursor): EventStamp | undefined {
 }
 
 /** Appends an entry whose value is a number below 128. */
-function writeSmall(writer: Writer, key: string, value: number): void {
+function writeSmall(writer: GrowableBuffer, key: string, value: number): void {
   writeAscii(writer, key);
   writer.reserve(1);
   writer.bytes[writer.length++] = value;
 }
 
 /** Appends a few bytes, for which there is room, without a call into the runtime. */
-function appendShort(writer: Writer, source: Uint8Array): void {
+function appendShort(writer: GrowableBuffer, source: Uint8Array): void {
   const { bytes, length } = writer;
   for (let index = 0; index < source.length; index++) bytes[length + index] = source[index]!;
   writer.length = length + source.length;
@@ -187,13 +187,13 @@ function takes(cursor: Cursor, expected: Uint8Array): boolean {
 }
 
 function keyBytes(key: string): Uint8Array {
-  const writer = new Writer(16);
+  const writer = new GrowableBuffer(16);
   writeAscii(writer, key);
   return writer.written();
 }
 
 /** Appends a string of at most 255 ASCII characters. */
-function writeAscii(writer: Writer, text: string): void {
+function writeAscii(writer: GrowableBuffer, text: string): void {
   const count = text.length;
   writer.reserve(count + 2);
   const { bytes } = writer;

@@ -7,7 +7,7 @@
  * envelopes (the receiver decodes a map before it knows the addressee, and can check a limit only afterwards); protobuf
  * (a second schema language).
  *
- * **Writing.** `beginFrame` puts a header with length 0 into the link's `Writer`, the codec appends the payload,
+ * **Writing.** `beginFrame` puts a header with length 0 into the link's `GrowableBuffer`, the codec appends the payload,
  * `endFrame` patches the length. Nothing is copied, and no size is computed in advance.
  *
  * **Reading.** `FrameReader` takes chunks as the transport delivers them. It hands on a frame inside one chunk as a

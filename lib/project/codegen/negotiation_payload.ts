@@ -1,4 +1,4 @@
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import { type Definitions, type Method, type Type, unknownCodec } from "../../schema/mod.ts";
 
 /**
@@ -28,7 +28,7 @@ export function negotiationTail(types: Definitions): Uint8Array {
 }
 
 function packed(value: unknown): Uint8Array {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   // JSON leaves out the flags that are undefined.
   unknownCodec("schema").encode(JSON.parse(JSON.stringify(value)), writer);
   return writer.bytes.slice(0, writer.length);

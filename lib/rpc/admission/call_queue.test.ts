@@ -57,7 +57,7 @@ test("a full queue that stands sheds its oldest call of the lowest priority, and
   expect([queue.size, queue.shedCalls]).toEqual([3, 1]);
 });
 
-test("low calls are shed as soon as they stand, however much room there is", () => {
+test("low calls are shed as soon as they stand, however short the queue is", () => {
   const { add } = queueOf(1_000);
   const [low, medium] = [add(0, { priority: "low" }), add(0)];
   add(STANDING_MS);

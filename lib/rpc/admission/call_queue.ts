@@ -50,7 +50,7 @@ export class CallQueue<W extends Waiting> {
 
   constructor(private readonly options: CallQueueOptions) {}
 
-  /** Adds a call, and sheds it or another one where there is no room. */
+  /** Adds a call, and sheds it or another one if the queue is full. */
   add(call: W, now: number): void {
     this.laneOf(call).push(call);
     this.size++;

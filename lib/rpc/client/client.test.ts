@@ -149,7 +149,7 @@ testOverTransports("a call that waits for room has the place of one that is canc
 });
 
 testOverTransports(
-  "calls beyond what the connection may carry wait for room, and can be cancelled meanwhile",
+  "calls beyond what the connection may carry wait for capacity, and can be cancelled meanwhile",
   async () => {
     const { client, server } = await withRawServer();
     const controller = new AbortController();

@@ -341,7 +341,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
       waiting.add(call);
       call.hold();
       if (call.method!.streamParam !== -1) call.context = keepContext();
-      // What has no capacity because another request is just being written has it when that is done.
+      // A call that waits only because another request is being written is sent when that is done.
       if (waiting.size === 1) queueMicrotask(() => this.onCapacity());
     } else {
       call.fail(

@@ -345,7 +345,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     try {
       value = call.method!.codec.result.decode(frame.bytes, frame.start, frame.end);
     } catch (thrown) {
-      return call.fail(this.misfit(call, thrown));
+      return call.fail(this.mismatch(call, thrown));
     }
     call.succeed(value);
   }
@@ -365,7 +365,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     try {
       value = call.method!.codec.result.decode(frame.bytes, frame.start, frame.end);
     } catch (thrown) {
-      return call.abort(this.misfit(call, thrown));
+      return call.abort(this.mismatch(call, thrown));
     }
     incoming.push(value, frame.end - frame.start);
     if ((frame.flags & Flag.last) !== 0) call.succeed(undefined);
@@ -416,7 +416,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     this.load.latencyMicros = high;
   }
 
-  private misfit({ name }: PendingCall, thrown: unknown): CellError {
+  private mismatch({ name }: PendingCall, thrown: unknown): CellError {
     const { message } = asCellError(thrown);
     return new CellError("INTERNAL", `the answer of ${this.owner.service}.${name} does not fit its type: ${message}`, {
       cause: thrown,

@@ -66,7 +66,7 @@ export interface Fallback {
 /**
  * One call on the client, from `call` to its last answer:
  *
- *     waiting --(method known, room, link writable)--> sent --(answer, error)--> over
+ *     waiting --(method known, slot, link writable)--> sent --(answer, error)--> over
  *        \_______________________________________________\____(cancel, deadline, lost connection)__/
  *
  * A call that is over while waiting certainly did not start, and its error says so with `data.started === false`.
@@ -246,7 +246,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   abort(error: CellError): void {
     if (this.isOver) return;
     const { isSent } = this;
-    // Before the call makes room: what waits for its place must not reach the server while that is still taken.
+    // Before the call frees its slot: a call that waits for the slot must not reach the server while that is still taken.
     if (isSent) this.client.connection.sendCancel(this, cancelReasonOf(error));
     this.fail(isSent ? error : notStarted(error));
   }

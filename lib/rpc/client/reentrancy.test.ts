@@ -72,7 +72,7 @@ testOverTransports("a server that is stopped while an answer is written sends th
   await Promise.all(stopped);
 });
 
-testOverTransports("the room of a call that is ended while an item is written is used", async () => {
+testOverTransports("the slot of a call that is ended while an item is written is used", async () => {
   await using pair = connect({ never: NEVER, add: ADD, count: COUNT }, {
     server: { limits: { connectionCallsMax: 2 } },
   });

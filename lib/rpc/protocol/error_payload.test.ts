@@ -1,10 +1,10 @@
 import { decode, encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
-import { CellError, CODES, Writer } from "../../base/mod.ts";
+import { CellError, CODES, GrowableBuffer } from "../../base/mod.ts";
 import { readError, writeError } from "./error_payload.ts";
 
 function written(error: CellError): Uint8Array {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   writeError(writer, error);
   return writer.written();
 }

@@ -1,4 +1,4 @@
-import { CellError, type Code, CODES, type Writer } from "../../base/mod.ts";
+import { CellError, type Code, CODES, type GrowableBuffer } from "../../base/mod.ts";
 import { type Codec, unknownCodec } from "../../schema/mod.ts";
 
 /** Longest message of an error that travels, in UTF-16 code units. */
@@ -12,7 +12,7 @@ let codec: Codec | undefined;
  * Appends the payload of an error frame: a map with `code`, `message`, `retryable` and, if there is any, `data`. Data
  * that MessagePack cannot carry is left out, and the message says so: the error itself always arrives.
  */
-export function writeError(writer: Writer, error: CellError): void {
+export function writeError(writer: GrowableBuffer, error: CellError): void {
   codec ??= unknownCodec("error");
   const { code, message, retryable, data } = error;
   const fields = { code, message: message.slice(0, MESSAGE_LENGTH_MAX).toWellFormed(), retryable };

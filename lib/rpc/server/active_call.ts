@@ -160,8 +160,8 @@ export class ActiveCall
   }
 
   onKeyFree(bytes = this.eventBytes!): void {
-    const { slices } = this.connection.server;
-    if (slices !== undefined && slices.isBusy) slices.add(this, bytes);
+    const { slicer } = this.connection.server;
+    if (slicer !== undefined && slicer.isBusy) slicer.add(this, bytes);
     else this.proceed();
   }
 
@@ -222,7 +222,7 @@ export class ActiveCall
     this.abortReason = error;
     if (this.isRunning) this.served.abandoned++;
     else if (!this.hasStarted && !this.served.gate?.withdraw(this)) {
-      this.connection.server.slices?.queue.withdraw(this, performance.now());
+      this.connection.server.slicer?.queue.withdraw(this, performance.now());
     }
     this.close(isError ? (error.cause === LATE ? LATE : error).code : undefined);
     this.incoming?.fail(error);
@@ -237,12 +237,12 @@ export class ActiveCall
 
   /** A handler that never returns blocks its key, and this log tells why its successors wait. */
   private releaseKey({ id }: EventStamp): void {
-    const { sequencer: turns } = this.served;
-    if (turns.isBehind(this)) {
+    const { sequencer } = this.served;
+    if (sequencer.isBehind(this)) {
       const message = `${this.method}: the event ${id} could not start, since an earlier event of its key still runs`;
       this.connection.server.log({ level: "warn", message });
     }
-    turns.leave(this);
+    sequencer.leave(this);
   }
 
   onDeadline(): void {
@@ -297,7 +297,7 @@ export class ActiveCall
     this.hasWaited = true;
     this.served.onWait();
     if (this.arrivedAt === UNTIMED) this.arrivedAt = this.served.lateArrival();
-    else this.connection.server.slices?.spend(performance.now() - (this.ranAt ?? this.arrivedAt));
+    else this.connection.server.slicer?.spend(performance.now() - (this.ranAt ?? this.arrivedAt));
     promise.then((value) => this.handlerDone(value), (thrown) => this.handlerFailed(thrown));
   }
 

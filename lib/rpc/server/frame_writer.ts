@@ -1,4 +1,4 @@
-import { CellError, type Writer } from "../../base/mod.ts";
+import { CellError, type GrowableBuffer } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import {
   beginFrame,
@@ -66,7 +66,7 @@ export class ServerFrames {
   }
 
   /** The answer of a method that every server has. Throws what `encode` throws; nothing is written then. */
-  reflection({ method, callId }: Frame, encode: (writer: Writer) => void): void {
+  reflection({ method, callId }: Frame, encode: (writer: GrowableBuffer) => void): void {
     const { writer } = this.link;
     const start = beginFrame(writer, Kind.response, 0, method, callId, this.load.inFlight, this.load.latencyMicros);
     try {
@@ -117,7 +117,7 @@ export class ServerFrames {
       this.checkSize(writer.length - start - HEADER_BYTES, served.name);
     } catch (thrown) {
       writer.length = start;
-      throw misfit(thrown);
+      throw mismatch(thrown);
     } finally {
       this.isEncoding = false;
     }
@@ -137,7 +137,7 @@ export class ServerFrames {
 }
 
 /** A result that does not fit its type is a bug of the service, not of the caller. */
-function misfit(thrown: unknown): CellError {
+function mismatch(thrown: unknown): CellError {
   if (thrown instanceof CellError && thrown.code !== "INVALID_ARGUMENT") return thrown;
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   return new CellError("INTERNAL", message, { cause: thrown });

@@ -1,4 +1,4 @@
-import { CellError, didYouMean, type Writer } from "../../base/mod.ts";
+import { CellError, didYouMean, type GrowableBuffer } from "../../base/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import {
   type Codec,
@@ -56,7 +56,7 @@ export class ServerReflection {
     }
   }
 
-  encode(answer: unknown, writer: Writer): void {
+  encode(answer: unknown, writer: GrowableBuffer): void {
     this.codec ??= unknownCodec("result");
     this.codec.encode(answer, writer);
   }

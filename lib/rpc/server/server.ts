@@ -111,7 +111,7 @@ export class Server implements RpcServer, LoadReport {
   readonly assertDeliverer: ServerOptions["assertDeliverer"];
   readonly advice: ServerOptions["advice"];
   readonly tracer: Tracer | undefined;
-  readonly slices: TimeSlicer | undefined;
+  readonly slicer: TimeSlicer | undefined;
   /** For people. The time of day may be changed while the server runs. */
   readonly startedAt = Date.now();
   private readonly steadyStartMs = performance.now();
@@ -141,7 +141,7 @@ export class Server implements RpcServer, LoadReport {
     this.assertDeliverer = options.assertDeliverer;
     this.advice = options.advice;
     this.tracer = options.tracer;
-    this.slices = shedsLoad ? new TimeSlicer(schema.name, this.limits.queuedCallsMax) : undefined;
+    this.slicer = shedsLoad ? new TimeSlicer(schema.name, this.limits.queuedCallsMax) : undefined;
     this.methods = Object.keys(schema.methods).sort().map((name, index) => {
       const handler = Object.hasOwn(handlers, name) ? handlers[name] : undefined;
       if (handler === undefined) {
@@ -158,8 +158,9 @@ export class Server implements RpcServer, LoadReport {
   accept(link: Link): void {
     const { connectionsMax } = this.limits;
     const connection = new ServerConnection(this, link);
-    const isFull = this.connections.size >= connectionsMax && !this.makeRoom() &&
-      this.connections.size >= connectionsMax + this.roomFor(link.peer, connection.callerClaiming(undefined).service);
+    const isFull = this.connections.size >= connectionsMax && !this.evictIdleConnection() &&
+      this.connections.size >=
+        connectionsMax + this.reservedHeadroomFor(link.peer, connection.callerClaiming(undefined).service);
     this.connections.add(connection);
     link.start(connection, connection.messageBytesMax);
     if (this.draining) connection.goaway("draining", drainingError(this.schema.name).message);
@@ -192,7 +193,7 @@ export class Server implements RpcServer, LoadReport {
   }
 
   stats(): ServerStats {
-    const { schema, instance, connections, inFlight, draining, methods, uptimeMs, slices } = this;
+    const { schema, instance, connections, inFlight, draining, methods, uptimeMs, slicer } = this;
     const gates = methods.flatMap(({ gate }) => gate ?? []);
     return {
       service: schema.name,
@@ -202,8 +203,8 @@ export class Server implements RpcServer, LoadReport {
       inFlight,
       calls: methods.reduce((sum, { calls }) => sum + calls, 0),
       errors: methods.reduce((sum, { errors }) => sum + errors, 0),
-      queued: gates.reduce((sum, gate) => sum + gate.queuedCalls, slices?.queue.size ?? 0),
-      shed: gates.reduce((sum, gate) => sum + gate.shedCalls, slices?.queue.shedCalls ?? 0),
+      queued: gates.reduce((sum, gate) => sum + gate.queuedCalls, slicer?.queue.size ?? 0),
+      shed: gates.reduce((sum, gate) => sum + gate.shedCalls, slicer?.queue.shedCalls ?? 0),
       draining,
       methods: Object.fromEntries(methods.map((served) => [served.name, served.stats()])),
     };
@@ -221,7 +222,7 @@ export class Server implements RpcServer, LoadReport {
     const { connectionCallsMax, callsMax } = this.limits;
     const limit = connectionCalls >= connectionCallsMax
       ? "connectionCallsMax"
-      : this.inFlight >= callsMax && this.inFlight >= callsMax + this.roomFor(peer, claimed)
+      : this.inFlight >= callsMax && this.inFlight >= callsMax + this.reservedHeadroomFor(peer, claimed)
       ? "callsMax"
       : undefined;
     if (limit === undefined) return;
@@ -313,7 +314,7 @@ export class Server implements RpcServer, LoadReport {
     this.latencyMicros += (micros - this.latencyMicros) * weight;
     this.lastTimedAt = now;
     if (hasWaited) served.gate?.measure(now - ranAt, now);
-    else if (hasStarted) this.slices?.spend(now - ranAt);
+    else if (hasStarted) this.slicer?.spend(now - ranAt);
   }
 
   private *callsInFlight(): Generator<ActiveCall> {
@@ -324,13 +325,13 @@ export class Server implements RpcServer, LoadReport {
    * Calls, and connections, that a caller may have beyond the limit: whatever clients do, instances of the service can go on
    * together, and the node agent can look after them.
    */
-  private roomFor(peer: Peer, claimed: string | undefined): number {
+  private reservedHeadroomFor(peer: Peer, claimed: string | undefined): number {
     const { service } = callerOf(peer, claimed);
     return service === this.schema.name || service === NUCLEUS ? this.limits.connectionCallsMax : 0;
   }
 
   /** Sends the oldest connection that has nothing in flight away; false when all of them are busy. */
-  private makeRoom(): boolean {
+  private evictIdleConnection(): boolean {
     for (const connection of this.connections) {
       if (connection.isBusy || connection.isLeaving) continue;
       connection.goaway("idle", `${this.schema.name} needs room for another connection`);

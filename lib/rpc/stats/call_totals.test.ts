@@ -81,11 +81,11 @@ test("a call whose deadline passes counts as that, whichever side notices first"
 });
 
 test("callers beyond the limit, and names that no service has, share one tally", () => {
-  const tallies = new CallerStatsTable();
-  tallies.of("x".repeat(1000)).calls++;
-  for (let number = 0; number < 1000; number++) tallies.of(`caller-${number}`).calls++;
-  tallies.of("caller-0").calls++;
-  const totals = tallies.totals();
+  const byService = new CallerStatsTable();
+  byService.of("x".repeat(1000)).calls++;
+  for (let number = 0; number < 1000; number++) byService.of(`caller-${number}`).calls++;
+  byService.of("caller-0").calls++;
+  const totals = byService.totals();
   expect(totals.length).toBe(CALLERS_MAX);
   expect(totals.slice(0, 2)).toMatchObject([{ service: "*", calls: 1002 - CALLERS_MAX }, { calls: 2 }]);
 });

@@ -1,7 +1,7 @@
 import type { CallerTotals } from "../../net/wire/mod.ts";
 import { LatencyHistogram } from "./latency_histogram.ts";
 
-/** A client chooses its own name, and each tally takes 2 KB. */
+/** A client chooses its own name, and the figures of each take 2 KB. */
 export const CALLERS_MAX = 128;
 /** No service has a longer name. */
 const NAME_LENGTH_MAX = 64;
@@ -16,18 +16,18 @@ export class CallerStats {
 
 /** A server's calls by the service that made them. */
 export class CallerStatsTable {
-  private readonly tallies = new Map<string, CallerStats>();
+  private readonly byService = new Map<string, CallerStats>();
 
-  /** The tally of a service; undefined stands for commands and scripts. Services beyond the limit share one. */
+  /** The figures of a service; undefined stands for commands and scripts. Services beyond the limit share one. */
   of(service = ""): CallerStats {
-    const hasCapacity = this.tallies.size < CALLERS_MAX && service.length <= NAME_LENGTH_MAX;
-    const name = hasCapacity || this.tallies.has(service) ? service : OTHERS;
-    if (!this.tallies.has(name)) this.tallies.set(name, new CallerStats());
-    return this.tallies.get(name)!;
+    const hasCapacity = this.byService.size < CALLERS_MAX && service.length <= NAME_LENGTH_MAX;
+    const name = hasCapacity || this.byService.has(service) ? service : OTHERS;
+    if (!this.byService.has(name)) this.byService.set(name, new CallerStats());
+    return this.byService.get(name)!;
   }
 
   totals(): CallerTotals[] {
-    return [...this.tallies].map(([service, { calls, errors, histogram }]) => ({
+    return [...this.byService].map(([service, { calls, errors, histogram }]) => ({
       service,
       calls,
       errors,

@@ -1,4 +1,4 @@
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import { finishSchema, type Method, type Schema, unknownCodec } from "../../schema/mod.ts";
 import {
   beginFrame,
@@ -155,7 +155,7 @@ function frames(schema: Schema): FrameVector[] {
 
 function refused(): RefusedVector[] {
   const bytes = (kind: number, flags: number, payloadBytes: number, present = payloadBytes): string => {
-    const writer = new Writer();
+    const writer = new GrowableBuffer();
     const start = beginFrame(writer, kind, flags, 0, 1, 0, 0);
     writer.append(new Uint8Array(present).fill(0xc0));
     writer.view.setUint32(start, payloadBytes, true);
@@ -199,7 +199,7 @@ function server(name: string, kind: number, fields: FrameFields): FrameVector {
 function vector(name: string, from: "client" | "server", kind: number, fields: FrameFields): FrameVector {
   const { method = 0, callId, last8 = NO_GENE, metadata, credit } = fields;
   const flags = (fields.flags ?? 0) | (metadata === undefined ? 0 : Flag.metadata);
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   const start = beginFrame(writer, kind, flags, method, callId, last8.low, last8.high);
   if (metadata !== undefined) new MetadataWriter(metadata.service).write(writer, metadata.deadline, metadata.trace);
   if (credit !== undefined) writeUint(writer, credit);
@@ -213,7 +213,7 @@ function vector(name: string, from: "client" | "server", kind: number, fields: F
 }
 
 function errorFrame(name: string, callId: number, error: CellError): FrameVector {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   const start = beginFrame(writer, Kind.error, 0, 2, callId, LOAD.low, LOAD.high);
   writeError(writer, error);
   endFrame(writer, start);
@@ -222,7 +222,7 @@ function errorFrame(name: string, callId: number, error: CellError): FrameVector
 }
 
 function goawayFrame(name: string, lastCallId: number, reason: "draining", message: string): FrameVector {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   writeGoaway(writer, lastCallId, reason, message);
   return described(name, "server", writer, { payload: { reason, message } });
 }
@@ -231,7 +231,7 @@ function goawayFrame(name: string, lastCallId: number, reason: "draining", messa
 function described(
   name: string,
   from: "client" | "server",
-  writer: Writer,
+  writer: GrowableBuffer,
   content: Pick<FrameVector, "metadata" | "payload">,
 ): FrameVector {
   const { view } = writer;
@@ -250,6 +250,6 @@ function described(
   };
 }
 
-function hexOf(writer: Writer): string {
+function hexOf(writer: GrowableBuffer): string {
   return Buffer.from(writer.written()).toString("hex");
 }

@@ -1,4 +1,4 @@
-import { type CellError, Writer } from "../../base/mod.ts";
+import { type CellError, GrowableBuffer } from "../../base/mod.ts";
 import type { Link, LinkReceiver, LinkTransport } from "../../net/mod.ts";
 import { FrameReader } from "../../net/wire/mod.ts";
 
@@ -9,7 +9,7 @@ import { FrameReader } from "../../net/wire/mod.ts";
 export class PolledLink implements Link {
   transport: LinkTransport = "shm";
   readonly peer = { kind: "process" as const, uid: 0, pid: 1 };
-  readonly writer = new Writer(64 * 1024);
+  readonly writer = new GrowableBuffer(64 * 1024);
   readonly writable = true;
   readonly midFrame = false;
   committedBytes = 0;

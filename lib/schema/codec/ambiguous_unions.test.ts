@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { isDeepStrictEqual } from "node:util";
-import { CellError, seededRandom, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { randomMixture } from "../testing/random_mixture.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
@@ -15,7 +15,7 @@ const VALUES_PER_TYPE = 20;
 
 /** What arrives of a value; undefined if it is refused. */
 function arrived(codec: Codec, value: unknown): unknown {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   try {
     codec.encode(value, writer);
   } catch (error) {
@@ -34,7 +34,7 @@ for (const seed of SEEDS) {
       const codec = compileCodec(type, {}, "value");
       for (let index = 0; index < VALUES_PER_TYPE; index++) {
         const value = randomValue(type, {}, random);
-        const writer = new Writer();
+        const writer = new GrowableBuffer();
         codec.encode(value, writer);
         const back = codec.decode(writer.bytes, 0, writer.length);
         if (!isDeepStrictEqual(back, value)) {

@@ -1,11 +1,11 @@
-import { KIB, type Writer } from "../../base/mod.ts";
+import { type GrowableBuffer, KIB } from "../../base/mod.ts";
 import { copy } from "./buffer_methods.ts";
 
 /**
  * Makes room for `count` bytes at `position`, which generated code keeps in a local variable. Gives the buffer, which
  * may be a new one.
  */
-export function grow(writer: Writer, position: number, count: number): Uint8Array<ArrayBuffer> {
+export function grow(writer: GrowableBuffer, position: number, count: number): Uint8Array<ArrayBuffer> {
   const { length } = writer;
   writer.length = position;
   writer.reserve(count);
@@ -14,7 +14,7 @@ export function grow(writer: Writer, position: number, count: number): Uint8Arra
 }
 
 /** Appends bytes with their header and gives the position after them. */
-export function writeBytes(writer: Writer, position: number, value: Uint8Array): number {
+export function writeBytes(writer: GrowableBuffer, position: number, value: Uint8Array): number {
   const count = value.length;
   const bytes = position + count + 5 > writer.bytes.length ? grow(writer, position, count + 5) : writer.bytes;
   if (count < 0x100) {

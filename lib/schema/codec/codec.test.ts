@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import type { Type } from "../types/schema.ts";
 import {
   array,
@@ -47,7 +47,7 @@ function codecOf(type: Type): Codec {
 }
 
 function encode(codec: Codec, value: unknown): Uint8Array {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   codec.encode(value, writer);
   return writer.written().slice();
 }
@@ -172,7 +172,7 @@ describe("errors name the place, what is expected and what was found", () => {
   });
 
   test("a failed encoding leaves the writer as it was", () => {
-    const writer = new Writer(4);
+    const writer = new GrowableBuffer(4);
     writer.append(Uint8Array.of(1, 2, 3));
     expect(() => codecOf(array(string)).encode(["x".repeat(100), 5], writer)).toThrow("value[1]");
     expect([...writer.written()]).toEqual([1, 2, 3]);
@@ -181,7 +181,7 @@ describe("errors name the place, what is expected and what was found", () => {
   });
 
   test("an error of the value itself passes through, and leaves the writer as it was", () => {
-    const writer = new Writer();
+    const writer = new GrowableBuffer();
     const value = {
       sku: "a",
       get price(): number {

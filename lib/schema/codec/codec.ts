@@ -1,4 +1,4 @@
-import type { Writer } from "../../base/mod.ts";
+import type { GrowableBuffer } from "../../base/mod.ts";
 
 /** Turns values of one type into MessagePack and back, checking them on both ways. */
 export interface Codec<T = unknown> {
@@ -6,7 +6,7 @@ export interface Codec<T = unknown> {
    * Appends the value at `writer.length`. Throws INVALID_ARGUMENT with the path of what is wrong, such as
    * `args[0].items[3].price: expected number, found string "12"`; the writer's length then is what it was.
    */
-  encode(value: T, writer: Writer): void;
+  encode(value: T, writer: GrowableBuffer): void;
   /** The value that exactly the bytes from `start` to `end` hold. Throws INVALID_ARGUMENT, with the path likewise. */
   decode(bytes: Uint8Array, start: number, end: number): T;
 }

@@ -1,4 +1,4 @@
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
 import { copyBytes, grow, matches, writeBytes } from "./bytes.ts";
 import type { Codec } from "./codec.ts";
@@ -62,7 +62,7 @@ export class CompiledCodec implements Codec {
     private readonly decodesLeniently = false,
   ) {}
 
-  encode(value: unknown, writer: Writer): void {
+  encode(value: unknown, writer: GrowableBuffer): void {
     const start = writer.length;
     this.encoder ??= this.makeEncoder(false);
     try {
@@ -74,7 +74,7 @@ export class CompiledCodec implements Codec {
   }
 
   /** Says what is wrong with a value, unless it has changed meanwhile. */
-  private encodeAgain(value: unknown, writer: Writer, start: number): number {
+  private encodeAgain(value: unknown, writer: GrowableBuffer, start: number): number {
     this.explainingEncoder ??= this.makeEncoder(true);
     try {
       return this.explainingEncoder(value, writer, start, 0, this.rootPath);
@@ -146,7 +146,7 @@ export function compileCheck(type: Type, definitions: Definitions, known: KnownV
   return (value) => {
     encoder ??= linkEncoder(new Program(definitions, false, false, known), { type });
     try {
-      encoder(value, new Writer(), 0, 0);
+      encoder(value, new GrowableBuffer(), 0, 0);
       return true;
     } catch (error) {
       if (error !== REFUSED) throw error;

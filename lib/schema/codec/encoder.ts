@@ -1,4 +1,4 @@
-import type { Writer } from "../../base/mod.ts";
+import type { GrowableBuffer } from "../../base/mod.ts";
 import { resolve, type ResolvedType, type Type } from "../types/mod.ts";
 import { checkBigint, checkBytes, checkText } from "./constraint_code.ts";
 import { NESTING_MAX } from "./cursor.ts";
@@ -20,7 +20,7 @@ import type { Program } from "./codec_program.ts";
 import type { ListShape } from "./wire_layout.ts";
 
 /** Reads the array that a writer holds from `start` to `end`. */
-export type ReadItems = (writer: Writer, start: number, end: number) => readonly unknown[];
+export type ReadItems = (writer: GrowableBuffer, start: number, end: number) => readonly unknown[];
 
 /**
  * Writes the code of an encoder. Every type with parts becomes a function

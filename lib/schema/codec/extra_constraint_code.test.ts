@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import type { Type } from "../types/schema.ts";
 import {
   array,
@@ -20,7 +20,7 @@ import { compileCodec, compileMethod } from "./mod.ts";
 /** What encoding a value says, and what decoding the bytes of the same value does. */
 function refusals(type: Type, value: unknown): string[] {
   const { checks: _, ...plain } = type as Type & { checks?: object };
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   compileCodec(plain as Type, {}, "value").encode(value, writer);
   const bytes = writer.written().slice();
   const codec = compileCodec(type, {}, "value");
@@ -32,7 +32,10 @@ function refusals(type: Type, value: unknown): string[] {
       return (error as Error).message.replace(/^value( key)?: expected /, "");
     }
   };
-  return [messageOf(() => codec.encode(value, new Writer())), messageOf(() => codec.decode(bytes, 0, bytes.length))];
+  return [
+    messageOf(() => codec.encode(value, new GrowableBuffer())),
+    messageOf(() => codec.decode(bytes, 0, bytes.length)),
+  ];
 }
 
 class Numbered {
@@ -139,9 +142,13 @@ test("a caller takes results that only the constraints outside of the fingerprin
   const service = schema({ f: method([checked], checked), g: method([string], string) });
   expect(service.methods["f"]!.gene).toBe(service.methods["g"]!.gene);
   const [codec, plain] = [compileMethod(service, "f"), compileMethod(service, "g")];
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   plain.result.encode("nonsense", writer);
   expect(codec.result.decode(writer.written(), 0, writer.length)).toBe("nonsense");
-  expect(() => codec.result.encode("nonsense", new Writer())).toThrow("result: expected a string of the format email");
-  expect(() => codec.args.encode(["nonsense"], new Writer())).toThrow("args[0]: expected a string of the format email");
+  expect(() => codec.result.encode("nonsense", new GrowableBuffer())).toThrow(
+    "result: expected a string of the format email",
+  );
+  expect(() => codec.args.encode(["nonsense"], new GrowableBuffer())).toThrow(
+    "args[0]: expected a string of the format email",
+  );
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { CellError, seededRandom, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
 import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random/random_value.ts";
@@ -104,7 +104,7 @@ for (const seed of SEEDS) {
     for (let frames = 0; frames < FRAMES_PER_SEED;) {
       const { type, types } = generator.next();
       const codec = compileCodec(type, types, "value");
-      const writer = new Writer();
+      const writer = new GrowableBuffer();
       codec.encode(randomValue(type, types, random), writer);
       if (writer.length > 4000) continue;
       const valid = writer.written().slice();

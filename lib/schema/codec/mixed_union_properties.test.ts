@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import type { Type } from "../types/schema.ts";
 import { array, literal, map, nothing, number, object, record, string, union } from "../testing/type_builders.ts";
 import { compileCodec } from "./mod.ts";
@@ -7,7 +7,7 @@ import { compileCodec } from "./mod.ts";
 /** What arrives of a value; the message if it is refused. */
 function arrived(type: Type, value: unknown): unknown {
   const codec = compileCodec(type, {}, "value");
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   try {
     codec.encode(value, writer);
   } catch (error) {

@@ -1,7 +1,7 @@
 import { describe, test } from "bun:test";
 import { isDeepStrictEqual } from "node:util";
 import { decode as decodePlain, encode as encodePlain } from "@msgpack/msgpack";
-import { CellError, seededRandom, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { finishSchema } from "../document/fingerprint.ts";
 import { TypeGenerator, type TypeWithDefinitions } from "../testing/random_type.ts";
@@ -15,7 +15,7 @@ const TYPES_PER_SEED = 120;
 const VALUES_PER_TYPE = 12;
 
 function encoded(codec: Codec, value: unknown): Uint8Array {
-  const writer = new Writer(8);
+  const writer = new GrowableBuffer(8);
   // Something stands before the value, as a header does.
   writer.append(Uint8Array.of(0xc1, 0xc1));
   codec.encode(value, writer);

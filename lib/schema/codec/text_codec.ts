@@ -1,4 +1,4 @@
-import { KIB, type Writer } from "../../base/mod.ts";
+import { type GrowableBuffer, KIB } from "../../base/mod.ts";
 import { grow } from "./bytes.ts";
 import { byteLength, copy, latin1Slice, utf8Slice, utf8Write } from "./buffer_methods.ts";
 
@@ -21,7 +21,7 @@ let strictDecoder: TextDecoder | undefined;
 let own = new Uint8Array(0);
 
 /** Appends a string with its header and gives the position after it; -1 for a string with a lone surrogate. */
-export function writeText(writer: Writer, position: number, text: string): number {
+export function writeText(writer: GrowableBuffer, position: number, text: string): number {
   const length = text.length;
   if (length > LOOP_LENGTH_MAX) return writeLongText(writer, position, text);
   let bytes = writer.bytes;
@@ -35,7 +35,7 @@ export function writeText(writer: Writer, position: number, text: string): numbe
   return position + 1 + length;
 }
 
-function writeLongText(writer: Writer, position: number, text: string): number {
+function writeLongText(writer: GrowableBuffer, position: number, text: string): number {
   const length = text.length;
   const bytesMax = length < MEASURE_LENGTH_MIN ? length * UTF8_BYTES_MAX : byteLength(text);
   let bytes = writer.bytes;

@@ -1,6 +1,6 @@
 import { heapStats } from "bun:jsc";
 import { expect, test } from "bun:test";
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import type { Type } from "../types/schema.ts";
 import { array, definitions, number, object, ref, string, stringOf, union } from "../testing/type_builders.ts";
 import { compileCodec } from "./mod.ts";
@@ -21,9 +21,11 @@ test("scalars that one member has refused are not remembered", () => {
   Object.defineProperty(values, values.length - 1, {
     get: () => (remembered = Math.max(remembered, objects() - before), last),
   });
-  codec.encode(values, new Writer());
+  codec.encode(values, new GrowableBuffer());
   last = "abcd";
-  expect(() => codec.encode(values, new Writer())).toThrow("value[19999]: expected at most 3 characters, found 4");
+  expect(() => codec.encode(values, new GrowableBuffer())).toThrow(
+    "value[19999]: expected at most 3 characters, found 4",
+  );
   expect(remembered).toBeLessThan(values.length / 4);
 });
 
@@ -36,7 +38,7 @@ test("a message whose values would be read again too often is refused with a rea
   });
   let value: object = { numbers: new Array<number>(100_000).fill(1), name: "abc" };
   for (let depth = 0; depth < 100; depth++) value = { next: value, name: "abc" };
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   compileCodec(ref("Chain"), plain, "value").encode(value, writer);
   const decode = (): unknown => compileCodec(ref("Chain"), types, "value").decode(writer.bytes, 0, writer.length);
   expect(decode).toThrow(CellError);

@@ -1,4 +1,4 @@
-import type { Writer } from "../../base/mod.ts";
+import type { GrowableBuffer } from "../../base/mod.ts";
 import type { Choice } from "../unions/mod.ts";
 import { type Cursor, SCANNED_MAX } from "./cursor.ts";
 import { failure, Refusal } from "./codec_failure.ts";
@@ -6,7 +6,7 @@ import { REFUSED } from "./codec_program.ts";
 import { skip } from "./skip_value.ts";
 
 /** A generated encoder; returns where the value ends. */
-export type Encode = (value: unknown, writer: Writer, position: number, depth: number, at?: string) => number;
+export type Encode = (value: unknown, writer: GrowableBuffer, position: number, depth: number, at?: string) => number;
 /** A generated decoder. */
 export type Decode = (cursor: Cursor, depth: number, at?: string) => unknown;
 
@@ -94,7 +94,7 @@ function reachOf(refusal: unknown): number {
 export function encodeFirst(
   encoders: readonly Encode[],
   value: unknown,
-  writer: Writer,
+  writer: GrowableBuffer,
   position: number,
   depth: number,
   at?: string,

@@ -1,4 +1,4 @@
-import type { Writer } from "../../base/mod.ts";
+import type { GrowableBuffer } from "../../base/mod.ts";
 import { copyBytes, grow, writeBytes } from "./bytes.ts";
 import { type Cursor, ELEMENTS_MAX, NESTING_MAX } from "./cursor.ts";
 import { failure, forbiddenKey, keyed, type Refusal, showValue } from "./codec_failure.ts";
@@ -17,7 +17,7 @@ const GREATEST_BIGINT = 2n ** 64n - 1n;
  * Writes any value that MessagePack can carry and gives the position after it; -1 if there is something in it that it
  * cannot: a function, a symbol, a Promise, a string with a lone surrogate, an invalid Date, a bigint of more than 64 bits, a cycle.
  */
-export function writeUnknown(writer: Writer, position: number, value: unknown, depth: number): number {
+export function writeUnknown(writer: GrowableBuffer, position: number, value: unknown, depth: number): number {
   if (typeof value === "string") return writeText(writer, position, value);
   if (position + TIMESTAMP_BYTES_MAX > writer.bytes.length) grow(writer, position, TIMESTAMP_BYTES_MAX);
   switch (typeof value) {
@@ -40,7 +40,7 @@ export function writeUnknown(writer: Writer, position: number, value: unknown, d
   }
 }
 
-function writeBigint(writer: Writer, position: number, value: bigint): number {
+function writeBigint(writer: GrowableBuffer, position: number, value: bigint): number {
   if (value < LEAST_BIGINT || value > GREATEST_BIGINT) return -1;
   if (value < 0n) {
     writer.bytes[position] = 0xd3;
@@ -52,7 +52,7 @@ function writeBigint(writer: Writer, position: number, value: bigint): number {
   return position + NUMBER_BYTES_MAX;
 }
 
-function writeObject(writer: Writer, position: number, value: object, depth: number): number {
+function writeObject(writer: GrowableBuffer, position: number, value: object, depth: number): number {
   if (Array.isArray(value)) return writeList(writer, position, value, value.length, depth);
   if (value instanceof Uint8Array) return writeBytes(writer, position, value);
   if (value instanceof Date) {
@@ -66,7 +66,13 @@ function writeObject(writer: Writer, position: number, value: object, depth: num
   return writeEntries(writer, position, entries, depth);
 }
 
-function writeList(writer: Writer, position: number, items: Iterable<unknown>, count: number, depth: number): number {
+function writeList(
+  writer: GrowableBuffer,
+  position: number,
+  items: Iterable<unknown>,
+  count: number,
+  depth: number,
+): number {
   let end = writeArrayHeader(writer.bytes, position, count);
   for (const item of items) {
     end = writeUnknown(writer, end, item, depth + 1);
@@ -75,7 +81,7 @@ function writeList(writer: Writer, position: number, items: Iterable<unknown>, c
   return end;
 }
 
-function writeEntries(writer: Writer, position: number, entries: [unknown, unknown][], depth: number): number {
+function writeEntries(writer: GrowableBuffer, position: number, entries: [unknown, unknown][], depth: number): number {
   let end = writeMapHeader(writer.bytes, position, entries.length);
   for (const [key, value] of entries) {
     if (key === "__proto__") return -1;

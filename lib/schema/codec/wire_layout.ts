@@ -1,4 +1,4 @@
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import { type Definitions, type Method, resolve, type ResolvedType, type Type } from "../types/mod.ts";
 import { writeMapHeader } from "./length_headers.ts";
 import { writeNumber } from "./number_codec.ts";
@@ -8,14 +8,14 @@ export type ObjectType = Extract<ResolvedType, { kind: "object" }>;
 
 /** The bytes of a string that is known when the code is made. */
 export function textBytes(text: string): number[] {
-  const writer = new Writer(16);
+  const writer = new GrowableBuffer(16);
   writer.length = writeText(writer, 0, text);
   return [...writer.written()];
 }
 
 /** The bytes of a number that is known when the code is made. */
 export function numberBytes(value: number): number[] {
-  const writer = new Writer(16);
+  const writer = new GrowableBuffer(16);
   writer.length = writeNumber(writer.bytes, writer.view, 0, value);
   return [...writer.written()];
 }

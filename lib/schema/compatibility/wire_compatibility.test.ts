@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { CellError, seededRandom, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { type Codec, compileMethod } from "../codec/mod.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
@@ -233,7 +233,7 @@ function read(receiver: Codec, bytes: Uint8Array): unknown {
 }
 
 function written(sender: Codec, value: unknown): Uint8Array {
-  const writer = new Writer(64);
+  const writer = new GrowableBuffer(64);
   sender.encode(value, writer);
   return writer.written().slice();
 }

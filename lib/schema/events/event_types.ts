@@ -1,4 +1,4 @@
-import { didYouMean, Writer } from "../../base/mod.ts";
+import { didYouMean, GrowableBuffer } from "../../base/mod.ts";
 import { compileCodec } from "../codec/mod.ts";
 import { compareEventTypes } from "../compatibility/mod.ts";
 import {
@@ -136,7 +136,7 @@ function isKey(type: ResolvedType): boolean {
 function admitsKey(type: ResolvedType, value: string | number | bigint): boolean {
   const isWidened = type.kind.startsWith("bigint") && Number.isInteger(value);
   try {
-    compileCodec(type, {}, "").encode(isWidened ? BigInt(value) : value, new Writer(64));
+    compileCodec(type, {}, "").encode(isWidened ? BigInt(value) : value, new GrowableBuffer(64));
     return true;
   } catch {
     // The codec says no by throwing.

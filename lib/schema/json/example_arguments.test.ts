@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import { compileCodec, type Method, type Type } from "../mod.ts";
 import { array, literal, map, number, object, record, string } from "../testing/type_builders.ts";
 import { exampleWords, readArguments } from "./mod.ts";
@@ -31,6 +31,6 @@ for (const [type, words] of CASES) {
     expect(exampleWords(method, {}).join(" ")).toBe(words);
     const given = words.split(" ").map((word) => word.replaceAll("'", ""));
     const [value] = readArguments(given, "f", method, {}).args;
-    expect(() => compileCodec(type, {}, "value").encode(value, new Writer())).not.toThrow();
+    expect(() => compileCodec(type, {}, "value").encode(value, new GrowableBuffer())).not.toThrow();
   });
 }

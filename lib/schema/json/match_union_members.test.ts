@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { CellError, seededRandom, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { compileCodec, type Definitions, type Method, randomValue, type Type, unionPlan } from "../mod.ts";
 import { randomMixture } from "../testing/random_mixture.ts";
@@ -28,7 +28,7 @@ const IS_LOSSY = /Date|bigint|unknown/;
 
 function arrived(value: unknown, type: Type, definitions: Definitions = {}): unknown {
   const codec = compileCodec(type, definitions, "value");
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   codec.encode(value, writer);
   return codec.decode(writer.bytes, 0, writer.length);
 }
@@ -185,5 +185,5 @@ test("values that have to be converted are checked once, however deep they are",
   // Checking each level again took more than twenty seconds.
   expect(performance.now() - startedMs).toBeLessThan(10_000);
   const codec = compileCodec(ref("Chain"), definitions, "args[0]");
-  expect(() => codec.encode(read(chain("abcd")), new Writer())).toThrow(/^args\[0\]\.next.*expected at most/);
+  expect(() => codec.encode(read(chain("abcd")), new GrowableBuffer())).toThrow(/^args\[0\]\.next.*expected at most/);
 });

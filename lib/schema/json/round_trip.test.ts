@@ -2,7 +2,7 @@ import { beforeAll, expect, test } from "bun:test";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import {
   compileCodec,
   compileMethod,
@@ -71,7 +71,7 @@ test("any value of any type that is written as JSON reads back as the same value
       const codec = compileCodec(type, schema.types, "value");
       // What arrives at the other end: the order of an object's keys does not matter there.
       const arrived = (value: unknown): unknown => {
-        const writer = new Writer();
+        const writer = new GrowableBuffer();
         codec.encode(value, writer);
         return codec.decode(writer.bytes, 0, writer.length);
       };
@@ -96,7 +96,7 @@ test("the example of every method is a call that its codec takes", () => {
         word.replace("@file", `@${file}`).replace(/^'(.*)'$/, "$1")
       );
       const { args } = readArguments(words, name, method, schema.types);
-      expect(() => compileMethod(schema, name).args.encode(args, new Writer()), words.join(" ")).not.toThrow();
+      expect(() => compileMethod(schema, name).args.encode(args, new GrowableBuffer()), words.join(" ")).not.toThrow();
     }
   } finally {
     rmSync(dirname(file), { recursive: true });

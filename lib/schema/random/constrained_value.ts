@@ -1,4 +1,4 @@
-import { succeeds, Writer } from "../../base/mod.ts";
+import { GrowableBuffer, succeeds } from "../../base/mod.ts";
 import { type Codec, compileCodec } from "../codec/mod.ts";
 import { type Definitions, formatOf, type ResolvedType } from "../types/mod.ts";
 
@@ -25,7 +25,7 @@ export function drawChecked(
 }
 
 function isValue(codec: Codec, value: unknown): boolean {
-  return succeeds(() => codec.encode(value, new Writer()));
+  return succeeds(() => codec.encode(value, new GrowableBuffer()));
 }
 
 /** Without `checks`, their bounds and patterns taken over where the type has none of its own. */

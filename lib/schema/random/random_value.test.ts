@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { seededRandom, Writer } from "../../base/mod.ts";
+import { GrowableBuffer, seededRandom } from "../../base/mod.ts";
 import { compileCodec } from "../codec/mod.ts";
 import { FORMATS } from "../types/string_formats.ts";
 import { randomValue } from "./random_value.ts";
@@ -71,7 +71,7 @@ test("values keep the constraints that are no part of fingerprints", () => {
   ];
   for (const type of types) {
     const codec = compileCodec(type, {}, "value");
-    for (const value of values(type, {}, 50)) codec.encode(value, new Writer());
+    for (const value of values(type, {}, 50)) codec.encode(value, new GrowableBuffer());
   }
   expect(() => values({ kind: "string", pattern: "^a$", checks: { patterns: ["^b$"] } })).toThrow("found no value");
 });

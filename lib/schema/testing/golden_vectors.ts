@@ -1,4 +1,4 @@
-import { CellError, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import { canonicalMethod } from "../document/fingerprint.ts";
 import { type Codec, compileCodec, compileMethod } from "../codec/mod.ts";
 import type { Method, Schema, Type } from "../types/schema.ts";
@@ -318,7 +318,7 @@ const HOSTILE_CASES: { name: string; type: Type; types?: Types; bytes: string }[
 ];
 
 function hexOf(codec: Codec, value: unknown): string {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   codec.encode(value, writer);
   return writer.written().toHex();
 }

@@ -23,8 +23,8 @@ async function halfBusyService(): Promise<{ directory: Directory; close: () => P
     server.accept(there);
     return here;
   };
-  const holder = createClient(dialTo(busy), { schema });
-  holder.call("hold", []).catch(() => {});
+  const blocker = createClient(dialTo(busy), { schema });
+  blocker.call("hold", []).catch(() => {});
   await until(() => busy!.stats().inFlight === 1);
   const endpoints = [busy, idle].map((server, index): Endpoint => ({
     id: `demo@${index + 1}`,
@@ -33,9 +33,9 @@ async function halfBusyService(): Promise<{ directory: Directory; close: () => P
     distance: 0,
     dial: () => Promise.resolve(dialTo(server)),
   }));
-  let looks = 0;
-  const find = () => Promise.resolve(endpoints.slice(0, ++looks));
-  return { directory: { list: find, find }, close: () => holder.close() };
+  let lookups = 0;
+  const find = () => Promise.resolve(endpoints.slice(0, ++lookups));
+  return { directory: { list: find, find }, close: () => blocker.close() };
 }
 
 test("a stream that can be read again is sent to another instance when the first one refuses the call", async () => {

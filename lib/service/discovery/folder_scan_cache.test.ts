@@ -13,7 +13,7 @@ class Folder implements Disposable {
   readonly parent = mkdtempSync(join(tmpdir(), "cell-test-memory-"));
   readonly path = join(this.parent, "run");
   readonly memory = new FolderScanCache<string[]>();
-  looks = 0;
+  scans = 0;
 
   constructor() {
     mkdirSync(this.path);
@@ -27,7 +27,7 @@ class Folder implements Disposable {
 
   list(key = "all"): string[] {
     return this.memory.get(this.path, key, () => {
-      this.looks++;
+      this.scans++;
       return readdirSync(this.path);
     });
   }
@@ -40,9 +40,9 @@ class Folder implements Disposable {
 test("a directory that does not change is looked into once for everything that is asked", () => {
   using folder = new Folder();
   for (let time = 0; time < 10; time++) expect(folder.list()).toBe(folder.list());
-  expect(folder.looks).toBe(1);
+  expect(folder.scans).toBe(1);
   folder.list("other");
-  expect(folder.looks).toBe(2);
+  expect(folder.scans).toBe(2);
 });
 
 test("what comes, goes or is renamed is seen", () => {

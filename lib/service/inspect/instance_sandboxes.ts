@@ -23,10 +23,10 @@ export function instanceSandboxes(): InstanceSandbox[] {
 }
 
 /** The sandbox of an instance that was started by `plan`. */
-function describeSandbox(plan: SandboxPlan, keepers: Enforcers): InstanceSandbox {
+function describeSandbox(plan: SandboxPlan, enforcers: Enforcers): InstanceSandbox {
   const { instance, level, limits } = plan;
   const limitOf = (name: keyof ResourceLimits): InstanceLimit | null =>
-    limits[name] === undefined ? null : { value: limits[name], keeper: keepers[name] };
+    limits[name] === undefined ? null : { value: limits[name], keeper: enforcers[name] };
   const open = level === "landlock" ? landlockGaps() : [];
   const isNetworkOpen = level === "landlock" && plan.network !== "all";
   return {
@@ -40,7 +40,7 @@ function describeSandbox(plan: SandboxPlan, keepers: Enforcers): InstanceSandbox
     gaps: [
       ...open.length === 0 ? [] : [`this kernel's Landlock does not restrict ${open.join(", ")}`],
       ...isNetworkOpen ? ["Landlock does not restrict UDP"] : [],
-      ...unenforcedLimits(limits, keepers),
+      ...unenforcedLimits(limits, enforcers),
     ],
   };
 }

@@ -106,7 +106,7 @@ export class ClusterDirectory implements Directory {
       const local = toCellError(thrown);
       if (local.code !== "NOT_FOUND") throw local;
       if (silence !== undefined) throw unasked(local, silence);
-      throw error ?? await this.#nowhere(service, local);
+      throw error ?? await this.#notFoundError(service, local);
     }
   }
 
@@ -190,7 +190,7 @@ export class ClusterDirectory implements Directory {
     if (this.#known === undefined) await answerWithin(this.#firstUpdate.promise, FIRST_UPDATE_MS_MAX);
   }
 
-  async #nowhere(service: string, here: CellError): Promise<CellError> {
+  async #notFoundError(service: string, here: CellError): Promise<CellError> {
     const { agent } = this.options;
     const [names, members] = await Promise.all([answerOrError(agent.services()), answerOrError(agent.members())]);
     if (members instanceof CellError && ABSENT.has(members.code)) return unasked(here, members);

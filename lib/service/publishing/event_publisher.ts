@@ -1,5 +1,5 @@
 import { type EventParty, PROCESS_SCHEMA, type Published, type PublishOutcome } from "../agent_api/mod.ts";
-import { CellError, jsonText, SECOND, toCellError, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer, jsonText, SECOND, toCellError } from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Codec, EVENT_NAME, EVENT_NAME_RULE, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
@@ -56,7 +56,7 @@ export class EventPublisher {
    */
   async publish(name: string, value: unknown): Promise<Published> {
     const declared = this.#codecs.get(name);
-    const writer = new Writer(256);
+    const writer = new GrowableBuffer(256);
     try {
       (declared ?? this.#untyped).encode(value, writer);
     } catch (error) {

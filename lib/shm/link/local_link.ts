@@ -1,4 +1,4 @@
-import { assert, CellError, MIB, MS, toCellError, type Writer } from "../../base/mod.ts";
+import { assert, CellError, type GrowableBuffer, MIB, MS, toCellError } from "../../base/mod.ts";
 import {
   CLOSE_LINGER_MS,
   type Link,
@@ -40,7 +40,7 @@ export type LocalLinkOptions = UpgradeDriverOptions & { readonly poller: Poller 
  * of the peer's death.
  */
 export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, UpgradingLink {
-  writer: Writer;
+  writer: GrowableBuffer;
   writable = true;
   isAwaited = true;
 

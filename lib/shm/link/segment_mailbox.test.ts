@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { closeSync, linkSync, mkdirSync, mkdtempSync, openSync, readdirSync, readlinkSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import { type Link, listenUnix, postToMailbox } from "../../net/mod.ts";
 import { HEADER_BYTES } from "../../net/wire/mod.ts";
 import { RING_BYTES_INITIAL } from "../memory/layout.ts";
@@ -45,15 +45,15 @@ describe.skipIf(process.platform !== "linux")("a segment in a mailbox", () => {
   test("is the same memory on both sides, and one with another proof is closed unused", () => {
     const before = openMemfds();
     const mailbox = new SegmentMailbox(socket, own);
-    const [foreignFiles, clients] = [Segment.create(RING_BYTES), Segment.create(RING_BYTES)];
-    postSegment(foreignFiles, socket, { mailbox: mailbox.name, proof: new Uint8Array(32) });
+    const [forged, clients] = [Segment.create(RING_BYTES), Segment.create(RING_BYTES)];
+    postSegment(forged, socket, { mailbox: mailbox.name, proof: new Uint8Array(32) });
     postSegment(clients, socket, { mailbox: mailbox.name, proof: PROOF });
     const taken = mailbox.take(PROOF, RING_BYTES)!;
     clients.ring(0).words[0] = 42;
     expect(taken.ring(0).words[0]).toBe(42);
     expect(mailbox.take(PROOF, RING_BYTES)).toBeUndefined();
     mailbox.close();
-    for (const segment of [foreignFiles, clients, taken]) segment.release();
+    for (const segment of [forged, clients, taken]) segment.release();
     expect(readdirSync(own)).toEqual([]);
     expect(openMemfds()).toBe(before);
   });
@@ -92,7 +92,7 @@ describe.skipIf(process.platform !== "linux")("a segment in a mailbox", () => {
 
 test("a challenge cannot name a socket outside of the server's folder, or one that is no mailbox", () => {
   const read = (mailbox: string) => {
-    const writer = new Writer();
+    const writer = new GrowableBuffer();
     writeUpgrade(writer, { step: "challenge", nonce: PROOF, proof: PROOF, ringBytesMax: RING_BYTES, mailbox });
     return readUpgrade(writer.written(), HEADER_BYTES);
   };

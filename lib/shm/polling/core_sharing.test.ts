@@ -6,7 +6,7 @@ class Core implements CoreHost {
   nowMs = 1000;
   yieldMs = 0.005;
   moveMs = 0.05;
-  chance = 0;
+  draw = 0;
   canLeave = true;
   isOtherIdle = true;
   tries = 0;
@@ -27,7 +27,7 @@ class Core implements CoreHost {
     return this.canLeave;
   }
   random(): number {
-    return this.chance;
+    return this.draw;
   }
   yieldCoreFor(durationMs: number, pauseMs = 0): void {
     for (const endMs = this.nowMs + durationMs; this.nowMs < endMs; this.nowMs += pauseMs) this.sharing.yieldCore();

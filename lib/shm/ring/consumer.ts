@@ -56,7 +56,7 @@ export class RingConsumer {
    */
   poll(sink: RecordSink, recordsMax: number): number {
     if (this.delivering) return 0;
-    if (this.tail === this.head) this.look();
+    if (this.tail === this.head) this.reloadTail();
     if (this.tail === this.head) return 0;
     this.paused = false;
     this.delivering = true;
@@ -135,7 +135,7 @@ export class RingConsumer {
   }
 
   /** Reads the producer's position anew. */
-  private look(): void {
+  private reloadTail(): void {
     const tail = Atomics.load(this.words, Word.tail);
     const distance = tail - this.head;
     // The producer may have grown the ring more than once since, so its distance is bounded by the largest capacity.

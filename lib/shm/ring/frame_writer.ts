@@ -1,4 +1,4 @@
-import { KIB, MIB, SpareBuffer, Writer } from "../../base/mod.ts";
+import { GrowableBuffer, KIB, MIB, SpareBuffer } from "../../base/mod.ts";
 
 /** First size of the heap buffer, which is only made when a frame cannot be encoded in the ring. */
 const HEAP_BYTES_MIN = 4 * KIB;
@@ -22,7 +22,7 @@ const spare = new SpareBuffer(HEAP_BYTES_KEPT, SPARE_BYTES_MAX);
  *
  * In the heap, [sent, start) waits for space in the ring and [start, length) was written since the last commit.
  */
-export class RingFrameWriter extends Writer {
+export class RingFrameWriter extends GrowableBuffer {
   inPlace = false;
   /** Where the bytes begin that no commit has covered yet. */
   start = 0;

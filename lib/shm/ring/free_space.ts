@@ -37,7 +37,7 @@ export class RingSpace {
     this.bytesMax = bytesMax;
     this.capacity = this.capacityWanted = initialCapacity(memory);
     this.tail = this.published = this.head = ownPosition(memory, Word.tail, "tail");
-    this.look();
+    this.reloadHead();
   }
 
   /** Everything before `tail` is the consumer's. */
@@ -59,7 +59,7 @@ export class RingSpace {
   }
 
   /** Reads the consumer's position anew. */
-  protected look(): void {
+  protected reloadHead(): void {
     const head = Atomics.load(this.words, Word.head);
     const distance = this.tail - head;
     if (distance >>> 0 > this.capacity || (distance & MISALIGNED) !== 0) {
@@ -69,7 +69,7 @@ export class RingSpace {
   }
 
   /** Bytes that are free, as far as is known. */
-  protected room(): number {
+  protected freeSpace(): number {
     return this.capacity - ((this.tail - this.head) | 0);
   }
 
@@ -85,7 +85,9 @@ export class RingSpace {
 
   /** Grows as far as is wanted and possible: only an even lap can end with more bytes, and only when its rest is free. */
   protected grow(): void {
-    while (this.capacityWanted > this.capacity && (this.tail & this.capacity) === 0 && this.rest() <= this.room()) {
+    while (
+      this.capacityWanted > this.capacity && (this.tail & this.capacity) === 0 && this.rest() <= this.freeSpace()
+    ) {
       const { capacity } = this;
       if (!this.allocate(capacity, capacity * 2)) {
         this.capacityWanted = capacity;

@@ -126,7 +126,7 @@ const makingSpace = (count: number, recordsMax: number): Script => (memory) => {
 };
 
 for (const recordsMax of [2, 10]) {
-  test(`no interleaving leaves a producer waiting that there is room for, with polls of ${recordsMax}`, () => {
+  test(`no interleaving leaves a producer waiting that there is space for, with polls of ${recordsMax}`, () => {
     for (const position of [0, -24, 40]) {
       const explored = new Interleavings(ringMemory(position), [waiting(3), makingSpace(3, recordsMax)]).explore();
       expect(explored.stuck).toBeUndefined();

@@ -46,7 +46,7 @@
  *
  * | the consumer dies              | the producer finds                                                                  |
  * | ------------------------------ | ----------------------------------------------------------------------------------- |
- * | while it reads a record        | that record still counted as unread: space is given back only after reading           |
+ * | while it reads a record        | that record still counted as unread: space is given back only after reading          |
  * | at any time                    | a ring that gets full; frames wait in the heap until the socket says it is gone      |
  *
  * There is no lock, so none is left behind. Each word has one writer (except the wishes and the stamp, whose

@@ -1,4 +1,4 @@
-import { KIB, type Writer } from "../../base/mod.ts";
+import { type GrowableBuffer, KIB } from "../../base/mod.ts";
 import { Marker, RECORD_HEADER_BYTES, recordBytes, type RingMemory, Word } from "../memory/mod.ts";
 import { COPY_BYTES_MAX } from "./cache_line_copy.ts";
 import { RingViewCache } from "./view_cache.ts";
@@ -33,7 +33,7 @@ export class RingProducer extends RingSpace {
   }
 
   /** Frames are encoded here: in the ring itself where there is a place, else in the heap. Always the same object. */
-  get writer(): Writer {
+  get writer(): GrowableBuffer {
     return this.ringWriter;
   }
 
@@ -101,8 +101,8 @@ export class RingProducer extends RingSpace {
     this.waits = true;
     Atomics.store(this.words, Word.producerWaits, 1);
     // After the wish, never before it: the consumer looks for the wish after it made space.
-    this.look();
-    if (this.room() < this.spaceNeeded()) return true;
+    this.reloadHead();
+    if (this.freeSpace() < this.spaceNeeded()) return true;
     this.stopWaiting();
     return false;
   }
@@ -141,10 +141,10 @@ export class RingProducer extends RingSpace {
   private findPlace(): boolean {
     this.grow();
     if (this.enterRing()) return true;
-    this.look();
+    this.reloadHead();
     if (this.enterRing()) return true;
     const rest = this.rest();
-    if (rest < IN_PLACE_BYTES_MIN && this.views.floor(this.room() - rest, this.capacity) >= IN_PLACE_BYTES_MIN) {
+    if (rest < IN_PLACE_BYTES_MIN && this.views.floor(this.freeSpace() - rest, this.capacity) >= IN_PLACE_BYTES_MIN) {
       this.endLap(Marker.wrap);
       return this.enterRing();
     }
@@ -185,8 +185,8 @@ export class RingProducer extends RingSpace {
     while (writer.sent < writer.start) {
       this.grow();
       const wanted = this.pieceBytes();
-      if (this.room() < wanted) this.look();
-      const freeBytes = this.room();
+      if (this.freeSpace() < wanted) this.reloadHead();
+      const freeBytes = this.freeSpace();
       const rest = this.rest();
       if (freeBytes < this.spaceNeeded()) {
         this.wantCapacity(this.capacity * 2);

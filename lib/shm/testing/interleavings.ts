@@ -124,7 +124,7 @@ export class Interleavings {
 
   /** Lets one side make its next step. */
   private step(side: 0 | 1): Outcome {
-    const { all, doorbells: bells } = this;
+    const { all, doorbells } = this;
     const log = this.logs[side];
     const found = all.slice();
     const hash = Bun.hash(this.data);
@@ -150,8 +150,8 @@ export class Interleavings {
     try {
       this.perform = perform;
       run({
-        ring: () => void perform(() => ++bells[1 - side]!),
-        wait: () => void perform(() => (bells[side] > 0 ? bells[side]-- : undefined)),
+        ring: () => void perform(() => ++doorbells[1 - side]!),
+        wait: () => void perform(() => (doorbells[side] > 0 ? doorbells[side]-- : undefined)),
         until: (condition) => void perform(() => (condition() ? 1 : undefined)),
         mark: (...state) => {
           mark = { step: made, state: state.map(plainState).join(" ") };

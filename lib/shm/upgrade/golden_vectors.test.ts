@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Writer } from "../../base/mod.ts";
+import { GrowableBuffer } from "../../base/mod.ts";
 import { HEADER_BYTES } from "../../net/wire/mod.ts";
 import { ClientUpgrade, ServerUpgrade, type UpgradeAction, writeUpgrade } from "./mod.ts";
 
@@ -21,7 +21,7 @@ function golden(name: string): Uint8Array {
 /** The frame that the first of the actions sends. */
 function sent([action]: readonly UpgradeAction[]): string {
   if (action?.kind !== "send") throw new Error(`expected a message, found ${action?.kind}`);
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   writeUpgrade(writer, action.message);
   return writer.written().toHex();
 }

@@ -1,6 +1,6 @@
 import { decode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
-import { CellError, seededRandom, Writer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
 import { HEADER_BYTES, Kind, UPGRADE_BYTES_MAX } from "../../net/wire/mod.ts";
 import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../memory/layout.ts";
 import { readUpgrade, REASON_LENGTH_MAX, refusal, type UpgradeMessage, writeUpgrade } from "./upgrade_message.ts";
@@ -35,7 +35,7 @@ test("every message is read as it was written, also in the middle of other bytes
 });
 
 test("a message is a frame of kind 11 about no call, whose payload an independent decoder reads", () => {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   writer.append(Uint8Array.of(1, 2, 3));
   writeUpgrade(writer, RIGHT.challenge);
   const frame = writer.written().slice(3);

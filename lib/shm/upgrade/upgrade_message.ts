@@ -1,4 +1,4 @@
-import { assert, type Writer } from "../../base/mod.ts";
+import { assert, type GrowableBuffer } from "../../base/mod.ts";
 import { type Codec, unknownCodec } from "../../schema/mod.ts";
 import type { SharedMemoryHandle } from "../../host/sys/mod.ts";
 import { beginFrame, endFrame, HEADER_BYTES, Kind, UPGRADE_BYTES_MAX } from "../../net/wire/mod.ts";
@@ -63,7 +63,7 @@ export type UpgradeMessage =
 let sharedCodec: Codec | undefined;
 
 /** Appends a whole upgrade frame. */
-export function writeUpgrade(writer: Writer, message: UpgradeMessage): void {
+export function writeUpgrade(writer: GrowableBuffer, message: UpgradeMessage): void {
   const start = beginFrame(writer, Kind.upgrade, 0, 0, 0, 0, 0);
   codec().encode(message, writer);
   endFrame(writer, start);

@@ -1,5 +1,5 @@
 /** Everything that reads what a peer wrote, each with a message that it reads. */
-import { CellError, seededRandom, Writer } from "../../../lib/base/mod.ts";
+import { CellError, GrowableBuffer, seededRandom } from "../../../lib/base/mod.ts";
 import { CANARY } from "./arena.ts";
 import { readError, writeError } from "../../../lib/rpc/protocol/error_payload.ts";
 import { compileCodec, type Definitions, randomValue, type Type, unknownCodec } from "../../../lib/schema/mod.ts";
@@ -51,7 +51,7 @@ export interface Decoder {
   /** Throws for a value that the message's type does not have. */
   check(value: unknown): void;
   /** Writes the message. */
-  write(writer: Writer): void;
+  write(writer: GrowableBuffer): void;
 }
 
 /** Types drawn at random, beside those that are written down here. */
@@ -114,7 +114,7 @@ const NODE: Definitions = definitions({ Node: object({ value: number, children: 
 
 function codecDecoder(name: string, type: Type, types: Definitions, value: unknown): Decoder {
   const codec = compileCodec(type, types, "value");
-  const checked = new Writer();
+  const checked = new GrowableBuffer();
   return {
     name,
     ...written((writer) => codec.encode(value, writer)),
@@ -180,7 +180,7 @@ const NO_FRAME: Frame = {
 };
 const ANYTHING = unknownCodec("payload");
 
-function writeFrames(writer: Writer): void {
+function writeFrames(writer: GrowableBuffer): void {
   for (const text of ["one", "a longer payload, so that a frame lies in two pieces", ""]) {
     const start = beginFrame(writer, Kind.item, Flag.last, 1, 2, 3, 4);
     ANYTHING.encode(text, writer);
@@ -212,8 +212,8 @@ function readFrames(bytes: Uint8Array, start: number, end: number): number {
   return taken;
 }
 
-function written(write: (writer: Writer) => void): Pick<Decoder, "message" | "write"> {
-  const writer = new Writer();
+function written(write: (writer: GrowableBuffer) => void): Pick<Decoder, "message" | "write"> {
+  const writer = new GrowableBuffer();
   write(writer);
   return { message: writer.written().slice(), write };
 }

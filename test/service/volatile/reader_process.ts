@@ -3,7 +3,7 @@
  * where its memory is, and on a second one, after at least so many changes, how it went.
  */
 import { isDeepStrictEqual } from "node:util";
-import { Writer } from "../../../lib/base/mod.ts";
+import { GrowableBuffer } from "../../../lib/base/mod.ts";
 import { createSharedMemory } from "../../../lib/host/sys/mod.ts";
 import {
   Arena,
@@ -31,7 +31,7 @@ const { bytes, words } = arena;
 const decoders = makeDecoders(seed);
 decoders.forEach(({ message }, turn) => arena.putHonest(turn, message));
 const honest = decoders.map(({ message, decode }) => decode(message.slice(), 0, message.length));
-const writer = new Writer(0);
+const writer = new GrowableBuffer(0);
 writer.bytes = bytes.subarray(WRITTEN_OFFSET, WRITTEN_OFFSET + WRITTEN_BYTES);
 writer.view = new DataView(memory.buffer, WRITTEN_OFFSET, WRITTEN_BYTES);
 const outcomes = { value: 0, changed: 0, refused: 0 };

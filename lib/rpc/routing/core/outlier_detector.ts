@@ -39,14 +39,14 @@ export class OutlierDetector<T extends TrackedInstance> {
   /** The outliers that may be ejected now, those that fail first. */
   find(instances: readonly T[]): Outlier<T>[] {
     const closed = instances.filter(({ breaker }) => breaker.state === "closed");
-    const room = Math.floor(instances.length * EJECTED_SHARE_MAX) - (instances.length - closed.length);
+    const ejectionsLeft = Math.floor(instances.length * EJECTED_SHARE_MAX) - (instances.length - closed.length);
     const failing = this.#failing(closed);
     const slow = [...Map.groupBy(closed, ({ distance }) => distance).values()].flatMap((peers) => this.#slow(peers));
     return [
       ...failing.map((instance): Outlier<T> => ({ instance, reason: "low success rate" })),
       ...slow.filter((instance) => !failing.includes(instance))
         .map((instance): Outlier<T> => ({ instance, reason: "high latency" })),
-    ].slice(0, Math.max(0, room));
+    ].slice(0, Math.max(0, ejectionsLeft));
   }
 
   #failing(instances: readonly T[]): T[] {

@@ -1,5 +1,5 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
-import { Writer } from "../../../base/mod.ts";
+import { GrowableBuffer } from "../../../base/mod.ts";
 import { compileMethod } from "../../codec/mod.ts";
 import type { Type } from "../../types/schema.ts";
 import { typeLine } from "../../types/type_text.ts";
@@ -154,7 +154,7 @@ test("an error in a package's types is sent as its data", async () => {
     properties: { last: { type: { properties: { name: text, message: text } } } },
   });
   const failed = { data: null, error: Object.assign(new TypeError("no"), { status: 5 }) };
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   const { result } = compileMethod(schema, "f");
   result.encode(failed, writer);
   expect(result.decode(writer.bytes, 0, writer.length)).toEqual({

@@ -1,4 +1,4 @@
-import { Writer } from "../../../base/mod.ts";
+import { GrowableBuffer } from "../../../base/mod.ts";
 import { unknownCodec } from "../../../schema/mod.ts";
 import { HEADER_BYTES } from "../../../net/wire/mod.ts";
 import { RING_BYTES_INITIAL } from "../../memory/layout.ts";
@@ -49,14 +49,14 @@ export function server(options: Partial<ConstructorParameters<typeof ServerUpgra
 
 /** The payload of a message as it travels. */
 export function payloadOf(message: UpgradeMessage): Uint8Array {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   writeUpgrade(writer, message);
   return writer.written().slice(HEADER_BYTES);
 }
 
 /** The payload of anything. */
 export function packed(value: unknown): Uint8Array {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   unknownCodec("test").encode(value, writer);
   return writer.written().slice();
 }

@@ -1,4 +1,4 @@
-import { ByteReader, MalformedError, MIB, Writer } from "../../../base/mod.ts";
+import { ByteReader, GrowableBuffer, MalformedError, MIB } from "../../../base/mod.ts";
 import { readAnswer } from "../codec/answer_codec.ts";
 import { BLOCK_HEADER_BYTES, checksumOf, FORM, GIVEN, RECORDS } from "./checkpoint_block.ts";
 import type { Entry } from "../key_entry.ts";
@@ -19,7 +19,7 @@ const BLOCK_BYTES_MAX = 32 * MIB;
 
 /** Makes a store from a checkpoint that comes piece by piece, cut anywhere. Throws `MalformedError` at a damaged one. */
 export class CheckpointLoader {
-  readonly #rest = new Writer();
+  readonly #rest = new GrowableBuffer();
   #state: State | undefined;
   #hasForm = false;
   #count = 0;

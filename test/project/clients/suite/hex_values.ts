@@ -1,11 +1,11 @@
-import { seededRandom, Writer } from "../../../../lib/base/mod.ts";
+import { GrowableBuffer, seededRandom } from "../../../../lib/base/mod.ts";
 import { compileCodec, type Definitions, randomValue, type Type } from "../../../../lib/schema/mod.ts";
 
 const UNKNOWN: Type = { kind: "unknown" };
 
 /** A value as MessagePack in hex, written by the server's own codec. */
 export function hex(value: unknown, type: Type = UNKNOWN, types: Definitions = {}): string {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   compileCodec(type, types, "value").encode(value, writer);
   return writer.bytes.subarray(0, writer.length).toHex();
 }

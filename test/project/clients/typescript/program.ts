@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
-import { type CellError, Writer } from "../../../../lib/base/mod.ts";
+import { type CellError, GrowableBuffer } from "../../../../lib/base/mod.ts";
 import { type Codec, compileCodec, type Schema, type Type, unknownCodec } from "../../../../lib/schema/mod.ts";
 
 /** What the driver tells of each client: `methods` are pairs of the name on the wire and the identifier. */
@@ -43,7 +43,7 @@ function codecOf(type: Type): Codec {
 }
 
 function toHex(codec: Codec, value: unknown): string {
-  const writer = new Writer();
+  const writer = new GrowableBuffer();
   codec.encode(value, writer);
   return Buffer.from(writer.written()).toString("hex");
 }
