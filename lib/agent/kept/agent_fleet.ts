@@ -4,7 +4,7 @@ import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { type Cluster, ClusterService } from "../../cluster/mod.ts";
 import { Fleet, FleetEditor, FleetService } from "../../cluster/fleet/mod.ts";
 import { type NodeSettings, recordsFile, takeoversFile } from "../../host/home/mod.ts";
-import { Tenures } from "../../cluster/fleet/exactly_one/mod.ts";
+import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { FleetArtifacts } from "./fleet_artifacts.ts";
 import { DeployChecks } from "./deploy_checks.ts";
@@ -40,7 +40,7 @@ export function heldBackOf(services: readonly StoredService[], running: readonly
 export class AgentFleet {
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
-  readonly leases: Tenures;
+  readonly leases: LeaseManager;
   /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
   readonly parts: readonly object[];
   readonly #takeovers: TakeoverStore;
@@ -55,7 +55,7 @@ export class AgentFleet {
       obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.artifacts.obtain(...args),
       retain: (...args: Parameters<FleetArtifacts["retain"]>) => this.artifacts.retain(...args),
     };
-    const leases = this.leases = new Tenures({
+    const leases = this.leases = new LeaseManager({
       node: () => cluster.name,
       onChange: (name) => this.fleet.requestReconcile(name),
       log,
@@ -71,7 +71,7 @@ export class AgentFleet {
       cluster,
       settings,
       host,
-      cargo: artifacts,
+      artifacts,
       leases,
       sealKey,
       onDesiredState: onWishes,
@@ -79,7 +79,7 @@ export class AgentFleet {
     });
     scaled.join(new ClusterScope(fleet, deployed));
     const deploys = new DeployChecks(local, cluster);
-    const editor = this.editor = new FleetEditor({ fleet, deploys, cargo: artifacts, leases });
+    const editor = this.editor = new FleetEditor({ fleet, deploys, artifacts, leases });
     const service = new FleetService({
       fleet,
       editor,
@@ -99,7 +99,7 @@ export class AgentFleet {
     const routing = new RequestRouter({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
     this.parts = [scaling, routing, service, new SecretsService(this)];
     local.sparedPackages = () =>
-      fleet.shipments()?.map((one) => one.package).concat(takeovers.releases().map((one) => one.package));
+      fleet.releaseArtifacts()?.map((one) => one.package).concat(takeovers.releases().map((one) => one.package));
   }
 
   /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */
@@ -111,7 +111,7 @@ export class AgentFleet {
         this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
       current: (service) => this.fleet.current(service),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
-      keeps: (sha256) => this.fleet.shipments()?.some((release) => release.package === sha256) === true,
+      keeps: (sha256) => this.fleet.releaseArtifacts()?.some((release) => release.package === sha256) === true,
       failedFirstOf: (service) => {
         const plan = this.fleet.session?.changes.current(service);
         return plan?.releases.length === 0 ? plan.code.id : undefined;
@@ -138,7 +138,7 @@ export class AgentFleet {
 
   /** To be called when the cluster has looked whether its network is on. */
   async begin(): Promise<void> {
-    const isUnread = this.fleet.shipments() === undefined;
+    const isUnread = this.fleet.releaseArtifacts() === undefined;
     await this.fleet.begin();
     if (isUnread && !this.options.local.isEnding) this.options.local.prune();
   }

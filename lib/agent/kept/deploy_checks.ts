@@ -1,7 +1,7 @@
 import { CANARY_VARIABLE, INSTALLED_VARIABLE, type KeepRequest, SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError, counted } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import type { DeploySeam, Release, RuleCheck } from "../../cluster/fleet/mod.ts";
+import type { DeployPort, Release, RuleCheck } from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import { packageSchema, roleOf } from "../../project/package/mod.ts";
 import { compareSchemas, parseSchema } from "../../schema/mod.ts";
@@ -11,7 +11,7 @@ import { hasData } from "./order_executor.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 
 /** Checks a deploy to the cluster as one to this node is checked. */
-export class DeployChecks implements DeploySeam {
+export class DeployChecks implements DeployPort {
   constructor(private readonly local: LocalServices, private readonly cluster: Cluster) {}
 
   async inspect(request: KeepRequest): Promise<string> {
@@ -67,7 +67,7 @@ export class DeployChecks implements DeploySeam {
     return env;
   }
 
-  sealedOf(service: string): ReturnType<DeploySeam["sealedOf"]> {
+  sealedOf(service: string): ReturnType<DeployPort["sealedOf"]> {
     const release = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
     const settings = release?.env[SEALED_VARIABLE];
     return settings === undefined ? undefined : { settings, isMarked: markOf(release) !== undefined };

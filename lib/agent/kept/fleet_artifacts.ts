@@ -1,16 +1,16 @@
 import { SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { type Labels, toCellError, unmetCondition } from "../../base/mod.ts";
 import {
-  Cargo,
-  type CargoCluster,
-  HOLDERS,
-  HOME_PACKAGES,
+  ArtifactManager,
+  type ClusterPort,
+  HOME_PACKAGE_STORE,
   type Reader,
   SealKey,
   type SettingsChange,
+  SOURCE_COUNT,
   type Spread,
 } from "../../cluster/fleet/artifacts/mod.ts";
-import type { CargoSeam, Prepared, Release, Shipment } from "../../cluster/fleet/mod.ts";
+import type { ArtifactsPort, PreparedSettings, Release, ReleaseArtifacts } from "../../cluster/fleet/mod.ts";
 import { keysDirectory, sealedFolder } from "../../host/home/mod.ts";
 
 /** A warning gives the reasons of so many nodes. */
@@ -24,18 +24,18 @@ export interface ArtifactNode extends Reader {
 }
 
 /** The cluster, as `FleetArtifacts` needs it. */
-export interface FleetArtifactsOptions extends Omit<CargoCluster, "self" | "others" | "readersOf"> {
+export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "others" | "readersOf"> {
   self(): { readonly id: string; readonly name: string };
   /** With this node. */
   nodes(): readonly ArtifactNode[];
   /** The release that runs, or is being rolled out. */
-  current(service: string): Shipment | undefined;
+  current(service: string): ReleaseArtifacts | undefined;
 }
 
 /** Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which moves and seals. */
-export class FleetArtifacts implements CargoSeam {
+export class FleetArtifacts implements ArtifactsPort {
   readonly key = SealKey.load(keysDirectory());
-  readonly manager: Cargo;
+  readonly manager: ArtifactManager;
 
   constructor(private readonly options: FleetArtifactsOptions) {
     const { self, nodes, current } = options;
@@ -48,17 +48,28 @@ export class FleetArtifacts implements CargoSeam {
         return release === undefined ? [] : this.#readersOf(release);
       },
     };
-    this.manager = new Cargo({ around: dependencies, packages: HOME_PACKAGES, folder: sealedFolder(), key: this.key });
+    this.manager = new ArtifactManager({
+      cluster: dependencies,
+      packages: HOME_PACKAGE_STORE,
+      folder: sealedFolder(),
+      key: this.key,
+    });
   }
 
-  prepare(release: Shipment, { env, current }: Parameters<CargoSeam["prepare"]>[1]): Promise<Prepared> {
-    if (current === undefined) return this.change(release, { env, before: undefined, heirOf: release });
+  prepare(
+    release: ReleaseArtifacts,
+    { env, current }: Parameters<ArtifactsPort["prepare"]>[1],
+  ): Promise<PreparedSettings> {
+    if (current === undefined) return this.change(release, { env, before: undefined, inheritFrom: release });
     const envOf = release.settings === current.settings ? undefined : release;
     return this.change(release, { env, envOf, before: { ...release, settings: current.settings } });
   }
 
   /** Seals a change of a release's settings, and has three nodes hold the result. */
-  async change(release: Shipment, change: Omit<SettingsChange, "service" | "readers">): Promise<Prepared> {
+  async change(
+    release: ReleaseArtifacts,
+    change: Omit<SettingsChange, "service" | "readers">,
+  ): Promise<PreparedSettings> {
     const { service } = release;
     const settings = await this.manager.settings.seal({ ...change, service, readers: this.#readersOf(release) });
     const spread = await this.manager.spread({ ...release, settings });
@@ -84,12 +95,12 @@ export class FleetArtifacts implements CargoSeam {
     }
   }
 
-  async obtain(release: Shipment): Promise<Readonly<Record<string, string>>> {
+  async obtain(release: ReleaseArtifacts): Promise<Readonly<Record<string, string>>> {
     await this.manager.obtain(release);
     return release.settings === undefined ? {} : { [SEALED_VARIABLE]: release.settings };
   }
 
-  retain(releases: readonly Shipment[]): void {
+  retain(releases: readonly ReleaseArtifacts[]): void {
     this.manager.retain(releases.map((release) => {
       const current = this.options.current(release.service);
       return {
@@ -99,20 +110,20 @@ export class FleetArtifacts implements CargoSeam {
     }));
   }
 
-  #readersOf({ where }: Shipment): ArtifactNode[] {
+  #readersOf({ where }: ReleaseArtifacts): ArtifactNode[] {
     return this.options.nodes().filter(({ labels }) => unmetCondition(where, labels) === undefined);
   }
 }
 
 /** A warning if fewer nodes hold a package than could in a cluster of this size, with the reason of each other node. */
-function shortageOf(service: string, { holders, refusals }: Spread, nodes: readonly ArtifactNode[]): string[] {
-  const wanted = Math.min(HOLDERS, nodes.length);
-  if (holders.length >= wanted) return [];
+function shortageOf(service: string, { sources, refusals }: Spread, nodes: readonly ArtifactNode[]): string[] {
+  const wanted = Math.min(SOURCE_COUNT, nodes.length);
+  if (sources.length >= wanted) return [];
   const reasons = [
     ...refusals.map(({ node, reason }) => `${node}: ${reason}`),
     ...nodes.filter(({ isLive }) => !isLive).map(({ name }) => `${name} is off`),
   ];
-  const headline = `${service}: its package is on ${holders.length} of ${wanted} nodes. ` +
-    `Without ${holders.join(" and ")}, no other node can start it`;
+  const headline = `${service}: its package is on ${sources.length} of ${wanted} nodes. ` +
+    `Without ${sources.join(" and ")}, no other node can start it`;
   return [[headline, ...reasons.slice(0, REASONS_MAX)].join("\n  ")];
 }

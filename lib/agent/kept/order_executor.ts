@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { KEPT_VARIABLE, LEASED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { MINUTE, toCellError } from "../../base/mod.ts";
 import {
-  type CargoSeam,
+  type ArtifactsPort,
   type Ending,
   type LocalState,
   NO_VERSION,
@@ -26,7 +26,7 @@ const PRUNE_AFTER_MS = 1 * MINUTE;
 /** The dependencies of `OrderExecutor`. */
 export interface OrderExecutorOptions {
   readonly local: LocalServices;
-  readonly artifacts: CargoSeam;
+  readonly artifacts: ArtifactsPort;
   readonly takeovers: TakeoverStore;
   /** Services that the supervisor has not been told of since this agent began. */
   readonly heldBack: Set<string>;

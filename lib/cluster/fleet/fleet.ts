@@ -15,7 +15,7 @@ import {
 } from "./core/mod.ts";
 import { FleetSession, type SessionOptions } from "./fleet_session.ts";
 import { localNodeSpec } from "./local_node_spec.ts";
-import type { CargoSeam, LeaseSeam, Shipment } from "./seams.ts";
+import type { ArtifactsPort, LeasePort, ReleaseArtifacts } from "./agent_ports.ts";
 
 /** Members and instances change in bursts, and are looked at once for each. */
 const BURST_MS = 20 * MS;
@@ -27,8 +27,8 @@ export interface FleetOptions {
   readonly cluster: Cluster;
   readonly settings: NodeSettings;
   readonly host: SupervisorPort & { heldBack(): string[]; disown(): void };
-  readonly cargo: CargoSeam;
-  readonly leases: LeaseSeam;
+  readonly artifacts: ArtifactsPort;
+  readonly leases: LeasePort;
   /** This node's X25519 public key. */
   sealKey(): Uint8Array;
   /** The code or size of a service has changed; without a name, that of any service may have. */
@@ -58,7 +58,7 @@ export class Fleet implements FleetListener {
   #failure: CellError | undefined;
   #revoked = 0;
   #isRetained = false;
-  /** The membership that `cargo` has heard of. */
+  /** The membership that `manager` has heard of. */
   #membership: unknown;
   /** The services that `onDesiredState` has yet to hear of; undefined for all. */
   #changed: Set<string> | undefined;
@@ -168,14 +168,14 @@ export class Fleet implements FleetListener {
   }
 
   /** The newest release of a service whose records this node obeys. */
-  current(service: string): Shipment | undefined {
-    return shipmentsOf(this.desiredState(service))[0];
+  current(service: string): ReleaseArtifacts | undefined {
+    return releaseArtifactsOf(this.desiredState(service))[0];
   }
 
   /** All remembered releases whose records this node obeys; undefined until the records are read. */
-  shipments(): Shipment[] | undefined {
+  releaseArtifacts(): ReleaseArtifacts[] | undefined {
     if (this.#session === undefined) return existsSync(this.options.path) ? undefined : [];
-    return this.#session.core.names().flatMap((service) => shipmentsOf(this.desiredState(service)));
+    return this.#session.core.names().flatMap((service) => releaseArtifactsOf(this.desiredState(service)));
   }
 
   /** Tells all nodes something about a service on this one, unreliably. Empty bytes take it back. */
@@ -271,7 +271,7 @@ export class Fleet implements FleetListener {
       core !== undefined && !core.spreader.isListening && (!this.#isRetained || this.#membership !== core.membership)
     ) {
       [this.#isRetained, this.#membership] = [true, core.membership];
-      this.options.cargo.retain(this.shipments()!);
+      this.options.artifacts.retain(this.releaseArtifacts()!);
     }
     if (core?.spreader.isListening === false) {
       const changed = this.#changed ?? [undefined];
@@ -282,7 +282,7 @@ export class Fleet implements FleetListener {
   }
 }
 
-function shipmentsOf(desiredState: DesiredState | undefined): Shipment[] {
+function releaseArtifactsOf(desiredState: DesiredState | undefined): ReleaseArtifacts[] {
   if (desiredState === undefined) return [];
   const { service, code: { releases, phase }, size: { where } } = desiredState;
   return releases.map(({ package: sha256, settings }, index) => (

@@ -6,7 +6,7 @@ import type { FleetSession } from "./fleet_session.ts";
 import { assertReplicas, sizingOf, withinBounds } from "./keep_request_validation.ts";
 import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./scaling_policy.ts";
 import { readRepair } from "./read_repair.ts";
-import type { CargoSeam, DeploySeam, LeaseSeam, Prepared, Shipment } from "./seams.ts";
+import type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_ports.ts";
 import { inheritedSettings, TRIAL_WAIT_MS_MAX, waitForSecretsRollout } from "./secret_safety_checks.ts";
 
 /** How long old and new run side by side on each node where nobody says. */
@@ -15,9 +15,9 @@ const OBSERVE_MS_DEFAULT = 2 * SECOND;
 /** The dependencies of a `FleetEditor`. */
 export interface EditorOptions {
   readonly fleet: Fleet;
-  readonly deploys: DeploySeam;
-  readonly cargo: CargoSeam;
-  readonly leases: LeaseSeam;
+  readonly deploys: DeployPort;
+  readonly artifacts: ArtifactsPort;
+  readonly leases: LeasePort;
 }
 
 /**
@@ -32,13 +32,13 @@ export class FleetEditor {
   /** See `FleetApi.keep`. */
   async keep(request: KeepRequest): Promise<KeepAnswer> {
     const { service, package: sha256 } = request;
-    const { fleet, deploys, cargo, leases } = this.options;
+    const { fleet, deploys, artifacts, leases } = this.options;
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     const species = await deploys.inspect(request);
     const check = await deploys.ruleCheck(service, sha256);
     return await this.#serialized(service, async (session) => {
       const { changes, core } = session;
-      const warnings = await waitForSecretsRollout(fleet, cargo, service, untilMs);
+      const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
       const before = changes.current(service);
       const asked = sizingOf(request, before?.size.keep);
       const sizingNow = () =>
@@ -56,9 +56,9 @@ export class FleetEditor {
       if (!request.force && !isDown) await deploys.assertCompatible(request, current);
       const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
       const continued = current === undefined ? inheritedSettings(session, deploys, request) : current.settings;
-      const shipment = { service, package: sha256, settings: continued, where: sizing.where };
-      const { settings, warnings: ofCargo } = await cargo.prepare(shipment, { env, current });
-      warnings.push(...ofCargo);
+      const release = { service, package: sha256, settings: continued, where: sizing.where };
+      const { settings, warnings: ofArtifacts } = await artifacts.prepare(release, { env, current });
+      warnings.push(...ofArtifacts);
       this.#assertStill(session, service, current);
       const code = core.records.table.get("code", service);
       if (current?.package === sha256 && current.settings === settings && core.records.canTravel(code!)) {
@@ -72,7 +72,7 @@ export class FleetEditor {
         request.observeMs ?? OBSERVE_MS_DEFAULT,
       );
       await session.commit(service, changes.publish(service, sizingNow(), next));
-      if (current === undefined) cargo.endWaiting(service, next.id);
+      if (current === undefined) artifacts.endWaiting(service, next.id);
       return answerOf(service, next.releases[0]!, current === undefined ? "created" : "swapping", warnings);
     });
   }
@@ -84,8 +84,8 @@ export class FleetEditor {
       const { releases: [current], size: { where }, trial } = changes.require(service);
       const earlier = changes.earlier(service, to);
       if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
-      const shipment = { service, package: earlier.package, settings: earlier.settings, where };
-      const { settings, warnings } = await this.options.cargo.prepare(shipment, { env: undefined, current });
+      const release = { service, package: earlier.package, settings: earlier.settings, where };
+      const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
       this.#assertStill(session, service, current);
       return await commitRelease(session, service, changes.rollback(service, earlier, settings), warnings);
     });
@@ -97,19 +97,19 @@ export class FleetEditor {
    */
   amend(
     service: string,
-    seal: (current: Shipment) => Promise<Prepared>,
+    seal: (current: ReleaseArtifacts) => Promise<PreparedSettings>,
     setAside: () => Promise<void>,
   ): Promise<KeepAnswer | null> {
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     return this.#serialized(service, async (session) => {
       const { changes, core } = session;
-      const warnings = await waitForSecretsRollout(this.options.fleet, this.options.cargo, service, untilMs);
+      const warnings = await waitForSecretsRollout(this.options.fleet, this.options.artifacts, service, untilMs);
       if (core.plan(service)?.releases[0] === undefined) return await setAside().then(() => null);
       const { releases, size } = changes.require(service);
       const current = releases[0]!;
       changes.assertPlaceable(service, size);
-      const { settings, warnings: ofCargo } = await seal({ ...current, service, where: size.where });
-      warnings.push(...ofCargo);
+      const { settings, warnings: ofArtifacts } = await seal({ ...current, service, where: size.where });
+      warnings.push(...ofArtifacts);
       this.#assertStill(session, service, current);
       if (settings === current.settings) return answerOf(service, current, "unchanged", warnings);
       const code = changes.release(service, { ...current, settings }, OBSERVE_MS_DEFAULT, current.number);
@@ -149,7 +149,7 @@ export class FleetEditor {
   remove(service: string): Promise<void> {
     return this.#serialized(service, async (session) => {
       await session.commit(service, session.changes.remove(service));
-      this.options.cargo.endWaiting(service);
+      this.options.artifacts.endWaiting(service);
     });
   }
 

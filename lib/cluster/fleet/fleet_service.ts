@@ -15,7 +15,7 @@ import { currentCall } from "../../rpc/mod.ts";
 import type { FleetCore, MemberNode } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetEditor } from "./fleet_editor.ts";
-import type { DeploySeam } from "./seams.ts";
+import type { DeployPort } from "./agent_ports.ts";
 
 /** A stream polls again after this time at the latest: silence and lost nodes are a matter of time. */
 const POLL_MS_MAX = 500 * MS;
@@ -26,7 +26,7 @@ const SERVICES_PER_SLICE = 20;
 export interface FleetServiceOptions {
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
-  readonly deploys: DeploySeam;
+  readonly deploys: DeployPort;
   members(): Promise<Member[]>;
   /** See `FleetApi.keptFailure`. */
   failureText(service: string, reason: string): string | undefined;

@@ -25,7 +25,7 @@
  * - Nodes that can reach each other come to the same records, and then to exactly the planned instances.
  *
  * **The parts.** `core/` decides, without I/O. `Fleet` connects it to the network and the disk, `FleetEditor` makes changes,
- * and `FleetService` answers the agent's methods. Packages, secrets, leases and processes stand behind `seams.ts`.
+ * and `FleetService` answers the agent's methods. Packages, secrets, leases and processes stand behind `agent_ports.ts`.
  */
 export {
   type Candidate,
@@ -43,5 +43,5 @@ export { Fleet } from "./fleet.ts";
 export { FleetEditor } from "./fleet_editor.ts";
 export { FleetService } from "./fleet_service.ts";
 export type { RuleCheck } from "./scaling_policy.ts";
-export type { CargoSeam, DeploySeam, Prepared, Shipment } from "./seams.ts";
+export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_ports.ts";
 export { sha256OfText } from "./sha256_of_text.ts";

@@ -4,7 +4,7 @@ import { CellError, MS, SECOND } from "../../base/mod.ts";
 import { obeys } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./fleet_session.ts";
-import type { CargoSeam, DeploySeam } from "./seams.ts";
+import type { ArtifactsPort, DeployPort } from "./agent_ports.ts";
 
 /** A new release waits this long for changes of secrets, counted from its call, which has 30 s. */
 export const TRIAL_WAIT_MS_MAX = 20 * SECOND;
@@ -18,12 +18,12 @@ const POLL_MS_MAX = 500 * MS;
  */
 export async function waitForSecretsRollout(
   fleet: Fleet,
-  cargo: CargoSeam,
+  artifacts: ArtifactsPort,
   service: string,
   untilMs: number,
 ): Promise<string[]> {
   const { trial, releases: [, fallback] = [] } = fleet.plan(service) ?? {};
-  if (trial === undefined || !await cargo.changesSecrets(service, trial, fallback)) return [];
+  if (trial === undefined || !await artifacts.changesSecrets(service, trial, fallback)) return [];
   const change = `release ${trial.number}, which changes its secrets,`;
   for (;;) {
     const plan = fleet.session?.changes.current(service);
@@ -45,7 +45,7 @@ export async function waitForSecretsRollout(
  */
 export function inheritedSettings(
   { core }: FleetSession,
-  deploys: DeploySeam,
+  deploys: DeployPort,
   { service, where }: KeepRequest,
 ): string | undefined {
   const sealed = deploys.sealedOf(service);

@@ -111,11 +111,11 @@ export class PeerService implements PeerApi {
 
   async *keptPackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
     assertAgent("keptPackage");
-    yield* this.#cargo().lendPackage(sha256);
+    yield* this.#cargo().servePackage(sha256);
   }
 
   sealedFile(id: string): Promise<Uint8Array> {
-    return Promise.resolve(this.#cargo().lendFile(id, assertAgent("sealedFile")));
+    return Promise.resolve(this.#cargo().serveFile(id, assertAgent("sealedFile")));
   }
 
   async *lend(item: string): AsyncGenerator<Uint8Array, void, void> {

@@ -20,8 +20,8 @@ export interface CargoPeer {
 /** Answers `CargoPeer`. `caller` is the id of the node that asks. */
 export interface CargoHost {
   hold(load: { service: string; package: string; settings?: string | undefined }, caller: string): Promise<void>;
-  lendPackage(sha256: string): AsyncGenerator<Uint8Array, void, void>;
-  lendFile(id: string, caller: string): Uint8Array;
+  servePackage(sha256: string): AsyncGenerator<Uint8Array, void, void>;
+  serveFile(id: string, caller: string): Uint8Array;
 }
 
 /** The methods of `CargoPeer`, for `PEER_SCHEMA`. */

@@ -1,29 +1,29 @@
 import { CellError, toCellError } from "../../../base/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
-import type { Box, Reader } from "./box.ts";
-import type { BoxList } from "./box_list.ts";
-import { holderOrder } from "./holder_order.ts";
+import type { Envelope, Reader } from "./envelope.ts";
+import type { EnvelopeList } from "./envelope_list.ts";
+import { rankSources } from "./source_ranking.ts";
 import type { SealKey } from "./seal_key.ts";
-import { asBox, asList, type Shelf } from "./shelf.ts";
-import type { CargoCluster, Load, PackageStore } from "./cargo_cluster.ts";
+import { asEnvelope, asList, type EnvelopeStore } from "./envelope_store.ts";
+import type { ArtifactSet, ClusterPort, PackageStore } from "./cluster_port.ts";
 
 /** An error names so many of the nodes that did not answer. */
 const NAMED_MAX = 3;
 
-/** Gets packages, lists and boxes by their hashes: from this node's disk, else from one node after the other. */
+/** Gets packages, lists and envelopes by their hashes: from this node's disk, else from one node after the other. */
 export class Fetcher {
   readonly #arriving = new Map<string, Promise<void>>();
 
   constructor(
-    private readonly around: CargoCluster,
+    private readonly cluster: ClusterPort,
     private readonly packages: PackageStore,
-    private readonly shelf: Shelf,
+    private readonly store: EnvelopeStore,
     private readonly key: SealKey,
   ) {}
 
-  /** The nodes that are asked for the parts of a load: `first`, then its holders, then all the rest. */
-  sourcesOf(load: Load, first?: string): Reader[] {
-    return holderOrder(load.package, this.around.others()).sort((a, b) =>
+  /** The nodes that are asked for the parts of an artifact set: `first`, then its top-ranked sources, then all the rest. */
+  sourcesOf(artifacts: ArtifactSet, first?: string): Reader[] {
+    return rankSources(artifacts.package, this.cluster.others()).sort((a, b) =>
       Number(b.id === first) - Number(a.id === first)
     );
   }
@@ -40,60 +40,60 @@ export class Fetcher {
   }
 
   /** Throws as `package`, and INVALID_ARGUMENT for a list of another service. */
-  async list(service: string, id: string, sources: readonly Reader[]): Promise<BoxList> {
-    let list = this.shelf.list(id);
-    if (list !== undefined) this.shelf.touch(id);
+  async list(service: string, id: string, sources: readonly Reader[]): Promise<EnvelopeList> {
+    let list = this.store.list(id);
+    if (list !== undefined) this.store.touch(id);
     else {
       list = await this.#fromAny(
         `the settings of ${service}`,
         sources,
         async (node) => asList(await this.#file(node, id), id),
       );
-      this.shelf.putList(list);
+      this.store.putList(list);
     }
     if (list.service === service) return list;
     throw new CellError("INVALID_ARGUMENT", `fetching the settings of ${service}: they are those of ${list.service}`);
   }
 
-  /** A box, whether or not this node can open it. Throws as `package`. */
-  async box(service: string, id: string, sources: readonly Reader[]): Promise<Box> {
-    const box = this.shelf.box(id);
-    if (box === undefined) {
+  /** An envelope, whether or not this node can open it. Throws as `package`. */
+  async envelope(service: string, id: string, sources: readonly Reader[]): Promise<Envelope> {
+    const envelope = this.store.envelope(id);
+    if (envelope === undefined) {
       return await this.#fromAny(`the settings of ${service}`, sources, (node) => this.copyOf(node, id));
     }
-    this.shelf.touch(id);
-    return box;
+    this.store.touch(id);
+    return envelope;
   }
 
-  /** Asks the nodes until one has sealed a box for this one. Returns false if none did. */
-  async opensBox(box: Box, sources: readonly Reader[]): Promise<boolean> {
-    if (box.open(this.key) !== undefined) return true;
-    const readers = new Set(box.readers.map(({ id }) => id));
+  /** Asks the nodes until one has sealed an envelope for this one. Returns false if none did. */
+  async opensEnvelope(envelope: Envelope, sources: readonly Reader[]): Promise<boolean> {
+    if (envelope.open(this.key) !== undefined) return true;
+    const readers = new Set(envelope.readers.map(({ id }) => id));
     for (const { id } of sources.toSorted((a, b) => Number(readers.has(b.id)) - Number(readers.has(a.id)))) {
-      const copy = await this.copyOf(id, box.id).catch(unlessDiskIsFull);
+      const copy = await this.copyOf(id, envelope.id).catch(unlessDiskIsFull);
       if (copy?.open(this.key) !== undefined) return true;
     }
     return false;
   }
 
-  /** Adds the readers of another node's copy of a box to this node's, and returns that; undefined if the node has none. */
-  async copyOf(node: string, id: string): Promise<Box | undefined> {
-    const copy = asBox(await this.#file(node, id), id);
+  /** Adds the readers of another node's copy of an envelope to this node's, and returns that; undefined if the node has none. */
+  async copyOf(node: string, id: string): Promise<Envelope | undefined> {
+    const copy = asEnvelope(await this.#file(node, id), id);
     if (copy === undefined) return undefined;
-    const own = this.shelf.box(id);
-    if (own === undefined || own.merge(copy, this.key)) this.shelf.putBox(own ?? copy);
+    const own = this.store.envelope(id);
+    if (own === undefined || own.merge(copy, this.key)) this.store.putEnvelope(own ?? copy);
     return own ?? copy;
   }
 
   async #download(sha256: string, sources: readonly Reader[]): Promise<void> {
     await this.#fromAny(`the package ${sha256.slice(0, 12)}`, sources, async (node) => {
-      await this.packages.store(sha256, this.around.peer(node).keptPackage(sha256));
+      await this.packages.store(sha256, this.cluster.peer(node).keptPackage(sha256));
       return true;
     });
   }
 
   #file(node: string, id: string): Promise<Uint8Array> {
-    return this.around.peer(node).sealedFile(id);
+    return this.cluster.peer(node).sealedFile(id);
   }
 
   async #fromAny<T>(

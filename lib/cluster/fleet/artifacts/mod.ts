@@ -2,19 +2,20 @@
  * The parts of a kept service that do not fit into its record: its package, its variables and its secrets. A record has
  * 900 bytes and goes to every node. So it names hashes, and the bytes travel between the nodes that need them.
  *
- * **Three holders** (`cargo.ts`). Before a record is written, its writer and two more nodes have these parts on disk.
- * Every node ranks the nodes alike for a package (`holder_order.ts`), so a node knows whom to ask first, and when it
- * has to step in for a lost holder (`restocker.ts`). Every byte is checked against its hash, so no source has to be
+ * **Three sources** (`artifact_manager.ts`). Before a record is written, its writer and two more nodes have these parts on disk.
+ * Every node ranks the nodes alike for a package (`source_ranking.ts`), so a node knows whom to ask first, and when it
+ * has to step in for a lost source (`prefetcher.ts`). Every byte is checked against its hash, so no node has to be
  * trusted.
  *
- * **Boxes** (`box.ts`). The variables of a release are one box, and each secret is one. A box is a text under a random
- * AES-256-GCM key, and that key wrapped for each reader with X25519 (`seal_key.ts`). The record names the hash of a list of
- * boxes (`box_list.ts`). No hash covers a plaintext, so none confirms a guessed password. A writer replaces one box and copies
- * the ids of the others, so it need not be a reader.
+ * **Envelopes** (`envelope.ts`). The variables of a release are one envelope, and each secret is one. An envelope is a
+ * text under a random AES-256-GCM key, and that key wrapped for each reader with X25519 (`seal_key.ts`). The record
+ * names the hash of a list of envelopes (`envelope_list.ts`). No hash covers a plaintext, so none confirms a guessed
+ * password. A writer replaces one envelope and copies the ids of the others, so it need not be a reader.
  *
- * **Later readers.** The readers are outside of a box's hash. A node that the service's conditions allow asks for the box,
- * and any reader wraps the key for it. It asks as soon as it sees the record, not when it has to start: by then the readers
- * may be gone. Readers are never taken off the list, which is how `cell secret ls` knows what a removed node could read.
+ * **Later readers.** The readers are outside of an envelope's hash. A node that the service's conditions allow asks for
+ * the envelope, and any reader wraps the key for it. It asks as soon as it sees the record, not when it has to start:
+ * by then the readers may be gone. Readers are never taken off the list, which is how `cell secret ls` knows what a
+ * removed node could read.
  *
  * **Invariants.** A plaintext is in memory only. A key is wrapped only for the X25519 key in the signed record of a node that
  * the current conditions allow, and only if this node obeys the writers of those conditions. A later reader gets no secret
@@ -23,10 +24,10 @@
  * **Turned down** (docs/decisions/0067, 0068): one key for the whole cluster; secrets in the Raft store; every package on
  * every node.
  */
-export type { Reader } from "./box.ts";
-export { Cargo, type Spread } from "./cargo.ts";
-export { HOLDERS } from "./holder_order.ts";
-export { HOME_PACKAGES } from "./home_packages.ts";
+export type { Reader } from "./envelope.ts";
+export { ArtifactManager, type Spread } from "./artifact_manager.ts";
+export { SOURCE_COUNT } from "./source_ranking.ts";
+export { HOME_PACKAGE_STORE } from "./home_package_store.ts";
 export { SealKey } from "./seal_key.ts";
 export type { SettingsChange, Variables } from "./sealed_settings.ts";
-export type { CargoCluster, KeptLoad, Load } from "./cargo_cluster.ts";
+export type { ArtifactSet, ClusterPort, KeptArtifactSet } from "./cluster_port.ts";

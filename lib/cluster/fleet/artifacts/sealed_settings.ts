@@ -1,11 +1,17 @@
 import { CellError, didYouMean, KIB } from "../../../base/mod.ts";
 import { checkEnvironment } from "../../../project/package/mod.ts";
-import { Box, type Reader } from "./box.ts";
-import { boxesOf, type BoxList, type ListedSecret, SECRET_NAME_LENGTH_MAX, SECRETS_MAX } from "./box_list.ts";
+import { Envelope, type Reader } from "./envelope.ts";
+import {
+  type EnvelopeList,
+  envelopesOf,
+  type ListedSecret,
+  SECRET_NAME_LENGTH_MAX,
+  SECRETS_MAX,
+} from "./envelope_list.ts";
 import type { Fetcher } from "./fetcher.ts";
 import type { SealKey } from "./seal_key.ts";
-import type { Shelf } from "./shelf.ts";
-import type { CargoCluster, Load } from "./cargo_cluster.ts";
+import type { EnvelopeStore } from "./envelope_store.ts";
+import type { ArtifactSet, ClusterPort } from "./cluster_port.ts";
 
 /** All secrets of a service together, as they are sealed. Every instance has them in its environment. */
 export const SECRETS_BYTES_MAX = 256 * KIB;
@@ -17,37 +23,37 @@ export type Variables = { readonly [name: string]: string };
 export interface SettingsChange {
   readonly service: string;
   /** The current release; undefined for a new service, which gets the secrets that wait for it. */
-  readonly before: Load | undefined;
+  readonly before: ArtifactSet | undefined;
   /** Without `before`: the release that runs on this node and is taken over. Its variables and secrets go on. */
-  readonly heirOf?: Load | undefined;
+  readonly inheritFrom?: ArtifactSet | undefined;
   /** The nodes that new values are sealed for. */
   readonly readers: readonly Reader[];
   /** Replaces all variables. @default they stay */
   readonly env?: Variables | undefined;
   /** A rollback: the variables are those of this release again, and the secrets stay. */
-  readonly envOf?: Load | undefined;
+  readonly envOf?: ArtifactSet | undefined;
   /** Sets one secret, or removes it without a value. */
   readonly secret?: { readonly name: string; readonly value: string | undefined } | undefined;
 }
 
 /** A secret, and every node that is known to have been given its key. */
-export interface SecretReaders extends Omit<ListedSecret, "box"> {
+export interface SecretReaders extends Omit<ListedSecret, "envelope"> {
   readonly readers: readonly Reader[];
 }
 
 /** Makes and opens the settings of releases. A writer need not be able to read the values that it leaves as they are. */
 export class SealedSettings {
   constructor(
-    private readonly around: CargoCluster,
-    private readonly shelf: Shelf,
+    private readonly cluster: ClusterPort,
+    private readonly store: EnvelopeStore,
     private readonly key: SealKey,
     private readonly fetcher: Fetcher,
   ) {}
 
   /**
    * Stores the settings of a new release; returns their hash, undefined for none. Values that this node can read and that are
-   * the same as before keep their box, so a deploy that changes nothing is recognised. Throws INVALID_ARGUMENT, NOT_FOUND for
-   * the removal of an unknown secret, and UNAVAILABLE when no node has the settings before.
+   * the same as before keep their envelope, so a deploy that changes nothing is recognised. Throws INVALID_ARGUMENT,
+   * NOT_FOUND for the removal of an unknown secret, and UNAVAILABLE when no node has the settings before.
    */
   async seal(change: SettingsChange): Promise<string | undefined> {
     const { service, before, readers, env, envOf, secret } = change;
@@ -56,14 +62,14 @@ export class SealedSettings {
     if (envOf !== undefined) list = { ...list, env: (await this.#listOf(service, envOf)).env };
     if (env !== undefined) {
       const text = envText(env);
-      list = { ...list, env: text === "" ? undefined : await this.#boxFor(service, text, list.env, readers) };
+      list = { ...list, env: text === "" ? undefined : await this.#envelopeFor(service, text, list.env, readers) };
     }
     if (secret !== undefined) list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
     const sources = before === undefined ? [] : this.fetcher.sourcesOf(before);
-    const boxes = await Promise.all(boxesOf(list).map((id) => this.fetcher.box(service, id, sources)));
+    const envelopes = await Promise.all(envelopesOf(list).map((id) => this.fetcher.envelope(service, id, sources)));
     if (before !== undefined && secret !== undefined) this.dropWaiting(service);
-    assertRoom(service, boxes.filter(({ id }) => id !== list.env));
-    return boxes.length === 0 ? undefined : this.shelf.putList(list);
+    assertSecretsFit(service, envelopes.filter(({ id }) => id !== list.env));
+    return envelopes.length === 0 ? undefined : this.store.putList(list);
   }
 
   /**
@@ -71,86 +77,87 @@ export class SealedSettings {
    * deploy from here. Calls for one service must not overlap. Throws as `seal`.
    */
   async setWaiting(service: string, secret: NonNullable<SettingsChange["secret"]>): Promise<void> {
-    const settings = await this.seal({ service, before: undefined, readers: [this.around.self()], secret });
-    this.shelf.setWaiting(service, settings === undefined ? undefined : { settings });
+    const settings = await this.seal({ service, before: undefined, readers: [this.cluster.self()], secret });
+    this.store.setWaiting(service, settings === undefined ? undefined : { settings });
   }
 
   /** The waiting secrets have gone into a first release. They wait again only if that release fails. */
   takeWaiting(service: string, release: string): void {
-    const settings = this.shelf.waiting(service)?.settings;
-    if (settings !== undefined) this.shelf.setWaiting(service, { settings, takenBy: release });
+    const settings = this.store.waiting(service)?.settings;
+    if (settings !== undefined) this.store.setWaiting(service, { settings, takenBy: release });
   }
 
   dropWaiting(service: string): void {
-    this.shelf.setWaiting(service, undefined);
+    this.store.setWaiting(service, undefined);
   }
 
   /** Whether a release has other secrets than the one before it, if any. Throws UNAVAILABLE. */
-  async changesSecrets(load: Load, before: Load | undefined): Promise<boolean> {
-    const secretsOf = async (one: Load | undefined) =>
-      one && (await this.#listOf(one.service, one)).secrets.map(({ name, box }) => `${name} ${box}`).sort().join();
-    return load.settings !== before?.settings && await secretsOf(load) !== (await secretsOf(before) ?? "");
+  async changesSecrets(artifacts: ArtifactSet, before: ArtifactSet | undefined): Promise<boolean> {
+    const secretsOf = async (one: ArtifactSet | undefined) =>
+      one &&
+      (await this.#listOf(one.service, one)).secrets.map(({ name, envelope }) => `${name} ${envelope}`).sort().join();
+    return artifacts.settings !== before?.settings && await secretsOf(artifacts) !== (await secretsOf(before) ?? "");
   }
 
   /** The variables and secrets of a release, from this node's disk. Throws FAILED_PRECONDITION unless it can open them all. */
   open(service: string, settings: string): Variables {
-    const list = this.shelf.list(settings);
+    const list = this.store.list(settings);
     const opened = (id: string): string => {
-      const box = this.shelf.box(id);
-      const text = box?.service === service ? box.open(this.key) : undefined;
+      const envelope = this.store.envelope(id);
+      const text = envelope?.service === service ? envelope.open(this.key) : undefined;
       if (text === undefined) throw notSealedHere(service);
       return text;
     };
     if (list?.service !== service) throw notSealedHere(service);
     const env = list.env === undefined ? [] : parseEnvText(opened(list.env));
-    return Object.fromEntries([...env, ...list.secrets.map(({ name, box }) => [name, opened(box)])]);
+    return Object.fromEntries([...env, ...list.secrets.map(({ name, envelope }) => [name, opened(envelope)])]);
   }
 
   /** The secrets of a release, or without one those that wait. All nodes that answer are asked, since each reader may have let others read. */
-  async secretsOf(service: string, load: Load | undefined): Promise<SecretReaders[]> {
-    const { secrets } = load === undefined ? this.#waitingFor(service) : await this.#listOf(service, load);
+  async secretsOf(service: string, artifacts: ArtifactSet | undefined): Promise<SecretReaders[]> {
+    const { secrets } = artifacts === undefined ? this.#waitingFor(service) : await this.#listOf(service, artifacts);
     const found: SecretReaders[] = [];
-    for (const { box: id, ...secret } of secrets) {
-      await Promise.allSettled(this.around.others().map((node) => this.fetcher.copyOf(node.id, id)));
-      const { readers } = await this.fetcher.box(service, id, []);
+    for (const { envelope: id, ...secret } of secrets) {
+      await Promise.allSettled(this.cluster.others().map((node) => this.fetcher.copyOf(node.id, id)));
+      const { readers } = await this.fetcher.envelope(service, id, []);
       found.push({ ...secret, readers });
     }
     return found;
   }
 
-  #waitingFor(service: string): BoxList {
-    return this.shelf.list(this.#waitingSettings(service) ?? "") ?? { service, env: undefined, secrets: [] };
+  #waitingFor(service: string): EnvelopeList {
+    return this.store.list(this.#waitingSettings(service) ?? "") ?? { service, env: undefined, secrets: [] };
   }
 
   #waitingSettings(service: string): string | undefined {
-    const { settings, takenBy } = this.shelf.waiting(service) ?? {};
-    return takenBy === undefined || takenBy === this.around.failedFirstOf(service) ? settings : undefined;
+    const { settings, takenBy } = this.store.waiting(service) ?? {};
+    return takenBy === undefined || takenBy === this.cluster.failedFirstOf(service) ? settings : undefined;
   }
 
   /** The inherited and the waiting settings of a first release, sealed for its readers as well. */
-  async #firstList({ service, heirOf, readers, env }: SettingsChange): Promise<BoxList> {
+  async #firstList({ service, inheritFrom, readers, env }: SettingsChange): Promise<EnvelopeList> {
     if (this.#waitingSettings(service) === undefined) this.dropWaiting(service);
-    const inherited = heirOf && await this.#listOf(service, heirOf);
+    const inherited = inheritFrom && await this.#listOf(service, inheritFrom);
     const secrets = [...inherited?.secrets ?? [], ...this.#waitingFor(service).secrets];
     const list = {
       service,
       env: env === undefined ? inherited?.env : undefined,
       secrets: [...new Map(secrets.map((secret) => [secret.name, secret])).values()],
     };
-    for (const box of boxesOf(list).flatMap((id) => this.shelf.box(id) ?? [])) {
-      for (const reader of readers) box.shareWith(reader, this.key);
-      this.shelf.putBox(box);
+    for (const envelope of envelopesOf(list).flatMap((id) => this.store.envelope(id) ?? [])) {
+      for (const reader of readers) envelope.shareWith(reader, this.key);
+      this.store.putEnvelope(envelope);
     }
     return list;
   }
 
-  async #listOf(service: string, load: Load): Promise<BoxList> {
-    if (load.settings === undefined) return { service, env: undefined, secrets: [] };
-    return await this.fetcher.list(service, load.settings, this.fetcher.sourcesOf(load));
+  async #listOf(service: string, artifacts: ArtifactSet): Promise<EnvelopeList> {
+    if (artifacts.settings === undefined) return { service, env: undefined, secrets: [] };
+    return await this.fetcher.list(service, artifacts.settings, this.fetcher.sourcesOf(artifacts));
   }
 
   async #withSecret(
-    { service, secrets }: BoxList,
+    { service, secrets }: EnvelopeList,
     { name, value }: NonNullable<SettingsChange["secret"]>,
     readers: readonly Reader[],
   ): Promise<readonly ListedSecret[]> {
@@ -161,17 +168,24 @@ export class SealedSettings {
       throw new CellError("NOT_FOUND", `${service} has no secret ${JSON.stringify(name.slice(0, 80))}.${near}`);
     }
     checkSecret(service, name, value, others.length);
-    // The same value again keeps its box, and with it the list of nodes that could read this value.
+    // The same value again keeps its envelope, and with it the list of nodes that could read this value.
     const old = secrets.find((secret) => secret.name === name);
-    const box = await this.#boxFor(service, value, old?.box, readers);
-    return box === old?.box ? secrets : [...others, { name, box, setAtMs: Date.now(), setBy: this.around.self().name }];
+    const envelope = await this.#envelopeFor(service, value, old?.envelope, readers);
+    return envelope === old?.envelope
+      ? secrets
+      : [...others, { name, envelope, setAtMs: Date.now(), setBy: this.cluster.self().name }];
   }
 
-  async #boxFor(service: string, text: string, old: string | undefined, readers: readonly Reader[]): Promise<string> {
-    if (old !== undefined && this.shelf.box(old)?.open(this.key) === text) return old;
-    const box = await Box.seal(service, text, readers);
-    this.shelf.putBox(box);
-    return box.id;
+  async #envelopeFor(
+    service: string,
+    text: string,
+    old: string | undefined,
+    readers: readonly Reader[],
+  ): Promise<string> {
+    if (old !== undefined && this.store.envelope(old)?.open(this.key) === text) return old;
+    const envelope = await Envelope.seal(service, text, readers);
+    this.store.putEnvelope(envelope);
+    return envelope.id;
   }
 }
 
@@ -194,7 +208,7 @@ function checkSecret(service: string, name: string, value: string, othersCount: 
   if (othersCount >= SECRETS_MAX) throw invalid(`${what}: it has ${SECRETS_MAX} secrets already, and can have no more`);
 }
 
-function assertRoom(service: string, secrets: readonly Box[]): void {
+function assertSecretsFit(service: string, secrets: readonly Envelope[]): void {
   const bytes = secrets.reduce((sum, { ciphertext }) => sum + ciphertext.length, 0);
   if (bytes <= SECRETS_BYTES_MAX) return;
   throw invalid(

@@ -3,7 +3,7 @@
  * node should run it, but two sides of a partition each choose one. So the chosen node also needs a key in the Raft store.
  *
  * **The key** `cell/exactly-one/SERVICE` is created with a lease of 15 s, and goes with it. Its revision is the fence. The
- * agent renews the lease every 2 s (`tenure.ts`, driven by `tenures.ts`).
+ * agent renews the lease every 2 s (`lease_renewer.ts`, driven by `lease_manager.ts`).
  *
  * **The permit.** After each renewal the agent writes into a file until when the worker may live: 12 s from the moment at which
  * it asked. The other 3 s are for clocks of different speeds. The worker has the kernel kill it at that time
@@ -19,4 +19,4 @@
  * **Turned down** (docs/decisions/0069): a lease that the worker holds itself; an agent that kills the worker; a queue of
  * waiting nodes.
  */
-export { Tenures } from "./tenures.ts";
+export { LeaseManager } from "./lease_manager.ts";

@@ -2,27 +2,27 @@ import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 import { soakSize } from "../../../base/testing/mod.ts";
 import { forEachSeed } from "../../../base/sim/mod.ts";
-import { LEASE_MS } from "./tenure.ts";
-import type { Contender, Mistake } from "./testing/contender.ts";
-import { Contest } from "./testing/contest.ts";
+import { LEASE_MS } from "./lease_renewer.ts";
+import type { Mistake, SimulatedNode } from "./testing/simulated_node.ts";
+import { LeaseSimulation } from "./testing/lease_simulation.ts";
 
 const PARTITIONS = soakSize(200, 10_000);
 const PARTITIONS_PER_SEED = 20;
 
-function play(seed: number, mistake?: Mistake): Contest {
-  const contest = new Contest(seed, mistake);
-  for (let count = 0; count < PARTITIONS_PER_SEED; count++) contest.playPartition();
-  contest.settle();
-  return contest;
+function play(seed: number, mistake?: Mistake): LeaseSimulation {
+  const simulation = new LeaseSimulation(seed, mistake);
+  for (let count = 0; count < PARTITIONS_PER_SEED; count++) simulation.playPartition();
+  simulation.settle();
+  return simulation;
 }
 
 /** A cluster with true clocks, whose first node runs the worker. */
-function calmContest(seed: number): { contest: Contest; ann: Contender; bob: Contender } {
-  const contest = new Contest(seed, undefined, 0);
-  const [ann, bob] = contest.contenders as [Contender, Contender];
-  contest.choose(ann);
-  contest.group.runUntil("a worker", () => ann.hasWorker, MINUTE);
-  return { contest, ann, bob };
+function calmSimulation(seed: number): { simulation: LeaseSimulation; ann: SimulatedNode; bob: SimulatedNode } {
+  const simulation = new LeaseSimulation(seed, undefined, 0);
+  const [ann, bob] = simulation.simulatedNodes as [SimulatedNode, SimulatedNode];
+  simulation.choose(ann);
+  simulation.group.runUntil("a worker", () => ann.hasWorker, MINUTE);
+  return { simulation, ann, bob };
 }
 
 test(`never two workers in ${PARTITIONS} partitions`, () => {
@@ -49,43 +49,43 @@ test.each<Mistake>([
 }, 5 * MINUTE);
 
 test.each([1, 2, 3, 4])("a lost machine is replaced after the lease, an election and a start: seed %d", (seed) => {
-  const { contest, ann, bob } = calmContest(seed);
-  contest.powerOff(ann);
-  contest.choose(bob);
-  contest.group.runUntil("a worker on bob", () => bob.hasWorker, LEASE_MS + 5 * SECOND);
-  expect(contest.takeovers).toBe(1);
+  const { simulation, ann, bob } = calmSimulation(seed);
+  simulation.powerOff(ann);
+  simulation.choose(bob);
+  simulation.group.runUntil("a worker on bob", () => bob.hasWorker, LEASE_MS + 5 * SECOND);
+  expect(simulation.takeovers).toBe(1);
 });
 
 test("a move waits for the drain, and not for the lease", () => {
-  const { contest, ann, bob } = calmContest(1);
-  contest.choose(bob);
+  const { simulation, ann, bob } = calmSimulation(1);
+  simulation.choose(bob);
   ann.killWorker();
-  contest.group.runUntil("a worker on bob", () => bob.hasWorker, 4 * SECOND);
-  expect(contest.takeovers).toBe(1);
+  simulation.group.runUntil("a worker on bob", () => bob.hasWorker, 4 * SECOND);
+  expect(simulation.takeovers).toBe(1);
 });
 
 test("without a majority the worker ends and nothing takes over, until the majority is back", () => {
-  const { contest, ann, bob } = calmContest(1);
-  for (const contender of contest.contenders) contest.part([contender]);
-  contest.choose(ann, bob);
-  contest.group.run(LEASE_MS);
+  const { simulation, ann, bob } = calmSimulation(1);
+  for (const simulated of simulation.simulatedNodes) simulation.part([simulated]);
+  simulation.choose(ann, bob);
+  simulation.group.run(LEASE_MS);
   for (let second = 0; second < 60; second++) {
-    expect(contest.running).toBeUndefined();
-    contest.group.run(SECOND);
+    expect(simulation.running).toBeUndefined();
+    simulation.group.run(SECOND);
   }
-  contest.settle();
+  simulation.settle();
 });
 
 test("the worker lives through four silent seconds of the store, and through a new agent", () => {
-  const { contest, ann } = calmContest(1);
+  const { simulation, ann } = calmSimulation(1);
   const isInterrupted = (durationMs: number): boolean => {
-    const endsAt = contest.timeline.now + durationMs;
-    while (contest.timeline.now < endsAt && ann.hasWorker) contest.timeline.step();
+    const endsAt = simulation.timeline.now + durationMs;
+    while (simulation.timeline.now < endsAt && ann.hasWorker) simulation.timeline.step();
     return !ann.hasWorker;
   };
-  contest.part([ann]);
+  simulation.part([ann]);
   expect(isInterrupted(4 * SECOND)).toBe(false);
-  contest.heal();
+  simulation.heal();
   expect(isInterrupted(MINUTE)).toBe(false);
   ann.killAgent();
   expect(isInterrupted(3 * SECOND)).toBe(false);

@@ -2,7 +2,7 @@ import { MS } from "../../../../base/mod.ts";
 import { type Action, type Answer, encodeCommand, type KeyValueStore } from "../../../../store/kv/mod.ts";
 import { RetryingClient, type StoreGroup } from "../../../../store/kv/testing/retrying_client.ts";
 import { SimulatedLeaseExpirers } from "../../../../store/kv/testing/simulated_lease_expirers.ts";
-import { type HolderKey, LEASE_MS, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "../tenure.ts";
+import { LEASE_MS, type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "../lease_renewer.ts";
 
 const KEY = "holder";
 const EXPIRY_TICK_MS = 200 * MS;
@@ -80,7 +80,7 @@ function claim(node: string, lease: number): Action {
   };
 }
 
-function keyIn(store: KeyValueStore): HolderKey | undefined {
+function keyIn(store: KeyValueStore): OwnerKey | undefined {
   const [item] = store.range("nucleus", { key: KEY }).items;
-  return item && { lease: item.lease, fence: item.createRevision, holder: new TextDecoder().decode(item.value) };
+  return item && { lease: item.lease, fence: item.createRevision, owner: new TextDecoder().decode(item.value) };
 }

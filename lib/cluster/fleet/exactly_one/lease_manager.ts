@@ -3,16 +3,16 @@ import { PermitFile } from "../../../host/home/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import { isSilence, type StoreClient } from "../../../store/client/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
-import { PermitFileSlot } from "./permit_slot.ts";
-import { askStore, connectStore, KEY_PREFIX } from "./store_requests.ts";
-import { type StoreReply, type StoreRequest, Tenure } from "./tenure.ts";
+import { PermitFileSlot } from "./permit_file_slot.ts";
+import { askStore, connectStore, KEY_PREFIX } from "./lease_store_requests.ts";
+import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
 /** An agent that ends waits so long for the store to take its leases back. The next agent gives back the rest. */
 const RELEASE_MS_MAX = 2 * SECOND;
 const NO_STORE = "the cluster has no Raft store that runs. `cell deploy consensus --instances 3` makes one";
 
-/** The dependencies of `Tenures`. */
-export interface TenuresOptions {
+/** The dependencies of `LeaseManager`. */
+export interface LeaseManagerOptions {
   /** This node's name. */
   node(): string;
   /** `holds` or `problem` has changed for a service. */
@@ -21,7 +21,7 @@ export interface TenuresOptions {
 }
 
 interface Entry {
-  readonly tenure: Tenure;
+  readonly renewer: LeaseRenewer;
   readonly slot: PermitFileSlot;
   timer?: Timer;
   /** As `onChange` has told them last. */
@@ -29,14 +29,14 @@ interface Entry {
   problem?: string | undefined;
 }
 
-/** Drives a `Tenure` for each `exactly-one` service that this node is to run, or still runs. */
-export class Tenures {
+/** Drives a `LeaseRenewer` for each `exactly-one` service that this node is to run, or still runs. */
+export class LeaseManager {
   readonly #entries = new Map<string, Entry>();
   readonly #stepped = new Notifier();
   #client: Promise<StoreClient> | undefined;
   #isEnding = false;
 
-  constructor(private readonly options: TenuresOptions) {}
+  constructor(private readonly options: LeaseManagerOptions) {}
 
   /** Goes on renewing for the workers that the agent before this one has left. */
   begin(): void {
@@ -59,9 +59,9 @@ export class Tenures {
   /** Tells whether placement has chosen this node. */
   want(service: string, isWanted: boolean): void {
     const entry = this.#entries.get(service);
-    if (this.#isEnding || (entry?.tenure.isWanted ?? false) === isWanted) return;
+    if (this.#isEnding || (entry?.renewer.isWanted ?? false) === isWanted) return;
     const wanted = entry ?? this.#add(service);
-    wanted.tenure.isWanted = isWanted;
+    wanted.renewer.isWanted = isWanted;
     this.#schedule(service, wanted, 0);
   }
 
@@ -71,15 +71,15 @@ export class Tenures {
 
   /** The fence for a worker that starts now; undefined if none may. */
   fenceOf(service: string): number | undefined {
-    return this.#entries.get(service)?.tenure.fenceAt(bootMs());
+    return this.#entries.get(service)?.renewer.fenceAt(bootMs());
   }
 
   /** Why this node is chosen and has no lease. */
   problem(service: string): string | undefined {
-    const tenure = this.#entries.get(service)?.tenure;
-    if (tenure === undefined || !tenure.isWanted || this.holds(service)) return undefined;
-    return tenure.failure ??
-      (tenure.rival === undefined ? undefined : `the lease of ${tenure.rival} has not ended yet`);
+    const renewer = this.#entries.get(service)?.renewer;
+    if (renewer === undefined || !renewer.isWanted || this.holds(service)) return undefined;
+    return renewer.failure ??
+      (renewer.otherOwner === undefined ? undefined : `the lease of ${renewer.otherOwner} has not ended yet`);
   }
 
   /**
@@ -113,7 +113,7 @@ export class Tenures {
 
   #add(service: string): Entry {
     const slot = new PermitFileSlot(service);
-    const entry = { tenure: new Tenure(slot, slot.inherit()), slot };
+    const entry = { renewer: new LeaseRenewer(slot, slot.inherit()), slot };
     this.#entries.set(service, entry);
     return entry;
   }
@@ -125,12 +125,12 @@ export class Tenures {
   }
 
   #step(service: string, entry: Entry): void {
-    const { tenure } = entry;
+    const { renewer } = entry;
     const nowMs = bootMs();
-    const request = tenure.next(nowMs);
+    const request = renewer.next(nowMs);
     if (request !== undefined) void this.#send(service, entry, request);
-    if (tenure.isOver) this.#drop(service, entry);
-    else this.#schedule(service, entry, tenure.nextAtMs(nowMs) - nowMs);
+    if (renewer.isOver) this.#drop(service, entry);
+    else this.#schedule(service, entry, renewer.nextAtMs(nowMs) - nowMs);
     if (this.#entries.size === 0) this.#disconnect();
     this.#stepped.notify();
     this.#tell(service, entry);
@@ -148,7 +148,7 @@ export class Tenures {
   #guarded(service: string, entry: Entry, reply?: StoreReply): void {
     if (this.#entries.get(service) !== entry) return;
     try {
-      if (reply !== undefined) entry.tenure.onReply(reply, bootMs());
+      if (reply !== undefined) entry.renewer.onReply(reply, bootMs());
       this.#step(service, entry);
     } catch (error) {
       this.options.log(`error: ${service}: keeping its lease: ${toCellError(error).message}`);

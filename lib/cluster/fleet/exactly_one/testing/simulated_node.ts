@@ -1,7 +1,7 @@
 import { SECOND } from "../../../../base/mod.ts";
 import type { Permit } from "../../../../host/home/mod.ts";
 import type { Random, SimulatedClock, Timeline } from "../../../../base/sim/mod.ts";
-import { type PermitSlot, type StoreReply, type StoreRequest, Tenure } from "../tenure.ts";
+import { LeaseRenewer, type PermitSlot, type StoreReply, type StoreRequest } from "../lease_renewer.ts";
 
 /** A worker gives its calls so long. */
 const DRAIN_MS_MAX = 8 * SECOND;
@@ -13,36 +13,40 @@ export type Mistake =
   | "permit lasts the whole lease"
   | "lease is given back before the worker ends";
 
-/** The world around a `Contender`. */
-export interface Arena {
+/** The world around a `SimulatedNode`. */
+export interface SimulationContext {
   readonly timeline: Timeline;
   readonly chance: Random;
   readonly mistake: Mistake | undefined;
   ask(node: string, request: StoreRequest, done: (reply: StoreReply) => void): void;
   /** Throws if another worker lives, or the fence is too low. */
-  onWorker(contender: Contender, fence: number): void;
+  onWorker(simulated: SimulatedNode, fence: number): void;
 }
 
 /**
  * A node with an agent, a permit file and at most one worker. The worker is the worst that the real one can be: it hears
  * nothing from a dead agent, and lives to the last moment of its permit.
  */
-export class Contender implements PermitSlot {
-  #tenure: Tenure | undefined;
+export class SimulatedNode implements PermitSlot {
+  #renewer: LeaseRenewer | undefined;
   #isWanted = false;
   #file: Permit | undefined;
   #worker: { readonly fence: number; untilMs: number; endsAt: number } | undefined;
   #stalledUntil = 0;
   #armedAt = Infinity;
 
-  constructor(readonly name: string, private readonly clock: SimulatedClock, private readonly arena: Arena) {
+  constructor(
+    readonly name: string,
+    private readonly clock: SimulatedClock,
+    private readonly context: SimulationContext,
+  ) {
     this.startAgent();
   }
 
   get hasWorker(): boolean {
     const worker = this.#worker;
-    if (worker === undefined || this.arena.timeline.now >= worker.endsAt) return false;
-    return this.clock.nowMs < worker.untilMs || this.arena.mistake === "worker waits for its agent";
+    if (worker === undefined || this.context.timeline.now >= worker.endsAt) return false;
+    return this.clock.nowMs < worker.untilMs || this.context.mistake === "worker waits for its agent";
   }
 
   want(isWanted: boolean): void {
@@ -51,14 +55,14 @@ export class Contender implements PermitSlot {
   }
 
   startAgent(): void {
-    if (this.#tenure !== undefined) return;
+    if (this.#renewer !== undefined) return;
     if (!this.hasWorker && this.#file?.untilMs !== 0) this.#file = undefined;
-    this.#tenure = new Tenure(this, this.#file);
+    this.#renewer = new LeaseRenewer(this, this.#file);
     this.#step();
   }
 
   killAgent(): void {
-    this.#tenure = undefined;
+    this.#renewer = undefined;
   }
 
   killWorker(): void {
@@ -66,11 +70,11 @@ export class Contender implements PermitSlot {
   }
 
   stallAgent(durationMs: number): void {
-    this.#stalledUntil = this.arena.timeline.now + durationMs;
+    this.#stalledUntil = this.context.timeline.now + durationMs;
   }
 
   write(permit: Permit): void {
-    const isTooLong = this.arena.mistake === "permit lasts the whole lease" && permit.untilMs > 0;
+    const isTooLong = this.context.mistake === "permit lasts the whole lease" && permit.untilMs > 0;
     this.#file = isTooLong ? { ...permit, untilMs: permit.untilMs + 3 * SECOND } : permit;
     // A worker that is blocked does not see a withdrawal: its timer stays as it was.
     if (this.hasWorker && this.#worker!.fence === permit.fence && permit.untilMs > 0) {
@@ -79,7 +83,7 @@ export class Contender implements PermitSlot {
   }
 
   vacate(): boolean {
-    if (this.hasWorker && this.arena.mistake !== "lease is given back before the worker ends") return false;
+    if (this.hasWorker && this.context.mistake !== "lease is given back before the worker ends") return false;
     this.#file &&= { ...this.#file, untilMs: 0 };
     return true;
   }
@@ -89,30 +93,30 @@ export class Contender implements PermitSlot {
   }
 
   #step(): void {
-    const tenure = this.#tenure;
-    const { timeline } = this.arena;
-    if (tenure === undefined) return;
+    const renewer = this.#renewer;
+    const { timeline } = this.context;
+    if (renewer === undefined) return;
     if (timeline.now < this.#stalledUntil) return this.#arm(this.#stalledUntil - timeline.now);
-    tenure.isWanted = this.#isWanted;
-    const request = tenure.next(this.clock.nowMs);
-    if (request !== undefined) this.arena.ask(this.name, request, (reply) => this.#hear(tenure, reply));
-    this.#supervise(tenure.fenceAt(this.clock.nowMs));
-    const nextAtMs = tenure.nextAtMs(this.clock.nowMs);
+    renewer.isWanted = this.#isWanted;
+    const request = renewer.next(this.clock.nowMs);
+    if (request !== undefined) this.context.ask(this.name, request, (reply) => this.#hear(renewer, reply));
+    this.#supervise(renewer.fenceAt(this.clock.nowMs));
+    const nextAtMs = renewer.nextAtMs(this.clock.nowMs);
     if (nextAtMs !== Infinity) this.#arm(this.clock.untilMs(nextAtMs));
   }
 
-  #hear(tenure: Tenure, reply: StoreReply): void {
-    const { timeline } = this.arena;
-    if (tenure !== this.#tenure) return;
+  #hear(renewer: LeaseRenewer, reply: StoreReply): void {
+    const { timeline } = this.context;
+    if (renewer !== this.#renewer) return;
     if (timeline.now < this.#stalledUntil) {
-      return timeline.after(this.#stalledUntil - timeline.now, () => this.#hear(tenure, reply));
+      return timeline.after(this.#stalledUntil - timeline.now, () => this.#hear(renewer, reply));
     }
-    tenure.onReply(reply, this.clock.nowMs);
+    renewer.onReply(reply, this.clock.nowMs);
     this.#step();
   }
 
   #supervise(fence: number | undefined): void {
-    const { timeline, chance } = this.arena;
+    const { timeline, chance } = this.context;
     if (!this.hasWorker) {
       if (fence !== undefined) timeline.after(chance.next() * START_MS_MAX, () => this.#begin(fence));
     } else if (fence !== this.#worker!.fence && this.#worker!.endsAt === Infinity) {
@@ -124,12 +128,12 @@ export class Contender implements PermitSlot {
   #begin(fence: number): void {
     const permit = this.#file;
     if (this.hasWorker || permit?.fence !== fence || permit.untilMs <= this.clock.nowMs) return;
-    this.arena.onWorker(this, fence);
+    this.context.onWorker(this, fence);
     this.#worker = { fence, untilMs: permit.untilMs, endsAt: Infinity };
   }
 
   #arm(inMs: number): void {
-    const { timeline } = this.arena;
+    const { timeline } = this.context;
     const at = timeline.now + inMs;
     if (at >= this.#armedAt) return;
     this.#armedAt = at;

@@ -5,7 +5,7 @@ export const SECRETS_MAX = 128;
 /** Of a secret's name. */
 export const SECRET_NAME_LENGTH_MAX = 128;
 
-/** A box begins with another byte. */
+/** An envelope begins with another byte. */
 const FORMAT = 0x81;
 const HASH_BYTES = 32;
 const NAME_LENGTH_MAX = 128;
@@ -13,41 +13,41 @@ const NAME_LENGTH_MAX = 128;
 /** A secret without its value. */
 export interface ListedSecret {
   readonly name: string;
-  /** The id of the box with its value. */
-  readonly box: string;
+  /** The id of the envelope with its value. */
+  readonly envelope: string;
   readonly setAtMs: number;
   /** The name of the node at which it was set. */
   readonly setBy: string;
 }
 
-/** The settings of a release: which boxes belong to it. A release names the hash of this list. */
-export interface BoxList {
+/** The settings of a release: which envelopes belong to it. A release names the hash of this list. */
+export interface EnvelopeList {
   readonly service: string;
-  /** The id of the box with the variables of `--env` and `--env-file`; undefined if there are none. */
+  /** The id of the envelope with the variables of `--env` and `--env-file`; undefined if there are none. */
   readonly env: string | undefined;
   /** By name. */
   readonly secrets: readonly ListedSecret[];
 }
 
-/** The ids of all boxes of a list. */
-export function boxesOf({ env, secrets }: BoxList): string[] {
-  return [...(env === undefined ? [] : [env]), ...secrets.map(({ box }) => box)];
+/** The ids of all envelopes of a list. */
+export function envelopesOf({ env, secrets }: EnvelopeList): string[] {
+  return [...(env === undefined ? [] : [env]), ...secrets.map(({ envelope }) => envelope)];
 }
 
 /** The same list gives the same bytes. */
-export function encodeBoxList({ service, env, secrets }: BoxList): Uint8Array {
+export function encodeEnvelopeList({ service, env, secrets }: EnvelopeList): Uint8Array {
   const writer = new ByteWriter().uint8(FORMAT).ascii(service);
   if (env === undefined) writer.uint8(0);
   else writer.uint8(1).hex(env);
   writer.uint8(secrets.length);
-  for (const { name, box, setAtMs, setBy } of secrets.toSorted((a, b) => a.name < b.name ? -1 : 1)) {
-    writer.ascii(name).hex(box).uint48(setAtMs).ascii(setBy);
+  for (const { name, envelope, setAtMs, setBy } of secrets.toSorted((a, b) => a.name < b.name ? -1 : 1)) {
+    writer.ascii(name).hex(envelope).uint48(setAtMs).ascii(setBy);
   }
   return writer.finish();
 }
 
 /** Throws `MalformedError`. */
-export function decodeBoxList(bytes: Uint8Array): BoxList {
+export function decodeEnvelopeList(bytes: Uint8Array): EnvelopeList {
   const reader = new ByteReader(bytes);
   const format = reader.uint8("the format");
   if (format !== FORMAT) throw new MalformedError(`a list of boxes has format ${format}, expected ${FORMAT}`);
@@ -55,7 +55,7 @@ export function decodeBoxList(bytes: Uint8Array): BoxList {
   const env = reader.uint8("whether there are variables") === 0 ? undefined : reader.hex(HASH_BYTES, "their box");
   const secrets = Array.from({ length: reader.uint8("the number of secrets") }, () => ({
     name: reader.ascii(SECRET_NAME_LENGTH_MAX, "a secret's name"),
-    box: reader.hex(HASH_BYTES, "a secret's box"),
+    envelope: reader.hex(HASH_BYTES, "a secret's box"),
     setAtMs: reader.uint48("a secret's time"),
     setBy: reader.ascii(NAME_LENGTH_MAX, "a secret's writer"),
   }));

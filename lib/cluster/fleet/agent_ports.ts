@@ -4,7 +4,7 @@ import type { FleetLeases, Release } from "./core/mod.ts";
 import type { RuleCheck } from "./scaling_policy.ts";
 
 /** A release, as far as its package and settings go. */
-export interface Shipment extends Pick<Release, "package" | "settings"> {
+export interface ReleaseArtifacts extends Pick<Release, "package" | "settings"> {
   readonly service: string;
   /** The conditions of the service: settings are sealed for nodes that meet them. */
   readonly where: readonly string[];
@@ -13,7 +13,7 @@ export interface Shipment extends Pick<Release, "package" | "settings"> {
 }
 
 /** The settings of a release that is ready to be published. */
-export interface Prepared {
+export interface PreparedSettings {
   /** Their hash: the same one as before if nothing has changed. */
   readonly settings: string | undefined;
   /** For the user, such as that too few nodes hold the package. */
@@ -21,16 +21,16 @@ export interface Prepared {
 }
 
 /** Brings packages and sealed settings to the nodes that need them. */
-export interface CargoSeam {
+export interface ArtifactsPort {
   /**
    * Runs on the writer before it publishes a release: stores the package on enough nodes, and seals the settings.
-   * `shipment.settings` are those that the release continues. `current` is the cluster's release: undefined for a first
+   * `release.settings` are those that the release continues. `current` is the cluster's release: undefined for a first
    * release, and with other settings in a rollback. `env` replaces the environment.
    */
   prepare(
-    shipment: Shipment,
+    release: ReleaseArtifacts,
     change: { readonly env: Readonly<Record<string, string>> | undefined; readonly current: Release | undefined },
-  ): Promise<Prepared>;
+  ): Promise<PreparedSettings>;
   /** Whether a release has other secrets than the one before it. */
   changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean>;
   /** Ends the wait of the secrets for a new service: its first release has this id, or without one the service was removed. */
@@ -39,19 +39,19 @@ export interface CargoSeam {
    * Runs on a replica node before it starts a release: fetches the package and the settings. Returns the variables to store with
    * the local release. An error skips the node, which tries again later.
    */
-  obtain(shipment: Shipment): Promise<Readonly<Record<string, string>>>;
+  obtain(release: ReleaseArtifacts): Promise<Readonly<Record<string, string>>>;
   /** Tells all releases that the cluster remembers, whenever they or the nodes have changed. */
-  retain(shipments: readonly Shipment[]): void;
+  retain(releases: readonly ReleaseArtifacts[]): void;
 }
 
 /** Decides whether this node may run the instance of an `exactly-one` service. */
-export interface LeaseSeam extends FleetLeases {
+export interface LeasePort extends FleetLeases {
   /** Throws FAILED_PRECONDITION where the cluster has no Raft store. */
   assertPossible(service: string): Promise<void>;
 }
 
 /** The checks of a deploy, and the services of this node. */
-export interface DeploySeam {
+export interface DeployPort {
   /** Checks a request as a deploy to one node does. Returns the species of its package. */
   inspect(request: KeepRequest): Promise<string>;
   /** The check of scaling rules against the code of a package. */

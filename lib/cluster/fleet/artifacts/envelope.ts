@@ -2,15 +2,15 @@ import { randomBytes } from "node:crypto";
 import { ByteReader, ByteWriter, MalformedError } from "../../../base/mod.ts";
 import { SEALED_FILE_BYTES_MAX } from "../../peer_api/mod.ts";
 import { decrypt, encrypt, KEY_BYTES } from "./cipher.ts";
-import { hashOf } from "./content_id.ts";
+import { hashOf } from "./content_hash.ts";
 import { SealKey, WRAPPED_BYTES } from "./seal_key.ts";
 
-/** Readers of one box. With the longest names and the longest text they fit into `SEALED_FILE_BYTES_MAX`. */
+/** Readers of one envelope. With the longest names and the longest text they fit into `SEALED_FILE_BYTES_MAX`. */
 export const READERS_MAX = 2048;
 
 const FORMAT = 1;
 const NAME_LENGTH_MAX = 128;
-/** Texts are filled up to a multiple of this, so that a box does not tell the length of a password. */
+/** Texts are filled up to a multiple of this, so that an envelope does not tell the length of a password. */
 const PADDING_BYTES = 64;
 const LENGTH_BYTES = 4;
 
@@ -22,7 +22,7 @@ export interface Reader {
   readonly sealKey: Uint8Array;
 }
 
-/** The key of a box, wrapped for one reader. */
+/** The key of an envelope, wrapped for one reader. */
 interface Grant extends Reader {
   readonly wrapped: Uint8Array;
 }
@@ -31,7 +31,7 @@ interface Grant extends Reader {
  * One encrypted text of a service, and its key for each node that may read it. The id covers the service, the ciphertext and a
  * hash of the random key, and not the readers: they grow, and each reader can tell whether the key that it got is the right one.
  */
-export class Box {
+export class Envelope {
   readonly id: string;
   readonly #grants = new Map<string, Grant>();
 
@@ -40,31 +40,31 @@ export class Box {
   }
 
   /** Encrypts a text under a fresh key. Other work gets its turn between two readers. */
-  static async seal(service: string, text: string, readers: readonly Reader[]): Promise<Box> {
+  static async seal(service: string, text: string, readers: readonly Reader[]): Promise<Envelope> {
     const key = randomBytes(KEY_BYTES);
     const bytes = new TextEncoder().encode(text);
     const padded = new Uint8Array(Math.ceil((LENGTH_BYTES + bytes.length) / PADDING_BYTES) * PADDING_BYTES);
     padded.set(new ByteWriter().block(bytes).finish());
-    const box = new Box(service, hashOf(key), encrypt(key, padded));
+    const envelope = new Envelope(service, hashOf(key), encrypt(key, padded));
     for (const reader of readers) {
-      box.#grant(key, reader);
+      envelope.#grant(key, reader);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    return box;
+    return envelope;
   }
 
   /** Throws `MalformedError`. */
-  static decode(bytes: Uint8Array): Box {
+  static decode(bytes: Uint8Array): Envelope {
     const reader = new ByteReader(bytes);
     const format = reader.uint8("the format");
     if (format !== FORMAT) throw new MalformedError(`a box has format ${format}, expected ${FORMAT}`);
-    const box = new Box(
+    const envelope = new Envelope(
       reader.ascii(NAME_LENGTH_MAX, "the service"),
       reader.hex(KEY_BYTES, "the hash of the key"),
       reader.blockCopy(SEALED_FILE_BYTES_MAX, "the ciphertext"),
     );
     for (let count = reader.uint16("the number of readers"); count > 0; count--) {
-      box.#add({
+      envelope.#add({
         id: reader.ascii(NAME_LENGTH_MAX, "a reader's id"),
         name: reader.ascii(NAME_LENGTH_MAX, "a reader's name"),
         sealKey: reader.fill(new Uint8Array(KEY_BYTES), "a reader's key"),
@@ -72,7 +72,7 @@ export class Box {
       });
     }
     reader.finish("a box");
-    return box;
+    return envelope;
   }
 
   /** Every node that has been given the key. */
@@ -104,8 +104,10 @@ export class Box {
     return key !== undefined && this.#grant(key, reader);
   }
 
-  /** Takes the readers of another copy of this box; returns whether that changed anything. A grant that opens for `own` wins. */
-  merge(other: Box, own: SealKey): boolean {
+  /**
+   * Takes the readers of another copy of this envelope; returns whether that changed anything. A grant that opens for `own` wins.
+   */
+  merge(other: Envelope, own: SealKey): boolean {
     const isOpenedByOther = this.#keyFor(own) === undefined && other.#keyFor(own) !== undefined;
     let isChanged = false;
     for (const grant of other.#grants.values()) {

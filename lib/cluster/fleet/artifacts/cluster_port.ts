@@ -1,32 +1,32 @@
 import type { CargoPeer } from "../../peer_api/mod.ts";
-import type { Reader } from "./box.ts";
+import type { Reader } from "./envelope.ts";
 
 /** The part of a release that does not fit into its record. */
-export interface Load {
+export interface ArtifactSet {
   readonly service: string;
   /** SHA-256 of the package. */
   readonly package: string;
-  /** The hash of its list of boxes; undefined without variables and secrets. */
+  /** The hash of its list of envelopes; undefined without variables and secrets. */
   readonly settings?: string | undefined;
 }
 
-/** A load of a release that the cluster keeps. */
-export interface KeptLoad extends Load {
+/** The artifact set of a release that the cluster keeps. */
+export interface KeptArtifactSet extends ArtifactSet {
   /** Whether this is the release that runs, or is being rolled out. */
   readonly isCurrent: boolean;
   /** Whether this release comes back if the one on trial fails. */
   readonly isFallback?: boolean | undefined;
 }
 
-/** The cluster, as far as loads need it. */
-export interface CargoCluster {
+/** The cluster, as far as artifacts need it. */
+export interface ClusterPort {
   /** This node. */
   self(): Reader;
   /** The other nodes that are alive and know kept services. */
   others(): readonly Reader[];
   /** The nodes that may run a kept service by its current conditions, alive or not. */
   readersOf(service: string): readonly Reader[];
-  /** Whether a node obeys the records of a service. No other node holds its loads. */
+  /** Whether a node obeys the records of a service. No other node holds its artifacts. */
   isObeyedBy(service: string, node: string): boolean;
   /** Whether a package belongs to a release that this node obeys. */
   keeps(sha256: string): boolean;
@@ -40,7 +40,7 @@ export interface CargoCluster {
 
 /** Where packages lie. */
 export interface PackageStore {
-  /** Whether it has a folder: a quick look. */
+  /** Whether it has a folder: a quick check. */
   has(sha256: string): boolean;
   /** Whether every byte of it is right. */
   isWhole(sha256: string): boolean;

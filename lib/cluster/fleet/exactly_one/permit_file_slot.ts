@@ -1,5 +1,5 @@
 import { type Permit, PermitFile } from "../../../host/home/mod.ts";
-import type { PermitSlot } from "./tenure.ts";
+import type { PermitSlot } from "./lease_renewer.ts";
 
 /** The agent's side of a service's permit file. */
 export class PermitFileSlot implements PermitSlot {

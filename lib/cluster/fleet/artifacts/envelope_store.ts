@@ -2,9 +2,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, type Stats, s
 import { join } from "node:path";
 import { ifWellFormed, MINUTE, tolerating } from "../../../base/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
-import { Box } from "./box.ts";
-import { boxesOf, type BoxList, decodeBoxList, encodeBoxList } from "./box_list.ts";
-import { hashOf, isHash } from "./content_id.ts";
+import { Envelope } from "./envelope.ts";
+import { decodeEnvelopeList, encodeEnvelopeList, type EnvelopeList, envelopesOf } from "./envelope_list.ts";
+import { hashOf, isHash } from "./content_hash.ts";
 
 /** Files arrive before the record that names them. A younger file may still be wanted. */
 const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
@@ -18,36 +18,36 @@ export interface Waiting {
   readonly takenBy?: string | undefined;
 }
 
-/** The folder `sealed/`: lists and boxes, each in a file with its hash as the name. A damaged file counts as missing. */
-export class Shelf {
+/** The folder `sealed/`: lists and envelopes, each in a file with its hash as the name. A damaged file counts as missing. */
+export class EnvelopeStore {
   /** `folder` is made by the first write. */
   constructor(private readonly folder: string) {}
 
-  /** The bytes of a list or a box, unchecked. */
+  /** The bytes of a list or an envelope, unchecked. */
   read(id: string): Uint8Array | undefined {
     if (!isHash(id)) return undefined;
     return tolerating(["ENOENT"], () => readFileSync(join(this.folder, id)));
   }
 
-  list(id: string): BoxList | undefined {
+  list(id: string): EnvelopeList | undefined {
     return asList(this.read(id), id);
   }
 
-  box(id: string): Box | undefined {
-    return asBox(this.read(id), id);
+  envelope(id: string): Envelope | undefined {
+    return asEnvelope(this.read(id), id);
   }
 
   /** Stores a list durably; returns its id. Throws as `replaceFile`. */
-  putList(list: BoxList): string {
-    const bytes = encodeBoxList(list);
+  putList(list: EnvelopeList): string {
+    const bytes = encodeEnvelopeList(list);
     const id = hashOf(bytes);
     this.#write(id, bytes);
     return id;
   }
 
-  /** Stores a box durably. Throws as `replaceFile`. */
-  putBox(box: Box): void {
-    this.#write(box.id, box.encode());
+  /** Stores an envelope durably. Throws as `replaceFile`. */
+  putEnvelope(envelope: Envelope): void {
+    this.#write(envelope.id, envelope.encode());
   }
 
   /** Undefined after an hour. */
@@ -78,7 +78,7 @@ export class Shelf {
     const needed = new Set(
       names.filter((name) => lists.has(name)).flatMap((id) => {
         const list = this.list(id);
-        return [id, ...(list === undefined ? [] : boxesOf(list))];
+        return [id, ...(list === undefined ? [] : envelopesOf(list))];
       }),
     );
     for (const name of names) {
@@ -98,12 +98,12 @@ function isOld({ mtimeMs }: Stats): boolean {
 }
 
 /** The list in these bytes, if it is the one with this id. */
-export function asList(bytes: Uint8Array | undefined, id: string): BoxList | undefined {
-  return bytes === undefined || hashOf(bytes) !== id ? undefined : ifWellFormed(() => decodeBoxList(bytes));
+export function asList(bytes: Uint8Array | undefined, id: string): EnvelopeList | undefined {
+  return bytes === undefined || hashOf(bytes) !== id ? undefined : ifWellFormed(() => decodeEnvelopeList(bytes));
 }
 
-/** The box in these bytes, if it is the one with this id. */
-export function asBox(bytes: Uint8Array | undefined, id: string): Box | undefined {
-  const box = bytes && ifWellFormed(() => Box.decode(bytes));
-  return box?.id === id ? box : undefined;
+/** The envelope in these bytes, if it is the one with this id. */
+export function asEnvelope(bytes: Uint8Array | undefined, id: string): Envelope | undefined {
+  const envelope = bytes && ifWellFormed(() => Envelope.decode(bytes));
+  return envelope?.id === id ? envelope : undefined;
 }

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { packagePath, readArchive, storeArchive, storedState } from "../../../project/package/mod.ts";
-import type { PackageStore } from "./cargo_cluster.ts";
+import type { PackageStore } from "./cluster_port.ts";
 
 /** The packages in `packages/` of the home. */
-export const HOME_PACKAGES: PackageStore = {
+export const HOME_PACKAGE_STORE: PackageStore = {
   has: (sha256) => existsSync(packagePath(sha256)),
   isWhole: (sha256) => storedState(sha256) === "whole",
   read: readArchive,

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { until } from "../../../../test/harness/until.ts";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 import { bootMs, processEntry } from "../../../host/sys/mod.ts";
-import { PermitFileSlot } from "./permit_slot.ts";
+import { PermitFileSlot } from "./permit_file_slot.ts";
 
 setDefaultTimeout(2 * MINUTE);
 

@@ -3,18 +3,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CellError } from "../../../../base/mod.ts";
 import type { CargoPeer } from "../../../mod.ts";
-import { hashOf } from "../content_id.ts";
-import { Cargo, type KeptLoad, type Reader, SealKey } from "../mod.ts";
-import type { PackageStore } from "../cargo_cluster.ts";
+import { hashOf } from "../content_hash.ts";
+import { ArtifactManager, type KeptArtifactSet, type Reader, SealKey } from "../mod.ts";
+import type { PackageStore } from "../cluster_port.ts";
 
-/** A node whose packages are in memory, and whose boxes are in a folder. */
-export class SmallNode implements PackageStore {
+/** A node whose packages are in memory, and whose envelopes are in a folder. */
+export class InMemoryNode implements PackageStore {
   readonly packages = new Map<string, Uint8Array>();
   readonly lines: string[] = [];
   readonly key = new SealKey();
   readonly reader: Reader;
   readonly folder: string;
-  readonly cargo: Cargo;
+  readonly manager: ArtifactManager;
   /** "silent": the others take it for alive, and it does not answer. */
   state: "up" | "silent" | "dead" = "up";
   isFull = false;
@@ -22,21 +22,21 @@ export class SmallNode implements PackageStore {
   /** The settings of releases that are deployed here. */
   readonly deployed: string[] = [];
 
-  constructor(readonly name: string, cluster: SmallCluster) {
+  constructor(readonly name: string, cluster: InMemoryCluster) {
     this.reader = { id: `id-${name}`, name, sealKey: this.key.publicKey };
     this.folder = join(cluster.folder, name);
-    const around = {
+    const port = {
       self: () => this.reader,
       others: () => cluster.nodes.filter((node) => node !== this && node.state !== "dead").map(({ reader }) => reader),
       readersOf: () => cluster.readers,
       isObeyedBy: (_: string, id: string) => cluster.nodes.some((node) => node.reader.id === id && node.isObeying),
-      keeps: (sha256: string) => cluster.kept.some((load) => load.package === sha256),
+      keeps: (sha256: string) => cluster.kept.some((artifacts) => artifacts.package === sha256),
       failedFirstOf: () => cluster.failedFirst,
       deployedSettings: () => this.deployed,
       peer: (id: string) => cluster.nodes.find(({ reader }) => reader.id === id)!.#calledBy(this.reader.id),
       log: (line: string) => void this.lines.push(line),
     };
-    this.cargo = new Cargo({ around, packages: this, folder: this.folder, key: this.key });
+    this.manager = new ArtifactManager({ cluster: port, packages: this, folder: this.folder, key: this.key });
   }
 
   /** Makes a package; returns its hash. */
@@ -66,48 +66,48 @@ export class SmallNode implements PackageStore {
   }
 
   #calledBy(caller: string): CargoPeer {
-    const cargo = (): Cargo => {
+    const cargo = (): ArtifactManager => {
       if (this.state !== "up") throw new CellError("UNAVAILABLE", "it does not answer");
-      return this.cargo;
+      return this.manager;
     };
     return {
       holdLoad: async (service, sha256, settings) =>
         await cargo().hold({ service, package: sha256, settings: settings || undefined }, caller),
-      keptPackage: (sha256) => cargo().lendPackage(sha256),
-      sealedFile: async (id) => cargo().lendFile(id, caller),
+      keptPackage: (sha256) => cargo().servePackage(sha256),
+      sealedFile: async (id) => cargo().serveFile(id, caller),
     };
   }
 }
 
 /** Nodes that call each other directly. */
-export class SmallCluster implements Disposable {
+export class InMemoryCluster implements Disposable {
   readonly folder = mkdtempSync(join(tmpdir(), "cell-cargo-"));
-  readonly nodes: SmallNode[] = [];
+  readonly nodes: InMemoryNode[] = [];
   /** The names of the nodes that the conditions allow; undefined for all. */
   allowed: readonly string[] | undefined;
-  kept: readonly KeptLoad[] = [];
+  kept: readonly KeptArtifactSet[] = [];
   failedFirst: string | undefined;
 
   get readers(): Reader[] {
     return this.nodes.filter(({ name }) => this.allowed?.includes(name) ?? true).map(({ reader }) => reader);
   }
 
-  join(name: string): SmallNode {
-    const node = new SmallNode(name, this);
+  join(name: string): InMemoryNode {
+    const node = new InMemoryNode(name, this);
     this.nodes.push(node);
     return node;
   }
 
   /** All nodes that are up hear of these releases, of which the last one is current, and fetch what they should. */
-  async publish(...loads: Omit<KeptLoad, "isCurrent">[]): Promise<void> {
-    this.kept = loads.map((load) => ({ ...load, isCurrent: load === loads.at(-1) }));
+  async publish(...artifactSets: Omit<KeptArtifactSet, "isCurrent">[]): Promise<void> {
+    this.kept = artifactSets.map((artifacts) => ({ ...artifacts, isCurrent: artifacts === artifactSets.at(-1) }));
     const up = this.nodes.filter(({ state, isObeying }) => state === "up" && isObeying);
-    for (const { cargo } of up) cargo.retain(this.kept);
-    await Promise.all(up.map(({ cargo }) => cargo.settled()));
+    for (const { manager } of up) manager.retain(this.kept);
+    await Promise.all(up.map(({ manager }) => manager.settled()));
   }
 
   [Symbol.dispose](): void {
-    for (const { cargo } of this.nodes) cargo.close();
+    for (const { manager } of this.nodes) manager.close();
     rmSync(this.folder, { recursive: true, force: true });
   }
 }

@@ -12,19 +12,19 @@ export const REQUEST_MS_MAX = 2 * SECOND;
 export const DRAIN_MS = 4 * SECOND;
 /** With `PERMIT_MS` and `DRAIN_MS`: the store may be silent for 6 s, which is several elections, and nothing ends. */
 const RENEW_MS = 2 * SECOND;
-/** Between two looks at a key that another node has, and after a request that failed. */
+/** Between two reads of a key that another node has, and after a request that failed. */
 const RETRY_MS = 250 * MS;
-/** Between two looks whether the worker has ended. */
+/** Between two checks whether the worker has ended. */
 const VACATE_MS = 50 * MS;
 
 /** The service's key in the store. */
-export interface HolderKey {
+export interface OwnerKey {
   /** The key goes with this lease. */
   readonly lease: number;
   /** The revision at which it was created. */
   readonly fence: number;
   /** The name of the node. */
-  readonly holder: string;
+  readonly owner: string;
 }
 
 /**
@@ -40,7 +40,7 @@ export type StoreRequest = { readonly kind: "look" | "claim" } | {
 
 /** The key after a request, and the lease that the request has made or kept alive; or why the store has not answered. */
 export type StoreReply =
-  | { readonly key: HolderKey | undefined; readonly lease?: number | undefined }
+  | { readonly key: OwnerKey | undefined; readonly lease?: number | undefined }
   | { readonly failure: string };
 
 /** Where the worker finds its permit. */
@@ -54,16 +54,17 @@ export interface PermitSlot {
 }
 
 /**
- * One node's pursuit of one service's lease: a state machine without I/O. The driver calls `next` at `nextAtMs` and after every
- * change, sends the request that it returns, and always calls `onReply`. All times are of one clock that counts sleep.
+ * Acquires, renews and releases one service's lease for this node: a state machine without I/O. The driver calls `next`
+ * at `nextAtMs` and after every change, sends the request that it returns, and always calls `onReply`. All times are of
+ * one clock that counts sleep.
  */
-export class Tenure {
+export class LeaseRenewer {
   /** Whether placement has chosen this node. */
   isWanted = false;
   /** Why the last request has failed; undefined if it has not. */
   failure: string | undefined;
-  /** The node that had the key at the last look, if that was not this tenure. */
-  rival: string | undefined;
+  /** The node that had the key at the last read, if the key did not have this renewer's lease. */
+  otherOwner: string | undefined;
   #permit: Permit | undefined;
   /** A lease without a worker, to be given back. */
   #spent: number | undefined;
@@ -127,7 +128,7 @@ export class Tenure {
     }
     const { key, lease } = reply;
     const isOwn = key !== undefined && key.lease === lease;
-    this.rival = isOwn ? undefined : key?.holder;
+    this.otherOwner = isOwn ? undefined : key?.owner;
     if (request.kind === "revoke") {
       this.#spent = undefined;
       this.slot.clear();

@@ -1,7 +1,7 @@
 import { MINUTE, SECOND, toCellError } from "../../../base/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
-import { holderOrder, HOLDERS } from "./holder_order.ts";
-import type { CargoCluster, KeptLoad } from "./cargo_cluster.ts";
+import { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
+import type { ClusterPort, KeptArtifactSet } from "./cluster_port.ts";
 
 /** A round that has failed is repeated after this time, which doubles up to the second one. */
 const RETRY_MS_MIN = 1 * SECOND;
@@ -9,18 +9,19 @@ const RETRY_MS_MAX = 1 * MINUTE;
 const PRUNE_MS = 10 * MINUTE;
 
 /** The work of a round. */
-export interface Stock {
-  kept(): readonly KeptLoad[];
-  hold(load: KeptLoad): Promise<void>;
-  makeReadable(load: KeptLoad): Promise<void>;
+export interface PrefetchTasks {
+  kept(): readonly KeptArtifactSet[];
+  hold(artifacts: KeptArtifactSet): Promise<void>;
+  makeReadable(artifacts: KeptArtifactSet): Promise<void>;
   prune(): void;
 }
 
 /**
- * Fetches ahead of need, one load at a time. This node holds every load for which it is among the first three that are alive,
- * so a lost holder is replaced. And it gets the keys of every service that it may run while a node that has them is alive.
+ * Fetches ahead of need, one artifact set at a time. This node holds every artifact set for which it is among the first
+ * three that are alive, so a lost source is replaced. And it gets the keys of every service that it may run while a
+ * node that has them is alive.
  */
-export class Restocker {
+export class Prefetcher {
   /** The tasks of the last round that need no repetition. */
   #done = new Set<string>();
   #told = new Set<string>();
@@ -31,7 +32,7 @@ export class Restocker {
   #retry: Timer | undefined;
   #prunedAtMs = performance.now();
 
-  constructor(private readonly around: CargoCluster, private readonly stock: Stock) {}
+  constructor(private readonly cluster: ClusterPort, private readonly tasks: PrefetchTasks) {}
 
   /** The releases or the nodes have changed. */
   wake(): void {
@@ -72,28 +73,28 @@ export class Restocker {
         done.add(task);
       } catch (error) {
         // The first failure is usual: the other nodes may not have the record yet.
-        const isNews = this.#retryMs > RETRY_MS_MIN && !this.#told.has(task);
-        if (isNews) this.around.log(`warn: ${toCellError(error).message}; trying again`);
-        if (isNews) this.#told.add(task);
+        const shouldLog = this.#retryMs > RETRY_MS_MIN && !this.#told.has(task);
+        if (shouldLog) this.cluster.log(`warn: ${toCellError(error).message}; trying again`);
+        if (shouldLog) this.#told.add(task);
         failed.add(task);
       }
     };
-    const self = this.around.self();
-    const nodes = [self, ...this.around.others()];
-    for (const load of this.stock.kept()) {
+    const self = this.cluster.self();
+    const nodes = [self, ...this.cluster.others()];
+    for (const artifacts of this.tasks.kept()) {
       if (this.#isStopped) return true;
-      const name = `${load.package} ${load.settings}`;
-      const willing = nodes.filter((node) => node === self || this.around.isObeyedBy(load.service, node.id));
-      const isHolder = holderOrder(load.package, willing).indexOf(self) < HOLDERS;
-      if (isHolder) await attempt(`hold ${name}`, () => this.stock.hold(load));
-      const isReader = load.isCurrent && load.settings !== undefined &&
-        this.around.readersOf(load.service).some(({ id }) => id === self.id);
-      if (isReader) await attempt(`read ${name}`, () => this.stock.makeReadable(load));
+      const name = `${artifacts.package} ${artifacts.settings}`;
+      const willing = nodes.filter((node) => node === self || this.cluster.isObeyedBy(artifacts.service, node.id));
+      const isSource = rankSources(artifacts.package, willing).indexOf(self) < SOURCE_COUNT;
+      if (isSource) await attempt(`hold ${name}`, () => this.tasks.hold(artifacts));
+      const isReader = artifacts.isCurrent && artifacts.settings !== undefined &&
+        this.cluster.readersOf(artifacts.service).some(({ id }) => id === self.id);
+      if (isReader) await attempt(`read ${name}`, () => this.tasks.makeReadable(artifacts));
       await pause();
     }
     if (performance.now() - this.#prunedAtMs >= PRUNE_MS) {
       this.#prunedAtMs = performance.now();
-      await attempt(`prune ${this.#prunedAtMs}`, () => this.stock.prune());
+      await attempt(`prune ${this.#prunedAtMs}`, () => this.tasks.prune());
     }
     this.#done = done;
     this.#told = this.#told.intersection(failed);

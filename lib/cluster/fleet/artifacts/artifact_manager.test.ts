@@ -1,101 +1,106 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SECRETS_MAX } from "./box_list.ts";
-import { holderOrder } from "./holder_order.ts";
-import type { Load, SettingsChange } from "./mod.ts";
-import { Shelf } from "./shelf.ts";
-import { SmallCluster, type SmallNode } from "./testing/small_cluster.ts";
+import { SECRETS_MAX } from "./envelope_list.ts";
+import { rankSources } from "./source_ranking.ts";
+import type { ArtifactSet, SettingsChange } from "./mod.ts";
+import { EnvelopeStore } from "./envelope_store.ts";
+import { InMemoryCluster, type InMemoryNode } from "./testing/in_memory_cluster.ts";
 
-let cluster: SmallCluster;
-let ann: SmallNode, bob: SmallNode, cid: SmallNode;
+let cluster: InMemoryCluster;
+let ann: InMemoryNode, bob: InMemoryNode, cid: InMemoryNode;
 
 beforeEach(() => {
-  cluster = new SmallCluster();
+  cluster = new InMemoryCluster();
   [ann, bob, cid] = [cluster.join("ann"), cluster.join("bob"), cluster.join("cid")];
 });
 afterEach(() => cluster[Symbol.dispose]());
 
 /** The next release, as its writer makes it before the record. */
-async function write(node: SmallNode, before: Load | undefined, change: Partial<SettingsChange> = {}): Promise<Load> {
-  const settings = await node.cargo.settings.seal({ service: "hello", before, readers: cluster.readers, ...change });
-  const load = { service: "hello", package: before?.package ?? node.build("code"), settings };
-  await node.cargo.spread(load);
-  return load;
+async function write(
+  node: InMemoryNode,
+  before: ArtifactSet | undefined,
+  change: Partial<SettingsChange> = {},
+): Promise<ArtifactSet> {
+  const settings = await node.manager.settings.seal({ service: "hello", before, readers: cluster.readers, ...change });
+  const artifacts = { service: "hello", package: before?.package ?? node.build("code"), settings };
+  await node.manager.spread(artifacts);
+  return artifacts;
 }
 
-async function start(node: SmallNode, load: Load): Promise<object> {
-  await node.cargo.obtain(load);
-  return node.cargo.settings.open("hello", load.settings!);
+async function start(node: InMemoryNode, artifacts: ArtifactSet): Promise<object> {
+  await node.manager.obtain(artifacts);
+  return node.manager.settings.open("hello", artifacts.settings!);
 }
 
 const secret = (name: string, value?: string) => ({ secret: { name, value } });
-const holdersOf = (load: Load) => cluster.nodes.filter((node) => node.state === "up" && node.has(load.package));
+const sourcesOf = (artifacts: ArtifactSet) =>
+  cluster.nodes.filter((node) => node.state === "up" && node.has(artifacts.package));
 
 describe("packages", () => {
   test("three of six nodes hold a package before its record is written, and the others fetch it", async () => {
     for (const name of ["dan", "eve", "fay"]) cluster.join(name);
-    const load = await write(ann, undefined);
-    expect(holdersOf(load)).toHaveLength(3);
+    const artifacts = await write(ann, undefined);
+    expect(sourcesOf(artifacts)).toHaveLength(3);
     ann.state = "dead";
-    for (const node of cluster.nodes.slice(1)) await node.cargo.obtain(load);
-    expect(holdersOf(load)).toHaveLength(5);
+    for (const node of cluster.nodes.slice(1)) await node.manager.obtain(artifacts);
+    expect(sourcesOf(artifacts)).toHaveLength(5);
   });
 
   test("a node that is full or silent is passed over, and named", async () => {
     cluster.join("dan");
     bob.isFull = true;
     cid.state = "silent";
-    const { holders, refusals } = await ann.cargo.spread({ service: "hello", package: ann.build("code") });
-    expect(holders).toEqual(["ann", "dan"]);
+    const { sources, refusals } = await ann.manager.spread({ service: "hello", package: ann.build("code") });
+    expect(sources).toEqual(["ann", "dan"]);
     expect(refusals.map(({ node, reason }) => `${node}: ${reason}`).sort())
       .toEqual(["bob: the disk is full", "cid: it does not answer"]);
   });
 
-  test("lost holders are replaced, one after the other", async () => {
+  test("lost sources are replaced, one after the other", async () => {
     for (const name of ["dan", "eve", "fay", "gus"]) cluster.join(name);
-    const load = await write(ann, undefined);
+    const artifacts = await write(ann, undefined);
     for (let lost = 0; lost < 4; lost++) {
-      holdersOf(load)[0]!.state = "dead";
-      await cluster.publish(load);
-      expect(holdersOf(load).length).toBeGreaterThanOrEqual(3);
+      sourcesOf(artifacts)[0]!.state = "dead";
+      await cluster.publish(artifacts);
+      expect(sourcesOf(artifacts).length).toBeGreaterThanOrEqual(3);
     }
   });
 
-  test("a node that does not obey a service's writer is no holder, and the next one steps in", async () => {
+  test("a node that does not obey a service's writer is no source, and the next one steps in", async () => {
     cluster.join("dan");
-    const load = { service: "hello", package: ann.build("code") };
-    const [first] = holderOrder(load.package, cluster.readers).filter(({ name }) => name !== "ann");
+    const artifacts = { service: "hello", package: ann.build("code") };
+    const [first] = rankSources(artifacts.package, cluster.readers).filter(({ name }) => name !== "ann");
     const unwilling = cluster.nodes.find(({ name }) => name === first!.name)!;
     unwilling.isObeying = false;
-    await cluster.publish(load);
-    expect(holdersOf(load)).toEqual(cluster.nodes.filter((node) => node !== unwilling));
+    await cluster.publish(artifacts);
+    expect(sourcesOf(artifacts)).toEqual(cluster.nodes.filter((node) => node !== unwilling));
   });
 
-  test("a package that was deployed by hand is not lent", async () => {
-    const load = { service: "hello", package: ann.build("by hand") };
-    await expect(bob.cargo.hold(load)).rejects.toThrow("no node that answers has a copy");
-    await cluster.publish(load);
-    expect(holdersOf(load)).toHaveLength(3);
+  test("a package that was deployed by hand is not served", async () => {
+    const artifacts = { service: "hello", package: ann.build("by hand") };
+    await expect(bob.manager.hold(artifacts)).rejects.toThrow("no node that answers has a copy");
+    await cluster.publish(artifacts);
+    expect(sourcesOf(artifacts)).toHaveLength(3);
   });
 
   test("a damaged copy is replaced from the node whose copy is right", async () => {
-    const load = await write(ann, undefined);
-    for (const node of [ann, bob]) node.packages.set(load.package, new Uint8Array(3));
-    await ann.cargo.obtain(load);
-    expect(ann.isWhole(load.package)).toBe(true);
+    const artifacts = await write(ann, undefined);
+    for (const node of [ann, bob]) node.packages.set(artifacts.package, new Uint8Array(3));
+    await ann.manager.obtain(artifacts);
+    expect(ann.isWhole(artifacts.package)).toBe(true);
   });
 
   test("a package that nobody has is an error that names the silent nodes", async () => {
     bob.state = "silent";
-    await expect(ann.cargo.obtain({ service: "hello", package: "ab".repeat(32) })).rejects
+    await expect(ann.manager.obtain({ service: "hello", package: "ab".repeat(32) })).rejects
       .toThrow("fetching the package abababababab: no node that answers has a copy (bob: it does not answer)");
   });
 
-  test("each node is the first holder of about its share of the packages", () => {
+  test("each node is the first source of about its share of the packages", () => {
     const firsts = Array.from(
       { length: 900 },
-      (_, index) => holderOrder(ann.build(`${index}`), cluster.readers)[0]!.name,
+      (_, index) => rankSources(ann.build(`${index}`), cluster.readers)[0]!.name,
     );
     for (const names of Object.values(Object.groupBy(firsts, (name) => name))) {
       expect(names!.length).toBeWithin(240, 360);
@@ -106,8 +111,8 @@ describe("packages", () => {
 describe("settings", () => {
   test("a secret wins over a variable, and no file has either in clear", async () => {
     const first = await write(ann, undefined, { env: { MODE: "a=b\nplain-value", DB: "plain-value" } });
-    const load = await write(bob, first, secret("DB", "hunter2-value"));
-    expect(await start(cid, load)).toEqual({ MODE: "a=b\nplain-value", DB: "hunter2-value" });
+    const artifacts = await write(bob, first, secret("DB", "hunter2-value"));
+    expect(await start(cid, artifacts)).toEqual({ MODE: "a=b\nplain-value", DB: "hunter2-value" });
     for (const { folder } of cluster.nodes) {
       for (const name of readdirSync(folder)) {
         expect(readFileSync(join(folder, name), "latin1")).not.toContain("-value");
@@ -118,36 +123,36 @@ describe("settings", () => {
   test("a node outside of the conditions holds and changes settings, and cannot read them", async () => {
     cluster.allowed = ["bob"];
     const first = await write(ann, undefined, secret("A", "1"));
-    const load = await write(cid, first, secret("B", "2"));
-    await cluster.publish(first, load);
-    expect(await start(bob, load)).toEqual({ A: "1", B: "2" });
-    await expect(start(cid, load)).rejects.toThrow("the settings of hello are not sealed for this node yet");
-    expect(() => ann.cargo.settings.open("hello", load.settings!)).toThrow("not sealed for this node");
+    const artifacts = await write(cid, first, secret("B", "2"));
+    await cluster.publish(first, artifacts);
+    expect(await start(bob, artifacts)).toEqual({ A: "1", B: "2" });
+    await expect(start(cid, artifacts)).rejects.toThrow("the settings of hello are not sealed for this node yet");
+    expect(() => ann.manager.settings.open("hello", artifacts.settings!)).toThrow("not sealed for this node");
   });
 
-  test("a node that was off during the deploy reads from a holder that cannot", async () => {
+  test("a node that was off during the deploy reads from a source that cannot", async () => {
     cluster.allowed = ["ann", "cid"];
     cid.state = "dead";
-    const load = await write(ann, undefined, secret("A", "1"));
+    const artifacts = await write(ann, undefined, secret("A", "1"));
     [ann.state, cid.state] = ["dead", "up"];
-    expect(await start(cid, load)).toEqual({ A: "1" });
+    expect(await start(cid, artifacts)).toEqual({ A: "1" });
   });
 
   test("a node that joins gets the keys at once, and starts after all earlier readers are gone", async () => {
-    const load = await write(ann, undefined, secret("A", "1"));
+    const artifacts = await write(ann, undefined, secret("A", "1"));
     const dan = cluster.join("dan");
-    await cluster.publish(load);
+    await cluster.publish(artifacts);
     for (const node of [ann, bob, cid]) node.state = "dead";
-    expect(dan.cargo.settings.open("hello", load.settings!)).toEqual({ A: "1" });
+    expect(dan.manager.settings.open("hello", artifacts.settings!)).toEqual({ A: "1" });
   });
 
-  test("the boxes of a removed service are not shared with the readers of its successor", async () => {
+  test("the envelopes of a removed service are not shared with the readers of its successor", async () => {
     cluster.allowed = ["ann"];
     const old = await write(ann, undefined, secret("A", "1"));
     cluster.allowed = undefined;
     await cluster.publish(await write(ann, undefined, secret("B", "2")));
-    const id = new Shelf(ann.folder).list(old.settings!)!.secrets[0]!.box;
-    expect(ann.cargo.lendFile(id, bob.reader.id)).toEqual(new Shelf(ann.folder).read(id)!);
+    const id = new EnvelopeStore(ann.folder).list(old.settings!)!.secrets[0]!.envelope;
+    expect(ann.manager.serveFile(id, bob.reader.id)).toEqual(new EnvelopeStore(ann.folder).read(id)!);
   });
 
   test("a later node gets the secrets of an old release only while that may come back by itself", async () => {
@@ -155,10 +160,13 @@ describe("settings", () => {
     const second = await write(ann, first, { env: {}, ...secret("A", "new") });
     const dan = cluster.join("dan");
     await cluster.publish(first, second);
-    await dan.cargo.hold(first);
-    const shelf = new Shelf(dan.folder);
-    const { env, secrets } = shelf.list(first.settings!)!;
-    expect([env!, secrets[0]!.box].map((id) => shelf.box(id)!.open(dan.key))).toEqual(["MODE=old", undefined]);
+    await dan.manager.hold(first);
+    const store = new EnvelopeStore(dan.folder);
+    const { env, secrets } = store.list(first.settings!)!;
+    expect([env!, secrets[0]!.envelope].map((id) => store.envelope(id)!.open(dan.key))).toEqual([
+      "MODE=old",
+      undefined,
+    ]);
     await cluster.publish({ ...first, isFallback: true }, second);
     expect(await start(dan, first)).toEqual({ MODE: "old", A: "old" });
   });
@@ -168,8 +176,8 @@ describe("settings", () => {
       env: { C: "3" },
       ...secret("B", "2"),
     });
-    await ann.cargo.settings.setWaiting("hello", { name: "B", value: "new" });
-    expect(await start(cluster.join("dan"), await write(ann, undefined, { heirOf }))).toEqual({
+    await ann.manager.settings.setWaiting("hello", { name: "B", value: "new" });
+    expect(await start(cluster.join("dan"), await write(ann, undefined, { inheritFrom: heirOf }))).toEqual({
       A: "1",
       B: "new",
       C: "3",
@@ -180,16 +188,16 @@ describe("settings", () => {
     const first = await write(ann, undefined, { env: { A: "1" } });
     const second = await write(ann, first, secret("S", "2"));
     const third = await write(ann, second, { env: { A: "3" } });
-    const changes = [first, second, third].map((load, index, all) =>
-      bob.cargo.settings.changesSecrets(load, all[index - 1])
+    const changes = [first, second, third].map((artifacts, index, all) =>
+      bob.manager.settings.changesSecrets(artifacts, all[index - 1])
     );
     expect(await Promise.all(changes)).toEqual([false, true, false]);
   });
 
   test("the same values again are the same settings, and none are no settings", async () => {
-    const load = await write(ann, await write(ann, undefined, { env: { A: "1", B: "2" } }), secret("S", "3"));
-    expect(await write(bob, load, { env: { B: "2", A: "1" }, ...secret("S", "3") })).toEqual(load);
-    expect((await write(bob, load, { env: {}, ...secret("S") })).settings).toBeUndefined();
+    const artifacts = await write(ann, await write(ann, undefined, { env: { A: "1", B: "2" } }), secret("S", "3"));
+    expect(await write(bob, artifacts, { env: { B: "2", A: "1" }, ...secret("S", "3") })).toEqual(artifacts);
+    expect((await write(bob, artifacts, { env: {}, ...secret("S") })).settings).toBeUndefined();
   });
 
   test("a rollback brings the old variables back, with today's secrets", async () => {
@@ -200,13 +208,13 @@ describe("settings", () => {
 
   test("the readers of a secret include one that another node has let in, until the value changes", async () => {
     cluster.allowed = ["bob"];
-    const load = await write(ann, await write(ann, undefined, secret("A", "1")), secret("B", "2"));
+    const artifacts = await write(ann, await write(ann, undefined, secret("A", "1")), secret("B", "2"));
     const dan = cluster.join("dan");
     cluster.allowed = ["bob", "dan"];
-    await cluster.publish(load);
+    await cluster.publish(artifacts);
     dan.state = "dead";
     cluster.allowed = ["bob"];
-    const secrets = await ann.cargo.settings.secretsOf("hello", await write(ann, load, secret("B", "3")));
+    const secrets = await ann.manager.settings.secretsOf("hello", await write(ann, artifacts, secret("B", "3")));
     expect(secrets.map(({ name, readers }) => `${name}: ${readers.map(({ name }) => name)}`)).toEqual([
       "A: bob,dan",
       "B: bob",
@@ -215,16 +223,16 @@ describe("settings", () => {
 
   test("a secret that is set before the first deploy waits an hour for it", async () => {
     cluster.allowed = ["bob"];
-    await ann.cargo.settings.setWaiting("hello", { name: "A", value: "1" });
-    await ann.cargo.settings.setWaiting("hello", { name: "B", value: "2" });
+    await ann.manager.settings.setWaiting("hello", { name: "A", value: "1" });
+    await ann.manager.settings.setWaiting("hello", { name: "B", value: "2" });
     expect(await start(bob, await write(ann, undefined, { env: { C: "3" } }))).toEqual({ A: "1", B: "2", C: "3" });
     utimesSync(join(ann.folder, "hello.waiting"), 0, 0);
     expect((await write(ann, undefined)).settings).toBeUndefined();
   });
 
   test("a secret that a first release has taken waits again only if that release has failed", async () => {
-    await ann.cargo.settings.setWaiting("hello", { name: "A", value: "1" });
-    ann.cargo.settings.takeWaiting("hello", "first");
+    await ann.manager.settings.setWaiting("hello", { name: "A", value: "1" });
+    ann.manager.settings.takeWaiting("hello", "first");
     cluster.failedFirst = "first";
     expect(await start(bob, await write(ann, undefined))).toEqual({ A: "1" });
     cluster.failedFirst = undefined;
@@ -232,18 +240,18 @@ describe("settings", () => {
   });
 
   test("a waiting secret does not come back after it was changed", async () => {
-    await ann.cargo.settings.setWaiting("hello", { name: "A", value: "old" });
+    await ann.manager.settings.setWaiting("hello", { name: "A", value: "old" });
     await write(ann, await write(ann, undefined), secret("A", "new"));
-    expect(await ann.cargo.settings.secretsOf("hello", undefined)).toEqual([]);
+    expect(await ann.manager.settings.secretsOf("hello", undefined)).toEqual([]);
   });
 
   test("damaged files are fetched again, and settings do not open for another service", async () => {
-    const load = await write(ann, undefined, secret("A", "1"));
+    const artifacts = await write(ann, undefined, secret("A", "1"));
     for (const name of readdirSync(bob.folder)) writeFileSync(join(bob.folder, name), "torn");
-    expect(await start(bob, load)).toEqual({ A: "1" });
-    expect(() => bob.cargo.settings.open("other", load.settings!)).toThrow("not sealed for this node");
-    await expect(bob.cargo.obtain({ ...load, service: "other" })).rejects.toThrow("they are those of hello");
-    expect(bob.cargo.lendFile("../ann", "id-cid")).toHaveLength(0);
+    expect(await start(bob, artifacts)).toEqual({ A: "1" });
+    expect(() => bob.manager.settings.open("other", artifacts.settings!)).toThrow("not sealed for this node");
+    await expect(bob.manager.obtain({ ...artifacts, service: "other" })).rejects.toThrow("they are those of hello");
+    expect(bob.manager.serveFile("../ann", "id-cid")).toHaveLength(0);
   });
 
   test("pruning spares the files of kept releases, and young ones", async () => {
@@ -251,9 +259,9 @@ describe("settings", () => {
     const second = await write(ann, first, secret("A", "2"));
     for (const name of readdirSync(ann.folder)) utimesSync(join(ann.folder, name), 0, 0);
     const young = await write(ann, undefined, secret("A", "3"));
-    new Shelf(ann.folder).prune(new Set([second.settings!]));
+    new EnvelopeStore(ann.folder).prune(new Set([second.settings!]));
     expect(readdirSync(ann.folder)).toHaveLength(4);
-    expect([second, young].map(({ settings }) => ann.cargo.settings.open("hello", settings!))).toEqual([{ A: "2" }, {
+    expect([second, young].map(({ settings }) => ann.manager.settings.open("hello", settings!))).toEqual([{ A: "2" }, {
       A: "3",
     }]);
   });
@@ -262,8 +270,8 @@ describe("settings", () => {
     const { settings } = await write(ann, undefined, secret("A", "1"));
     for (const name of readdirSync(ann.folder)) utimesSync(join(ann.folder, name), 0, 0);
     ann.deployed.push(settings!);
-    ann.cargo.prune();
-    expect(ann.cargo.settings.open("hello", settings!)).toEqual({ A: "1" });
+    ann.manager.prune();
+    expect(ann.manager.settings.open("hello", settings!)).toEqual({ A: "1" });
   });
 
   test.each([
@@ -279,18 +287,18 @@ describe("settings", () => {
   });
 
   test("an unknown secret is refused with a near name", async () => {
-    const load = await write(ann, undefined, secret("DB_PASSWORD", "1"));
-    await expect(write(bob, load, secret("DB_PASWORD"))).rejects.toThrow(/no secret "DB_PASWORD".*DB_PASSWORD/);
+    const artifacts = await write(ann, undefined, secret("DB_PASSWORD", "1"));
+    await expect(write(bob, artifacts, secret("DB_PASWORD"))).rejects.toThrow(/no secret "DB_PASWORD".*DB_PASSWORD/);
   });
 
   test("secrets are bounded in size and in number", async () => {
     const large = "x".repeat(100_000);
     const two = await write(ann, await write(ann, undefined, secret("A", large)), secret("B", large));
     await expect(write(ann, two, secret("C", large))).rejects.toThrow("expected at most 262144");
-    const shelf = new Shelf(ann.folder);
-    const list = shelf.list(two.settings!)!;
+    const store = new EnvelopeStore(ann.folder);
+    const list = store.list(two.settings!)!;
     const secrets = Array.from({ length: SECRETS_MAX }, (_, index) => ({ ...list.secrets[0]!, name: `S${index}` }));
-    const full = { ...two, settings: shelf.putList({ ...list, secrets }) };
+    const full = { ...two, settings: store.putList({ ...list, secrets }) };
     await expect(write(ann, full, secret("C", "1"))).rejects.toThrow("128 secrets already");
   });
 });

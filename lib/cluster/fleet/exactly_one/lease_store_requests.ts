@@ -2,7 +2,7 @@ import { SECOND, toCellError } from "../../../base/mod.ts";
 import { NUCLEUS } from "../../../host/home/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
 import { isSilence, type Item, StoreClient } from "../../../store/client/mod.ts";
-import { type HolderKey, LEASE_MS, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./tenure.ts";
+import { LEASE_MS, type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
 /** The keys of all `exactly-one` services begin so. */
 export const KEY_PREFIX = "cell/exactly-one/";
@@ -14,8 +14,8 @@ export async function connectStore(): Promise<StoreClient> {
 }
 
 /**
- * Sends a request of a `Tenure` to the store. Each call may be repeated without harm. A lease counts as this node's only with
- * its name in the key: a store that was made anew gives the same numbers again. Throws as `StoreClient.ask`.
+ * Sends a request of a `LeaseRenewer` to the store. Each call may be repeated without harm. A lease counts as this
+ * node's only with its name in the key: a store that was made anew gives the same numbers again. Throws as `StoreClient.ask`.
  */
 export async function askStore(
   client: StoreClient,
@@ -23,10 +23,10 @@ export async function askStore(
   { service, node }: { readonly service: string; readonly node: string },
 ): Promise<StoreReply> {
   const key = KEY_PREFIX + service;
-  const look = async () => holderKeyOf(await client.ask("read", { key }, REQUEST_MS_MAX));
+  const readKey = async () => ownerKeyOf(await client.ask("read", { key }, REQUEST_MS_MAX));
   switch (request.kind) {
     case "look":
-      return { key: await look() };
+      return { key: await readKey() };
     case "claim": {
       const { lease } = await client.ask("lease", { ttl_secs: LEASE_MS / SECOND }, REQUEST_MS_MAX);
       const range = { op: "range", key } as const;
@@ -35,27 +35,27 @@ export async function askStore(
         then: [{ op: "write", key, value: node, lease }, range],
         else: [range],
       }, REQUEST_MS_MAX);
-      return { key: holderKeyOf(results.at(-1)?.items?.[0]), lease };
+      return { key: ownerKeyOf(results.at(-1)?.items?.[0]), lease };
     }
     case "renew": {
       const kept = await client.ask("keep_alive", { lease: request.lease }, REQUEST_MS_MAX).catch(unlessEnded);
-      const found = await look();
-      return { key: found, lease: found?.holder === node ? kept?.lease : undefined };
+      const found = await readKey();
+      return { key: found, lease: found?.owner === node ? kept?.lease : undefined };
     }
     case "revoke": {
-      const found = await look();
-      if (found?.lease !== request.lease || found.holder !== node) return { key: found };
+      const found = await readKey();
+      if (found?.lease !== request.lease || found.owner !== node) return { key: found };
       await client.ask("revoke", { lease: request.lease }, REQUEST_MS_MAX).catch(unlessEnded);
       return { key: undefined };
     }
   }
 }
 
-function holderKeyOf(item: Item | null | undefined): HolderKey | undefined {
-  return item == null ? undefined : { lease: item.lease ?? 0, fence: item.create_revision, holder: String(item.value) };
+function ownerKeyOf(item: Item | null | undefined): OwnerKey | undefined {
+  return item == null ? undefined : { lease: item.lease ?? 0, fence: item.create_revision, owner: String(item.value) };
 }
 
-/** Rethrows everything but the store's word that a lease has ended. */
+/** Rethrows everything but the store's answer that a lease has ended. */
 function unlessEnded(thrown: unknown): undefined {
   const error = toCellError(thrown);
   if (error.code !== "NOT_FOUND" || isSilence(error)) throw error;

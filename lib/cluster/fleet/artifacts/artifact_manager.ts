@@ -1,0 +1,187 @@
+import { CellError, MINUTE, MS, SECOND, toCellError } from "../../../base/mod.ts";
+import type { CargoHost } from "../../peer_api/mod.ts";
+import type { Envelope, Reader } from "./envelope.ts";
+import { envelopesOf } from "./envelope_list.ts";
+import { Fetcher } from "./fetcher.ts";
+import { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
+import { Prefetcher } from "./prefetcher.ts";
+import type { SealKey } from "./seal_key.ts";
+import { notSealedHere, SealedSettings } from "./sealed_settings.ts";
+import { asEnvelope, EnvelopeStore } from "./envelope_store.ts";
+import type { ArtifactSet, ClusterPort, KeptArtifactSet, PackageStore } from "./cluster_port.ts";
+
+/** The nodes that can share a key may hear of a record a little later than this one. So long they are asked again. */
+const SHARE_PAUSES_MS = [100 * MS, 400 * MS, 1 * SECOND];
+
+/** A package arrives before its record, and is served for this long without one. */
+const AWAITS_RECORD_MS_MAX = 60 * MINUTE;
+
+/** The dependencies of `ArtifactManager`. */
+export interface ArtifactManagerOptions {
+  readonly cluster: ClusterPort;
+  readonly packages: PackageStore;
+  /** For lists and envelopes. */
+  readonly folder: string;
+  readonly key: SealKey;
+}
+
+/** Which nodes have an artifact set after `spread`. */
+export interface Spread {
+  /** By name, this node first. */
+  readonly sources: readonly string[];
+  /** Nodes that were asked and did not take it. */
+  readonly refusals: readonly { readonly node: string; readonly reason: string }[];
+}
+
+/** The packages and sealed settings of kept services, on this node and on their way between nodes. */
+export class ArtifactManager implements CargoHost {
+  readonly settings: SealedSettings;
+  readonly #cluster: ClusterPort;
+  readonly #packages: PackageStore;
+  readonly #key: SealKey;
+  readonly #store: EnvelopeStore;
+  readonly #fetcher: Fetcher;
+  readonly #prefetcher: Prefetcher;
+  /** When each package was last held for a release, the oldest first. */
+  readonly #heldAtMs = new Map<string, number>();
+  #kept: readonly KeptArtifactSet[] = [];
+
+  constructor({ cluster, packages, folder, key }: ArtifactManagerOptions) {
+    [this.#cluster, this.#packages, this.#key] = [cluster, packages, key];
+    this.#store = new EnvelopeStore(folder);
+    this.#fetcher = new Fetcher(cluster, packages, this.#store, key);
+    this.settings = new SealedSettings(cluster, this.#store, key, this.#fetcher);
+    this.#prefetcher = new Prefetcher(cluster, {
+      kept: () => this.#kept,
+      hold: (artifacts) => this.#prefetch(artifacts),
+      makeReadable: (artifacts) => this.#assertReadable(artifacts, []),
+      prune: () => this.prune(),
+    });
+  }
+
+  /**
+   * Has three nodes hold an artifact set before its record is written, or all that are alive and take it. Throws only
+   * if this node cannot get it.
+   */
+  async spread(artifacts: ArtifactSet): Promise<Spread> {
+    await this.hold(artifacts);
+    const waiting = rankSources(artifacts.package, this.#cluster.others());
+    const sources = [this.#cluster.self().name];
+    const refusals: { node: string; reason: string }[] = [];
+    const addSource = async (): Promise<void> => {
+      for (let node; (node = waiting.shift()) !== undefined;) {
+        try {
+          await this.#cluster.peer(node.id).holdLoad(artifacts.service, artifacts.package, artifacts.settings ?? "");
+          return void sources.push(node.name);
+        } catch (error) {
+          refusals.push({ node: node.name, reason: toCellError(error).message });
+        }
+      }
+    };
+    await Promise.all(Array.from({ length: SOURCE_COUNT - 1 }, addSource));
+    return { sources, refusals };
+  }
+
+  /** Fetches what this node lacks of an artifact set, from `first` if that has it. Throws UNAVAILABLE and RESOURCE_EXHAUSTED. */
+  async hold(artifacts: ArtifactSet, first?: string): Promise<void> {
+    this.#forgetHeld();
+    this.#heldAtMs.delete(artifacts.package);
+    this.#heldAtMs.set(artifacts.package, performance.now());
+    const sources = this.#fetcher.sourcesOf(artifacts, first);
+    await Promise.all([this.#fetcher.package(artifacts.package, sources), this.#envelopesOf(artifacts, sources)]);
+  }
+
+  /** Makes a release ready to start here. Throws as `hold`, and FAILED_PRECONDITION while its settings do not open. */
+  async obtain(artifacts: ArtifactSet): Promise<void> {
+    await this.hold(artifacts);
+    await this.#assertReadable(artifacts, SHARE_PAUSES_MS);
+  }
+
+  /** Says which releases the cluster keeps. To be called whenever they or the nodes change. */
+  retain(artifactSets: readonly KeptArtifactSet[]): void {
+    this.#kept = artifactSets;
+    this.#prefetcher.wake();
+  }
+
+  /** Resolves when the work that `retain` has caused is done, or has failed for now. */
+  settled(): Promise<void> {
+    return this.#prefetcher.settled();
+  }
+
+  /** Removes old files of settings that neither a kept release nor one on this node needs. */
+  prune(): void {
+    const kept = this.#kept.flatMap(({ settings }) => settings ?? []);
+    this.#store.prune(new Set([...kept, ...this.#cluster.deployedSettings()]));
+  }
+
+  close(): void {
+    this.#prefetcher.stop();
+  }
+
+  /** Answers `CargoPeer.keptPackage`. A package that was deployed by hand stays on its node. */
+  async *servePackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
+    this.#forgetHeld();
+    if (!(this.#heldAtMs.has(sha256) || this.#cluster.keeps(sha256)) || !this.#packages.has(sha256)) {
+      throw new CellError("NOT_FOUND", `this node has no package ${sha256.slice(0, 12)}`);
+    }
+    yield* this.#packages.read(sha256);
+  }
+
+  /** Answers `CargoPeer.sealedFile`. A new reader is stored before it gets the key, so that `secretsOf` knows of it. */
+  serveFile(id: string, caller: string): Uint8Array {
+    const bytes = this.#store.read(id);
+    const envelope = asEnvelope(bytes, id);
+    const reader = envelope && this.#cluster.readersOf(envelope.service).find((node) => node.id === caller);
+    if (envelope === undefined || reader === undefined) return bytes ?? new Uint8Array();
+    const isKnown = envelope.readers.some((known) =>
+      known.id === caller && Buffer.compare(known.sealKey, reader.sealKey) === 0
+    );
+    if (!this.#isNeeded(envelope.service, id) || !envelope.shareWith(reader, this.#key)) return bytes!;
+    if (!isKnown) this.#store.putEnvelope(envelope);
+    return envelope.encode();
+  }
+
+  #forgetHeld(): void {
+    for (const [sha256, atMs] of this.#heldAtMs) {
+      if (performance.now() - atMs < AWAITS_RECORD_MS_MAX) return;
+      this.#heldAtMs.delete(sha256);
+    }
+  }
+
+  /**
+   * Whether a release that can still start has an envelope. A rollback brings back old variables and no old secrets. A
+   * service that was removed and made anew does not inherit the old one's envelopes.
+   */
+  #isNeeded(service: string, envelope: string): boolean {
+    return this.#kept.some((artifacts) => {
+      const list = artifacts.service === service && artifacts.settings !== undefined
+        ? this.#store.list(artifacts.settings)
+        : undefined;
+      if (list === undefined) return false;
+      return artifacts.isCurrent || artifacts.isFallback ? envelopesOf(list).includes(envelope) : list.env === envelope;
+    });
+  }
+
+  /** As `hold`, without reading every byte of a package that is there. */
+  async #prefetch(artifacts: ArtifactSet): Promise<void> {
+    if (this.#packages.has(artifacts.package)) await this.#envelopesOf(artifacts, this.#fetcher.sourcesOf(artifacts));
+    else await this.hold(artifacts);
+  }
+
+  async #assertReadable(artifacts: ArtifactSet, pausesMs: readonly number[]): Promise<void> {
+    for (const pauseMs of [0, ...pausesMs]) {
+      if (pauseMs > 0) await Bun.sleep(pauseMs);
+      const sources = this.#fetcher.sourcesOf(artifacts);
+      const envelopes = await this.#envelopesOf(artifacts, sources);
+      const opened = await Promise.all(envelopes.map((envelope) => this.#fetcher.opensEnvelope(envelope, sources)));
+      if (opened.every(Boolean)) return;
+    }
+    throw notSealedHere(artifacts.service);
+  }
+
+  async #envelopesOf({ service, settings }: ArtifactSet, sources: readonly Reader[]): Promise<Envelope[]> {
+    if (settings === undefined) return [];
+    const list = await this.#fetcher.list(service, settings, sources);
+    return await Promise.all(envelopesOf(list).map((id) => this.#fetcher.envelope(service, id, sources)));
+  }
+}
