@@ -11,7 +11,7 @@ const PREVIOUS_OFFSET = 68;
 const HEADER_BYTES = 100;
 /** A process that uses the database changes both files between two reads, or is held up in the middle of a change. */
 const STRAY_MS_MIN = 300 * MS;
-const LOOK_MS = 5 * MS;
+const POLL_MS = 5 * MS;
 /** Files that change for longer than this are in use, so the log belongs to its database. */
 const CHECK_MS_MAX = 5 * SECOND;
 /** A command that changes the owner or the mode of all files comes to both in this time. */
@@ -42,7 +42,7 @@ export function markChange(database: Database): void {
 export function assertOwnLog(path: string): void {
   let seen: string | undefined;
   const startedAt = performance.now();
-  for (let sameSince = startedAt; performance.now() - startedAt < CHECK_MS_MAX; Bun.sleepSync(LOOK_MS)) {
+  for (let sameSince = startedAt; performance.now() - startedAt < CHECK_MS_MAX; Bun.sleepSync(POLL_MS)) {
     const stored = storedMark(path);
     const logged = marksIn(`${path}-wal`);
     const isNext = logged[0]?.previous === stored.own;
