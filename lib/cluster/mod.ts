@@ -52,4 +52,4 @@ export {
 export { Cluster } from "./lifecycle/mod.ts";
 export { ClusterService } from "./agent_methods/mod.ts";
 export type { EventLink, FleetLink } from "./network/mod.ts";
-export { HolderService } from "./authorities/mod.ts";
+export { AuthorityService } from "./authorities/mod.ts";

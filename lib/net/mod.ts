@@ -47,10 +47,10 @@ export {
   dialNodeSocket,
   dialUnix,
   type DialUnixOptions,
-  knockAt,
   type Listener,
   listenUnix,
   type ListenUnixOptions,
   nodeSocketLink,
   postToMailbox,
+  wakeListenerAt,
 } from "./unix/mod.ts";

@@ -10,13 +10,13 @@ const host = "127.0.0.1";
 const nowMs = Date.now();
 const founder = await createAuthority(nowMs);
 const { roots } = createTrust(founder.certificatePem);
-const holders = [founder];
-while (holders.length <= LINEAGE_MAX) holders.push(await promote(roots, holders.at(-1)!));
-const [, first] = holders as [Authority, Authority];
-const deepest = holders.at(-1)!;
+const authorities = [founder];
+while (authorities.length <= LINEAGE_MAX) authorities.push(await promote(roots, authorities.at(-1)!));
+const [, first] = authorities as [Authority, Authority];
+const deepest = authorities.at(-1)!;
 
-async function instanceOf(holder: Authority): Promise<Credentials> {
-  return await instanceOn(await admit(holder, "pi", nowMs), "hello", nowMs);
+async function instanceOf(authority: Authority): Promise<Credentials> {
+  return await instanceOn(await admit(authority, "pi", nowMs), "hello", nowMs);
 }
 
 function trustOf(list: Uint8Array = new Uint8Array(0)): Trust {
@@ -49,8 +49,8 @@ describe.each(TRANSPORTS)("%s", (_, listen, dial) => {
     const [own, trust] = [await instanceOf(founder), trustOf()];
     await using server = await serve(own, trust);
     trust.roots.merge(roots.encode());
-    for (const holder of [first, deepest]) {
-      expect(await server.meet(await instanceOf(holder), trustOf())).toBe(own.identity.node);
+    for (const authority of [first, deepest]) {
+      expect(await server.meet(await instanceOf(authority), trustOf())).toBe(own.identity.node);
     }
   });
 
@@ -72,7 +72,7 @@ describe.each(TRANSPORTS)("%s", (_, listen, dial) => {
     await expect(thief.meet(member, trust)).rejects.toThrow("signed by a holder that was demoted");
   });
 
-  test("a root that a demoted holder has promoted afterwards is refused, although its chain is whole", async () => {
+  test("a root that a demoted authority has promoted afterwards is refused, although its chain is whole", async () => {
     const trust = trustOf(roots.encode());
     demote(trust.roots, founder, first, [], nowMs);
     const puppet = await promote(trustOf(roots.encode()).roots, first);
@@ -91,7 +91,7 @@ test("over TLS both sides learn of each other's roots, and a machine with a fing
   try {
     const at = { host, port: listener.port, expect: {} };
     (await dialTls({ ...at, credentials: () => client, trust: clientTrust })).destroy();
-    expect([serverTrust.roots.list.isHolder(other.id), clientTrust.roots.list.isHolder(deepest.id)]).toEqual([
+    expect([serverTrust.roots.list.isAuthority(other.id), clientTrust.roots.list.isAuthority(deepest.id)]).toEqual([
       true,
       true,
     ]);
@@ -103,7 +103,7 @@ test("over TLS both sides learn of each other's roots, and a machine with a fing
   }
 });
 
-test("a node of a promoted holder is a foreign caller in another cluster under its founder's key", async () => {
+test("a node of a promoted authority is a foreign caller in another cluster under its founder's key", async () => {
   const foreign = await createAuthority(nowMs);
   const [own, foreignCaller] = [await instanceOf(foreign), await instanceOf(deepest)];
   const arrived = Promise.withResolvers<Link>();

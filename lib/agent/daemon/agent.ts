@@ -1,6 +1,6 @@
 import { type NodeStatus, SANDBOX_METHODS } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, counted, SECOND, toCellError } from "../../base/mod.ts";
-import { Cluster, ClusterService, HolderService } from "../../cluster/mod.ts";
+import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
 import {
   home,
   initHome,
@@ -126,7 +126,11 @@ export class Agent implements Role {
     const events = node.events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
     this.services.announce = () => events.announce();
     parts.unshift(...this.#kept.parts, events);
-    parts.push(new ClusterService(this.#cluster), new HolderService(this.#cluster), new BridgeService(this.#bridges));
+    parts.push(
+      new ClusterService(this.#cluster),
+      new AuthorityService(this.#cluster),
+      new BridgeService(this.#bridges),
+    );
     return parts;
   }
 

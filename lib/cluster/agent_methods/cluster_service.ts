@@ -19,7 +19,7 @@ import type { Cluster } from "../lifecycle/mod.ts";
 import type { MembershipApi } from "../authorities/mod.ts";
 import { issueCredentials, LocalProcess } from "../credentials/mod.ts";
 
-/** The agent's methods about the other machines; `HolderService` answers the rest. */
+/** The agent's methods about the other machines; `AuthorityService` answers the rest. */
 export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
   constructor(private readonly clusterOfNode: Cluster) {}
 
@@ -80,7 +80,7 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
     const { signal } = currentCall()!;
     const network = await this.clusterOfNode.whenOn(signal);
     if (network === undefined) return;
-    using _process = network.holders.processes.add(instance, request.knowsRoots);
+    using _process = network.authorities.processes.add(instance, request.knowsRoots);
     yield* issueCredentials(request, process, network, AbortSignal.any([signal, network.ended]));
   }
 

@@ -3,12 +3,12 @@ import { toCellError } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import {
   type Authority,
-  type Holding,
   memberTagOf,
   type NodeIdentity,
   type RevocationSet,
-  type RootBook,
+  type RootStore,
   shortId,
+  type SignedRootList,
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
 import type { KnownMembers } from "../persistence/mod.ts";
@@ -16,11 +16,11 @@ import type { Neighbours } from "../service_discovery/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
 import { demoteRemoved, reissueRemovals } from "./demotion_cleanup.ts";
 import { ProcessVersions } from "./version_check.ts";
-import { RootSpreading } from "./root_list_sync.ts";
+import { RootListSync } from "./root_list_sync.ts";
 
-/** The parts of a network that `Holders` works with. */
-export interface HoldersOptions {
-  readonly holding: Holding;
+/** The parts of a network that `AuthorityManager` works with. */
+export interface AuthorityManagerOptions {
+  readonly rootStore: RootStore;
   readonly tokens: Tokens;
   readonly revocations: RevocationSet;
   readonly neighbours: Neighbours;
@@ -38,38 +38,38 @@ export interface HoldersOptions {
 }
 
 /** The roots of the cluster while the network is on: keeps the list the same as elsewhere, and acts on its changes. */
-export class Holders implements Disposable {
-  readonly book: RootBook;
-  readonly spreading: RootSpreading;
+export class AuthorityManager implements Disposable {
+  readonly signedRoots: SignedRootList;
+  readonly sync: RootListSync;
   readonly processes = new ProcessVersions();
-  #holders: readonly string[];
+  #authorityIds: readonly string[];
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(private readonly options: HoldersOptions) {
-    const { holding, neighbours, log } = options;
-    this.book = holding.book;
-    this.#holders = this.book.list.holders();
-    this.spreading = new RootSpreading({
-      book: this.book,
+  constructor(private readonly options: AuthorityManagerOptions) {
+    const { rootStore, neighbours, log } = options;
+    this.signedRoots = rootStore.signedRoots;
+    this.#authorityIds = this.signedRoots.list.authorities();
+    this.sync = new RootListSync({
+      signedRoots: this.signedRoots,
       listeners: () => options.gossip() === undefined ? [] : neighbours.living().filter((id) => this.knowsRoots(id)),
       agentOf: (node) => neighbours.agentOf(node),
       log,
     });
-    holding.onChange = () => this.#onListChange();
+    rootStore.onChange = () => this.#onListChange();
   }
 
-  get holding(): Holding {
-    return this.options.holding;
+  get rootStore(): RootStore {
+    return this.options.rootStore;
   }
 
-  /** The key with which this node admits others; undefined if it is no holder. */
+  /** The key with which this node admits others; undefined if it is no authority. */
   get own(): Authority | undefined {
-    return this.holding.authorityOf(this.options.stored());
+    return this.rootStore.authorityOf(this.options.stored());
   }
 
   /** Why the others refuse this node's certificate, and what to do; undefined while they take it. */
   get trouble(): string | undefined {
-    if (this.book.vouchesFor(this.#identity.certificate, Date.now())) return undefined;
+    if (this.signedRoots.vouchesFor(this.#identity.certificate, Date.now())) return undefined;
     return "the holder that admitted this node was demoted by a node that did not know this one, so the others refuse it. " +
       "Join again: cell leave, then cell join TOKEN";
   }
@@ -86,14 +86,14 @@ export class Holders implements Disposable {
 
   /** The member as the list has it. Its own record may be older than a demotion, or a lie. */
   marked(member: Member): Member {
-    const { list } = this.book;
+    const { list } = this.signedRoots;
     if (list.isEmpty) return member;
-    const roots = list.holdersAt(member.id);
+    const roots = list.authoritiesAt(member.id);
     const isPromoted = roots.length > 0 && !roots.includes(list.founder);
     return { ...member, isAuthority: roots.length > 0, ...(isPromoted && { isPromoted }) };
   }
 
-  /** The other holders that may answer. */
+  /** The other authorities that may answer. */
   others(): Member[] {
     return this.options.neighbours.members().map((member) => this.marked(member))
       .filter(({ isAuthority, state }) => isAuthority && (state === "alive" || state === "suspect"));
@@ -113,23 +113,23 @@ export class Holders implements Disposable {
     return new Set(kept.map(({ id, name }) => memberTagOf(id, name)));
   }
 
-  /** Signs anew the removals of demoted holders, and demotes removed nodes, as far as `signer` may. */
+  /** Signs anew the removals of demoted authorities, and demotes removed nodes, as far as `signer` may. */
   tidy(signer: Authority): void {
     const { revocations, gossip } = this.options;
-    demoteRemoved(this.book, revocations, signer, () => this.memberTags());
-    if (!this.book.list.isHolder(signer.id)) return;
+    demoteRemoved(this.signedRoots, revocations, signer, () => this.memberTags());
+    if (!this.signedRoots.list.isAuthority(signer.id)) return;
     gossip()?.takeRevocations(reissueRemovals(revocations, signer, this.#identity.nodeId));
   }
 
   /** Does what follows from the list and the removals, once after many changes and outside of the call that made them. */
   reviewSoon(): void {
-    if (this.book.list.isEmpty) return;
+    if (this.signedRoots.list.isEmpty) return;
     this.#timer ??= setTimeout(() => this.#review());
   }
 
   [Symbol.dispose](): void {
     clearTimeout(this.#timer);
-    this.holding.onChange = () => {};
+    this.rootStore.onChange = () => {};
   }
 
   #onListChange(): void {
@@ -137,7 +137,7 @@ export class Holders implements Disposable {
     this.#endTokens();
     this.#logChanges();
     if (revocations.dropVoid()) onRevocations();
-    for (const node of this.book.takeOusted(Date.now()).filter((node) => node !== this.#identity.nodeId)) {
+    for (const node of this.signedRoots.takeOusted(Date.now()).filter((node) => node !== this.#identity.nodeId)) {
       gossip()?.evict(node);
       onOusted(node);
     }
@@ -154,7 +154,7 @@ export class Holders implements Disposable {
         gossip()?.describe({ isAuthority });
       }
       if (own !== undefined) this.tidy(own);
-      this.spreading.tellSome();
+      this.sync.tellSome();
     } catch (error) {
       log(`error: following a change of the holders: ${toCellError(error).message}`);
     }
@@ -163,7 +163,7 @@ export class Holders implements Disposable {
   /** Tokens end with the demotion. A promotion ends them as well, since a crash or a full disk may have kept some. */
   #endTokens(): void {
     const { own, options: { tokens, log } } = this;
-    if (own !== undefined && this.#holders.includes(own.id)) return;
+    if (own !== undefined && this.#authorityIds.includes(own.id)) return;
     try {
       tokens.revokeAll();
     } catch (error) {
@@ -172,9 +172,9 @@ export class Holders implements Disposable {
   }
 
   #logChanges(): void {
-    const { book: { list }, options: { log } } = this;
-    const [before, now] = [this.#holders, list.holders()];
-    this.#holders = now;
+    const { signedRoots: { list }, options: { log } } = this;
+    const [before, now] = [this.#authorityIds, list.authorities()];
+    this.#authorityIds = now;
     const about = (root: string) => {
       const node = list.nodeOf(root);
       return `key ${shortId(root)}${node === undefined ? "" : ` of node ${shortId(node)}`}`;

@@ -4,7 +4,7 @@ import { shortId } from "../../net/identity/mod.ts";
 import type { RootId, RootList } from "../../net/roots/mod.ts";
 
 /** Says what people call the roots of a list, and which ones they mean. */
-export class HolderNames {
+export class AuthorityNames {
   /** `members` has this node, too. */
   constructor(private readonly list: RootList, private readonly members: readonly Member[]) {}
 
@@ -32,28 +32,31 @@ export class HolderNames {
   }
 
   /**
-   * The holders that a person means by a name, a node's id or a key's id: all of one node. Throws NOT_FOUND with near names,
-   * FAILED_PRECONDITION for a node that is no holder.
+   * The authorities that a person means by a name, a node's id or a key's id: all of one node. Throws NOT_FOUND with near names,
+   * FAILED_PRECONDITION for a node that is no authority.
    */
-  find(word: string): RootId[] {
-    const holders = this.list.holders();
-    const member = this.#member(word);
-    const found = holders.filter((root) => {
+  find(nameOrId: string): RootId[] {
+    const authorities = this.list.authorities();
+    const member = this.#member(nameOrId);
+    const found = authorities.filter((root) => {
       const node = this.nodeOf(root);
       if (member !== undefined) return node === member.id;
-      return this.nameOf(root) === word || isIdOf(word, root) || (node !== undefined && isIdOf(word, node));
+      return this.nameOf(root) === nameOrId || isIdOf(nameOrId, root) || (node !== undefined && isIdOf(nameOrId, node));
     });
     if (found.length > 0) return found;
-    const names = holders.map((root) => this.nameOf(root));
+    const names = authorities.map((root) => this.nameOf(root));
     const all = `The holders are ${names.join(", ")}.`;
     if (member !== undefined) throw new CellError("FAILED_PRECONDITION", `node ${member.name} is no holder. ${all}`);
-    const near = didYouMean(word, new Set(names));
-    throw new CellError("NOT_FOUND", `there is no holder "${word.slice(0, 64)}" in the cluster.${near || ` ${all}`}`);
+    const near = didYouMean(nameOrId, new Set(names));
+    throw new CellError(
+      "NOT_FOUND",
+      `there is no holder "${nameOrId.slice(0, 64)}" in the cluster.${near || ` ${all}`}`,
+    );
   }
 
-  #member(word: string): Member | undefined {
+  #member(nameOrId: string): Member | undefined {
     try {
-      return findMember(this.members, word);
+      return findMember(this.members, nameOrId);
     } catch (error) {
       if (toCellError(error).code === "NOT_FOUND") return undefined;
       throw error;

@@ -8,7 +8,7 @@ import { rejection } from "../../base/testing/mod.ts";
 import { issuerOf, keyPairOfSeed } from "../../net/identity/mod.ts";
 import { createServer, type Handler } from "../../rpc/mod.ts";
 import { Cluster } from "../lifecycle/cluster.ts";
-import { HolderService } from "./mod.ts";
+import { AuthorityService } from "./mod.ts";
 
 const SEED = new Uint8Array(32).fill(7);
 
@@ -52,7 +52,7 @@ function agent(name: string, managers = ["*"], keys = join(folder, name)) {
     tell: () => {},
     log: (line) => lines.push(line),
   });
-  const service = new HolderService(cluster);
+  const service = new AuthorityService(cluster);
   clusters.push(cluster);
   return Object.assign(service, {
     name,
@@ -68,7 +68,7 @@ function agent(name: string, managers = ["*"], keys = join(folder, name)) {
 
 type Agent = ReturnType<typeof agent>;
 
-function handlersOf(self: HolderService): Record<string, Handler> {
+function handlersOf(self: AuthorityService): Record<string, Handler> {
   const methods = self as unknown as Record<string, Handler["fn"] | undefined>;
   return Object.fromEntries(
     Object.keys(AGENT_SCHEMA.methods).map((name) => [name, { fn: methods[name] ?? String, self }]),
@@ -113,7 +113,7 @@ async function three(): Promise<[Agent, Agent, Agent]> {
   return [ann, bob, cid];
 }
 
-test("a demoted holder loses its key and its tokens, and its members stay with new certificates", async () => {
+test("a demoted authority loses its key and its tokens, and its members stay with new certificates", async () => {
   const [ann, bob, cid] = await three();
   const dan = await admitted(bob, agent("dan"));
   await met(ann, dan);
@@ -129,7 +129,7 @@ test("a demoted holder loses its key and its tokens, and its members stay with n
   expect(await ann.promote("bob")).toMatchObject({ isNew: true, holder: { name: "bob", promotedBy: "ann" } });
 });
 
-test("more than half of the holders demote the founder, each on its own node", async () => {
+test("more than half of the authorities demote the founder, each on its own node", async () => {
   const [ann, bob, cid] = await three();
   await expect(bob.demote("ann")).rejects.toThrow("The others are too few");
   await bob.promote("cid");
@@ -177,35 +177,45 @@ test("a stolen founder that goes on signing changes nothing, and the nodes that 
   await agreeOn("bob,recovery", cid);
 
   const thief = agent("ann", ["*"], join(folder, "loot"));
-  const { book } = await thief.cluster.holding();
-  const stolen = (await thief.cluster.holding()).authorityOf(await thief.cluster.identity())!;
-  const [, bobs] = book.list.holders();
-  const draft = { signer: stolen.id, target: bobs!, atMs: 0, holders: [], votes: [], cited: [], members: new Set([]) };
-  expect(book.add(stolen.demote(draft))).toBeUndefined();
+  const { signedRoots } = await thief.cluster.rootStore();
+  const stolen = (await thief.cluster.rootStore()).authorityOf(await thief.cluster.identity())!;
+  const [, bobs] = signedRoots.list.authorities();
+  const draft = {
+    signer: stolen.id,
+    target: bobs!,
+    atMs: 0,
+    authorities: [],
+    votes: [],
+    cited: [],
+    members: new Set([]),
+  };
+  expect(signedRoots.add(stolen.demote(draft))).toBeUndefined();
   // An accomplice among the members passes on all that the thief signs.
   const network = cid.cluster.network!;
-  network.holders.spreading.answer({ digest: "", list: book.encode() });
+  network.authorities.sync.answer({ digest: "", list: signedRoots.encode() });
   expect(() => network.revoke(stolen.revoke(bob.cluster.network!.identity.nodeId, stolen.id, 0))).toThrow("not signed");
   expect(await cid.holderNames()).toBe("bob,recovery");
   expect(cid.lines.join("\n")).toContain("which is demoted. They are ignored");
   await met(bob, cid);
 });
 
-test("a node that a holder admitted while it was demoted elsewhere is shut out, is told so, and can join again", async () => {
+test("a node that an authority admitted while it was demoted elsewhere is shut out, is told so, and can join again", async () => {
   const [ann, bob, cid] = await three();
   await ann.cluster.pause();
   const dan = await admitted(bob, agent("dan"));
   await met(cid, dan);
   const { nodeId } = dan.cluster.network!.identity;
   // ann signs by what it knew, as on the other side of a partition.
-  const { book } = await ann.cluster.holding();
+  const { signedRoots } = await ann.cluster.rootStore();
   const founder = (await ann.cluster.identity()).authority!;
-  const members = cid.cluster.network!.holders.memberTags(nodeId);
-  const target = book.list.holders()[1]!;
-  book.add(
-    founder.demote({ signer: founder.id, target, atMs: Date.now(), holders: [], votes: [], cited: [], members }),
+  const members = cid.cluster.network!.authorities.memberTags(nodeId);
+  const target = signedRoots.list.authorities()[1]!;
+  signedRoots.add(
+    founder.demote({ signer: founder.id, target, atMs: Date.now(), authorities: [], votes: [], cited: [], members }),
   );
-  for (const one of [dan, cid, bob]) one.cluster.network!.holders.spreading.answer({ digest: "", list: book.encode() });
+  for (const one of [dan, cid, bob]) {
+    one.cluster.network!.authorities.sync.answer({ digest: "", list: signedRoots.encode() });
+  }
   expect(await cid.living()).not.toContain("dan");
   expect(dan.cluster.condition.warning).toContain("cell leave, then cell join TOKEN");
   await dan.cluster.leave();
@@ -215,7 +225,7 @@ test("a node that a holder admitted while it was demoted elsewhere is shut out, 
   expect([dan.cluster.network!.identity.nodeId, dan.cluster.condition.warning]).toEqual([nodeId, null]);
 });
 
-test("a call is passed on to the holder whose managers allow it, and a node need not let itself be promoted", async () => {
+test("a call is passed on to the authority whose managers allow it, and a node need not let itself be promoted", async () => {
   const ann = agent("ann", []);
   const [bob, cid] = [await admitted(ann, agent("bob", ["ann", "cid"])), await admitted(ann, agent("cid", []))];
   await met(ann, bob, cid);
@@ -224,8 +234,8 @@ test("a call is passed on to the holder whose managers allow it, and a node need
   await expect(cid.removeMember("ann")).rejects.toThrow("it is the only holder");
   await ann.promote("bob");
   await agreeOn("ann,bob", cid);
-  const { id, holder } = await cid.createToken({});
-  expect([holder, (await cid.tokens()).map((token) => token.id)]).toEqual(["bob", [id]]);
+  const { id, holder: authority } = await cid.createToken({});
+  expect([authority, (await cid.tokens()).map((token) => token.id)]).toEqual(["bob", [id]]);
   await expect(cid.createToken({ uses: 0 })).rejects.toThrow("expected 1 to");
   await expect(cid.revokeToken("0123")).rejects.toThrow("ann could not be asked");
   await expect(cid.removeMember("ann")).rejects.toThrow("it takes 2 votes of the 2 holders, and has 0");
@@ -236,7 +246,7 @@ test("a call is passed on to the holder whose managers allow it, and a node need
   });
 });
 
-test("the tokens of a demoted holder do not come back with its next promotion", async () => {
+test("the tokens of a demoted authority do not come back with its next promotion", async () => {
   const ann = agent("ann");
   const bob = await admitted(ann, agent("bob"));
   await met(ann, bob);
@@ -248,7 +258,7 @@ test("the tokens of a demoted holder do not come back with its next promotion", 
   expect(await bob.tokens()).toEqual([]);
 });
 
-test("a promotion that cannot be stored is no refusal: the key is a holder", async () => {
+test("a promotion that cannot be stored is no refusal: the key is an authority", async () => {
   const ann = agent("ann");
   await ann.createToken({});
   mkdirSync(join(folder, "ann", `roots-${ann.cluster.network!.identity.clusterId}.bin`));
@@ -258,7 +268,7 @@ test("a promotion that cannot be stored is no refusal: the key is a holder", asy
   expect(await ann.holders()).toHaveLength(2);
 });
 
-test("a token of another cluster is refused, when a member that calls itself a holder answers with one", async () => {
+test("a token of another cluster is refused, when a member that calls itself an authority answers with one", async () => {
   const ann = agent("ann");
   const [bob, foreign] = [await admitted(ann, agent("bob")), agent("foreign")];
   ann.createToken = () => foreign.createToken({});
@@ -279,9 +289,9 @@ test("a token from before the first promotion still admits, and a later one only
   await expect(agent("dan").cluster.join(later.token, elsewhere)).rejects.toThrow("expected node");
 });
 
-test("a holder whose node was removed elsewhere is demoted by the holder above it", async () => {
+test("an authority whose node was removed elsewhere is demoted by the authority above it", async () => {
   const [ann, bob, cid] = await three();
-  const { own } = ann.cluster.network!.holders;
+  const { own } = ann.cluster.network!.authorities;
   cid.cluster.network!.revoke(own!.revoke(bob.cluster.network!.identity.nodeId, own!.id, Date.now()));
   await agreeOn("ann", ann, cid);
 });

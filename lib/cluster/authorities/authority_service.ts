@@ -23,28 +23,28 @@ import {
 import type { RootId } from "../../net/roots/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type { AuthorityCluster, AuthorityNetwork } from "./dependencies.ts";
-import { findRemoved } from "./removal_target.ts";
+import { findRemovalTarget } from "./removal_target.ts";
 import { assertStored, demoteIn, type DemotionRequest } from "./demotions.ts";
-import { HolderNames } from "./authority_names.ts";
-import { askAll, type HolderCall, passOn } from "./forward_call.ts";
+import { AuthorityNames } from "./authority_names.ts";
+import { askAll, type AuthorityCall, forwardCall } from "./forward_call.ts";
 import { promoteKey, promoteMember } from "./promotions.ts";
 
-/** The methods of `ClusterApi` that need a holder. */
+/** The methods of `ClusterApi` that need an authority. */
 export type MembershipApi = Pick<ClusterApi, "createToken" | "tokens" | "revokeToken" | "removeMember">;
 
-/** The cluster at the beginning of a call that only a holder can answer. */
-interface Occasion {
+/** The cluster at the beginning of a call that only an authority can answer. */
+interface CallContext {
   readonly what: string;
   readonly network: AuthorityNetwork;
   readonly members: readonly Member[];
-  readonly names: HolderNames;
+  readonly names: AuthorityNames;
   /** This node's key, then the recovery key that the caller gave. With none, the call is passed on. */
   readonly signers: readonly Authority[];
-  readonly isPassedOn: boolean;
+  readonly isForwarded: boolean;
 }
 
-/** Answers the calls that decide who is a member and who is a holder: here, or at a holder for this node. */
-export class HolderService implements AuthorityApi, MembershipApi {
+/** Answers the calls that decide who is a member and who is an authority: here, or at an authority for this node. */
+export class AuthorityService implements AuthorityApi, MembershipApi {
   /** Nodes that this one is promoting: a second key for one of them would replace the first. */
   readonly #promoting = new Set<string>();
 
@@ -52,13 +52,13 @@ export class HolderService implements AuthorityApi, MembershipApi {
 
   async createToken(request: TokenRequest): Promise<IssuedToken> {
     const { network } = this.clusterOfNode;
-    if (network === undefined || network.holders.own !== undefined) {
+    if (network === undefined || network.authorities.own !== undefined) {
       return await this.clusterOfNode.createToken(request);
     }
-    return await this.#passOn(await this.#occasion("making a token"), async (agent, { name }) => {
+    return await this.#forwardCall(await this.#context("making a token"), async (agent, { name }) => {
       const issued = await agent.createToken(request);
-      // While the founder is the only root, a node's own record says that it is the holder.
-      const own = fingerprintOf(network.identity.trust.authority.publicKey);
+      // While the founder is the only root, a node's own record says that it is the authority.
+      const own = fingerprintOf(network.identity.trust.caCertificate.publicKey);
       if (Buffer.compare(parseToken(issued.token).fingerprint, own) === 0) return { ...issued, holder: name };
       throw new CellError("FAILED_PRECONDITION", "it has answered with a token of another cluster. Look at that node");
     });
@@ -86,18 +86,18 @@ export class HolderService implements AuthorityApi, MembershipApi {
   }
 
   async holders(): Promise<KeyHolder[]> {
-    const { list } = (await this.clusterOfNode.holding()).book;
-    const names = new HolderNames(list, await this.clusterOfNode.overview.members());
-    return list.holders().map((root) => names.describe(root));
+    const { list } = (await this.clusterOfNode.rootStore()).signedRoots;
+    const names = new AuthorityNames(list, await this.clusterOfNode.overview.members());
+    return list.authorities().map((root) => names.describe(root));
   }
 
   async promote(node: string, recoveryKey?: Uint8Array): Promise<Promotion> {
-    const occasion = await this.#occasion(`promoting ${node.slice(0, 64)}`, recoveryKey);
-    const { what, members, names, network } = occasion;
+    const context = await this.#context(`promoting ${node.slice(0, 64)}`, recoveryKey);
+    const { what, members, names, network } = context;
     const member = findMember(members, node);
     if (member.isAuthority) return { holder: names.describe(names.find(member.id)[0]!), isNew: false };
-    const signer = occasion.signers.at(-1);
-    if (signer === undefined) return await this.#passOn(occasion, (agent) => agent.promote(member.id));
+    const signer = context.signers.at(-1);
+    if (signer === undefined) return await this.#forwardCall(context, (agent) => agent.promote(member.id));
     if (this.#promoting.has(member.id)) throw new CellError("ABORTED", `${what}: another command is doing that now`);
     this.#promoting.add(member.id);
     try {
@@ -108,28 +108,31 @@ export class HolderService implements AuthorityApi, MembershipApi {
   }
 
   async addRecoveryKey(publicKey: Uint8Array, recoveryKey?: Uint8Array): Promise<Promotion> {
-    const occasion = await this.#occasion("making a recovery key", recoveryKey);
-    const signer = occasion.signers.at(-1);
-    if (signer === undefined) return await this.#passOn(occasion, (agent) => agent.addRecoveryKey(publicKey));
-    return { holder: occasion.names.describe(await promoteKey({ ...occasion, signer }, publicKey)), isNew: true };
+    const context = await this.#context("making a recovery key", recoveryKey);
+    const signer = context.signers.at(-1);
+    if (signer === undefined) return await this.#forwardCall(context, (agent) => agent.addRecoveryKey(publicKey));
+    return { holder: context.names.describe(await promoteKey({ ...context, signer }, publicKey)), isNew: true };
   }
 
-  async demote(holder: string, recoveryKey?: Uint8Array): Promise<Demoted> {
-    const occasion = await this.#occasion(`demoting ${holder.slice(0, 64)}`, recoveryKey);
-    const { names, network: { holders } } = occasion;
-    const targets = names.find(holder);
+  async demote(authority: string, recoveryKey?: Uint8Array): Promise<Demoted> {
+    const context = await this.#context(`demoting ${authority.slice(0, 64)}`, recoveryKey);
+    const { names, network: { authorities } } = context;
+    const targets = names.find(authority);
     const described = names.describe(targets[0]!);
-    const above = this.#passedTo(occasion, targets);
+    const above = this.#forwardTargets(context, targets);
     if (above.length > 0) {
-      return await this.#passOn(occasion, (agent) => agent.demote(described.nodeId ?? described.key), above);
+      return await this.#forwardCall(context, (agent) => agent.demote(described.nodeId ?? described.key), above);
     }
-    const { list } = holders.book;
-    const below = list.holders().filter((root) => targets.some((target) => list.isAbove(target, root)));
+    const { list } = authorities.signedRoots;
+    const below = list.authorities().filter((root) => targets.some((target) => list.isAbove(target, root)));
     try {
-      this.#demote(occasion, targets, { command: `cell members demote ${holder}`, members: holders.memberTags() });
+      this.#demote(context, targets, {
+        command: `cell members demote ${authority}`,
+        members: authorities.memberTags(),
+      });
     } finally {
       // A vote has to spread, too.
-      await holders.spreading.tellAll();
+      await authorities.sync.tellAll();
     }
     return { holder: described, promoted: below.map((root) => names.nameOf(root)) };
   }
@@ -139,73 +142,77 @@ export class HolderService implements AuthorityApi, MembershipApi {
   }
 
   async removeWithKey(node: string, recoveryKey: Uint8Array | undefined): Promise<Member> {
-    const occasion = await this.#occasion(`removing ${node.slice(0, 64)}`, recoveryKey);
-    const { network, network: { holders } } = occasion;
-    const member = findRemoved(node, occasion.members, holders.remembered());
-    const [signer] = occasion.signers;
-    // While the founder is the only root, it takes no other node for a holder.
-    const isHolder = member.isAuthority && (signer === undefined || !holders.book.list.isEmpty);
-    const targets = isHolder ? occasion.names.find(member.id) : holders.book.list.holdersAt(member.id);
-    const remove: HolderCall<Member> = (agent) => agent.removeMember(member.id);
-    if (signer === undefined && targets.length === 0) return await this.#passOn(occasion, remove);
-    const above = this.#passedTo(occasion, targets);
-    if (above.length > 0) return await this.#passOn(occasion, remove, above);
+    const context = await this.#context(`removing ${node.slice(0, 64)}`, recoveryKey);
+    const { network, network: { authorities } } = context;
+    const member = findRemovalTarget(node, context.members, authorities.remembered());
+    const [signer] = context.signers;
+    // While the founder is the only root, it takes no other node for an authority.
+    const isAuthority = member.isAuthority && (signer === undefined || !authorities.signedRoots.list.isEmpty);
+    const targets = isAuthority ? context.names.find(member.id) : authorities.signedRoots.list.authoritiesAt(member.id);
+    const remove: AuthorityCall<Member> = (agent) => agent.removeMember(member.id);
+    if (signer === undefined && targets.length === 0) return await this.#forwardCall(context, remove);
+    const above = this.#forwardTargets(context, targets);
+    if (above.length > 0) return await this.#forwardCall(context, remove, above);
     try {
-      const members = targets.length === 0 ? new Set<string>() : holders.memberTags(member.id);
-      this.#demote(occasion, targets, { command: `cell members remove ${node}`, members });
+      const members = targets.length === 0 ? new Set<string>() : authorities.memberTags(member.id);
+      this.#demote(context, targets, { command: `cell members remove ${node}`, members });
       assert(signer !== undefined, "a demotion without a signer has thrown");
       network.revoke(signer.revoke(member.id, network.identity.nodeId, Date.now()));
     } finally {
-      if (targets.length > 0) await holders.spreading.tellAll();
+      if (targets.length > 0) await authorities.sync.tellAll();
     }
     return member;
   }
 
-  /** The holders to which a node without a key passes a demotion on: those that need no votes for it. */
-  #passedTo({ signers, network: { holders } }: Occasion, targets: readonly RootId[]): Member[] {
-    const { list } = holders.book;
+  /** The authorities to which a node without a key passes a demotion on: those that need no votes for it. */
+  #forwardTargets({ signers, network: { authorities } }: CallContext, targets: readonly RootId[]): Member[] {
+    const { list } = authorities.signedRoots;
     const isAbove = (root: RootId) => targets.every((target) => list.isAbove(root, target));
-    return signers.length > 0 ? [] : holders.others().filter(({ id }) => list.holdersAt(id).some(isAbove));
+    return signers.length > 0 ? [] : authorities.others().filter(({ id }) => list.authoritiesAt(id).some(isAbove));
   }
 
-  #demote(occasion: Occasion, targets: readonly RootId[], rest: Pick<DemotionRequest, "command" | "members">): void {
-    const { names, network: { holders } } = occasion;
+  #demote(context: CallContext, targets: readonly RootId[], rest: Pick<DemotionRequest, "command" | "members">): void {
+    const { names, network: { authorities } } = context;
     for (const target of targets) {
-      holders.tidy(demoteIn(holders.book, names, { ...occasion, ...rest, target }));
-      assertStored(occasion.what, holders.holding);
+      authorities.tidy(demoteIn(authorities.signedRoots, names, { ...context, ...rest, target }));
+      assertStored(context.what, authorities.rootStore);
     }
   }
 
-  async #occasion(what: string, recoveryKey?: Uint8Array): Promise<Occasion> {
-    const isPassedOn = isFromAnotherNode();
+  async #context(what: string, recoveryKey?: Uint8Array): Promise<CallContext> {
+    const isForwarded = isFromAnotherNode();
     const members = await this.clusterOfNode.overview.members();
     const network = this.clusterOfNode.networkFor(what);
-    const { own, book } = network.holders;
+    const { own, signedRoots } = network.authorities;
     const signers = [own, recoveryKey && recoverySigner(what, network, recoveryKey)].filter((one) => one !== undefined);
-    return { what, network, members, names: new HolderNames(book.list, members), signers, isPassedOn };
+    return { what, network, members, names: new AuthorityNames(signedRoots.list, members), signers, isForwarded };
   }
 
-  #passOn<T>(occasion: Occasion, call: HolderCall<T>, holders = occasion.network.holders.others()): Promise<T> {
-    const { what, network, isPassedOn } = occasion;
-    if (isPassedOn) throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder`);
-    return passOn(what, network, holders, async (agent, holder) => {
-      const answer = await call(agent, holder);
-      // The next command on this node is to see the change. If this fails, the news comes as it does to all others.
-      await network.holders.spreading.compare(network.neighbours.agentOf(holder.id)).catch(() => {});
+  #forwardCall<T>(
+    context: CallContext,
+    call: AuthorityCall<T>,
+    authorities = context.network.authorities.others(),
+  ): Promise<T> {
+    const { what, network, isForwarded } = context;
+    if (isForwarded) throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder`);
+    return forwardCall(what, network, authorities, async (agent, authority) => {
+      const answer = await call(agent, authority);
+      // The next command on this node is to see the change. If this fails, the change comes as it does to all others.
+      await network.authorities.sync.compare(network.neighbours.agentOf(authority.id)).catch(() => {});
       return answer;
     });
   }
 
-  async #askOthers<T>(call: HolderCall<T>): Promise<{ readonly answers: T[]; readonly unasked: string[] }> {
+  async #askOthers<T>(call: AuthorityCall<T>): Promise<{ readonly answers: T[]; readonly unasked: string[] }> {
     const { network } = this.clusterOfNode;
     if (network === undefined || isFromAnotherNode()) return { answers: [], unasked: [] };
-    return await askAll(network, network.holders.others(), call);
+    return await askAll(network, network.authorities.others(), call);
   }
 
   /** The tokens of a demoted node admit nobody. */
   #ownTokens(): OpenToken[] {
     const { network, tokens } = this.clusterOfNode;
-    return network !== undefined && network.holders.own === undefined ? [] : tokens.open();
+    return network !== undefined && network.authorities.own === undefined ? [] : tokens.open();
   }
 }
 
@@ -213,14 +220,16 @@ function isFromAnotherNode(): boolean {
   return currentCall()?.caller.node !== undefined;
 }
 
-/** Throws PERMISSION_DENIED for a key that is no holder of this cluster. */
-function recoverySigner(what: string, { holders, identity }: AuthorityNetwork, seed: Uint8Array): Authority {
+/** Throws PERMISSION_DENIED for a key that is no authority of this cluster. */
+function recoverySigner(what: string, { authorities, identity }: AuthorityNetwork, seed: Uint8Array): Authority {
   if (seed.length !== RECOVERY_SEED_BYTES) {
     throw new CellError("INVALID_ARGUMENT", `${what}: a recovery key has ${RECOVERY_SEED_BYTES} bytes`);
   }
   const key = keyPairOfSeed(seed);
   const root = nodeIdOf(key.publicKey);
-  if (holders.book.list.isHolder(root)) return holders.holding.signerOf(key);
-  const why = holders.book.list.isRoot(root) ? "was demoted" : `is no holder of cluster ${shortId(identity.clusterId)}`;
+  if (authorities.signedRoots.list.isAuthority(root)) return authorities.rootStore.signerOf(key);
+  const why = authorities.signedRoots.list.isRoot(root)
+    ? "was demoted"
+    : `is no holder of cluster ${shortId(identity.clusterId)}`;
   throw new CellError("PERMISSION_DENIED", `${what}: recovery-${shortId(root)} ${why}. See cell members holders.`);
 }

@@ -1,9 +1,9 @@
-import type { Authority, RevocationSet, RootBook } from "../../net/identity/mod.ts";
+import type { Authority, RevocationSet, SignedRootList } from "../../net/identity/mod.ts";
 import { draftDemotion } from "../../net/roots/mod.ts";
 
 /**
- * The removals that demoted holders have signed, signed anew. A node that did not hear of one in time takes it from a holder
- * only. Each is a millisecond later, so it replaces the old one and ends when that would have.
+ * The removals that demoted authorities have signed, signed anew. A node that did not hear of one in time takes it from
+ * an authority only. Each is a millisecond later, so it replaces the old one and ends when that would have.
  */
 export function reissueRemovals(revocations: RevocationSet, signer: Authority, self: string): Uint8Array {
   return Buffer.concat(
@@ -12,19 +12,19 @@ export function reissueRemovals(revocations: RevocationSet, signer: Authority, s
 }
 
 /**
- * Demotes the holders below `signer` whose nodes are removed. That happens when a node is promoted on one side of a partition
+ * Demotes the authorities below `signer` whose nodes are removed. That happens when a node is promoted on one side of a partition
  * and removed on the other.
  */
 export function demoteRemoved(
-  book: RootBook,
+  signedRoots: SignedRootList,
   revocations: RevocationSet,
   signer: Authority,
   members: () => ReadonlySet<string>,
 ): void {
-  const { list } = book;
-  for (const target of list.holders()) {
+  const { list } = signedRoots;
+  for (const target of list.authorities()) {
     if (!revocations.has(list.nodeOf(target) ?? "") || !list.isAbove(signer.id, target)) continue;
     const draft = draftDemotion(list, { signer: signer.id, target, members: members(), atMs: Date.now() });
-    if (draft !== undefined) book.add(signer.demote(draft));
+    if (draft !== undefined) signedRoots.add(signer.demote(draft));
   }
 }

@@ -1,19 +1,19 @@
 import type { IssuedToken, Member, TokenRequest } from "../../service/agent_api/mod.ts";
-import type { Holding, NodeIdentity } from "../../net/identity/mod.ts";
+import type { NodeIdentity, RootStore } from "../../net/identity/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
 import type { Neighbours } from "../service_discovery/mod.ts";
-import type { Holders } from "./authority_manager.ts";
+import type { AuthorityManager } from "./authority_manager.ts";
 
 /** What promotions, demotions and removals need of a running `Network`. */
 export interface AuthorityNetwork {
   readonly identity: NodeIdentity;
   readonly neighbours: Neighbours;
-  readonly holders: Holders;
+  readonly authorities: AuthorityManager;
   /** Shuts a node out, by a revocation that was signed here. */
   revoke(revocation: Uint8Array): void;
 }
 
-/** What `HolderService` needs of a `Cluster`. */
+/** What `AuthorityService` needs of a `Cluster`. */
 export interface AuthorityCluster {
   /** Undefined while the network is off. */
   readonly network: AuthorityNetwork | undefined;
@@ -22,7 +22,7 @@ export interface AuthorityCluster {
   /** The network. Throws FAILED_PRECONDITION, beginning with `what`, while it is off. */
   networkFor(what: string): AuthorityNetwork;
   /** The list of roots, also while the network is off. */
-  holding(): Promise<Holding>;
+  rootStore(): Promise<RootStore>;
   /** Makes a token on this node. */
   createToken(request: TokenRequest): Promise<IssuedToken>;
 }

@@ -5,81 +5,84 @@ import { createClient } from "../../rpc/mod.ts";
 import type { AuthorityNetwork } from "./dependencies.ts";
 import { agentPeer } from "../peer_api/mod.ts";
 
-/** A holder has this long for one call. A promotion asks all members, each within seconds. */
+/** An authority has this long for one call. A promotion asks all members, each within seconds. */
 const CALL_MS_MAX = 25 * SECOND;
 /** The reason why a tunnel has ended arrives within this. */
 const END_MS_MAX = 1 * SECOND;
-/** After these, nothing has changed at the holder that was asked, and another one may do better. */
-const NEXT_HOLDER: ReadonlySet<Code> = new Set(["PERMISSION_DENIED", "FAILED_PRECONDITION"]);
+/** After these, nothing has changed at the authority that was asked, and another one may do better. */
+const NEXT_AUTHORITY: ReadonlySet<Code> = new Set(["PERMISSION_DENIED", "FAILED_PRECONDITION"]);
 
-/** A call at a holder's agent. */
-export type HolderCall<T> = (agent: AgentMethods, holder: Member) => Promise<T>;
+/** A call at an authority's agent. */
+export type AuthorityCall<T> = (agent: AgentMethods, authority: Member) => Promise<T>;
 
 /**
- * Makes a call at the first of `holders` that answers and allows it. Holders that are behind a router come last: a machine
- * with their token could not reach them. Throws FAILED_PRECONDITION with each holder's reason, or what the call has thrown
- * where no other holder would answer differently.
+ * Makes a call at the first of `authorities` that answers and allows it. Authorities that are behind a router come
+ * last: a machine with their token could not reach them. Throws FAILED_PRECONDITION with each authority's reason, or
+ * what the call has thrown where no other authority would answer differently.
  */
-export async function passOn<T>(
+export async function forwardCall<T>(
   what: string,
   network: AuthorityNetwork,
-  holders: readonly Member[],
-  call: HolderCall<T>,
+  authorities: readonly Member[],
+  call: AuthorityCall<T>,
 ): Promise<T> {
-  const older = holders.filter(({ id }) => !network.holders.knowsRoots(id));
+  const older = authorities.filter(({ id }) => !network.authorities.knowsRoots(id));
   const reasons = older.map(({ name }) => `${name} runs an older version: run the command there`);
   const silent: string[] = [];
-  const asked = holders.filter((one) => !older.includes(one));
+  const asked = authorities.filter((one) => !older.includes(one));
   const isHidden = ({ id }: Member) => network.neighbours.carriersOf(id).length > 0;
   for (const group of [asked.filter((one) => !isHidden(one)), asked.filter(isHidden)]) {
-    // A holder that has just died is still alive to gossip, and must not keep the others waiting.
-    const probes = new Map(group.map((holder) => [holder, probe(network, holder)]));
+    // An authority that has just died is still alive to gossip, and must not keep the others waiting.
+    const probes = new Map(group.map((authority) => [authority, probe(network, authority)]));
     while (probes.size > 0) {
-      const { holder, failure } = await Promise.race(probes.values());
-      probes.delete(holder);
+      const { authority, failure } = await Promise.race(probes.values());
+      probes.delete(authority);
       try {
-        if (failure === undefined) return await callAt(network, holder, call);
-        silent.push(holder.name);
+        if (failure === undefined) return await callAt(network, authority, call);
+        silent.push(authority.name);
       } catch (thrown) {
         const error = toCellError(thrown);
         const { waitsFor, started } = (error.data ?? {}) as { waitsFor?: unknown; started?: unknown };
         const isUnsent = error.code === "UNAVAILABLE" && started === false;
-        if (waitsFor !== undefined || !(isUnsent || NEXT_HOLDER.has(error.code))) throw error;
-        reasons.push(reasonOf(network, holder, error));
+        if (waitsFor !== undefined || !(isUnsent || NEXT_AUTHORITY.has(error.code))) throw error;
+        reasons.push(reasonOf(network, authority, error));
       }
     }
   }
-  throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder, and ${withoutHolder(reasons, silent)}`);
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${what}: this node is no holder, and ${withoutAuthority(reasons, silent)}`,
+  );
 }
 
-/** The answers of all `holders` that answer and allow the call, and the names of the others. */
+/** The answers of all `authorities` that answer and allow the call, and the names of the others. */
 export async function askAll<T>(
   network: AuthorityNetwork,
-  holders: readonly Member[],
-  call: HolderCall<T>,
+  authorities: readonly Member[],
+  call: AuthorityCall<T>,
 ): Promise<{ readonly answers: T[]; readonly unasked: string[] }> {
-  const outcomes = await Promise.allSettled(holders.map(async (holder) => {
-    await network.neighbours.agentOf(holder.id).probe();
-    return await callAt(network, holder, call);
+  const outcomes = await Promise.allSettled(authorities.map(async (authority) => {
+    await network.neighbours.agentOf(authority.id).probe();
+    return await callAt(network, authority, call);
   }));
   return {
     answers: outcomes.flatMap((outcome) => outcome.status === "fulfilled" ? [outcome.value] : []),
-    unasked: holders.filter((_, index) => outcomes[index]!.status === "rejected").map(({ name }) => name),
+    unasked: authorities.filter((_, index) => outcomes[index]!.status === "rejected").map(({ name }) => name),
   };
 }
 
-async function probe(network: AuthorityNetwork, holder: Member): Promise<{ holder: Member; failure?: unknown }> {
+async function probe(network: AuthorityNetwork, authority: Member): Promise<{ authority: Member; failure?: unknown }> {
   try {
-    await network.neighbours.agentOf(holder.id).probe();
-    return { holder };
+    await network.neighbours.agentOf(authority.id).probe();
+    return { authority };
   } catch (failure) {
-    return { holder, failure };
+    return { authority, failure };
   }
 }
 
-async function callAt<T>(network: AuthorityNetwork, holder: Member, call: HolderCall<T>): Promise<T> {
-  const peer = agentPeer(network.identity.clusterId, holder.id, holder.name);
-  const { link, ended } = tunnelLink((bytes) => network.neighbours.agentOf(holder.id).agent(bytes), peer);
+async function callAt<T>(network: AuthorityNetwork, authority: Member, call: AuthorityCall<T>): Promise<T> {
+  const peer = agentPeer(network.identity.clusterId, authority.id, authority.name);
+  const { link, ended } = tunnelLink((bytes) => network.neighbours.agentOf(authority.id).agent(bytes), peer);
   const client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
   try {
     await client.hello().catch(async (error: unknown) => {
@@ -87,7 +90,7 @@ async function callAt<T>(network: AuthorityNetwork, holder: Member, call: Holder
       const { code, message } = toCellError(await answerWithin(ended, END_MS_MAX) ?? error);
       throw new CellError(code, message, { data: { started: false } });
     });
-    return await call(agentCalls<AgentMethods>(AGENT_SCHEMA, client), holder);
+    return await call(agentCalls<AgentMethods>(AGENT_SCHEMA, client), authority);
   } finally {
     await client.close();
   }
@@ -98,7 +101,7 @@ function reasonOf(network: AuthorityNetwork, { name }: Member, { code, message }
   return `${name} does not have ${network.identity.name} among the managers in its node.toml: run the command there`;
 }
 
-function withoutHolder(reasons: readonly string[], silent: readonly string[]): string {
+function withoutAuthority(reasons: readonly string[], silent: readonly string[]): string {
   const each = [...reasons, ...silent.map((name) => `${name} does not answer`)].map((reason) => ` Node ${reason}.`);
   if (reasons.length > 0) return `no holder does it for this one.${each.join("")}`;
   return `no holder answers.${

@@ -16,9 +16,9 @@ export interface PromotionRequest {
   readonly signer: Authority;
 }
 
-/** Makes a member a holder, and gives its key's id. Throws as `assertReady`, and UNAVAILABLE for a member that is off. */
+/** Makes a member an authority, and gives its key's id. Throws as `assertReady`, and UNAVAILABLE for a member that is off. */
 export async function promoteMember(request: PromotionRequest, member: Member): Promise<RootId> {
-  const { what, network: { holders, neighbours } } = request;
+  const { what, network: { authorities, neighbours } } = request;
   if (member.state === "failed" || member.state === "left") {
     throw new CellError(
       "UNAVAILABLE",
@@ -26,7 +26,7 @@ export async function promoteMember(request: PromotionRequest, member: Member): 
     );
   }
   await assertUnderstood(request);
-  if (member.isSelf) return await grant(request, holders.holding.makeKey(), member.id);
+  if (member.isSelf) return await grant(request, authorities.rootStore.makeKey(), member.id);
   const agent = neighbours.agentOf(member.id);
   const publicKey = await agent.holderKey().catch((error: unknown) => {
     const { code, message } = toCellError(error);
@@ -34,38 +34,40 @@ export async function promoteMember(request: PromotionRequest, member: Member): 
   });
   const root = await grant(request, publicKey, member.id);
   // This node may be switched off as soon as the command has ended.
-  await holders.spreading.compare(agent);
+  await authorities.sync.compare(agent);
   return root;
 }
 
-/** Makes a recovery key a holder, and gives its id. Throws as `assertReady`. */
+/** Makes a recovery key an authority, and gives its id. Throws as `assertReady`. */
 export async function promoteKey(request: PromotionRequest, publicKey: Uint8Array): Promise<RootId> {
   await assertUnderstood(request);
   return await grant(request, publicKey, undefined);
 }
 
 /** Only the first promotion waits. Later a stolen node could hold up its own demotion by calling itself outdated. */
-async function assertUnderstood({ what, network: { holders, neighbours }, members }: PromotionRequest): Promise<void> {
-  if (!holders.book.list.isEmpty) return;
-  const here = { outdated: () => Promise.resolve(holders.processes.outdated()) };
+async function assertUnderstood(
+  { what, network: { authorities, neighbours }, members }: PromotionRequest,
+): Promise<void> {
+  if (!authorities.signedRoots.list.isEmpty) return;
+  const here = { outdated: () => Promise.resolve(authorities.processes.outdated()) };
   await assertReady(what, {
     members,
-    knowsRoots: (node) => holders.knowsRoots(node),
+    knowsRoots: (node) => authorities.knowsRoots(node),
     agentOf: ({ id, isSelf }) => isSelf ? here : neighbours.agentOf(id),
   });
 }
 
 async function grant(request: PromotionRequest, publicKey: Uint8Array, node: string | undefined): Promise<RootId> {
-  const { what, signer, network: { holders, identity } } = request;
-  if (publicKey.length !== PUBLIC_KEY_BYTES || holders.book.list.isRoot(nodeIdOf(publicKey))) {
+  const { what, signer, network: { authorities, identity } } = request;
+  if (publicKey.length !== PUBLIC_KEY_BYTES || authorities.signedRoots.list.isRoot(nodeIdOf(publicKey))) {
     throw new CellError("INVALID_ARGUMENT", `${what}: expected a new public key of ${PUBLIC_KEY_BYTES} bytes`);
   }
-  const signerNode = signer.id === holders.own?.id ? identity.nodeId : undefined;
-  assertTaken(what, holders.book.add(await signer.grant({ publicKey, node, signerNode })));
+  const signerNode = signer.id === authorities.own?.id ? identity.nodeId : undefined;
+  assertTaken(what, authorities.signedRoots.add(await signer.grant({ publicKey, node, signerNode })));
   try {
-    assertStored(what, holders.holding);
+    assertStored(what, authorities.rootStore);
   } finally {
-    await holders.spreading.tellAll();
+    await authorities.sync.tellAll();
   }
   return nodeIdOf(publicKey);
 }

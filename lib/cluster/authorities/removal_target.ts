@@ -8,7 +8,7 @@ type Remembered = Pick<Member, "id" | "name">;
  * The member that is to be removed, named as commands name nodes. A `remembered` node counts too: one that was shut down in order is
  * no longer among the `members` after a restart. Throws INVALID_ARGUMENT for this node, and NOT_FOUND.
  */
-export function findRemoved(node: string, members: readonly Member[], remembered: readonly Remembered[]): Member {
+export function findRemovalTarget(node: string, members: readonly Member[], remembered: readonly Remembered[]): Member {
   if (members.some(({ isSelf, name, id }) => isSelf && (node === name || isIdOf(node, id)))) {
     throw new CellError("INVALID_ARGUMENT", `removing ${node}: that is this node itself. To leave: cell leave`);
   }

@@ -1,8 +1,8 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
-import { type RootBook, shortId } from "../../net/identity/mod.ts";
+import { shortId, type SignedRootList } from "../../net/identity/mod.ts";
 import type { RootPeer, RootsMessage } from "../peer_api/mod.ts";
 
-/** Nodes that are told by a node that has heard news. The rest hear it with the next exchange of gossip at the latest. */
+/** Nodes that are told by a node that has heard of a change. The rest hear it with the next exchange of gossip at the latest. */
 const FANOUT = 4;
 /** Nodes that are told at the same time by the node that has changed the list. */
 const TOLD_AT_ONCE = 16;
@@ -10,9 +10,9 @@ const TOLD_AT_ONCE = 16;
 const TELL_ALL_MS_MAX = 3 * SECOND;
 const NOTHING = new Uint8Array(0);
 
-/** The parts of a `RootSpreading`. */
-export interface RootSpreadingOptions {
-  readonly book: RootBook;
+/** The parts of a `RootListSync`. */
+export interface RootListSyncOptions {
+  readonly signedRoots: SignedRootList;
   /** Ids of the other members that live and understand several roots. */
   listeners(): string[];
   agentOf(node: string): Pick<RootPeer, "roots">;
@@ -20,27 +20,29 @@ export interface RootSpreadingOptions {
 }
 
 /** Makes this node's list of roots and those of the others the same. */
-export class RootSpreading {
+export class RootListSync {
   /** Each is logged once. */
   readonly #defiant = new Set<string>();
   #lastFault = "";
 
-  constructor(private readonly options: RootSpreadingOptions) {}
+  constructor(private readonly options: RootListSyncOptions) {}
 
   /** See `RootPeer.roots`. */
   answer(message: RootsMessage): RootsMessage {
-    const { book } = this.options;
+    const { signedRoots } = this.options;
     this.#take(message.list);
-    const digest = book.digest();
-    return { digest, list: digest === message.digest ? NOTHING : book.encode() };
+    const digest = signedRoots.digest();
+    return { digest, list: digest === message.digest ? NOTHING : signedRoots.encode() };
   }
 
-  /** Compares lists with one agent; afterwards each has the other's news. Throws what the calls throw. */
+  /** Compares lists with one agent; afterwards each has the other's statements. Throws what the calls throw. */
   async compare(agent: Pick<RootPeer, "roots">): Promise<void> {
-    const { book } = this.options;
-    const answer = await agent.roots({ digest: book.digest(), list: NOTHING });
+    const { signedRoots } = this.options;
+    const answer = await agent.roots({ digest: signedRoots.digest(), list: NOTHING });
     this.#take(answer.list);
-    if (book.digest() !== answer.digest) await agent.roots({ digest: book.digest(), list: book.encode() });
+    if (signedRoots.digest() !== answer.digest) {
+      await agent.roots({ digest: signedRoots.digest(), list: signedRoots.encode() });
+    }
   }
 
   /** Tells a few members, chosen by chance. */
@@ -68,8 +70,8 @@ export class RootSpreading {
 
   #take(list: Uint8Array): void {
     if (list.length === 0) return;
-    const { book, log } = this.options;
-    const { defiant, fault = this.#lastFault } = book.merge(list);
+    const { signedRoots, log } = this.options;
+    const { defiant, fault = this.#lastFault } = signedRoots.merge(list);
     if (fault !== this.#lastFault) log(`warn: another node's list of roots is refused: ${this.#lastFault = fault}`);
     for (const root of defiant.filter((root) => !this.#defiant.has(root))) {
       this.#defiant.add(root);

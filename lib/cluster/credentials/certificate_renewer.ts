@@ -18,10 +18,10 @@ export const RENEW_NODE_AFTER_MS = NODE_LIFETIME_MS * 2 / 3;
 
 /** The parts of a `NodeRenewal`. */
 export interface NodeRenewalOptions {
-  /** `authority` is this node's key as a holder. */
+  /** `authority` is this node's key as an authority. */
   current(): StoredIdentity;
   isDemoted(root: string): boolean;
-  /** The agents of the other holders that live, in any order. */
+  /** The agents of the other authorities that live, in any order. */
   authorities(): PeerCalls[];
   /** Keeps the renewed identity. */
   adopt(identity: AdoptedIdentity): void;
@@ -89,7 +89,7 @@ export class NodeRenewal implements Disposable {
     this.options.adopt({ key: node.key, certificatePem, authorityPem: node.authorityPem });
   }
 
-  /** Asks one agent after the other, and checks each answer: an agent may be wrong about being a holder. */
+  /** Asks one agent after the other, and checks each answer: an agent may be wrong about being an authority. */
   async #ask(request: Uint8Array, node: NodeIdentity): Promise<string> {
     const { key, authorityPem, notAfterMs } = node;
     const failures: string[] = [];

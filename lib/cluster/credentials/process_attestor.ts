@@ -69,7 +69,7 @@ export class LocalProcess {
     const found = instanceOfProcess(this.pid);
     if (found?.service === service && formatInstanceId(found) === instance) return true;
     return found?.service === NUCLEUS &&
-      ownersOf(service).some((holder) => holder.instance === instance && holder.pid === this.pid);
+      ownersOf(service).some((owner) => owner.instance === instance && owner.pid === this.pid);
   }
 }
 

@@ -1,5 +1,5 @@
 import { optionError, PORT_MAX } from "../../base/mod.ts";
-import type { NodeId, NodeIdentity, RevocationSet, RootBook } from "../../net/identity/mod.ts";
+import type { NodeId, NodeIdentity, RevocationSet, SignedRootList } from "../../net/identity/mod.ts";
 import type { CatalogOptions } from "./catalog/mod.ts";
 import { type Change, LAN, type MembershipOptions, type MemberState } from "./membership/mod.ts";
 import { DEFAULT_MULTICAST, type MulticastOptions } from "./discovery/mod.ts";
@@ -74,7 +74,7 @@ export interface GossipOptions {
   /** Shared with whatever checks certificates; only this node adds to it. */
   readonly revocations: RevocationSet;
   /** Shared in the same way. @default the roots of this node's own certificate */
-  readonly roots?: RootBook;
+  readonly roots?: SignedRootList;
   /** As `onKeys` gave them or a join answered; none makes the cluster's first key. @default none */
   readonly keys?: Uint8Array;
   /** With no keys, whether to wait for those of another node instead. @default false */

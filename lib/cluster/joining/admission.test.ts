@@ -22,7 +22,7 @@ const clock = eachOnSteadyClock();
 async function world(
   managers: readonly string[] = [],
   held: "held" | "elsewhere" = "held",
-  holderOf: GatekeeperOptions["holderOf"] = () => undefined,
+  ownerOfName: GatekeeperOptions["ownerOfName"] = () => undefined,
 ) {
   const authority: Authority = await createAuthority(Date.now());
   const tokens = new Tokens(new ClusterFile(path.join(folder, "cluster.json")), (secret) => secret);
@@ -35,7 +35,7 @@ async function world(
     wrongTokens: { add: () => {} },
     managers,
     isRevoked: (node) => state.revoked.has(node),
-    holderOf,
+    ownerOfName,
     nameOf: (node) => names.get(node),
     gossipKeys: () => new Uint8Array(),
     contacts: () => [],

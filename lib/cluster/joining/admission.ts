@@ -15,7 +15,7 @@ export const ARRIVING_MAX = 1024;
 
 /** The facts that a `Gatekeeper` decides by. */
 export interface GatekeeperOptions extends Omit<Door, "authority"> {
-  /** Undefined where this node is no holder. */
+  /** Undefined where this node is no authority. */
   authority(): Authority | undefined;
   /** As its certificate says; undefined of a node that is not known. */
   nameOf(node: string): string | undefined;
@@ -30,18 +30,18 @@ export class Gatekeeper {
 
   constructor(private readonly options: GatekeeperOptions) {}
 
-  /** Throws as `admit` does, FAILED_PRECONDITION on a node that is no holder. */
+  /** Throws as `admit` does, FAILED_PRECONDITION on a node that is no authority. */
   async admit(request: JoinRequest, address: string): Promise<JoinAnswer> {
     const authority = this.#authority(
       "joining",
       "it was demoted, or did not make the token. Make another: cell token create",
     );
-    const holderOf = (name: string) => this.options.holderOf(name) ?? this.#arrivingAs(name);
+    const ownerOfName = (name: string) => this.options.ownerOfName(name) ?? this.#arrivingAs(name);
     const onAdmitted = (name: string, id: string) => this.#reserve(name, id);
-    return await admit(request, address, { ...this.options, authority, holderOf, onAdmitted });
+    return await admit(request, address, { ...this.options, authority, ownerOfName, onAdmitted });
   }
 
-  /** Throws as `renewFor` does, FAILED_PRECONDITION on a node that is no holder. */
+  /** Throws as `renewFor` does, FAILED_PRECONDITION on a node that is no authority. */
   async renew(request: Uint8Array, caller: string): Promise<string> {
     const authority = this.#authority("renewing a certificate", "ask one that does");
     return await renewFor(authority, request, { id: caller, name: this.options.nameOf(caller) });

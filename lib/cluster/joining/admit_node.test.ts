@@ -27,7 +27,7 @@ async function door(overrides: Partial<Door> = {}): Promise<Door & { secret: Uin
     wrongTokens: { add: () => {} },
     secret: parseToken(token).secret,
     isRevoked: () => false,
-    holderOf: () => undefined,
+    ownerOfName: () => undefined,
     gossipKeys: () => new Uint8Array([1, 2, 3]),
     contacts: () => Array.from({ length: 20 }, (_, index) => `192.0.2.${index}:9044`),
     log: () => {},
@@ -58,7 +58,7 @@ test("a token is used by who comes first", async () => {
 
 test("a name that a living member has is refused, and the token can still be used", async () => {
   const other = "b".repeat(32);
-  const open = await door({ holderOf: (name) => name === "two" ? other : undefined });
+  const open = await door({ ownerOfName: (name) => name === "two" ? other : undefined });
   const asked = (name: string) =>
     admit({ secret: open.secret, request: createNodeRequest(createKeyPair(), name) }, "a", open);
   await expect(asked("two")).rejects.toThrow(
@@ -70,7 +70,7 @@ test("a name that a living member has is refused, and the token can still be use
 });
 
 test("who guesses a token does not learn which names there are", async () => {
-  const open = await door({ holderOf: () => "b".repeat(32) });
+  const open = await door({ ownerOfName: () => "b".repeat(32) });
   const request = createNodeRequest(createKeyPair(), "two");
   await expect(admit({ secret: new Uint8Array(16), request }, "a", open)).rejects.toThrow("does not know it");
 });

@@ -22,7 +22,7 @@ export interface Door {
   readonly wrongTokens: Pick<WrongTokens, "add">;
   isRevoked(node: NodeId): boolean;
   /** The id of the living member that has this name; undefined when none has. */
-  holderOf(name: string): NodeId | undefined;
+  ownerOfName(name: string): NodeId | undefined;
   /** The keys of datagrams, encoded. */
   gossipKeys(): Uint8Array;
   /** Whether the founder is not the only root. @default it is */
@@ -74,13 +74,13 @@ function assertAdmissible(id: NodeId, name: string, door: Door): void {
   if (door.isRevoked(id)) {
     throw new CellError("PERMISSION_DENIED", `joining as ${name}: node ${shortId(id)} was removed from this cluster`);
   }
-  const holder = door.holderOf(name);
-  if (holder === undefined || holder === id) return;
+  const owner = door.ownerOfName(name);
+  if (owner === undefined || owner === id) return;
   let number = 2;
-  while (door.holderOf(numbered(name, number)) !== undefined) number++;
+  while (door.ownerOfName(numbered(name, number)) !== undefined) number++;
   throw new CellError(
     "ALREADY_EXISTS",
-    `joining as ${name}: node ${shortId(holder)} has this name. Give this machine another one: id in its node.toml, ` +
+    `joining as ${name}: node ${shortId(owner)} has this name. Give this machine another one: id in its node.toml, ` +
       `then cell restart nucleus. If this machine replaces that node, run on a member: cell members remove ${name}`,
     { data: { free: numbered(name, number) } },
   );

@@ -123,7 +123,7 @@ async function ask(link: Link, attempt: JoinAttempt): Promise<Joined> {
     const answer = isChosen ? await askAs(name) : await askAsNext(name, askAs);
     const { certificate: certificatePem, authority: authorityPem, gossipKeys, contacts } = answer;
     const { trust, certificate } = new NodeIdentity(key, certificatePem, authorityPem);
-    if (Buffer.compare(fingerprintOf(trust.authority.publicKey), fingerprint) !== 0) {
+    if (Buffer.compare(fingerprintOf(trust.caCertificate.publicKey), fingerprint) !== 0) {
       throw new CellError(
         "UNAUTHENTICATED",
         "joining: the certificate is another cluster's than the token's. Do not join.",

@@ -11,7 +11,7 @@ import { createClient } from "../../rpc/mod.ts";
 import { fullDisk } from "../../host/sys/testing/failing_disk.ts";
 import { Cluster } from "./cluster.ts";
 import { ClusterFile } from "../persistence/cluster_file.ts";
-import { HolderService } from "../authorities/mod.ts";
+import { AuthorityService } from "../authorities/mod.ts";
 import type { LocalNode } from "../peer_api/local_node.ts";
 
 const NETWORK: NetworkSettings = {
@@ -53,7 +53,7 @@ afterEach(async () => {
 });
 
 function remove({ cluster }: { cluster: Cluster }, which: string) {
-  return new HolderService(cluster).removeMember(which);
+  return new AuthorityService(cluster).removeMember(which);
 }
 
 /** A node of this name in this process, with what it told its processes and its log. */

@@ -7,11 +7,11 @@ import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../../host/home/
 import {
   createTrust,
   fingerprintOf,
-  type Holding,
   type JoinToken,
   type KeyPair,
   type NodeIdentity,
   parseToken,
+  type RootStore,
   shortId,
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
@@ -91,7 +91,7 @@ export class Cluster {
       name: knownAs !== undefined && this.#isCalled(knownAs) ? knownAs : this.options.settings.id,
       skew: this.#network?.skew,
       copy: this.#network?.copy,
-      trouble: this.#network?.holders.trouble,
+      trouble: this.#network?.authorities.trouble,
       failure: this.#failure,
       // A file that cannot be read is a failure; nothing is read here before it was tried.
       memory: this.#hasBegun && this.#failure === undefined ? this.#file.memory : undefined,
@@ -122,8 +122,8 @@ export class Cluster {
   }
 
   /** The list of roots, also while the network is off. */
-  holding(): Promise<Holding> {
-    return this.#identity.holding();
+  rootStore(): Promise<RootStore> {
+    return this.#identity.rootStore();
   }
 
   /**
@@ -176,7 +176,7 @@ export class Cluster {
     return undefined;
   }
 
-  /** Makes a token here. Throws FAILED_PRECONDITION on a member that is no holder. */
+  /** Makes a token here. Throws FAILED_PRECONDITION on a member that is no authority. */
   createToken(request: TokenRequest): Promise<IssuedToken> {
     return this.#turns.take(async () => {
       // A request that is refused opens no port.
@@ -190,7 +190,7 @@ export class Cluster {
       }
       const network = await this.#turnOn();
       await network.untilSomewhere();
-      const maker = network.holders.book.list.isEmpty ? undefined : node.nodeId;
+      const maker = network.authorities.signedRoots.list.isEmpty ? undefined : node.nodeId;
       return this.tokens.create(request, { fingerprint: authority.fingerprint, node: maker, addresses: network.hints });
     });
   }
@@ -291,7 +291,7 @@ export class Cluster {
    */
   async #keptIdentity({ fingerprint, node: maker }: JoinToken): Promise<NodeIdentity | undefined> {
     const { node, authority } = await this.#identity.get();
-    const isSame = Buffer.compare(fingerprintOf(node.trust.authority.publicKey), fingerprint) === 0;
+    const isSame = Buffer.compare(fingerprintOf(node.trust.caCertificate.publicKey), fingerprint) === 0;
     const isKept = isSame && (authority === undefined || maker !== undefined) && this.#isCalled(node.name) &&
       this.#file.memory.departure === "left";
     return isKept ? node : undefined;
@@ -339,7 +339,7 @@ export class Cluster {
   /** Throws FAILED_PRECONDITION when this node is a member of a cluster with others already. */
   async #assertFree(fingerprint: Uint8Array): Promise<void> {
     const { node } = await this.#identity.get();
-    const isSame = Buffer.compare(fingerprintOf(node.trust.authority.publicKey), fingerprint) === 0;
+    const isSame = Buffer.compare(fingerprintOf(node.trust.caCertificate.publicKey), fingerprint) === 0;
     const others = this.#network?.neighbours.members().filter(({ state }) => state !== "left") ?? [];
     if (this.#network === undefined || (!isSame && others.length === 0)) return;
     throw new CellError(
@@ -362,7 +362,7 @@ export class Cluster {
     this.#file.settle(stored.node.clusterId);
     const network = await Network.start({
       stored,
-      holding: await this.#identity.holding(),
+      rootStore: await this.#identity.rootStore(),
       adopt: (identity) => this.#identity.adopt(identity),
       file: this.#file,
       membersFile: this.#membersFile,

@@ -20,7 +20,7 @@ export interface OverviewOptions {
   readonly version: string;
   readonly node: LocalNode;
   readonly changes: Changes;
-  /** `authority` is this node's key as a holder. */
+  /** `authority` is this node's key as an authority. */
   who(): Promise<StoredIdentity>;
   /** While it is on. */
   network(): Network | undefined;
@@ -68,7 +68,7 @@ export class Overview {
     const network = this.options.network();
     const all = network === undefined
       ? [own]
-      : [own, ...network.neighbours.members()].map((one) => network.holders.marked(one));
+      : [own, ...network.neighbours.members()].map((one) => network.authorities.marked(one));
     return all.sort((a, b) => compareText(a.name, b.name) || compareText(a.id, b.id));
   }
 
@@ -86,7 +86,7 @@ export class Overview {
 
   /** Names of all services that run, here and elsewhere, sorted. */
   services(): string[] {
-    const here = this.#look.now().holders.map(({ service }) => service);
+    const here = this.#look.now().running.map(({ service }) => service);
     return [...new Set([...here, ...this.options.network()?.neighbours.services() ?? []])].sort();
   }
 
@@ -112,7 +112,7 @@ export class Overview {
     return [...own, ...network?.neighbours.instances(service) ?? []].sort(compareInstances);
   }
 
-  async #self({ holders }: LocalFacts): Promise<Member> {
+  async #self({ running }: LocalFacts): Promise<Member> {
     const { node, authority } = await this.options.who();
     const { settings, version } = this.options;
     const network = this.options.network();
@@ -125,7 +125,7 @@ export class Overview {
       region: settings.region,
       zone: settings.zone,
       version,
-      instances: holders.length,
+      instances: running.length,
       isAuthority: authority !== undefined,
       isSelf: true,
     };

@@ -2,7 +2,7 @@ import type { GossipNode } from "../gossip/mod.ts";
 import { isBehindRouter, Tethers } from "../connections/mod.ts";
 import { CoordinateKeeper } from "../coordinates/mod.ts";
 import { Gatekeeper, WrongTokens } from "../joining/mod.ts";
-import { Holders } from "../authorities/mod.ts";
+import { AuthorityManager } from "../authorities/mod.ts";
 import { PeerService } from "./peer_service.ts";
 import { SpeciesSchemas } from "../service_discovery/mod.ts";
 import { startGossip } from "./start_gossip.ts";
@@ -14,10 +14,10 @@ import type { NetworkContext } from "./network_context.ts";
 const CONTACTS_MAX = 8;
 
 /** The manager of the list of roots. It follows the list from now on. */
-export function makeHolders(context: NetworkContext): Holders {
-  const { holding, file, tokens, changes, log } = context.options;
-  return new Holders({
-    holding,
+export function makeAuthorityManager(context: NetworkContext): AuthorityManager {
+  const { rootStore, file, tokens, changes, log } = context.options;
+  return new AuthorityManager({
+    rootStore,
     tokens,
     revocations: context.revocations,
     neighbours: context.neighbours,
@@ -36,16 +36,16 @@ export function makeHolders(context: NetworkContext): Holders {
 }
 
 /** What decides on joins, renewals and managers. */
-export function makeGatekeeper(context: NetworkContext, holders: Holders): Gatekeeper {
+export function makeGatekeeper(context: NetworkContext, authorities: AuthorityManager): Gatekeeper {
   const { tokens, settings, log } = context.options;
   return new Gatekeeper({
-    authority: () => holders.own,
-    hasSeveralRoots: () => !holders.book.list.isEmpty,
+    authority: () => authorities.own,
+    hasSeveralRoots: () => !authorities.signedRoots.list.isEmpty,
     tokens,
     wrongTokens: new WrongTokens(log),
     isRevoked: (node) => context.revocations.has(node),
     nameOf: (node) => context.neighbours.nameOf(node),
-    holderOf: (name) => context.neighbours.holderOf(name),
+    ownerOfName: (name) => context.neighbours.ownerOfName(name),
     gossipKeys: () => context.begun().keys(),
     contacts: () => context.begun().contacts(CONTACTS_MAX),
     managers: settings.network.managers,
@@ -58,7 +58,7 @@ export function makeSchemas(context: NetworkContext): SpeciesSchemas {
   return new SpeciesSchemas({
     deployed: (species) => context.options.node.schemaOf(species),
     servedHere: (species) => context.presences.all().find((one) => one.species === species)?.service,
-    holdersOf: (species) => context.neighbours.holdersOf(species),
+    sourcesOf: (species) => context.neighbours.sourcesOf(species),
     ask: (node, species) => context.neighbours.agentOf(node).speciesSchema(species),
   });
 }
@@ -66,7 +66,7 @@ export function makeSchemas(context: NetworkContext): SpeciesSchemas {
 /** What answers the agents of other nodes. */
 export function makePeerService(
   context: NetworkContext,
-  holders: Holders,
+  authorities: AuthorityManager,
   gatekeeper: Gatekeeper,
   schemas: SpeciesSchemas,
 ): PeerService {
@@ -76,7 +76,7 @@ export function makePeerService(
     cluster: context.identity.clusterId,
     instanceHost: context.instanceHost,
     peers: context.peers,
-    holders,
+    authorities,
     nodePort: () => context.nodePort,
     isBehindRouter: (caller, host) => isBehindRouter(context.begun().member(caller), host),
     exchange: (request, caller) => context.begun().answerExchange(request, caller),
@@ -91,13 +91,13 @@ export function makePeerService(
 /** Starts the gossip, with its events tied to the other components. Throws as `startGossip`. */
 export function joinGossip(
   context: NetworkContext,
-  holders: Holders,
+  authorities: AuthorityManager,
   onRevoked: (node: string) => void,
 ): Promise<GossipNode> {
   const { settings, version, file, tokens, changes, log } = context.options;
   return startGossip({
     identity: context.identity,
-    holders,
+    authorities,
     addresses: context.addresses,
     nodePort: context.nodePort,
     settings,

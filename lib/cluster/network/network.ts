@@ -13,16 +13,16 @@ import { ANY_HOSTS, Doorstep, isNowhere, listeningHost, ownAddresses, portsToTry
 import { EventLink } from "./event_transport.ts";
 import { FleetLink } from "./fleet_transport.ts";
 import type { Gatekeeper } from "../joining/mod.ts";
-import type { Holders } from "../authorities/mod.ts";
+import type { AuthorityManager } from "../authorities/mod.ts";
 import { AgentCredentials, type CredentialsIssuer, NodeRenewal } from "../credentials/mod.ts";
 import { Lookup, type Neighbours, type Presences, Published, type SpeciesSchemas } from "../service_discovery/mod.ts";
 import type { CopyFacts, SkewFacts } from "./network_condition.ts";
 import { Upkeep } from "./periodic_refresh.ts";
 import {
   joinGossip,
+  makeAuthorityManager,
   makeCoordinates,
   makeGatekeeper,
-  makeHolders,
   makePeerService,
   makeSchemas,
   makeTethers,
@@ -46,7 +46,7 @@ export interface NetworkOptions extends NetworkInputs {
 export class Network implements CredentialsIssuer {
   readonly presences: Presences;
   readonly neighbours: Neighbours;
-  readonly holders: Holders;
+  readonly authorities: AuthorityManager;
   readonly schemas: SpeciesSchemas;
   readonly lookup: Lookup;
   readonly renewed: Notifier;
@@ -70,8 +70,8 @@ export class Network implements CredentialsIssuer {
     this.instanceHost = context.instanceHost;
     this.portFirst = network.instancePorts?.first ?? 0;
     this.portLast = network.instancePorts?.last ?? 0;
-    this.holders = makeHolders(context);
-    this.#gatekeeper = makeGatekeeper(context, this.holders);
+    this.authorities = makeAuthorityManager(context);
+    this.#gatekeeper = makeGatekeeper(context, this.authorities);
     this.schemas = makeSchemas(context);
     this.lookup = new Lookup({ neighbours: this.neighbours, node, changes, ended: this.ended });
   }
@@ -198,7 +198,7 @@ export class Network implements CredentialsIssuer {
     const context = this.#context;
     const { file, log } = this.options;
     this.#ended.abort();
-    this.holders[Symbol.dispose]();
+    this.authorities[Symbol.dispose]();
     this.#upkeep?.[Symbol.dispose]();
     context.tethers?.[Symbol.dispose]();
     context.renewal?.[Symbol.dispose]();
@@ -231,11 +231,11 @@ export class Network implements CredentialsIssuer {
       ports: portsToTry(network.port, file.memory.nodePort, NODE_PORT),
       credentials: context.credentials.current,
       trust: context.trust,
-      peers: makePeerService(context, this.holders, this.#gatekeeper, this.schemas),
+      peers: makePeerService(context, this.authorities, this.#gatekeeper, this.schemas),
       join: (request, address) => this.#gatekeeper.admit(request, address),
       log,
     });
-    context.gossip = await joinGossip(context, this.holders, (node) => this.#onRevoked(node));
+    context.gossip = await joinGossip(context, this.authorities, (node) => this.#onRevoked(node));
     context.coordinates = makeCoordinates(context, context.gossip);
     const { nodePort, gossipPort } = this;
     // A node whose disk is full is to be there for others all the same.
@@ -243,13 +243,13 @@ export class Network implements CredentialsIssuer {
     context.published = new Published(context.gossip, node, this.presences, log);
     context.renewal = new NodeRenewal({
       current: () => this.#standing,
-      isDemoted: (root) => context.trust.roots.list.isRoot(root) && !context.trust.roots.list.isHolder(root),
-      authorities: () => this.holders.others().map(({ id }) => this.neighbours.agentOf(id)),
+      isDemoted: (root) => context.trust.roots.list.isRoot(root) && !context.trust.roots.list.isAuthority(root),
+      authorities: () => this.authorities.others().map(({ id }) => this.neighbours.agentOf(id)),
       adopt: (identity) => this.#adopt(identity),
       log,
     });
     void context.renewal.check();
-    this.holders.reviewSoon();
+    this.authorities.reviewSoon();
     context.tethers = makeTethers(context);
     this.#upkeep = new Upkeep({
       network,
@@ -265,9 +265,9 @@ export class Network implements CredentialsIssuer {
     );
   }
 
-  /** This node with its key as a holder. */
+  /** This node with its key as an authority. */
   get #standing(): StoredIdentity {
-    return { node: this.identity, authority: this.holders.own };
+    return { node: this.identity, authority: this.authorities.own };
   }
 
   #adopt(identity: AdoptedIdentity): void {
@@ -304,7 +304,7 @@ export class Network implements CredentialsIssuer {
 
   #onRevoked(node: string): void {
     shutOut(this.#context, node, "was removed from the cluster");
-    this.holders.reviewSoon();
+    this.authorities.reviewSoon();
     if (node === this.identity.nodeId) this.options.onRemoved(this);
   }
 }

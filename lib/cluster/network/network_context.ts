@@ -4,9 +4,9 @@ import type { NodeSettings } from "../../host/home/mod.ts";
 import {
   type AdoptedIdentity,
   createTrust,
-  type Holding,
   type NodeIdentity,
   RevocationSet,
+  type RootStore,
   type StoredIdentity,
   type Trust,
 } from "../../net/identity/mod.ts";
@@ -31,7 +31,7 @@ import type { AgentCredentials, NodeRenewal } from "../credentials/mod.ts";
 /** What a network is made from. */
 export interface NetworkInputs {
   readonly stored: StoredIdentity;
-  readonly holding: Holding;
+  readonly rootStore: RootStore;
   /** Keeps a renewed identity. */
   adopt(identity: AdoptedIdentity): StoredIdentity;
   readonly file: ClusterFile;
@@ -76,7 +76,7 @@ export class NetworkContext {
 
   /** `host` is the one that the agent listens at. */
   constructor(readonly options: NetworkInputs, host: string) {
-    const { stored, holding: { book: roots }, settings: { network }, file } = options;
+    const { stored, rootStore: { signedRoots: roots }, settings: { network }, file } = options;
     this.stored = stored;
     this.addresses = ownAddresses(network);
     this.instanceHost = ANY_HOSTS.has(host) ? "127.0.0.1" : host;

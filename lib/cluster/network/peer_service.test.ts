@@ -25,7 +25,7 @@ function world(overrides: Partial<PeerServiceOptions> = {}) {
     presences,
     instanceHost: "127.0.0.1",
     peers: new Peers(() => expect.unreachable()),
-    holders: undefined as never,
+    authorities: undefined as never,
     nodePort: () => 0,
     isBehindRouter: () => true,
     cluster: "a".repeat(32),

@@ -14,7 +14,7 @@ import {
   type PeerApi,
   type RootsMessage,
 } from "../peer_api/mod.ts";
-import type { Holders } from "../authorities/mod.ts";
+import type { AuthorityManager } from "../authorities/mod.ts";
 import { type Peers, relayToSandbox, sandboxSocketOf } from "../connections/mod.ts";
 import type { Presences } from "../service_discovery/mod.ts";
 
@@ -35,7 +35,7 @@ export interface PeerServiceOptions {
   /** Where instances of this node listen, as seen from here. */
   readonly instanceHost: string;
   readonly peers: Pick<Peers, "takeTether" | "tethered">;
-  readonly holders: Pick<Holders, "spreading" | "holding" | "processes">;
+  readonly authorities: Pick<AuthorityManager, "sync" | "rootStore" | "processes">;
   /** The port of this agent. */
   nodePort(): number;
   /** Whether a node that connects from this host is behind a router. */
@@ -152,18 +152,18 @@ export class PeerService implements PeerApi {
 
   roots(message: RootsMessage): Promise<RootsMessage> {
     assertAgent("roots");
-    return Promise.resolve(this.options.holders.spreading.answer(message));
+    return Promise.resolve(this.options.authorities.sync.answer(message));
   }
 
   holderKey(): Promise<Uint8Array> {
     const node = assertAgent("holderKey");
     if (!this.options.isManager(node)) throw refusal(node, this.options.nameOf(node));
-    return Promise.resolve(this.options.holders.holding.makeKey());
+    return Promise.resolve(this.options.authorities.rootStore.makeKey());
   }
 
   outdated(): Promise<string[]> {
     assertAgent("outdated");
-    return Promise.resolve(this.options.holders.processes.outdated());
+    return Promise.resolve(this.options.authorities.processes.outdated());
   }
 
   async *relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {

@@ -5,7 +5,7 @@ import { GOSSIP_PORT, type NodeSettings } from "../../host/home/mod.ts";
 import type { NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
 import type { Changes } from "../service_discovery/mod.ts";
 import type { ClusterFile } from "../persistence/mod.ts";
-import type { Holders } from "../authorities/mod.ts";
+import type { AuthorityManager } from "../authorities/mod.ts";
 import { type Peers, portsToTry } from "../connections/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
 
@@ -14,7 +14,7 @@ const PRESETS = { lan: LAN, wan: WAN, local: LOCAL };
 /** What an agent's gossip is made from. */
 export interface AgentGossipOptions {
   readonly identity: NodeIdentity;
-  readonly holders: Pick<Holders, "book" | "own" | "spreading">;
+  readonly authorities: Pick<AuthorityManager, "signedRoots" | "own" | "sync">;
   readonly addresses: readonly string[];
   /** UDP and TCP. */
   readonly nodePort: number;
@@ -53,7 +53,7 @@ export async function startGossip(options: AgentGossipOptions): Promise<GossipNo
 }
 
 function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode> {
-  const { identity, holders, addresses, nodePort, settings, version, revocations, file, tokens, log } = options;
+  const { identity, authorities, addresses, nodePort, settings, version, revocations, file, tokens, log } = options;
   const { network, region, zone } = settings;
   return GossipNode.start({
     identity,
@@ -65,7 +65,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       zone,
       version,
       startedAtMs: Date.now(),
-      isAuthority: holders.own !== undefined,
+      isAuthority: authorities.own !== undefined,
       knowsRoots: true,
     },
     streams: streamsOver(options),
@@ -83,9 +83,9 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       log,
     },
     revocations,
-    roots: holders.book,
+    roots: authorities.signedRoots,
     keys: Buffer.from(file.memory.gossipKeys, "base64"),
-    waitsForKeys: holders.own?.id !== identity.clusterId,
+    waitsForKeys: authorities.own?.id !== identity.clusterId,
     host: network.host,
     port,
     seeds: network.seeds,
@@ -97,12 +97,12 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
   });
 }
 
-function streamsOver({ peers, holders }: AgentGossipOptions): GossipStreams {
+function streamsOver({ peers, authorities }: AgentGossipOptions): GossipStreams {
   return {
     async exchange(target, request, signal) {
       const agent = peers.of(target);
       // Records and removals may rest on roots that one side has not heard of. A released agent has no such method.
-      await holders.spreading.compare(agent).catch((error: unknown) => {
+      await authorities.sync.compare(agent).catch((error: unknown) => {
         if (toCellError(error).code !== "NOT_FOUND") throw error;
       });
       return await agent.exchange(request, signal);

@@ -37,5 +37,5 @@ test("an independent decoder finds a request in the arguments, and an answer tha
   const { name, publicKey } = readNodeRequest(joining.request.request);
   const member = new NodeIdentity(keyOf("bob"), certificate, authority);
   expect({ name: member.name, publicKey: member.publicKey }).toEqual({ name, publicKey });
-  expect(fingerprintOf(createTrust(authority).authority.publicKey)).toHaveLength(32);
+  expect(fingerprintOf(createTrust(authority).caCertificate.publicKey)).toHaveLength(32);
 });

@@ -42,7 +42,7 @@ export interface PeerApi extends CargoPeer, EventPeer, RootPeer {
   speciesSchema(species: string): Promise<string>;
   /** The signed coordinates that this node knows, its own included. */
   coordinates(): Promise<Uint8Array[]>;
-  /** A new certificate for the calling node, which made the request: answered by holders. PEM, with its lineage. */
+  /** A new certificate for the calling node, which made the request: answered by authorities. PEM, with its lineage. */
   renew(request: Uint8Array): Promise<string>;
   /** Bytes between the caller and an instance of this node, or its agent, which encrypt what they say. For every member's processes. */
   relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;

@@ -3,19 +3,19 @@ import {
   adoptIdentity,
   canRecertify,
   createNodeRequest,
-  Holding,
   initIdentity,
   loadIdentity,
   NodeIdentity,
   recertify,
   refoundIdentity,
+  RootStore,
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
 
 /** Who this node is, read once and made at the first need: making it takes some 50 ms. */
 export class OwnIdentity {
   #stored: Promise<StoredIdentity> | undefined;
-  #holding: Holding | undefined;
+  #rootStore: RootStore | undefined;
 
   /** `keys` is the folder of keys; a new node is called `name`. */
   constructor(
@@ -32,30 +32,30 @@ export class OwnIdentity {
     });
   }
 
-  /** The list of roots, and this node's own key as a holder. Throws as `get` and `Holding`. */
-  async holding(): Promise<Holding> {
+  /** The list of roots, and this node's own key as an authority. Throws as `get` and `RootStore`. */
+  async rootStore(): Promise<RootStore> {
     const { node } = await this.get();
-    return this.#holding ??= new Holding(this.keys, node, this.log);
+    return this.#rootStore ??= new RootStore(this.keys, node, this.log);
   }
 
-  /** This node with the key by which it admits others now, if it is a holder. Throws as `holding`. */
+  /** This node with the key by which it admits others now, if it is an authority. Throws as `rootStore`. */
   async standing(): Promise<StoredIdentity> {
-    const holding = await this.holding();
+    const rootStore = await this.rootStore();
     const stored = await this.get();
-    return { node: stored.node, authority: holding.authorityOf(stored) };
+    return { node: stored.node, authority: rootStore.authorityOf(stored) };
   }
 
   /** Becomes the member that a cluster has let in. Throws as `adopt`. */
   join(adopted: AdoptedIdentity): void {
-    Holding.forgetIfContrary(this.keys, new NodeIdentity(adopted.key, adopted.certificatePem, adopted.authorityPem));
-    this.#holding = undefined;
+    RootStore.forgetIfContrary(this.keys, new NodeIdentity(adopted.key, adopted.certificatePem, adopted.authorityPem));
+    this.#rootStore = undefined;
     this.adopt(adopted);
   }
 
   /** Becomes the first node of a new cluster. Throws as `refoundIdentity`; then it is who it was. */
   async refound(): Promise<void> {
     this.#stored = Promise.resolve(await refoundIdentity(this.keys, this.name, Date.now()));
-    this.#holding = undefined;
+    this.#rootStore = undefined;
   }
 
   /** Throws as `adoptIdentity`; then it is who it was. */
@@ -72,7 +72,7 @@ export class OwnIdentity {
     return canRecertify(standing, nowMs) ? this.adopt(await recertify(standing, nowMs)) : await this.get();
   }
 
-  /** The same node under the name that it is to have now; only a holder can say so. */
+  /** The same node under the name that it is to have now; only an authority can say so. */
   async rename(): Promise<StoredIdentity> {
     const stored = await this.certified();
     const { node: { key, authorityPem, name }, authority } = await this.standing();

@@ -6,7 +6,7 @@ import { type LocalFacts, localInstances, LocalLook, UNTOLD } from "./local_inst
 import { Presences } from "./advertisement_table.ts";
 
 const who = { name: "one", id: "a".repeat(32), region: "r", zone: "z" };
-const holder = (service: string, instance: string) => ({ service, instance, socket: `/run/${instance}` }) as NameOwner;
+const owner = (service: string, instance: string) => ({ service, instance, socket: `/run/${instance}` }) as NameOwner;
 
 eachInHome(() => {});
 
@@ -35,7 +35,7 @@ test("an instance is said to listen where it does: at the address of the setting
     tlsPort: 8,
     isRestricted: false,
   });
-  const facts = { holders: [holder("hello", "hello@1"), holder("other", "other")], conditions: new Map() };
+  const facts = { running: [owner("hello", "hello@1"), owner("other", "other")], conditions: new Map() };
   const endpointsAt = (instanceHost: string) =>
     localInstances(who, facts, { presences, instanceHost }, "hello").flatMap(({ endpoints }) => endpoints);
   expect(endpointsAt("10.0.0.5")).toEqual(["uds:/run/hello@1", "quic:10.0.0.5:7", "tls:10.0.0.5:8"]);

@@ -11,7 +11,7 @@ const LOOK_MS = 1000;
 
 /** The instances on this node, and how they do. */
 export interface LocalFacts {
-  readonly holders: readonly NameOwner[];
+  readonly running: readonly NameOwner[];
   readonly conditions: ReadonlyMap<string, Condition>;
 }
 
@@ -32,7 +32,7 @@ export class LocalLook {
   /** The instances that run now. */
   now(): LocalFacts {
     const facts = {
-      holders: nameOwners().filter(({ service }) => service !== NUCLEUS),
+      running: nameOwners().filter(({ service }) => service !== NUCLEUS),
       conditions: this.node.conditions(),
     };
     this.#last = { facts, seen: this.changed.count, atMs: performance.now() };
@@ -50,11 +50,11 @@ export class LocalLook {
 /** The instances of this node, whether or not others can reach them; of one service when it is named. */
 export function localInstances(
   { name, id, region, zone }: Pick<Member, "name" | "id" | "region" | "zone">,
-  { holders, conditions }: LocalFacts,
+  { running, conditions }: LocalFacts,
   listening: Listening | undefined,
   wanted?: string,
 ): CatalogInstance[] {
-  const found = wanted === undefined ? holders : holders.filter(({ service }) => service === wanted);
+  const found = wanted === undefined ? running : running.filter(({ service }) => service === wanted);
   return found.map(({ service, instance, species, release, socket }) => {
     const advertised = listening?.presences.of(instance);
     const { health, load, release: shown = release } = conditions.get(instance) ?? UNTOLD;

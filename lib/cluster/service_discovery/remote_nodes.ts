@@ -54,10 +54,10 @@ export class Neighbours {
   }
 
   /** Ids of those that have instances of a species. */
-  holdersOf(species: string): string[] {
-    const holders = new Set(this.gossip().catalog.entriesOfSpecies(species).map(({ node }) => node));
-    holders.delete(this.gossip().id);
-    return [...holders];
+  sourcesOf(species: string): string[] {
+    const sources = new Set(this.gossip().catalog.entriesOfSpecies(species).map(({ node }) => node));
+    sources.delete(this.gossip().id);
+    return [...sources];
   }
 
   /** Ids of those that live. */
@@ -76,7 +76,7 @@ export class Neighbours {
   }
 
   /** The id of the node, this one included, that has this name and lives. */
-  holderOf(name: string): string | undefined {
+  ownerOfName(name: string): string | undefined {
     const isHere = ({ state }: ClusterMember) => state === "alive" || state === "suspect";
     return this.gossip().members().find((member) => member.record.name === name && isHere(member))?.id;
   }

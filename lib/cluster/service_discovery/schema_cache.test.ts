@@ -12,7 +12,7 @@ function world(overrides: Partial<SchemaSources> = {}) {
   const schemas = new SpeciesSchemas({
     deployed: (species) => Promise.resolve(void asked.push(`deployed ${species}`)),
     servedHere: () => undefined,
-    holdersOf: () => [],
+    sourcesOf: () => [],
     ask: () => Promise.resolve(""),
     ...overrides,
   });
@@ -23,7 +23,7 @@ test("a node that tells another schema than it was asked for is not believed, an
   const { species } = schema("string");
   const asked: string[] = [];
   const { schemas } = world({
-    holdersOf: () => ["liar", "garbled", "dead", "honest"],
+    sourcesOf: () => ["liar", "garbled", "dead", "honest"],
     ask: (node) => {
       asked.push(node);
       if (node === "dead") return Promise.reject(new Error("nobody answers"));

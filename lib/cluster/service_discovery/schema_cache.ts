@@ -3,7 +3,7 @@ import { parseSchema } from "../../schema/mod.ts";
 import { connectService } from "../../service/mod.ts";
 
 /** How many nodes are asked for a schema, one after the other. */
-const HOLDERS_ASKED_MAX = 5;
+const SOURCES_ASKED_MAX = 5;
 /** Schemas that were asked for lately are kept: whoever follows a new release asks at the same time. */
 export const SCHEMAS_KEPT_MAX = 64;
 const KEPT_LENGTH_MAX = 256 * 1024;
@@ -16,7 +16,7 @@ export interface SchemaSources {
   /** The service that an instance of this species serves here. */
   servedHere(species: string): string | undefined;
   /** Ids of the other nodes that have it. */
-  holdersOf(species: string): string[];
+  sourcesOf(species: string): string[];
   /** Of another node; empty when it has none. */
   ask(node: string, species: string): Promise<string>;
 }
@@ -56,7 +56,7 @@ export class SpeciesSchemas {
   }
 
   async #fromOthers(species: string): Promise<string | undefined> {
-    for (const node of this.sources.holdersOf(species).slice(0, HOLDERS_ASKED_MAX)) {
+    for (const node of this.sources.sourcesOf(species).slice(0, SOURCES_ASKED_MAX)) {
       try {
         const text = await this.sources.ask(node, species);
         if (text !== "" && parseSchema(JSON.parse(text)).species === species) return this.#keep(species, text);

@@ -65,7 +65,7 @@ function ownKeyFile(): string {
 /** The public key of the authority of this node's cluster. Throws FAILED_PRECONDITION if the node has none yet. */
 export function clusterKey(): Uint8Array {
   const identity = loadIdentity(keysDirectory());
-  if (identity !== undefined) return identity.node.trust.authority.publicKey;
+  if (identity !== undefined) return identity.node.trust.caCertificate.publicKey;
   const advice = "Found one with cell token create, or join one with cell join TOKEN.";
   throw new CellError("FAILED_PRECONDITION", `this node belongs to no cluster yet. ${advice}`);
 }

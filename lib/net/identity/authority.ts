@@ -38,7 +38,7 @@ export class Authority {
     readonly certificatePem: string,
     private readonly lineage: readonly Uint8Array[] = [],
   ) {
-    this.certificate = createTrust(certificatePem).authority;
+    this.certificate = createTrust(certificatePem).caCertificate;
     const own = lineage[0] === undefined ? this.certificate : readCertificate(lineage[0]);
     if (Buffer.compare(own.publicKey, key.publicKey) !== 0) {
       throw new CellError("INVALID_ARGUMENT", "reading the authority: its certificate is not for its key");
@@ -83,12 +83,12 @@ export class Authority {
     return issueGrant(content, this.certificate, this.key);
   }
 
-  /** This holder's vote against another one. */
+  /** This authority's vote against another one. */
   vote(target: RootId, nowMs: number): Uint8Array {
     return signVote(this.clusterId, this.key, target, nowMs);
   }
 
-  /** Signs what `draftDemotion` gave for this holder. */
+  /** Signs what `draftDemotion` gave for this authority. */
   demote(draft: DemotionDraft): Uint8Array {
     return signDemotion(this.clusterId, this.key, draft);
   }

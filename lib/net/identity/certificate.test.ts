@@ -41,7 +41,7 @@ function extension(number: number, isCritical: boolean): Uint8Array {
 }
 
 test("what is read of a certificate is what two other readers read of it", () => {
-  for (const bytes of [hello.certificate, one.certificate.der, one.trust.authority.der]) {
+  for (const bytes of [hello.certificate, one.certificate.der, one.trust.caCertificate.der]) {
     const found = readCertificate(bytes);
     const native = new X509Certificate(bytes);
     const library = new LibraryCertificate(Uint8Array.from(bytes));
@@ -58,7 +58,7 @@ test("what is read of a certificate is what two other readers read of it", () =>
 
 test("the three kinds of certificates say what each may do", () => {
   const { KEY, ISSUER } = { KEY: KeyUse.DIGITAL_SIGNATURE, ISSUER: KeyUse.DIGITAL_SIGNATURE | KeyUse.CERTIFICATE_SIGN };
-  expect(one.trust.authority).toMatchObject({ isIssuer: true, pathLength: 1, keyUse: ISSUER });
+  expect(one.trust.caCertificate).toMatchObject({ isIssuer: true, pathLength: 1, keyUse: ISSUER });
   expect(one.certificate).toMatchObject({ isIssuer: true, pathLength: 0, keyUse: ISSUER });
   expect(readCertificate(hello.certificate)).toMatchObject({
     isIssuer: false,
@@ -70,7 +70,7 @@ test("the three kinds of certificates say what each may do", () => {
 });
 
 test("a stack that knows X.509 only follows the chain, too", () => {
-  const [leaf, node, root] = [hello.certificate, one.certificate.der, one.trust.authority.der].map((bytes) =>
+  const [leaf, node, root] = [hello.certificate, one.certificate.der, one.trust.caCertificate.der].map((bytes) =>
     new X509Certificate(bytes)
   );
   expect(leaf!.checkIssued(node!) && leaf!.verify(node!.publicKey)).toBe(true);

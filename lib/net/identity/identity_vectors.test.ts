@@ -16,7 +16,7 @@ import { verifyProof } from "./identity_proof.ts";
 import { readRevocation } from "./revocation.ts";
 import { RevocationSet } from "./revocation_set.ts";
 import { type ChainVector, identityDocument } from "./testing/identity_vectors.ts";
-import { type Holder, keyOf } from "./testing/vector_world.ts";
+import { keyOf, type KeyOwner } from "./testing/vector_world.ts";
 import { redeem, tokenIdOf } from "./token_record.ts";
 import { createTrust, fingerprintOf } from "./trust.ts";
 import { verifyIdentity } from "./verify_identity.ts";
@@ -40,7 +40,7 @@ interface Token {
 
 interface Document {
   timeMs: number;
-  keys: Record<Holder, { seed: string; publicKey: string; id: string; keyId: string; fingerprint: string }>;
+  keys: Record<KeyOwner, { seed: string; publicKey: string; id: string; keyId: string; fingerprint: string }>;
   certificates: Record<string, string>;
   identities: (Identity & { uri: string })[];
   refusedIdentities: string[];
@@ -86,19 +86,19 @@ test("identity.json is what the code makes; `make vectors` writes it again", asy
 });
 
 test("keys have the ids that are said to be theirs", () => {
-  for (const [holder, { publicKey, id, keyId, fingerprint }] of Object.entries(vectors.keys)) {
+  for (const [owner, { publicKey, id, keyId, fingerprint }] of Object.entries(vectors.keys)) {
     const raw = bytesOf(publicKey);
-    expect(keyOf(holder as Holder).publicKey.toHex(), holder).toBe(publicKey);
-    expect(nodeIdOf(raw), holder).toBe(id);
-    expect(Buffer.from(keyIdOf(raw)).toString("hex"), holder).toBe(keyId);
-    expect(Buffer.from(fingerprintOf(raw)).toString("hex"), holder).toBe(fingerprint);
-    expect(keyId, holder).toStartWith(id);
+    expect(keyOf(owner as KeyOwner).publicKey.toHex(), owner).toBe(publicKey);
+    expect(nodeIdOf(raw), owner).toBe(id);
+    expect(Buffer.from(keyIdOf(raw)).toString("hex"), owner).toBe(keyId);
+    expect(Buffer.from(fingerprintOf(raw)).toString("hex"), owner).toBe(fingerprint);
+    expect(keyId, owner).toStartWith(id);
   }
 });
 
 test("an independent reader finds the certificates signed by those who are said to have issued them", () => {
   const { certificates, keys } = vectors;
-  const issuers: [string, Holder][] = [
+  const issuers: [string, KeyOwner][] = [
     ["authority", "authority"],
     ["ada", "authority"],
     ["bob", "authority"],
@@ -113,13 +113,13 @@ test("an independent reader finds the certificates signed by those who are said 
   for (const [name, issuer] of issuers) {
     const certificate = new X509Certificate(bytesOf(certificates[name]!));
     expect(certificate.verify(importPublicKey(bytesOf(keys[issuer].publicKey))), name).toBe(true);
-    expect(certificate.publicKey.equals(importPublicKey(bytesOf(keys[name as Holder].publicKey))), name).toBe(true);
+    expect(certificate.publicKey.equals(importPublicKey(bytesOf(keys[name as KeyOwner].publicKey))), name).toBe(true);
   }
 });
 
 test("an authority that is founded has a certificate of the form of the vectors'", async () => {
   const { timeMs, certificates } = vectors;
-  const founded = createTrust((await createAuthority(timeMs)).certificatePem).authority;
+  const founded = createTrust((await createAuthority(timeMs)).certificatePem).caCertificate;
   const { clusterId } = createTrust(pemOf(certificates["authority"]!));
   const vector = readCertificate(bytesOf(certificates["authority"]!));
   const formOf = ({ notBeforeMs, notAfterMs, isIssuer, pathLength, keyUse, uri }: typeof vector) => {
@@ -161,8 +161,8 @@ test("node requests are read as what stands beside them, and written the same wi
     const read = readNodeRequest(bytesOf(request));
     expect({ name: read.name, publicKey: Buffer.from(read.publicKey).toString("hex") }).toEqual({ name, publicKey });
     expect(nodeIdOf(read.publicKey)).toBe(id);
-    const holder = Object.entries(vectors.keys).find(([, key]) => key.publicKey === publicKey)![0] as Holder;
-    expect(Buffer.from(createNodeRequest(keyOf(holder), name)).toString("hex")).toBe(request);
+    const owner = Object.entries(vectors.keys).find(([, key]) => key.publicKey === publicKey)![0] as KeyOwner;
+    expect(Buffer.from(createNodeRequest(keyOf(owner), name)).toString("hex")).toBe(request);
   }
   for (const { request, refused } of vectors.refusedNodeRequests) {
     expect(thrownBy(() => readNodeRequest(bytesOf(request))).message, request).toMatch(WORDS[refused]!);

@@ -30,7 +30,7 @@ export interface JoinToken {
   readonly secret: Uint8Array;
   /** Where nodes of the cluster were when it was made: "192.0.2.7:9043", "[2001:db8::7]:9043", "node.example:9043". */
   readonly addresses: readonly string[];
-  /** The id of the only node that may answer. The fingerprint alone would let a demoted holder stand in for the cluster. */
+  /** The id of the only node that may answer. The fingerprint alone would let a demoted authority stand in for the cluster. */
   readonly node?: string | undefined;
 }
 

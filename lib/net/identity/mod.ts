@@ -20,10 +20,12 @@
  * instance's URI must be the one whose key signed it. X.509 has no such rule (name constraints are not defined for
  * these URIs). So `verifyIdentity` checks the whole chain itself and relies on no stack below.
  *
- * **Several roots.** The founder's key can make other keys roots, and they can make more (`root_book.ts`; `lib/net/roots` has
- * the rules). Each holder certifies nodes as the founder does. A node's chain then has the root's grants behind it, its
- * lineage (`grant_certificate.ts`). The lineage satisfies the QUIC stack, and over TLS it tells a peer of roots that it
- * has not heard of. Only the list says which roots still count.
+ * **Several roots.** The founder's key can make other keys roots, and they can make more (`signed_root_list.ts`;
+ * `lib/net/roots` has the rules). A root that is not demoted is an authority, and certifies nodes as the founder does;
+ * `Authority` is the key of one. The founder's own certificate stays the cluster's CA certificate
+ * (`Trust.caCertificate`, `authorityPem`). A node's chain then has the root's grants behind it, its lineage
+ * (`grant_certificate.ts`). The lineage satisfies the QUIC stack, and over TLS it tells a peer of roots that it has not
+ * heard of. Only the list says which roots still count.
  *
  * **One certificate is enough.** An instance's certificate carries its node's, as a data URI in the field that X.509
  * has for the issuer's address. That costs 680 bytes in a handshake. Both certificates then have 1.6 KB: two datagrams,
@@ -61,7 +63,7 @@
  * it an instance that holds the connection's key. Then it shows the secret, and a request signed with its new key. The
  * cluster keeps a hash of the secret. 128 bits cannot be guessed, and a wrong secret costs a node two hashes.
  *
- * **Stopping to be one.** A holder signs that a node is revoked. Every node can check that,
+ * **Stopping to be one.** An authority signs that a node is revoked. Every node can check that,
  * passes it on, and refuses the node from then on. Entries leave the list by themselves: after 90 days the node's
  * certificate has run out, and the entry is not needed.
  *
@@ -117,9 +119,9 @@ export { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 export { type Revocation, REVOCATION_BYTES } from "./revocation.ts";
 export { REVOCATIONS_MAX, RevocationSet } from "./revocation_set.ts";
 export { createToken, redeem, redemptionError, tokenIdOf, type TokenRecord } from "./token_record.ts";
-export { Holding } from "./holding.ts";
+export { RootStore } from "./root_store.ts";
 export { formatRecoveryKey, parseRecoveryKey, RECOVERY_SEED_BYTES } from "./recovery_key.ts";
-export { issuerOf, RootBook, ROOTS_BYTES_MAX } from "./root_book.ts";
+export { issuerOf, ROOTS_BYTES_MAX, SignedRootList } from "./signed_root_list.ts";
 export { memberTagOf } from "./root_statement.ts";
 export { canRecertify, recertify } from "./recertify.ts";
 export { createPinnedTrust, createTrust, fingerprintOf, type Trust } from "./trust.ts";

@@ -49,7 +49,7 @@ test("what is no key is refused, and not quoted", () => {
 
 test("times of certificates begin a tolerance early and end when they have to", async () => {
   const hello = await instanceOn(one);
-  expect(one.trust.authority).toMatchObject({
+  expect(one.trust.caCertificate).toMatchObject({
     notBeforeMs: FOUNDED_MS - CLOCK_TOLERANCE_MS,
     notAfterMs: FOUNDED_MS + AUTHORITY_LIFETIME_MS,
   });
@@ -144,7 +144,7 @@ test("an identity is put together of what belongs together only", async () => {
 });
 
 test("an authority's certificate that somebody else has signed is none", async () => {
-  const bytes = Uint8Array.from(one.trust.authority.der);
+  const bytes = Uint8Array.from(one.trust.caCertificate.der);
   bytes[bytes.length - 1]! ^= 1;
   const pem = `-----BEGIN CERTIFICATE-----\n${Buffer.from(bytes).toString("base64")}\n-----END CERTIFICATE-----\n`;
   expect(() => createTrust(pem)).toThrow("it is not signed by itself");
@@ -200,7 +200,7 @@ test("what a node signs cannot be a certificate, even if it is asked to sign one
 
 test("who joins believes the authority of its token only", async () => {
   const there = await createAuthority(FOUNDED_MS);
-  const { der, publicKey } = one.trust.authority;
+  const { der, publicKey } = one.trust.caCertificate;
   expect(fingerprintOf(publicKey)).toEqual(authority.fingerprint);
   const trust = createPinnedTrust(der, authority.fingerprint);
   const hello = await instanceOn(one, "nucleus");

@@ -13,7 +13,7 @@ export const REVOCATION_BYTES = CONTENT_BYTES + SIGNATURE_BYTES;
 /** That a node is no member of the cluster any more. */
 export interface Revocation {
   readonly node: NodeId;
-  /** The node at which it was decided: a holder, or one that was given a recovery key. */
+  /** The node at which it was decided: an authority, or one that was given a recovery key. */
   readonly by: NodeId;
   readonly revokedAtMs: number;
 }
@@ -38,7 +38,7 @@ export function claimedDecider(bytes: Uint8Array): NodeId {
   return Buffer.from(bytes.subarray(ID_BYTES, 2 * ID_BYTES)).toString("hex");
 }
 
-/** Reads a revocation; undefined unless the holder of the authority's key has signed it. */
+/** Reads a revocation; undefined unless the authority's key has signed it. */
 export function readRevocation(bytes: Uint8Array, authorityPublicKey: Uint8Array): Revocation | undefined {
   if (bytes.length !== REVOCATION_BYTES) return undefined;
   const content = Buffer.from(bytes.subarray(0, CONTENT_BYTES));

@@ -3,7 +3,7 @@ import type { RootId } from "../roots/mod.ts";
 import { type NodeId, nodeIdOf } from "./node_id.ts";
 import { NODE_LIFETIME_MS } from "./authority.ts";
 import { claimedDecider, readRevocation, type Revocation, REVOCATION_BYTES } from "./revocation.ts";
-import type { RootBook } from "./root_book.ts";
+import type { SignedRootList } from "./signed_root_list.ts";
 
 /** A cluster remembers no more revoked nodes at a time. */
 export const REVOCATIONS_MAX = 1024;
@@ -19,13 +19,14 @@ interface Entry extends Revocation {
  * Which nodes are revoked. The sets of all nodes become the same, in whatever order they hear of revocations: of one node
  * the latest revocation counts, of too many the latest are kept, and what nobody needs any more is dropped by its age.
  *
- * Only holders revoke. A revocation that was taken stays when its signer is demoted, and a holder signs it anew (`orphans`).
+ * Only authorities revoke. A revocation that was taken stays when its signer is demoted, and an authority signs it anew
+ * (`orphans`).
  */
 export class RevocationSet {
   private entries = new Map<NodeId, Entry>();
 
   /** `signers` is the list of roots, or the public key of the only one. */
-  constructor(private readonly signers: RootBook | Uint8Array) {}
+  constructor(private readonly signers: SignedRootList | Uint8Array) {}
 
   get size(): number {
     return this.entries.size;
@@ -49,13 +50,13 @@ export class RevocationSet {
     return this.entries.get(node);
   }
 
-  /** Reads a revocation; undefined unless a holder has signed it. */
+  /** Reads a revocation; undefined unless an authority has signed it. */
   read(bytes: Uint8Array): Revocation | undefined {
     const found = this.verify(bytes);
     return found !== undefined && this.isHolder(found.signer) ? found.revocation : undefined;
   }
 
-  /** The revocations whose signers were demoted. Other nodes take them only when a holder has signed them anew. */
+  /** The revocations whose signers were demoted. Other nodes take them only when an authority has signed them anew. */
   orphans(): Revocation[] {
     return [...this.entries.values()].filter(({ signer }) => !this.isHolder(signer));
   }
@@ -143,7 +144,7 @@ export class RevocationSet {
   }
 
   private isHolder(root: RootId): boolean {
-    return this.signers instanceof Uint8Array || this.signers.list.isHolder(root);
+    return this.signers instanceof Uint8Array || this.signers.list.isAuthority(root);
   }
 
   /** Spares the check of a signature that was checked before. */

@@ -36,10 +36,10 @@ export function signVote(cluster: NodeId, key: KeyPair, target: RootId, atMs: nu
   return signed(cluster, key, head(Kind.VOTE, key, target, atMs));
 }
 
-/** As a vote, with four lists before the signature, each behind its count (2): holders, votes, cited, members. */
+/** As a vote, with four lists before the signature, each behind its count (2): authorities, votes, cited, members. */
 export function signDemotion(cluster: NodeId, key: KeyPair, draft: DemotionDraft): Uint8Array {
   const writer = head(Kind.DEMOTION, key, draft.target, draft.atMs);
-  writeIds(writer, draft.holders);
+  writeIds(writer, draft.authorities);
   writer.uint16(draft.votes.length);
   for (const { bytes } of draft.votes) writer.raw(bytes);
   writeIds(writer, draft.cited);
@@ -74,12 +74,12 @@ export function readStatement(bytes: Uint8Array, known: KnownRoots): Statement |
 
 function readLists(reader: ByteReader, known: KnownRoots): Omit<DemotionDraft, "signer" | "target" | "atMs"> {
   const readId = () => reader.hex(ID_BYTES, "an id");
-  const holders = readList(reader, ROOTS_MAX, "holders", readId);
+  const authorities = readList(reader, ROOTS_MAX, "holders", readId);
   const votes = readList(reader, ROOTS_MAX, "votes", () => reader.view(VOTE_BYTES, "a vote"))
     .map((bytes) => bytes[0] === Kind.VOTE ? readStatement(bytes, known) : undefined)
     .filter((vote) => vote?.kind === "vote");
   const cited = readList(reader, STATEMENTS_MAX, "cited statements", readId);
-  return { holders, votes, cited, members: new Set(readList(reader, KEPT_MEMBERS_MAX, "members", readId)) };
+  return { authorities, votes, cited, members: new Set(readList(reader, KEPT_MEMBERS_MAX, "members", readId)) };
 }
 
 function readList<T>(reader: ByteReader, countMax: number, what: string, read: () => T): T[] {

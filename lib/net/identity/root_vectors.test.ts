@@ -19,10 +19,13 @@ test("roots.json is what the code makes; `make vectors` writes it again", async 
   expect(await rootsDocument()).toBe(text);
 });
 
-test("the statements lead to the holders beside them, one by one and as a list", () => {
+test("the statements lead to the authorities beside them, one by one and as a list", () => {
   const [{ roots }, { roots: whole }] = [createTrust(founder), createTrust(founder)];
   for (const { name, statement, refused, holders } of steps) {
-    expect<unknown>([roots.add(Uint8Array.fromHex(statement)), roots.list.holders()], name).toEqual([refused, holders]);
+    expect<unknown>([roots.add(Uint8Array.fromHex(statement)), roots.list.authorities()], name).toEqual([
+      refused,
+      holders,
+    ]);
   }
   whole.replace(Uint8Array.fromHex(list));
   expect([roots.digest(), whole.digest()]).toEqual([digest, digest]);

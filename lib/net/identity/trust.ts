@@ -5,16 +5,16 @@ import { KeyUse } from "./certificate_extensions.ts";
 import { publicKeyInfo, verifyRaw } from "./key_pair.ts";
 import { type NodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { readPem } from "./pem.ts";
-import { RootBook } from "./root_book.ts";
+import { SignedRootList } from "./signed_root_list.ts";
 
-/** Which authority is believed, and which of the nodes that it once vouched for no longer are. */
+/** Which certificate authority is believed, and which of the nodes that it once vouched for no longer are. */
 export interface Trust {
   /** The id of the authority's key. */
   readonly clusterId: NodeId;
   /** The founder's certificate. */
-  readonly authority: Certificate;
-  /** The keys that may certify nodes: the founder's alone, until the book is given a list. */
-  readonly roots: RootBook;
+  readonly caCertificate: Certificate;
+  /** The keys that may certify nodes: the founder's alone, until it is given a list. */
+  readonly roots: SignedRootList;
   isRevoked(node: NodeId): boolean;
 }
 
@@ -65,7 +65,12 @@ export function fingerprintOf(authorityPublicKey: Uint8Array): Uint8Array {
 }
 
 function trustIn(authority: Certificate, isRevoked: (node: NodeId) => boolean): Trust {
-  return { clusterId: nodeIdOf(authority.publicKey), authority, roots: new RootBook(authority), isRevoked };
+  return {
+    clusterId: nodeIdOf(authority.publicKey),
+    caCertificate: authority,
+    roots: new SignedRootList(authority),
+    isRevoked,
+  };
 }
 
 /** Reads a certificate that must be an authority's own. Throws INVALID_ARGUMENT. */

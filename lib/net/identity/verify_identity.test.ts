@@ -56,12 +56,12 @@ function forgeInstance(changes: Partial<Forgery>): Promise<Uint8Array> {
   });
 }
 
-/** As the authority would issue it to the holder of `key`, but for what is said otherwise. */
+/** As the authority would issue it to the owner of `key`, but for what is said otherwise. */
 function forgeNode(changes: Partial<Forgery>): Promise<Uint8Array> {
   return forge({
     publicKey: key.publicKey,
     signer: authority.key,
-    issuer: trust.authority.name,
+    issuer: trust.caCertificate.name,
     name: "forged",
     uri: formatNodeUri(authority.clusterId, nodeIdOf(key.publicKey)),
     isIssuer: true,
@@ -265,8 +265,8 @@ describe("nodes", () => {
 
   test("the authority is no node", async () => {
     const uri = formatIdentity({ ...hello.identity, node: authority.clusterId });
-    const nodeCertificate = trust.authority.der;
-    const der = await forgeInstance({ signer: authority.key, issuer: trust.authority.name, uri, nodeCertificate });
+    const nodeCertificate = trust.caCertificate.der;
+    const der = await forgeInstance({ signer: authority.key, issuer: trust.caCertificate.name, uri, nodeCertificate });
     expect(refusal(der)).toContain("is no node");
   });
 
@@ -281,7 +281,7 @@ describe("nodes", () => {
 describe("instances", () => {
   test("the certificate of a node or of the authority is not an instance's", async () => {
     expect(refusal(one.certificate.der)).toContain(`that of node ${shortId(one.nodeId)} (one) itself`);
-    expect(refusal(trust.authority.der)).toContain("expected one that a node issued to an instance");
+    expect(refusal(trust.caCertificate.der)).toContain("expected one that a node issued to an instance");
     expect(refusal(await forgeInstance({ nodeCertificate: undefined }))).toContain("expected one that a node issued");
     const both = await forgeInstance({ isIssuer: true, keyUsage: CERTIFICATE_SIGN | DIGITAL_SIGNATURE });
     expect(refusal(both)).toContain("expected one that a node issued to an instance");

@@ -4,7 +4,7 @@ import { parseNodeUri } from "./identity_uri.ts";
 import { verifyRaw } from "./key_pair.ts";
 import { keyIdOf, type NodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { checkTime, JOIN_AGAIN, refused } from "./identity_refusal.ts";
-import { issuerOf } from "./root_book.ts";
+import { issuerOf } from "./signed_root_list.ts";
 import type { Trust } from "./trust.ts";
 
 /** A node of the cluster, as its authority vouches for it. */
@@ -38,7 +38,7 @@ export function verifyNode(der: Uint8Array, trust: Trust, nowMs: number, peer: s
   }
   checkAuthority(certificate, uri.cluster, what, trust, peer);
   checkTime(
-    trust.authority,
+    trust.caCertificate,
     `the certificate of cluster ${shortId(trust.clusterId)}'s authority`,
     "The cluster needs a new authority.",
     peer,

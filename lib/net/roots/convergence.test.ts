@@ -15,10 +15,10 @@ function pickerOf(seed: number): Pick {
   return (items) => chance.pick(items);
 }
 
-/** A change that a holder can make by what `list` knows. */
+/** A change that an authority can make by what `list` knows. */
 function changeOf(list: RootList, pick: Pick, name: string, mayVote: boolean): Statement[] {
-  if (list.holders().length === 0) return [];
-  const [signer, target] = [pick(list.holders()), pick(list.holders())];
+  if (list.authorities().length === 0) return [];
+  const [signer, target] = [pick(list.authorities()), pick(list.authorities())];
   if (pick([true, false]) || signer === target) return [grant(signer, name)];
   if (!list.isAbove(signer, target) && !mayVote) return [];
   const draft = draftDemotion(list, { signer, target, members: new Set(), atMs: 0 });
@@ -62,8 +62,8 @@ test("nothing that a thief signs after the demotion of its key changes a list th
   for (let seed = 0; seed < SEEDS; seed++) {
     const pick = pickerOf(seed);
     const honest = listOf(grant("ann", "bob"), grant("ann", "cid"), grant("bob", "dan"));
-    const stolen = pick(honest.holders());
-    const others = honest.holders().filter((root) => root !== stolen);
+    const stolen = pick(honest.authorities());
+    const others = honest.authorities().filter((root) => root !== stolen);
     for (const voter of others) honest.add(vote(voter, stolen));
     honest.add(demotion(honest, pick(others), stolen));
     const before = contentOf(honest);
@@ -72,7 +72,7 @@ test("nothing that a thief signs after the demotion of its key changes a list th
       const [signer, target] = [pick(keys), pick([...others, ...keys])];
       const votes = keys.map((key) => vote(key, target));
       const cited = honest.statements().map(({ id }) => id);
-      const lie = forged(signer, target, { holders: keys, votes, cited, atMs: pick([-1, 0, 1]) });
+      const lie = forged(signer, target, { authorities: keys, votes, cited, atMs: pick([-1, 0, 1]) });
       honest.add(pick<Statement>([grant(signer, pick(keys)), vote(signer, target), lie]));
     }
     expect(contentOf(honest), `seed ${seed}`).toBe(before);

@@ -3,7 +3,7 @@ import { MINUTE } from "../../base/mod.ts";
 /** A root's id, computed from its public key as a node's is. The founder's is the cluster's id. */
 export type RootId = string;
 
-/** A vote counts for this long: the operator has a day to reach the other holders. */
+/** A vote counts for this long: the operator has a day to reach the other authorities. */
 export const VOTE_LIFETIME_MS = 24 * 60 * MINUTE;
 
 /** A statement whose signature has been verified. */
@@ -25,21 +25,21 @@ export interface Grant extends Signed {
   readonly signerNode: string | undefined;
 }
 
-/** A holder's wish that another one be demoted. */
+/** An authority's wish that another one be demoted. */
 export interface Vote extends Signed {
   readonly kind: "vote";
   readonly target: RootId;
   readonly atMs: number;
 }
 
-/** Ends a root's time as a holder. */
+/** Ends a root's time as an authority. */
 export interface Demotion extends Signed {
   readonly kind: "demotion";
   readonly target: RootId;
   readonly atMs: number;
-  /** The holders that its signer knew. Votes are counted against these, so that all nodes count alike. */
-  readonly holders: readonly RootId[];
-  /** Of other holders; the signature is the signer's vote. */
+  /** The authorities that its signer knew. Votes are counted against these, so that all nodes count alike. */
+  readonly authorities: readonly RootId[];
+  /** Of other authorities; the signature is the signer's vote. */
   readonly votes: readonly Vote[];
   /** Ids of the target's grants and demotions that stay. */
   readonly cited: readonly string[];
@@ -55,6 +55,6 @@ export function isFresh(vote: Vote, atMs: number): boolean {
 }
 
 /** The fewest that are more than half. */
-export function majorityOf(holders: number): number {
-  return Math.floor(holders / 2) + 1;
+export function majorityOf(authorities: number): number {
+  return Math.floor(authorities / 2) + 1;
 }

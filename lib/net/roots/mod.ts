@@ -2,14 +2,14 @@
  * The list of roots: which keys may admit and remove nodes, and who may change that. A pure core. Signatures, bytes and
  * certificates are in `lib/net/identity`, the agent's part in `lib/cluster/authorities`.
  *
- * A **root** is a key that certifies nodes. A **holder** is a root that has not been demoted. The list begins with the
+ * A **root** is a key that certifies nodes. A **authority** is a root that has not been demoted. The list begins with the
  * founder's key and grows by three kinds of signed statements (`list_statement.ts`):
  *
  * | statement | says                               | may be signed by                                                     |
  * | --------- | ---------------------------------- | -------------------------------------------------------------------- |
- * | grant     | this key is a root, below mine     | any holder                                                           |
- * | vote      | I want that holder demoted         | any holder                                                           |
- * | demotion  | that root is no holder any more    | itself, a holder above it, or one with votes of more than half       |
+ * | grant     | this key is a root, below mine     | any authority                                                           |
+ * | vote      | I want that authority demoted         | any authority                                                           |
+ * | demotion  | that root is no authority any more    | itself, an authority above it, or one with votes of more than half       |
  *
  * **A demoted key goes on signing**, if it was stolen, and a thief writes any date. So no rule compares times of two
  * signers. A demotion instead cites all that its target has done: its statements, and the members that it may have
@@ -17,10 +17,10 @@
  * arrives before or after the demotion.
  *
  * **Concurrent changes** need no majority and no leader: two boards must be able to go on when one is gone. Nodes that
- * have exchanged their lists have the same one, in whatever order they heard the statements. A change that a holder
+ * have exchanged their lists have the same one, in whatever order they heard the statements. A change that an authority
  * made while it was being demoted elsewhere is lost, like the thief's.
  *
- * **One exception** (`docs/decisions/0070-nodes-trust-a-list-of-roots.md`). When holders demote each other at the same
+ * **One exception** (`docs/decisions/0070-nodes-trust-a-list-of-roots.md`). When authorities demote each other at the same
  * time, each node obeys the demotion that it heard first. Any rule that ranks the two would let a thief win afterwards,
  * by signing the one that ranks higher.
  *

@@ -17,40 +17,40 @@ const family = () => listOf(grant("ann", "bob"), grant("ann", "cid"), grant("bob
 const mayDemote = (list: RootList, signer: string, target: string, atMs = 0) =>
   draftDemotion(list, { signer, target, members: new Set(), atMs }) !== undefined;
 
-/** Lets two halves meet, and gives the holders that both then have. */
+/** Lets two halves meet, and gives the authorities that both then have. */
 function meet(one: RootList, other: RootList): string[] {
   tell(one, other);
   tell(other, one);
   tell(one, other);
   expect(contentOf(one)).toBe(contentOf(other));
-  return one.holders().sort();
+  return one.authorities().sort();
 }
 
 describe("promoting", () => {
-  test("the founder is the only holder of a new list", () => {
+  test("the founder is the only authority of a new list", () => {
     const list = listOf();
-    expect([list.isEmpty, list.holders(), list.nodeOf("ann")]).toEqual([true, ["ann"], undefined]);
+    expect([list.isEmpty, list.authorities(), list.nodeOf("ann")]).toEqual([true, ["ann"], undefined]);
   });
 
-  test("any holder promotes, and a root that nobody promoted does not", () => {
+  test("any authority promotes, and a root that nobody promoted does not", () => {
     const list = family();
-    expect(list.holders()).toEqual(["ann", "bob", "cid", "dan"]);
+    expect(list.authorities()).toEqual(["ann", "bob", "cid", "dan"]);
     expect(list.lineage("dan").map(({ signer }) => signer)).toEqual(["bob", "ann"]);
-    expect(list.holdersAt("ann")).toEqual(["ann"]);
+    expect(list.authoritiesAt("ann")).toEqual(["ann"]);
     expect(list.add(grant("eve", "fay"))).toBe("unknown root");
   });
 
-  test("a holder cannot put itself above another root by granting its key again", () => {
+  test("an authority cannot put itself above another root by granting its key again", () => {
     const list = family();
     expect([list.add(grant("dan", "cid")), list.add(grant("dan", "ann"))]).toEqual(["known", "known"]);
     expect(list.isAbove("dan", "cid")).toBe(false);
   });
 
-  test("a demoted key is never a holder again", () => {
+  test("a demoted key is never an authority again", () => {
     const list = family();
     list.add(demotion(list, "ann", "cid"));
     expect(list.add(grant("bob", "cid"))).toBe("known");
-    expect(list.isHolder("cid")).toBe(false);
+    expect(list.isAuthority("cid")).toBe(false);
   });
 
   test("a lineage and the number of roots are bounded, and a full list still takes a demotion", () => {
@@ -59,7 +59,9 @@ describe("promoting", () => {
     expect(list.add(grant(`${LINEAGE_MAX}`, "deeper"))).toBe("too deep");
     while (list.roots().length < ROOTS_MAX) list.add(grant("1", `puppet-${list.roots().length}`));
     expect(list.add(grant("ann", "more"))).toBe("full");
-    const refusals = list.holders().slice(0, 10).flatMap((a) => list.holders().map((b) => list.add(vote(a, b))));
+    const refusals = list.authorities().slice(0, 10).flatMap((a) =>
+      list.authorities().map((b) => list.add(vote(a, b)))
+    );
     expect(refusals.at(-1)).toBe("full");
     expect(list.add(forged("ann", "2", { bytes: new Uint8Array(LIST_BYTES_MAX + 1) }))).toBe("full");
     expect(list.add(demotion(list, "ann", "1"))).toBeUndefined();
@@ -80,36 +82,38 @@ describe("demoting", () => {
   ])("%s alone against %s: %p", (signer, target, isAllowed) => {
     const list = family();
     expect(mayDemote(list, signer, target)).toBe(isAllowed);
-    const refusal = list.add(forged(signer, target, { holders: list.holders(), cited: ["ann+bob", "ann+cid"] }));
-    expect([refusal, list.isHolder(target)]).toEqual(isAllowed ? [undefined, false] : ["not entitled", true]);
+    const refusal = list.add(
+      forged(signer, target, { authorities: list.authorities(), cited: ["ann+bob", "ann+cid"] }),
+    );
+    expect([refusal, list.isAuthority(target)]).toEqual(isAllowed ? [undefined, false] : ["not entitled", true]);
   });
 
-  test("a holder stays above those that a demoted one promoted, and they stay holders", () => {
+  test("an authority stays above those that a demoted one promoted, and they stay authorities", () => {
     const list = family();
     list.add(demotion(list, "ann", "bob"));
-    expect(list.holders()).toEqual(["ann", "cid", "dan"]);
+    expect(list.authorities()).toEqual(["ann", "cid", "dan"]);
     expect(mayDemote(list, "ann", "dan")).toBe(true);
   });
 
-  test("half of the holders are too few, and one more is enough", () => {
+  test("half of the authorities are too few, and one more is enough", () => {
     const list = family();
     list.add(vote("cid", "ann"));
-    expect(ballotOf(list, "ann", 0)).toEqual({ voters: ["cid"], holders: 4, needed: 3 });
+    expect(ballotOf(list, "ann", 0)).toEqual({ voters: ["cid"], authorities: 4, needed: 3 });
     expect(mayDemote(list, "bob", "ann")).toBe(false);
     list.add(vote("dan", "ann"));
     expect(mayDemote(list, "dan", "ann")).toBe(false);
     expect(list.add(demotion(list, "bob", "ann"))).toBeUndefined();
-    expect(list.holders()).toEqual(["bob", "cid", "dan"]);
+    expect(list.authorities()).toEqual(["bob", "cid", "dan"]);
     expect(list.statements().filter(({ kind }) => kind === "vote")).toEqual([]);
   });
 
-  test("of two holders the promoted one cannot demote the founder, and with a recovery key it can", () => {
+  test("of two authorities the promoted one cannot demote the founder, and with a recovery key it can", () => {
     const list = listOf(grant("ann", "bob"));
     expect(mayDemote(list, "bob", "ann")).toBe(false);
     list.add({ ...grant("ann", "paper"), node: undefined });
     list.add(vote("paper", "ann"));
     list.add(demotion(list, "bob", "ann"));
-    expect(list.holders()).toEqual(["bob", "paper"]);
+    expect(list.authorities()).toEqual(["bob", "paper"]);
   });
 
   test.each([
@@ -120,7 +124,7 @@ describe("demoting", () => {
     ["that is too old", [vote("cid", "ann"), vote("dan", "ann", -VOTE_LIFETIME_MS - 1)]],
   ])("a vote %s does not count", (_, votes) => {
     const list = family();
-    const fields = { holders: [...list.holders(), "eve"], votes, cited: ["ann+bob", "ann+cid"] };
+    const fields = { holders: [...list.authorities(), "eve"], votes, cited: ["ann+bob", "ann+cid"] };
     expect(list.add(forged("bob", "ann", fields))).toBe("not entitled");
   });
 
@@ -135,13 +139,13 @@ describe("demoting", () => {
   test("a demotion that makes its own signer void changes nothing", () => {
     const list = family();
     const votes = [vote("cid", "ann"), vote("dan", "ann")];
-    expect(list.add(forged("bob", "ann", { holders: list.holders(), votes }))).toBe("not entitled");
+    expect(list.add(forged("bob", "ann", { authorities: list.authorities(), votes }))).toBe("not entitled");
     expect(contentOf(list)).toBe(contentOf(family()));
   });
 });
 
 describe("members", () => {
-  test("a holder vouches for anybody, a demoted one for those that its demotion keeps, for 90 days", () => {
+  test("an authority vouches for anybody, a demoted one for those that its demotion keeps, for 90 days", () => {
     const list = family();
     expect([list.vouches("bob", "new", 0), list.vouches("eve", "new", 0)]).toEqual([true, false]);
     list.add(demotion(list, "ann", "bob", ["pi"]));
@@ -158,7 +162,7 @@ describe("members", () => {
   });
 });
 
-describe("a demoted holder that goes on signing", () => {
+describe("a demoted authority that goes on signing", () => {
   const stolen = () => {
     const list = listOf(grant("ann", "bob"), grant("ann", "paper"), vote("paper", "ann"));
     list.add(demotion(list, "bob", "ann"));
@@ -173,7 +177,7 @@ describe("a demoted holder that goes on signing", () => {
   ])("%s", (_, statement) => {
     const list = stolen();
     expect(list.add(statement)).toBe("demoted signer");
-    expect(list.holders()).toEqual(["bob", "paper"]);
+    expect(list.authorities()).toEqual(["bob", "paper"]);
   });
 
   test("gains nothing by a majority of keys that it promotes afterwards", () => {
@@ -185,7 +189,7 @@ describe("a demoted holder that goes on signing", () => {
     thief.add(vote("cid", "ann"));
     thief.add(demotion(thief, "p2", "ann"));
     tell(thief, honest);
-    expect(honest.holders()).toEqual(["ann", "bob", "dan"]);
+    expect(honest.authorities()).toEqual(["ann", "bob", "dan"]);
   });
 
   test("loses the puppets that it has shown to some nodes before they heard of its demotion", () => {
@@ -203,7 +207,7 @@ describe("changes on two sides of a partition", () => {
     expect(meet(one, other)).toEqual(["ann", "bob", "cid", "dan", "eve", "fay"]);
   });
 
-  test("the promotions and demotions of a holder that was demoted meanwhile are void", () => {
+  test("the promotions and demotions of an authority that was demoted meanwhile are void", () => {
     const [one, other] = [family(), family()];
     one.add(demotion(one, "ann", "bob"));
     other.add(grant("bob", "eve"));
@@ -211,7 +215,7 @@ describe("changes on two sides of a partition", () => {
     expect(meet(one, other)).toEqual(["ann", "cid", "dan"]);
   });
 
-  test("a majority stays one although more holders were promoted meanwhile", () => {
+  test("a majority stays one although more authorities were promoted meanwhile", () => {
     const [one, other] = [family(), family()];
     one.add(vote("cid", "ann"));
     one.add(vote("dan", "ann"));
@@ -220,20 +224,20 @@ describe("changes on two sides of a partition", () => {
     expect(meet(one, other)).toEqual(["bob", "cid", "dan", "eve", "fay", "gus"]);
   });
 
-  test("a resignation and a demotion of the same holder agree", () => {
+  test("a resignation and a demotion of the same authority agree", () => {
     const [one, other] = [family(), family()];
     one.add(demotion(one, "bob", "bob"));
     other.add(demotion(other, "ann", "bob"));
     expect(meet(one, other)).toEqual(["ann", "cid", "dan"]);
   });
 
-  test("when holders demote each other, each node keeps what it heard first", () => {
+  test("when authorities demote each other, each node keeps what it heard first", () => {
     const start = () => listOf(grant("ann", "bob"), grant("ann", "cid"), vote("cid", "ann"));
     const [one, other] = [start(), start()];
     one.add(demotion(one, "ann", "bob"));
     other.add(demotion(other, "bob", "ann"));
     tell(one, other);
     tell(other, one);
-    expect([one.holders(), other.holders()]).toEqual([["ann", "cid"], ["bob", "cid"]]);
+    expect([one.authorities(), other.authorities()]).toEqual([["ann", "cid"], ["bob", "cid"]]);
   });
 });

@@ -19,7 +19,7 @@ export const LIST_BYTES_MAX = 8 * MIB;
 /** Certificates of a demoted root count for this long at most: none that it made before lasts longer. */
 export const MEMBERS_GRACE_MS = 90 * 24 * 60 * MINUTE;
 
-/** Headroom that grants and votes leave, so that a holder cannot fill the list against its own demotion. */
+/** Headroom that grants and votes leave, so that an authority cannot fill the list against its own demotion. */
 const DEMOTIONS_RESERVED = 2 * ROOTS_MAX;
 
 /** Why a statement is not taken. */
@@ -62,15 +62,15 @@ export class RootList {
     return [this.founder, ...this.#grants.keys()];
   }
 
-  holders(): RootId[] {
-    return this.roots().filter((root) => this.isHolder(root));
+  authorities(): RootId[] {
+    return this.roots().filter((root) => this.isAuthority(root));
   }
 
   isRoot(root: RootId): boolean {
     return root === this.founder || this.#grants.has(root);
   }
 
-  isHolder(root: RootId): boolean {
+  isAuthority(root: RootId): boolean {
     return this.isRoot(root) && !this.#demotions.has(root);
   }
 
@@ -80,9 +80,9 @@ export class RootList {
     return this.#grants.values().find(({ signer }) => signer === root)?.signerNode;
   }
 
-  /** The holders whose keys a node has: one, or none. Two promotions at the same time can make it two. */
-  holdersAt(node: string): RootId[] {
-    return this.holders().filter((root) => this.nodeOf(root) === node);
+  /** The authorities whose keys a node has: one, or none. Two promotions at the same time can make it two. */
+  authoritiesAt(node: string): RootId[] {
+    return this.authorities().filter((root) => this.nodeOf(root) === node);
   }
 
   /** The grants from a root up to the founder, its own first. */
@@ -96,7 +96,7 @@ export class RootList {
     return this.lineage(lower).some(({ signer }) => signer === upper);
   }
 
-  /** The votes against a holder that count at `nowMs`. */
+  /** The votes against an authority that count at `nowMs`. */
   votesAgainst(target: RootId, nowMs: number): Vote[] {
     return [...this.#votes.values()].filter((vote) => vote.target === target && isFresh(vote, nowMs));
   }
@@ -117,7 +117,7 @@ export class RootList {
       case "grant":
         return this.lineage(signer).length >= LINEAGE_MAX ? "too deep" : undefined;
       case "vote":
-        return this.isHolder(statement.target) && this.isHolder(signer) ? undefined : "unknown root";
+        return this.isAuthority(statement.target) && this.isAuthority(signer) ? undefined : "unknown root";
       case "demotion":
         if (!this.isRoot(statement.target)) return "unknown root";
         return this.#isEntitled(statement) ? undefined : "not entitled";
@@ -145,9 +145,9 @@ export class RootList {
     return all.reduce((sum, one) => sum + one.bytes.length, bytes.length) <= LIST_BYTES_MAX;
   }
 
-  #isEntitled({ signer, target, holders, votes, atMs }: Demotion): boolean {
+  #isEntitled({ signer, target, authorities, votes, atMs }: Demotion): boolean {
     if (signer === target || this.isAbove(signer, target)) return true;
-    const electorate = new Set([...holders, signer, target]);
+    const electorate = new Set([...authorities, signer, target]);
     const counted = votes.filter((vote) =>
       vote.target === target && isFresh(vote, atMs) && electorate.has(vote.signer) && this.isRoot(vote.signer)
     );
@@ -167,7 +167,7 @@ export class RootList {
     rest.#append(demotion);
     [this.#log, this.#grants, this.#demotions] = [rest.#log, rest.#grants, rest.#demotions];
     for (const [pair, { signer, target }] of this.#votes) {
-      if (!this.isHolder(signer) || !this.isHolder(target)) this.#votes.delete(pair);
+      if (!this.isAuthority(signer) || !this.isAuthority(target)) this.#votes.delete(pair);
     }
     return undefined;
   }

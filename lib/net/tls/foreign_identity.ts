@@ -25,7 +25,7 @@ export function foreignIdentity(
   const der = shown.chain().at(-1);
   const authority = der && authorityIn(der);
   if (der === undefined || authority === undefined) return undefined;
-  if (Buffer.compare(authority, own.authority.publicKey) === 0) return undefined;
+  if (Buffer.compare(authority, own.caCertificate.publicKey) === 0) return undefined;
   const clusterKey = formatPublicKey(authority);
   if (!admits(clusterKey)) {
     throw new CellError(

@@ -60,7 +60,7 @@ export function postToMailbox(path: string, letter: DescriptorMessage): boolean 
 }
 
 /** Wakes the process that listens at `path`, without the event loop. False when nobody accepts there now. */
-export function knockAt(path: string): boolean {
+export function wakeListenerAt(path: string): boolean {
   return withShortPath(path, wakeListener);
 }
 

@@ -9,7 +9,7 @@
  * **Turned down.** node:net sockets on Bun: their streams put buffers of their own between us and the kernel. The runtime's
  * own sockets write straight through and say how much was taken.
  */
-export { DescriptorMailbox, knockAt, postToMailbox } from "./descriptor_mailbox.ts";
+export { DescriptorMailbox, postToMailbox, wakeListenerAt } from "./descriptor_mailbox.ts";
 export { dialNodeSocket, nodeSocketLink } from "./nodejs_socket.ts";
 export { socketPath } from "./socket_path.ts";
 export { dialUnix, type DialUnixOptions, type Listener, listenUnix, type ListenUnixOptions } from "./unix_socket.ts";

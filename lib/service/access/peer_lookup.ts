@@ -8,7 +8,7 @@ import { closeSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { MS, SECOND, toCellError } from "../../base/mod.ts";
 import { home, NUCLEUS } from "../../host/home/mod.ts";
-import { DescriptorMailbox, knockAt, type LocalPeer, postToMailbox } from "../../net/mod.ts";
+import { DescriptorMailbox, type LocalPeer, postToMailbox, wakeListenerAt } from "../../net/mod.ts";
 import type { ProcessOrigin } from "../../rpc/mod.ts";
 import { isReadableWithin, peerCredentials, sendNow, socketPair } from "../../host/sys/mod.ts";
 
@@ -104,7 +104,7 @@ function post(descriptors: readonly number[], untilMs: number): boolean {
 }
 
 function wakeAgent(): boolean {
-  return knockAt(agentFile("sock"));
+  return wakeListenerAt(agentFile("sock"));
 }
 
 function agentFile(extension: "mailbox" | "sock"): string {

@@ -32,11 +32,11 @@ export function examineKeyFiles(folder: string): Finding {
 /** The finding for the identity in a folder of keys. */
 export async function examineIdentity(folder: string, nowMs: number): Promise<Finding> {
   if (!existsSync(join(folder, "identity.pem"))) return ok("none yet; it is made when it is first needed");
-  const { Holding, loadIdentity, shortId } = await import("../../../net/identity/mod.ts");
+  const { RootStore, loadIdentity, shortId } = await import("../../../net/identity/mod.ts");
   const stored = loadIdentity(folder);
   if (stored === undefined) return ok("none yet; it is made when it is first needed");
   const { node } = stored;
-  const authority = new Holding(folder, node, () => {}).authorityOf(stored);
+  const authority = new RootStore(folder, node, () => {}).authorityOf(stored);
   const who = `node ${shortId(node.nodeId)} of cluster ${shortId(node.clusterId)}`;
   if (authority !== undefined) {
     return ok(`${who}, with ${authority.id === node.clusterId ? "the authority's key" : "a holder's key"}`);

@@ -12,7 +12,7 @@ import { CLOCK_TOLERANCE_MS } from "../identity_refusal.ts";
 import { tokenIdOf } from "../token_record.ts";
 import { forge, type Forgery, SERVER } from "./forge_certificate.ts";
 import {
-  HOLDERS,
+  KEY_OWNERS,
   keyOf,
   seedOf,
   VECTOR_TIME_MS,
@@ -43,7 +43,7 @@ export async function identityDocument(): Promise<string> {
   const world = await vectorWorld();
   const document = {
     timeMs: VECTOR_TIME_MS,
-    keys: Object.fromEntries(HOLDERS.map((holder) => [holder, keyVector(holder)])),
+    keys: Object.fromEntries(KEY_OWNERS.map((owner) => [owner, keyVector(owner)])),
     certificates: certificates(world),
     identities: [world.hello, world.web, world.command].map(({ identity: { nodeName: _, ...identity } }) => ({
       uri: formatIdentity(identity),
@@ -63,10 +63,10 @@ export async function identityDocument(): Promise<string> {
   return `${JSON.stringify(document, null, 2)}\n`;
 }
 
-function keyVector(holder: (typeof HOLDERS)[number]) {
-  const { publicKey } = keyOf(holder);
+function keyVector(owner: (typeof KEY_OWNERS)[number]) {
+  const { publicKey } = keyOf(owner);
   return {
-    seed: hex(seedOf(holder)),
+    seed: hex(seedOf(owner)),
     publicKey: hex(publicKey),
     id: nodeIdOf(publicKey),
     keyId: hex(keyIdOf(publicKey)),
@@ -142,8 +142,8 @@ function refusedTokens({ authority: { fingerprint } }: VectorWorld) {
   ];
 }
 
-function requestVector(holder: "ada" | "bob", name: string) {
-  const key = keyOf(holder);
+function requestVector(owner: "ada" | "bob", name: string) {
+  const key = keyOf(owner);
   return {
     request: hex(createNodeRequest(key, name)),
     publicKey: hex(key.publicKey),

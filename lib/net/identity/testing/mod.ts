@@ -4,5 +4,5 @@
  */
 export { admit, cluster, FOUNDED_MS, instanceOn } from "./certified_nodes.ts";
 export { CLIENT, forge, type Forgery, SERVER } from "./forge_certificate.ts";
-export { HOLDERS, keyOf, VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "./vector_world.ts";
-export { demote, promote } from "./holders.ts";
+export { KEY_OWNERS, keyOf, VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "./vector_world.ts";
+export { demote, promote } from "./promote_demote.ts";

@@ -3,9 +3,9 @@ import { formatToken } from "../join_token.ts";
 import { keyPairOfSeed } from "../key_pair.ts";
 import { createNodeRequest } from "../node_signing_request.ts";
 import { formatRecoveryKey } from "../recovery_key.ts";
-import { RootBook } from "../root_book.ts";
+import { SignedRootList } from "../signed_root_list.ts";
 import { memberTagOf, statementIdOf } from "../root_statement.ts";
-import { demote } from "./holders.ts";
+import { demote } from "./promote_demote.ts";
 import { keyOf, VECTOR_TIME_MS, vectorWorld, withFixedSerials } from "./vector_world.ts";
 
 const SEEDS = { holder: new Uint8Array(32).fill(11), recovery: new Uint8Array(32).fill(12) };
@@ -18,11 +18,17 @@ const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
  */
 export async function rootsDocument(): Promise<string> {
   const { authority: founder, ada, bob } = await vectorWorld();
-  const book = new RootBook(ada.trust.authority);
+  const signedRoots = new SignedRootList(ada.trust.caCertificate);
   const steps: object[] = [];
   const note = (name: string, bytes: Uint8Array, refused?: string) =>
-    steps.push({ name, statement: hex(bytes), id: statementIdOf(bytes), refused, holders: book.list.holders() });
-  const take = (name: string, bytes: Uint8Array) => note(name, bytes, book.add(bytes));
+    steps.push({
+      name,
+      statement: hex(bytes),
+      id: statementIdOf(bytes),
+      refused,
+      holders: signedRoots.list.authorities(),
+    });
+  const take = (name: string, bytes: Uint8Array) => note(name, bytes, signedRoots.add(bytes));
   const promote = async (name: keyof typeof SEEDS, node: string | undefined) => {
     const key = keyPairOfSeed(SEEDS[name]);
     const grant = await founder.grant({ publicKey: key.publicKey, node, signerNode: ada.nodeId });
@@ -34,8 +40,8 @@ export async function rootsDocument(): Promise<string> {
     return { holder, recovery, ...await holder.issueNode(createNodeRequest(keyOf("bob"), bob.name), VECTOR_TIME_MS) };
   });
   take("vote against the founder", recovery.vote(founder.id, VECTOR_TIME_MS));
-  note("demotion of the founder", demote(book, holder, founder, [bob], VECTOR_TIME_MS));
-  const none = { holders: [], votes: [], cited: [], members: new Set<string>() };
+  note("demotion of the founder", demote(signedRoots, holder, founder, [bob], VECTOR_TIME_MS));
+  const none = { authorities: [], votes: [], cited: [], members: new Set<string>() };
   take("demotion by the founder", founder.demote({ signer: founder.id, target: holder.id, atMs: 0, ...none }));
   const token = { fingerprint: founder.fingerprint, secret: new Uint8Array(16), addresses: [], node: bob.nodeId };
   const document = {
@@ -45,8 +51,8 @@ export async function rootsDocument(): Promise<string> {
     recoveryKey: formatRecoveryKey(SEEDS.recovery),
     member: { node: bob.nodeId, name: bob.name, tag: memberTagOf(bob.nodeId, bob.name), certificate: certificatePem },
     steps,
-    list: hex(book.encode()),
-    digest: book.digest(),
+    list: hex(signedRoots.encode()),
+    digest: signedRoots.digest(),
     token: formatToken(token),
   };
   return `${JSON.stringify(document, null, 2)}\n`;

@@ -31,9 +31,9 @@ const SEED_BYTE = {
 };
 
 /** Who has a key in the golden vectors. */
-export type Holder = keyof typeof SEED_BYTE;
+export type KeyOwner = keyof typeof SEED_BYTE;
 /** All of them. */
-export const HOLDERS = Object.keys(SEED_BYTE) as Holder[];
+export const KEY_OWNERS = Object.keys(SEED_BYTE) as KeyOwner[];
 
 /** Two nodes of one cluster with instances on them, and somebody of another cluster: the same bytes at every start. */
 export interface VectorWorld {
@@ -61,13 +61,13 @@ export function vectorWorld(): Promise<VectorWorld> {
 }
 
 /** The seed of a key: its private half. */
-export function seedOf(holder: Holder): Uint8Array {
-  return new Uint8Array(SEED_BYTES).fill(SEED_BYTE[holder]);
+export function seedOf(owner: KeyOwner): Uint8Array {
+  return new Uint8Array(SEED_BYTES).fill(SEED_BYTE[owner]);
 }
 
 /** The key of somebody in the golden vectors. */
-export function keyOf(holder: Holder): KeyPair {
-  return readPrivateKey(formatPem("PRIVATE KEY", Buffer.concat([PKCS8_PREFIX, seedOf(holder)])));
+export function keyOf(owner: KeyOwner): KeyPair {
+  return readPrivateKey(formatPem("PRIVATE KEY", Buffer.concat([PKCS8_PREFIX, seedOf(owner)])));
 }
 
 /** Lets certificates that `make` issues have serial numbers that count up instead of random ones. */

@@ -10,7 +10,7 @@ const REFUSAL = "checking who 192.0.2.7:41641 is: it has no certificate";
 export async function introductionsDocument(): Promise<string> {
   const world = await vectorWorld();
   const document = {
-    authority: hex(world.ada.trust.authority.der),
+    authority: hex(world.ada.trust.caCertificate.der),
     ...quic(world),
     tls: {
       admitted: hex(ADMITTED),

@@ -17,11 +17,11 @@ export function vote(signer: RootId, target: RootId, atMs = 0): Vote {
 
 /** A demotion that says what it is told, whatever the rules are. */
 export function forged(signer: RootId, target: RootId, fields: Partial<Demotion> = {}): Demotion {
-  const empty = { atMs: 0, holders: [], votes: [], cited: [], members: new Set<string>() };
+  const empty = { atMs: 0, authorities: [], votes: [], cited: [], members: new Set<string>() };
   return { kind: "demotion", id: `${signer}-${target}#${serial++}`, signer, bytes, target, ...empty, ...fields };
 }
 
-/** The demotion that an honest holder signs by what `list` knows. */
+/** The demotion that an honest authority signs by what `list` knows. */
 export function demotion(list: RootList, signer: RootId, target: RootId, members: string[] = []): Demotion {
   const draft = draftDemotion(list, { signer, target, members: new Set(members), atMs: 0 });
   assert(draft !== undefined, `${signer} may demote ${target}`);

@@ -15,7 +15,7 @@ export async function gossipDocument(): Promise<string> {
   const world = await vectorWorld();
   const document = {
     timeMs: VECTOR_TIME_MS,
-    authority: hex(world.ada.trust.authority.der),
+    authority: hex(world.ada.trust.caCertificate.der),
     keyRings: keyVectors(),
     datagramKey: { id: VECTOR_KEY.id, createdAtMs: VECTOR_KEY.createdAtMs, secret: hex(VECTOR_KEY.secret) },
     receiver: world.bob.nodeId,

@@ -8,7 +8,7 @@ import { createKeyPair, type KeyPair, privateKeyPem, readPrivateKey } from "./ke
 import { nodeIdOf } from "./node_id.ts";
 import type { NodeIdentity } from "./node_identity.ts";
 import { readKeyFile } from "./read_key_file.ts";
-import { issuerOf, RootBook, ROOTS_BYTES_MAX } from "./root_book.ts";
+import { issuerOf, ROOTS_BYTES_MAX, SignedRootList } from "./signed_root_list.ts";
 
 const KEY_FILE = "holder.pem";
 const KEY_BYTES_MAX = 4096;
@@ -16,11 +16,11 @@ const KEY_BYTES_MAX = 4096;
 const HEAD = Buffer.from("cell roots 1\n");
 
 /**
- * This node's list of roots and its own holder key, on the disk: `keys/roots-CLUSTER.bin` and `keys/holder.pem`. Neither
+ * This node's list of roots and its own authority key, on the disk: `keys/roots-CLUSTER.bin` and `keys/holder.pem`. Neither
  * exists in a cluster in which nobody was promoted.
  */
-export class Holding {
-  readonly book: RootBook;
+export class RootStore {
+  readonly signedRoots: SignedRootList;
   /** Called after the list has changed, and was stored or could not be. */
   onChange: () => void = () => {};
   #key: KeyPair | undefined;
@@ -33,14 +33,14 @@ export class Holding {
     private readonly node: NodeIdentity,
     private readonly log: (line: string) => void,
   ) {
-    this.book = new RootBook(node.trust.authority);
+    this.signedRoots = new SignedRootList(node.trust.caCertificate);
     readFile(
       listFile(keys, node.clusterId),
       HEAD.length + ROOTS_BYTES_MAX,
       "the other nodes send it again",
       (bytes) => {
         if (!HEAD.equals(bytes.subarray(0, HEAD.length))) throw new Error("it is no list of roots of format 1");
-        this.book.replace(bytes.subarray(HEAD.length));
+        this.signedRoots.replace(bytes.subarray(HEAD.length));
       },
     );
     readFile(
@@ -51,28 +51,28 @@ export class Holding {
         this.#key = readPrivateKey(Buffer.from(bytes).toString("latin1"));
       },
     );
-    this.book.learn(node.lineage);
-    this.book.onChange = () => this.#onListChange();
+    this.signedRoots.learn(node.lineage);
+    this.signedRoots.onChange = () => this.#onListChange();
   }
 
   /**
-   * Removes the list that a joining node has kept, if that is damaged or takes the holder that admitted the node for demoted.
-   * The operator has chosen that holder's token, and so its side of a dispute.
+   * Removes the list that a joining node has kept, if that is damaged or takes the authority that admitted the node for demoted.
+   * The operator has chosen that authority's token, and so its side of a dispute.
    */
   static forgetIfContrary(keys: string, node: NodeIdentity): void {
     try {
-      if (new Holding(keys, node, () => {}).book.list.isHolder(issuerOf(node.certificate))) return;
+      if (new RootStore(keys, node, () => {}).signedRoots.list.isAuthority(issuerOf(node.certificate))) return;
     } catch {
       // The other nodes send the list again.
     }
     rmSync(listFile(keys, node.clusterId), { force: true });
   }
 
-  /** The key with which this node admits others now; undefined if it is no holder. */
+  /** The key with which this node admits others now; undefined if it is no authority. */
   authorityOf({ node, authority }: StoredIdentity): Authority | undefined {
-    const { list } = this.book;
+    const { list } = this.signedRoots;
     if (list.isEmpty) return authority;
-    const roots = list.holdersAt(node.nodeId);
+    const roots = list.authoritiesAt(node.nodeId);
     if (authority !== undefined && roots.includes(authority.id)) return authority;
     const key = this.#key;
     if (key === undefined || !roots.includes(nodeIdOf(key.publicKey))) return undefined;
@@ -81,16 +81,16 @@ export class Holding {
 
   /** A key of the list, ready to sign. */
   signerOf(key: KeyPair): Authority {
-    const lineage = this.book.list.lineage(nodeIdOf(key.publicKey)).map(({ bytes }) => bytes);
+    const lineage = this.signedRoots.list.lineage(nodeIdOf(key.publicKey)).map(({ bytes }) => bytes);
     return new Authority(key, this.node.authorityPem, lineage);
   }
 
   /**
    * The public half of the key that this node will hold; the key is on the disk. It is a new one each time: a key has one
-   * grant. Throws FAILED_PRECONDITION if the last one is a holder's.
+   * grant. Throws FAILED_PRECONDITION if the last one is an authority's.
    */
   makeKey(): Uint8Array {
-    if (this.#key !== undefined && this.book.list.isHolder(nodeIdOf(this.#key.publicKey))) {
+    if (this.#key !== undefined && this.signedRoots.list.isAuthority(nodeIdOf(this.#key.publicKey))) {
       throw new CellError("FAILED_PRECONDITION", "it is a holder already");
     }
     const key = createKeyPair();
@@ -103,7 +103,7 @@ export class Holding {
   /** Writes the list unless it is on the disk. Throws FAILED_PRECONDITION, RESOURCE_EXHAUSTED. */
   flush(): void {
     if (this.#isStored) return;
-    replaceFile(listFile(this.keys, this.node.clusterId), Buffer.concat([HEAD, this.book.encode()]));
+    replaceFile(listFile(this.keys, this.node.clusterId), Buffer.concat([HEAD, this.signedRoots.encode()]));
     this.#isStored = true;
   }
 
@@ -121,7 +121,7 @@ export class Holding {
 
   #dropDemotedKey(): void {
     const root = this.#key && nodeIdOf(this.#key.publicKey);
-    if (root === undefined || !this.book.list.isRoot(root) || this.book.list.isHolder(root)) return;
+    if (root === undefined || !this.signedRoots.list.isRoot(root) || this.signedRoots.list.isAuthority(root)) return;
     this.#key = this.#promoted = undefined;
     rmSync(join(this.keys, KEY_FILE), { force: true });
   }

@@ -27,7 +27,7 @@ export interface Merged {
  * The list of roots with its signatures: every process that checks certificates has one. It takes only what is signed, so
  * its input may come from anybody. The rules are in `lib/net/roots`.
  */
-export class RootBook implements KnownRoots {
+export class SignedRootList implements KnownRoots {
   /** Called after the list has changed. */
   onChange: () => void = () => {};
   #list: RootList;
@@ -53,10 +53,10 @@ export class RootBook implements KnownRoots {
     return certificate;
   }
 
-  /** Whether the root that signed a node's certificate is a holder, or was demoted with that node among its members. */
+  /** Whether the root that signed a node's certificate is an authority, or was demoted with that node among its members. */
   vouchesFor(certificate: Vouched, nowMs: number): boolean {
     const root = issuerOf(certificate);
-    if (this.#list.isHolder(root)) return true;
+    if (this.#list.isAuthority(root)) return true;
     return this.#list.vouches(root, memberTagOf(nodeIdOf(certificate.publicKey), certificate.name), nowMs);
   }
 

@@ -41,7 +41,7 @@ test("a list with a vote and a demotion comes back whole, and tells of a change 
   for (let round = 0; round < 2; round++) {
     expect(other.merge(roots.encode())).toEqual({ defiant: [], fault: undefined });
   }
-  expect([other.digest(), other.list.holders(), changes]).toEqual([roots.digest(), [bob.id, paper.id], 1]);
+  expect([other.digest(), other.list.authorities(), changes]).toEqual([roots.digest(), [bob.id, paper.id], 1]);
   expect([other.list.nodeOf(bob.id), other.list.nodeOf(paper.id)]).toEqual(["b".repeat(32), undefined]);
 });
 
@@ -53,7 +53,7 @@ test("a list with any byte changed or cut off demotes nobody, and never throws",
     const changed = round % 3 === 0 ? list.slice(0, at) : list.with(at, list[at]! ^ (1 << (round % 8)));
     const { roots } = createTrust(ann.certificatePem);
     roots.merge(changed);
-    expect(roots.list.isHolder(ann.id), `byte ${at}`).toBe(true);
+    expect(roots.list.isAuthority(ann.id), `byte ${at}`).toBe(true);
     for (const root of roots.list.roots()) expect([ann.id, bob.id, paper.id]).toContain(root);
   }
 });
@@ -80,7 +80,7 @@ test("a demoted founder is named when it goes on signing", async () => {
   demote(thief, ann, bob, [], FOUNDED_MS - 1);
   const { roots } = withoutAnn();
   expect(roots.merge(thief.encode()).defiant).toEqual([ann.id]);
-  expect(roots.list.holders()).toEqual([bob.id, paper.id]);
+  expect(roots.list.authorities()).toEqual([bob.id, paper.id]);
 });
 
 test("a demoted key can neither rename a member that stays, nor keep it beyond 90 days", async () => {
@@ -95,7 +95,7 @@ test("a demoted key can neither rename a member that stays, nor keep it beyond 9
   await expect(verify("pi", FOUNDED_MS + MEMBERS_GRACE_MS + MINUTE)).rejects.toThrow("was demoted");
 });
 
-test("any holder removes a node, and a demoted one does not, whatever date it writes", () => {
+test("any authority removes a node, and a demoted one does not, whatever date it writes", () => {
   const set = new RevocationSet(withoutAnn().roots);
   const late = ann.revoke(NODE, BY, FOUNDED_MS - MINUTE);
   expect(set.read(late)).toBeUndefined();
@@ -103,7 +103,7 @@ test("any holder removes a node, and a demoted one does not, whatever date it wr
   expect([added.map(({ node }) => node), set.has(NODE)]).toEqual([[BY], false]);
 });
 
-test("a removal outlasts its signer's demotion and a restart, until a holder has signed it anew", () => {
+test("a removal outlasts its signer's demotion and a restart, until an authority has signed it anew", () => {
   const trust = trustOf();
   const set = new RevocationSet(trust.roots);
   set.add(ann.revoke(NODE, BY, FOUNDED_MS), FOUNDED_MS);
