@@ -117,7 +117,7 @@ async function sortedNear(
   node: string,
   find: "member" | "source",
 ): Promise<Discovered[]> {
-  const coordinates = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).Atlas.of(agent);
+  const coordinates = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).CoordinateSnapshot.of(agent);
   return coordinates.nearest(withoutRtt(found), coordinates[find](node)).map(({ instance, estimate }) => ({
     ...instance,
     estimatedMs: estimate?.rttMs ?? null,

@@ -1,7 +1,7 @@
 import type { Coordinates, Member } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
-import { Atlas, type Estimate } from "../../lib/cluster/vivaldi_role/mod.ts";
+import { CoordinateSnapshot, type Estimate } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { nearestOf } from "../../lib/vivaldi/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -52,7 +52,7 @@ export function command(): AnyCommand {
     .action(async (node, other, { probe, json }) => {
       if (probe && node === undefined) throw new UsageError("--probe: which node? `cell members` lists them");
       await using agent = await connectToAgent();
-      const coordinates = await Atlas.of(agent);
+      const coordinates = await CoordinateSnapshot.of(agent);
       if (node === undefined) return await printAll(coordinates, json === true);
       const [from, to] = [
         coordinates.member(other === undefined ? undefined : node),
@@ -65,7 +65,7 @@ export function command(): AnyCommand {
     });
 }
 
-async function printAll(coordinates: Atlas, asJson: boolean): Promise<void> {
+async function printAll(coordinates: CoordinateSnapshot, asJson: boolean): Promise<void> {
   const self = coordinates.member();
   const others = coordinates.members.filter(({ isSelf, state }) => !isSelf && state !== "left");
   const all = others.map((member) => tripOf(self, member, coordinates.between(self, member)));

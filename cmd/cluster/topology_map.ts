@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
-import { Atlas } from "../../lib/cluster/vivaldi_role/mod.ts";
+import { CoordinateSnapshot } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { mapLines, mapSvg, nodeMapOf } from "./node_map.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -18,7 +18,7 @@ export interface MapOutputs {
 
 /** `cell topology --map` and `--svg`. Throws UNAVAILABLE, with the reason, while no node has a coordinate. */
 export async function showTopologyMap(agent: AgentClient, { isDrawn, svgFile, asJson }: MapOutputs): Promise<void> {
-  const coordinates = await Atlas.of(agent);
+  const coordinates = await CoordinateSnapshot.of(agent);
   const { placed, members } = coordinates;
   if (placed.length === 0) throw coordinates.noCoordinate(coordinates.member());
   const map = nodeMapOf(placed);

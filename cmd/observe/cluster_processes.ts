@@ -72,7 +72,7 @@ async function sorterNear(
   agent: AgentClient,
   node: string,
 ): Promise<(processes: PlacedProcess[]) => PlacedProcess[]> {
-  const coordinates = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).Atlas.of(agent);
+  const coordinates = await (await import("../../lib/cluster/vivaldi_role/mod.ts")).CoordinateSnapshot.of(agent);
   const member = coordinates.source(node);
   return (processes) => coordinates.nearest(processes, member).map(({ instance }) => instance);
 }

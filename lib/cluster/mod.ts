@@ -40,8 +40,8 @@
  * with its process. No call to a service passes through this module, except those that are relayed.
  */
 export {
-  type CargoHost,
-  type CargoPeer,
+  type ArtifactHost,
+  type ArtifactPeer,
   type Condition,
   type EventAsker,
   type EventListener,
@@ -51,5 +51,5 @@ export {
 } from "./peer_api/mod.ts";
 export { Cluster } from "./lifecycle/mod.ts";
 export { ClusterService } from "./agent_methods/mod.ts";
-export type { EventLink, FleetLink } from "./network/mod.ts";
+export type { EventTransport, FleetTransport } from "./network/mod.ts";
 export { AuthorityService } from "./authorities/mod.ts";

@@ -1,6 +1,6 @@
 import type { CatalogInstance, Member } from "../../../lib/service/agent_api/mod.ts";
 import { NO_COORDINATES } from "../../../lib/cluster/coordinates/mod.ts";
-import { Atlas } from "../../../lib/cluster/vivaldi_role/mod.ts";
+import { CoordinateSnapshot } from "../../../lib/cluster/vivaldi_role/mod.ts";
 import {
   type Coordinate,
   decodeCoordinate,
@@ -91,7 +91,7 @@ function ranker(places: readonly Coordinate[], count: number): () => number {
     { node: `node-${node}`, nodeId: nodeId(node), isSelf: node === 0, coordinate, measuredMs: null }
   ));
   const self = { id: nodeId(0), isSelf: true } as Member;
-  const atlas = new Atlas([self], { ...NO_COORDINATES, nodes });
+  const atlas = new CoordinateSnapshot([self], { ...NO_COORDINATES, nodes });
   const instances = Array.from(
     { length: INSTANCES },
     (_, index) => ({ nodeId: nodeId(Math.floor(index * NODES / INSTANCES)) } as CatalogInstance),

@@ -64,7 +64,7 @@ export class InstallService implements RegistryApi {
   }
 
   borrow(node: string, item: string): AsyncGenerator<Uint8Array, void, void> {
-    return this.options.cluster.networkFor("asking another node").neighbours.agentOf(node).lend(item);
+    return this.options.cluster.networkFor("asking another node").remoteNodes.agentOf(node).lend(item);
   }
 
   async #install(request: InstallRequest, code: Code): Promise<DeployAnswer> {

@@ -31,11 +31,11 @@ export class ClusterAdapter implements LocalNode {
     return this.kept?.fleet;
   }
 
-  get cargo(): LocalNode["cargo"] {
+  get artifacts(): LocalNode["artifacts"] {
     return this.kept?.artifacts.manager;
   }
 
-  async *lend(item: string): AsyncGenerator<Uint8Array, void, void> {
+  async *serveItem(item: string): AsyncGenerator<Uint8Array, void, void> {
     yield* (await import("../../registry/mod.ts")).serveItem(item);
   }
 

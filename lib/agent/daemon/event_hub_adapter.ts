@@ -110,8 +110,8 @@ export class EventHubAdapter implements EventsApi, EventListener {
     return await (await this.#open()).service.answerAgent(asker, question, argument);
   }
 
-  async *acceptLine(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    yield* (await this.#open()).service.acceptLine(node, requests);
+  async *acceptChannel(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+    yield* (await this.#open()).service.acceptChannel(node, requests);
   }
 
   /** See `ClusterApi.leave`. The other nodes first hear that they need not keep events for this one. */

@@ -91,7 +91,7 @@ export class AgentFleet {
     const failover = new FailoverWait({
       fleet,
       isHere: (name) => local.supervisor.deployed.get(name)?.stopped === false,
-      isElsewhere: (name) => cluster.network?.neighbours.hasInstance(name) === true,
+      isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
     });
     const isHeldBack = (name: string) => heldBack.has(name);
     const isHere = (name: string) => deployed.get(name) !== undefined;
@@ -122,7 +122,7 @@ export class AgentFleet {
         ) => env[SEALED_VARIABLE] ?? []),
       peer: (node) => {
         if (cluster.network === undefined) throw new CellError("UNAVAILABLE", "the network of this node is off");
-        return cluster.network.neighbours.agentOf(node);
+        return cluster.network.remoteNodes.agentOf(node);
       },
       log,
     });

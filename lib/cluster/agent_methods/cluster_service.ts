@@ -13,11 +13,11 @@ import {
   type RemoteLogLine,
 } from "../../service/agent_api/mod.ts";
 import { NO_COORDINATES } from "../coordinates/mod.ts";
-import { storeReceived } from "./receive_package.ts";
+import { receivePackage } from "./receive_package.ts";
 import { logLines } from "./remote_logs.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
 import type { MembershipApi } from "../authorities/mod.ts";
-import { issueCredentials, LocalProcess } from "../credentials/mod.ts";
+import { issueCredentials, ProcessAttestor } from "../credentials/mod.ts";
 
 /** The agent's methods about the other machines; `AuthorityService` answers the rest. */
 export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
@@ -75,7 +75,7 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
     request: CredentialsRequest & { knowsRoots: boolean },
   ): AsyncGenerator<IssuedCredentials, void, void> {
     const { service, instance } = request;
-    const process = LocalProcess.calling(`certifying ${instance.slice(0, 128)}`);
+    const process = ProcessAttestor.calling(`certifying ${instance.slice(0, 128)}`);
     process.identify(service, instance);
     const { signal } = currentCall()!;
     const network = await this.clusterOfNode.whenOn(signal);
@@ -88,9 +88,9 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
     const { service, instance } = advertisement;
     const what = `offering ${instance.slice(0, 128)} to others`;
     const network = this.clusterOfNode.networkFor(what);
-    LocalProcess.calling(what).assertInstance(service, instance);
+    ProcessAttestor.calling(what).assertInstance(service, instance);
     const { signal } = currentCall()!;
-    const takeBack = network.presences.add(advertisement);
+    const takeBack = network.advertisements.add(advertisement);
     try {
       yield true;
       await network.untilEnded(signal);
@@ -113,7 +113,7 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
   }
 
   storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
-    return storeReceived(sha256, archive);
+    return receivePackage(sha256, archive);
   }
 
   logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void> {

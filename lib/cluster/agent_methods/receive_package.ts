@@ -11,7 +11,7 @@ let receiving = 0;
  * RESOURCE_EXHAUSTED when it is too large, the disk is full or too many are being received, DEADLINE_EXCEEDED when
  * nothing comes any more; then nothing is left of it.
  */
-export async function storeReceived(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
+export async function receivePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
   if (receiving >= RECEIVING_MAX) {
     throw new CellError(
       "RESOURCE_EXHAUSTED",

@@ -12,7 +12,7 @@ import {
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
 import type { KnownMembers } from "../persistence/mod.ts";
-import type { Neighbours } from "../service_discovery/mod.ts";
+import type { RemoteNodes } from "../service_discovery/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
 import { demoteRemoved, reissueRemovals } from "./demotion_cleanup.ts";
 import { ProcessVersions } from "./version_check.ts";
@@ -23,7 +23,7 @@ export interface AuthorityManagerOptions {
   readonly rootStore: RootStore;
   readonly tokens: Tokens;
   readonly revocations: RevocationSet;
-  readonly neighbours: Neighbours;
+  readonly remoteNodes: RemoteNodes;
   readonly known: KnownMembers;
   stored(): StoredIdentity;
   /** Undefined before the gossip has begun. */
@@ -46,13 +46,13 @@ export class AuthorityManager implements Disposable {
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly options: AuthorityManagerOptions) {
-    const { rootStore, neighbours, log } = options;
+    const { rootStore, remoteNodes, log } = options;
     this.signedRoots = rootStore.signedRoots;
     this.#authorityIds = this.signedRoots.list.authorities();
     this.sync = new RootListSync({
       signedRoots: this.signedRoots,
-      listeners: () => options.gossip() === undefined ? [] : neighbours.living().filter((id) => this.knowsRoots(id)),
-      agentOf: (node) => neighbours.agentOf(node),
+      listeners: () => options.gossip() === undefined ? [] : remoteNodes.living().filter((id) => this.knowsRoots(id)),
+      agentOf: (node) => remoteNodes.agentOf(node),
       log,
     });
     rootStore.onChange = () => this.#onListChange();
@@ -95,7 +95,7 @@ export class AuthorityManager implements Disposable {
 
   /** The other authorities that may answer. */
   others(): Member[] {
-    return this.options.neighbours.members().map((member) => this.marked(member))
+    return this.options.remoteNodes.members().map((member) => this.marked(member))
       .filter(({ isAuthority, state }) => isAuthority && (state === "alive" || state === "suspect"));
   }
 
@@ -107,8 +107,8 @@ export class AuthorityManager implements Disposable {
   /** The tags of all nodes that may still have a valid certificate, for a demotion; but for the node `except`. */
   memberTags(except?: string): Set<string> {
     const { nodeId, name } = this.#identity;
-    const { neighbours, known, revocations } = this.options;
-    const all = [{ id: nodeId, name }, ...neighbours.members(), ...known.everybody()];
+    const { remoteNodes, known, revocations } = this.options;
+    const all = [{ id: nodeId, name }, ...remoteNodes.members(), ...known.everybody()];
     const kept = all.filter(({ id }) => id !== except && !revocations.has(id));
     return new Set(kept.map(({ id, name }) => memberTagOf(id, name)));
   }

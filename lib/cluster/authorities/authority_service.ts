@@ -198,7 +198,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     return forwardCall(what, network, authorities, async (agent, authority) => {
       const answer = await call(agent, authority);
       // The next command on this node is to see the change. If this fails, the change comes as it does to all others.
-      await network.authorities.sync.compare(network.neighbours.agentOf(authority.id)).catch(() => {});
+      await network.authorities.sync.compare(network.remoteNodes.agentOf(authority.id)).catch(() => {});
       return answer;
     });
   }

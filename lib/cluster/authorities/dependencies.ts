@@ -1,13 +1,13 @@
 import type { IssuedToken, Member, TokenRequest } from "../../service/agent_api/mod.ts";
 import type { NodeIdentity, RootStore } from "../../net/identity/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
-import type { Neighbours } from "../service_discovery/mod.ts";
+import type { RemoteNodes } from "../service_discovery/mod.ts";
 import type { AuthorityManager } from "./authority_manager.ts";
 
 /** What promotions, demotions and removals need of a running `Network`. */
 export interface AuthorityNetwork {
   readonly identity: NodeIdentity;
-  readonly neighbours: Neighbours;
+  readonly remoteNodes: RemoteNodes;
   readonly authorities: AuthorityManager;
   /** Shuts a node out, by a revocation that was signed here. */
   revoke(revocation: Uint8Array): void;

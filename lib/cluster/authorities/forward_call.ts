@@ -30,7 +30,7 @@ export async function forwardCall<T>(
   const reasons = older.map(({ name }) => `${name} runs an older version: run the command there`);
   const silent: string[] = [];
   const asked = authorities.filter((one) => !older.includes(one));
-  const isHidden = ({ id }: Member) => network.neighbours.carriersOf(id).length > 0;
+  const isHidden = ({ id }: Member) => network.remoteNodes.relaysOf(id).length > 0;
   for (const group of [asked.filter((one) => !isHidden(one)), asked.filter(isHidden)]) {
     // An authority that has just died is still alive to gossip, and must not keep the others waiting.
     const probes = new Map(group.map((authority) => [authority, probe(network, authority)]));
@@ -62,7 +62,7 @@ export async function askAll<T>(
   call: AuthorityCall<T>,
 ): Promise<{ readonly answers: T[]; readonly unasked: string[] }> {
   const outcomes = await Promise.allSettled(authorities.map(async (authority) => {
-    await network.neighbours.agentOf(authority.id).probe();
+    await network.remoteNodes.agentOf(authority.id).probe();
     return await callAt(network, authority, call);
   }));
   return {
@@ -73,7 +73,7 @@ export async function askAll<T>(
 
 async function probe(network: AuthorityNetwork, authority: Member): Promise<{ authority: Member; failure?: unknown }> {
   try {
-    await network.neighbours.agentOf(authority.id).probe();
+    await network.remoteNodes.agentOf(authority.id).probe();
     return { authority };
   } catch (failure) {
     return { authority, failure };
@@ -82,7 +82,7 @@ async function probe(network: AuthorityNetwork, authority: Member): Promise<{ au
 
 async function callAt<T>(network: AuthorityNetwork, authority: Member, call: AuthorityCall<T>): Promise<T> {
   const peer = agentPeer(network.identity.clusterId, authority.id, authority.name);
-  const { link, ended } = tunnelLink((bytes) => network.neighbours.agentOf(authority.id).agent(bytes), peer);
+  const { link, ended } = tunnelLink((bytes) => network.remoteNodes.agentOf(authority.id).agent(bytes), peer);
   const client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
   try {
     await client.hello().catch(async (error: unknown) => {

@@ -18,7 +18,7 @@ export interface PromotionRequest {
 
 /** Makes a member an authority, and gives its key's id. Throws as `assertReady`, and UNAVAILABLE for a member that is off. */
 export async function promoteMember(request: PromotionRequest, member: Member): Promise<RootId> {
-  const { what, network: { authorities, neighbours } } = request;
+  const { what, network: { authorities, remoteNodes } } = request;
   if (member.state === "failed" || member.state === "left") {
     throw new CellError(
       "UNAVAILABLE",
@@ -27,7 +27,7 @@ export async function promoteMember(request: PromotionRequest, member: Member): 
   }
   await assertUnderstood(request);
   if (member.isSelf) return await grant(request, authorities.rootStore.makeKey(), member.id);
-  const agent = neighbours.agentOf(member.id);
+  const agent = remoteNodes.agentOf(member.id);
   const publicKey = await agent.holderKey().catch((error: unknown) => {
     const { code, message } = toCellError(error);
     throw new CellError(code, `${what}: ${message}`, { cause: error });
@@ -46,14 +46,14 @@ export async function promoteKey(request: PromotionRequest, publicKey: Uint8Arra
 
 /** Only the first promotion waits. Later a stolen node could hold up its own demotion by calling itself outdated. */
 async function assertUnderstood(
-  { what, network: { authorities, neighbours }, members }: PromotionRequest,
+  { what, network: { authorities, remoteNodes }, members }: PromotionRequest,
 ): Promise<void> {
   if (!authorities.signedRoots.list.isEmpty) return;
   const here = { outdated: () => Promise.resolve(authorities.processes.outdated()) };
   await assertReady(what, {
     members,
     knowsRoots: (node) => authorities.knowsRoots(node),
-    agentOf: ({ id, isSelf }) => isSelf ? here : neighbours.agentOf(id),
+    agentOf: ({ id, isSelf }) => isSelf ? here : remoteNodes.agentOf(id),
   });
 }
 

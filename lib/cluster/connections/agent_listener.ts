@@ -5,7 +5,7 @@ import type { Link } from "../../net/mod.ts";
 import type { CredentialsSource } from "../../net/tls/mod.ts";
 import { createServer, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import {
-  hostOfCaller,
+  callerHost,
   JOIN_SCHEMA,
   type JoinAnswer,
   type JoinRequest,
@@ -21,10 +21,10 @@ const DRAIN_MS_MAX = 1 * SECOND;
  * What is said to a machine that asks to join: no more than joining takes. There may be hundreds at once. What is read from it
  * has limits of its own, below (`lib/rpc/server/unauthenticated_peer.ts`, `lib/net/tls/inbound_handshake.ts`).
  */
-const STRANGER_LIMITS = { messageBytesMax: 16 * KIB, connectionCallsMax: 4 };
+const UNAUTHENTICATED_LIMITS = { messageBytesMax: 16 * KIB, connectionCallsMax: 4 };
 
 /** Who is answered at an agent's port, and with what. */
-export interface DoorstepOptions {
+export interface AgentListenerOptions {
   readonly host: string;
   /** The first that is free is taken; 0 is any. */
   readonly ports: readonly number[];
@@ -41,23 +41,23 @@ export interface DoorstepOptions {
  * An agent's port. Members come with certificates, over QUIC or TLS, and are answered what agents ask; machines that want
  * to be members come over TLS without one and can ask to join, and nothing else.
  */
-export class Doorstep {
+export class AgentListener {
   private constructor(
     private readonly ports: NodePorts,
     private readonly members: RpcServer,
-    private readonly strangers: RpcServer,
+    private readonly joiners: RpcServer,
   ) {}
 
   /** Listens. Throws what `listenAtOnePort` throws. */
-  static async open(options: DoorstepOptions): Promise<Doorstep> {
+  static async open(options: AgentListenerOptions): Promise<AgentListener> {
     const { host, ports, credentials, trust, log } = options;
     const members = memberServer(options);
-    const strangers = strangerServer(options);
+    const joiners = joinServer(options);
     const onLink = (link: Link) => members.accept(link);
     const onRefused = (error: CellError) => log(`warn: ${error.message}`);
     const common = { host, credentials, trust, onLink, onRefused };
-    const onAnonymous = (link: Link) => strangers.accept(link);
-    return new Doorstep(await listenAtOnePort(ports, { ...common, onAnonymous }, common), members, strangers);
+    const onAnonymous = (link: Link) => joiners.accept(link);
+    return new AgentListener(await listenAtOnePort(ports, { ...common, onAnonymous }, common), members, joiners);
   }
 
   /** UDP and TCP. */
@@ -78,11 +78,11 @@ export class Doorstep {
   /** Stops listening and ends what is open. */
   async close(): Promise<void> {
     await Promise.all([this.ports.quic.close(), this.ports.tls.close()]);
-    await Promise.all([this.members.drain(DRAIN_MS_MAX), this.strangers.drain(DRAIN_MS_MAX)]);
+    await Promise.all([this.members.drain(DRAIN_MS_MAX), this.joiners.drain(DRAIN_MS_MAX)]);
   }
 }
 
-function memberServer({ peers, log }: DoorstepOptions): RpcServer {
+function memberServer({ peers, log }: AgentListenerOptions): RpcServer {
   const methods = peers as unknown as { [method: string]: Handler["fn"] };
   const handlers = Object.keys(PEER_SCHEMA.methods).map((name) => [name, { fn: methods[name]!, self: peers }]);
   return createServer({
@@ -96,12 +96,12 @@ function memberServer({ peers, log }: DoorstepOptions): RpcServer {
 }
 
 /** One server for all of them: what reads a request is compiled once. The listener ends each connection in time. */
-function strangerServer({ join }: DoorstepOptions): RpcServer {
-  const handler = { fn: (request: JoinRequest) => join(request, hostOfCaller()) } as Handler;
+function joinServer({ join }: AgentListenerOptions): RpcServer {
+  const handler = { fn: (request: JoinRequest) => join(request, callerHost()) } as Handler;
   return createServer({
     schema: JOIN_SCHEMA,
     handlers: { join: handler },
     instance: NUCLEUS,
-    limits: STRANGER_LIMITS,
+    limits: UNAUTHENTICATED_LIMITS,
   });
 }

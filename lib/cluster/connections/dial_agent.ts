@@ -13,14 +13,14 @@ export interface AgentDialer {
   /** Where links over TLS are listed while they live. */
   readonly registry: LinkRegistry;
   /** The other members that carry connections to a node. */
-  carriersOf(node: string): readonly NodeRecord[];
+  relaysOf(node: string): readonly NodeRecord[];
   agentOf(node: string): Pick<PeerApi, "pass">;
   isTlsFaster(node: string): boolean;
 }
 
 /**
  * Connects to the agent of a node: at each of its hosts over the faster transport, and over the other one where that leads nowhere.
- * A node behind a router is tried through its carriers first. Throws UNAVAILABLE or UNAUTHENTICATED with what happened at each,
+ * A node behind a router is tried through its relays first. Throws UNAVAILABLE or UNAUTHENTICATED with what happened at each,
  * CANCELLED by `signal`.
  */
 export function dialAgent(
@@ -32,18 +32,18 @@ export function dialAgent(
   const expect = { service: NUCLEUS, ...(node === undefined ? {} : { node }) };
   const quic = hosts.map((host) => ({ transport: "quic" as const, host, port: nodePort }));
   const tls = hosts.map((host) => ({ transport: "tls" as const, host, port: tlsPort }));
-  const carried = (node === undefined ? [] : dialer.carriersOf(node)).map((carrier): DialCandidate => (
-    { transport: "relay", host: carrier.addresses[0]!, port: carrier.nodePort, through: carrier.nodeId }
+  const relayed = (node === undefined ? [] : dialer.relaysOf(node)).map((relay): DialCandidate => (
+    { transport: "relay", host: relay.addresses[0]!, port: relay.nodePort, through: relay.nodeId }
   ));
   const dial: Dial<DialCandidate, Link> = ({ transport, host, port, through }, signal, onConnected) => {
     const options = { host, port, credentials, trust, expect, signal };
     if (transport === "quic") return dialQuic(options);
     if (through === undefined) return dialTls({ ...options, registry, onConnected });
-    const carrier = dialer.agentOf(through);
-    const pipe = bytePipe((bytes) => carrier.pass(node!, NUCLEUS, bytes));
+    const relay = dialer.agentOf(through);
+    const pipe = bytePipe((bytes) => relay.pass(node!, NUCLEUS, bytes));
     return dialTls({ ...options, registry, pipe });
   };
   const target = node === undefined ? `an agent at ${hosts[0]}` : `the agent of node ${shortId(node)}`;
   const direct = node !== undefined && dialer.isTlsFaster(node) ? tlsFirst([...quic, ...tls]) : [...quic, ...tls];
-  return staggeredDial([...carried, ...direct], dial, { target, signal });
+  return staggeredDial([...relayed, ...direct], dial, { target, signal });
 }

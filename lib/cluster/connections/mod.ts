@@ -9,13 +9,13 @@
  * derives the same two from the members. Turned down: punching holes, which fails at many routers and so needs a relay
  * anyway.
  */
-export { Doorstep } from "./agent_listener.ts";
-export { listeningHost } from "./bind_address.ts";
+export { AgentListener } from "./agent_listener.ts";
+export { bindAddress } from "./bind_address.ts";
 export { dialAgent } from "./dial_agent.ts";
-export { ANY_HOSTS, isNowhere, ownAddresses } from "./own_addresses.ts";
-export { type PeerCalls, Peers } from "./peer_pool.ts";
+export { ANY_HOSTS, isLoopbackOnly, ownAddresses } from "./own_addresses.ts";
+export { type PeerCalls, PeerPool } from "./peer_pool.ts";
 export { portsToTry } from "./port_binding.ts";
-export { CARRIERS, isBehindRouter, rankCarriers } from "./relay_ranking.ts";
+export { isBehindRouter, rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 export { relayToSandbox, sandboxSocketOf } from "./relay_to_sandbox.ts";
-export { Tethers } from "./reverse_tunnels.ts";
-export { FasterTransports } from "./transport_selector.ts";
+export { ReverseTunnels } from "./reverse_tunnels.ts";
+export { TransportSelector } from "./transport_selector.ts";

@@ -34,7 +34,7 @@ export function ownAddresses(
 }
 
 /** Whether these are the addresses of a machine that has no network now. */
-export function isNowhere(addresses: readonly string[]): boolean {
+export function isLoopbackOnly(addresses: readonly string[]): boolean {
   return addresses.every((address) => address === LOOPBACK);
 }
 

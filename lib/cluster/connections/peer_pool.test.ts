@@ -6,7 +6,7 @@ import { EXCHANGE_BYTES_MAX, type StreamTarget } from "../gossip/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { createServer, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import { PEER_SCHEMA, type PeerApi } from "../peer_api/peer_schema.ts";
-import { PEER_CONNECTIONS_MAX, Peers, UNUSED_MS_MAX } from "./peer_pool.ts";
+import { PEER_CONNECTIONS_MAX, PeerPool, UNUSED_MS_MAX } from "./peer_pool.ts";
 
 const clock = eachOnSteadyClock();
 
@@ -27,7 +27,7 @@ function world(api: Partial<PeerApi> = {}) {
   const dialed: string[] = [];
   const whereabouts = new Map<string, string>();
   const trips: [node: string, rttMs: number][] = [];
-  const peers = new Peers(
+  const peers = new PeerPool(
     ({ node = "" }) => {
       dialed.push(node);
       const server = servers.get(node) ?? createServer({ schema: PEER_SCHEMA, handlers, instance: node });
@@ -64,7 +64,7 @@ test("a connection that ended is made anew, and one that could not be made is tr
   await peers.close();
 
   let attempts = 0;
-  const failing = new Peers(() => {
+  const failing = new PeerPool(() => {
     attempts++;
     return Promise.reject(new CellError("UNAVAILABLE", "unreachable"));
   });
@@ -122,7 +122,7 @@ test("bytes go both ways over one connection", async () => {
 
 test("a connection that is being made does not hold up the end", async () => {
   const given: AbortSignal[] = [];
-  const peers = new Peers((_, signal) => {
+  const peers = new PeerPool((_, signal) => {
     given.push(signal);
     const { promise, reject } = Promise.withResolvers<Link>();
     signal.addEventListener("abort", () => reject(new CellError("CANCELLED", "given up")));

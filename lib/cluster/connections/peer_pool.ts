@@ -35,11 +35,11 @@ interface Connection {
 }
 
 /** This agent's connections to the others': made when one is needed, used for everything that the two say. */
-export class Peers {
+export class PeerPool {
   /** By node id, or by address where that is not known; those used last at the end. */
   readonly #connections = new Map<string, Connection>();
   /** By node id: connections that the other agent has made, because it cannot be reached. */
-  readonly #tethers = new Map<string, { readonly link: Link; readonly client: RpcClient }>();
+  readonly #reverseTunnels = new Map<string, { readonly link: Link; readonly client: RpcClient }>();
   /** Connections that get no further calls, each with its node. */
   readonly #retired = new Map<Connection, string>();
   readonly #ending = new AbortController();
@@ -59,20 +59,20 @@ export class Peers {
     return new PeerCalls(() => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
   }
 
-  /** Calls a node's agent over `link` for as long as that lives. An earlier tether of the node is ended. */
-  takeTether(node: string, link: Link): void {
-    this.#tethers.get(node)?.link.destroy(moved(node));
+  /** Calls a node's agent over `link` for as long as that lives. An earlier reverse tunnel of the node is ended. */
+  takeReverseTunnel(node: string, link: Link): void {
+    this.#reverseTunnels.get(node)?.link.destroy(moved(node));
     const client = clientOver(link, node);
-    this.#tethers.set(node, { link, client });
+    this.#reverseTunnels.set(node, { link, client });
     void client.closed.then(() => {
-      if (this.#tethers.get(node)?.link === link) this.#tethers.delete(node);
+      if (this.#reverseTunnels.get(node)?.link === link) this.#reverseTunnels.delete(node);
     });
   }
 
-  /** The methods of an agent that is tethered to this one; undefined for any other. */
-  tethered(node: string): PeerCalls | undefined {
-    const tether = this.#tethers.get(node);
-    return tether && new PeerCalls(() => Promise.resolve(tether.client));
+  /** The methods of an agent that has a reverse tunnel to this one; undefined for any other. */
+  overReverseTunnel(node: string): PeerCalls | undefined {
+    const tunnel = this.#reverseTunnels.get(node);
+    return tunnel && new PeerCalls(() => Promise.resolve(tunnel.client));
   }
 
   /** Ends the connection to a node that is gone, with everything that is under way on it: nobody would answer. */
@@ -80,7 +80,7 @@ export class Peers {
     const connection = this.#connections.get(node);
     this.#connections.delete(node);
     void connection?.link.then((open) => open.destroy(why), () => {});
-    this.#tethers.get(node)?.link.destroy(why);
+    this.#reverseTunnels.get(node)?.link.destroy(why);
     for (const [retired, to] of this.#retired) if (to === node) this.#dropRetired(retired, why);
   }
 
@@ -130,7 +130,7 @@ export class Peers {
     const connections = [...this.#connections.values(), ...this.#retired.keys()];
     this.#retired.clear();
     this.#connections.clear();
-    for (const { link } of this.#tethers.values()) link.destroy();
+    for (const { link } of this.#reverseTunnels.values()) link.destroy();
     await Promise.allSettled(connections.map(async ({ client }) => (await client).close()));
   }
 
@@ -139,21 +139,21 @@ export class Peers {
       return Promise.reject(new CellError("UNAVAILABLE", "the network of this node is being turned off"));
     }
     const key = keyOf(target);
-    const tether = this.#tethers.get(key);
-    if (tether !== undefined) return Promise.resolve(tether.client);
+    const tunnel = this.#reverseTunnels.get(key);
+    if (tunnel !== undefined) return Promise.resolve(tunnel.client);
     this.#closeFinished();
     this.#dropStale(key);
     const connection = this.#connections.get(key) ?? this.#connect(key, target);
     connection.usedAtMs = performance.now();
     this.#connections.delete(key);
     this.#connections.set(key, connection);
-    if (this.#connections.size > PEER_CONNECTIONS_MAX) this.#makeRoom(connection);
+    if (this.#connections.size > PEER_CONNECTIONS_MAX) this.#evictIdle(connection);
     return connection.client;
   }
 
   /** An instant answer is a sample. After any other, QUIC's own estimate is one. */
   #onAnswer({ node }: StreamTarget, method: string, tookMs: number): void {
-    if (node === undefined || this.#tethers.has(node)) return;
+    if (node === undefined || this.#reverseTunnels.has(node)) return;
     const link = this.#connections.get(node)?.openLink;
     if (link === undefined || link.transport === "relay") return;
     const rttMs = INSTANT_METHODS.has(method) ? tookMs : link.rttMs;
@@ -182,7 +182,7 @@ export class Peers {
   }
 
   /** Whoever holds a connection in the middle of something keeps it, even if there are more than the bound then. */
-  #makeRoom(except: Connection): void {
+  #evictIdle(except: Connection): void {
     for (const [key, connection] of this.#connections) {
       if (connection === except || connection.open?.inFlight !== 0) continue;
       return this.#dropAt(key);

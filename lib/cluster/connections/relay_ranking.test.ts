@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
-import { isBehindRouter, rankCarriers } from "./relay_ranking.ts";
+import { isBehindRouter, rankRelays } from "./relay_ranking.ts";
 
 function member(nodeId: string, address: string, facts: Partial<NodeRecord> = {}, state = "alive"): ClusterMember {
   const record = { nodeId, addresses: [address], startedAtMs: 5, isAuthority: false, ...facts };
   return { record, state, isHeardDirectly: false } as ClusterMember;
 }
 
-test("carriers are ranked by a public address, the authority, and the age of the agent", () => {
+test("relays are ranked by a public address, the authority, and the age of the agent", () => {
   const members = [
     member("self", "203.0.113.1"),
     member("lan", "192.168.1.2"),
@@ -19,7 +19,7 @@ test("carriers are ranked by a public address, the authority, and the age of the
     member("loopback", "127.0.0.1"),
   ];
   for (const order of [members, members.toReversed()]) {
-    expect(rankCarriers(order, "self").map(({ nodeId }) => nodeId)).toEqual(["old", "young", "authority", "lan"]);
+    expect(rankRelays(order, "self").map(({ nodeId }) => nodeId)).toEqual(["old", "young", "authority", "lan"]);
   }
 });
 

@@ -2,138 +2,138 @@ import { tunnelLink } from "../../service/agent_api/mod.ts";
 import { type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import type { Link, RemotePeer } from "../../net/mod.ts";
-import { CARRIERS, rankCarriers } from "./relay_ranking.ts";
+import { rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
 
-/** How often tethers are probed, which keeps a router's mapping alive, and lost ones are made again. */
-const LOOK_MS = 15 * SECOND;
-/** Changes of members come in bursts: one look serves all of them. */
+/** How often reverse tunnels are probed, which keeps a router's mapping alive, and lost ones are made again. */
+const CHECK_MS = 15 * SECOND;
+/** Changes of members come in bursts: one check serves all of them. */
 const SETTLE_MS = 100 * MS;
-/** The pause before a tether that has ended is made again. */
+/** The pause before a reverse tunnel that has ended is made again. */
 const RETRY_MS = 1 * SECOND;
-/** A tether stays until its carrier has fallen behind so many others: connections may still go through it. */
-const TETHERS_KEPT_MAX = 2 * CARRIERS;
+/** A reverse tunnel stays until its relay has fallen behind so many others: connections may still go through it. */
+const TUNNELS_KEPT_MAX = 2 * RELAYS_PER_NODE;
 
-/** What tethers are made from. */
-export interface TethersOptions {
+/** What reverse tunnels are made from. */
+export interface ReverseTunnelsOptions {
   readonly self: string;
   /** This node first. */
   members(): readonly Pick<ClusterMember, "state" | "record">[];
   agentOf(node: string): Pick<PeerApi, "isBehindRouter" | "tether" | "probe">;
   peerOf(node: string): RemotePeer;
-  /** Answers a carrier's calls over `link`. */
+  /** Answers a relay's calls over `link`. */
   accept(link: Link): void;
-  /** Ends the connection to a carrier that does not answer. */
+  /** Ends the connection to a relay that does not answer. */
   drop(node: string, why: CellError): void;
   /** Called when this node finds itself behind a router, or no longer. */
   onBehindRouter(isBehindRouter: boolean): void;
   log(line: string): void;
 }
 
-/** What this node has with one carrier. */
-interface Tie {
-  /** The addresses and the start of both agents. The carrier is asked again when they change. */
+/** What this node has with one relay. */
+interface RelayState {
+  /** The addresses and the start of both agents. The relay is asked again when they change. */
   readonly setting: string;
-  /** The carrier's answer; undefined before there is one. */
+  /** The relay's answer; undefined before there is one. */
   isNeeded?: boolean;
   isAsking?: boolean;
   hasMissedProbe?: boolean;
   link?: Link | undefined;
 }
 
-/** Finds out whether this node is behind a router. If it is, keeps connections open over which its carriers reach it. */
-export class Tethers implements Disposable {
-  /** By the carrier's id. */
-  readonly #ties = new Map<string, Tie>();
-  readonly #interval = setInterval(() => this.#lookAndProbe(), LOOK_MS).unref();
+/** Finds out whether this node is behind a router. If it is, keeps connections open over which its relays reach it. */
+export class ReverseTunnels implements Disposable {
+  /** By the relay's id. */
+  readonly #relays = new Map<string, RelayState>();
+  readonly #interval = setInterval(() => this.#checkAndProbe(), CHECK_MS).unref();
   #soon: ReturnType<typeof setTimeout> | undefined;
   #isBehindRouter = false;
   #isEnded = false;
 
-  constructor(private readonly options: TethersOptions) {
-    this.lookSoon();
+  constructor(private readonly options: ReverseTunnelsOptions) {
+    this.checkSoon();
   }
 
   /** Members have changed. */
-  lookSoon(afterMs: number = SETTLE_MS): void {
-    if (!this.#isEnded) this.#soon ??= setTimeout(() => this.#look(), afterMs).unref();
+  checkSoon(afterMs: number = SETTLE_MS): void {
+    if (!this.#isEnded) this.#soon ??= setTimeout(() => this.#check(), afterMs).unref();
   }
 
   [Symbol.dispose](): void {
     this.#isEnded = true;
     clearInterval(this.#interval);
     clearTimeout(this.#soon);
-    for (const node of this.#ties.keys()) this.#untie(node);
+    for (const node of this.#relays.keys()) this.#closeTunnel(node);
   }
 
-  #look(): void {
+  #check(): void {
     clearTimeout(this.#soon);
     this.#soon = undefined;
     const members = this.options.members();
     const own = members[0]!.record;
-    const ranked = rankCarriers(members, this.options.self).slice(0, TETHERS_KEPT_MAX);
-    const settings = new Map(ranked.map((carrier) => [carrier.nodeId, settingOf(own, carrier)]));
-    for (const [node, { setting }] of this.#ties) {
-      if (settings.get(node) !== setting) this.#untie(node);
+    const ranked = rankRelays(members, this.options.self).slice(0, TUNNELS_KEPT_MAX);
+    const settings = new Map(ranked.map((relay) => [relay.nodeId, settingOf(own, relay)]));
+    for (const [node, { setting }] of this.#relays) {
+      if (settings.get(node) !== setting) this.#closeTunnel(node);
     }
-    for (const { nodeId } of ranked.slice(0, CARRIERS)) {
-      const tie = this.#ties.get(nodeId) ?? { setting: settings.get(nodeId)! };
-      this.#ties.set(nodeId, tie);
-      if (tie.isNeeded !== false && tie.link === undefined && !tie.isAsking) void this.#ask(nodeId, tie);
+    for (const { nodeId } of ranked.slice(0, RELAYS_PER_NODE)) {
+      const state = this.#relays.get(nodeId) ?? { setting: settings.get(nodeId)! };
+      this.#relays.set(nodeId, state);
+      if (state.isNeeded !== false && state.link === undefined && !state.isAsking) void this.#ask(nodeId, state);
     }
   }
 
-  #lookAndProbe(): void {
-    this.#look();
-    for (const [node, tie] of this.#ties) {
-      if (tie.link !== undefined) void this.#probe(node, tie);
+  #checkAndProbe(): void {
+    this.#check();
+    for (const [node, state] of this.#relays) {
+      if (state.link !== undefined) void this.#probe(node, state);
     }
   }
 
   /** A router that has restarted, or has a new address, ends its connections without a word. */
-  async #probe(node: string, tie: Tie): Promise<void> {
+  async #probe(node: string, state: RelayState): Promise<void> {
     try {
       await this.options.agentOf(node).probe();
-      tie.hasMissedProbe = false;
+      state.hasMissedProbe = false;
     } catch (error) {
-      // One late answer may only mean a full line.
-      if (tie.hasMissedProbe) this.options.drop(node, toCellError(error));
-      tie.hasMissedProbe = !tie.hasMissedProbe;
+      // One late answer may only mean a congested connection.
+      if (state.hasMissedProbe) this.options.drop(node, toCellError(error));
+      state.hasMissedProbe = !state.hasMissedProbe;
     }
   }
 
-  async #ask(node: string, tie: Tie): Promise<void> {
-    tie.isAsking = true;
+  async #ask(node: string, state: RelayState): Promise<void> {
+    state.isAsking = true;
     try {
-      tie.isNeeded = await this.options.agentOf(node).isBehindRouter();
-      if (this.#ties.get(node) !== tie) return;
-      if (tie.isNeeded) this.#tether(node, tie);
+      state.isNeeded = await this.options.agentOf(node).isBehindRouter();
+      if (this.#relays.get(node) !== state) return;
+      if (state.isNeeded) this.#openTunnel(node, state);
       this.#announce();
     } catch {
-      // The carrier is away, or of a version without tethers. The next look asks again.
+      // The relay is away, or of a version without reverse tunnels. The next check asks again.
     } finally {
-      tie.isAsking = false;
+      state.isAsking = false;
     }
   }
 
-  #tether(node: string, tie: Tie): void {
+  #openTunnel(node: string, state: RelayState): void {
     const agent = this.options.agentOf(node);
     const { link, ended } = tunnelLink((bytes) => agent.tether(bytes), this.options.peerOf(node));
-    tie.link = link;
+    state.link = link;
     this.options.accept(link);
     void ended.then(() => {
-      tie.link = undefined;
-      this.lookSoon(RETRY_MS);
+      state.link = undefined;
+      this.checkSoon(RETRY_MS);
     });
   }
 
-  #untie(node: string): void {
-    this.#ties.get(node)?.link?.destroy();
-    this.#ties.delete(node);
+  #closeTunnel(node: string): void {
+    this.#relays.get(node)?.link?.destroy();
+    this.#relays.delete(node);
   }
 
   #announce(): void {
-    const isBehindRouter = [...this.#ties.values()].some(({ isNeeded }) => isNeeded);
+    const isBehindRouter = [...this.#relays.values()].some(({ isNeeded }) => isNeeded);
     if (isBehindRouter === this.#isBehindRouter) return;
     this.#isBehindRouter = isBehindRouter;
     this.options.onBehindRouter(isBehindRouter);

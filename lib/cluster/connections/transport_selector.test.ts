@@ -2,9 +2,9 @@ import { expect, test } from "bun:test";
 import {
   afterPing,
   FAR_MS,
-  FasterTransports,
   LOSS_MEMORY_ANSWERS,
   NEAR_MS,
+  TransportSelector,
   TRIPS_KEPT,
   UNKNOWN_PATH,
 } from "./transport_selector.ts";
@@ -48,7 +48,7 @@ test("the record of a path is bounded", () => {
 
 test("each node has its own choice, a change is told once, and a node that is gone begins anew", () => {
   const told: string[] = [];
-  const transports = new FasterTransports((node) => told.push(node));
+  const transports = new TransportSelector((node) => told.push(node));
   for (const ping of [LOST, 1, 1]) transports.onPing("near", ping);
   transports.onPing("far", 40);
   expect([told, transports.isTlsFaster("near"), transports.isTlsFaster("far")]).toEqual([["near"], true, false]);

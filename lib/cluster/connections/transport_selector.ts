@@ -45,7 +45,7 @@ export function afterPing(path: PathRecord, rttMs: number | undefined): PathReco
 }
 
 /** The faster transport to each other node. */
-export class FasterTransports {
+export class TransportSelector {
   readonly #paths = new Map<string, PathRecord>();
 
   /** `onChange` hears of a node whose transport is another one now. */

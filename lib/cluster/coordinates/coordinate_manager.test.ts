@@ -6,7 +6,7 @@ import { MINUTE, SECOND, seededRandom } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
 import type { ClusterMember } from "../gossip/mod.ts";
 import { type Coordinate, distanceMs } from "../../vivaldi/mod.ts";
-import { CoordinateKeeper, SAMPLES_MIN, SAVE } from "./coordinate_manager.ts";
+import { CoordinateManager, SAMPLES_MIN, SAVE } from "./coordinate_manager.ts";
 import { ExtraPings, HURRY_MS, PINGS_OWED_MAX } from "./extra_pings.ts";
 import { decodeSample, encodeSample, signStatement } from "./coordinate_statement.ts";
 
@@ -36,7 +36,7 @@ async function fetchesDone(): Promise<void> {
 
 /** Keepers on a line, whose gossip is function calls. */
 class Line {
-  readonly keepers: CoordinateKeeper[] = [];
+  readonly keepers: CoordinateManager[] = [];
   readonly samples: Uint8Array[] = [];
   readonly states: ClusterMember["state"][];
   readonly lines: string[] = [];
@@ -63,7 +63,7 @@ class Line {
 
   start(node: number): void {
     const id = idOf(node);
-    this.keepers[node] = new CoordinateKeeper({
+    this.keepers[node] = new CoordinateManager({
       gossip: {
         id,
         live: this.states.length,
@@ -73,7 +73,7 @@ class Line {
         answerPingsWith: (sample) => this.samples[node] = sample,
         tellCoordinate: (_, statement) => {
           this.told++;
-          if (!this.losesBroadcasts) { for (const keeper of this.keepers) keeper.onCoordinate(statement); }
+          if (!this.losesBroadcasts) { for (const manager of this.keepers) manager.onCoordinate(statement); }
         },
         isSignedBy: (signer, bytes, signature) => {
           this.verified++;
@@ -97,9 +97,9 @@ class Line {
     for (let second = 0; second < seconds; second++) {
       steady.nowMs += SECOND;
       wall.nowMs += SECOND;
-      keepers.forEach((keeper, node) => {
+      keepers.forEach((manager, node) => {
         const peer = (node + 1 + second % (keepers.length - 1)) % keepers.length;
-        keeper.onRoundTrip(idOf(peer), Math.abs(placesMs[node]! - placesMs[peer]!), this.samples[peer]);
+        manager.onRoundTrip(idOf(peer), Math.abs(placesMs[node]! - placesMs[peer]!), this.samples[peer]);
       });
       await fetchesDone();
     }
@@ -224,22 +224,22 @@ test("a failed node's coordinate is forgotten, and fetched again when the node i
 
 test("forged, invalid and malformed coordinates are counted and not passed on", () => {
   const line = new Line([0, 30, 80]);
-  const keeper = line.keepers[0]!;
+  const manager = line.keepers[0]!;
   const signed = (by: number, coordinate: Coordinate) =>
     signStatement(idOf(1), { version: 5, coordinate }, (bytes) => signatureOf(idOf(by), bytes));
-  keeper.onCoordinate(signed(2, PLACE));
-  keeper.onCoordinate(signed(1, { ...PLACE, heightMs: -1 }));
-  for (const length of [0, 20, 100]) keeper.onCoordinate(signed(1, PLACE).subarray(0, length));
-  keeper.onRoundTrip(idOf(1), 30, Uint8Array.of(1, 2));
-  keeper.onRoundTrip(idOf(1), 30, encodeSample({ version: 9, coordinate: { ...PLACE, error: NaN } }));
-  keeper.onRoundTrip(idOf(1), 0, line.samples[1]);
-  keeper.onRoundTrip(idOf(1), 30, undefined);
+  manager.onCoordinate(signed(2, PLACE));
+  manager.onCoordinate(signed(1, { ...PLACE, heightMs: -1 }));
+  for (const length of [0, 20, 100]) manager.onCoordinate(signed(1, PLACE).subarray(0, length));
+  manager.onRoundTrip(idOf(1), 30, Uint8Array.of(1, 2));
+  manager.onRoundTrip(idOf(1), 30, encodeSample({ version: 9, coordinate: { ...PLACE, error: NaN } }));
+  manager.onRoundTrip(idOf(1), 0, line.samples[1]);
+  manager.onRoundTrip(idOf(1), 30, undefined);
   const rejected = { malformed: 4, signature: 1, height: 1, error: 1, roundTrip: 1 };
-  expect(keeper.report()).toMatchObject({ nodes: [], samples: 0, rejected });
+  expect(manager.report()).toMatchObject({ nodes: [], samples: 0, rejected });
   expect([line.told, line.fetches]).toEqual([0, 0]);
-  keeper.onCoordinate(signed(1, PLACE));
-  keeper.onCallTrip(idOf(1), 30);
-  expect(keeper.report().nodes).toMatchObject([{ node: "n1", coordinate: PLACE, measuredMs: 30 }]);
+  manager.onCoordinate(signed(1, PLACE));
+  manager.onCallTrip(idOf(1), 30);
+  expect(manager.report().nodes).toMatchObject([{ node: "n1", coordinate: PLACE, measuredMs: 30 }]);
 });
 
 test("a restarted node goes on from the coordinate that it had, and estimates at once", async () => {

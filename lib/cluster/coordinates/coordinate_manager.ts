@@ -2,10 +2,10 @@ import type { CatalogInstance, Coordinates } from "../../service/agent_api/mod.t
 import { MINUTE, MS, SECOND } from "../../base/mod.ts";
 import type { ClusterMember, GossipNode } from "../gossip/mod.ts";
 import { type Coordinate, movementMs, Vivaldi } from "../../vivaldi/mod.ts";
-import { CoordinateBook } from "./coordinate_table.ts";
+import { CoordinateTable } from "./coordinate_table.ts";
 import { CoordinateFile } from "./coordinate_file.ts";
 import { ExtraPings } from "./extra_pings.ts";
-import { SHOWN_MS_MIN, ShownEstimates } from "./rtt_estimates.ts";
+import { RttEstimates, SHOWN_MS_MIN } from "./rtt_estimates.ts";
 import { decodeSample, encodeSample, signStatement } from "./coordinate_statement.ts";
 
 /** A node publishes nothing and estimates nothing with fewer samples, unless it has the coordinate of an earlier run. */
@@ -30,8 +30,8 @@ export const NO_COORDINATES: Coordinates = {
   rejected: { malformed: 0, signature: 0, dimension: 0, extent: 0, height: 0, error: 0, roundTrip: 0 },
 };
 
-/** The parts of a keeper. */
-export interface CoordinateKeeperOptions {
+/** The dependencies of `CoordinateManager`. */
+export interface CoordinateManagerOptions {
   readonly gossip: Pick<
     GossipNode,
     "id" | "live" | "member" | "members" | "ping" | "answerPingsWith" | "tellCoordinate" | "isSignedBy"
@@ -48,12 +48,12 @@ export interface CoordinateKeeperOptions {
 }
 
 /** Keeps this node's coordinate up to date, and knows those of the others. */
-export class CoordinateKeeper {
+export class CoordinateManager {
   readonly #vivaldi: Vivaldi;
-  readonly #book: CoordinateBook;
+  readonly #table: CoordinateTable;
   readonly #file: CoordinateFile;
   readonly #pings: ExtraPings;
-  readonly #shown = new ShownEstimates();
+  readonly #shown = new RttEstimates();
   readonly #samplesMin: number;
   #firstSampleAtMs: number | undefined;
   #broadcasts = 0;
@@ -66,19 +66,19 @@ export class CoordinateKeeper {
   #saved: Coordinate;
   #isStopped = false;
 
-  constructor(private readonly options: CoordinateKeeperOptions) {
+  constructor(private readonly options: CoordinateManagerOptions) {
     const { gossip, path, log } = options;
     this.#file = new CoordinateFile(path, gossip.id, log);
     const restored = this.#file.read();
     const vivaldi = this.#vivaldi = new Vivaldi(Math.random, restored);
     this.#samplesMin = restored === undefined ? SAMPLES_MIN : 1;
     this.#saved = vivaldi.published;
-    this.#book = new CoordinateBook({
+    this.#table = new CoordinateTable({
       isLive: (node) => isLive(gossip.member(node)),
       admits: (coordinate) => vivaldi.admits(coordinate),
       isSignedBy: (node, bytes, signature) => gossip.isSignedBy(node, bytes, signature),
     });
-    const others = () => this.#book.all().filter(({ id }) => id !== gossip.id);
+    const others = () => this.#table.all().filter(({ id }) => id !== gossip.id);
     this.#pings = new ExtraPings(gossip, () => vivaldi.nearPeerAmong(others())?.id);
     this.#pings.hurry(gossip.live - 1);
     this.#answerPings();
@@ -88,24 +88,24 @@ export class CoordinateKeeper {
   onRoundTrip(node: string, rttMs: number, bytes: Uint8Array | undefined): void {
     if (this.#isStopped) return;
     const sample = bytes && decodeSample(bytes);
-    if (bytes !== undefined && sample === undefined) this.#book.rejected.malformed++;
+    if (bytes !== undefined && sample === undefined) this.#table.rejected.malformed++;
     if (sample === undefined || !this.#vivaldi.admits(sample.coordinate)) return this.#measure(node, rttMs);
     if (!this.#observe(node, rttMs, sample.coordinate)) return;
-    if (sample.version > this.#book.versionOf(node)) void this.#fetch(node);
+    if (sample.version > this.#table.versionOf(node)) void this.#fetch(node);
     this.#pings.onSample(node);
   }
 
   /** A call to a node's agent has shown a round trip. */
   onCallTrip(node: string, rttMs: number): void {
     if (this.#isStopped) return;
-    const statement = this.#book.of(node);
+    const statement = this.#table.of(node);
     if (statement === undefined) this.#measure(node, rttMs);
     else this.#observe(node, rttMs, statement.coordinate);
   }
 
   /** A broadcast has arrived. One that comes much sooner than its node may send it is left to a later fetch. */
   onCoordinate(bytes: Uint8Array): void {
-    this.#spread(bytes, this.#turnMs / 2);
+    this.#spread(bytes, this.#intervalMs / 2);
   }
 
   /** Another node has come, gone, or changed. */
@@ -116,13 +116,13 @@ export class CoordinateKeeper {
 
   forget(node: string): void {
     this.#vivaldi.forget(node);
-    this.#book.forget(node);
+    this.#table.forget(node);
     this.#shown.forget(node);
   }
 
   /** See `PeerApi.coordinates`. */
   statements(): Uint8Array[] {
-    return this.#book.all().map(({ bytes }) => bytes);
+    return this.#table.all().map(({ bytes }) => bytes);
   }
 
   /** The instances with `CatalogInstance.rttMs`. `region` is this node's. */
@@ -134,7 +134,7 @@ export class CoordinateKeeper {
   /** See `ClusterApi.coordinates`. */
   report(): Coordinates {
     const { samples, resets, rejected: { round_trip: roundTrip, ...flaws } } = this.#vivaldi.stats;
-    const nodes = this.#book.all().flatMap(({ id, coordinate }) => {
+    const nodes = this.#table.all().flatMap(({ id, coordinate }) => {
       const member = this.options.gossip.member(id);
       const measuredMs = this.#vivaldi.measuredMs(id) ?? null;
       return member ? [{ node: member.record.name, nodeId: id, isSelf: member.isSelf, coordinate, measuredMs }] : [];
@@ -145,7 +145,7 @@ export class CoordinateKeeper {
       samples,
       broadcasts: this.#broadcasts,
       resets,
-      rejected: { ...this.#book.rejected, ...flaws, roundTrip },
+      rejected: { ...this.#table.rejected, ...flaws, roundTrip },
     };
   }
 
@@ -157,7 +157,7 @@ export class CoordinateKeeper {
   }
 
   /** The least time between two broadcasts of a node, and between two fetches. */
-  get #turnMs(): number {
+  get #intervalMs(): number {
     return this.options.gossip.live * PAUSE_PER_MEMBER_MS;
   }
 
@@ -177,7 +177,7 @@ export class CoordinateKeeper {
 
   #answerPings(): void {
     const { gossip } = this.options;
-    const version = this.#book.versionOf(gossip.id);
+    const version = this.#table.versionOf(gossip.id);
     gossip.answerPingsWith(encodeSample({ version, coordinate: this.#vivaldi.coordinate }));
   }
 
@@ -187,20 +187,20 @@ export class CoordinateKeeper {
     this.#firstSampleAtMs ??= nowMs;
     if (coordinate === this.#told || stats.samples < this.#samplesMin) return;
     // Nodes that have started together do not broadcast together.
-    this.#toldAtMs ??= nowMs - Math.random() * this.#turnMs;
+    this.#toldAtMs ??= nowMs - Math.random() * this.#intervalMs;
     const isSmall = this.#told !== undefined && movementMs(this.#told, coordinate) < SHOWN_MS_MIN;
     const { share, maxMs } = isSmall ? PAUSES.small : PAUSES.large;
     const grownMs = this.#told === undefined ? 0 : Math.min(share * (nowMs - this.#firstSampleAtMs), maxMs);
-    if (nowMs - this.#toldAtMs < Math.max(this.#turnMs, grownMs)) return;
+    if (nowMs - this.#toldAtMs < Math.max(this.#intervalMs, grownMs)) return;
     this.#toldAtMs = nowMs;
     this.#broadcasts++;
-    const version = Math.max(Date.now(), this.#book.versionOf(gossip.id) + 1);
+    const version = Math.max(Date.now(), this.#table.versionOf(gossip.id) + 1);
     this.#spread(signStatement(gossip.id, { version, coordinate }, sign), 0);
     this.#told = coordinate;
   }
 
   #spread(bytes: Uint8Array, pauseMs: number): void {
-    const node = this.#book.takeBroadcast(bytes, performance.now(), pauseMs)?.id;
+    const node = this.#table.takeBroadcast(bytes, performance.now(), pauseMs)?.id;
     if (node === undefined) return;
     this.#onStatement(node);
     this.options.gossip.tellCoordinate(node, bytes);
@@ -217,16 +217,16 @@ export class CoordinateKeeper {
     this.#fetchAtMs = Infinity;
     // After a failure, the next sample with a newer version tries again.
     const statements = await this.options.fetch(node).catch(() => []);
-    this.#fetchAtMs = performance.now() + this.#turnMs;
+    this.#fetchAtMs = performance.now() + this.#intervalMs;
     if (this.#isStopped) return;
-    for (const { id } of this.#book.takeFetched(statements)) this.#onStatement(id);
+    for (const { id } of this.#table.takeFetched(statements)) this.#onStatement(id);
   }
 
   /** Brings a node's estimate up to date. Returns whether callers should hear of it soon. */
   #estimate(node: string): boolean {
     const { gossip } = this.options, vivaldi = this.#vivaldi;
     if (node === gossip.id || vivaldi.roundTrips < this.#samplesMin) return false;
-    const statement = this.#book.of(node);
+    const statement = this.#table.of(node);
     if (statement !== undefined && vivaldi.stats.samples >= this.#samplesMin) {
       return this.#shown.update(node, vivaldi.estimateMs(node, statement.coordinate));
     }

@@ -1,16 +1,16 @@
 import type { Coordinate } from "../../vivaldi/mod.ts";
 import { decodeStatement, signedPartsOf, type Statement } from "./coordinate_statement.ts";
 
-/** How a book checks a statement. */
+/** How the table checks a statement. */
 export interface StatementChecks {
-  /** Whether a node is this one or a live member. That bounds the book. */
+  /** Whether a node is this one or a live member. That bounds the table. */
   isLive(node: string): boolean;
   admits(coordinate: Coordinate): boolean;
   isSignedBy(node: string, bytes: Uint8Array, signature: Uint8Array): boolean;
 }
 
 /** The newest valid statement of each live node. */
-export class CoordinateBook {
+export class CoordinateTable {
   readonly rejected = { malformed: 0, signature: 0 };
   readonly #statements = new Map<string, Statement>();
   /** When each node's last broadcast was taken. */
@@ -36,7 +36,7 @@ export class CoordinateBook {
    * `pauseMs` ago.
    */
   takeBroadcast(bytes: Uint8Array, nowMs: number, pauseMs: number): Statement | undefined {
-    const statement = this.#newsOf(bytes);
+    const statement = this.#ifNewer(bytes);
     if (statement === undefined || nowMs - (this.#heardAtMs.get(statement.id) ?? -Infinity) < pauseMs) return undefined;
     if (!this.#keepIfSigned(statement)) return undefined;
     this.#heardAtMs.set(statement.id, nowMs);
@@ -50,7 +50,7 @@ export class CoordinateBook {
   takeFetched(list: readonly Uint8Array[]): Statement[] {
     const taken = new Map<string, Statement>();
     for (const bytes of list) {
-      const statement = this.#newsOf(bytes);
+      const statement = this.#ifNewer(bytes);
       if (statement === undefined) continue;
       if (taken.has(statement.id) || !this.#keepIfSigned(statement)) break;
       taken.set(statement.id, statement);
@@ -64,12 +64,12 @@ export class CoordinateBook {
   }
 
   /** Makes every check but that of the signature, which costs the most. */
-  #newsOf(bytes: Uint8Array): Statement | undefined {
+  #ifNewer(bytes: Uint8Array): Statement | undefined {
     const statement = decodeStatement(bytes);
     if (statement === undefined) return void this.rejected.malformed++;
     const { id, version, coordinate } = statement;
-    const isNews = version > this.versionOf(id) && this.checks.isLive(id) && this.checks.admits(coordinate);
-    return isNews ? statement : undefined;
+    const isNewer = version > this.versionOf(id) && this.checks.isLive(id) && this.checks.admits(coordinate);
+    return isNewer ? statement : undefined;
   }
 
   #keepIfSigned(statement: Statement): boolean {

@@ -18,5 +18,5 @@
  *
  * `docs/decisions/0050-coordinates-travel-beside-the-record.md` has the alternatives.
  */
-export { CoordinateKeeper, NO_COORDINATES } from "./coordinate_manager.ts";
+export { CoordinateManager, NO_COORDINATES } from "./coordinate_manager.ts";
 export { measureRtt } from "./measure_rtt.ts";

@@ -7,7 +7,7 @@ export const SHOWN_MS_MIN = 5 * MS;
 const CHANGE_SHARE = 0.2;
 
 /** The estimates that callers are told. Each change sends a list to every caller, so small changes are held back. */
-export class ShownEstimates {
+export class RttEstimates {
   readonly #shownMs = new Map<string, number>();
 
   /**

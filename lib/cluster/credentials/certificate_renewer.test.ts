@@ -10,7 +10,7 @@ import {
   NodeIdentity,
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
-import { NodeRenewal, RENEW_NODE_AFTER_MS } from "./certificate_renewer.ts";
+import { CertificateRenewer, RENEW_NODE_AFTER_MS } from "./certificate_renewer.ts";
 import type { PeerCalls } from "../connections/peer_pool.ts";
 
 const START_MS = Date.UTC(2030, 0, 1);
@@ -30,7 +30,7 @@ async function world(answers: (authority: Authority) => ((request: Uint8Array) =
     adopted: 0,
     lines: [] as string[],
   };
-  const renewal = new NodeRenewal({
+  const renewal = new CertificateRenewer({
     current: () => state.stored,
     isDemoted: (root) => state.demoted.has(root),
     authorities: () => answers(authority).map((renew) => ({ renew }) as unknown as PeerCalls),

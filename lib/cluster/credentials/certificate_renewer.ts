@@ -16,8 +16,8 @@ const RETRY_FIRST_MS = 2 * SECOND;
 /** How old it is before a new one is asked for; then there is a third of its life to get one. */
 export const RENEW_NODE_AFTER_MS = NODE_LIFETIME_MS * 2 / 3;
 
-/** The parts of a `NodeRenewal`. */
-export interface NodeRenewalOptions {
+/** The parts of a `CertificateRenewer`. */
+export interface CertificateRenewerOptions {
   /** `authority` is this node's key as an authority. */
   current(): StoredIdentity;
   isDemoted(root: string): boolean;
@@ -29,14 +29,14 @@ export interface NodeRenewalOptions {
 }
 
 /** Gets this node a new certificate before its own expires, and when the root that signed it is demoted. The node keeps its key, and so its id. */
-export class NodeRenewal implements Disposable {
+export class CertificateRenewer implements Disposable {
   readonly #timer: ReturnType<typeof setInterval>;
   #retry: ReturnType<typeof setTimeout> | undefined;
   #retryMs = RETRY_FIRST_MS;
   #isRunning = false;
   #isEnded = false;
 
-  constructor(private readonly options: NodeRenewalOptions) {
+  constructor(private readonly options: CertificateRenewerOptions) {
     this.#timer = setInterval(() => void this.check(), CHECK_MS);
     this.#timer.unref();
   }

@@ -1,7 +1,7 @@
 import { CellError, MINUTE, type Notifier } from "../../base/mod.ts";
 import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "../../net/identity/mod.ts";
 import type { CredentialsRequest, IssuedCredentials } from "../../service/agent_api/mod.ts";
-import type { LocalProcess } from "./process_attestor.ts";
+import type { ProcessAttestor } from "./process_attestor.ts";
 
 /** A certificate is made anew after this: the other half of its life is for an agent that is away, and for clocks. */
 export const RENEW_AFTER_MS = INSTANCE_LIFETIME_MS / 2;
@@ -20,17 +20,21 @@ export interface CredentialsIssuer {
   readonly host: string;
   readonly portFirst: number;
   readonly portLast: number;
-  /** Rung when nodes were removed, when the roots have changed, when the node's certificate was renewed, and when the clock has jumped. */
+  /**
+   * Notified when nodes were removed, when the roots have changed, when the node's certificate was renewed, and when
+   * the clock has jumped.
+   */
   readonly renewed: Notifier;
 }
 
 /**
- * Who a process is to others: at once, and anew before that expires and whenever `renewed` rings. Ends with `signal`. Throws
- * PERMISSION_DENIED when the process is not, or is no longer, what it says, FAILED_PRECONDITION when it could not read its chain.
+ * Who a process is to others: at once, and anew before that expires and whenever `renewed` is notified. Ends with
+ * `signal`. Throws PERMISSION_DENIED when the process is not, or is no longer, what it says, FAILED_PRECONDITION when
+ * it could not read its chain.
  */
 export async function* issueCredentials(
   { service, instance, publicKey, knowsRoots }: CredentialsRequest & { readonly knowsRoots?: boolean },
-  process: Pick<LocalProcess, "identify">,
+  process: Pick<ProcessAttestor, "identify">,
   issuer: CredentialsIssuer,
   signal: AbortSignal,
 ): AsyncGenerator<IssuedCredentials, void, void> {

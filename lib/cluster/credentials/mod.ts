@@ -9,6 +9,6 @@
  * (`certificate_renewer.ts`, `../joining/admission.ts`), for the same key and the same name, because managers are known by name.
  */
 export { AgentCredentials } from "./agent_credentials.ts";
-export { NodeRenewal } from "./certificate_renewer.ts";
+export { CertificateRenewer } from "./certificate_renewer.ts";
 export { type CredentialsIssuer, issueCredentials } from "./issue_credentials.ts";
-export { LocalProcess } from "./process_attestor.ts";
+export { ProcessAttestor } from "./process_attestor.ts";

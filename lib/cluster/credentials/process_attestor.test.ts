@@ -5,7 +5,7 @@ import type { Peer } from "../../net/mod.ts";
 import { createClient, createServer } from "../../rpc/mod.ts";
 import { finishSchema } from "../../schema/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { LocalProcess } from "./process_attestor.ts";
+import { ProcessAttestor } from "./process_attestor.ts";
 
 const schema = finishSchema({
   name: "agent",
@@ -29,9 +29,9 @@ async function asCaller(peer: Peer, ask: () => unknown): Promise<unknown> {
 }
 
 const asserting = (service: string, instance: string) => () =>
-  LocalProcess.calling("certifying").identify(service, instance);
+  ProcessAttestor.calling("certifying").identify(service, instance);
 const offering = (service: string, instance: string) => () =>
-  LocalProcess.calling("offering").assertInstance(service, instance);
+  ProcessAttestor.calling("offering").assertInstance(service, instance);
 
 test("a process that holds a name is that instance, and nobody else", async () => {
   await using home = new TestHome();

@@ -11,7 +11,7 @@ export interface Certified {
 }
 
 /** A process of this node that calls the agent, as the kernel told when it connected. */
-export class LocalProcess {
+export class ProcessAttestor {
   /** Another process may get the pid, while a child of this one holds the connection. */
   readonly #startTicks: number | undefined;
 
@@ -21,11 +21,11 @@ export class LocalProcess {
   }
 
   /** The one that makes the running call. Throws PERMISSION_DENIED for calls that come from another node. */
-  static calling(what: string): LocalProcess {
+  static calling(what: string): ProcessAttestor {
     const call = currentCall();
     const { pid, service } = call?.caller ?? {};
     if (pid === undefined) throw denied(what, "only a process of this node itself is told that");
-    return new LocalProcess(what, pid, isSandboxed(call!.peer) ? service : undefined);
+    return new ProcessAttestor(what, pid, isSandboxed(call!.peer) ? service : undefined);
   }
 
   /** Throws PERMISSION_DENIED unless it is the instance that it says it is: now, for it may have given that up. */

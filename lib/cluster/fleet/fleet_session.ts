@@ -1,5 +1,5 @@
 import { DeadlineTimer, ifWellFormed, toCellError } from "../../base/mod.ts";
-import type { FleetLink } from "../network/mod.ts";
+import type { FleetTransport } from "../network/mod.ts";
 import type { StoredIdentity } from "../../net/identity/mod.ts";
 import {
   FleetCore,
@@ -23,7 +23,7 @@ export interface SessionOptions extends Pick<FleetCoreOptions, "host" | "leases"
   /** This node's name. */
   readonly name: string;
   /** Undefined while the network is off. */
-  readonly link: FleetLink | undefined;
+  readonly link: FleetTransport | undefined;
   readonly spec: Omit<NodeSpec, "kind" | "isDrained">;
   /** The records of another cluster are about to be dropped. */
   onDropped(): void;
@@ -66,7 +66,7 @@ export class FleetSession {
     this.changes = new ServiceChanges(this.core, () => crypto.getRandomValues(new Uint8Array(8)).toHex(), Date.now);
   }
 
-  get link(): FleetLink | undefined {
+  get link(): FleetTransport | undefined {
     return this.options.link;
   }
 

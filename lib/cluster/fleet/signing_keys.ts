@@ -1,4 +1,4 @@
-import type { FleetLink } from "../network/mod.ts";
+import type { FleetTransport } from "../network/mod.ts";
 import { type NodeIdentity, nodeIdOf, readCertificate, verifyNodeSignature } from "../../net/identity/mod.ts";
 import type { FleetKeys, RecordWriter } from "./core/mod.ts";
 
@@ -6,7 +6,7 @@ import type { FleetKeys, RecordWriter } from "./core/mod.ts";
  * This node's key and its trust in other writers. Without a `link` the node cannot ask the cluster's trust. It hears no
  * records then, and goes on trusting the writers in its own file.
  */
-export function signingKeysOf(identity: NodeIdentity, link: FleetLink | undefined): FleetKeys {
+export function signingKeysOf(identity: NodeIdentity, link: FleetTransport | undefined): FleetKeys {
   const identify = (certificate: Uint8Array): RecordWriter | undefined => {
     try {
       const { name, publicKey, notAfterMs } = readCertificate(certificate);

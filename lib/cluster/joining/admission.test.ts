@@ -11,7 +11,7 @@ import {
   parseToken,
 } from "../../net/identity/mod.ts";
 import { ClusterFile } from "../persistence/cluster_file.ts";
-import { ARRIVAL_MS_MAX, Gatekeeper, type GatekeeperOptions } from "./admission.ts";
+import { Admission, type AdmissionOptions, ARRIVAL_MS_MAX } from "./admission.ts";
 import { Tokens } from "./tokens.ts";
 
 let folder: string;
@@ -22,17 +22,17 @@ const clock = eachOnSteadyClock();
 async function world(
   managers: readonly string[] = [],
   held: "held" | "elsewhere" = "held",
-  ownerOfName: GatekeeperOptions["ownerOfName"] = () => undefined,
+  ownerOfName: AdmissionOptions["ownerOfName"] = () => undefined,
 ) {
   const authority: Authority = await createAuthority(Date.now());
   const tokens = new Tokens(new ClusterFile(path.join(folder, "cluster.json")), (secret) => secret);
   const { token } = tokens.create({ uses: 10 }, { fingerprint: authority.fingerprint, addresses: [] });
   const names = new Map<string, string>();
   const state = { names, revoked: new Set<string>() };
-  const keeper = new Gatekeeper({
+  const admission = new Admission({
     authority: () => held === "held" ? authority : undefined,
     tokens,
-    wrongTokens: { add: () => {} },
+    invalidTokens: { add: () => {} },
     managers,
     isRevoked: (node) => state.revoked.has(node),
     ownerOfName,
@@ -43,8 +43,8 @@ async function world(
   });
   const { secret } = parseToken(token);
   const join = (name: string, key = createKeyPair()) =>
-    keeper.admit({ secret, request: createNodeRequest(key, name) }, "a");
-  return { keeper, state, join, tokens };
+    admission.admit({ secret, request: createNodeRequest(key, name) }, "a");
+  return { keeper: admission, state, join, tokens };
 }
 
 test("of two machines that join with one name at the same time one gets it, until gossip knows better", async () => {

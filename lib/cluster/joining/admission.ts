@@ -1,9 +1,9 @@
 import { CellError, SECOND, setBounded } from "../../base/mod.ts";
 import { EVERY_NODE } from "../../host/home/mod.ts";
 import { type Authority, isNodeId } from "../../net/identity/mod.ts";
-import { admit, type Door } from "./admit_node.ts";
+import { type AdmissionContext, admit } from "./admit_node.ts";
 import type { JoinAnswer, JoinRequest } from "../peer_api/mod.ts";
-import { renewFor } from "./renew_certificate.ts";
+import { renewCertificate } from "./renew_certificate.ts";
 
 /**
  * A node that was let in is a member for the others when gossip has brought its record: nobody else gets its name until then. No
@@ -13,8 +13,8 @@ export const ARRIVAL_MS_MAX = 10 * SECOND;
 /** More nodes do not join within that time by one node. */
 export const ARRIVING_MAX = 1024;
 
-/** The facts that a `Gatekeeper` decides by. */
-export interface GatekeeperOptions extends Omit<Door, "authority"> {
+/** The facts that an `Admission` decides by. */
+export interface AdmissionOptions extends Omit<AdmissionContext, "authority"> {
   /** Undefined where this node is no authority. */
   authority(): Authority | undefined;
   /** As its certificate says; undefined of a node that is not known. */
@@ -24,11 +24,11 @@ export interface GatekeeperOptions extends Omit<Door, "authority"> {
 }
 
 /** Decides who becomes a member, whose certificate is renewed, and who may manage this node. */
-export class Gatekeeper {
+export class Admission {
   /** Nodes that were let in a moment ago, by name. */
   readonly #arriving = new Map<string, { readonly id: string; readonly untilMs: number }>();
 
-  constructor(private readonly options: GatekeeperOptions) {}
+  constructor(private readonly options: AdmissionOptions) {}
 
   /** Throws as `admit` does, FAILED_PRECONDITION on a node that is no authority. */
   async admit(request: JoinRequest, address: string): Promise<JoinAnswer> {
@@ -41,10 +41,10 @@ export class Gatekeeper {
     return await admit(request, address, { ...this.options, authority, ownerOfName, onAdmitted });
   }
 
-  /** Throws as `renewFor` does, FAILED_PRECONDITION on a node that is no authority. */
+  /** Throws as `renewCertificate` does, FAILED_PRECONDITION on a node that is no authority. */
   async renew(request: Uint8Array, caller: string): Promise<string> {
     const authority = this.#authority("renewing a certificate", "ask one that does");
-    return await renewFor(authority, request, { id: caller, name: this.options.nameOf(caller) });
+    return await renewCertificate(authority, request, { id: caller, name: this.options.nameOf(caller) });
   }
 
   isManager(node: string): boolean {

@@ -8,7 +8,7 @@ import {
   nodeIdOf,
   parseToken,
 } from "../../net/identity/mod.ts";
-import { admit, type Door } from "./admit_node.ts";
+import { type AdmissionContext, admit } from "./admit_node.ts";
 import { ClusterFile } from "../persistence/cluster_file.ts";
 import { Tokens } from "./tokens.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
@@ -17,14 +17,14 @@ let folder: string;
 
 eachInFolder((path) => void (folder = path));
 
-async function door(overrides: Partial<Door> = {}): Promise<Door & { secret: Uint8Array }> {
+async function context(overrides: Partial<AdmissionContext> = {}): Promise<AdmissionContext & { secret: Uint8Array }> {
   const authority = await createAuthority(Date.now());
   const tokens = new Tokens(new ClusterFile(join(folder, "cluster.json")), (secret) => secret);
   const { token } = tokens.create({}, { fingerprint: authority.fingerprint, addresses: [] });
   return {
     authority,
     tokens,
-    wrongTokens: { add: () => {} },
+    invalidTokens: { add: () => {} },
     secret: parseToken(token).secret,
     isRevoked: () => false,
     ownerOfName: () => undefined,
@@ -36,7 +36,7 @@ async function door(overrides: Partial<Door> = {}): Promise<Door & { secret: Uin
 }
 
 test("who shows a token becomes a member under its own key", async () => {
-  const open = await door();
+  const open = await context();
   const key = createKeyPair();
   const answer = await admit({ secret: open.secret, request: createNodeRequest(key, "two") }, "192.0.2.9", open);
   const identity = new NodeIdentity(key, answer.certificate, answer.authority);
@@ -46,7 +46,7 @@ test("who shows a token becomes a member under its own key", async () => {
 });
 
 test("a token is used by who comes first", async () => {
-  const open = await door();
+  const open = await context();
   const request = () => createNodeRequest(createKeyPair(), "two");
   const both = [
     admit({ secret: open.secret, request: request() }, "a", open),
@@ -58,7 +58,7 @@ test("a token is used by who comes first", async () => {
 
 test("a name that a living member has is refused, and the token can still be used", async () => {
   const other = "b".repeat(32);
-  const open = await door({ ownerOfName: (name) => name === "two" ? other : undefined });
+  const open = await context({ ownerOfName: (name) => name === "two" ? other : undefined });
   const asked = (name: string) =>
     admit({ secret: open.secret, request: createNodeRequest(createKeyPair(), name) }, "a", open);
   await expect(asked("two")).rejects.toThrow(
@@ -70,14 +70,14 @@ test("a name that a living member has is refused, and the token can still be use
 });
 
 test("who guesses a token does not learn which names there are", async () => {
-  const open = await door({ ownerOfName: () => "b".repeat(32) });
+  const open = await context({ ownerOfName: () => "b".repeat(32) });
   const request = createNodeRequest(createKeyPair(), "two");
   await expect(admit({ secret: new Uint8Array(16), request }, "a", open)).rejects.toThrow("does not know it");
 });
 
 test("a wrong token is counted, and nothing else of the request is looked at", async () => {
   const counted: string[] = [];
-  const open = await door({ wrongTokens: { add: (address) => void counted.push(address) } });
+  const open = await context({ invalidTokens: { add: (address) => void counted.push(address) } });
   const request = createNodeRequest(createKeyPair(), "two");
   const noRequest = new Uint8Array(request.length);
   await expect(admit({ secret: new Uint8Array(16), request: noRequest }, "a", open)).rejects.toThrow(
@@ -89,13 +89,13 @@ test("a wrong token is counted, and nothing else of the request is looked at", a
 
 test("a node that was removed does not come back under its key", async () => {
   const key = createKeyPair();
-  const open = await door({ isRevoked: (node) => node === nodeIdOf(key.publicKey) });
+  const open = await context({ isRevoked: (node) => node === nodeIdOf(key.publicKey) });
   const request = createNodeRequest(key, "two");
   await expect(admit({ secret: open.secret, request }, "a", open)).rejects.toThrow("was removed from this cluster");
 });
 
 test("what is no request takes no use of a token", async () => {
-  const open = await door();
+  const open = await context();
   const request = createNodeRequest(createKeyPair(), "two");
   request[40]! ^= 1;
   await expect(admit({ secret: open.secret, request }, "a", open)).rejects.toThrow("reading a node's request");

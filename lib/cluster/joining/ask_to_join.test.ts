@@ -12,7 +12,7 @@ import {
   readNodeRequest,
 } from "../../net/identity/mod.ts";
 import { createServer } from "../../rpc/mod.ts";
-import { askToJoin, type Doors } from "./ask_to_join.ts";
+import { askToJoin, type JoinDialer } from "./ask_to_join.ts";
 import { JOIN_SCHEMA, type JoinRequest } from "../peer_api/peer_schema.ts";
 
 /** The cluster's time. */
@@ -26,14 +26,14 @@ function tokenOf({ fingerprint }: Authority, addresses = ADDRESSES): JoinToken {
 }
 
 /** Nodes at some addresses that let everybody into the cluster of `authority`. */
-function doors(
+function dialer(
   authority: Authority,
   answering: string[],
   onLan: string[] = [],
   assertFree: (name: string) => void = () => {},
 ) {
   const dialed: string[] = [];
-  const own: Doors = {
+  const own: JoinDialer = {
     dial(address) {
       dialed.push(address);
       if (!answering.includes(address)) {
@@ -59,7 +59,7 @@ function doors(
 
 test("the first address that answers lets the machine in", async () => {
   const authority = await createAuthority(Date.now());
-  const { own, dialed } = doors(authority, [ADDRESSES[1]!]);
+  const { own, dialed } = dialer(authority, [ADDRESSES[1]!]);
   const joined = await askToJoin({ token: tokenOf(authority), address: undefined, name: "two", signal }, own);
   expect(dialed).toEqual(ADDRESSES);
   expect(joined.contacts).toEqual(["192.0.2.1:9044"]);
@@ -68,7 +68,7 @@ test("the first address that answers lets the machine in", async () => {
 
 test("a machine whose clock nobody would believe does not join, and is told by how much it is wrong", async () => {
   const authority = await createAuthority(Date.now());
-  const { own } = doors(authority, ADDRESSES);
+  const { own } = dialer(authority, ADDRESSES);
   const joinAt = async (offMs: number) => {
     clock.nowMs = START_MS + offMs;
     return await askToJoin({ token: tokenOf(authority), address: undefined, name: "two", signal }, own)
@@ -83,14 +83,14 @@ test("a machine whose clock nobody would believe does not join, and is told by h
 
 test("where no address answers the LAN is asked, each machine once", async () => {
   const authority = await createAuthority(Date.now());
-  const { own, dialed } = doors(authority, ["10.0.0.5:9043"], [ADDRESSES[0]!, "10.0.0.5:9043"]);
+  const { own, dialed } = dialer(authority, ["10.0.0.5:9043"], [ADDRESSES[0]!, "10.0.0.5:9043"]);
   await askToJoin({ token: tokenOf(authority), address: undefined, name: "two", signal }, own);
   expect(dialed).toEqual([...ADDRESSES, "10.0.0.5:9043"]);
 });
 
 test("an address that was given is the only one that is asked", async () => {
   const authority = await createAuthority(Date.now());
-  const { own, dialed } = doors(authority, [], ["10.0.0.5:9043"]);
+  const { own, dialed } = dialer(authority, [], ["10.0.0.5:9043"]);
   const joining = askToJoin({ token: tokenOf(authority), address: "192.0.2.9:1", name: "two", signal }, own);
   const error = await joining.catch((thrown) => thrown);
   expect(error.message).toContain("connecting to 192.0.2.9:1: nobody answers. Does cell up run there");
@@ -100,7 +100,7 @@ test("an address that was given is the only one that is asked", async () => {
 
 test("who reaches nobody is told what became of each address", async () => {
   const authority = await createAuthority(Date.now());
-  const { own } = doors(authority, []);
+  const { own } = dialer(authority, []);
   const error = await askToJoin({ token: tokenOf(authority), address: undefined, name: "two", signal }, own).catch((
     thrown,
   ) => thrown);
@@ -111,7 +111,7 @@ test("who reaches nobody is told what became of each address", async () => {
 
 test("a node of another cluster is not believed, and nobody else is asked", async () => {
   const [mine, other] = [await createAuthority(Date.now()), await createAuthority(Date.now())];
-  const { own, dialed } = doors(other, ADDRESSES);
+  const { own, dialed } = dialer(other, ADDRESSES);
   const joining = askToJoin({ token: tokenOf(mine), address: undefined, name: "two", signal }, own);
   await expect(joining).rejects.toThrow("another cluster's than the token's");
   expect(dialed).toHaveLength(1);
@@ -119,9 +119,9 @@ test("a node of another cluster is not believed, and nobody else is asked", asyn
 
 test("a machine whose agent ends asks nobody any more, and says why", async () => {
   const authority = await createAuthority(Date.now());
-  const { own, dialed } = doors(authority, []);
+  const { own, dialed } = dialer(authority, []);
   const ending = new AbortController();
-  const dial: Doors["dial"] = (address, fingerprint, given) => {
+  const dial: JoinDialer["dial"] = (address, fingerprint, given) => {
     ending.abort(new CellError("CANCELLED", "the agent is going down"));
     return own.dial(address, fingerprint, given);
   };
@@ -132,8 +132,8 @@ test("a machine whose agent ends asks nobody any more, and says why", async () =
 
 test("where somebody answered and was not taken for the cluster, that is what is said first, and nothing of ports", async () => {
   const authority = await createAuthority(Date.now());
-  const { own } = doors(authority, []);
-  const dial: Doors["dial"] = (address, fingerprint, given) =>
+  const { own } = dialer(authority, []);
+  const dial: JoinDialer["dial"] = (address, fingerprint, given) =>
     address === ADDRESSES[1]
       ? Promise.reject(new CellError("UNAUTHENTICATED", `connecting to ${address}: the clock is wrong. Set it.`))
       : own.dial(address, fingerprint, given);
@@ -151,7 +151,7 @@ test("a name that nobody chose makes room for the next one that is free", async 
   const taken = new Set(["pi", "pi-2", "pi-3"]);
   const join = async (isChosen: boolean, free?: string) => {
     const asked: string[] = [];
-    const { own } = doors(authority, ADDRESSES, [], (name) => {
+    const { own } = dialer(authority, ADDRESSES, [], (name) => {
       asked.push(name);
       if (taken.has(name)) throw new CellError("ALREADY_EXISTS", `${name} is taken`, { data: { free } });
     });

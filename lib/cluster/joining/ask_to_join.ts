@@ -21,7 +21,7 @@ const ANSWER_MS_MAX = 10 * SECOND;
 const NAMES_MAX = 32;
 
 /** How a machine that is nobody yet finds those that may let it in. */
-export interface Doors {
+export interface JoinDialer {
   /** Connects to a node that must be of the cluster with this fingerprint, and `node` if one is named. */
   dial(address: string, fingerprint: Uint8Array, signal: AbortSignal, node?: string): Promise<Link>;
   /** HOST:PORT of nodes on the LAN that know the token; empty after a while. */
@@ -59,9 +59,9 @@ export interface JoinAttempt {
  * not take the other for what it says it is, FAILED_PRECONDITION when this machine's clock is not the cluster's, what the one
  * that answered says against it, and the reason of `signal`.
  */
-export async function askToJoin(attempt: JoinAttempt, doors: Doors): Promise<Joined> {
+export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promise<Joined> {
   const { token, address, signal } = attempt;
-  const sought = address === undefined ? doors.seek(token) : Promise.resolve([]);
+  const sought = address === undefined ? dialer.seek(token) : Promise.resolve([]);
   const failures: CellError[] = [];
   const tried = new Set<string>();
   for (const candidates of [Promise.resolve(address === undefined ? token.addresses : [address]), sought]) {
@@ -69,7 +69,7 @@ export async function askToJoin(attempt: JoinAttempt, doors: Doors): Promise<Joi
       if (tried.has(candidate)) continue;
       tried.add(candidate);
       signal.throwIfAborted();
-      const link = await dialOrTell(() => doors.dial(candidate, token.fingerprint, signal, token.node), failures);
+      const link = await dialOrTell(() => dialer.dial(candidate, token.fingerprint, signal, token.node), failures);
       // The node that is asked takes a use of the token, so its answer is waited for even after `signal`.
       if (link !== undefined) return await ask(link, attempt);
     }

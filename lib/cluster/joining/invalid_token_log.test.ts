@@ -1,14 +1,14 @@
 import { expect, test } from "bun:test";
 import { MINUTE } from "../../base/mod.ts";
 import { eachOnSteadyClock } from "../../base/testing/mod.ts";
-import { LINES_MAX, NETWORKS_MAX, WrongTokens } from "./invalid_token_log.ts";
+import { InvalidTokenLog, LINES_MAX, NETWORKS_MAX } from "./invalid_token_log.ts";
 
 const clock = eachOnSteadyClock();
 
 /** Wrong tokens with the lines that they make. */
 function counted() {
   const lines: string[] = [];
-  const wrong = new WrongTokens((line) => void lines.push(line));
+  const wrong = new InvalidTokenLog((line) => void lines.push(line));
   return { lines, wrong };
 }
 

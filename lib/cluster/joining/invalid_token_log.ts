@@ -19,7 +19,7 @@ interface Tally {
  * be found. Nobody is kept out for them. A token has 128 bits, which no number of attempts finds, and behind one address there
  * may be machines with wrong tokens and with right ones.
  */
-export class WrongTokens {
+export class InvalidTokenLog {
   readonly #tallies = new Map<string, Tally>();
   #minuteBeganMs = -Infinity;
   #lines = 0;

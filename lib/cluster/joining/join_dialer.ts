@@ -2,7 +2,7 @@ import { CellError, SECOND } from "../../base/mod.ts";
 import { seekCluster } from "../gossip/mod.ts";
 import { type NetworkSettings, NUCLEUS, parseHostPort } from "../../host/home/mod.ts";
 import { dialTls } from "../../net/tls/mod.ts";
-import type { Doors } from "./ask_to_join.ts";
+import type { JoinDialer } from "./ask_to_join.ts";
 
 /** A host that does not answer keeps nobody longer. */
 const DIAL_MS_MAX = 3 * SECOND;
@@ -10,7 +10,7 @@ const DIAL_MS_MAX = 3 * SECOND;
 const SEEK_MS_MAX = 3 * SECOND;
 
 /** How a machine with these settings reaches nodes that may let it in. */
-export function doorsOf({ isMulticast, multicastPort }: NetworkSettings): Doors {
+export function joinDialerOf({ isMulticast, multicastPort }: NetworkSettings): JoinDialer {
   return {
     async dial(address, authorityFingerprint, signal, node) {
       const at = parseHostPort(address);

@@ -16,9 +16,9 @@
  *
  * **Invariant.** A use of a token is taken before a certificate is made.
  */
-export { askToJoin, type Doors, type JoinAttempt, type Joined } from "./ask_to_join.ts";
-export { doorsOf } from "./join_dialer.ts";
-export { Gatekeeper } from "./admission.ts";
+export { askToJoin, type JoinAttempt, type JoinDialer, type Joined } from "./ask_to_join.ts";
+export { joinDialerOf } from "./join_dialer.ts";
+export { Admission } from "./admission.ts";
 export { isNumbered } from "./numbered_name.ts";
 export { Tokens } from "./tokens.ts";
-export { WrongTokens } from "./invalid_token_log.ts";
+export { InvalidTokenLog } from "./invalid_token_log.ts";

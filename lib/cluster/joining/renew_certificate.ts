@@ -12,7 +12,7 @@ export interface Renewing {
  * A new certificate for a member: for its own key and name alone, for managers are known by their names. Throws
  * PERMISSION_DENIED for another key or name, UNAVAILABLE while the member's name is not known.
  */
-export async function renewFor(authority: Authority, request: Uint8Array, caller: Renewing): Promise<string> {
+export async function renewCertificate(authority: Authority, request: Uint8Array, caller: Renewing): Promise<string> {
   const { publicKey, name } = readNodeRequest(request);
   if (nodeIdOf(publicKey) !== caller.id) {
     throw new CellError("PERMISSION_DENIED", "renewing a certificate: a node gets one for its own key only");

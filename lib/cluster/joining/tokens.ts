@@ -49,15 +49,15 @@ export class Tokens {
   }
 
   /** Throws what `create` would. */
-  assertRoom(request: TokenRequest): void {
-    this.#assertRoom();
+  assertCanCreate(request: TokenRequest): void {
+    this.#assertCanCreate();
     // One that nobody gets: whether it can be made is known by making it.
     this.#make(request, { fingerprint: new Uint8Array(FINGERPRINT_BYTES), addresses: [] });
   }
 
   /** Makes a token. Throws INVALID_ARGUMENT beyond its bounds, RESOURCE_EXHAUSTED when there are too many. */
   create(request: TokenRequest, target: TokenTarget): IssuedToken {
-    this.#assertRoom();
+    this.#assertCanCreate();
     const { text, record } = this.#make(request, target);
     const seekKey = base64(this.seekKeyOf(parseToken(text).secret));
     this.file.update({
@@ -71,7 +71,7 @@ export class Tokens {
     return createToken({ ...target, lifetimeMs: ttlMs, uses }, Date.now());
   }
 
-  #assertRoom(): void {
+  #assertCanCreate(): void {
     if (this.#usable().length >= TOKENS_MAX) {
       throw new CellError(
         "RESOURCE_EXHAUSTED",

@@ -156,7 +156,7 @@ test("a node says where it is, and which services its cluster has by their names
     tlsPort: 2,
     isRestricted: false,
   };
-  for (const instance of ["pay@1", "pay@2"]) two.cluster.network!.presences.add({ ...offer, instance });
+  for (const instance of ["pay@1", "pay@2"]) two.cluster.network!.advertisements.add({ ...offer, instance });
   await until(() => one.cluster.overview.services().length > 0, "the service to be known elsewhere");
   expect([one.cluster.overview.services(), two.cluster.overview.services()]).toEqual([["pay"], ["pay"]]);
 });

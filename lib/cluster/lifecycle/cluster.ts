@@ -15,14 +15,22 @@ import {
   shortId,
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
-import { Changes } from "../service_discovery/mod.ts";
-import { ClusterFile, KnownMembers, OwnIdentity } from "../persistence/mod.ts";
-import { Comeback } from "./retry_timer.ts";
-import { askToJoin, type Doors, doorsOf, isNumbered, type JoinAttempt, type Joined, Tokens } from "../joining/mod.ts";
+import { ChangeNotifier } from "../service_discovery/mod.ts";
+import { ClusterFile, IdentityStore, KnownMembers } from "../persistence/mod.ts";
+import { RetryTimer } from "./retry_timer.ts";
+import {
+  askToJoin,
+  isNumbered,
+  type JoinAttempt,
+  type JoinDialer,
+  joinDialerOf,
+  type Joined,
+  Tokens,
+} from "../joining/mod.ts";
 import type { LocalNode } from "../peer_api/mod.ts";
 import { Network, networkCondition } from "../network/mod.ts";
-import { Overview } from "./cluster_overview.ts";
-import { Turns } from "./serial_queue.ts";
+import { ClusterOverview } from "./cluster_overview.ts";
+import { SerialQueue } from "./serial_queue.ts";
 
 /** What makes a node a member of a cluster. */
 export interface ClusterOptions {
@@ -43,15 +51,15 @@ export interface ClusterOptions {
  */
 export class Cluster {
   readonly tokens: Tokens;
-  readonly overview: Overview;
-  /** Rung whenever something changes that callers follow: members, instances, the network. */
-  readonly #changes = new Changes();
+  readonly overview: ClusterOverview;
+  /** Notified whenever something changes that callers follow: members, instances, the network. */
+  readonly #changes = new ChangeNotifier();
   readonly #file: ClusterFile;
-  readonly #doors: Doors;
-  readonly #identity: OwnIdentity;
-  readonly #turns = new Turns();
+  readonly #joinDialer: JoinDialer;
+  readonly #identity: IdentityStore;
+  readonly #queue = new SerialQueue();
   /** Turns the network on that should be on and could not be. */
-  readonly #comeback = new Comeback(() => void this.begin());
+  readonly #retryTimer = new RetryTimer(() => void this.begin());
   #network: Network | undefined;
   /** Whether it was looked at what there was before. */
   #hasBegun = false;
@@ -60,10 +68,10 @@ export class Cluster {
   constructor(private readonly options: ClusterOptions) {
     const { keys, log, settings, version, node } = options;
     this.#file = new ClusterFile(join(keys, "cluster.json"), log);
-    this.#identity = new OwnIdentity(keys, settings.id, log);
-    this.#doors = doorsOf(settings.network);
+    this.#identity = new IdentityStore(keys, settings.id, log);
+    this.#joinDialer = joinDialerOf(settings.network);
     this.tokens = new Tokens(this.#file, seekKeyOf);
-    this.overview = new Overview({
+    this.overview = new ClusterOverview({
       settings,
       version,
       node,
@@ -98,7 +106,7 @@ export class Cluster {
     });
   }
 
-  /** Rung whenever members, instances or the network change. */
+  /** Notified whenever members, instances or the network change. */
   get changed(): Notifier {
     return this.#changes.any;
   }
@@ -132,16 +140,16 @@ export class Cluster {
    */
   async begin(): Promise<void> {
     try {
-      await this.#turns.take(() => this.#resume());
+      await this.#queue.take(() => this.#resume());
       this.#failure = undefined;
-      this.#comeback.stop();
+      this.#retryTimer.stop();
     } catch (error) {
-      if (this.#turns.closing.aborted) return;
+      if (this.#queue.closing.aborted) return;
       const { message } = toCellError(error);
       if (message !== this.#failure) this.options.log(`error: turning the network on: ${message}`);
       this.#failure = message;
       this.#tellOrLog(false);
-      this.#comeback.later();
+      this.#retryTimer.later();
     } finally {
       this.#hasBegun = true;
     }
@@ -149,20 +157,20 @@ export class Cluster {
 
   /** Ends with the agent: the others are told, and it is on again after the next start. */
   end(): Promise<void> {
-    this.#comeback.stop();
-    return this.#turns.end(closing("the agent is going down"), () => this.#turnOff("goodbye"));
+    this.#retryTimer.stop();
+    return this.#queue.end(closing("the agent is going down"), () => this.#turnOff("goodbye"));
   }
 
   /** Ends because another program takes this one's place at once: nobody is told. `resume` takes that back. */
   pause(): Promise<void> {
-    this.#comeback.stop();
+    this.#retryTimer.stop();
     const why = "the agent is being replaced by its new binary; try again in a moment";
-    return this.#turns.close(closing(why), () => this.#turnOff("silently"));
+    return this.#queue.close(closing(why), () => this.#turnOff("silently"));
   }
 
   /** No other program took this one's place after `pause`. An agent that is ending does not begin again. */
   async resume(): Promise<void> {
-    if (this.#turns.reopen()) await this.begin();
+    if (this.#queue.reopen()) await this.begin();
   }
 
   /** Resolves to the network when it is on; undefined when `signal` aborts before. */
@@ -178,9 +186,9 @@ export class Cluster {
 
   /** Makes a token here. Throws FAILED_PRECONDITION on a member that is no authority. */
   createToken(request: TokenRequest): Promise<IssuedToken> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       // A request that is refused opens no port.
-      this.tokens.assertRoom(request);
+      this.tokens.assertCanCreate(request);
       await this.#foundIfOut();
       const { authority, node } = await this.#identity.standing();
       if (authority === undefined) {
@@ -189,7 +197,7 @@ export class Cluster {
         throw new CellError("FAILED_PRECONDITION", `${what}; ${why}`);
       }
       const network = await this.#turnOn();
-      await network.untilSomewhere();
+      await network.untilHasAddress();
       const maker = network.authorities.signedRoots.list.isEmpty ? undefined : node.nodeId;
       return this.tokens.create(request, { fingerprint: authority.fingerprint, node: maker, addresses: network.hints });
     });
@@ -197,19 +205,19 @@ export class Cluster {
 
   /** See `ClusterApi.join`. */
   join(text: string | undefined, address: string | undefined): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       if (text === undefined) await this.#comeBack();
       else await this.#joinWith(text, address);
     });
   }
 
   leave(): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       // First what lasts: a node that has said goodbye and comes back by itself has not left.
       const { network, departure } = this.#file.memory;
       this.#file.update({ network: false, departure: network ? "left" : departure });
       this.#failure = undefined;
-      this.#comeback.stop();
+      this.#retryTimer.stop();
       await this.#turnOff("goodbye");
       this.options.tell(false);
     });
@@ -271,7 +279,7 @@ export class Cluster {
       address,
       name: kept?.name ?? this.options.settings.id,
       isChosen: this.#isChosen,
-      signal: this.#turns.closing,
+      signal: this.#queue.closing,
     };
     await this.#become(await this.#letIn(attempt, kept?.key));
     try {
@@ -279,7 +287,7 @@ export class Cluster {
     } catch (error) {
       const { code, message } = toCellError(error);
       this.#failure = message;
-      this.#comeback.later();
+      this.#retryTimer.later();
       const advice = "This node is a member now, and cell join (without a token) tries it again.";
       throw new CellError(code, `turning the network on after joining: ${message}. ${advice}`, { cause: error });
     }
@@ -309,13 +317,13 @@ export class Cluster {
   }
 
   async #letIn(attempt: JoinAttempt, key: KeyPair | undefined): Promise<Joined> {
-    if (key === undefined) return await askToJoin(attempt, this.#doors);
+    if (key === undefined) return await askToJoin(attempt, this.#joinDialer);
     try {
-      return await askToJoin({ ...attempt, key }, this.#doors);
+      return await askToJoin({ ...attempt, key }, this.#joinDialer);
     } catch (error) {
       // It may have been removed without having heard of it: then its key is worth nothing any more.
       if (toCellError(error).code !== "PERMISSION_DENIED") throw error;
-      return await askToJoin(attempt, this.#doors);
+      return await askToJoin(attempt, this.#joinDialer);
     }
   }
 
@@ -340,7 +348,7 @@ export class Cluster {
   async #assertFree(fingerprint: Uint8Array): Promise<void> {
     const { node } = await this.#identity.get();
     const isSame = Buffer.compare(fingerprintOf(node.trust.caCertificate.publicKey), fingerprint) === 0;
-    const others = this.#network?.neighbours.members().filter(({ state }) => state !== "left") ?? [];
+    const others = this.#network?.remoteNodes.members().filter(({ state }) => state !== "left") ?? [];
     if (this.#network === undefined || (!isSame && others.length === 0)) return;
     throw new CellError(
       "FAILED_PRECONDITION",
@@ -386,8 +394,8 @@ export class Cluster {
     }
     this.#network = network;
     this.#failure = undefined;
-    this.#comeback.stop();
-    this.#changes.ring();
+    this.#retryTimer.stop();
+    this.#changes.notify();
     const { warning } = this.condition;
     if (warning !== null) log(`warn: ${warning}`);
     return network;
@@ -396,8 +404,8 @@ export class Cluster {
   /** The others want nothing of this node any more; what runs here goes on. */
   async #onRemoved(network: Network): Promise<void> {
     try {
-      await this.#turns.take(async () => {
-        // It may have joined another cluster before its turn came.
+      await this.#queue.take(async () => {
+        // It may have joined another cluster while this waited in the queue.
         if (this.#network !== network) return;
         await this.#turnOff("silently");
         this.#tellOrLog(false);
@@ -405,13 +413,13 @@ export class Cluster {
         this.options.log(`warn: ${this.condition.problem}`);
       });
     } catch (error) {
-      if (!this.#turns.closing.aborted) this.options.log(`error: ${toCellError(error).message}`);
+      if (!this.#queue.closing.aborted) this.options.log(`error: ${toCellError(error).message}`);
     }
   }
 
   /** The certificates that the network began with are over, and this node can make others. */
   async #onOutlived(network: Network): Promise<void> {
-    await this.#turns.take(async () => {
+    await this.#queue.take(async () => {
       if (this.#network === network) await this.#turnOff("silently");
     }).catch(() => {});
     await this.begin();
@@ -421,7 +429,7 @@ export class Cluster {
     const network = this.#network;
     this.#network = undefined;
     await network?.stop(how);
-    this.#changes.ring();
+    this.#changes.notify();
   }
 
   #tellOrLog(isOnline: boolean): void {

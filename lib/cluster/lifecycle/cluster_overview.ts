@@ -3,23 +3,23 @@ import { CellError, compareText } from "../../base/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import type { StoredIdentity } from "../../net/identity/mod.ts";
 import {
-  type Changes,
+  type ChangeNotifier,
   compareInstances,
+  InstanceWatchers,
   type LocalFacts,
+  LocalInstanceCache,
   localInstances,
-  LocalLook,
-  Watchers,
 } from "../service_discovery/mod.ts";
 import type { LocalNode } from "../peer_api/mod.ts";
 import type { Network } from "../network/mod.ts";
 import { ownAddresses } from "../connections/mod.ts";
 
 /** What is shown of this node and the others. */
-export interface OverviewOptions {
+export interface ClusterOverviewOptions {
   readonly settings: NodeSettings;
   readonly version: string;
   readonly node: LocalNode;
-  readonly changes: Changes;
+  readonly changes: ChangeNotifier;
   /** `authority` is this node's key as an authority. */
   who(): Promise<StoredIdentity>;
   /** While it is on. */
@@ -28,16 +28,16 @@ export interface OverviewOptions {
 }
 
 /** This node among others, as callers see it: also while it is alone. */
-export class Overview {
-  readonly #look: LocalLook;
-  readonly #watchers: Watchers;
+export class ClusterOverview {
+  readonly #localCache: LocalInstanceCache;
+  readonly #watchers: InstanceWatchers;
 
-  constructor(private readonly options: OverviewOptions) {
+  constructor(private readonly options: ClusterOverviewOptions) {
     const { node, changes } = options;
-    this.#look = new LocalLook(node, changes.any);
-    this.#watchers = new Watchers(
+    this.#localCache = new LocalInstanceCache(node, changes.any);
+    this.#watchers = new InstanceWatchers(
       changes,
-      async (service) => this.withEstimates(await this.#instances(this.#look.recent(), service)),
+      async (service) => this.withEstimates(await this.#instances(this.#localCache.recent(), service)),
     );
   }
 
@@ -64,17 +64,17 @@ export class Overview {
   }
 
   async members(): Promise<Member[]> {
-    const own = await this.#self(this.#look.now());
+    const own = await this.#self(this.#localCache.now());
     const network = this.options.network();
     const all = network === undefined
       ? [own]
-      : [own, ...network.neighbours.members()].map((one) => network.authorities.marked(one));
+      : [own, ...network.remoteNodes.members()].map((one) => network.authorities.marked(one));
     return all.sort((a, b) => compareText(a.name, b.name) || compareText(a.id, b.id));
   }
 
   /** All that can be called, here and elsewhere; of one service when it is named. */
   instances(service: string | undefined): Promise<CatalogInstance[]> {
-    return this.#instances(this.#look.now(), service);
+    return this.#instances(this.#localCache.now(), service);
   }
 
   /** The instances with `rttMs` and `isTlsFaster`, for callers. */
@@ -86,11 +86,11 @@ export class Overview {
 
   /** Names of all services that run, here and elsewhere, sorted. */
   services(): string[] {
-    const here = this.#look.now().running.map(({ service }) => service);
-    return [...new Set([...here, ...this.options.network()?.neighbours.services() ?? []])].sort();
+    const here = this.#localCache.now().running.map(({ service }) => service);
+    return [...new Set([...here, ...this.options.network()?.remoteNodes.services() ?? []])].sort();
   }
 
-  /** See `Watchers.watch`. */
+  /** See `InstanceWatchers.watch`. */
   watch(service: string | undefined, signal: AbortSignal): AsyncGenerator<CatalogInstance[], void, void> {
     return this.#watchers.watch(service, signal);
   }
@@ -109,7 +109,7 @@ export class Overview {
     const self = await this.#self(facts);
     const network = this.options.network();
     const own = localInstances(self, facts, network, service);
-    return [...own, ...network?.neighbours.instances(service) ?? []].sort(compareInstances);
+    return [...own, ...network?.remoteNodes.instances(service) ?? []].sort(compareInstances);
   }
 
   async #self({ running }: LocalFacts): Promise<Member> {

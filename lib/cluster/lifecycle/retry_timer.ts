@@ -1,8 +1,8 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { ClockWatch } from "../network/mod.ts";
+import { ClockJumpDetector } from "../network/mod.ts";
 
-/** Between two looks at the clock. */
-const LOOK_MS = 2 * SECOND;
+/** Between two checks of the clock. */
+const CHECK_MS = 2 * SECOND;
 /** Between two attempts, at first and at most. */
 const RETRY_MS_MIN = 10 * SECOND;
 const RETRY_MS_MAX = 5 * MINUTE;
@@ -11,9 +11,9 @@ const RETRY_MS_MAX = 5 * MINUTE;
  * Tries again what has failed, ever less often. When the time of day jumps, it tries at once: a board without a battery clock
  * starts with a wrong one, by which every certificate is too young or too old.
  */
-export class Comeback {
+export class RetryTimer {
   #timer: ReturnType<typeof setInterval> | undefined;
-  #clock = new ClockWatch();
+  #clock = new ClockJumpDetector();
   #waitedMs = 0;
   #delayMs = RETRY_MS_MIN;
 
@@ -22,8 +22,8 @@ export class Comeback {
   /** It has failed, perhaps not for the first time. */
   later(): void {
     if (this.#timer !== undefined) return;
-    this.#clock = new ClockWatch();
-    this.#timer = setInterval(() => this.#look(), LOOK_MS);
+    this.#clock = new ClockJumpDetector();
+    this.#timer = setInterval(() => this.#check(), CHECK_MS);
     this.#timer.unref();
   }
 
@@ -35,9 +35,9 @@ export class Comeback {
     this.#delayMs = RETRY_MS_MIN;
   }
 
-  #look(): void {
-    this.#waitedMs += LOOK_MS;
-    if (this.#clock.look() === 0 && this.#waitedMs < this.#delayMs) return;
+  #check(): void {
+    this.#waitedMs += CHECK_MS;
+    if (this.#clock.check() === 0 && this.#waitedMs < this.#delayMs) return;
     this.#waitedMs = 0;
     this.#delayMs = Math.min(2 * this.#delayMs, RETRY_MS_MAX);
     this.attempt();

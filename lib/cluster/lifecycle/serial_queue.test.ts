@@ -1,17 +1,17 @@
 import { expect, test } from "bun:test";
-import { Turns } from "./serial_queue.ts";
+import { SerialQueue } from "./serial_queue.ts";
 
 test("changes come one after the other, whatever became of those before", async () => {
-  const turns = new Turns();
+  const queue = new SerialQueue();
   const order: string[] = [];
   const first = Promise.withResolvers<void>();
   const all = Promise.allSettled([
-    turns.take(async () => {
+    queue.take(async () => {
       await first.promise;
       order.push("first");
       throw new Error("failed");
     }),
-    turns.take(() => Promise.resolve(order.push("second"))),
+    queue.take(() => Promise.resolve(order.push("second"))),
   ]);
   await Promise.resolve();
   expect(order).toEqual([]);
@@ -21,20 +21,20 @@ test("changes come one after the other, whatever became of those before", async 
 });
 
 test("once closed, what waits does not begin, and the last change comes after what is under way", async () => {
-  const turns = new Turns();
+  const queue = new SerialQueue();
   const order: string[] = [];
-  const signal = turns.closing;
+  const signal = queue.closing;
   const begun = Promise.withResolvers<void>();
   const ended = Promise.withResolvers<void>();
-  const running = turns.take(async () => {
+  const running = queue.take(async () => {
     begun.resolve();
     await ended.promise;
     order.push("running");
   });
-  const waiting = turns.take(() => Promise.resolve(order.push("waiting")));
+  const waiting = queue.take(() => Promise.resolve(order.push("waiting")));
   waiting.catch(() => {});
   await begun.promise;
-  const closed = turns.close(new Error("going down"), () => Promise.resolve(void order.push("last")));
+  const closed = queue.close(new Error("going down"), () => Promise.resolve(void order.push("last")));
   expect(signal.aborted).toBe(true);
   ended.resolve();
   await Promise.all([running, closed]);
@@ -43,11 +43,11 @@ test("once closed, what waits does not begin, and the last change comes after wh
 });
 
 test("what was closed can be opened again, what has ended cannot", async () => {
-  const turns = new Turns();
-  await turns.close(new Error("a moment"), () => Promise.resolve());
-  expect(turns.reopen()).toBe(true);
-  expect(await turns.take(() => Promise.resolve(7))).toBe(7);
-  await turns.end(new Error("for good"), () => Promise.resolve());
-  expect(turns.reopen()).toBe(false);
-  await expect(turns.take(() => Promise.resolve())).rejects.toThrow("for good");
+  const queue = new SerialQueue();
+  await queue.close(new Error("a moment"), () => Promise.resolve());
+  expect(queue.reopen()).toBe(true);
+  expect(await queue.take(() => Promise.resolve(7))).toBe(7);
+  await queue.end(new Error("for good"), () => Promise.resolve());
+  expect(queue.reopen()).toBe(false);
+  await expect(queue.take(() => Promise.resolve())).rejects.toThrow("for good");
 });

@@ -1,5 +1,5 @@
 /** Changes that come one after the other, until they are closed: then what is under way ends, and nothing else begins. */
-export class Turns {
+export class SerialQueue {
   #last: Promise<unknown> = Promise.resolve();
   #closing = new AbortController();
   #isOver = false;
@@ -36,8 +36,8 @@ export class Turns {
   }
 
   #after<T>(change: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(change);
-    this.#last = turn.catch(() => {});
-    return turn;
+    const result = this.#last.then(change);
+    this.#last = result.catch(() => {});
+    return result;
   }
 }

@@ -7,11 +7,11 @@ export const JUMP_MS_MIN = 1 * MINUTE;
  * Notices that the time of day has jumped: the machine slept, or somebody set its clock. Timers know nothing of that: what
  * they would have renewed may have expired, or not be valid yet.
  */
-export class ClockWatch {
+export class ClockJumpDetector {
   #offsetMs = offset();
 
-  /** By how much the time of day has jumped since the last look: 0 when it has not. */
-  look(): number {
+  /** By how much the time of day has jumped since the last check: 0 when it has not. */
+  check(): number {
     const offsetMs = offset();
     const jumpMs = offsetMs - this.#offsetMs;
     this.#offsetMs = offsetMs;

@@ -1,10 +1,10 @@
 import type { GossipNode } from "../gossip/mod.ts";
-import { isBehindRouter, Tethers } from "../connections/mod.ts";
-import { CoordinateKeeper } from "../coordinates/mod.ts";
-import { Gatekeeper, WrongTokens } from "../joining/mod.ts";
+import { isBehindRouter, ReverseTunnels } from "../connections/mod.ts";
+import { CoordinateManager } from "../coordinates/mod.ts";
+import { Admission, InvalidTokenLog } from "../joining/mod.ts";
 import { AuthorityManager } from "../authorities/mod.ts";
 import { PeerService } from "./peer_service.ts";
-import { SpeciesSchemas } from "../service_discovery/mod.ts";
+import { SchemaCache } from "../service_discovery/mod.ts";
 import { startGossip } from "./start_gossip.ts";
 import { agentPeer } from "../peer_api/mod.ts";
 import { onMember, shutOut } from "./member_events.ts";
@@ -20,15 +20,15 @@ export function makeAuthorityManager(context: NetworkContext): AuthorityManager 
     rootStore,
     tokens,
     revocations: context.revocations,
-    neighbours: context.neighbours,
+    remoteNodes: context.remoteNodes,
     known: context.known,
     stored: () => context.stored,
     gossip: () => context.gossip,
     onOusted: (node) => shutOut(context, node, "has its certificate from a holder that was demoted"),
     onChange: () => {
       context.renewed.notify();
-      changes.ring();
-      void context.renewal?.check();
+      changes.notify();
+      void context.renewer?.check();
     },
     onRevocations: () => file.note({ revocations: Buffer.from(context.revocations.encode()).toString("base64") }),
     log,
@@ -36,30 +36,30 @@ export function makeAuthorityManager(context: NetworkContext): AuthorityManager 
 }
 
 /** What decides on joins, renewals and managers. */
-export function makeGatekeeper(context: NetworkContext, authorities: AuthorityManager): Gatekeeper {
+export function makeAdmission(context: NetworkContext, authorities: AuthorityManager): Admission {
   const { tokens, settings, log } = context.options;
-  return new Gatekeeper({
+  return new Admission({
     authority: () => authorities.own,
     hasSeveralRoots: () => !authorities.signedRoots.list.isEmpty,
     tokens,
-    wrongTokens: new WrongTokens(log),
+    invalidTokens: new InvalidTokenLog(log),
     isRevoked: (node) => context.revocations.has(node),
-    nameOf: (node) => context.neighbours.nameOf(node),
-    ownerOfName: (name) => context.neighbours.ownerOfName(name),
-    gossipKeys: () => context.begun().keys(),
-    contacts: () => context.begun().contacts(CONTACTS_MAX),
+    nameOf: (node) => context.remoteNodes.nameOf(node),
+    ownerOfName: (name) => context.remoteNodes.ownerOfName(name),
+    gossipKeys: () => context.startedGossip().keys(),
+    contacts: () => context.startedGossip().contacts(CONTACTS_MAX),
     managers: settings.network.managers,
     log,
   });
 }
 
 /** The cache of the schemas of species. */
-export function makeSchemas(context: NetworkContext): SpeciesSchemas {
-  return new SpeciesSchemas({
+export function makeSchemas(context: NetworkContext): SchemaCache {
+  return new SchemaCache({
     deployed: (species) => context.options.node.schemaOf(species),
-    servedHere: (species) => context.presences.all().find((one) => one.species === species)?.service,
-    sourcesOf: (species) => context.neighbours.sourcesOf(species),
-    ask: (node, species) => context.neighbours.agentOf(node).speciesSchema(species),
+    servedHere: (species) => context.advertisements.all().find((one) => one.species === species)?.service,
+    sourcesOf: (species) => context.remoteNodes.sourcesOf(species),
+    ask: (node, species) => context.remoteNodes.agentOf(node).speciesSchema(species),
   });
 }
 
@@ -67,24 +67,24 @@ export function makeSchemas(context: NetworkContext): SpeciesSchemas {
 export function makePeerService(
   context: NetworkContext,
   authorities: AuthorityManager,
-  gatekeeper: Gatekeeper,
-  schemas: SpeciesSchemas,
+  admission: Admission,
+  schemas: SchemaCache,
 ): PeerService {
   return new PeerService({
     node: context.options.node,
-    presences: context.presences,
+    advertisements: context.advertisements,
     cluster: context.identity.clusterId,
     instanceHost: context.instanceHost,
     peers: context.peers,
     authorities,
     nodePort: () => context.nodePort,
-    isBehindRouter: (caller, host) => isBehindRouter(context.begun().member(caller), host),
-    exchange: (request, caller) => context.begun().answerExchange(request, caller),
+    isBehindRouter: (caller, host) => isBehindRouter(context.startedGossip().member(caller), host),
+    exchange: (request, caller) => context.startedGossip().answerExchange(request, caller),
     speciesSchema: (species) => schemas.own(species),
     coordinates: () => context.coordinates?.statements() ?? [],
-    renew: (request, caller) => gatekeeper.renew(request, caller),
-    isManager: (caller) => gatekeeper.isManager(caller),
-    nameOf: (caller) => context.neighbours.nameOf(caller),
+    renew: (request, caller) => admission.renew(request, caller),
+    isManager: (caller) => admission.isManager(caller),
+    nameOf: (caller) => context.remoteNodes.nameOf(caller),
   });
 }
 
@@ -125,29 +125,29 @@ export function joinGossip(
 }
 
 /** What keeps this node's coordinate. It begins to ping at once. */
-export function makeCoordinates(context: NetworkContext, gossip: GossipNode): CoordinateKeeper {
+export function makeCoordinates(context: NetworkContext, gossip: GossipNode): CoordinateManager {
   const { coordinateFile, changes, log } = context.options;
-  return new CoordinateKeeper({
+  return new CoordinateManager({
     gossip,
     path: coordinateFile,
     sign: (bytes) => context.identity.sign(bytes),
-    fetch: async (node) => await context.neighbours.agentOf(node).coordinates(),
+    fetch: async (node) => await context.remoteNodes.agentOf(node).coordinates(),
     onEstimate: (node) => changes.notifyEach(gossip.catalog.servicesOf(node)),
     log,
   });
 }
 
 /** What keeps this node reachable behind a router. Its timers start at once. */
-export function makeTethers(context: NetworkContext): Tethers {
+export function makeReverseTunnels(context: NetworkContext): ReverseTunnels {
   const { nodeId, clusterId } = context.identity;
-  return new Tethers({
+  return new ReverseTunnels({
     self: nodeId,
-    members: () => context.begun().members(),
-    agentOf: (node) => context.neighbours.agentOf(node),
-    peerOf: (node) => agentPeer(clusterId, node, context.neighbours.nameOf(node)),
-    accept: (link) => context.doorstep.accept(link),
+    members: () => context.startedGossip().members(),
+    agentOf: (node) => context.remoteNodes.agentOf(node),
+    peerOf: (node) => agentPeer(clusterId, node, context.remoteNodes.nameOf(node)),
+    accept: (link) => context.listener.accept(link),
     drop: (node, why) => context.peers.drop(node, why),
-    onBehindRouter: (isBehindRouter) => context.begun().describe({ isBehindRouter }),
+    onBehindRouter: (isBehindRouter) => context.startedGossip().describe({ isBehindRouter }),
     log: context.options.log,
   });
 }

@@ -2,13 +2,13 @@ import { CellError } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { KnownMembers } from "../persistence/mod.ts";
-import type { Neighbours } from "../service_discovery/mod.ts";
+import type { RemoteNodes } from "../service_discovery/mod.ts";
 
 /** The network, as events need it. */
-export class EventLink {
+export class EventTransport {
   constructor(
     private readonly gossip: GossipNode,
-    private readonly neighbours: Neighbours,
+    private readonly remoteNodes: RemoteNodes,
     private readonly known: KnownMembers,
     private readonly removed: { has(node: string): boolean },
   ) {}
@@ -20,7 +20,7 @@ export class EventLink {
   /** True while a member that lived before this agent's start is neither heard of nor missed. */
   get isArriving(): boolean {
     const present = new Set(this.gossip.members().map(({ id }) => id));
-    return this.known.missing(present, Infinity).length > this.neighbours.missing(present).length;
+    return this.known.missing(present, Infinity).length > this.remoteNodes.missing(present).length;
   }
 
   /** All nodes that may come back: failed ones, and ones whose agent has said goodbye. */
@@ -36,17 +36,17 @@ export class EventLink {
   }
 
   failedNames(): string[] {
-    return this.neighbours.members().filter(({ state }) => state === "failed").map(({ name }) => name);
+    return this.remoteNodes.members().filter(({ state }) => state === "failed").map(({ name }) => name);
   }
 
   nameOf(node: string): string {
-    return this.neighbours.nameOf(node) ?? this.known.everybody().find(({ id }) => id === node)?.name ?? shortId(node);
+    return this.remoteNodes.nameOf(node) ?? this.known.everybody().find(({ id }) => id === node)?.name ?? shortId(node);
   }
 
   /** Undefined from an agent of a version without events. */
   async ask(node: string, question: string, argument: Uint8Array): Promise<Uint8Array | undefined> {
     try {
-      return await this.neighbours.agentOf(node).askEvents(question, argument);
+      return await this.remoteNodes.agentOf(node).askEvents(question, argument);
     } catch (error) {
       if (error instanceof CellError && (error.code === "NOT_FOUND" || error.code === "UNIMPLEMENTED")) {
         return undefined;
@@ -55,11 +55,11 @@ export class EventLink {
     }
   }
 
-  async *line(
+  async *openChannel(
     node: string,
     requests: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array, void, void> {
-    yield* this.neighbours.agentOf(node).eventLine(requests, signal);
+    yield* this.remoteNodes.agentOf(node).eventLine(requests, signal);
   }
 }

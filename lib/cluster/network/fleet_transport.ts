@@ -1,6 +1,6 @@
 import type { GossipNode } from "../gossip/mod.ts";
 import { type NodeIdentity, readCertificate, type Trust, verifyNode } from "../../net/identity/mod.ts";
-import type { Neighbours } from "../service_discovery/mod.ts";
+import type { RemoteNodes } from "../service_discovery/mod.ts";
 
 /** A member, as the fleet needs it. */
 export interface LinkedMember {
@@ -14,10 +14,10 @@ export interface LinkedMember {
 }
 
 /** The network, as the fleet needs it. */
-export class FleetLink {
+export class FleetTransport {
   constructor(
     private readonly gossip: GossipNode,
-    private readonly neighbours: Neighbours,
+    private readonly remoteNodes: RemoteNodes,
     private readonly own: { identity(): NodeIdentity; trust(): Trust },
   ) {}
 
@@ -26,7 +26,7 @@ export class FleetLink {
     const known = this.gossip.members().map(({ id, state, forMs, record: { name, startedAtMs } }) => (
       { id, name, isLive: state === "alive" || state === "suspect", forMs, startedAtMs }
     ));
-    const missed = this.neighbours.missing(new Set(known.map(({ id }) => id)));
+    const missed = this.remoteNodes.missing(new Set(known.map(({ id }) => id)));
     return [
       ...known,
       ...missed.map(({ id, name, sinceMs }) => ({ id, name, isLive: false, forMs: sinceMs, startedAtMs: 0 })),
@@ -55,6 +55,6 @@ export class FleetLink {
   }
 
   async exchange(node: string, request: Uint8Array): Promise<Uint8Array> {
-    return await this.neighbours.agentOf(node).records(request);
+    return await this.remoteNodes.agentOf(node).records(request);
   }
 }

@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import type { ClusterMember } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { closeQuicLinksOf } from "../../net/quic/mod.ts";
-import { memberOf } from "../service_discovery/mod.ts";
+import { memberSummary } from "../service_discovery/mod.ts";
 import type { NetworkContext } from "./network_context.ts";
 
 /**
@@ -12,12 +12,12 @@ import type { NetworkContext } from "./network_context.ts";
 export function onMember(context: NetworkContext, member: ClusterMember): void {
   const { id, state, isSelf, record } = member;
   const { changes } = context.options;
-  if (context.gossip === undefined) changes.ring();
+  if (context.gossip === undefined) changes.notify();
   else changes.notifyEach(context.gossip.catalog.servicesOf(id));
-  context.tethers?.lookSoon();
+  context.reverseTunnels?.checkSoon();
   if (isSelf) return;
   context.coordinates?.onMember(member);
-  context.known.see(memberOf(member, 0), record.knowsRoots);
+  context.known.see(memberSummary(member, 0), record.knowsRoots);
   if (state !== "failed" && state !== "left") return context.peers.dropMoved(id);
   context.peers.drop(id, gone(record.name, state));
   context.transports.forget(id);
@@ -30,13 +30,13 @@ export function shutOut(context: NetworkContext, node: string, why: string): voi
   log(error.message);
   closeQuicLinksOf(node);
   context.links.closeWhere((peer) => peer.node === node, error);
-  context.doorstep?.closeConnectionsOf(node, error);
+  context.listener?.closeConnectionsOf(node, error);
   context.peers.drop(node, error);
   context.known.forget(node);
   context.transports.forget(node);
   context.coordinates?.forget(node);
   context.renewed.notify();
-  changes.ring();
+  changes.notify();
 }
 
 function gone(name: string, state: "failed" | "left"): CellError {

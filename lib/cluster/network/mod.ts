@@ -9,8 +9,8 @@
  * is open to that node at once, and so does every process of its node, which is told with a new certificate. A node
  * that hears of its own removal turns its network off.
  */
-export { ClockWatch } from "./clock_jump_detector.ts";
-export type { EventLink } from "./event_transport.ts";
-export type { FleetLink } from "./fleet_transport.ts";
+export { ClockJumpDetector } from "./clock_jump_detector.ts";
+export type { EventTransport } from "./event_transport.ts";
+export type { FleetTransport } from "./fleet_transport.ts";
 export { Network } from "./network.ts";
 export { networkCondition } from "./network_condition.ts";

@@ -8,31 +8,37 @@ import {
   shortId,
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
-import { type CoordinateKeeper, measureRtt } from "../coordinates/mod.ts";
-import { ANY_HOSTS, Doorstep, isNowhere, listeningHost, ownAddresses, portsToTry } from "../connections/mod.ts";
-import { EventLink } from "./event_transport.ts";
-import { FleetLink } from "./fleet_transport.ts";
-import type { Gatekeeper } from "../joining/mod.ts";
+import { type CoordinateManager, measureRtt } from "../coordinates/mod.ts";
+import { AgentListener, ANY_HOSTS, bindAddress, isLoopbackOnly, ownAddresses, portsToTry } from "../connections/mod.ts";
+import { EventTransport } from "./event_transport.ts";
+import { FleetTransport } from "./fleet_transport.ts";
+import type { Admission } from "../joining/mod.ts";
 import type { AuthorityManager } from "../authorities/mod.ts";
-import { AgentCredentials, type CredentialsIssuer, NodeRenewal } from "../credentials/mod.ts";
-import { Lookup, type Neighbours, type Presences, Published, type SpeciesSchemas } from "../service_discovery/mod.ts";
+import { AgentCredentials, CertificateRenewer, type CredentialsIssuer } from "../credentials/mod.ts";
+import {
+  type AdvertisementTable,
+  Published,
+  type RemoteNodes,
+  type SchemaCache,
+  ServiceLookup,
+} from "../service_discovery/mod.ts";
 import type { CopyFacts, SkewFacts } from "./network_condition.ts";
-import { Upkeep } from "./periodic_refresh.ts";
+import { PeriodicRefresh } from "./periodic_refresh.ts";
 import {
   joinGossip,
+  makeAdmission,
   makeAuthorityManager,
   makeCoordinates,
-  makeGatekeeper,
   makePeerService,
+  makeReverseTunnels,
   makeSchemas,
-  makeTethers,
 } from "./component_factories.ts";
 import { shutOut } from "./member_events.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
 
-/** How long a machine without an address is given to get one before it invites others, and between two looks. */
+/** How long a machine without an address is given to get one before it invites others, and between two checks. */
 const ADDRESS_MS_MAX = 3 * SECOND;
-const ADDRESS_LOOK_MS = 100 * MS;
+const ADDRESS_POLL_MS = 100 * MS;
 
 /** What a network is made from, and whom it tells that it has to end. */
 export interface NetworkOptions extends NetworkInputs {
@@ -44,11 +50,11 @@ export interface NetworkOptions extends NetworkInputs {
 
 /** What a node is to others while its network is on: reachable, part of the gossip, and in touch with their agents. */
 export class Network implements CredentialsIssuer {
-  readonly presences: Presences;
-  readonly neighbours: Neighbours;
+  readonly advertisements: AdvertisementTable;
+  readonly remoteNodes: RemoteNodes;
   readonly authorities: AuthorityManager;
-  readonly schemas: SpeciesSchemas;
-  readonly lookup: Lookup;
+  readonly schemas: SchemaCache;
+  readonly lookup: ServiceLookup;
   readonly renewed: Notifier;
   /** Where instances of this node are reached from this machine. */
   readonly instanceHost: string;
@@ -56,29 +62,29 @@ export class Network implements CredentialsIssuer {
   readonly portLast: number;
   readonly #context: NetworkContext;
   readonly #ended = new AbortController();
-  readonly #gatekeeper: Gatekeeper;
-  #fleet: FleetLink | undefined;
-  #events: EventLink | undefined;
-  #upkeep: Upkeep | undefined;
+  readonly #admission: Admission;
+  #fleet: FleetTransport | undefined;
+  #events: EventTransport | undefined;
+  #periodicRefresh: PeriodicRefresh | undefined;
 
   private constructor(private readonly options: NetworkOptions, readonly host: string) {
     const { settings: { network }, node, changes } = options;
     const context = this.#context = new NetworkContext(options, host);
-    this.presences = context.presences;
-    this.neighbours = context.neighbours;
+    this.advertisements = context.advertisements;
+    this.remoteNodes = context.remoteNodes;
     this.renewed = context.renewed;
     this.instanceHost = context.instanceHost;
     this.portFirst = network.instancePorts?.first ?? 0;
     this.portLast = network.instancePorts?.last ?? 0;
     this.authorities = makeAuthorityManager(context);
-    this.#gatekeeper = makeGatekeeper(context, this.authorities);
+    this.#admission = makeAdmission(context, this.authorities);
     this.schemas = makeSchemas(context);
-    this.lookup = new Lookup({ neighbours: this.neighbours, node, changes, ended: this.ended });
+    this.lookup = new ServiceLookup({ remoteNodes: this.remoteNodes, node, changes, ended: this.ended });
   }
 
   /** Listens, and joins the gossip. Throws what keeps it from that; then nothing is left of it. */
   static async start(options: NetworkOptions): Promise<Network> {
-    const network = new Network(options, await listeningHost(options.settings.network.host));
+    const network = new Network(options, await bindAddress(options.settings.network.host));
     try {
       await network.#start();
       return network;
@@ -106,7 +112,7 @@ export class Network implements CredentialsIssuer {
   }
 
   get gossipPort(): number {
-    return this.#context.begun().port;
+    return this.#context.startedGossip().port;
   }
 
   /** HOST:PORT where other nodes reach this one's agent. */
@@ -124,7 +130,7 @@ export class Network implements CredentialsIssuer {
     const skew = this.#context.gossip?.clockSkew;
     if (skew === undefined) return undefined;
     const { node, from, aheadMs } = skew;
-    return { name: this.neighbours.nameOf(node) ?? shortId(node), from, aheadMs };
+    return { name: this.remoteNodes.nameOf(node) ?? shortId(node), from, aheadMs };
   }
 
   /** A node that has run twice lately; undefined where there is none. */
@@ -132,30 +138,35 @@ export class Network implements CredentialsIssuer {
     const copied = this.#context.gossip?.copiedKey;
     if (copied === undefined) return undefined;
     const { node, addresses } = copied;
-    const name = node === this.identity.nodeId ? this.identity.name : this.neighbours.nameOf(node);
+    const name = node === this.identity.nodeId ? this.identity.name : this.remoteNodes.nameOf(node);
     return { name: name ?? shortId(node), addresses };
   }
 
   /** Undefined until the gossip has begun. */
-  get coordinates(): CoordinateKeeper | undefined {
+  get coordinates(): CoordinateManager | undefined {
     return this.#context.coordinates;
   }
 
   /** The same object for as long as the network is on. */
-  get fleet(): FleetLink {
+  get fleet(): FleetTransport {
     const own = { identity: () => this.identity, trust: () => this.#context.trust };
-    return this.#fleet ??= new FleetLink(this.#context.begun(), this.neighbours, own);
+    return this.#fleet ??= new FleetTransport(this.#context.startedGossip(), this.remoteNodes, own);
   }
 
   /** The same object for as long as the network is on. */
-  get events(): EventLink {
+  get events(): EventTransport {
     const context = this.#context;
-    return this.#events ??= new EventLink(context.begun(), this.neighbours, context.known, context.revocations);
+    return this.#events ??= new EventTransport(
+      context.startedGossip(),
+      this.remoteNodes,
+      context.known,
+      context.revocations,
+    );
   }
 
   /** See `ClusterApi.measureRtt`. `node` is the id of another node. */
   measureRtt(node: string): Promise<number> {
-    return measureRtt(this.neighbours.agentOf(node));
+    return measureRtt(this.remoteNodes.agentOf(node));
   }
 
   /** See `CatalogInstance.isTlsFaster`. Never on a platform where a firewall that drops TCP would keep a caller from ending. */
@@ -173,12 +184,12 @@ export class Network implements CredentialsIssuer {
 
   /** See `ClusterApi.tunnel`. */
   tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    return this.neighbours.agentOf(findMember(this.neighbours.members(), node).id).agent(bytes);
+    return this.remoteNodes.agentOf(findMember(this.remoteNodes.members(), node).id).agent(bytes);
   }
 
   /** Shuts a node out, by a revocation that was signed here. Throws as `GossipNode.revoke`, and when it cannot be stored. */
   revoke(revocation: Uint8Array): void {
-    this.#context.begun().revoke(revocation);
+    this.#context.startedGossip().revoke(revocation);
     // The caller may pull the plug as soon as it has the answer.
     this.options.file.flush();
   }
@@ -199,13 +210,13 @@ export class Network implements CredentialsIssuer {
     const { file, log } = this.options;
     this.#ended.abort();
     this.authorities[Symbol.dispose]();
-    this.#upkeep?.[Symbol.dispose]();
-    context.tethers?.[Symbol.dispose]();
-    context.renewal?.[Symbol.dispose]();
+    this.#periodicRefresh?.[Symbol.dispose]();
+    context.reverseTunnels?.[Symbol.dispose]();
+    context.renewer?.[Symbol.dispose]();
     context.coordinates?.stop();
     if (how === "goodbye") await context.gossip?.leave();
     context.gossip?.stop();
-    const closed = await Promise.allSettled([context.doorstep?.close(), context.peers.close()]);
+    const closed = await Promise.allSettled([context.listener?.close(), context.peers.close()]);
     for (const one of closed) {
       if (one.status === "rejected") log(`warn: turning the network off: ${toCellError(one.reason).message}`);
     }
@@ -226,13 +237,13 @@ export class Network implements CredentialsIssuer {
       throw new CellError("FAILED_PRECONDITION", "this node was removed from its cluster. Join again: cell join TOKEN");
     }
     context.credentials = await AgentCredentials.make(() => this.identity, log);
-    context.doorstep = await Doorstep.open({
+    context.listener = await AgentListener.open({
       host: this.host,
       ports: portsToTry(network.port, file.memory.nodePort, NODE_PORT),
       credentials: context.credentials.current,
       trust: context.trust,
-      peers: makePeerService(context, this.authorities, this.#gatekeeper, this.schemas),
-      join: (request, address) => this.#gatekeeper.admit(request, address),
+      peers: makePeerService(context, this.authorities, this.#admission, this.schemas),
+      join: (request, address) => this.#admission.admit(request, address),
       log,
     });
     context.gossip = await joinGossip(context, this.authorities, (node) => this.#onRevoked(node));
@@ -240,23 +251,23 @@ export class Network implements CredentialsIssuer {
     const { nodePort, gossipPort } = this;
     // A node whose disk is full is to be there for others all the same.
     if (file.memory.nodePort !== nodePort || file.memory.gossipPort !== gossipPort) file.note({ nodePort, gossipPort });
-    context.published = new Published(context.gossip, node, this.presences, log);
-    context.renewal = new NodeRenewal({
+    context.publisher = new Published(context.gossip, node, this.advertisements, log);
+    context.renewer = new CertificateRenewer({
       current: () => this.#standing,
       isDemoted: (root) => context.trust.roots.list.isRoot(root) && !context.trust.roots.list.isAuthority(root),
-      authorities: () => this.authorities.others().map(({ id }) => this.neighbours.agentOf(id)),
+      authorities: () => this.authorities.others().map(({ id }) => this.remoteNodes.agentOf(id)),
       adopt: (identity) => this.#adopt(identity),
       log,
     });
-    void context.renewal.check();
+    void context.renewer.check();
     this.authorities.reviewSoon();
-    context.tethers = makeTethers(context);
-    this.#upkeep = new Upkeep({
+    context.reverseTunnels = makeReverseTunnels(context);
+    this.#periodicRefresh = new PeriodicRefresh({
       network,
       addresses: () => context.addresses,
       onAddresses: (addresses) => this.#move(addresses),
       onClockJump: () => canRecertify(this.#standing, Date.now()) ? this.options.onOutlived(this) : this.#certifyAnew(),
-      refresh: () => context.published.refresh(),
+      refresh: () => context.publisher.refresh(),
       log,
     });
     log(
@@ -272,34 +283,34 @@ export class Network implements CredentialsIssuer {
 
   #adopt(identity: AdoptedIdentity): void {
     this.#context.stored = this.options.adopt(identity);
-    this.#context.begun().describe({}, this.identity);
+    this.#context.startedGossip().describe({}, this.identity);
     this.#certifyAnew();
   }
 
   #certifyAnew(): void {
     void this.#context.credentials.renew();
     this.renewed.notify();
-    void this.#context.renewal.check();
+    void this.#context.renewer.check();
   }
 
   /** Resolves when this machine has a network address, or after a while: an interface may be coming up. */
-  async untilSomewhere(): Promise<void> {
+  async untilHasAddress(): Promise<void> {
     const { settings: { network } } = this.options;
     if (!ANY_HOSTS.has(network.host)) return;
     for (
       let waitedMs = 0;
-      isNowhere(this.#context.addresses) && waitedMs < ADDRESS_MS_MAX;
-      waitedMs += ADDRESS_LOOK_MS
+      isLoopbackOnly(this.#context.addresses) && waitedMs < ADDRESS_MS_MAX;
+      waitedMs += ADDRESS_POLL_MS
     ) {
-      await Bun.sleep(ADDRESS_LOOK_MS);
+      await Bun.sleep(ADDRESS_POLL_MS);
       const found = ownAddresses(network);
-      if (!isNowhere(found)) this.#move(found);
+      if (!isLoopbackOnly(found)) this.#move(found);
     }
   }
 
   #move(addresses: string[]): void {
     this.#context.addresses = addresses;
-    this.#context.begun().describe({ addresses });
+    this.#context.startedGossip().describe({ addresses });
   }
 
   #onRevoked(node: string): void {

@@ -12,21 +12,21 @@ import {
 } from "../../net/identity/mod.ts";
 import { LinkRegistry } from "../../net/tls/mod.ts";
 import { canAbandonConnect } from "../../host/sys/mod.ts";
-import { type Changes, Neighbours, Presences, type Published } from "../service_discovery/mod.ts";
+import { AdvertisementTable, type ChangeNotifier, type Published, RemoteNodes } from "../service_discovery/mod.ts";
 import { type ClusterFile, KnownMembers } from "../persistence/mod.ts";
-import type { CoordinateKeeper } from "../coordinates/mod.ts";
+import type { CoordinateManager } from "../coordinates/mod.ts";
 import {
+  type AgentListener,
   ANY_HOSTS,
   dialAgent,
-  type Doorstep,
-  FasterTransports,
   ownAddresses,
-  Peers,
-  type Tethers,
+  PeerPool,
+  type ReverseTunnels,
+  TransportSelector,
 } from "../connections/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
 import type { LocalNode } from "../peer_api/mod.ts";
-import type { AgentCredentials, NodeRenewal } from "../credentials/mod.ts";
+import type { AgentCredentials, CertificateRenewer } from "../credentials/mod.ts";
 
 /** What a network is made from. */
 export interface NetworkInputs {
@@ -40,7 +40,7 @@ export interface NetworkInputs {
   /** Where this node's coordinate is remembered. */
   readonly coordinateFile: string;
   readonly tokens: Tokens;
-  readonly changes: Changes;
+  readonly changes: ChangeNotifier;
   readonly settings: NodeSettings;
   readonly version: string;
   readonly node: LocalNode;
@@ -52,27 +52,29 @@ export interface NetworkInputs {
  * the others, one after the other, while it starts.
  */
 export class NetworkContext {
-  readonly presences = new Presences((instance, advertisement) => this.published.onPresence(instance, advertisement));
-  readonly neighbours: Neighbours;
+  readonly advertisements = new AdvertisementTable((instance, advertisement) =>
+    this.publisher.onAdvertisement(instance, advertisement)
+  );
+  readonly remoteNodes: RemoteNodes;
   readonly renewed = new Notifier();
   /** Where instances of this node are reached from this machine. */
   readonly instanceHost: string;
   readonly #startedAt = performance.now();
   readonly links = new LinkRegistry();
-  readonly transports = new FasterTransports((node) => this.#onTransport(node));
-  readonly peers: Peers;
+  readonly transports = new TransportSelector((node) => this.#onTransport(node));
+  readonly peers: PeerPool;
   readonly known: KnownMembers;
   readonly revocations: RevocationSet;
   readonly trust: Trust;
   stored: StoredIdentity;
   addresses: string[];
   credentials!: AgentCredentials;
-  doorstep!: Doorstep;
+  listener!: AgentListener;
   gossip: GossipNode | undefined;
-  coordinates: CoordinateKeeper | undefined;
-  published!: Published;
-  renewal!: NodeRenewal;
-  tethers: Tethers | undefined;
+  coordinates: CoordinateManager | undefined;
+  publisher!: Published;
+  renewer!: CertificateRenewer;
+  reverseTunnels: ReverseTunnels | undefined;
 
   /** `host` is the one that the agent listens at. */
   constructor(readonly options: NetworkInputs, host: string) {
@@ -83,7 +85,7 @@ export class NetworkContext {
     this.revocations = new RevocationSet(roots);
     this.revocations.restore(Buffer.from(file.memory.revocations, "base64"), Date.now());
     this.trust = { ...createTrust(stored.node.authorityPem, (node) => this.revocations.has(node)), roots };
-    this.peers = new Peers(
+    this.peers = new PeerPool(
       (target, signal) =>
         dialAgent(
           target,
@@ -91,9 +93,8 @@ export class NetworkContext {
             credentials: this.credentials.current,
             trust: this.trust,
             registry: this.links,
-            carriersOf: (node) =>
-              this.neighbours.carriersOf(node).filter(({ nodeId }) => nodeId !== this.identity.nodeId),
-            agentOf: (node) => this.neighbours.agentOf(node),
+            relaysOf: (node) => this.remoteNodes.relaysOf(node).filter(({ nodeId }) => nodeId !== this.identity.nodeId),
+            agentOf: (node) => this.remoteNodes.agentOf(node),
             isTlsFaster: (node) => this.isTlsFaster(node),
           },
           signal,
@@ -103,7 +104,7 @@ export class NetworkContext {
     );
     this.known = new KnownMembers(options.membersFile, this.identity.clusterId, options.log);
     const missing = (present: ReadonlySet<string>) => this.known.missing(present, this.onForMs);
-    this.neighbours = new Neighbours(() => this.begun(), this.peers, missing);
+    this.remoteNodes = new RemoteNodes(() => this.startedGossip(), this.peers, missing);
   }
 
   get identity(): NodeIdentity {
@@ -111,7 +112,7 @@ export class NetworkContext {
   }
 
   get nodePort(): number {
-    return this.doorstep.port;
+    return this.listener.port;
   }
 
   /** HOST:PORT where other nodes reach this one's agent. */
@@ -130,7 +131,7 @@ export class NetworkContext {
   }
 
   /** The gossip. Throws UNAVAILABLE before there is any: the port answers a little earlier. */
-  begun(): GossipNode {
+  startedGossip(): GossipNode {
     if (this.gossip !== undefined) return this.gossip;
     throw new CellError("UNAVAILABLE", "the network of this node is being turned on. Try again.", {
       retryable: true,

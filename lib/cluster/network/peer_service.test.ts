@@ -7,24 +7,24 @@ import type { Advertisement } from "../../service/agent_api/mod.ts";
 import { until } from "../../../test/harness/until.ts";
 import { PEER_SCHEMA, type PeerApi } from "../peer_api/peer_schema.ts";
 import { NODE_RELAYS_MAX, NODE_TUNNELS_MAX, PeerService, type PeerServiceOptions } from "./peer_service.ts";
-import { Peers } from "../connections/peer_pool.ts";
-import { Presences } from "../service_discovery/advertisement_table.ts";
+import { PeerPool } from "../connections/peer_pool.ts";
+import { AdvertisementTable } from "../service_discovery/advertisement_table.ts";
 
 const OTHER = "b".repeat(32);
 
 /** A node's agent, and calls of it by whoever a test says. */
 function world(overrides: Partial<PeerServiceOptions> = {}) {
   const accepted: Link[] = [];
-  const presences = new Presences(() => {});
+  const advertisements = new AdvertisementTable(() => {});
   const peers = new PeerService({
     node: {
       has: () => true,
       wake: () => Promise.resolve(true),
       acceptAgent: (link: Link) => accepted.push(link),
     } as never,
-    presences,
+    advertisements,
     instanceHost: "127.0.0.1",
-    peers: new Peers(() => expect.unreachable()),
+    peers: new PeerPool(() => expect.unreachable()),
     authorities: undefined as never,
     nodePort: () => 0,
     isBehindRouter: () => true,
@@ -48,7 +48,7 @@ function world(overrides: Partial<PeerServiceOptions> = {}) {
   };
   const of = (service: string, node = OTHER): RpcClient =>
     as({ kind: "instance", cluster: "a".repeat(32), node, nodeName: "pi", service, instance: service, address: "" });
-  return { accepted, presences, as, of };
+  return { accepted, presences: advertisements, as, of };
 }
 
 /** Bytes that never come. */
@@ -95,7 +95,7 @@ test("an exchange is answered to the node whose certificate the connection has",
   expect(new TextDecoder().decode(await of("nucleus").call("exchange", [new Uint8Array(1)]) as Uint8Array)).toBe(OTHER);
 });
 
-test("a connection is passed on only to a node that is tethered here", async () => {
+test("a connection is passed on only to a node that has a reverse tunnel here", async () => {
   const passed = world().of("hello").stream("pass", ["c".repeat(32), "hello@1", silence()]);
   await expect(passed.next()).rejects.toMatchObject({ code: "UNAVAILABLE" });
 });
@@ -135,10 +135,10 @@ test("bytes are relayed to what listens here, for any member's processes, each n
     socket.pipe(socket);
   });
   await new Promise<void>((resolve) => echo.listen(0, "127.0.0.1", resolve));
-  const { of, presences } = world();
+  const { of, presences: advertisements } = world();
   const { port } = echo.address() as AddressInfo;
   const offered = { service: "hello", instance: "hello@1", tlsPort: port, quicPort: 0 } as Advertisement;
-  const takeBack = presences.add(offered);
+  const takeBack = advertisements.add(offered);
   const command = of("cell");
   async function* said(): AsyncGenerator<Uint8Array, void, void> {
     yield new Uint8Array([1, 2, 3]);

@@ -7,16 +7,16 @@ import { pipeToTcp } from "../../net/tls/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import {
   agentPeer,
-  type CargoHost,
+  type ArtifactHost,
+  callerHost,
   type EventListener,
-  hostOfCaller,
   type LocalNode,
   type PeerApi,
   type RootsMessage,
 } from "../peer_api/mod.ts";
 import type { AuthorityManager } from "../authorities/mod.ts";
-import { type Peers, relayToSandbox, sandboxSocketOf } from "../connections/mod.ts";
-import type { Presences } from "../service_discovery/mod.ts";
+import { type PeerPool, relayToSandbox, sandboxSocketOf } from "../connections/mod.ts";
+import type { AdvertisementTable } from "../service_discovery/mod.ts";
 
 /** Connections that are carried to instances of this node at once, and how many of them from one node. */
 export const RELAYS_MAX = 256;
@@ -24,17 +24,17 @@ export const NODE_RELAYS_MAX = 128;
 /** Connections of commands at other nodes at once, and how many of them at one node. */
 export const AGENT_TUNNELS_MAX = 64;
 export const NODE_TUNNELS_MAX = 16;
-/** Tethers of nodes behind routers at once, and how many of one node: a new one arrives before the old one has ended. */
-const TETHERS_MAX = 512;
-const NODE_TETHERS_MAX = 4;
+/** Reverse tunnels of nodes behind routers at once, and how many of one node: a new one arrives before the old one has ended. */
+const REVERSE_TUNNELS_MAX = 512;
+const NODE_REVERSE_TUNNELS_MAX = 4;
 
 /** What other agents and callers of relays are answered from. */
 export interface PeerServiceOptions {
   readonly node: LocalNode;
-  readonly presences: Presences;
+  readonly advertisements: AdvertisementTable;
   /** Where instances of this node listen, as seen from here. */
   readonly instanceHost: string;
-  readonly peers: Pick<Peers, "takeTether" | "tethered">;
+  readonly peers: Pick<PeerPool, "takeReverseTunnel" | "overReverseTunnel">;
   readonly authorities: Pick<AuthorityManager, "sync" | "rootStore" | "processes">;
   /** The port of this agent. */
   nodePort(): number;
@@ -59,7 +59,7 @@ export interface PeerServiceOptions {
 export class PeerService implements PeerApi {
   readonly #relays = new ConnectionQuota({ max: RELAYS_MAX, nodeMax: NODE_RELAYS_MAX });
   readonly #tunnels = new ConnectionQuota({ max: AGENT_TUNNELS_MAX, nodeMax: NODE_TUNNELS_MAX });
-  readonly #tethers = new ConnectionQuota({ max: TETHERS_MAX, nodeMax: NODE_TETHERS_MAX });
+  readonly #reverseTunnels = new ConnectionQuota({ max: REVERSE_TUNNELS_MAX, nodeMax: NODE_REVERSE_TUNNELS_MAX });
 
   constructor(private readonly options: PeerServiceOptions) {}
 
@@ -106,29 +106,29 @@ export class PeerService implements PeerApi {
   async holdLoad(service: string, sha256: string, settings: string): Promise<void> {
     const node = assertAgent("holdLoad");
     if (!this.options.isManager(node)) throw refusal(node, this.options.nameOf(node));
-    await this.#cargo().hold({ service, package: sha256, settings: settings || undefined }, node);
+    await this.#artifacts().hold({ service, package: sha256, settings: settings || undefined }, node);
   }
 
   async *keptPackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
     assertAgent("keptPackage");
-    yield* this.#cargo().servePackage(sha256);
+    yield* this.#artifacts().servePackage(sha256);
   }
 
   sealedFile(id: string): Promise<Uint8Array> {
-    return Promise.resolve(this.#cargo().serveFile(id, assertAgent("sealedFile")));
+    return Promise.resolve(this.#artifacts().serveFile(id, assertAgent("sealedFile")));
   }
 
   async *lend(item: string): AsyncGenerator<Uint8Array, void, void> {
     assertAgent("lend");
     const { node } = this.options;
-    if (node.lend === undefined) throw new CellError("UNIMPLEMENTED", "this node has no registry");
-    yield* node.lend(item);
+    if (node.serveItem === undefined) throw new CellError("UNIMPLEMENTED", "this node has no registry");
+    yield* node.serveItem(item);
   }
 
-  #cargo(): CargoHost {
-    const { cargo } = this.options.node;
-    if (cargo === undefined) throw new CellError("UNIMPLEMENTED", "this node keeps no services for the cluster");
-    return cargo;
+  #artifacts(): ArtifactHost {
+    const { artifacts } = this.options.node;
+    if (artifacts === undefined) throw new CellError("UNIMPLEMENTED", "this node keeps no services for the cluster");
+    return artifacts;
   }
 
   askEvents(question: string, argument: Uint8Array): Promise<Uint8Array> {
@@ -141,7 +141,7 @@ export class PeerService implements PeerApi {
 
   eventLine(requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
     const node = assertAgent("eventLine");
-    return this.#events().acceptLine(node, requests);
+    return this.#events().acceptChannel(node, requests);
   }
 
   #events(): EventListener {
@@ -167,14 +167,14 @@ export class PeerService implements PeerApi {
   }
 
   async *relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    const port = instance === NUCLEUS ? this.options.nodePort() : this.options.presences.of(instance)?.tlsPort;
+    const port = instance === NUCLEUS ? this.options.nodePort() : this.options.advertisements.of(instance)?.tlsPort;
     const socket = port === 0 ? sandboxSocketOf(instance) : undefined;
     if (!port && socket === undefined) {
       throw new CellError("NOT_FOUND", `relaying to ${instance.slice(0, 128)}: it does not listen on this node`, {
         data: { started: false },
       });
     }
-    using _seat = this.#relays.take(currentCall()!.caller.node ?? "", `relaying to ${instance}`);
+    using _slot = this.#relays.take(currentCall()!.caller.node ?? "", `relaying to ${instance}`);
     yield* port ? pipeToTcp(bytes, { host: this.options.instanceHost, port }) : relayToSandbox(bytes, socket!);
   }
 
@@ -184,31 +184,31 @@ export class PeerService implements PeerApi {
     bytes: AsyncIterable<Uint8Array>,
   ): AsyncGenerator<Uint8Array, void, void> {
     const what = `relaying to ${instance} of node ${node.slice(0, 8)}`;
-    const agent = this.options.peers.tethered(node);
+    const agent = this.options.peers.overReverseTunnel(node);
     if (agent === undefined) {
       throw new CellError("UNAVAILABLE", `${what}: that node has no connection to this one`, {
         data: { started: false },
       });
     }
-    using _seat = this.#relays.take(currentCall()!.caller.node ?? "", what);
+    using _slot = this.#relays.take(currentCall()!.caller.node ?? "", what);
     yield* agent.relay(instance, bytes);
   }
 
   isBehindRouter(): Promise<boolean> {
-    return Promise.resolve(this.options.isBehindRouter(assertAgent("isBehindRouter"), hostOfCaller()));
+    return Promise.resolve(this.options.isBehindRouter(assertAgent("isBehindRouter"), callerHost()));
   }
 
   async *tether(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
     const node = assertAgent("tether");
-    using _seat = this.#tethers.take(node, "keeping a connection to this agent");
-    yield* this.#carry(node, bytes, (link) => this.options.peers.takeTether(node, link));
+    using _slot = this.#reverseTunnels.take(node, "keeping a connection to this agent");
+    yield* this.#carry(node, bytes, (link) => this.options.peers.takeReverseTunnel(node, link));
   }
 
   async *agent(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
     const node = assertAgent("agent");
     const name = this.options.nameOf(node);
     if (!this.options.isManager(node)) throw refusal(node, name);
-    using _seat = this.#tunnels.take(node, "reaching this agent");
+    using _slot = this.#tunnels.take(node, "reaching this agent");
     yield* this.#carry(node, bytes, (link) => this.options.node.acceptAgent(link));
   }
 

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import { eachAtTime, eachOnSteadyClock } from "../../base/testing/mod.ts";
 import { eachWithInterfaces, four } from "../testing/fake_network_interfaces.ts";
-import { Upkeep } from "./periodic_refresh.ts";
+import { PeriodicRefresh } from "./periodic_refresh.ts";
 
 const clock = eachAtTime(0);
 eachOnSteadyClock();
@@ -17,7 +17,7 @@ function world() {
     refuses: false,
     lines: [] as string[],
   };
-  const upkeep = new Upkeep({
+  const periodicRefresh = new PeriodicRefresh({
     network: { host: "0.0.0.0", addresses: undefined },
     addresses: () => state.known,
     onAddresses(addresses) {
@@ -30,19 +30,19 @@ function world() {
     },
     log: (line) => state.lines.push(line),
   });
-  return { state, upkeep };
+  return { state, upkeep: periodicRefresh };
 }
 
 test("a machine that has other addresses says so, and one whose network is away keeps those that it had", () => {
   const { state, upkeep } = world();
   using _upkeep = upkeep;
-  upkeep.look();
+  upkeep.check();
   machine.addresses = [];
-  upkeep.look();
+  upkeep.check();
   expect([state.known, state.lines]).toEqual([["192.0.2.1"], []]);
   machine.addresses = [four("192.0.2.9")];
-  upkeep.look();
-  upkeep.look();
+  upkeep.check();
+  upkeep.check();
   expect(state.known).toEqual(["192.0.2.9"]);
   expect(state.lines).toEqual(["this machine's addresses have changed: 192.0.2.9 after 192.0.2.1"]);
 });
@@ -51,9 +51,9 @@ test("a machine that slept makes its certificates anew, whatever else goes wrong
   const { state, upkeep } = world();
   using _upkeep = upkeep;
   state.refuses = true;
-  upkeep.look();
+  upkeep.check();
   clock.nowMs = 3_600_000;
-  upkeep.look();
+  upkeep.check();
   expect([state.jumps, state.refreshes]).toEqual([1, 2]);
   expect(state.lines).toEqual([
     "error: telling others of this node: no",

@@ -1,13 +1,13 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
 import type { NetworkSettings } from "../../host/home/mod.ts";
-import { ClockWatch } from "./clock_jump_detector.ts";
-import { isNowhere, ownAddresses } from "../connections/mod.ts";
+import { ClockJumpDetector } from "./clock_jump_detector.ts";
+import { isLoopbackOnly, ownAddresses } from "../connections/mod.ts";
 
-/** How often others are told how instances do, and it is looked at this machine's addresses and clock. */
+/** How often others are told how instances do, and this machine's addresses and clock are checked. */
 const REFRESH_MS = 5 * SECOND;
 
-/** The parts of an `Upkeep`. */
-export interface UpkeepOptions {
+/** The parts of a `PeriodicRefresh`. */
+export interface PeriodicRefreshOptions {
   readonly network: Pick<NetworkSettings, "host" | "addresses">;
   /** The addresses that other nodes know. */
   addresses(): readonly string[];
@@ -20,19 +20,19 @@ export interface UpkeepOptions {
   log(line: string): void;
 }
 
-/** Looks every few seconds whether what others know of this node is still so. */
-export class Upkeep implements Disposable {
-  readonly #clock = new ClockWatch();
+/** Checks every few seconds whether what others know of this node is still so. */
+export class PeriodicRefresh implements Disposable {
+  readonly #clock = new ClockJumpDetector();
   readonly #timer: ReturnType<typeof setInterval>;
   #lastTold = "";
 
-  constructor(private readonly options: UpkeepOptions) {
-    this.#timer = setInterval(() => this.look(), REFRESH_MS);
+  constructor(private readonly options: PeriodicRefreshOptions) {
+    this.#timer = setInterval(() => this.check(), REFRESH_MS);
     this.#timer.unref();
   }
 
-  /** Looks now. An error is logged once, and the other checks go on. */
-  look(): void {
+  /** Checks now. An error is logged once, and the other checks go on. */
+  check(): void {
     for (const part of [this.options.refresh, () => this.#followClock(), () => this.#followAddresses()]) {
       try {
         part();
@@ -47,7 +47,7 @@ export class Upkeep implements Disposable {
   }
 
   #followClock(): void {
-    const jumpMs = this.#clock.look();
+    const jumpMs = this.#clock.check();
     if (jumpMs === 0) return;
     const seconds = Math.round(jumpMs / SECOND);
     this.options.log(`the time of day has jumped by ${seconds} s: this node's certificates are made anew`);
@@ -58,7 +58,7 @@ export class Upkeep implements Disposable {
     const before = this.options.addresses().join(", ");
     const addresses = ownAddresses(this.options.network);
     // A machine whose network is away for a moment will have it again; meanwhile nobody hears of anything.
-    if (addresses.join(", ") === before || isNowhere(addresses)) return;
+    if (addresses.join(", ") === before || isLoopbackOnly(addresses)) return;
     this.options.log(`this machine's addresses have changed: ${addresses.join(", ")} after ${before}`);
     this.options.onAddresses(addresses);
   }

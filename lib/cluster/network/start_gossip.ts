@@ -3,10 +3,10 @@ import { LAN, LOCAL, WAN } from "../gossip/membership/mod.ts";
 import { type ClusterMember, type GossipEvents, GossipNode, type GossipStreams } from "../gossip/mod.ts";
 import { GOSSIP_PORT, type NodeSettings } from "../../host/home/mod.ts";
 import type { NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
-import type { Changes } from "../service_discovery/mod.ts";
+import type { ChangeNotifier } from "../service_discovery/mod.ts";
 import type { ClusterFile } from "../persistence/mod.ts";
 import type { AuthorityManager } from "../authorities/mod.ts";
-import { type Peers, portsToTry } from "../connections/mod.ts";
+import { type PeerPool, portsToTry } from "../connections/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
 
 const PRESETS = { lan: LAN, wan: WAN, local: LOCAL };
@@ -23,8 +23,8 @@ export interface AgentGossipOptions {
   readonly revocations: RevocationSet;
   readonly file: ClusterFile;
   readonly tokens: Tokens;
-  readonly peers: Pick<Peers, "of">;
-  readonly changes: Changes;
+  readonly peers: Pick<PeerPool, "of">;
+  readonly changes: ChangeNotifier;
   /** Another node has come, gone, or changed. */
   onMember(member: ClusterMember): void;
   onRevoked(node: string): void;
@@ -71,7 +71,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
     streams: streamsOver(options),
     events: {
       onMember: (_change, member) => options.onMember(member),
-      onCatalog: (service) => options.changes.ring(service),
+      onCatalog: (service) => options.changes.notify(service),
       onRevoked: (node) => options.onRevoked(node),
       onRoundTrip: (node, rttMs, sample) => options.coordinates.onRoundTrip(node, rttMs, sample),
       onUnanswered: (node) => options.coordinates.onUnanswered(node),

@@ -8,7 +8,7 @@ const name: Type = { kind: "string", maxLength: 128 };
 const bytes: Type = { kind: "bytes", maxLength: SEALED_FILE_BYTES_MAX };
 
 /** The calls between two agents about the packages and sealed settings of kept services. */
-export interface CargoPeer {
+export interface ArtifactPeer {
   /** Fetches a release's package and settings from the calling node, and keeps them. `settings` is empty for none. For managers. */
   holdLoad(service: string, sha256: string, settings: string): Promise<void>;
   /** The archive of a package. NOT_FOUND: this node does not have it. */
@@ -17,15 +17,15 @@ export interface CargoPeer {
   sealedFile(id: string): Promise<Uint8Array>;
 }
 
-/** Answers `CargoPeer`. `caller` is the id of the node that asks. */
-export interface CargoHost {
+/** Answers `ArtifactPeer`. `caller` is the id of the node that asks. */
+export interface ArtifactHost {
   hold(load: { service: string; package: string; settings?: string | undefined }, caller: string): Promise<void>;
   servePackage(sha256: string): AsyncGenerator<Uint8Array, void, void>;
   serveFile(id: string, caller: string): Uint8Array;
 }
 
-/** The methods of `CargoPeer`, for `PEER_SCHEMA`. */
-export const CARGO_METHODS: { readonly [Name in keyof CargoPeer]: Omit<Method, "gene"> } = {
+/** The methods of `ArtifactPeer`, for `PEER_SCHEMA`. */
+export const ARTIFACT_METHODS: { readonly [Name in keyof ArtifactPeer]: Omit<Method, "gene"> } = {
   holdLoad: {
     params: [{ name: "service", type: name }, { name: "sha256", type: name }, { name: "settings", type: name }],
     result: { kind: "undefined" },

@@ -32,5 +32,5 @@ export interface EventAsker {
 /** The events of this node, as the cluster reaches them. */
 export interface EventListener {
   answerAgent(asker: EventAsker, question: string, argument: Uint8Array): Promise<Uint8Array>;
-  acceptLine(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
+  acceptChannel(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
 }

@@ -1,6 +1,6 @@
 import type { Health } from "../gossip/catalog/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import type { CargoHost } from "./artifact_methods.ts";
+import type { ArtifactHost } from "./artifact_methods.ts";
 import type { EventListener } from "./event_methods.ts";
 import type { FleetListener } from "./fleet_methods.ts";
 
@@ -16,12 +16,12 @@ export interface Condition {
 /** What other machines want of this node's agent, apart from what it says of the cluster. */
 export interface LocalNode {
   /** The packages and sealed settings of kept services. */
-  readonly cargo?: CargoHost | undefined;
+  readonly artifacts?: ArtifactHost | undefined;
   readonly events?: EventListener | undefined;
   /** The records of kept services. */
   readonly fleet?: FleetListener | undefined;
   /** The bytes of an item of the registry. Throws NOT_FOUND. */
-  lend?(item: string): AsyncGenerator<Uint8Array, void, void>;
+  serveItem?(item: string): AsyncGenerator<Uint8Array, void, void>;
   /** Whether a service of this name is deployed here. Throws FAILED_PRECONDITION where it is stopped. */
   has(service: string): boolean;
   /** Whether a call of it starts one here: it is deployed, and does not fail to start. */

@@ -8,8 +8,8 @@
  *   here, without a second set of methods. Only the methods that are meant for others are offered.
  */
 export { agentPeer } from "./agent_peer.ts";
-export { type CargoHost, type CargoPeer, SEALED_FILE_BYTES_MAX } from "./artifact_methods.ts";
-export { hostOfCaller } from "./caller_host.ts";
+export { type ArtifactHost, type ArtifactPeer, SEALED_FILE_BYTES_MAX } from "./artifact_methods.ts";
+export { callerHost } from "./caller_host.ts";
 export { EVENT_ANSWER_MS_MAX, type EventAsker, type EventListener } from "./event_methods.ts";
 export { type FleetListener, RECORDS_MS_MAX } from "./fleet_methods.ts";
 export type { Condition, LocalNode } from "./local_node.ts";

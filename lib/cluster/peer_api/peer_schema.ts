@@ -1,7 +1,7 @@
 import { EXCHANGE_BYTES_MAX } from "../gossip/mod.ts";
 import { NODE_REQUEST_BYTES_MAX } from "../../net/identity/mod.ts";
 import { finishSchema, type Schema, type Type } from "../../schema/mod.ts";
-import { CARGO_METHODS, type CargoPeer } from "./artifact_methods.ts";
+import { ARTIFACT_METHODS, type ArtifactPeer } from "./artifact_methods.ts";
 import { EVENT_METHODS, type EventPeer } from "./event_methods.ts";
 import { FLEET_METHODS } from "./fleet_methods.ts";
 import { ROOT_METHODS, type RootPeer } from "./root_methods.ts";
@@ -27,7 +27,7 @@ const secret: Type = { kind: "bytes", maxLength: 64 };
 const pem: Type = { kind: "string", maxLength: 16 * 1024 };
 
 /** What the agents of two nodes say to each other, each with its certificate. */
-export interface PeerApi extends CargoPeer, EventPeer, RootPeer {
+export interface PeerApi extends ArtifactPeer, EventPeer, RootPeer {
   /** What the caller knows of the cluster, for what this node knows that the caller does not. */
   exchange(request: Uint8Array): Promise<Uint8Array>;
   /** One step of comparing the records of kept services. */
@@ -46,7 +46,7 @@ export interface PeerApi extends CargoPeer, EventPeer, RootPeer {
   renew(request: Uint8Array): Promise<string>;
   /** Bytes between the caller and an instance of this node, or its agent, which encrypt what they say. For every member's processes. */
   relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
-  /** `relay` of another node, which has tethered itself to this one. For every member's processes. */
+  /** `relay` of another node, which has a reverse tunnel to this one. For every member's processes. */
   pass(node: string, instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
   /** An item of the registry, such as "packages/HASH". NOT_FOUND: this node does not offer it. */
   lend(item: string): AsyncGenerator<Uint8Array, void, void>;
@@ -87,7 +87,7 @@ export const PEER_SCHEMA: Schema = finishSchema({
       result: piece,
       resultStream: true,
     },
-    ...CARGO_METHODS,
+    ...ARTIFACT_METHODS,
     ...EVENT_METHODS,
     ...FLEET_METHODS,
     ...ROOT_METHODS,
@@ -106,7 +106,7 @@ export interface JoinApi {
 
 /**
  * A machine says by this byte behind the secret that it understands several roots. The schema of joining cannot get a property
- * for it: strangers do not negotiate, so released machines would no longer join.
+ * for it: unauthenticated peers do not negotiate, so released machines would no longer join.
  */
 export const KNOWS_ROOTS = 1;
 
@@ -123,7 +123,7 @@ export interface JoinAnswer {
   /** PEM: the node's with its lineage, and the founder's. */
   certificate: string;
   authority: string;
-  /** The keys that datagrams are sealed under, as the gossip room encodes them. */
+  /** The keys that datagrams are sealed under, as the gossip module encodes them. */
   gossipKeys: Uint8Array;
   /** HOST:PORT of nodes that gossip. */
   contacts: string[];

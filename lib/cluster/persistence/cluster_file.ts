@@ -5,7 +5,7 @@ import { replaceFile } from "../../host/sys/mod.ts";
 /** More is no file of ours. */
 const FILE_BYTES_MAX = 1024 * 1024;
 const FORMAT = 1;
-/** What is noted is on the disk after this: a write waits for the disk twice, and gossip has news many times a second. */
+/** What is noted is on the disk after this: a write waits for the disk twice, and gossip brings changes many times a second. */
 const NOTE_MS = 1 * SECOND;
 /** A disk that was full is tried again after this. */
 const NOTE_AGAIN_MS = 30 * SECOND;
@@ -37,9 +37,9 @@ export interface ClusterMemory {
   /** Where this node listened last: the others remember that. 0 before it did. */
   readonly nodePort: number;
   readonly gossipPort: number;
-  /** Where other nodes gossiped last, as the gossip room writes it. */
+  /** Where other nodes gossiped last, as the gossip module writes it. */
   readonly contacts: readonly string[];
-  /** Base64: the keys of datagrams, as the gossip room encodes them; empty before there are any. */
+  /** Base64: the keys of datagrams, as the gossip module encodes them; empty before there are any. */
   readonly gossipKeys: string;
   /** Base64: nodes that were removed, each with the authority's signature. */
   readonly revocations: string;

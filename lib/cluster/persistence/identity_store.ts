@@ -13,7 +13,7 @@ import {
 } from "../../net/identity/mod.ts";
 
 /** Who this node is, read once and made at the first need: making it takes some 50 ms. */
-export class OwnIdentity {
+export class IdentityStore {
   #stored: Promise<StoredIdentity> | undefined;
   #rootStore: RootStore | undefined;
 

@@ -6,7 +6,7 @@ import { NODE_LIFETIME_MS } from "../../net/identity/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 
 const FORMAT = 1;
-/** News of several members is written at once. */
+/** Changes of several members are written at once. */
 const WRITE_AFTER_MS = 1 * SECOND;
 /** Who lives is heard of within this time after the network was turned on. Who is not heard of by then is missed. */
 const ARRIVAL_MS = 3 * SECOND;
@@ -49,7 +49,7 @@ export class KnownMembers {
     this.#departed = new Map(departed.map((member) => [member.id, member]));
   }
 
-  /** Gossip has news of a member. */
+  /** Gossip reports a change of a member. */
   see({ id, name, address, region, zone, version, isAuthority, state }: Member, knowsRoots = false): void {
     if (state === "left") return this.#depart({ id, name, leftAt: Date.now() });
     this.#departed.delete(id);
@@ -93,7 +93,7 @@ export class KnownMembers {
     }));
   }
 
-  /** HOST:GOSSIPPORT/NODEPORT of all of them. Their gossip ports are not known: whoever is knocked at is asked by the other. */
+  /** HOST:GOSSIPPORT/NODEPORT of all of them. Their gossip ports are not known: whoever is dialed is asked by the other. */
   contacts(): string[] {
     return [...this.#members.values()].flatMap(({ address }) => {
       const at = parseHostPort(address);

@@ -4,5 +4,5 @@
  * revocations. `known_members.ts` keeps the other members, so that one which is off after a restart is still missed.
  */
 export { ClusterFile, type Departure, type StoredToken } from "./cluster_file.ts";
-export { OwnIdentity } from "./identity_store.ts";
+export { IdentityStore } from "./identity_store.ts";
 export { KnownMembers } from "./known_members.ts";

@@ -2,10 +2,10 @@ import { CellError } from "../../base/mod.ts";
 import type { Advertisement } from "../../service/agent_api/mod.ts";
 
 /** Instances of one node that can be offered to others. */
-export const PRESENCES_MAX = 1024;
+export const ADVERTISEMENTS_MAX = 1024;
 
 /** The instances of this node that listen to the network now. */
-export class Presences {
+export class AdvertisementTable {
   /** By instance. */
   readonly #listening = new Map<string, Advertisement>();
 
@@ -18,10 +18,10 @@ export class Presences {
    */
   add(advertisement: Advertisement): () => void {
     const { instance } = advertisement;
-    if (!this.#listening.has(instance) && this.#listening.size >= PRESENCES_MAX) {
+    if (!this.#listening.has(instance) && this.#listening.size >= ADVERTISEMENTS_MAX) {
       throw new CellError(
         "RESOURCE_EXHAUSTED",
-        `offering ${instance} to others: a node offers at most ${PRESENCES_MAX}`,
+        `offering ${instance} to others: a node offers at most ${ADVERTISEMENTS_MAX}`,
       );
     }
     // What is not told to others is not listed either.

@@ -14,15 +14,15 @@ const entry = {
 };
 const record = { name: "pi", addresses: ["192.0.2.1"], nodePort: 9, region: "eu", zone: "a" };
 
-function seenIn(state: ClusterMember["state"], isHeardDirectly = true, carriers: Partial<NodeRecord>[] = []) {
+function seenIn(state: ClusterMember["state"], isHeardDirectly = true, relays: Partial<NodeRecord>[] = []) {
   const member = { record: record as Partial<NodeRecord> as NodeRecord, state, isHeardDirectly };
-  return catalogInstance(entry as CatalogEntry, member, carriers as NodeRecord[]);
+  return catalogInstance(entry as CatalogEntry, member, relays as NodeRecord[]);
 }
 
-test("the carriers of a node behind a router come first, except for its neighbours", () => {
-  const carriers = [{ addresses: ["203.0.113.7"], nodePort: 9043, nodeId: "c" }];
-  expect(seenIn("alive", false, carriers).endpoints.at(0)).toBe("relay:203.0.113.7:9043/c");
-  expect(seenIn("alive", true, carriers).endpoints.at(-1)).toBe("relay:203.0.113.7:9043/c");
+test("the relays of a node behind a router come first, except for its neighbours", () => {
+  const relays = [{ addresses: ["203.0.113.7"], nodePort: 9043, nodeId: "c" }];
+  expect(seenIn("alive", false, relays).endpoints.at(0)).toBe("relay:203.0.113.7:9043/c");
+  expect(seenIn("alive", true, relays).endpoints.at(-1)).toBe("relay:203.0.113.7:9043/c");
 });
 
 test("an instance is as well as its node says, until that node itself answers nobody", () => {

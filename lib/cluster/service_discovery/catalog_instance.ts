@@ -3,25 +3,25 @@ import { type CatalogEntry, LOAD_MAX } from "../gossip/catalog/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 
-/** Addresses of one carrier that callers are told. */
-const CARRIER_HOSTS_MAX = 2;
+/** Addresses of one relay that callers are told. */
+const RELAY_HOSTS_MAX = 2;
 
 /**
  * An instance of another node as callers see it: where its node can be reached comes from the node's record, its ports from
- * its entry. Directly over QUIC first, then over TLS, then through the agent of its node. `carriers` lead to a node behind a
+ * its entry. Directly over QUIC first, then over TLS, then through the agent of its node. `relays` lead to a node behind a
  * router. They come first, unless that node is heard directly here.
  */
 export function catalogInstance(
   entry: CatalogEntry,
   { record, state, isHeardDirectly }: Pick<ClusterMember, "record" | "state" | "isHeardDirectly">,
-  carriers: readonly NodeRecord[],
+  relays: readonly NodeRecord[],
 ): CatalogInstance {
   const { service, instance, species, release, node, health, load, quicPort, tlsPort } = entry;
   const at = (transport: string, port: number) =>
     port === 0 ? [] : record.addresses.map((host) => `${transport}:${formatAddress(host, port)}`);
   const direct = [...at("quic", quicPort), ...at("tls", tlsPort), ...at("relay", record.nodePort)];
-  const carried = carriers.flatMap(({ addresses, nodePort, nodeId }) =>
-    addresses.slice(0, CARRIER_HOSTS_MAX).map((host) => `relay:${formatAddress(host, nodePort)}/${nodeId}`)
+  const relayed = relays.flatMap(({ addresses, nodePort, nodeId }) =>
+    addresses.slice(0, RELAY_HOSTS_MAX).map((host) => `relay:${formatAddress(host, nodePort)}/${nodeId}`)
   );
   return {
     service,
@@ -35,7 +35,7 @@ export function catalogInstance(
     health,
     ...(state === "suspect" ? { isSilent: true } : {}),
     load: load / LOAD_MAX,
-    endpoints: isHeardDirectly ? [...direct, ...carried] : [...carried, ...direct],
+    endpoints: isHeardDirectly ? [...direct, ...relayed] : [...relayed, ...direct],
   };
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import type { Advertisement } from "../../service/agent_api/mod.ts";
 import type { LocalNode } from "../peer_api/local_node.ts";
-import { Presences } from "./advertisement_table.ts";
+import { AdvertisementTable } from "./advertisement_table.ts";
 import { Published } from "./catalog_publisher.ts";
 
 const ad = (instance: string, quicPort = 1): Advertisement => ({
@@ -29,30 +29,30 @@ function world() {
     withdraw: (_service: string, instance: string) => void told.delete(instance),
   };
   const node = { conditions: () => new Map() } as unknown as LocalNode;
-  const presences: Presences = new Presences((instance, advertisement) =>
-    published.onPresence(instance, advertisement)
+  const advertisements: AdvertisementTable = new AdvertisementTable((instance, advertisement) =>
+    publisher.onAdvertisement(instance, advertisement)
   );
-  const published = new Published(gossip, node, presences, (line) => lines.push(line));
-  return { presences, published, lines, told, state };
+  const publisher = new Published(gossip, node, advertisements, (line) => lines.push(line));
+  return { presences: advertisements, published: publisher, lines, told, state };
 }
 
 test("an instance with ports that cannot be is refused, and keeps nobody else from being told of", () => {
-  const { presences, published, told } = world();
-  expect(() => presences.add(ad("bad@1", 70_000))).toThrow("no such port");
-  presences.add(ad("good@1"));
+  const { presences: advertisements, published: publisher, told } = world();
+  expect(() => advertisements.add(ad("bad@1", 70_000))).toThrow("no such port");
+  advertisements.add(ad("good@1"));
   told.clear();
-  published.refresh();
+  publisher.refresh();
   expect([...told]).toEqual(["good@1"]);
 });
 
 test("what there is no room for is told once, and offered when there is room", () => {
-  const { presences, published, told, lines, state } = world();
+  const { presences: advertisements, published: publisher, told, lines, state } = world();
   state.refusal = new CellError("RESOURCE_EXHAUSTED", "too many entries");
-  const leave = presences.add(ad("hello@1"));
-  for (let round = 0; round < 10; round++) published.refresh();
+  const leave = advertisements.add(ad("hello@1"));
+  for (let round = 0; round < 10; round++) publisher.refresh();
   expect(lines).toEqual(["error: offering hello@1 to others: too many entries"]);
   state.refusal = undefined;
-  published.refresh();
+  publisher.refresh();
   expect([...told]).toEqual(["hello@1"]);
   leave();
   expect([...told]).toEqual([]);

@@ -2,28 +2,28 @@ import { CellError, toCellError } from "../../base/mod.ts";
 import { LOAD_MAX } from "../gossip/catalog/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import type { Advertisement } from "../../service/agent_api/mod.ts";
-import { UNTOLD } from "./local_instances.ts";
+import { DEFAULT_CONDITION } from "./local_instances.ts";
 import type { Condition, LocalNode } from "../peer_api/mod.ts";
-import type { Presences } from "./advertisement_table.ts";
+import type { AdvertisementTable } from "./advertisement_table.ts";
 
 /** Keeps what others are told of this node's instances like what they are. */
 export class Published {
   /** The service of each instance that others know of. */
   readonly #services = new Map<string, string>();
   /** Those that could not be told of, which the log has been told. */
-  readonly #untold = new Set<string>();
+  readonly #unpublished = new Set<string>();
 
   constructor(
     private readonly gossip: Pick<GossipNode, "publish" | "withdraw">,
     private readonly node: LocalNode,
-    private readonly presences: Presences,
+    private readonly advertisements: AdvertisementTable,
     private readonly log: (line: string) => void,
   ) {}
 
   /** An instance listens, or with undefined does no longer. Throws INVALID_ARGUMENT for what nobody can be told. */
-  onPresence(instance: string, advertisement: Advertisement | undefined): void {
+  onAdvertisement(instance: string, advertisement: Advertisement | undefined): void {
     if (advertisement !== undefined) return this.#announce(advertisement);
-    this.#untold.delete(instance);
+    this.#unpublished.delete(instance);
     const service = this.#services.get(instance);
     if (service === undefined) return;
     this.#services.delete(instance);
@@ -33,7 +33,7 @@ export class Published {
   /** Tells how instances do now; the catalog holds back what has hardly changed. */
   refresh(): void {
     const conditions = this.node.conditions();
-    for (const advertisement of this.presences.all()) {
+    for (const advertisement of this.advertisements.all()) {
       try {
         this.#publish(advertisement, conditions.get(advertisement.instance));
       } catch (error) {
@@ -54,7 +54,7 @@ export class Published {
 
   #publish(
     { service, instance, species, release, quicPort, tlsPort, isRestricted }: Advertisement,
-    { health, load, release: shown }: Condition = UNTOLD,
+    { health, load, release: shown }: Condition = DEFAULT_CONDITION,
   ): void {
     this.gossip.publish({
       service,
@@ -68,12 +68,12 @@ export class Published {
       access: isRestricted,
     });
     this.#services.set(instance, service);
-    this.#untold.delete(instance);
+    this.#unpublished.delete(instance);
   }
 
   #tellOnce(instance: string, error: unknown): void {
-    if (this.#untold.has(instance)) return;
-    this.#untold.add(instance);
+    if (this.#unpublished.has(instance)) return;
+    this.#unpublished.add(instance);
     this.log(`error: offering ${instance} to others: ${toCellError(error).message}`);
   }
 }

@@ -1,6 +1,6 @@
 import { Notifier } from "../../base/mod.ts";
 
-/** A bell that somebody listens to, until it is disposed. */
+/** A notifier that somebody listens to, until it is disposed. */
 export interface Followed extends Disposable {
   readonly notifier: Notifier;
 }
@@ -11,8 +11,8 @@ interface Service {
 }
 
 /** What changes of members and instances: who follows one service is not woken for another. */
-export class Changes {
-  /** Rung at every change. */
+export class ChangeNotifier {
+  /** Notified at every change. */
   readonly any = new Notifier();
   /** Of services that somebody follows. */
   readonly #services = new Map<string, Service>();
@@ -23,7 +23,7 @@ export class Changes {
   }
 
   /** Instances of this service have changed; without one, something that concerns all of them. */
-  ring(service?: string): void {
+  notify(service?: string): void {
     this.any.notify();
     if (service !== undefined) this.#services.get(service)?.notifier.notify();
     else for (const { notifier } of this.#services.values()) notifier.notify();
@@ -35,7 +35,7 @@ export class Changes {
     for (const service of services) this.#services.get(service)?.notifier.notify();
   }
 
-  /** The bell of one service, or of everything. */
+  /** The notifier of one service, or of everything. */
   follow(service: string | undefined): Followed {
     if (service === undefined) return { notifier: this.any, [Symbol.dispose]: () => {} };
     const followed = this.#services.get(service) ?? { notifier: new Notifier(), followers: 0 };

@@ -1,23 +1,23 @@
 import { expect, test } from "bun:test";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
-import { Changes } from "./change_notifier.ts";
-import { Watchers, WATCHERS_MAX } from "./instance_watchers.ts";
+import { ChangeNotifier } from "./change_notifier.ts";
+import { InstanceWatchers, WATCHERS_MAX } from "./instance_watchers.ts";
 
 function instance(name: string, load = 0): CatalogInstance {
   return { service: "hello", instance: name, load } as CatalogInstance;
 }
 
-/** Services whose instances a test sets; `looks` counts how often somebody looked. */
+/** Services whose instances a test sets; `refreshes` counts how often they were read. */
 function world() {
   const state = { instances: [] as CatalogInstance[], looks: 0 };
-  const changes = new Changes();
-  const watchers = new Watchers(changes, () => {
+  const changes = new ChangeNotifier();
+  const watchers = new InstanceWatchers(changes, () => {
     state.looks++;
     return Promise.resolve([...state.instances]);
   });
   const set = (...instances: CatalogInstance[]) => {
     state.instances = instances;
-    changes.ring("hello");
+    changes.notify("hello");
   };
   return { state, changes, watchers, set };
 }
@@ -35,13 +35,13 @@ test("who watches hears what there is and what becomes of it", async () => {
   expect(watchers.count).toBe(0);
 });
 
-test("a thousand watchers of one service look once at a change, and none at one of another service", async () => {
+test("a thousand watchers of one service refresh once at a change, and none at one of another service", async () => {
   const { watchers, set, state, changes } = world();
   const abort = new AbortController();
   const streams = Array.from({ length: 1000 }, () => watchers.watch("hello", abort.signal));
   await Promise.all(streams.map((stream) => stream.next()));
   expect(state.looks).toBe(1);
-  changes.ring("other");
+  changes.notify("other");
   const all = Promise.all(streams.map((stream) => stream.next()));
   set(instance("hello@1"));
   const heard = await all;
@@ -78,12 +78,12 @@ test("no more follow than the bound, and who ends makes room", async () => {
   abort.abort();
 });
 
-test("a watcher goes on after a look that failed", async () => {
-  const changes = new Changes();
-  let looks = 0;
-  const watchers = new Watchers(
+test("a watcher goes on after a refresh that failed", async () => {
+  const changes = new ChangeNotifier();
+  let refreshes = 0;
+  const watchers = new InstanceWatchers(
     changes,
-    () => looks++ === 0 ? Promise.reject(new Error("no run directory")) : Promise.resolve([]),
+    () => refreshes++ === 0 ? Promise.reject(new Error("no run directory")) : Promise.resolve([]),
   );
   const { signal } = new AbortController();
   await expect(watchers.watch("hello", signal).next()).rejects.toThrow("no run directory");

@@ -1,6 +1,6 @@
 import { CellError, MS, SECOND } from "../../base/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
-import type { Changes } from "./change_notifier.ts";
+import type { ChangeNotifier } from "./change_notifier.ts";
 
 /** Who follows instances at the same time. */
 export const WATCHERS_MAX = 4096;
@@ -8,8 +8,8 @@ export const WATCHERS_MAX = 4096;
 export const WATCH_MS_MIN = 100 * MS;
 /** The same for who follows everything: of a large cluster that is megabytes. */
 export const WATCH_ALL_MS_MIN = 1 * SECOND;
-/** This node's own instances come and go, and have something to do, without a word: it is looked at them as often as this. */
-export const WATCH_LOOK_MS = 5 * SECOND;
+/** This node's own instances come and go, and have something to do, without a word: they are polled as often as this. */
+export const WATCH_POLL_MS = 5 * SECOND;
 
 /** What is seen of one service, or of everything. */
 interface View {
@@ -19,22 +19,22 @@ interface View {
   instances: CatalogInstance[];
   text: string;
   /** Under way or done, and what had been heard when it began. */
-  look: Promise<void> | undefined;
+  refresh: Promise<void> | undefined;
   seen: number;
-  lookedAtMs: number;
+  refreshedAtMs: number;
 }
 
 /**
- * Streams of instances as they change. All that follow the same share one look at it: a change costs the same for one follower
- * as for a thousand, and nothing for those of other services.
+ * Streams of instances as they change. All that follow the same share one snapshot of it: a change costs the same for
+ * one follower as for a thousand, and nothing for those of other services.
  */
-export class Watchers {
+export class InstanceWatchers {
   readonly #views = new Map<string | undefined, View>();
   #count = 0;
 
   /** `instances` gives what there is now. */
   constructor(
-    private readonly changes: Changes,
+    private readonly changes: ChangeNotifier,
     private readonly instances: (service: string | undefined) => Promise<CatalogInstance[]>,
   ) {}
 
@@ -60,12 +60,12 @@ export class Watchers {
     let last: number | undefined;
     while (!signal.aborted) {
       const seen = notifier.count;
-      await this.#look(held.view, service, seen);
-      const { revision, instances, lookedAtMs } = held.view;
+      await this.#refresh(held.view, service, seen);
+      const { revision, instances, refreshedAtMs } = held.view;
       if (revision !== last) yield instances;
       last = revision;
-      await notifier.after(seen, signal, WATCH_LOOK_MS);
-      const waitMs = lookedAtMs + (service === undefined ? WATCH_ALL_MS_MIN : WATCH_MS_MIN) - performance.now();
+      await notifier.after(seen, signal, WATCH_POLL_MS);
+      const waitMs = refreshedAtMs + (service === undefined ? WATCH_ALL_MS_MIN : WATCH_MS_MIN) - performance.now();
       if (waitMs > 0) await pause(waitMs, signal);
     }
   }
@@ -76,9 +76,9 @@ export class Watchers {
       revision: 0,
       instances: [],
       text: "",
-      look: undefined,
+      refresh: undefined,
       seen: -1,
-      lookedAtMs: -Infinity,
+      refreshedAtMs: -Infinity,
     };
     const view: View = this.#views.get(service) ?? fresh;
     this.#views.set(service, view);
@@ -93,15 +93,15 @@ export class Watchers {
     };
   }
 
-  /** Makes sure that the view is of no earlier than what was heard with ring `seen`, nor too old. */
-  #look(view: View, service: string | undefined, seen: number): Promise<void> {
-    const isNew = view.seen >= seen && performance.now() - view.lookedAtMs < WATCH_LOOK_MS / 2;
-    if (view.look !== undefined && isNew) return view.look;
+  /** Makes sure that the view is of no earlier than notification number `seen`, nor too old. */
+  #refresh(view: View, service: string | undefined, seen: number): Promise<void> {
+    const isNew = view.seen >= seen && performance.now() - view.refreshedAtMs < WATCH_POLL_MS / 2;
+    if (view.refresh !== undefined && isNew) return view.refresh;
     view.seen = seen;
-    view.lookedAtMs = performance.now();
+    view.refreshedAtMs = performance.now();
     // One after the other, so that what was seen last is what stays.
-    const before = view.look ?? Promise.resolve();
-    return view.look = before.catch(() => {}).then(() => this.#see(view, service));
+    const before = view.refresh ?? Promise.resolve();
+    return view.refresh = before.catch(() => {}).then(() => this.#see(view, service));
   }
 
   async #see(view: View, service: string | undefined): Promise<void> {

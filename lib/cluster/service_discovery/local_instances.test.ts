@@ -2,31 +2,31 @@ import { Notifier } from "../../base/mod.ts";
 import { expect, test } from "bun:test";
 import { eachInHome } from "../../base/testing/mod.ts";
 import type { NameOwner } from "../../host/home/mod.ts";
-import { type LocalFacts, localInstances, LocalLook, UNTOLD } from "./local_instances.ts";
-import { Presences } from "./advertisement_table.ts";
+import { DEFAULT_CONDITION, type LocalFacts, LocalInstanceCache, localInstances } from "./local_instances.ts";
+import { AdvertisementTable } from "./advertisement_table.ts";
 
 const who = { name: "one", id: "a".repeat(32), region: "r", zone: "z" };
 const owner = (service: string, instance: string) => ({ service, instance, socket: `/run/${instance}` }) as NameOwner;
 
 eachInHome(() => {});
 
-test("many who ask at once share one look, and nobody sees what was before the last change", () => {
+test("many who ask at once share one scan, and nobody sees what was before the last change", () => {
   const notifier = new Notifier();
-  let looks = 0;
-  const node = { conditions: () => new Map([[`hello@${++looks}`, UNTOLD]]) };
-  const look = new LocalLook(node, notifier);
+  let scans = 0;
+  const node = { conditions: () => new Map([[`hello@${++scans}`, DEFAULT_CONDITION]]) };
+  const cache = new LocalInstanceCache(node, notifier);
   const seen = ({ conditions }: LocalFacts) => [...conditions.keys()];
-  for (let asked = 0; asked < 100; asked++) look.recent();
-  expect(looks).toBe(1);
-  expect(seen(look.recent())).toEqual(["hello@1"]);
+  for (let asked = 0; asked < 100; asked++) cache.recent();
+  expect(scans).toBe(1);
+  expect(seen(cache.recent())).toEqual(["hello@1"]);
   notifier.notify();
-  expect(seen(look.recent())).toEqual(["hello@2"]);
-  expect(seen(look.now())).toEqual(["hello@3"]);
+  expect(seen(cache.recent())).toEqual(["hello@2"]);
+  expect(seen(cache.now())).toEqual(["hello@3"]);
 });
 
 test("an instance is said to listen where it does: at the address of the settings, not always at 127.0.0.1", () => {
-  const presences = new Presences(() => {});
-  presences.add({
+  const advertisements = new AdvertisementTable(() => {});
+  advertisements.add({
     service: "hello",
     instance: "hello@1",
     species: "0".repeat(16),
@@ -37,7 +37,7 @@ test("an instance is said to listen where it does: at the address of the setting
   });
   const facts = { running: [owner("hello", "hello@1"), owner("other", "other")], conditions: new Map() };
   const endpointsAt = (instanceHost: string) =>
-    localInstances(who, facts, { presences, instanceHost }, "hello").flatMap(({ endpoints }) => endpoints);
+    localInstances(who, facts, { advertisements, instanceHost }, "hello").flatMap(({ endpoints }) => endpoints);
   expect(endpointsAt("10.0.0.5")).toEqual(["uds:/run/hello@1", "quic:10.0.0.5:7", "tls:10.0.0.5:8"]);
   expect(endpointsAt("::1")).toEqual(["uds:/run/hello@1", "quic:[::1]:7", "tls:[::1]:8"]);
   expect(localInstances(who, facts, undefined).map(({ endpoints }) => endpoints)).toEqual([

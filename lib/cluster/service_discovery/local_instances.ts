@@ -2,12 +2,12 @@ import { formatAddress, type Notifier } from "../../base/mod.ts";
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
 import type { Condition, LocalNode } from "../peer_api/mod.ts";
-import type { Presences } from "./advertisement_table.ts";
+import type { AdvertisementTable } from "./advertisement_table.ts";
 
 /** How an instance does of which the agent knows no more than that it runs. */
-export const UNTOLD: Condition = { health: "up", load: 0 };
-/** A look is used again for so long, unless something has changed. */
-const LOOK_MS = 1000;
+export const DEFAULT_CONDITION: Condition = { health: "up", load: 0 };
+/** A scan is used again for so long, unless something has changed. */
+const CACHE_MS = 1000;
 
 /** The instances on this node, and how they do. */
 export interface LocalFacts {
@@ -17,16 +17,16 @@ export interface LocalFacts {
 
 /** Where instances of this node listen to others. */
 export interface Listening {
-  readonly presences: Presences;
+  readonly advertisements: AdvertisementTable;
   /** The host that they are reached at from this machine. */
   readonly instanceHost: string;
 }
 
 /** Looks at what runs on this node: each time costs opening a file for each instance. */
-export class LocalLook {
+export class LocalInstanceCache {
   #last: { readonly facts: LocalFacts; readonly seen: number; readonly atMs: number } | undefined;
 
-  /** `changed` rings when what was seen may be over. */
+  /** `changed` is notified when what was seen may be over. */
   constructor(private readonly node: Pick<LocalNode, "conditions">, private readonly changed: Notifier) {}
 
   /** The instances that run now. */
@@ -42,7 +42,7 @@ export class LocalLook {
   /** The instances as of the last change at least: for many that ask at once. */
   recent(): LocalFacts {
     const last = this.#last;
-    const isRecent = last?.seen === this.changed.count && performance.now() - last.atMs < LOOK_MS;
+    const isRecent = last?.seen === this.changed.count && performance.now() - last.atMs < CACHE_MS;
     return isRecent ? last!.facts : this.now();
   }
 }
@@ -56,8 +56,8 @@ export function localInstances(
 ): CatalogInstance[] {
   const found = wanted === undefined ? running : running.filter(({ service }) => service === wanted);
   return found.map(({ service, instance, species, release, socket }) => {
-    const advertised = listening?.presences.of(instance);
-    const { health, load, release: shown = release } = conditions.get(instance) ?? UNTOLD;
+    const advertised = listening?.advertisements.of(instance);
+    const { health, load, release: shown = release } = conditions.get(instance) ?? DEFAULT_CONDITION;
     const at = (transport: string, port: number | undefined) =>
       port === undefined || port === 0 ? [] : [`${transport}:${formatAddress(listening!.instanceHost, port)}`];
     return {

@@ -3,7 +3,7 @@ import type { ClusterMember } from "../gossip/mod.ts";
 import type { Member } from "../../service/agent_api/mod.ts";
 
 /** Another node as callers of the agent see it, with so many `instances` in the catalog. */
-export function memberOf({ id, state, record, forMs }: ClusterMember, instances: number): Member {
+export function memberSummary({ id, state, record, forMs }: ClusterMember, instances: number): Member {
   const [host = ""] = record.addresses;
   return {
     name: record.name,

@@ -12,13 +12,13 @@
  * not have may be deployed somewhere and sleep. The agent asks the other nodes once for all callers that wait for it, for half
  * a second, and a node that has the service starts it.
  */
-export { Presences } from "./advertisement_table.ts";
+export { AdvertisementTable } from "./advertisement_table.ts";
 export { compareInstances } from "./catalog_instance.ts";
 export { Published } from "./catalog_publisher.ts";
-export { Changes } from "./change_notifier.ts";
-export { Watchers } from "./instance_watchers.ts";
-export { type LocalFacts, localInstances, LocalLook } from "./local_instances.ts";
-export { memberOf } from "./member_summary.ts";
-export { Neighbours } from "./remote_nodes.ts";
-export { SpeciesSchemas } from "./schema_cache.ts";
-export { Lookup } from "./service_lookup.ts";
+export { ChangeNotifier } from "./change_notifier.ts";
+export { InstanceWatchers } from "./instance_watchers.ts";
+export { type LocalFacts, LocalInstanceCache, localInstances } from "./local_instances.ts";
+export { memberSummary } from "./member_summary.ts";
+export { RemoteNodes } from "./remote_nodes.ts";
+export { SchemaCache } from "./schema_cache.ts";
+export { ServiceLookup } from "./service_lookup.ts";

@@ -2,16 +2,16 @@ import { CellError } from "../../base/mod.ts";
 import { type ClusterMember, type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
-import { CARRIERS, type PeerCalls, type Peers, rankCarriers } from "../connections/mod.ts";
+import { type PeerCalls, type PeerPool, rankRelays, RELAYS_PER_NODE } from "../connections/mod.ts";
 import { catalogInstance } from "./catalog_instance.ts";
-import { memberOf } from "./member_summary.ts";
+import { memberSummary } from "./member_summary.ts";
 
 /** The other nodes, as the gossip knows them, and how they are spoken to. */
-export class Neighbours {
+export class RemoteNodes {
   /** `gossip` throws before there is any. */
   constructor(
     private readonly gossip: () => Pick<GossipNode, "members" | "member" | "catalog" | "id">,
-    private readonly peers: Pick<Peers, "of">,
+    private readonly peers: Pick<PeerPool, "of">,
     /** Members that this node knows and gossip does not, beside those that it does. */
     readonly missing: (present: ReadonlySet<string>) => readonly Member[] = () => [],
   ) {}
@@ -21,26 +21,26 @@ export class Neighbours {
     for (const { node } of this.gossip().catalog.all()) counts.set(node, (counts.get(node) ?? 0) + 1);
     const others = this.gossip().members().filter(({ isSelf }) => !isSelf);
     const present = new Set(others.map(({ id }) => id));
-    return [...others.map((member) => memberOf(member, counts.get(member.id) ?? 0)), ...this.missing(present)];
+    return [...others.map((member) => memberSummary(member, counts.get(member.id) ?? 0)), ...this.missing(present)];
   }
 
   /** Their instances; of one service when it is named. */
   instances(service?: string): CatalogInstance[] {
     const { catalog, id } = this.gossip();
     const entries = service === undefined ? catalog.all() : catalog.entries(service);
-    const carriers = new Map<string, NodeRecord[]>();
+    const relays = new Map<string, NodeRecord[]>();
     return entries.flatMap((entry) => {
       const member = entry.node === id ? undefined : this.gossip().member(entry.node);
       if (member === undefined) return [];
-      if (!carriers.has(member.id)) carriers.set(member.id, this.carriersOf(member.id));
-      return [catalogInstance(entry, member, carriers.get(member.id)!)];
+      if (!relays.has(member.id)) relays.set(member.id, this.relaysOf(member.id));
+      return [catalogInstance(entry, member, relays.get(member.id)!)];
     });
   }
 
   /** The members that carry connections to a node, this one included; none unless the node is behind a router. */
-  carriersOf(node: string): NodeRecord[] {
+  relaysOf(node: string): NodeRecord[] {
     if (this.gossip().member(node)?.record.isBehindRouter !== true) return [];
-    return rankCarriers(this.gossip().members(), node).slice(0, CARRIERS);
+    return rankRelays(this.gossip().members(), node).slice(0, RELAYS_PER_NODE);
   }
 
   /** Names of the services that they have; what this node offers may be among them. */

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { finishSchema } from "../../schema/mod.ts";
-import { SCHEMAS_KEPT_MAX, type SchemaSources, SpeciesSchemas } from "./schema_cache.ts";
+import { SchemaCache, SCHEMAS_KEPT_MAX, type SchemaSources } from "./schema_cache.ts";
 
 function schema(result: "string" | "number") {
   return finishSchema({ name: "hello", methods: { ask: { params: [], result: { kind: result } } }, types: {} });
@@ -9,7 +9,7 @@ function schema(result: "string" | "number") {
 /** Sources of which each says what it was asked. */
 function world(overrides: Partial<SchemaSources> = {}) {
   const asked: string[] = [];
-  const schemas = new SpeciesSchemas({
+  const schemas = new SchemaCache({
     deployed: (species) => Promise.resolve(void asked.push(`deployed ${species}`)),
     servedHere: () => undefined,
     sourcesOf: () => [],
@@ -37,7 +37,7 @@ test("a node that tells another schema than it was asked for is not believed, an
   expect(asked).toHaveLength(4);
 });
 
-test("all that ask for one schema at the same time share one look, and what nobody has is looked for again", async () => {
+test("all that ask for one schema at the same time share one request, and what nobody has is looked for again", async () => {
   const { schemas, asked } = world();
   expect(new Set(await Promise.all(Array.from({ length: 100 }, () => schemas.find("s"))))).toEqual(
     new Set([undefined]),

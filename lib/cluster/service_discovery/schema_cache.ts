@@ -25,7 +25,7 @@ export interface SchemaSources {
  * The schemas of species, as JSON. A species is the fingerprint of its schema, so whoever tells one can be believed as soon as
  * it has been looked at, and what was learned once stays true.
  */
-export class SpeciesSchemas {
+export class SchemaCache {
   readonly #kept = new Map<string, { readonly text: string; readonly atMs: number }>();
   readonly #running = new Map<string, Promise<string | undefined>>();
 
@@ -79,10 +79,10 @@ export class SpeciesSchemas {
   }
 
   /** All that ask for the same at the same time wait for one answer. */
-  #once(key: string, look: () => Promise<string | undefined>): Promise<string | undefined> {
+  #once(key: string, load: () => Promise<string | undefined>): Promise<string | undefined> {
     let running = this.#running.get(key);
     if (running === undefined) {
-      running = look().finally(() => this.#running.delete(key));
+      running = load().finally(() => this.#running.delete(key));
       this.#running.set(key, running);
     }
     return running;

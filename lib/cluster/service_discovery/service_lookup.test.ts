@@ -1,14 +1,14 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
-import { Changes } from "./change_notifier.ts";
-import { Lookup } from "./service_lookup.ts";
+import { ChangeNotifier } from "./change_notifier.ts";
+import { ServiceLookup } from "./service_lookup.ts";
 import type { PeerCalls } from "../connections/peer_pool.ts";
 
 /** A cluster of another node, which has `hello` asleep; `asked` tells what it was asked. */
 function world(overrides: { startsHere?: boolean; isGone?: boolean; isStopped?: boolean } = {}) {
   const asked: string[] = [];
-  const changes = new Changes();
+  const changes = new ChangeNotifier();
   const ending = new AbortController();
   const running: string[] = [];
   const agent = {
@@ -21,13 +21,13 @@ function world(overrides: { startsHere?: boolean; isGone?: boolean; isStopped?: 
       asked.push(`wake ${service}`);
       queueMicrotask(() => {
         running.push(service);
-        changes.ring(service);
+        changes.notify(service);
       });
       return Promise.resolve(true);
     },
   } as unknown as PeerCalls;
-  const lookup = new Lookup({
-    neighbours: {
+  const lookup = new ServiceLookup({
+    remoteNodes: {
       instances: (service) =>
         running.filter((one) => one === service).map((one) => ({ service: one }) as CatalogInstance),
       hasInstance: (service) => running.includes(service),

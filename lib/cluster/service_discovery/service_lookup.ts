@@ -1,33 +1,33 @@
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
-import type { Changes } from "./change_notifier.ts";
+import type { ChangeNotifier } from "./change_notifier.ts";
 import type { LocalNode } from "../peer_api/mod.ts";
-import { NameSearch } from "./sleeping_service_search.ts";
-import type { Neighbours } from "./remote_nodes.ts";
+import { SleepingServiceSearch } from "./sleeping_service_search.ts";
+import type { RemoteNodes } from "./remote_nodes.ts";
 
 /** How long an instance that was woken elsewhere may take to be in the catalog. */
 const ARRIVAL_MS_MAX = 5 * SECOND;
 
 /** What a lookup goes by. */
-export interface LookupOptions {
-  readonly neighbours: Pick<Neighbours, "instances" | "hasInstance" | "present" | "nameOf" | "agentOf">;
+export interface ServiceLookupOptions {
+  readonly remoteNodes: Pick<RemoteNodes, "instances" | "hasInstance" | "present" | "nameOf" | "agentOf">;
   readonly node: Pick<LocalNode, "startsHere">;
-  readonly changes: Changes;
+  readonly changes: ChangeNotifier;
   /** Aborted when the network is turned off. */
   readonly ended: AbortSignal;
 }
 
 /** Finds instances of a service on other nodes for who wants to call one, and has one started that sleeps. */
-export class Lookup {
-  readonly #search: NameSearch;
+export class ServiceLookup {
+  readonly #search: SleepingServiceSearch;
 
-  constructor(private readonly options: LookupOptions) {
-    const { neighbours } = options;
-    this.#search = new NameSearch({
-      present: () => neighbours.present(),
+  constructor(private readonly options: ServiceLookupOptions) {
+    const { remoteNodes } = options;
+    this.#search = new SleepingServiceSearch({
+      present: () => remoteNodes.present(),
       has: (node, service) => this.#has(node, service),
-      wake: async (node, service) => await neighbours.agentOf(node).wake(service),
+      wake: async (node, service) => await remoteNodes.agentOf(node).wake(service),
       arrived: (service) => this.#arrived(service),
       now: () => performance.now(),
       random: Math.random,
@@ -37,32 +37,32 @@ export class Lookup {
   /** See `ClusterApi.lookup`. Throws INVALID_ARGUMENT for what can be no service's name. */
   async find(service: string): Promise<CatalogInstance[]> {
     assertServiceName(service);
-    const { neighbours, node } = this.options;
-    const known = neighbours.instances(service);
+    const { remoteNodes, node } = this.options;
+    const known = remoteNodes.instances(service);
     // What sleeps here is started here, by whoever asks: nobody else has to start it as well.
     if (known.length > 0 || node.startsHere(service)) return known;
-    return await this.#search.find(service) ? neighbours.instances(service) : known;
+    return await this.#search.find(service) ? remoteNodes.instances(service) : known;
   }
 
   /** A node that has gone meanwhile is one that does not answer. */
   async #has(node: string, service: string): Promise<boolean> {
-    const { neighbours } = this.options;
+    const { remoteNodes } = this.options;
     try {
-      return await neighbours.agentOf(node).has(service);
+      return await remoteNodes.agentOf(node).has(service);
     } catch (error) {
       if (toCellError(error).code !== "FAILED_PRECONDITION") throw error;
-      throw stoppedThere(service, neighbours.nameOf(node) ?? node);
+      throw stoppedThere(service, remoteNodes.nameOf(node) ?? node);
     }
   }
 
   async #arrived(service: string): Promise<boolean> {
-    const { neighbours, changes, ended } = this.options;
+    const { remoteNodes, changes, ended } = this.options;
     using followed = changes.follow(service);
     const { notifier } = followed;
     const untilMs = performance.now() + ARRIVAL_MS_MAX;
     while (!ended.aborted) {
       const seen = notifier.count;
-      if (neighbours.hasInstance(service)) return true;
+      if (remoteNodes.hasInstance(service)) return true;
       const leftMs = untilMs - performance.now();
       if (leftMs <= 0) return false;
       await notifier.after(seen, ended, leftMs);

@@ -2,9 +2,9 @@ import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import {
   ASKED_NODES_MAX,
-  NameSearch,
   type SearchedNodes,
   SEARCHES_MAX,
+  SleepingServiceSearch,
   UNKNOWN_MS,
   UNKNOWN_NAMES_MAX,
 } from "./sleeping_service_search.ts";
@@ -23,7 +23,7 @@ function world(overrides: Partial<SearchedNodes> = {}, holders: string[] = []) {
     random: () => 0,
     ...overrides,
   };
-  return { search: new NameSearch(nodes), asked, woken, state };
+  return { search: new SleepingServiceSearch(nodes), asked, woken, state };
 }
 
 test("a service that sleeps on another node is woken there", async () => {

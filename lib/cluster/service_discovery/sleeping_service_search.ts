@@ -32,7 +32,7 @@ export interface SearchedNodes {
  * Looks for names that the catalog does not have: services that are deployed somewhere and sleep. The others are asked
  * once for all that wait for the same name.
  */
-export class NameSearch {
+export class SleepingServiceSearch {
   readonly #running = new Map<string, Promise<boolean>>();
   /** Until when a name counts as unknown. */
   readonly #unknown = new Map<string, number>();

@@ -26,7 +26,7 @@ export interface Ranked<Instance> {
 const SAME_NODE: Estimate = { rttMs: 0, error: 0 };
 
 /** The members and their coordinates, as one agent knew them at one moment. */
-export class Atlas {
+export class CoordinateSnapshot {
   readonly #byId: ReadonlyMap<string, NodeCoordinate>;
 
   constructor(readonly members: readonly Member[], readonly coordinates: Coordinates) {
@@ -34,8 +34,8 @@ export class Atlas {
   }
 
   /** Asks an agent. */
-  static async of(agent: Pick<AgentMethods, "members" | "coordinates">): Promise<Atlas> {
-    return new Atlas(...await Promise.all([agent.members(), agent.coordinates()]));
+  static async of(agent: Pick<AgentMethods, "members" | "coordinates">): Promise<CoordinateSnapshot> {
+    return new CoordinateSnapshot(...await Promise.all([agent.members(), agent.coordinates()]));
   }
 
   /** The members that have a coordinate. */

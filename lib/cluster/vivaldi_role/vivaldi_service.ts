@@ -2,7 +2,7 @@ import type { AgentMethods } from "../../service/agent_api/mod.ts";
 import { AgentBackedRole } from "../../service/agent_client/mod.ts";
 import { CellError, optionError } from "../../base/mod.ts";
 import { type Coordinate, flawOf, VALID_COORDINATE } from "../../vivaldi/mod.ts";
-import { Atlas } from "./coordinate_snapshot.ts";
+import { CoordinateSnapshot } from "./coordinate_snapshot.ts";
 import type * as Api from "./role_api.ts";
 
 const RESULTS = { usual: 3, max: 10_000 };
@@ -20,9 +20,9 @@ export class VivaldiService implements Pick<typeof Api, keyof typeof Api> {
   constructor(private readonly agent: () => Promise<Pick<AgentMethods, "members" | "coordinates" | "discover">>) {}
 
   async get(node?: string): Promise<Api.Position> {
-    const atlas = await Atlas.of(await this.agent());
-    const member = atlas.member(node);
-    const { vector, heightMs, error } = atlas.coordinateOf(member);
+    const snapshot = await CoordinateSnapshot.of(await this.agent());
+    const member = snapshot.member(node);
+    const { vector, heightMs, error } = snapshot.coordinateOf(member);
     return { node: member.name, node_id: member.id, coordinate: { vector: [...vector], height_ms: heightMs, error } };
   }
 
@@ -36,11 +36,11 @@ export class VivaldiService implements Pick<typeof Api, keyof typeof Api> {
     }
     const source = source_coordinate && validCoordinate(source_coordinate);
     const agent = await this.agent();
-    const [atlas, found] = await Promise.all([Atlas.of(agent), agent.discover(target_cell)]);
+    const [snapshot, found] = await Promise.all([CoordinateSnapshot.of(agent), agent.discover(target_cell)]);
     const callable = found.filter(({ health }) => health !== "down");
     // Equally near instances take turns at being the first.
     callable.push(...callable.splice(0, this.#routes++ % callable.length));
-    const nearest = atlas.nearest(callable, source ?? atlas.source(source_node), max_results);
+    const nearest = snapshot.nearest(callable, source ?? snapshot.source(source_node), max_results);
     const instances = nearest.map(({ instance: { instance, node, nodeId, endpoints }, estimate }) => ({
       instance,
       node,
@@ -53,8 +53,8 @@ export class VivaldiService implements Pick<typeof Api, keyof typeof Api> {
   }
 
   async distance(to: string, from?: string): Promise<Api.Distance> {
-    const atlas = await Atlas.of(await this.agent());
-    const { rttMs, error } = atlas.estimate(atlas.member(from), atlas.member(to));
+    const snapshot = await CoordinateSnapshot.of(await this.agent());
+    const { rttMs, error } = snapshot.estimate(snapshot.member(from), snapshot.member(to));
     return { estimated_ms: rttMs, error };
   }
 

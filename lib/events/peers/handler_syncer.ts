@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError, errorCode, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import type { EventLink } from "../../cluster/mod.ts";
+import type { EventTransport } from "../../cluster/mod.ts";
 import { readPeerEvents, type ServiceEvents } from "../../schema/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { type Declaration, HandlerRegistry, type Party, type SyncMessage } from "../core/mod.ts";
@@ -17,7 +17,7 @@ export interface EventCluster {
   /** The name of this node. */
   name(): string;
   /** "away": the node is a member, but its network is not on now. "alone": it is no member of a cluster. */
-  link(): EventLink | "away" | "alone";
+  link(): EventTransport | "away" | "alone";
   /** Notified when members or the network change. */
   readonly changed: Notifier;
 }
@@ -43,7 +43,7 @@ export class HandlerSyncer {
     this.#saved = this.registry.revision;
   }
 
-  get link(): EventLink | undefined {
+  get link(): EventTransport | undefined {
     const link = this.cluster.link();
     return typeof link === "string" ? undefined : link;
   }
@@ -105,7 +105,7 @@ export class HandlerSyncer {
     clearTimeout(this.#timer);
   }
 
-  async #exchange(link: EventLink, node: string): Promise<void> {
+  async #exchange(link: EventTransport, node: string): Promise<void> {
     let isDone = true;
     try {
       const answer = await link.ask(node, "news", SYNC_MESSAGE.encode(this.registry.syncMessage(link.selfId)));

@@ -1,5 +1,5 @@
 import { MIB, Notifier, toCellError } from "../../base/mod.ts";
-import type { EventLink } from "../../cluster/mod.ts";
+import type { EventTransport } from "../../cluster/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ChannelReply, ChannelRequest, EventCore } from "../core/mod.ts";
 import { type MessageCodec, REPLIES, REQUESTS } from "./message_codecs.ts";
@@ -40,7 +40,7 @@ class ChannelEnd<Message extends ChannelRequest | ChannelReply> {
 
 /** The dependencies of the channels. */
 export interface PeerChannelsOptions {
-  link(): EventLink | undefined;
+  link(): EventTransport | undefined;
   /** Tells the core something, and has it act. */
   tell(action: (core: EventCore) => void): void;
   log(line: string): void;
@@ -98,7 +98,7 @@ export class PeerChannels {
 
   async #hear(node: string, end: ChannelEnd<ChannelRequest>): Promise<void> {
     const link = this.options.link();
-    const replies = link?.line(node, end.pieces(), end.ending.signal) ?? [];
+    const replies = link?.openChannel(node, end.pieces(), end.ending.signal) ?? [];
     await this.#read(replies, REPLIES, end, (core, reply) => core.onReply(node, reply));
     if (this.#dialed.get(node) !== end) return;
     this.#dialed.delete(node);

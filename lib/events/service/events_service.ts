@@ -136,7 +136,7 @@ export class EventsService implements EventsApi, EventListener {
     return this.#answers.answer(requester, question, bytes);
   }
 
-  acceptLine(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+  acceptChannel(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
     return this.hub.channels.accept(node, requests);
   }
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Discovered } from "../../../cmd/cluster/discover.ts";
 import type { RoundTrip } from "../../../cmd/cluster/rtt.ts";
 import type { CatalogInstance, Coordinates } from "../../../lib/service/agent_api/mod.ts";
-import { Atlas } from "../../../lib/cluster/vivaldi_role/mod.ts";
+import { CoordinateSnapshot } from "../../../lib/cluster/vivaldi_role/mod.ts";
 import type { Position, Route } from "../../../lib/cluster/vivaldi_role/role_api.ts";
 import { type ClusterNode, until } from "../../harness/mod.ts";
 import { FourSites, RTTS_MS, SITES } from "./four_sites.ts";
@@ -16,7 +16,7 @@ const why = whyNoWan();
 async function untilSettled(home: ClusterNode): Promise<void> {
   let ratios: number[] = [];
   await until(async () => {
-    const atlas = new Atlas(await home.members(), await home.ask<Coordinates>("coordinates"));
+    const atlas = new CoordinateSnapshot(await home.members(), await home.ask<Coordinates>("coordinates"));
     if (atlas.placed.length < SITES.length) return false;
     const members = SITES.map((site) => atlas.member(site));
     ratios = members.flatMap((from, a) =>

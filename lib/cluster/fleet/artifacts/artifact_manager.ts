@@ -1,5 +1,5 @@
 import { CellError, MINUTE, MS, SECOND, toCellError } from "../../../base/mod.ts";
-import type { CargoHost } from "../../peer_api/mod.ts";
+import type { ArtifactHost } from "../../peer_api/mod.ts";
 import type { Envelope, Reader } from "./envelope.ts";
 import { envelopesOf } from "./envelope_list.ts";
 import { Fetcher } from "./fetcher.ts";
@@ -34,7 +34,7 @@ export interface Spread {
 }
 
 /** The packages and sealed settings of kept services, on this node and on their way between nodes. */
-export class ArtifactManager implements CargoHost {
+export class ArtifactManager implements ArtifactHost {
   readonly settings: SealedSettings;
   readonly #cluster: ClusterPort;
   readonly #packages: PackageStore;
@@ -118,7 +118,7 @@ export class ArtifactManager implements CargoHost {
     this.#prefetcher.stop();
   }
 
-  /** Answers `CargoPeer.keptPackage`. A package that was deployed by hand stays on its node. */
+  /** Answers `ArtifactPeer.keptPackage`. A package that was deployed by hand stays on its node. */
   async *servePackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
     this.#forgetHeld();
     if (!(this.#heldAtMs.has(sha256) || this.#cluster.keeps(sha256)) || !this.#packages.has(sha256)) {
@@ -127,7 +127,7 @@ export class ArtifactManager implements CargoHost {
     yield* this.#packages.read(sha256);
   }
 
-  /** Answers `CargoPeer.sealedFile`. A new reader is stored before it gets the key, so that `secretsOf` knows of it. */
+  /** Answers `ArtifactPeer.sealedFile`. A new reader is stored before it gets the key, so that `secretsOf` knows of it. */
   serveFile(id: string, caller: string): Uint8Array {
     const bytes = this.#store.read(id);
     const envelope = asEnvelope(bytes, id);

@@ -1,4 +1,4 @@
-import type { CargoPeer } from "../../peer_api/mod.ts";
+import type { ArtifactPeer } from "../../peer_api/mod.ts";
 import type { Reader } from "./envelope.ts";
 
 /** The part of a release that does not fit into its record. */
@@ -34,7 +34,7 @@ export interface ClusterPort {
   failedFirstOf(service: string): string | undefined;
   /** The settings of all releases that are deployed on this node, with or without a record. */
   deployedSettings(): readonly string[];
-  peer(node: string): CargoPeer;
+  peer(node: string): ArtifactPeer;
   log(line: string): void;
 }
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CellError } from "../../../../base/mod.ts";
-import type { CargoPeer } from "../../../mod.ts";
+import type { ArtifactPeer } from "../../../mod.ts";
 import { hashOf } from "../content_hash.ts";
 import { ArtifactManager, type KeptArtifactSet, type Reader, SealKey } from "../mod.ts";
 import type { PackageStore } from "../cluster_port.ts";
@@ -65,7 +65,7 @@ export class InMemoryNode implements PackageStore {
     this.packages.set(sha256, bytes);
   }
 
-  #calledBy(caller: string): CargoPeer {
+  #calledBy(caller: string): ArtifactPeer {
     const cargo = (): ArtifactManager => {
       if (this.state !== "up") throw new CellError("UNAVAILABLE", "it does not answer");
       return this.manager;
